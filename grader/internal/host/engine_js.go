@@ -129,8 +129,6 @@ func jsError() error {
 	return errors.New(string(b[:engineWhy(unsafe.Pointer(&b), uint32(len(b)))]))
 }
 
-func (e *jsEngine) keep(uint64) {}
-
 func (e *jsEngine) close() error {
 	engineFree(e.module)
 	return nil

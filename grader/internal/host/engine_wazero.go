@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
-	"sync/atomic"
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
@@ -23,7 +22,6 @@ type wazeroEngine struct {
 	cache wazero.CompilationCache
 	code  wazero.CompiledModule
 	mem   memoryPool
-	kept  atomic.Uint64 // see engine.keep
 
 	mu      sync.Mutex
 	initial *initialState     // nil before the first instance
@@ -34,6 +32,7 @@ type wazeroEngine struct {
 // consists only of its memory and its globals: Go code never changes tables or drops data
 // segments, and instrument rejects code that does. A global holds the size of the memory.
 type initialState struct {
+	size    uint32   // of the memory, in bytes
 	memory  []byte   // the first pages; the rest is zero
 	globals []uint64 // in the order of wazeroInstance.globals
 }
@@ -112,8 +111,6 @@ func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	}
 }
 
-func (e *wazeroEngine) keep(n uint64) { e.kept.Store(n) }
-
 func (e *wazeroEngine) close() error {
 	err := e.rt.Close(context.Background())
 	if e.cache != nil {
@@ -125,6 +122,7 @@ func (e *wazeroEngine) close() error {
 type wazeroInstance struct {
 	ctx        context.Context
 	mod        api.Module
+	memory     *pooledMemory
 	stepFn     api.Function
 	fuelGlobal api.MutableGlobal
 	exitGlobal api.Global
@@ -141,13 +139,18 @@ func (e *wazeroEngine) instantiate(p *process) (instance, error) {
 		in.ctx = ctx
 		return in, nil
 	}
-	mod, err := e.rt.InstantiateModule(experimental.WithMemoryAllocator(ctx, &e.mem), e.code,
+	var memory *pooledMemory
+	allocate := experimental.MemoryAllocatorFunc(func(_, most uint64) experimental.LinearMemory {
+		memory = e.mem.allocate(most)
+		return memory
+	})
+	mod, err := e.rt.InstantiateModule(experimental.WithMemoryAllocator(ctx, allocate), e.code,
 		wazero.NewModuleConfig().WithName("").WithStartFunctions())
 	if err != nil {
 		return nil, err
 	}
 
-	in := &wazeroInstance{ctx: ctx, mod: mod, engine: e, stepFn: mod.ExportedFunction("raftlab_step")}
+	in := &wazeroInstance{ctx: ctx, mod: mod, memory: memory, engine: e, stepFn: mod.ExportedFunction("raftlab_step")}
 	in.fuelGlobal, _ = mod.ExportedGlobal(instrument.FuelGlobal).(api.MutableGlobal)
 	in.exitGlobal = mod.ExportedGlobal(instrument.ExitGlobal)
 	if in.stepFn == nil || len(in.stepFn.Definition().ParamTypes()) != 2 || mod.ExportedFunction("_initialize") == nil {
@@ -181,18 +184,19 @@ func (e *wazeroEngine) instantiate(p *process) (instance, error) {
 func (in *wazeroInstance) captureState() *initialState {
 	mem, _ := in.mod.Memory().Read(0, in.mod.Memory().Size())
 	used := (len(bytes.TrimRight(mem, "\x00")) + pageSize - 1) / pageSize * pageSize
-	f := &initialState{memory: bytes.Clone(mem[:used])}
+	f := &initialState{size: uint32(len(mem)), memory: bytes.Clone(mem[:used])}
 	for _, g := range in.globals {
 		f.globals = append(f.globals, g.Get())
 	}
 	return f
 }
 
-// restore resets mem to the initial state, without the first kept bytes. It compares pages before
-// it writes, because a server changes only a few of them, and reading is faster than writing.
-func (f *initialState) restore(mem []byte, kept int) {
+// restore resets mem to the initial state, including the constants: WebAssembly has no read-only
+// memory. It compares pages before it writes, because a server changes only a few of them, and
+// reading is faster than writing.
+func (f *initialState) restore(mem []byte) {
 	var zeros [pageSize]byte
-	for at := kept / pageSize * pageSize; at < len(mem); at += pageSize {
+	for at := 0; at < len(mem); at += pageSize {
 		want := zeros[:]
 		if at < len(f.memory) {
 			want = f.memory[at : at+pageSize]
@@ -225,14 +229,27 @@ func (e *wazeroEngine) reuseInstance() *wazeroInstance {
 	if in == nil {
 		return nil
 	}
-	// The memory may have been larger for an earlier program. What this one didn't have is zero.
-	pages := in.globals[len(in.globals)-1].Get()
-	mem, _ := in.mod.Memory().Read(0, uint32(pages)*wasmPage)
-	e.initial.restore(mem, int(e.kept.Load()))
+	e.initial.restore(in.memory.buf)
+	if !in.shrink(e.initial.size) {
+		in.mod.Close(context.Background())
+		return nil
+	}
 	for i, g := range in.globals {
 		g.Set(e.initial.globals[i])
 	}
 	return in
+}
+
+// shrink cuts off the end of the memory, which must be zero, and reports whether that has worked.
+// Otherwise, an access that traps in a new instance could succeed in one that is reused.
+func (in *wazeroInstance) shrink(size uint32) bool {
+	mem := in.mod.Memory()
+	if mem.Size() > size {
+		// wazero can only grow a memory, but it uses whatever the allocator returns.
+		in.memory.shrinkTo = uint64(size)
+		mem.Grow(1)
+	}
+	return mem.Size() == size
 }
 
 // close stops the instance. It can be reused, unless its memory has become too large to keep.
@@ -299,7 +316,7 @@ func (in *wazeroInstance) become(other *wazeroInstance) bool {
 		g.Set(other.globals[i].Get())
 	}
 	in.ctx = other.ctx
-	return true
+	return in.shrink(from.Size())
 }
 
 func (in *wazeroInstance) fuel() int64     { return int64(in.fuelGlobal.Get()) }

@@ -3,6 +3,7 @@
 package host
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/tetratelabs/wazero"
@@ -16,13 +17,7 @@ import (
 // left in it.
 func TestReusedInstanceIsReset(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
-	if _, err := m.Types(); err != nil {
-		t.Fatal(err)
-	}
 	e := m.engine.(*wazeroEngine)
-	if n := e.kept.Load(); n < 1<<18 || n >= uint64(len(e.initial.memory)) {
-		t.Fatalf("the program has %d bytes of constants in %d of data", n, len(e.initial.memory))
-	}
 	live := func(words ...string) *wazeroInstance {
 		s := m.Factory(t.Context())(0, 1, 9).(*server)
 		s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
@@ -45,12 +40,18 @@ func TestReusedInstanceIsReset(t *testing.T) {
 	if used < 1000 {
 		t.Fatalf("the server changed only %d bytes, too few for this test", used)
 	}
+	for i := range mem { // a program can write anywhere
+		mem[i] ^= 0x55
+	}
 	again := e.reuseInstance()
 	if again != in {
 		t.Fatal("the instance of a closed server is not reused")
 	}
-	if now := in.captureState(); string(now.memory) != string(e.initial.memory) {
+	if now := in.captureState(); now.size != e.initial.size || string(now.memory) != string(e.initial.memory) {
 		t.Error("the memory differs from that of a new instance")
+	}
+	if rest := mem[e.initial.size:]; len(rest) == 0 || len(bytes.Trim(rest, "\x00")) > 0 {
+		t.Errorf("the %d bytes into which the memory grows are not all zero", len(rest))
 	}
 	for i, g := range in.globals {
 		if g.Get() != e.initial.globals[i] {

@@ -2,11 +2,7 @@
 
 package host
 
-import (
-	"sync"
-
-	"github.com/tetratelabs/wazero/experimental"
-)
+import "sync"
 
 // memoryPool reuses the memories of stopped instances. Allocating several megabytes and
 // growing them takes longer than the rest of a server's boot.
@@ -24,8 +20,8 @@ const (
 	maxKept = 24
 )
 
-// Allocate implements experimental.MemoryAllocator.
-func (m *memoryPool) Allocate(_, most uint64) experimental.LinearMemory {
+// allocate returns an empty memory that can grow to most bytes.
+func (m *memoryPool) allocate(most uint64) *pooledMemory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if n := len(m.free); n > 0 {
@@ -42,10 +38,15 @@ type pooledMemory struct {
 	pool *memoryPool
 	buf  []byte
 	most uint64 // bytes
+	// shrinkTo, unless it is 0, replaces the size in the next call of Reallocate.
+	shrinkTo uint64
 }
 
-// Reallocate implements experimental.LinearMemory. A memory never shrinks.
+// Reallocate implements experimental.LinearMemory.
 func (m *pooledMemory) Reallocate(size uint64) []byte {
+	if m.shrinkTo > 0 {
+		size, m.shrinkTo = m.shrinkTo, 0
+	}
 	if size > uint64(cap(m.buf)) {
 		b := make([]byte, size, max(size, min(2*uint64(cap(m.buf)), m.most)))
 		copy(b, m.buf)

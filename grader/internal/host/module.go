@@ -108,7 +108,6 @@ func (m *Module) queryTypes() (json.RawMessage, error) {
 	if !json.Valid(s.process.types) {
 		return nil, errors.New("host: the server did not report its types: Make has not returned within a second")
 	}
-	m.engine.keep(s.process.constants)
 	return json.RawMessage(s.process.types), nil
 }
 
@@ -136,8 +135,6 @@ type engine interface {
 	// instantiate creates an instance whose host functions use p. It does not run any of
 	// the module's code.
 	instantiate(p *process) (instance, error)
-	// keep says that programs never change the first n bytes of their memory.
-	keep(n uint64)
 	close() error
 }
 

@@ -25,13 +25,12 @@ type process struct {
 	fx       []sim.Effect
 	deadline sim.Time
 
-	printed   uint64
-	hostWork  int64 // fuel charged in this step for data passed to the host
-	files     files
-	types     []byte
-	constants uint64 // see wire.FxTypes
-	state     []byte // see wire.FxState
-	names     map[string]string
+	printed  uint64
+	hostWork int64 // fuel charged in this step for data passed to the host
+	files    files
+	types    []byte
+	state    []byte // see wire.FxState
+	names    map[string]string
 
 	stopped      stopReason
 	runtimeError []byte // the message that Go's runtime prints when a program dies
@@ -110,7 +109,7 @@ func (p *process) emit(b []byte) {
 	}
 	switch f.Kind {
 	case wire.FxTypes:
-		p.types, p.constants = f.X, f.A
+		p.types = f.X
 		return
 	case wire.FxState:
 		p.state = f.X

@@ -34,7 +34,7 @@ const (
 	FxRespond                       // A request, B index, C term, Flag leader, X data
 	FxObserve                       // A term, Flag leader
 	FxNote                          // Name text, X details
-	FxTypes                         // X JSON, A size of the constants at the beginning of the memory
+	FxTypes                         // X JSON
 	FxState                         // X texts: names and values of the server's fields
 	FxBusy                          // X stack of a loop that runs without waiting
 )
