@@ -5,6 +5,7 @@ package host
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"sync"
@@ -111,11 +112,16 @@ func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	}
 }
 
+// close frees the machine code and all memories, even if the engine stays reachable.
 func (e *wazeroEngine) close() error {
+	if e.rt == nil {
+		return nil
+	}
 	err := e.rt.Close(context.Background())
 	if e.cache != nil {
 		e.cache.Close(context.Background())
 	}
+	e.rt, e.cache, e.code, e.initial, e.free, e.mem.free = nil, nil, nil, nil, nil, nil
 	return err
 }
 
@@ -138,6 +144,9 @@ func (e *wazeroEngine) instantiate(p *process) (instance, error) {
 	if in := e.reuseInstance(); in != nil {
 		in.ctx = ctx
 		return in, nil
+	}
+	if e.rt == nil {
+		return nil, errors.New("the module is closed")
 	}
 	var memory *pooledMemory
 	allocate := experimental.MemoryAllocatorFunc(func(_, most uint64) experimental.LinearMemory {

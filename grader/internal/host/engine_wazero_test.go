@@ -4,6 +4,7 @@ package host
 
 import (
 	"bytes"
+	"runtime"
 	"testing"
 
 	"github.com/tetratelabs/wazero"
@@ -107,4 +108,30 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	if got := run(&slow); got != want {
 		t.Errorf("the interpreter's run has the hash %v, the compiled code's %v", got, want)
 	}
+}
+
+func TestCloseFreesMemory(t *testing.T) {
+	heap := func() int64 {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.GC() // for what finalizers have released
+		runtime.ReadMemStats(&stats)
+		return int64(stats.HeapAlloc)
+	}
+	wasm := buildGuest(t, "raft")
+	before := heap()
+	m, err := Compile(t.Context(), wasm, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := sim.New(sim.Config{Servers: 5, New: m.Factory(t.Context()), Seed: 1})
+	w.BootAll()
+	w.RunUntil(sim.Second)
+	w.Close()
+	open := heap() - before
+	m.Close()
+	if closed := heap() - before; open < 4*memoryReserve || closed > memoryReserve/4 {
+		t.Errorf("the module holds %d MiB, and %d MiB after Close", open>>20, closed>>20)
+	}
+	runtime.KeepAlive(m)
 }
