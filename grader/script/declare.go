@@ -1,0 +1,327 @@
+package script
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.starlark.net/starlark"
+	"go.starlark.net/starlarkstruct"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// constants returns the names that are predefined in every file.
+func constants() starlark.StringDict {
+	d := starlark.StringDict{
+		"us": starlark.MakeInt64(int64(sim.Microsecond)),
+		"ms": starlark.MakeInt64(int64(sim.Millisecond)),
+		"s":  starlark.MakeInt64(int64(sim.Second)),
+
+		"reliable":          linkValue{sim.Reliable},
+		"unreliable":        linkValue{sim.Unreliable},
+		"long_reordering":   linkValue{sim.LongReordering},
+		"course_unreliable": linkValue{sim.CourseUnreliable},
+		"course_reordering": linkValue{sim.CourseReordering},
+		"link":              starlark.NewBuiltin("link", makeLink),
+		"struct":            starlark.NewBuiltin("struct", starlarkstruct.Make),
+		"text":              starlark.NewBuiltin("text", makeText),
+	}
+	return d
+}
+
+func (ld *loader) predeclared() starlark.StringDict {
+	d := constants()
+	if ld.scenario {
+		d["scenario"] = starlark.NewBuiltin("scenario", ld.scenarioCall)
+		d["world"] = d["scenario"] // the old name
+		return d
+	}
+	d["lab"] = starlark.NewBuiltin("lab", ld.labCall)
+	d["part"] = starlark.NewBuiltin("part", ld.partCall)
+	d["test"] = starlark.NewBuiltin("test", ld.testCall)
+	return d
+}
+
+// extend copies from the named lab what this one does not define itself.
+func (ld *loader) extend(name string) error {
+	l := ld.lab
+	if err := l.Service.validate(); err != nil {
+		return err
+	}
+	if len(l.Packages) > 0 && name == "" {
+		return nil
+	}
+
+	files, ok := ld.named(name)
+	if !ok {
+		return fmt.Errorf("extends: no lab is named %q", name)
+	}
+	declared, err := loadDeclaration(files, ld.named)
+	if err != nil {
+		return err
+	}
+
+	base := declared.lab
+	l.Extends = append(base.Extends, name)
+	l.Needs = append(l.Needs, append(base.Needs, name)...)
+	if len(l.Packages) == 0 {
+		l.Packages, l.Service, l.Adapters = base.Packages, base.Service, base.Adapters
+	}
+	return nil
+}
+
+func (ld *loader) labCall(
+	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
+) (starlark.Value, error) {
+	var title textValue
+	var parts, packages, drop starlark.Value
+	var points *starlark.Dict
+	extends, service := "", "" // the second is the old name
+	l := ld.lab
+	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
+		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
+		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
+		"drop?", &drop, "points?", &points, "service?", &service); err != nil {
+		return nil, err
+	}
+	extends = cmp.Or(extends, service)
+	var err error
+	if ld.drop, err = stringList("drop", drop); err != nil {
+		return nil, err
+	}
+	if ld.points, err = pointsByName(points); err != nil {
+		return nil, err
+	}
+	if l.Packages, err = stringList("packages", packages); err != nil {
+		return nil, err
+	}
+	if l.Service.Model != "" {
+		l.Service.Lab = l.Name
+	}
+	if err := ld.extend(extends); err != nil {
+		return nil, err
+	}
+	if ld.lab.Hints < -1 {
+		return nil, fmt.Errorf("hints is how many steps of hints a failure gives away, or -1 for all, found %d",
+			ld.lab.Hints)
+	}
+	if ld.lab.MaxLog < 0 {
+		return nil, fmt.Errorf("max_log is a number of bytes, found %d", ld.lab.MaxLog)
+	}
+	if len(ld.partFiles) > 0 {
+		return nil, errors.New("lab was called before")
+	}
+	if ld.partFiles, err = stringList("parts", parts); err != nil {
+		return nil, err
+	}
+	if len(ld.partFiles) == 0 || ld.lab.Name == "" {
+		return nil, errors.New("a lab needs a name and at least one part")
+	}
+	ld.lab.Title = title.or(ld.lab.Name)
+	return starlark.None, err
+}
+
+func (ld *loader) partCall(
+	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
+) (starlark.Value, error) {
+	p := &Part{}
+	var title textValue
+	var also, requires starlark.Value
+	var points starlark.Value = starlark.MakeInt(0)
+	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &p.Name, "title?", &title, "also?", &also,
+		"points?", &points, "requires?", &requires); err != nil {
+		return nil, err
+	}
+	if p.Name == "" || strings.ContainsAny(p.Name, "/ \t\n") {
+		return nil, fmt.Errorf("a part's name has no space and no slash, found %q", p.Name)
+	}
+	names, err := stringList("also", also)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range names {
+		// An alias can be restricted to editions, as in "4A 6.5840-2024".
+		words := strings.Fields(n)
+		if len(words) == 0 {
+			return nil, errors.New("also: expected a name, found none")
+		}
+		p.Aliases = append(p.Aliases, words[0])
+		if len(words) > 1 {
+			if p.Editions == nil {
+				p.Editions = map[string][]string{}
+			}
+			p.Editions[words[0]] = words[1:]
+		}
+	}
+	if p.Requires, err = stringList("requires", requires); err != nil {
+		return nil, err
+	}
+	if p.Points, err = pointsOf(points); err != nil {
+		return nil, err
+	}
+	p.Title = title.or(p.Name)
+	ld.part = p
+	ld.lab.Parts = append(ld.lab.Parts, p)
+	return starlark.None, nil
+}
+
+func (ld *loader) testCall(
+	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
+) (starlark.Value, error) {
+	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
+	t.Config.Preempt = -1
+	var title textValue
+	var points starlark.Value = starlark.MakeInt(0)
+	net := linkValue{t.Link}
+	within := int64(t.TimeLimit)
+	rsm := false // the old way to write component = "rsm"
+	var replaces *starlark.List
+	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "title?", &title, "name?", &t.Name,
+		"points?", &points, "servers?", &t.Servers, "seeds?", &t.Seeds, "net?", &net,
+		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
+		"group_size?", &t.Config.GroupSize,
+		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
+		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm); err != nil {
+		return nil, err
+	}
+	var err error
+	if replaces != nil {
+		if t.Replaces, err = stringList("replaces", replaces); err != nil {
+			return nil, err
+		}
+	}
+	if rsm {
+		t.Config.Component = "rsm"
+	}
+	if ld.part == nil || len(ld.lab.Parts) == 0 {
+		return nil, errors.New("test(...) stands before part(...)")
+	}
+	if t.Name == "" {
+		t.Name = t.fn.Name()
+	}
+	t.Part = ld.part
+	pos := th.CallFrame(1).Pos
+	t.Pos = fmt.Sprintf("%s:%d", pos.Filename(), pos.Line)
+	switch {
+	case strings.ContainsAny(t.Name, "/ \t\n") || t.Name == "lambda":
+		return nil, fmt.Errorf("a test's name has no space and no slash, found %q", t.Name)
+	case t.Seeds < 1 || t.Seeds > maxSeeds:
+		return nil, fmt.Errorf("test %s: expected 1 to %d seeds, found %d", t.Name, maxSeeds, t.Seeds)
+	case t.Config.Preempt < -1 || t.Config.Preempt > 4:
+		return nil, fmt.Errorf("test %s: preempt is 0 to 4, or -1 for 'as the seed says', found %d",
+			t.Name, t.Config.Preempt)
+	case t.Config.Component != "" && (!slices.Contains(ld.lab.Packages, t.Config.Component) || t.Clients > 0):
+		return nil, fmt.Errorf("test %s: component is one of the lab's packages, for a test without clients, "+
+			"found %q", t.Name, t.Config.Component)
+	case t.CourseTest != "" && ld.part.Editions != nil && !strings.HasPrefix(t.CourseTest, "Test"):
+		return nil, fmt.Errorf("test %s: like is a test of the course without its part, such as TestBasic, found %q",
+			t.Name, t.CourseTest)
+	case t.CourseTest != "" && ld.part.Editions == nil && !courseTest.MatchString(t.CourseTest):
+		return nil, fmt.Errorf("test %s: like is a test of the course without the lab's number, such as "+
+			"TestBackupB, found %q", t.Name, t.CourseTest)
+	case within < 1:
+		return nil, fmt.Errorf("test %s: within is a virtual time above 0", t.Name)
+	}
+	if err := t.validate(ld.lab.Service.Model); err != nil {
+		return nil, fmt.Errorf("test %s: %w", t.Name, err)
+	}
+	for _, o := range ld.part.Tests {
+		if o.Name == t.Name {
+			return nil, fmt.Errorf("part %s has two tests named %s", ld.part.Name, t.Name)
+		}
+	}
+	if t.Points, err = pointsOf(points); err != nil {
+		return nil, err
+	}
+	t.Link, t.TimeLimit = net.Link, sim.Time(within)
+	t.Doc = t.fn.Doc()
+	t.Title = title.or(strings.ReplaceAll(t.Name, "_", " "))
+	ld.part.Tests = append(ld.part.Tests, t)
+	return starlark.None, nil
+}
+
+// validate checks the properties that tests of labs and scenarios have in common. model is the
+// one of the lab's service.
+func (t *Test) validate(model string) error {
+	every, maxState := t.Config.SnapshotEvery, t.Config.MaxRaftState
+	switch {
+	case t.fn.NumParams() != 1 || t.fn.HasVarargs() || t.fn.HasKwargs():
+		return fmt.Errorf("expected a function of one argument, the cluster; %s takes %d",
+			t.fn.Name(), t.fn.NumParams())
+	case t.Servers < 1 || t.Servers > maxServers && t.Config.GroupSize == 0 || t.Servers > maxGrouped:
+		return fmt.Errorf("expected 1 to %d servers, found %d; with group_size, up to %d", maxServers, t.Servers, maxGrouped)
+	case t.Config.GroupSize < 0 || t.Config.GroupSize > 0 && t.Servers%t.Config.GroupSize != 0:
+		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers", t.Config.GroupSize, t.Servers)
+	case t.Clients < 0 || t.Clients > maxClients || t.Clients > 0 && model == "":
+		return fmt.Errorf("expected 0 to %d clients, and those only in a lab with a model, found %d",
+			maxClients, t.Clients)
+	case maxState < 0 || maxState > 0 && (every > 0 || model == ""):
+		return fmt.Errorf("max_state is a number of bytes for a service (it replaces snapshot_every), found %d",
+			maxState)
+	case every < 0:
+		return fmt.Errorf("snapshot_every is a number of commands, found %d", every)
+	}
+	return nil
+}
+
+var courseTest = regexp.MustCompile(`^Test\w+[A-D]$`)
+
+func pointsOf(v starlark.Value) (float64, error) {
+	f, ok := starlark.AsFloat(v)
+	if !ok || f < 0 || f > 1e6 {
+		return 0, fmt.Errorf("points: expected a number from 0 to 1000000, found %s", v)
+	}
+	return f, nil
+}
+
+// pointsByName converts the points of parts and tests.
+func pointsByName(d *starlark.Dict) (map[string]float64, error) {
+	points := map[string]float64{}
+	if d == nil {
+		return points, nil
+	}
+	for _, item := range d.Items() {
+		name, ok := starlark.AsString(item[0])
+		if !ok {
+			return nil, fmt.Errorf("points: expected the name of a part or test, found %s", item[0])
+		}
+		var err error
+		if points[name], err = pointsOf(item[1]); err != nil {
+			return nil, err
+		}
+	}
+	return points, nil
+}
+
+func stringList(what string, v starlark.Value) ([]string, error) {
+	if v == nil || v == starlark.None {
+		return nil, nil
+	}
+	it, ok := v.(starlark.Iterable)
+	if !ok {
+		return nil, fmt.Errorf("%s: expected a list of strings, found %s", what, v.Type())
+	}
+	var out []string
+	for x := range starlark.Elements(it) {
+		s, ok := starlark.AsString(x)
+		if !ok {
+			return nil, fmt.Errorf("%s: expected strings, found %s", what, x.Type())
+		}
+		out = append(out, s)
+	}
+	return out, nil
+}
+
+// propertyOf parses the name of a property.
+func propertyOf(name string) (check.Property, error) {
+	p := check.Property(name)
+	if !check.Known(p) {
+		return "", fmt.Errorf("no property is named %q: see docs/lab-authors/properties.md", name)
+	}
+	return p, nil
+}

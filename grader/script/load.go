@@ -1,0 +1,285 @@
+package script
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"sort"
+	"strings"
+
+	"go.starlark.net/starlark"
+	"go.starlark.net/syntax"
+)
+
+// dialect is the dialect of Starlark in which labs are written.
+var dialect = &syntax.FileOptions{Set: true, While: true, TopLevelControl: true}
+
+// maxSteps limits the Starlark steps of a thread, so that a test cannot loop forever.
+const maxSteps = 100_000_000
+
+// maxLoadSteps limits the Starlark steps for loading a file of a lab.
+const maxLoadSteps = 5_000_000
+
+// Limits for declarations in a lab.
+const (
+	maxServers = 9
+	maxGrouped = 21 // servers in groups
+	maxClients = 20
+	maxSeeds   = 10_000
+)
+
+// loadDeclaration loads only lab.star, not the tests.
+func loadDeclaration(fsys fs.FS, named func(string) (fs.FS, bool)) (*loader, error) {
+	l := &Lab{Hints: -1, sources: map[string][]string{}, Adapters: fsys}
+	ld := &loader{lab: l, fsys: fsys, named: named, loaded: map[string]*module{}, from: map[string]string{}}
+	if _, err := ld.load("lab.star"); err != nil {
+		return nil, err
+	}
+	if l.Name == "" {
+		return nil, &Error{"lab.star", `expected a call of lab(name = "...", parts = ["part.star", ...]), found none`}
+	}
+	return ld, nil
+}
+
+// Load loads and checks the lab in fsys. named returns the folders of the labs that it may extend;
+// for "" it returns the default one. Mistakes in the lab are returned as *Error.
+func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
+	ld, err := loadDeclaration(fsys, named)
+	if err != nil {
+		return nil, err
+	}
+	l := ld.lab
+	for _, f := range ld.partFiles {
+		before := len(l.Parts)
+		if _, err := ld.load(f); err != nil {
+			return nil, err
+		}
+		if len(l.Parts) != before+1 {
+			return nil, &Error{f, fmt.Sprintf("expected one call of part(...) in a part's file, found %d",
+				len(l.Parts)-before)}
+		}
+		p := l.Parts[before]
+		if len(p.Tests) == 0 {
+			return nil, &Error{f, "part " + p.Name + " has no test: call test(function, ...)"}
+		}
+		if err := p.distributePoints(); err != nil {
+			return nil, &Error{f, err.Error()}
+		}
+	}
+	if err := ld.choose(); err != nil {
+		return nil, &Error{"lab.star", err.Error()}
+	}
+	seen := map[string]string{}
+	for _, p := range l.Parts {
+		for _, n := range append([]string{p.Name}, p.Aliases...) {
+			if p.Editions[n] != nil {
+				continue // another part may have this name in another edition
+			}
+			if o := seen[strings.ToLower(n)]; o != "" {
+				return nil, &Error{"lab.star", fmt.Sprintf("parts %s and %s share the name %q", o, p.Name, n)}
+			}
+			seen[strings.ToLower(n)] = p.Name
+		}
+	}
+	files := make([]string, 0, len(l.sources))
+	for f := range l.sources {
+		files = append(files, f)
+	}
+	sort.Strings(files)
+	h := sha256.New()
+	for _, f := range files {
+		fmt.Fprintf(h, "%d %s\n%s\n", len(l.sources[f]), f, strings.Join(l.sources[f], "\n"))
+	}
+	l.Hash = hex.EncodeToString(h.Sum(nil))
+	return l, nil
+}
+
+// choose applies the arguments drop and points of lab.
+func (ld *loader) choose() error {
+	l := ld.lab
+	unused := map[string]bool{}
+	for _, name := range ld.drop {
+		unused[name] = true
+	}
+	for name := range ld.points {
+		unused[name] = true
+	}
+	dropped := func(name string) bool {
+		delete(unused, name)
+		return slices.Contains(ld.drop, name)
+	}
+	l.Parts = slices.DeleteFunc(l.Parts, func(p *Part) bool {
+		changed, sum := false, 0.0
+		p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool {
+			n, ok := ld.points[p.Name+"/"+t.Name]
+			if ok {
+				t.Points = n
+			}
+			for _, old := range t.Replaces {
+				dropped(old) // the name is known, but the test is gone already
+				t.Points += ld.points[old]
+				ok = ok || ld.points[old] > 0
+			}
+			out := dropped(p.Name + "/" + t.Name)
+			if !out {
+				sum += t.Points
+			}
+			changed = changed || ok || out
+			return out
+		})
+		if changed {
+			p.Points = sum
+		}
+		if n, ok := ld.points[p.Name]; ok && sum > 0 {
+			p.Points = n
+			for _, t := range p.Tests {
+				t.Points *= n / sum
+			}
+		}
+		return dropped(p.Name) || len(p.Tests) == 0
+	})
+	for name := range unused {
+		return fmt.Errorf("drop and points: the lab has no part or test %q. Write a test as part/test", name)
+	}
+	if len(l.Parts) == 0 {
+		return errors.New("drop: no test is left")
+	}
+	return nil
+}
+
+// distributePoints divides the part's remaining points among the tests without points of their
+// own.
+func (p *Part) distributePoints() error {
+	sum, without := 0.0, 0
+	for _, t := range p.Tests {
+		sum += t.Points
+		if t.Points == 0 {
+			without++
+		}
+	}
+	switch {
+	case p.Points == 0:
+		p.Points = sum
+	case without > 0:
+		if sum >= p.Points {
+			return fmt.Errorf("part %s has %g points, its tests name %g, and %d tests are left without",
+				p.Name, p.Points, sum, without)
+		}
+		for _, t := range p.Tests {
+			if t.Points == 0 {
+				t.Points = (p.Points - sum) / float64(without)
+			}
+		}
+	case sum != p.Points:
+		return fmt.Errorf("part %s has %g points, but its tests add up to %g", p.Name, p.Points, sum)
+	}
+	return nil
+}
+
+type module struct {
+	globals starlark.StringDict
+	err     error
+}
+
+type loader struct {
+	lab       *Lab
+	fsys      fs.FS
+	named     func(string) (fs.FS, bool) // see Load
+	loaded    map[string]*module
+	partFiles []string
+	from      map[string]string // files of other labs, such as raft/election.star -> raft
+	drop      []string          // parts and tests that are left out
+	points    map[string]float64
+	part      *Part
+	scenario  bool // loading a scenario file instead of a lab
+}
+
+func (ld *loader) load(file string) (starlark.StringDict, error) {
+	if ld.scenario {
+		return nil, &Error{file, "a scenario file stands alone: it cannot load another"}
+	}
+	if m, ok := ld.loaded[file]; ok {
+		if m == nil {
+			return nil, &Error{file, "loads itself in a circle"}
+		}
+		return m.globals, m.err
+	}
+	ld.loaded[file] = nil
+	g, err := ld.exec(file)
+	ld.loaded[file] = &module{g, err}
+	return g, err
+}
+
+func (ld *loader) exec(file string) (starlark.StringDict, error) {
+	if !fs.ValidPath(file) || path.Ext(file) != ".star" {
+		return nil, &Error{file, "expected the name of a .star file inside the lab's folder"}
+	}
+	src, err := fs.ReadFile(ld.fsys, file)
+	if lab, name, ok := strings.Cut(file, "/"); ok && errors.Is(err, fs.ErrNotExist) {
+		if files, known := ld.named(lab); known {
+			src, err = fs.ReadFile(files, name)
+			ld.from[file] = lab
+			ld.lab.Needs = append(ld.lab.Needs, lab)
+		}
+	}
+	if err != nil {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil, &Error{file, "no such file in the lab's folder"}
+		}
+		return nil, &Error{file, err.Error()}
+	}
+	return ld.run(file, src)
+}
+
+// run executes the source of a file.
+func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
+	ld.lab.sources[file] = strings.Split(strings.ReplaceAll(string(src), "\r\n", "\n"), "\n")
+	th := &starlark.Thread{
+		Name:  file,
+		Print: func(*starlark.Thread, string) {},
+		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
+			return ld.load(path.Join(ld.from[file], m))
+		},
+	}
+	th.SetMaxExecutionSteps(maxLoadSteps)
+	g, err := starlark.ExecFileOptions(dialect, th, file, src, ld.predeclared())
+	if err != nil {
+		return nil, labError(file, err)
+	}
+	g.Freeze()
+	return g, nil
+}
+
+// labError converts a Starlark error into an *Error with a position.
+func labError(file string, err error) error {
+	var own *Error
+	if errors.As(err, &own) {
+		return own
+	}
+	var ee *starlark.EvalError
+	if errors.As(err, &ee) {
+		pos := file
+		for i := len(ee.CallStack) - 1; i >= 0; i-- {
+			if p := ee.CallStack[i].Pos; p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
+				pos = fmt.Sprintf("%s:%d:%d", p.Filename(), p.Line, p.Col)
+				break
+			}
+		}
+		return &Error{pos, ee.Msg}
+	}
+	var se syntax.Error
+	if errors.As(err, &se) {
+		return &Error{fmt.Sprintf("%s:%d:%d", se.Pos.Filename(), se.Pos.Line, se.Pos.Col), se.Msg}
+	}
+	msg := err.Error()
+	if rest, ok := strings.CutPrefix(msg, file+":"); ok {
+		if i := strings.Index(rest, ": "); i > 0 {
+			return &Error{file + ":" + rest[:i], rest[i+2:]}
+		}
+	}
+	return &Error{file, msg}
+}
