@@ -54,7 +54,7 @@ type Checker struct {
 	causal  causality
 	votes   votes
 	first   *Violation
-	own     ownEntries
+	own     ownEntries // they turn off checkCommit
 	rule    *Violation // the first broken rule that has no consequences yet
 	onFirst func(*Violation)
 }
@@ -598,7 +598,7 @@ func (c *Checker) checkCommit(r *sim.Record, show string) {
 	if len(c.pendingStarts) > 0 { // their indexes are not known yet
 		settled = max(settled, c.lastPromised+uint64(len(c.pendingStarts)))
 	}
-	if r.Index <= settled || c.causal.gaveUp || c.own.found {
+	if r.Index <= settled || c.causal.gaveUp || c.own.possible() {
 		return
 	}
 	c.breakRule(&Violation{

@@ -10,7 +10,8 @@ import (
 // with one, and hide it from the service. Then a commit can rest on an entry that the checks don't know.
 type ownEntries struct {
 	servers []saves
-	found   bool
+	found   bool // a leader has saved something that no Start explains
+	saved   bool // some server has saved something
 }
 
 type saves struct {
@@ -18,6 +19,10 @@ type saves struct {
 	starts int  // calls of Start that are not saved yet
 	other  bool // in this step, the state has changed for another reason
 }
+
+// possible reports whether a leader may have added an entry. That doesn't show in servers that save
+// nothing yet.
+func (o *ownEntries) possible() bool { return o.found || !o.saved }
 
 // boot forgets what happened before a restart.
 func (o *ownEntries) boot(n int) { o.servers[n] = saves{state: o.servers[n].state} }
@@ -28,6 +33,9 @@ func (o *ownEntries) step(r *sim.Record, leads bool) {
 	s := &o.servers[r.Node]
 	o.found = o.found || s.other && leads
 	s.other = false
+	if !leads {
+		s.starts = 0 // it has refused them
+	}
 	if r.Name == "start" {
 		s.starts++
 	}
@@ -43,5 +51,5 @@ func (o *ownEntries) save(r *sim.Record, snapshot bool) {
 	default:
 		s.other = true
 	}
-	s.state = r.Data
+	s.state, o.saved = r.Data, true
 }
