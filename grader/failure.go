@@ -23,7 +23,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 		Kind: check.KindOf(v.Property), Property: string(v.Property), Section: h.Section, Seed: seed,
 		Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found, History: v.History,
 		Test: out.Line, Source: out.Source, Events: timeline.Log(v, messages), Hints: h.Hints,
-		Replay: fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", t.Part.Name, t.Name, seed) + p.raft().Flag(),
+		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
 	}
 	if p.kind == "core" {
 		f.Replay = "grade lab check" + strings.TrimPrefix(f.Replay, "grade")
@@ -52,6 +52,10 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 		f.Servers = t.Servers
 	}
 	return f
+}
+
+func replayCommand(part, test string, seed uint64) string {
+	return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", part, test, seed)
 }
 
 // explain adds an explanation to f. Its hints replace those of the property, and the

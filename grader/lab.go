@@ -22,7 +22,7 @@ type Lab struct {
 	hints Hints
 }
 
-// OpenLab opens a lab that comes with the grader: "raft", "kv", "lock" or "kvraft".
+// OpenLab opens a lab that comes with the grader. labs.Names lists them.
 func OpenLab(name string) (*Lab, error) {
 	files, ok := labs.Named(name)
 	if !ok {
@@ -90,7 +90,7 @@ func (l *Lab) GradingFiles() (map[string][]byte, error) {
 func (l *Lab) test(part, name string) (*script.Test, error) {
 	for _, p := range l.Parts {
 		for _, t := range p.Tests {
-			if p.Name == part && t.Name == name || slices.Contains(t.Replaces, part+"/"+name) {
+			if slices.Contains(t.Names(), part+"/"+name) || slices.Contains(t.Replaces, part+"/"+name) {
 				return t, nil
 			}
 		}

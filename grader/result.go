@@ -82,7 +82,7 @@ type PartResult struct {
 	// Course is the part's name in the year's lab that was recognised: "2A".
 	Course string `json:"course,omitempty"`
 	// SkippedTests is how many tests were skipped because they need what a later part
-	// of the course asks for: see script.Test.After.
+	// of the course asks for: see script.Test.RequiresPart.
 	SkippedTests int `json:"skippedTests,omitempty"`
 
 	Title  i18n.Text    `json:"title"`
@@ -131,6 +131,8 @@ type RunResult struct {
 	// BusyLoops are lines of loops that ran again and again without waiting. They fail only
 	// the tests that ask for it.
 	BusyLoops []string `json:"busyLoops,omitempty"`
+	// Undeclared says where the test relied on more than its part declares, which is a mistake in the lab.
+	Undeclared i18n.Text `json:"undeclared,omitzero"`
 }
 
 // Failure explains why a run failed.
@@ -196,6 +198,19 @@ func indentedJSON(v any) []byte {
 		panic(err) // results hold nothing that can't be encoded
 	}
 	return append(b, '\n')
+}
+
+// Undeclared returns a message for each test that has relied on more than its part declares.
+func (r *Result) Undeclared() []i18n.Text {
+	var list []i18n.Text
+	for _, p := range r.Parts {
+		for _, t := range p.Tests {
+			if i := slices.IndexFunc(t.Runs, func(run RunResult) bool { return !run.Undeclared.IsZero() }); i >= 0 {
+				list = append(list, t.Runs[i].Undeclared)
+			}
+		}
+	}
+	return list
 }
 
 // Only returns the result with those tests alone for which keep says so, and

@@ -43,7 +43,7 @@ func (s Spec) Check(lab *Lab) error {
 		}
 	}
 	for _, p := range lab.Parts {
-		if s.wantsPart(p) && slices.ContainsFunc(p.Tests, s.matches) {
+		if slices.ContainsFunc(p.Tests, s.selects) {
 			return nil
 		}
 	}
@@ -52,6 +52,23 @@ func (s Spec) Check(lab *Lab) error {
 
 func (s Spec) wantsPart(p *script.Part) bool {
 	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, p.HasName)
+}
+
+func (s Spec) selects(t *script.Test) bool {
+	return s.wantsPart(t.Part) && s.matches(t) || s.namesMoved(t)
+}
+
+// namesMoved reports whether Match asks for t by its name in the part that it has moved from. A pattern
+// for that whole part, such as "election/", doesn't.
+func (s Spec) namesMoved(t *script.Test) bool {
+	from := t.MovedFrom
+	if from == nil || s.Match == nil || !s.wantsPart(from) && !s.wantsPart(t.Part) {
+		return false
+	}
+	return slices.ContainsFunc(append([]string{from.Name}, from.Aliases...), func(part string) bool {
+		wholePart := s.Match.MatchString(part + "/X")
+		return !wholePart && s.Match.MatchString(part+"/"+t.Name)
+	})
 }
 
 func (s Spec) matches(t *script.Test) bool {
@@ -112,10 +129,10 @@ func (p *Program) plan(s Spec) (*plan, error) {
 	otherYear := false // some names are those of another year
 	var absent []string
 	for _, part := range p.lab.Parts {
-		if !s.wantsPart(part) || !slices.ContainsFunc(part.Tests, s.matches) {
+		if !slices.ContainsFunc(part.Tests, s.selects) {
 			continue
 		}
-		if !s.wantsPartOf(part, &p.edition) {
+		if !s.wantsPartOf(part, &p.edition) && !slices.ContainsFunc(part.Tests, s.namesMoved) {
 			otherYear = true
 			continue
 		}
@@ -131,7 +148,9 @@ func (p *Program) plan(s Spec) (*plan, error) {
 		tests := len(pl.tests)
 		for _, t := range part.Tests {
 			switch {
-			case !s.matches(t):
+			case s.namesMoved(t):
+				pl.add(t, len(pl.parts))
+			case !s.selects(t):
 			case !s.matchesOf(t, &p.edition):
 				otherYear = true
 			case p.edition.Number != "" && s.tooEarly(t, p.lab):
@@ -167,11 +186,11 @@ func (pl *plan) add(t *script.Test, part int) {
 // those before it miss.
 var firstTests = []string{
 	"agreement/concurrent", "partition/deaf_old_leader", "election/two_of_three", "agreement/counts", "compaction/basic",
-	"persistence/unreliable_agree", "compaction/newer_answers", "election/two_candidates", "persistence/two_crash",
+	"persistence/unreliable_agree", "compaction/newer_answers", "persistence/two_candidates", "persistence/two_crash",
 	"agreement/half", "persistence/copies", "election/votes_of_old_terms", "agreement/lossy_link",
 	"compaction/snapshot_term", "compaction/installed", "compaction/unread", "compaction/late_snapshots",
-	"partition/old_answers", "compaction/install_unreliable", "compaction/install", "election/torn_step",
-	"compaction/crash_points", "election/voter_stands", "election/old_logs",
+	"partition/old_answers", "compaction/install_unreliable", "compaction/install", "persistence/torn_step",
+	"compaction/crash_points", "persistence/voter_stands", "agreement/old_logs",
 }
 
 // order returns the indexes of the runs in the order in which they should start: one run of each

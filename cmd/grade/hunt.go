@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -200,7 +201,8 @@ func (c *cli) saveFailures(program *grader.Program, res *grader.Result, dir stri
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]
-			if t.Status != grader.Failed {
+			// A test that fails only because the course enforces advice has no run to save.
+			if !slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed }) {
 				continue
 			}
 			r, err := program.Reproducer(t)

@@ -52,12 +52,13 @@ func (c *cli) labCheckCommand(use string, run func(context.Context, *labCheckFla
 		Use:   use,
 		Short: c.tr("Run a lab's tests on the reference Raft", "用参考 Raft 运行实验的测试"),
 		Long: c.tr(`Run a lab's tests on the reference Raft. It passes every correct test, so a
-failure means that the test is wrong.
+failure means that the test is wrong. So is a test that relies on a log, a disk or
+snapshots, although its part doesn't list them in uses.
 
 DIR is the lab's folder. Without DIR, lab check runs the lab in the current folder
 or, if there is none, the built-in Raft lab.`,
 			`用参考 Raft 运行实验的测试。正确的测试它都能通过，所以一旦失败，就说明测试
-写错了。
+写错了。如果测试依赖日志、磁盘或快照，而它所属的部分没有在 uses 里列出，也算写错。
 
 DIR 是实验所在的文件夹。省略时使用当前文件夹里的实验；如果没有，就使用内置的 Raft
 实验。`),
@@ -97,8 +98,8 @@ func (c *cli) labCheck(ctx context.Context, f *labCheckFlags, args []string) err
 	}
 	err := c.gradeReference(ctx, f, args)
 	if err == exitWith(exitFailed) {
-		fmt.Fprint(c.humanOutput(), c.tr("\nThe reference Raft fails this lab. Fix the tests above before students use them.\n",
-			"\n参考 Raft 没有通过这个实验。请先改正上面的测试，再交给学生使用。\n"))
+		fmt.Fprint(c.humanOutput(), c.tr("\nA correct Raft would lose points in this lab. Fix the tests above before students use them.\n",
+			"\n正确的 Raft 在这个实验里也会丢分。请先改正上面的测试，再交给学生使用。\n"))
 	}
 	return err
 }
@@ -129,8 +130,7 @@ func (c *cli) labInit(dir, from string) error {
 
 	var parts, points strings.Builder
 	for _, p := range base.Parts {
-		file, _, _ := strings.Cut(p.Tests[0].Pos, ":")
-		fmt.Fprintf(&parts, "        %q,\n", from+"/"+file)
+		fmt.Fprintf(&parts, "        %q,\n", from+"/"+p.File)
 		fmt.Fprintf(&points, "        %q: %g,\n", p.Name, math.Round(p.Points*100)/100)
 	}
 	limit := ""

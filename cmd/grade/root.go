@@ -151,6 +151,7 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 		return err
 	}
 	f.show.Replay = g.replay
+	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
 	run := c.start(f.show)
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)
@@ -187,6 +188,9 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 	}
 	if err := c.keepFailures(ctx, program, res, f); err != nil {
 		return err
+	}
+	if g.reference && len(res.Undeclared()) > 0 {
+		return exitWith(exitFailed)
 	}
 	return verdict(res)
 }

@@ -272,7 +272,7 @@ func keysBeside(key []string) string {
 	tables := map[string]string{
 		"": "title, assignment, lab, parts, edition, raft, modules, due, [seeds], [points], [limits], [late], [feedback], [tests], [students.NAME]", "seeds": "first, first_env, count",
 		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days", "feedback": "lang, hints, hidden, hide_seeds",
-		"tests": "drop, full_marks", "students": "due, points, reason",
+		"tests": "drop, full_marks, enforce_advice", "students": "due, points, reason",
 	}
 	if len(key) > 1 {
 		if s := tables[key[0]]; s != "" {
@@ -406,7 +406,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 				return true
 			}
 			for _, t := range p.Tests {
-				if n == p.Name+"/"+t.Name {
+				if slices.Contains(t.Names(), n) {
 					return true
 				}
 			}
@@ -422,6 +422,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 		fitPatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
 		fitPatterns(name, "tests.drop", c.Tests.Drop, lab),
 		fitPatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
+		fitPatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
 	); err != nil {
 		return err
 	}

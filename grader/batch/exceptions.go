@@ -18,6 +18,8 @@ import (
 type TestRules struct {
 	Drop      []string `toml:"drop"`       // don't count them and don't show them
 	FullMarks []string `toml:"full_marks"` // give all points to everyone whose submission was graded
+	// EnforceAdvice lets tests fail that would pass with advice.
+	EnforceAdvice []string `toml:"enforce_advice"`
 }
 
 // StudentRules are the exceptions for one student.
@@ -54,12 +56,18 @@ func (c *Course) readExceptions() error {
 	return nil
 }
 
-// named reports whether one of the patterns names a test or its part.
-func named(patterns []string, part, test string) bool {
-	return slices.ContainsFunc(patterns, func(p string) bool {
-		a, _ := path.Match(p, part)
-		b, _ := path.Match(p, part+"/"+test)
-		return a || b
+// named reports whether one of the patterns names a test or its part. A test that has moved keeps its
+// earlier name, but doesn't belong to the earlier part.
+func named(patterns []string, t *script.Test) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		names := t.Names()
+		if strings.HasSuffix(pattern, "/*") {
+			names = names[:1]
+		}
+		return slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
+			ok, _ := path.Match(pattern, name)
+			return ok
+		})
 	})
 }
 
@@ -69,7 +77,7 @@ func fitPatterns(file, key string, patterns []string, lab *grader.Lab) error {
 	for _, pattern := range patterns {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
 			return slices.ContainsFunc(p.Tests,
-				func(t *script.Test) bool { return named([]string{pattern}, p.Name, t.Name) })
+				func(t *script.Test) bool { return named([]string{pattern}, t) })
 		}) {
 			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
@@ -109,6 +117,11 @@ func (b *GradeBook) noteExceptions(c *Course) {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"Tests with full marks for everyone: %s",
 			"所有人都得满分的测试：%s", strings.Join(c.Tests.FullMarks, ", ")))
+	}
+	if len(c.Tests.EnforceAdvice) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Tests in which advice costs points: %s",
+			"建议也计分的测试：%s", strings.Join(c.Tests.EnforceAdvice, ", ")))
 	}
 	var nobody []string
 	for id := range c.Students {

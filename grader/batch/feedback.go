@@ -182,6 +182,8 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 			}
 			if tg.FullMarks {
 				t.Status, t.Failure = grader.Passed, nil
+			} else {
+				t = *tg.result
 			}
 			if secret && tg.Hidden {
 				hidden++

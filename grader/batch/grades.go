@@ -71,20 +71,23 @@ func (c *Course) gradeOf(lab *grader.Lab, e Entry, r *Record) *Grade {
 		if len(r.Spec.Parts) > 0 && !slices.Contains(r.Spec.Parts, p.Name) {
 			continue
 		}
-		points := c.pointsOf(p)
+		points := c.pointsOf(lab, p)
 		for i, t := range p.Tests {
-			if named(c.Tests.Drop, p.Name, t.Name) {
+			if named(c.Tests.Drop, t) {
 				continue
 			}
-			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i], Hidden: c.hides(p.Name, t.Name)}
+			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i], Hidden: named(c.Feedback.Hidden, t)}
 			if res := results[p.Name+"/"+t.Name]; res != nil {
+				if named(c.Tests.EnforceAdvice, t) {
+					res = lab.EnforceAdvice(res)
+				}
 				tg.Status, tg.result = res.Status, res
 				if res.Max > 0 {
 					tg.Points = points[i] * res.Points / res.Max
 				} else if res.Status == grader.Passed {
 					tg.Points = points[i]
 				}
-				if named(c.Tests.FullMarks, p.Name, t.Name) && res.Status != grader.Passed {
+				if named(c.Tests.FullMarks, t) && res.Status != grader.Passed {
 					tg.Points, tg.Status, tg.FullMarks, tg.result = points[i], grader.Passed, true, nil
 				}
 			}
@@ -111,33 +114,51 @@ func (c *Course) gradeOf(lab *grader.Lab, e Entry, r *Record) *Grade {
 // round removes the errors of adding fractions. Points have four decimals.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 
-// pointsOf returns the points of a part's tests, from the course or the lab. The tests of a
-// part share its points in proportion to their points in the lab.
-func (c *Course) pointsOf(p *script.Part) []float64 {
-	points := make([]float64, len(p.Tests))
-	sum := 0.0
-	for i, t := range p.Tests {
-		points[i] = t.Points
-		if n, ok := c.Points[p.Name+"/"+t.Name]; ok {
-			points[i] = n
-		}
-		if named(c.Tests.Drop, p.Name, t.Name) {
-			points[i] = 0
-		}
-		sum += points[i]
-	}
-	for _, name := range append([]string{p.Name}, p.Aliases...) {
-		if n, ok := c.Points[name]; ok && sum > 0 {
-			for i := range points {
-				points[i] *= n / sum
+// pointsOf returns the points of a part's tests, from the course or the lab. If the course sets the
+// points of a part, its tests share them in proportion to their own. Under a name that stands for
+// several parts, such as "3C", the tests of all graded ones share them.
+func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
+	key, sum := c.pointsKey(p), 0.0
+	for _, other := range lab.Parts {
+		graded := len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, other.HasName)
+		if other == p || graded && c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key]) {
+			for _, t := range other.Tests {
+				sum += c.weight(t)
 			}
-			break
+		}
+	}
+	points := make([]float64, len(p.Tests))
+	for i, t := range p.Tests {
+		points[i] = c.weight(t)
+		if key != "" && sum > 0 {
+			points[i] *= c.Points[key] / sum
 		}
 	}
 	return points
 }
 
-func (c *Course) hides(part, test string) bool { return named(c.Feedback.Hidden, part, test) }
+// pointsKey returns the name under which the course sets a part's points, or "".
+func (c *Course) pointsKey(p *script.Part) string {
+	for _, name := range append([]string{p.Name}, p.Aliases...) {
+		if _, ok := c.Points[name]; ok {
+			return name
+		}
+	}
+	return ""
+}
+
+// weight returns a test's points before they are scaled to those of its part.
+func (c *Course) weight(t *script.Test) float64 {
+	if named(c.Tests.Drop, t) {
+		return 0
+	}
+	for _, name := range t.Names() {
+		if n, ok := c.Points[name]; ok {
+			return n
+		}
+	}
+	return t.Points
+}
 
 // lateDays returns how many days have begun after a deadline and the grace period.
 func (c *Course) lateDays(due, submitted time.Time) int {

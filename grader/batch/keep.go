@@ -211,9 +211,40 @@ func (b *batch) tellKept() {
 			"New submissions are graded with the same tests and settings as theirs.",
 			"新的提交使用与他们相同的测试和设置评分。"))
 	}
+	if moved := b.movedTests(); len(moved) > 0 {
+		b.o.Tell(i18n.Sprintf(
+			"Their results count tests in a part that doesn't ask for the necessary code yet, so correct work may "+
+				"have lost points: %s. A regrade would correct that.",
+			"在他们的结果里，有些测试需要后面部分的代码，却计入了前面的部分，所以正确的作业也可能被扣分：%s。重新评分可以纠正这一点。",
+			few(moved)))
+	}
 	b.o.Tell(i18n.New(
 		"To see which grades would change if you grade everyone again, add --regrade.",
 		"想知道重新为所有人评分会改变哪些成绩，请加上 --regrade。"))
+}
+
+// movedTests returns the tests of the kept results that count in a later part today.
+func (b *batch) movedTests() []string {
+	var kept *grader.Result
+	for _, e := range b.old.Entries {
+		if r := b.o.Store.Record(e.Key); r != nil && r.Result != nil {
+			kept = r.Result
+			break
+		}
+	}
+	var moved []string
+	for _, p := range b.o.Lab.Parts {
+		for _, t := range p.Tests {
+			if t.MovedFrom == nil || kept == nil {
+				continue
+			}
+			counted := kept.Only(func(x *grader.TestResult) bool { return x.Part == t.MovedFrom.Name && x.Name == t.Name })
+			if counted.Max > 0 {
+				moved = append(moved, t.MovedFrom.Name+"/"+t.Name)
+			}
+		}
+	}
+	return moved
 }
 
 // settings returns the part of a Spec that the instructor chooses: all but the versions of the

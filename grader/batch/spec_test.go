@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftlab/raftlab/grader/script"
 )
 
 // Each key of the course file that changes what is run changes the key of the
@@ -120,7 +122,7 @@ func TestWhatStudentsMaySee(t *testing.T) {
 	for name, want := range map[[2]string]bool{
 		{"persistence", "x"}: true, {"election", "two_candidates"}: true, {"election", "initial"}: false, {"agreement", "two_x"}: false,
 	} {
-		if c.hides(name[0], name[1]) != want {
+		if named(c.Feedback.Hidden, &script.Test{Part: &script.Part{Name: name[0]}, Name: name[1]}) != want {
 			t.Errorf("%v is hidden: %v", name, !want)
 		}
 	}

@@ -52,13 +52,17 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	groups := GroupFailures(failing, func(t *grader.TestResult) (string, check.Kind, string) {
 		return t.Part, t.Failure.Kind, Reason(t.Failure)
 	})
-	// Before a part of Raft is written, nothing else matters.
-	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished }
+	// In the first part that fails, missing code matters more than anything else.
+	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
 	if i := slices.IndexFunc(groups, unfinished); i > 0 {
 		groups = slices.Insert(slices.Delete(slices.Clone(groups), i, i+1), 0, groups[i])
 	}
-	for _, g := range groups { // the shortest history is the easiest to understand
-		slices.SortStableFunc(g, func(a, b *grader.TestResult) int {
+	for _, g := range groups { // in the earliest part, the shortest history is the easiest to understand
+		n := 1
+		for n < len(g) && g[n].Part == g[0].Part {
+			n++
+		}
+		slices.SortStableFunc(g[:n], func(a, b *grader.TestResult) int {
 			return cmp.Compare(len(a.Failure.History), len(b.Failure.History))
 		})
 	}

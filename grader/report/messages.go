@@ -50,6 +50,9 @@ type messages struct {
 	early                         string // tests left out, part
 	undecided                     string // runs, the first of them with its keys
 	busy                          string // lines
+	adviceHead                    string
+	adviceLine                    string // what was measured, value, unit, limit
+	partsDone                     string // parts that are done, next part
 	moduleIs, traceIs             string
 
 	// Budgets.
@@ -127,6 +130,9 @@ var english = messages{
 	onCore:      "Graded on the reference Raft, not on the submitted one",
 	leftOut:     "Skipped %s: %s",
 	absent:      "not part of this year's lab",
+	adviceHead:  "Advice (costs no points)",
+	adviceLine:  "%s: %s %s. Aim for at most %s.",
+	partsDone:   "Done: %s. Next: %s.",
 	busy: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
 	undecided: "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
@@ -211,6 +217,9 @@ var chinese = messages{
 	onCore:      "使用参考 Raft 评分，而不是提交的 Raft",
 	leftOut:     "跳过 %s：%s",
 	absent:      "不属于这一年的实验",
+	adviceHead:  "建议（不扣分）",
+	adviceLine:  "%s：%s %s。建议不超过 %s。",
+	partsDone:   "已完成：%s。下一部分：%s。",
 	busy:        "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
 	undecided:   "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
 	early:       "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",

@@ -34,16 +34,68 @@ func (r *Report) Result(res *grader.Result) {
 		}
 	case len(groups) > 0:
 		r.firstGroup(groups[0])
-		r.otherGroups(groups[1:])
+		if !groups[0][0].Failure.Unfinished { // otherwise, the other tests fail because code is missing
+			r.otherGroups(groups[1:])
+		}
 	}
 	if r.o.Budgets || r.o.Verbose {
 		r.budgets(res)
 	}
+	r.advice(res)
 	r.points(res)
+	for _, mistake := range res.Undeclared() {
+		r.printf("\n")
+		r.text("  ", r.in(mistake), r.p.engine)
+	}
 	r.early(res)
 	r.undecided(res)
 	r.busyLoops(res)
 	r.verdict(res, groups)
+}
+
+// advice lists the waste that passing tests have measured.
+func (r *Report) advice(res *grader.Result) {
+	first := true
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			for _, line := range Advice(&t, r.o.Lang) {
+				if first {
+					r.section(r.m.adviceHead, "")
+					first = false
+				}
+				r.text("    ", t.Part+"/"+t.Name+": "+line, r.p.plain)
+			}
+		}
+	}
+}
+
+// Advice returns a sentence for each limit that a test has exceeded although it has passed.
+func Advice(t *grader.TestResult, lang string) []string {
+	if t.Status != grader.Passed {
+		return nil
+	}
+	var lines []string
+	for _, m := range t.Advice() {
+		line := fmt.Sprintf(messagesIn(lang).adviceLine, m.Name.In(lang), number(m.Used), m.Unit.In(lang), number(m.Limit))
+		lines = append(lines, clean(line))
+	}
+	return lines
+}
+
+// partsDone names the first part that fails, and the parts before it.
+func (r *Report) partsDone(res *grader.Result) {
+	var done []string
+	for _, p := range res.Parts {
+		switch p.Status {
+		case grader.Passed:
+			done = append(done, p.Name)
+		case grader.Failed:
+			if len(done) > 0 {
+				r.text("  ", fmt.Sprintf(r.m.partsDone, strings.Join(done, r.m.comma), p.Name), r.p.bold)
+			}
+			return
+		}
+	}
 }
 
 // points writes the table of the parts.
@@ -213,6 +265,9 @@ func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
 	}
 	if len(failed) == 0 || all == 1 {
 		return
+	}
+	if r.o.WholeParts {
+		r.partsDone(res)
 	}
 	r.text("  ", fmt.Sprintf(r.m.counts, len(failed), all, r.kinds(failed)), r.p.plain)
 	if !r.o.Verbose {

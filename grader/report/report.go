@@ -23,6 +23,8 @@ type Options struct {
 	Budgets bool // a table of what was used and allowed
 	State   bool // show all variables of the servers, not only the most telling
 	Hints   int  // how many hints to show
+	// WholeParts says that the result has all tests of its parts, so a part that passes is done.
+	WholeParts bool
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool

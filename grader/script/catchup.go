@@ -29,6 +29,7 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	if err := a.unpack("within?", &within); err != nil {
 		return nil, err
 	}
+	r.allow(forCatchUp, within)
 	if r.lazyRepair {
 		within = duration(soonEnough)
 	}

@@ -53,6 +53,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	if within == 0 {
 		within = duration(clientTimeout)
 	}
+	r.allow(forOperation, within)
 	if _, err := r.wait(o.Call+sim.Time(within), func() bool { return answer }); err != nil {
 		return err
 	}

@@ -127,14 +127,14 @@ func (ld *loader) labCall(
 }
 
 func (ld *loader) partCall(
-	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
+	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
-	p := &Part{}
+	p := &Part{File: th.Name}
 	var title textValue
-	var also, requires starlark.Value
+	var also, requires, uses starlark.Value
 	var points starlark.Value = starlark.MakeInt(0)
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &p.Name, "title?", &title, "also?", &also,
-		"points?", &points, "requires?", &requires); err != nil {
+		"points?", &points, "requires?", &requires, "uses?", &uses); err != nil {
 		return nil, err
 	}
 	if p.Name == "" || strings.ContainsAny(p.Name, "/ \t\n") {
@@ -161,6 +161,9 @@ func (ld *loader) partCall(
 	if p.Requires, err = stringList("requires", requires); err != nil {
 		return nil, err
 	}
+	if p.uses, err = featureList(uses); err != nil {
+		return nil, err
+	}
 	if p.Points, err = pointsOf(points); err != nil {
 		return nil, err
 	}
@@ -181,12 +184,14 @@ func (ld *loader) testCall(
 	within := int64(t.TimeLimit)
 	rsm := false // the old way to write component = "rsm"
 	var replaces *starlark.List
+	countsIn := ""
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "title?", &title, "name?", &t.Name,
 		"points?", &points, "servers?", &t.Servers, "seeds?", &t.Seeds, "net?", &net,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
 		"group_size?", &t.Config.GroupSize,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
-		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm); err != nil {
+		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm,
+		"counts_in?", &countsIn); err != nil {
 		return nil, err
 	}
 	var err error
@@ -230,19 +235,17 @@ func (ld *loader) testCall(
 	if err := t.validate(ld.lab.Service.Model); err != nil {
 		return nil, fmt.Errorf("test %s: %w", t.Name, err)
 	}
-	for _, o := range ld.part.Tests {
-		if o.Name == t.Name {
-			return nil, fmt.Errorf("part %s has two tests named %s", ld.part.Name, t.Name)
-		}
-	}
 	if t.Points, err = pointsOf(points); err != nil {
 		return nil, err
 	}
 	t.Link, t.TimeLimit = net.Link, sim.Time(within)
 	t.Doc = t.fn.Doc()
 	t.Title = title.or(strings.ReplaceAll(t.Name, "_", " "))
-	ld.part.Tests = append(ld.part.Tests, t)
-	return starlark.None, nil
+	if countsIn != "" {
+		ld.moves = append(ld.moves, move{t, countsIn})
+		return starlark.None, nil
+	}
+	return starlark.None, ld.part.add(t)
 }
 
 // validate checks the properties that tests of labs and scenarios have in common. model is the

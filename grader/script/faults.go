@@ -91,7 +91,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 		if r.cluster.Up(n) {
 			r.cluster.Request(n, "resume", 0, nil, nil)
 		} else {
-			r.cluster.Boot(n)
+			r.boot(n)
 		}
 	}
 	return starlark.None, nil
@@ -117,7 +117,7 @@ func (r *runner) mRestart(a call) (starlark.Value, error) {
 	n, err := r.oneServer(a)
 	if err == nil {
 		r.cluster.Crash(n)
-		r.cluster.Boot(n)
+		r.boot(n)
 	}
 	return starlark.None, err
 }
@@ -154,6 +154,9 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	if !ok || when != "after" && when != "before" || skip < 0 {
 		return nil, fmt.Errorf("crash_on: expected \"save\", \"send\", \"reply\" or \"apply\", "+
 			"and \"before\" or \"after\", found %q and %q", what, when)
+	}
+	if again {
+		r.reliesOn(featureDisk)
 	}
 	p.Before, p.Skip, p.InStep, p.Again = when == "before", skip, inStep, again
 	r.cluster.SetCrashPoint(n, &p)
@@ -329,6 +332,7 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
+	r.reliesOn(featureSnapshots)
 	index := int64(r.checker.Applied(n)) - int64(back)
 	if back >= 0 && index > 0 && (late || index > int64(r.checker.SnapshotIndex(n))) {
 		r.cluster.Request(n, "snapshot", uint64(index), r.checker.Digest(uint64(index)).Append(nil), nil)

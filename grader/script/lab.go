@@ -61,7 +61,7 @@ func (s Service) validate() error {
 // Part is a group of tests that belong together.
 type Part struct {
 	Name    string
-	Aliases []string // other names, such as "3A"
+	Aliases []string // other names, such as "3A"; several parts may share one
 	// Editions restricts aliases to some editions of the course, by the names in
 	// submission.Editions. For example, "4A" is a different part in 2024 than in 2025.
 	Editions map[string][]string
@@ -71,6 +71,10 @@ type Part struct {
 	// lab does not have them.
 	Requires []string
 	Tests    []*Test
+	// File declares the part, such as "election.star".
+	File string
+
+	uses []feature // what its tests may rely on
 }
 
 // Test is a test of a lab.
@@ -92,8 +96,12 @@ type Test struct {
 	// the lab's number, such as "TestBackupB". In a part with Editions it has neither, as in
 	// "TestBasic", and there can be several names with spaces between them.
 	CourseTest string
+	// MovedFrom is the part in whose file the test stands, if it counts in another one. The test also
+	// goes by its name in that part.
+	MovedFrom *Part
 	// RequiresPart is a later part of the lab whose code this test needs. If a student of the
-	// course runs this test's part by the course's name, the test is skipped.
+	// course runs this test's part by the course's name, the test is skipped. Only labs of earlier
+	// releases set it.
 	RequiresPart string
 	// Replaces lists tests of earlier releases whose names now stand for this one, such as
 	// "election/late_votes".
@@ -104,6 +112,15 @@ type Test struct {
 	Scenario *Scenario
 
 	fn *starlark.Function
+}
+
+// Names returns the test's name as part/test, and then its name in MovedFrom, if it has one.
+func (t *Test) Names() []string {
+	names := []string{t.Part.Name + "/" + t.Name}
+	if t.MovedFrom != nil {
+		names = append(names, t.MovedFrom.Name+"/"+t.Name)
+	}
+	return names
 }
 
 // HasName reports whether name is the part's name or an alias. Case does not matter.

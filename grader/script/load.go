@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -62,28 +63,17 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 			return nil, &Error{f, fmt.Sprintf("expected one call of part(...) in a part's file, found %d",
 				len(l.Parts)-before)}
 		}
-		p := l.Parts[before]
-		if len(p.Tests) == 0 {
-			return nil, &Error{f, "part " + p.Name + " has no test: call test(function, ...)"}
-		}
-		if err := p.distributePoints(); err != nil {
-			return nil, &Error{f, err.Error()}
-		}
 	}
-	if err := ld.choose(); err != nil {
-		return nil, &Error{"lab.star", err.Error()}
+	if err := ld.moveTests(); err != nil {
+		return nil, err
 	}
-	seen := map[string]string{}
 	for _, p := range l.Parts {
-		for _, n := range append([]string{p.Name}, p.Aliases...) {
-			if p.Editions[n] != nil {
-				continue // another part may have this name in another edition
-			}
-			if o := seen[strings.ToLower(n)]; o != "" {
-				return nil, &Error{"lab.star", fmt.Sprintf("parts %s and %s share the name %q", o, p.Name, n)}
-			}
-			seen[strings.ToLower(n)] = p.Name
+		if err := p.distributePoints(); err != nil {
+			return nil, &Error{p.File, err.Error()}
 		}
+	}
+	if err := cmp.Or(ld.choose(), l.checkPartNames()); err != nil {
+		return nil, &Error{"lab.star", err.Error()}
 	}
 	files := make([]string, 0, len(l.sources))
 	for f := range l.sources {
@@ -98,6 +88,52 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	return l, nil
 }
 
+// checkPartNames checks that each part's own name selects only that part.
+func (l *Lab) checkPartNames() error {
+	for _, p := range l.Parts {
+		for _, other := range l.Parts {
+			if other != p && other.HasName(p.Name) && other.Editions[p.Name] == nil {
+				return fmt.Errorf("parts %s and %s share the name %q", p.Name, other.Name, p.Name)
+			}
+		}
+	}
+	return nil
+}
+
+// A move takes a test to the part that its argument counts_in names.
+type move struct {
+	test *Test
+	to   string
+}
+
+// moveTests adds tests to the parts in which they count. A lab that takes only some files from
+// another one may lack such a part, and then it lacks the test too.
+func (ld *loader) moveTests() error {
+	for _, m := range ld.moves {
+		t := m.test
+		i := slices.IndexFunc(ld.lab.Parts, func(p *Part) bool { return p.Name == m.to })
+		if i < 0 {
+			if file, _, _ := strings.Cut(t.Pos, ":"); ld.from[file] == "" {
+				return &Error{t.Pos, fmt.Sprintf("counts_in: the lab has no part %q. Add the part, or remove the test", m.to)}
+			}
+			continue
+		}
+		t.MovedFrom = t.Part
+		if err := ld.lab.Parts[i].add(t); err != nil {
+			return &Error{t.Pos, err.Error()}
+		}
+	}
+	return nil
+}
+
+func (p *Part) add(t *Test) error {
+	if slices.ContainsFunc(p.Tests, func(o *Test) bool { return o.Name == t.Name }) {
+		return fmt.Errorf("part %s has two tests named %s", p.Name, t.Name)
+	}
+	t.Part, p.Tests = p, append(p.Tests, t)
+	return nil
+}
+
 // choose applies the arguments drop and points of lab.
 func (ld *loader) choose() error {
 	l := ld.lab
@@ -108,6 +144,11 @@ func (ld *loader) choose() error {
 	for name := range ld.points {
 		unused[name] = true
 	}
+	for _, m := range ld.moves { // the names are known, even if the lab lacks the test
+		for _, name := range m.test.Names() {
+			delete(unused, name)
+		}
+	}
 	dropped := func(name string) bool {
 		delete(unused, name)
 		return slices.Contains(ld.drop, name)
@@ -115,16 +156,18 @@ func (ld *loader) choose() error {
 	l.Parts = slices.DeleteFunc(l.Parts, func(p *Part) bool {
 		changed, sum := false, 0.0
 		p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool {
-			n, ok := ld.points[p.Name+"/"+t.Name]
-			if ok {
-				t.Points = n
+			ok := false
+			for _, name := range slices.Backward(t.Names()) {
+				if n, set := ld.points[name]; set {
+					t.Points, ok = n, true
+				}
 			}
 			for _, old := range t.Replaces {
 				dropped(old) // the name is known, but the test is gone already
 				t.Points += ld.points[old]
 				ok = ok || ld.points[old] > 0
 			}
-			out := dropped(p.Name + "/" + t.Name)
+			out := slices.ContainsFunc(t.Names(), dropped)
 			if !out {
 				sum += t.Points
 			}
@@ -162,6 +205,8 @@ func (p *Part) distributePoints() error {
 		}
 	}
 	switch {
+	case len(p.Tests) == 0:
+		return fmt.Errorf("part %s has no test: call test(function, ...)", p.Name)
 	case p.Points == 0:
 		p.Points = sum
 	case without > 0:
@@ -194,6 +239,7 @@ type loader struct {
 	from      map[string]string // files of other labs, such as raft/election.star -> raft
 	drop      []string          // parts and tests that are left out
 	points    map[string]float64
+	moves     []move
 	part      *Part
 	scenario  bool // loading a scenario file instead of a lab
 }

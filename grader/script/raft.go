@@ -54,6 +54,8 @@ func (r *runner) start(n int, cmd []byte) (*started, error) {
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
 	}
+	r.reliesOn(featureLog)
+	r.allow(forStart, duration(startTimeout))
 	var got *started
 	begin, life := r.cluster.Now(), r.cluster.Incarnation(n)
 	if r.cluster.Request(n, "start", 0, cmd, func(e *sim.Effect) { got = &started{e.Index, e.Term, e.Flag} }) == 0 {
@@ -95,6 +97,7 @@ func (r *runner) mStart(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	if !wait {
+		r.reliesOn(featureLog)
 		if r.recorder != nil {
 			r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
 		}
@@ -163,6 +166,7 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), commitLine(r.decode(cmd), want, sim.Time(within), retry))
 	}
+	r.allow(forCommit, within)
 	return r.commit(&commitCall{cmd: cmd, servers: want, within: sim.Time(within), retry: retry})
 }
 
@@ -304,6 +308,7 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.allow(forCatchUp, within)
 	have := func() []int { return r.appliedBy(uint64(index)) }
 	need := len(r.reachable())
 	var ok bool
@@ -462,6 +467,7 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.allow(forLeader, within)
 	set := func() []int {
 		if ns != nil {
 			return ns
@@ -594,6 +600,7 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 	if len(ns) == 0 {
 		return nil, fmt.Errorf("same_term: no server is reachable")
 	}
+	r.allow(forTerm, within)
 	same := func() bool {
 		for _, n := range ns {
 			if r.cluster.Status(n).Term != r.cluster.Status(ns[0]).Term || r.cluster.Status(n).Term == 0 {

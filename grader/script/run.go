@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -33,6 +34,9 @@ type RunConfig struct {
 	LeaderTerm func(method string, body []byte) (uint64, bool)
 	// Strict ends the run as soon as a server breaks a rule, even without consequences.
 	Strict bool
+	// Reference says that the servers are known to be correct. Then a test that doesn't end is a
+	// mistake in the lab. Otherwise, it fails.
+	Reference bool
 }
 
 // CallRecorder records a test's calls of the cluster's methods, as Starlark code for a scenario
@@ -59,6 +63,9 @@ type Measurement struct {
 	Used  float64   `json:"used"`
 	Limit float64   `json:"limit"`
 	Unit  i18n.Text `json:"unit"` // "RPCs", "bytes", "s"
+	// Advice is set if the test passes even above the limit. It is the property that breaks in a
+	// course that lets advice count.
+	Advice check.Property `json:"advice,omitempty"`
 }
 
 // Outcome is the result of a run. The run passed if Violation and Err are nil.
@@ -80,6 +87,11 @@ type Outcome struct {
 	Bytes   uint64
 	Applied uint64
 	Budgets []Measurement
+	// Deadlines has the shortest time that the test has allowed for each thing that it waited for.
+	Deadlines map[i18n.Text]sim.Time
+	// Undeclared says where the test relied on more than its part declares. That is a mistake in
+	// the lab, but the run goes on.
+	Undeclared i18n.Text
 	// Undecided lists keys of the service for which the linearizability check took too many
 	// steps.
 	Undecided []string
@@ -122,6 +134,7 @@ type runner struct {
 	isolated    map[int]bool // servers isolated by the test
 	lastLeader  int          // the last server that accepted a command
 	lazyRepair  bool         // leaders repair logs only with new commands
+	reference   bool         // see RunConfig
 	recorder    CallRecorder
 	// readings lists the costs that the test has read, in order.
 	readings      []reading
@@ -166,7 +179,7 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 	if t.Scenario != nil {
 		return t.Scenario.Seed
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab_world_1/%d/%s/%s", seed, t.Part.Name, t.Name))
+	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab_world_1/%d/%s/%s", seed, cmp.Or(t.MovedFrom, t.Part).Name, t.Name))
 	for range seedRounds {
 		sum = sha256.Sum256(sum[:])
 	}
@@ -176,7 +189,8 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 // Run runs a test once.
 func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	seed := t.ClusterSeed(o.Seed)
-	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), outcome: &Outcome{Lines: map[string]string{}},
+	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), reference: o.Reference,
+		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New()}
 	config := t.ServerConfig(o.Seed)
@@ -196,6 +210,9 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.cluster = sim.New(cfg, o.Watch...)
 	r.cluster.AddWatcher(r.checker)
+	if config.SnapshotEvery > 0 || config.MaxRaftState > 0 {
+		r.reliesOn(featureSnapshots)
+	}
 	defer r.cluster.Close()
 	if t := o.Reseed; t != nil {
 		r.cluster.At(t.At, func() {
@@ -203,6 +220,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 			r.rng = sim.NewRNG(t.Seed, 3)
 		})
 	}
+	r.allow(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
 	main := r.spawn(t.Name, t.fn, starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
@@ -239,11 +257,32 @@ func (r *runner) loop(main *thread, cancelled func() bool) {
 			return
 		}
 		if r.cluster.Now() > r.test.TimeLimit {
-			r.outcome.Err = &Error{r.line, fmt.Sprintf("the test took more than %d s of virtual time; give it a "+
-				"larger 'within', or let it wait for less", r.test.TimeLimit/sim.Second)}
+			r.outOfTime()
 			return
 		}
 	}
+}
+
+// outOfTime ends a run that has reached its test's time limit.
+func (r *runner) outOfTime() {
+	limit := r.test.TimeLimit / sim.Second
+	if r.reference {
+		r.outcome.Err = &Error{r.line, fmt.Sprintf("the test took more than %d s of virtual time; give it a "+
+			"larger 'within', or let it wait for less", limit)}
+		return
+	}
+	property := check.Agreement
+	if r.lab.Service.Model != "" {
+		property = check.ClientProgress
+	}
+	r.violate(&check.Violation{
+		Property: property, Server: -1, Peer: -1,
+		Message: i18n.Sprintf(
+			"the servers are too slow: the test has not ended after %d s",
+			"服务器太慢：测试在 %d 秒后仍未结束", limit),
+		Expected: i18n.Sprintf("the whole test takes at most %d s", "整个测试最多用 %d 秒", limit),
+		Found:    r.states(r.reachable()),
+	})
 }
 
 // pick returns a thread that can continue, or nil. If there are several, the seed decides.

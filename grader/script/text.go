@@ -80,6 +80,8 @@ var units = map[string]i18n.Text{
 	"RPCs/s": i18n.New("RPCs/s", "次 RPC/秒"),
 	"bytes":  i18n.New("bytes", "字节"),
 
+	"bytes/s":    i18n.New("bytes/s", "字节/秒"),
+	"terms":      i18n.New("terms", "个任期"),
 	"goroutines": i18n.New("goroutines", "个 goroutine"),
 }
 

@@ -94,7 +94,9 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 	var prop, unit string
 	var name textValue
 	var used, limit starlark.Value
-	if err := a.unpack("property", &prop, "name", &name, "used", &used, "limit", &limit, "unit?", &unit); err != nil {
+	advice := false
+	if err := a.unpack("property", &prop, "name", &name, "used", &used, "limit", &limit, "unit?", &unit,
+		"advice?", &advice); err != nil {
 		return nil, err
 	}
 	p, err := propertyOf(prop)
@@ -108,20 +110,30 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 	}
 
 	m := Measurement{Name: name.Text, Used: u, Limit: l, Unit: unitOf(unit)}
+	if advice {
+		m.Advice = p
+	}
 	r.outcome.Budgets = append(r.outcome.Budgets, m)
-	if u <= l {
+	if u <= l || advice {
 		return starlark.None, nil
 	}
 	if r.recorder != nil {
 		r.recordBudget(prop, name, u, l, unit)
 	}
-	return nil, r.violate(&check.Violation{
-		Property: p, Server: -1, Peer: -1, Period: r.measured(),
-		Message: i18n.Sprintf("%v: %s %v, but the limit is %s", "%v：%s %v，上限为 %s",
-			m.Name, rounded(u), m.Unit, rounded(l)),
-		Expected: i18n.Sprintf("at most %s %v", "最多 %s %v", rounded(l), m.Unit),
-		Found:    i18n.Sprintf("%s %v", "%s %v", rounded(u), m.Unit),
-	})
+	v := m.Violation(p)
+	v.Period = r.measured()
+	return nil, r.violate(v)
+}
+
+// Violation describes a measurement above its limit as a violation of p.
+func (m Measurement) Violation(p check.Property) *check.Violation {
+	used, limit := rounded(m.Used), rounded(m.Limit)
+	return &check.Violation{
+		Property: p, Server: -1, Peer: -1,
+		Message:  i18n.Sprintf("%v: %s %v, but the limit is %s", "%v：%s %v，上限为 %s", m.Name, used, m.Unit, limit),
+		Expected: i18n.Sprintf("at most %s %v", "最多 %s %v", limit, m.Unit),
+		Found:    i18n.Sprintf("%s %v", "%s %v", used, m.Unit),
+	}
 }
 
 // rounded returns a number with at most one decimal.

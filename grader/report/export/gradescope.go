@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 )
@@ -64,7 +65,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 			Number: fmt.Sprintf("%d.%d", i, k), Output: block(t.Story), Tags: []string{line(t.Part)}, Visibility: "visible"}
 		switch {
 		case t.Status == grader.Passed:
-			x.Status, x.Output = "passed", m.ok
+			x.Status, x.Output = "passed", strings.TrimSpace(block(m.ok+"\n"+strings.Join(t.Advice, "\n")))
 		case t.Story == "":
 			x.Output = line(s.Verdict)
 		}

@@ -105,6 +105,11 @@ func (s *Sheet) parts(p *page, m *messages) {
 			p.put(row(inline(x.name), fmt.Sprintf("%d/%d", x.good, x.all), number(x.points)+"/"+number(x.max)))
 		}
 	}
+	for _, t := range s.Tests {
+		if len(t.Advice) > 0 && !(t.Hidden && s.Secret) {
+			p.put("\n" + inline(t.ID()+": "+strings.Join(t.Advice, " ")) + "\n")
+		}
+	}
 	if n := s.hidden(); n > 0 && s.Secret {
 		p.put("\n" + fmt.Sprintf(m.hidden, n) + "\n")
 	}

@@ -107,6 +107,7 @@ type Test struct {
 	Max        float64
 	Hidden     bool          // from students, until the deadline
 	Virtual    time.Duration // virtual time of all its runs
+	Advice     []string      // about waste that costs no points
 
 	// For a failing test.
 	Kind     check.Kind // an Engine failure is the grader's, not the submission's
@@ -185,6 +186,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	for _, run := range t.Runs {
 		x.Virtual += time.Duration(run.Virtual)
 	}
+	x.Advice = report.Advice(t, o.Lang)
 	f := t.Failure
 	if f == nil {
 		return x

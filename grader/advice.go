@@ -1,0 +1,51 @@
+package grader
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// Advice returns the measurements that exceed a limit which costs no points, each with its highest
+// value over the test's runs.
+func (t *TestResult) Advice() []script.Measurement {
+	var list []script.Measurement
+	for _, run := range t.Runs {
+		for _, m := range run.Budgets {
+			if !wasteful(m) {
+				continue
+			}
+			if i := slices.IndexFunc(list, func(o script.Measurement) bool { return o.Name == m.Name }); i < 0 {
+				list = append(list, m)
+			} else if m.Used > list[i].Used {
+				list[i] = m
+			}
+		}
+	}
+	return list
+}
+
+func wasteful(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
+
+// EnforceAdvice returns a test's result for a course in which advice counts. If t has passed with
+// advice, that is a copy that has failed. Its runs stay as they are.
+func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
+	for _, run := range t.Runs {
+		i := slices.IndexFunc(run.Budgets, wasteful)
+		if i < 0 || t.Status != Passed {
+			continue
+		}
+		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
+		h := l.hints[string(v.Property)]
+		failed := *t
+		failed.Status, failed.Points = Failed, 0
+		failed.Failure = &Failure{
+			Kind: check.Budget, Property: string(v.Property), Section: h.Section, Seed: run.Seed, Time: run.Virtual,
+			Server: -1, Message: v.Message, Expected: v.Expected, Found: v.Found, Hints: l.limitHints(h.Hints),
+			Replay: replayCommand(t.Part, t.Name, run.Seed),
+		}
+		return &failed
+	}
+	return t
+}
