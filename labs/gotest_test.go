@@ -1,0 +1,56 @@
+package labs_test
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/labs"
+)
+
+// In a skeleton, go test passes only if grade has passed the present code.
+func TestGoTestFollowsGrade(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the mock of grade is a shell script")
+	}
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	withGrade := t.TempDir()
+	mock := "#!/bin/sh\nread line <../util/deep/deep.go\n[ \"$line\" = 'package deep' ]\n"
+	check(os.WriteFile(filepath.Join(withGrade, "grade"), []byte(mock), 0o777))
+	for name, pkg := range map[string]string{"raft": "raft", "kv": "kv", "lock": "lock", "kvlock": "lock", "shardkv": "shardctrler"} {
+		lab, _ := labs.Named(name)
+		files, err := labs.Skeleton(lab)
+		check(err)
+		dir := t.TempDir()
+		check(os.CopyFS(dir, files))
+		helper := filepath.Join(dir, "util", "deep", "deep.go")
+		check(os.MkdirAll(filepath.Dir(helper), 0o777))
+		check(os.WriteFile(helper, []byte("package deep\n"), 0o666))
+		// go test doesn't cache results that depend on new files.
+		old := time.Now().Add(-time.Hour)
+		check(filepath.WalkDir(dir, func(p string, _ fs.DirEntry, _ error) error { return os.Chtimes(p, old, old) }))
+
+		goTest := func(path string, pass bool, says string) {
+			t.Helper()
+			cmd := exec.Command("go", "test", "-vet=off", "./"+pkg)
+			cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOWORK=off", "PATH="+path)
+			if out, err := cmd.CombinedOutput(); (err == nil) != pass || !strings.Contains(string(out), says) {
+				t.Errorf("%s: expected %q, found %v\n%s", name, says, err, out)
+			}
+		}
+		goTest(t.TempDir(), false, "grade is not installed")
+		goTest(withGrade, true, "ok")
+		check(os.WriteFile(helper, []byte("package broken\n"), 0o666))
+		goTest(withGrade, false, "grade: exit status 1")
+	}
+}
