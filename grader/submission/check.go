@@ -32,6 +32,7 @@ type pkg struct {
 	files      []*file
 	imports    []edge  // packages outside the standard library, in order of appearance
 	module     *Module // nil: the student's module
+	via        edge    // in another module: the student's import that leads to the package
 }
 
 // edge is an import of one package by another, and its position.
@@ -58,7 +59,12 @@ type checker struct {
 	kvtest, rpc  string // import paths of the course's packages, "" if they are not imported
 	skipped      []Skipped
 	files        int
+	otherFiles   int // in other modules
 	totalSize    int64
+	surveyed     int64 // bytes that survey has parsed
+	// importers lists the files that import each package of another module, with the
+	// name that they give it, if any.
+	importers map[string]map[*file]string
 }
 
 // check loads the lab's packages and the packages that they import.
@@ -70,6 +76,7 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		broken: problems{max: f.lim.Problems}, refused: problems{max: f.lim.Problems}, machine: problems{max: f.lim.Problems},
 		leftOut: make(map[string]i18n.Text), places: make(map[string]place),
 		kit: make(map[string]string), dropped: make(map[string]string),
+		importers: make(map[string]map[*file]string),
 	}
 	var queue []*pkg
 	seen := make(map[string]bool)
@@ -91,8 +98,13 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 			if !seen[e.to] {
 				seen[e.to] = true
 				next := &pkg{importPath: e.to, module: c.places[e.to].module}
-				if next.module == nil {
+				switch {
+				case next.module == nil:
 					next.dir = c.ownDir(e.to)
+				case p.module == nil:
+					next.via = e
+				default:
+					next.via = p.via
 				}
 				queue = append(queue, next)
 			}

@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -145,8 +146,20 @@ func (t *Tree) advise(p Problem) Problem {
 				"%s 在 %s 里声明，但这个文件看起来属于课程的测试框架，因此没有编译。请把它移到你自己的文件里。", m[1], from)
 		}
 	}
+	var leftOut i18n.Text
 	if name, ok := strings.CutPrefix(said, "undefined: "); ok {
-		p.Advice = cmp.Or(t.code.leftOut[name], t.code.leftOut[path.Dir(p.File)+"."+name], p.Advice)
+		leftOut = cmp.Or(t.code.leftOut[name], t.code.leftOut[path.Dir(p.File)+"."+name])
+	}
+	for _, other := range t.code.pkgs {
+		if other.module != nil && slices.ContainsFunc(other.files, func(f *file) bool { return f.shown == p.File }) {
+			p.Advice = i18n.Sprintf("%v %v", "%v%v", cmp.Or(leftOut, i18n.New(
+				"This file doesn't compile for WebAssembly, in which the grader runs your server.",
+				"评分器以 WebAssembly 运行你的服务器，但这个文件无法编译成 WebAssembly。")), other.obstacle())
+			return p
+		}
+	}
+	if !leftOut.IsZero() {
+		p.Advice = leftOut.Add(i18n.New(" Use another module, or the standard library.", "请换一个模块，或使用标准库。"))
 	}
 	if m := kitMember.FindStringSubmatch(said); m != nil {
 		name, _, _ := strings.Cut(m[1], ".")

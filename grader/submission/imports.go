@@ -175,6 +175,12 @@ func (c *checker) otherImport(p *pkg, f *file, spec *ast.ImportSpec, imp string)
 	}
 	c.places[imp] = at
 	if err == nil {
+		if c.importers[imp] == nil {
+			c.importers[imp] = make(map[*file]string)
+		}
+		if c.importers[imp][f] = ""; spec.Name != nil {
+			c.importers[imp][f] = spec.Name.Name
+		}
 		p.imports = append(p.imports, edge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})
 		return
 	}

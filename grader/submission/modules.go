@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"go/ast"
 	"go/token"
 	"io"
 	"maps"
@@ -23,7 +24,8 @@ import (
 
 // A student's code may import packages of other modules, such as a logger. They come
 // from the folder vendor, as in go build, or from Go's module cache. Nothing is
-// downloaded. The same rules apply to them as to the student's code.
+// downloaded. The same rules apply to them as to the student's code, after port.go has
+// adapted them.
 
 // modules finds the packages of other modules.
 type modules struct {
@@ -304,9 +306,7 @@ func (c *checker) loadOther(p *pkg, at place) bool {
 	found := c.refused
 	c.refused = refused
 	for _, problem := range found.list {
-		problem.Advice = i18n.Sprintf(
-			"It belongs to %s. Use another module, or the standard library.",
-			"它属于 %s。请换一个模块，或使用标准库。", at.module)
+		problem.Advice = p.obstacle()
 		c.refused.add(problem)
 	}
 	c.refused.more += found.more
@@ -331,9 +331,23 @@ func (c *checker) loadOther(p *pkg, at place) bool {
 	return within
 }
 
+// obstacle returns the advice for a problem in another module's package. It names the
+// student's import.
+func (p *pkg) obstacle() i18n.Text {
+	return i18n.Sprintf(
+		"It belongs to %s. Your server needs it because %s:%d imports %q. "+
+			"Use a newer version, another module, or the standard library.",
+		"它属于 %s。你的服务器用到它，是因为 %s:%d 导入了 %q。请改用更新的版本、别的模块或标准库。",
+		p.module, p.via.at.File, p.via.at.Line, p.via.to)
+}
+
+// otherFilesFactor times Limits.Files is the limit for the files of other modules.
+// Libraries have many small files. Their bytes count toward the student's limit.
+const otherFilesFactor = 3
+
 // readOther reads the files and checks everything except imports.
 func (c *checker) readOther(p *pkg, at place) bool {
-	d := at.f.list(at.dir)
+	d := c.listOther(p, at)
 	if d == nil {
 		c.refused.add(Problem{File: at.f.shown(at.dir), Reason: i18n.New("cannot be read", "无法读取")})
 		return true
@@ -345,13 +359,24 @@ func (c *checker) readOther(p *pkg, at place) bool {
 				"是 %v，但被评分的服务器只能包含 Go 文件", sources[path.Ext(e.Name())])})
 		}
 	}
-	for _, s := range d.sources {
+	for i, s := range d.sources {
 		f := &file{
-			shown: at.f.shown(path.Join(at.dir, s.name)), path: path.Join("vendor", p.importPath, s.name),
+			shown: at.f.shown(path.Join(at.dir, s.name)), path: path.Join("vendor", p.importPath, portableName(s.name)),
 			src: s.src, fset: token.NewFileSet(),
 		}
-		switch c.files, c.totalSize = c.files+1, c.totalSize+int64(len(s.src)); {
-		case c.files > c.f.lim.Files:
+		c.otherFiles++
+		if c.totalSize += int64(len(s.src)); s.bad == "" {
+			if f.ast = parse(f.fset, f.shown, s.src, &c.refused); f.ast != nil {
+				c.port(f, at)
+			}
+		}
+		switch most := otherFilesFactor * c.f.lim.Files; {
+		case c.otherFiles > most:
+			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf(
+				"is over the limit of %d Go files in other modules",
+				"超出其他模块共 %d 个 Go 文件的上限", most)})
+			return false
+		case i >= c.f.lim.Files: // the folder wasn't read any further
 			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
 				"超出 %d 个 Go 文件的上限", c.f.lim.Files)})
@@ -365,7 +390,7 @@ func (c *checker) readOther(p *pkg, at place) bool {
 			c.refused.add(Problem{File: f.shown, Reason: i18n.Sprintf("can't be graded: %s", "无法评分：%s", s.bad)})
 			continue
 		}
-		if f.ast = parse(f.fset, f.shown, s.src, &c.refused); f.ast == nil || c.leavesOut(f) {
+		if f.ast == nil || c.leavesOut(f) {
 			continue
 		}
 		c.directives(f)
@@ -385,21 +410,31 @@ func (c *checker) readOther(p *pkg, at place) bool {
 // Usually nobody misses it: think of a logger's HTTP handler. Otherwise, advise says
 // why a name is undefined.
 func (c *checker) leavesOut(f *file) bool {
-	for _, spec := range f.ast.Imports {
-		imp, _ := strconv.Unquote(spec.Path.Value)
-		if ok, _, _ := Allowed(imp); ok || forModules[imp] || !isStandard(imp) {
-			continue
-		}
-		for name := range f.ast.Scope.Objects {
-			why := i18n.Sprintf(
-				"%s is declared in %s, which isn't compiled because it imports %s. Use another module, or the standard library.",
-				"%s 在 %s 中声明，但该文件导入了 %s，因此没有编译。请换一个模块，或使用标准库。", name, f.shown, imp)
-			c.leftOut[path.Dir(f.shown)+"."+name] = why // as its own package writes it
-			c.leftOut[f.ast.Name.Name+"."+name] = why   // as other packages write it
-		}
-		return true
+	imp := unavailableImport(f.ast, "")
+	if imp == "" {
+		return false
 	}
-	return false
+	for name := range f.ast.Scope.Objects {
+		why := i18n.Sprintf(
+			"%s is declared in %s, which isn't compiled because it imports %s.",
+			"%s 在 %s 中声明，但该文件导入了 %s，因此没有编译。", name, f.shown, imp)
+		c.leftOut[path.Dir(f.shown)+"."+name] = why // as its own package writes it
+		c.leftOut[f.ast.Name.Name+"."+name] = why   // as other packages write it
+	}
+	return true
+}
+
+// unavailableImport returns the first standard package that a file imports and that
+// other modules can't use, or "". It ignores the package except.
+func unavailableImport(f *ast.File, except string) string {
+	for _, spec := range f.Imports {
+		imp, _ := strconv.Unquote(spec.Path.Value)
+		available := allowed[imp] || forModules[imp] || outsidePage[imp] && runtime.GOOS != "js"
+		if isStandard(imp) && !available && imp != except {
+			return imp
+		}
+	}
+	return ""
 }
 
 // matches reports whether go would use a file in this build that isn't a Go file.

@@ -61,6 +61,10 @@ var allowed = set(`
 // no system, and the network is private.
 var forModules = set("net syscall unsafe")
 
+// outsidePage holds more packages for other modules. The page doesn't have them, so it
+// leaves out the files that import them.
+var outsidePage = set("go/token log/syslog")
+
 var refused = map[string]rule{
 	"C": {reason: i18n.New(
 		"cgo is not available: the server runs as WebAssembly",

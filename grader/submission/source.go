@@ -43,7 +43,7 @@ type Source struct {
 
 // Limits bound the size of a submission. Zero means the default.
 type Limits struct {
-	Files      int   // Go files compiled: 200
+	Files      int   // Go files compiled: 200, and three times as many in other modules
 	FileSize   int64 // bytes of one Go file: 1 MiB
 	SourceSize int64 // bytes of all Go files: 4 MiB
 	Problems   int   // problems reported in full: 10

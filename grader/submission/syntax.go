@@ -23,6 +23,8 @@ type file struct {
 	ast   *ast.File
 	fset  *token.FileSet
 	edits []edit // sorted by offset when the file is written
+
+	selected map[string]map[string]bool // see selections
 }
 
 // edit replaces src[from:to], which is on one line, in the compiled copy.
@@ -68,7 +70,7 @@ func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 
 // rewritten returns the file as it is compiled. Its lines keep their numbers.
 func (f *file) rewritten() []byte {
-	slices.SortFunc(f.edits, func(a, b edit) int { return a.from - b.from })
+	slices.SortStableFunc(f.edits, func(a, b edit) int { return a.from - b.from })
 	return splice(f.src, f.edits)
 }
 

@@ -57,6 +57,7 @@ func layOut(a *adapted) (*Tree, error) {
 	first := 0 // number of files in the main package
 	for i, p := range a.pkgs {
 		for k, file := range p.files {
+			t.provideProgramName(file)
 			file.pauseLoops(a.kitPath("sched"), k)
 			t.Files[file.path], t.files[file.path] = file.rewritten(), file
 			if p.module == nil {

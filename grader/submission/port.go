@@ -1,0 +1,273 @@
+package submission
+
+import (
+	"bytes"
+	"fmt"
+	"go/ast"
+	"go/build"
+	"go/build/constraint"
+	"go/parser"
+	"go/token"
+	gotypes "go/types"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Few modules were written for the sandbox, and students can't change them. This file
+// ports them. The rules apply to the result.
+
+// otherSystems are tried in this order for a package that doesn't support wasip1. Code
+// for a browser expects the least from its system.
+var otherSystems = []string{"js", "linux"}
+
+// listOther lists the files of another module's package, or returns nil if its folder
+// can't be read. If the files for wasip1 lack a name that is in use, it lists the files
+// for a system that has the name.
+func (c *checker) listOther(p *pkg, at place) *dir {
+	best := at.f.list(at.dir)
+	// No other system's calls work in the sandbox, and x/sys consists of them.
+	if best == nil || len(best.skipped) == 0 || at.module.Path == "golang.org/x/sys" {
+		return best
+	}
+	_, missing := c.survey(p, best)
+	most := 0
+	for _, system := range otherSystems {
+		f := *at.f
+		f.match.GOOS, f.dirs = system, make(map[string]*dir)
+		d := f.list(at.dir)
+		declared, _ := c.survey(p, d)
+		maps.DeleteFunc(declared, func(name string, _ bool) bool { return !missing[name] })
+		if len(declared) > most {
+			best, most = d, len(declared)
+		}
+	}
+	return best
+}
+
+// survey returns the names that the usable files in d declare. It also returns the
+// undeclared names that these files or the importers of p use.
+func (c *checker) survey(p *pkg, d *dir) (declared, missing map[string]bool) {
+	if d == nil {
+		return nil, nil
+	}
+	declared, missing = make(map[string]bool), make(map[string]bool)
+	pkgName := path.Base(p.importPath)
+	for _, s := range d.sources {
+		if c.surveyed += int64(len(s.src)); c.surveyed > int64(1+len(otherSystems))*c.f.lim.SourceSize {
+			return nil, nil
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, 0)
+		if err != nil || unavailableImport(f, "embed") != "" {
+			continue
+		}
+		pkgName = f.Name.Name
+		for name := range f.Scope.Objects {
+			declared[name] = true
+		}
+		for _, id := range f.Unresolved {
+			missing[id.Name] = gotypes.Universe.Lookup(id.Name) == nil
+		}
+	}
+	for f, local := range c.importers[p.importPath] {
+		if local == "" {
+			local = pkgName
+		}
+		maps.Copy(missing, f.selections()[local])
+	}
+	maps.DeleteFunc(missing, func(name string, _ bool) bool { return declared[name] })
+	return declared, missing
+}
+
+// selections returns the names that a file selects from each name that it doesn't
+// declare, such as a package's.
+func (f *file) selections() map[string]map[string]bool {
+	if f.selected == nil {
+		f.selected = make(map[string]map[string]bool)
+		ast.Inspect(f.ast, func(n ast.Node) bool {
+			if sel, ok := n.(*ast.SelectorExpr); ok {
+				if id, ok := sel.X.(*ast.Ident); ok && id.Obj == nil {
+					if f.selected[id.Name] == nil {
+						f.selected[id.Name] = make(map[string]bool)
+					}
+					f.selected[id.Name][sel.Sel.Name] = true
+				}
+			}
+			return true
+		})
+	}
+	return f.selected
+}
+
+// portableName returns a file name that go accepts for every system. Native builds can
+// then compile the same files as the sandbox.
+func portableName(name string) string {
+	none := build.Context{OpenFile: func(string) (io.ReadCloser, error) {
+		return io.NopCloser(strings.NewReader("package p")), nil
+	}}
+	if ok, _ := none.MatchFile(".", name); ok {
+		return name
+	}
+	return strings.Replace(name, ".", "_raftlab.", 1)
+}
+
+// port rewrites a file of another module and parses it again. Lines keep their numbers.
+// f.ast is nil afterwards if the result has a syntax error.
+func (c *checker) port(f *file, at place) {
+	edits := slices.Concat(f.dropDirectives(), c.inlineEmbedded(f, at))
+	if at.module.Path == deadlockModule {
+		edits = append(edits, f.usePlainMutexes()...)
+	}
+	if len(edits) == 0 {
+		return
+	}
+	slices.SortStableFunc(edits, func(a, b edit) int { return a.from - b.from })
+	f.src, f.fset = splice(f.src, edits), token.NewFileSet()
+	f.ast = parse(f.fset, f.shown, f.src, &c.refused)
+}
+
+// replacement returns the edit that replaces the source between two positions.
+func (f *file) replacement(from, to token.Pos, text string) edit {
+	return edit{from: f.offset(from), to: f.offset(to), text: text}
+}
+
+// dropDirectives returns edits that remove //go:nosplit, which is only an optimization
+// outside of the runtime, and build constraints. A constraint keeps its Go version,
+// because that selects the file's language.
+func (f *file) dropDirectives() []edit {
+	var edits []edit
+	for _, group := range f.ast.Comments {
+		for _, line := range group.List {
+			switch {
+			case constraint.IsGoBuild(line.Text) && f.ast.GoVersion != "":
+				edits = append(edits, f.replacement(line.Pos(), line.End(), "//go:build "+f.ast.GoVersion))
+			case constraint.IsGoBuild(line.Text), constraint.IsPlusBuild(line.Text), line.Text == "//go:nosplit":
+				edits = append(edits, f.replacement(line.Pos(), line.End(), "//"))
+			}
+		}
+	}
+	return edits
+}
+
+// inlineEmbedded returns edits that turn embedded strings and byte slices into literals,
+// so that the compiler reads only Go files. The literals count as source code. It
+// returns nil if the file embeds anything else.
+func (c *checker) inlineEmbedded(f *file, at place) []edit {
+	i := slices.IndexFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
+		return s.Path.Value == `"embed"` && importName(s) == "_"
+	})
+	if i < 0 {
+		return nil
+	}
+	imp := f.ast.Imports[i].Path
+	edits := []edit{f.replacement(imp.Pos(), imp.End(), `"errors"`)}
+	left := bytes.Count(f.src, []byte("//go:embed"))
+	for _, d := range f.ast.Decls {
+		g, ok := d.(*ast.GenDecl)
+		if !ok || g.Tok != token.VAR {
+			continue
+		}
+		for _, spec := range g.Specs {
+			v, doc := spec.(*ast.ValueSpec), g.Doc
+			if g.Lparen.IsValid() {
+				doc = v.Doc
+			}
+			if doc == nil || v.Type == nil {
+				continue
+			}
+			line := doc.List[len(doc.List)-1]
+			name, ok := strings.CutPrefix(line.Text, "//go:embed ")
+			if !ok || !fs.ValidPath(name) {
+				continue
+			}
+			name = path.Join(at.dir, name)
+			if ok, _ := at.f.isDir(path.Dir(name)); !ok || c.totalSize > c.f.lim.SourceSize {
+				return nil
+			}
+			data, err := at.f.file(name, c.f.lim.FileSize)
+			if err != nil {
+				return nil
+			}
+			value := fmt.Sprintf(" = %s(%q)", gotypes.ExprString(v.Type), data)
+			c.totalSize += int64(len(value))
+			edits = append(edits, f.replacement(line.Pos(), line.End(), "//"), f.replacement(v.End(), v.End(), value))
+			left--
+		}
+	}
+	if left > 0 {
+		return nil
+	}
+	return edits
+}
+
+// deadlockModule has mutexes that detect deadlocks. In WebAssembly they print a stack
+// trace for each Lock, which uses up a run's work limit. The grader detects deadlocks
+// anyway.
+const deadlockModule = "github.com/sasha-s/go-deadlock"
+
+// usePlainMutexes returns edits that rename a package's Mutex and RWMutex, and give
+// their names to the mutexes of package sync.
+func (f *file) usePlainMutexes() []edit {
+	var edits []edit
+	var visit func(ast.Node) bool
+	visit = func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			ast.Inspect(n.X, visit)
+			return false
+		case *ast.Ident:
+			if n.Name == "Mutex" || n.Name == "RWMutex" {
+				edits = append(edits, f.replacement(n.Pos(), n.Pos(), "raftlab"))
+			}
+		}
+		return true
+	}
+	ast.Inspect(f.ast, visit)
+	for _, name := range []string{"Mutex", "RWMutex"} {
+		if f.ast.Scope.Objects[name] != nil {
+			edits = append(edits,
+				f.replacement(f.ast.Name.End(), f.ast.Name.End(), fmt.Sprintf(`; import raftlabsync%s "sync"`, name)),
+				f.replacement(f.ast.FileEnd, f.ast.FileEnd, fmt.Sprintf("\ntype %s = raftlabsync%[1]s.%[1]s\n", name)))
+		}
+	}
+	return edits
+}
+
+// provideProgramName sets os.Args[0] before a file that relies on it is initialized. The
+// sandbox has no arguments, but loggers and flag.Parse expect the program's name.
+func (t *Tree) provideProgramName(f *file) {
+	needed := f.selections()["flag"]["Parse"]
+	ast.Inspect(f.ast, func(n ast.Node) bool {
+		var list ast.Expr
+		switch n := n.(type) {
+		case *ast.IndexExpr:
+			list = n.X
+		case *ast.SliceExpr:
+			list = n.X
+		}
+		if sel, ok := list.(*ast.SelectorExpr); ok && isIdent(sel.X, "os") && sel.Sel.Name == "Args" {
+			needed = true
+		}
+		return !needed
+	})
+	if !needed {
+		return
+	}
+	f.insert(f.ast.Name.End(), "; import _ "+strconv.Quote(t.code.kitPath("args")))
+	t.Files[KitFolder+"/args/args.go"] = []byte(`// Code generated by raftlab. DO NOT EDIT.
+
+package args
+
+import "os"
+
+func init() {
+	if len(os.Args) == 0 {
+		os.Args = []string{"server"}
+	}
+}
+`)
+}
