@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	gotypes "go/types"
 	"io/fs"
 	"regexp"
 	"slices"
@@ -172,9 +173,11 @@ func (p *pkg) findType(name string) (*ast.TypeSpec, *file) {
 	return nil, nil
 }
 
+// These match a function's qualifier, which may be empty, and its name.
 var (
-	unfitMethod = regexp.MustCompile(`(?:missing method|wrong type for method) (\w+)`)
-	calledName  = regexp.MustCompile(`(\w+)\(`)
+	unfitMethod = regexp.MustCompile(`(?:missing method|wrong type for method) ()(\w+)`)
+	unfitCall   = regexp.MustCompile(`in (?:call|argument) to (?:(\w+)\.)*(\w+)(?:$|[\s:])`)
+	calledName  = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\(`)
 )
 
 // calls reports whether a generated file calls the student's functions.
@@ -186,17 +189,29 @@ func (t *Tree) calls(file string) bool {
 // in the same way as the lab's tests.
 func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 	names := unfitMethod.FindAllStringSubmatch(msg, 1)
+	names = append(names, unfitCall.FindAllStringSubmatch(msg, 1)...)
 	if lines := strings.Split(string(t.Files[file]), "\n"); 0 < line && line <= len(lines) {
 		names = append(names, calledName.FindAllStringSubmatch(lines[line-1], -1)...)
 	}
+	var unexplained *Problem // at the first function whose signature is right
 	for _, name := range names {
+		qualified := slices.ContainsFunc(t.code.l.packages, func(p labPackage) bool { return p.name == name[1] })
 		for _, part := range t.code.l.packages {
 			p := t.code.pkg(part.importPath)
 			for _, want := range part.functions {
-				if want.name != name[1] {
+				if want.name != name[2] || qualified && want.of == "" && part.name != name[1] {
 					continue
 				}
 				if fn, f := p.find(want.of, want.name); fn != nil {
+					if want.matches(fn) {
+						if unexplained == nil {
+							at := f.problem(fn.Pos(), t.cannotUse(part, msg), i18n.Sprintf(
+								"%s has the expected signature. Check the types in it. If you wrote this lab, check its adapter.",
+								"%s 的签名符合要求。请检查其中用到的类型。如果你是实验的作者，请检查实验的适配器。", want.name))
+							unexplained = &at
+						}
+						continue
+					}
 					at := f.problem(fn.Pos(), i18n.Sprintf(
 						"%s has the wrong signature\nexpected: %s\nfound:    %s",
 						"%s 的签名不对\n应为：%s\n实为：%s", want.name, want.signature, f.text(fn.Pos(), fn.Type.End())), i18n.Text{})
@@ -209,17 +224,52 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 			}
 		}
 	}
+	if unexplained != nil {
+		return unexplained
+	}
 	part := t.code.l.packages[0]
-	p := &Problem{Reason: i18n.Sprintf(
-		"the lab's tests cannot use package %s: %s",
-		"实验的测试无法使用 package %s：%s", part.name, t.restoreNames(msg)), Advice: i18n.Sprintf(
-		"Expected: %s",
-		"应为：%s", part.functions[0].signature)}
+	p := &Problem{Reason: t.cannotUse(part, msg)}
+	if len(part.functions) == 0 { // the grader's own Raft
+		return p
+	}
+	p.Advice = i18n.Sprintf("Expected: %s", "应为：%s", part.functions[0].signature)
 	if fn, f := t.code.pkgs[0].find("", part.functions[0].name); fn != nil {
 		at := f.problem(fn.Pos(), p.Reason, p.Advice)
 		return &at
 	}
 	return p
+}
+
+// cannotUse returns the compiler's message about a call of a package.
+func (t *Tree) cannotUse(part labPackage, msg string) i18n.Text {
+	return i18n.Sprintf(
+		"the lab's tests cannot use package %s: %s",
+		"实验的测试无法使用 package %s：%s", part.name, t.restoreNames(msg))
+}
+
+// matches reports whether fn has the signature of f, apart from the names of parameters
+// and results.
+func (f function) matches(fn *ast.FuncDecl) bool {
+	file := parseQuietly(source{src: []byte("package p\n" + f.signature)})
+	if file == nil || len(file.Decls) != 1 {
+		return false
+	}
+	want, ok := file.Decls[0].(*ast.FuncDecl)
+	return ok && spellTypes(want.Type) == spellTypes(fn.Type)
+}
+
+// spellTypes returns the types in a signature as they are written.
+func spellTypes(fn *ast.FuncType) string {
+	var b strings.Builder
+	for _, list := range []*ast.FieldList{fn.TypeParams, fn.Params, fn.Results} {
+		if list != nil {
+			for _, field := range list.List {
+				b.WriteString(strings.Repeat(gotypes.ExprString(field.Type)+",", max(1, len(field.Names))))
+			}
+		}
+		b.WriteByte(';')
+	}
+	return strings.ReplaceAll(b.String(), "interface{}", "any")
 }
 
 // embeds reports whether a type may have methods that are not declared for it.
