@@ -17,6 +17,10 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
+// clerkStartLimit is longer than the kit's limit for making a clerk, so the kit reports a
+// MakeClerk that doesn't return, with its stack.
+const clerkStartLimit = 11 * sim.Second
+
 // askClerkFeatures returns what the lab's clerks support, as described at guest.Clerk. It asks
 // client 0 the first time.
 func (r *runner) askClerkFeatures() (map[string]bool, error) {
@@ -29,7 +33,7 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	}
 	o, bad := &history.Operation{Return: sim.Never}, error(nil)
 	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) { o.Return, bad = r.cluster.Now(), readAnswer(o, e) })
-	ok, err := r.wait(r.cluster.Now()+sim.Second, func() bool { return o.Return != sim.Never })
+	ok, err := r.wait(r.cluster.Now()+clerkStartLimit, func() bool { return o.Return != sim.Never })
 	switch {
 	case err != nil:
 		return nil, err
