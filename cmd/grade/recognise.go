@@ -13,7 +13,9 @@ import (
 
 // recognise sets the lab according to the folder in args, or the current folder. In the folder of
 // a lab's package, this is that lab. In a folder from grade init, it is the last lab that the
-// folder contains, unless the arguments or run, the value of --run, name a part of an earlier one. No lab means the Raft lab.
+// folder contains, unless the arguments or run, the value of --run, name a part of an earlier one.
+// In the course's folder src, it is the Raft lab, unless they name tests that only a later lab has.
+// No lab means the Raft lab.
 func (c *cli) recognise(args []string, run string) {
 	dir := "."
 	var words []string
@@ -26,6 +28,7 @@ func (c *cli) recognise(args []string, run string) {
 	}
 	best := 0
 	var begun []string // labs in the folder
+	asked := ""        // a lab that isn't begun, but has its package here and the tests that are asked for
 	for _, name := range labs.Names {
 		lab, err := grader.OpenLab(name)
 		if err != nil {
@@ -35,12 +38,20 @@ func (c *cli) recognise(args []string, run string) {
 		if fit := in.Fit(dir); fit > best {
 			best, c.lab = fit, name
 		}
-		if labs.FirstFile(lab.Files()) != "" && in.Begun(dir) {
+		switch {
+		case labs.FirstFile(lab.Files()) == "":
+		case in.Begun(dir):
 			begun = append(begun, name)
+		case in.IsPackage(filepath.Join(dir, in.Packages[0])) && hasTests(name, words, run):
+			asked = name
 		}
 	}
 	if best > 0 {
 		c.noteOtherLabs(dir)
+		return
+	}
+	if asked != "" && !slices.ContainsFunc(append(begun, labs.Names[0]), func(name string) bool { return hasTests(name, words, run) }) {
+		c.lab = asked
 		return
 	}
 	if len(begun) == 0 {
@@ -100,6 +111,16 @@ func (c *cli) folderAndLab(args []string) (dir string, lab *grader.Lab, err erro
 	}
 	lab, err = c.openLab(c.lab)
 	return dir, lab, err
+}
+
+// hasTests reports whether parts and run, the value of --run, select a test of the lab.
+func hasTests(name string, parts []string, run string) bool {
+	lab, err := grader.OpenLab(name)
+	if err != nil {
+		return false
+	}
+	match, err := pattern(lab, run)
+	return err == nil && grader.Spec{Parts: parts, Match: match}.Check(lab) == nil
 }
 
 // hasParts reports whether all words are parts of the lab.

@@ -45,3 +45,42 @@ func TestFolderTellsTheLab(t *testing.T) {
 		}
 	}
 }
+
+// The course's src contains shardkv from the start, so that folder doesn't tell the lab.
+func TestCourseSrcIsTheRaftLab(t *testing.T) {
+	files, err := txtar.FS(txtar.Parse([]byte(`
+-- raft/raft.go --
+package raft
+
+func Make(persister *Persister) {}
+-- shardkv/client.go --
+package shardkv
+
+import "6.5840/shardctrler"
+
+func MakeClerk() {}
+`)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	src := t.TempDir()
+	if err := os.CopyFS(src, files); err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range []struct{ part, run, lab string }{
+		{"", "", ""},
+		{"3A", "", ""},
+		{"", "TestInitialElection3A", ""},
+		{"", "basic", ""},
+		{"5A", "", "shardkv"},
+		{"", "shards/static", "shardkv"},
+		{"", "join_leave", "shardkv"},
+	} {
+		var said bytes.Buffer
+		c := &cli{lang: "en", stderr: &said}
+		c.recognise(append(strings.Fields(x.part), src), x.run)
+		if c.lab != x.lab || said.Len() > 0 {
+			t.Errorf("%+v: found the lab %q and the note %q", x, c.lab, &said)
+		}
+	}
+}

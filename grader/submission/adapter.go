@@ -407,6 +407,9 @@ func (l Lab) Begun(dir string) bool {
 			addNames(has, parseQuietly(s))
 		}
 		imports := importsOf(d)
+		if name != raftPackage && inCourseCheckout(f, imports) {
+			return false
+		}
 		typed, imported := false, false
 		newest := slices.Max(slices.Collect(maps.Keys(all)))
 		for _, p := range all[newest].packages {
@@ -424,6 +427,23 @@ func (l Lab) Begun(dir string) bool {
 			}
 		}
 		return imported || !typed
+	})
+}
+
+// inCourseCheckout reports whether a package with these imports is part of a checkout of
+// the course, which has the folders of all labs from the start.
+func inCourseCheckout(f *folder, imports []string) bool {
+	if e := (evidence{imports: imports}); e.uses("tester")+e.uses("kvapi")+e.uses("kvtest") != "" {
+		return false // these are the names in our skeletons
+	}
+	return slices.ContainsFunc(places(raftPackage), func(dir string) bool {
+		l := layout{lab: Lab{Packages: []string{raftPackage}}, main: labPackage{name: raftPackage, dir: path.Join(f.base, dir)}}
+		d := f.list(l.main.dir)
+		if !hasPackage(d, raftPackage) {
+			return false
+		}
+		year, _ := l.recogniseYear(f, l.evidence(f, importsOf(d)))
+		return year != editions[0].name
 	})
 }
 
