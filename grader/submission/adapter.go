@@ -96,6 +96,7 @@ func parseAdapter(name string, src []byte) (*adapter, error) {
 		if !code {
 			continue
 		}
+		line, _, _ = strings.Cut(line, " // if ")
 		if pkg, ok := strings.CutPrefix(line, "package "); ok {
 			a.packages = append(a.packages, labPackage{name: pkg})
 			continue
@@ -199,6 +200,13 @@ func (l *layout) findPackages(f *folder) error {
 			return fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
 		}
 	}
+	src := keepIf(l.adapter.src, ifGroup, func(n []string) bool {
+		return l.imports(f, n[0], n[1]) && !l.imports(f, n[0], n[2]) && !l.namesOneServer(f, n[0])
+	})
+	var err error
+	if l.adapter, err = parseAdapter("adapter", src); err != nil {
+		return fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
+	}
 	for _, p := range l.adapter.packages {
 		if p.name == l.main.name {
 			l.packages[0].functions, l.packages[0].types = p.functions, p.types
@@ -246,25 +254,11 @@ func (l *layout) findPackage(f *folder, name string) string {
 	return ""
 }
 
-// ifDeclared matches lines in an adapter that are left out if the student doesn't
-// declare the type.
-var ifDeclared = regexp.MustCompile(`(?m)^.*?\b(\w+)\.(\w+)\{.*// if declared\n`)
-
 // addMain writes package main: the adapter and the table of RPC handlers.
 func (t *Tree) addMain() error {
 	t.Main = KitFolder + "/main"
-	src := ifDeclared.ReplaceAllFunc(t.code.l.adapter.src, func(line []byte) []byte {
-		name := ifDeclared.FindSubmatch(line)
-		for _, p := range t.code.l.packages {
-			if p.name != string(name[1]) {
-				continue
-			}
-			if decl, _ := t.code.pkg(p.importPath).findType(string(name[2])); decl != nil {
-				return line
-			}
-		}
-		return []byte("\n") // keep the numbers of the lines that follow
-	})
+	src := keepIf(t.code.l.adapter.src, ifDeclared, func(n []string) bool { return t.code.declaresType(n[0], n[1]) })
+	src = keepIf(src, ifVariables, func(n []string) bool { return t.code.hasVariables(n[0]) })
 	src, err := t.kitSource("adapter.go", src)
 	if err != nil {
 		return err
