@@ -15,7 +15,8 @@ import (
 //
 // A case is a correct solution with some lines replaced. Its first line names the
 // solution: "base lab" for testdata/correct, "base y2021" for the Raft of that
-// course year, "base kvraft2024" for that year's key/value service.
+// course year, "base kvraft2024" for that year's key/value service, and
+// "base services2025" for all labs of 2025.
 // The sections are those of testdata/bugs: "1/file", "1/old", "1/new", and so on. Others are new files.
 func layCase(t *testing.T, name string) string {
 	t.Helper()
@@ -65,6 +66,9 @@ func layBase(t *testing.T, base string) string {
 			t.Fatal(err)
 		}
 		return dir
+	}
+	if base == "services2025" {
+		return layServices2025(t)
 	}
 	if year, ok := strings.CutPrefix(base, "kvraft"); ok {
 		return kvraftYear(t, year).lay(t)
