@@ -1,0 +1,101 @@
+package acceptance
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// make bench runs these benchmarks also with an older version of the other files, so they use
+// only what the package exports.
+
+// buildIn builds a program with the caches in dir.
+func buildIn(b *testing.B, dir string, files fs.FS) *grader.Program {
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		b.Fatal(err)
+	}
+	p, err := grader.Build(b.Context(), lab, submission.Source{Dir: ".", Files: files}, build.Options{ModuleDir: dir})
+	if err != nil {
+		b.Fatal(err)
+	}
+	return p
+}
+
+// builtBefore returns a folder with the caches that a student has before an edit.
+func builtBefore(b *testing.B) string {
+	dir := b.TempDir()
+	buildIn(b, dir, os.DirFS("testdata/correct")).Close()
+	return dir
+}
+
+// BenchmarkCorrectServer takes the time from an edit to the full verdict.
+func BenchmarkCorrectServer(b *testing.B) {
+	edit := corpus.Bug{Edits: []corpus.Edit{{
+		File: "raft/election.go", Old: "\trf.role = leader\n", New: "\trf.role = leader\n\tif rf.killed() {\n\t\trf.persist()\n\t}\n",
+	}}}
+	files, err := edit.Apply(os.DirFS("testdata/correct"))
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		dir := builtBefore(b)
+		begin, cpu := time.Now(), cpuTime()
+		p := buildIn(b, dir, files)
+		r, err := grader.Grade(b.Context(), p, grader.Spec{}, grader.Options{})
+		if err != nil {
+			b.Fatal(err)
+		}
+		p.Close()
+		if r.Status != grader.Passed {
+			b.Fatalf("%s with %g points of %g", r.Status, r.Points, r.Max)
+		}
+		b.ReportMetric((cpuTime() - cpu).Seconds(), "cpu-s")
+		b.ReportMetric(time.Since(begin).Seconds(), "real-s")
+	}
+	b.ReportMetric(0, "ns/op")
+}
+
+// BenchmarkFirstFailure takes the time from an edit to the first failure, for 50 planted bugs.
+func BenchmarkFirstFailure(b *testing.B) {
+	bugs, err := corpus.Load(os.DirFS("testdata/bugs"))
+	if err != nil {
+		b.Fatal(err)
+	}
+	const count = 50
+	for b.Loop() {
+		var cpu, real []float64
+		dir := builtBefore(b)
+		for i := range count {
+			files, err := bugs[i*len(bugs)/count].Apply(os.DirFS("testdata/correct"))
+			if err != nil {
+				b.Fatal(err)
+			}
+			begin, used := time.Now(), cpuTime()
+			p := buildIn(b, dir, files)
+			ctx, stop := context.WithCancel(b.Context())
+			grader.Grade(ctx, p, grader.Spec{}, grader.Options{Progress: func(now grader.Progress) {
+				if now.Failed != nil && ctx.Err() == nil {
+					cpu, real = append(cpu, (cpuTime()-used).Seconds()), append(real, time.Since(begin).Seconds())
+					stop()
+				}
+			}})
+			stop()
+			p.Close()
+		}
+		slices.Sort(cpu)
+		slices.Sort(real)
+		b.ReportMetric(float64(len(cpu)), "found")
+		b.ReportMetric(cpu[len(cpu)/2], "median-cpu-s")
+		b.ReportMetric(real[len(real)/2], "median-real-s")
+	}
+	b.ReportMetric(0, "ns/op")
+}

@@ -1,0 +1,94 @@
+package acceptance
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+)
+
+// layCase writes the submission testdata/cases/NAME.txtar into a temporary
+// folder and returns the folder to grade.
+//
+// A case is a correct solution with some lines replaced. Its first line names the
+// solution: "base lab" for testdata/correct, "base y2021" for the Raft of that
+// course year, "base kvraft2024" for that year's key/value service, and
+// "base services2025" for all labs of 2025.
+// The sections are those of testdata/bugs: "1/file", "1/old", "1/new", and so on. Others are new files.
+func layCase(t *testing.T, name string) string {
+	t.Helper()
+	archive, err := txtar.ParseFile("testdata/cases/" + name + ".txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, _, _ := strings.Cut(string(archive.Comment), "\n")
+	dir := layBase(t, strings.TrimPrefix(first, "base "))
+
+	edits := slices.DeleteFunc(archive.Files, func(f txtar.File) bool {
+		file := filepath.Join(dir, filepath.FromSlash(f.Name))
+		if f.Name[0] <= '9' {
+			return false
+		}
+		if err := os.WriteFile(file, f.Data, 0o666); err != nil {
+			t.Fatal(err)
+		}
+		return true
+	})
+	if len(edits)%3 != 0 {
+		t.Fatalf("%s: each edit needs the sections file, old and new, but there are %d sections", name, len(edits))
+	}
+	for ; len(edits) > 0; edits = edits[3:] {
+		file := filepath.Join(dir, filepath.FromSlash(strings.TrimSpace(string(edits[0].Data))))
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		from, to := string(edits[1].Data), string(edits[2].Data)
+		if n := strings.Count(string(text), from); n != 1 {
+			t.Fatalf("%s: edit %s: %s must contain the old lines once, found them %d times", name, edits[1].Name, file, n)
+		}
+		if err := os.WriteFile(file, []byte(strings.Replace(string(text), from, to, 1)), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// layBase writes the correct solution that a case starts from.
+func layBase(t *testing.T, base string) string {
+	t.Helper()
+	if base == "lab" {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS("testdata/correct")); err != nil {
+			t.Fatal(err)
+		}
+		return dir
+	}
+	if base == "services2025" {
+		return layServices2025(t)
+	}
+	if year, ok := strings.CutPrefix(base, "kvraft"); ok {
+		return kvraftYear(t, year).lay(t)
+	}
+	year, ok := strings.CutPrefix(base, "y")
+	if !ok {
+		t.Fatalf("unknown base %q", base)
+	}
+	y := readYear(t, year)
+	y.grade = "."
+	return y.lay(t)
+}
+
+// Every case can be laid out: its old lines are still in the solution.
+func TestCasesApply(t *testing.T) {
+	files, err := filepath.Glob("testdata/cases/*.txtar")
+	if err != nil || len(files) == 0 {
+		t.Fatal(files, err)
+	}
+	for _, file := range files {
+		layCase(t, strings.TrimSuffix(filepath.Base(file), ".txtar"))
+	}
+}

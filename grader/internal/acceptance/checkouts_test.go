@@ -1,0 +1,150 @@
+package acceptance
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
+)
+
+// layServices2025 writes a checkout of 2025 in which all labs are correct.
+func layServices2025(t *testing.T) string {
+	t.Helper()
+	lock, err := txtar.ParseFile("testdata/kvsrv/lock.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := fstest.MapFS{}
+	for _, f := range lock.Files {
+		files["src/"+f.Name] = &fstest.MapFile{Data: f.Data}
+	}
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, layers(t, correctShards2025(t), files)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// withReplaced returns a copy of files in which one file has another text.
+func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
+	t.Helper()
+	out := layers(t, files)
+	if out[name] == nil || !strings.Contains(string(out[name].Data), from) {
+		t.Fatalf("%s doesn't contain %q", name, from)
+	}
+	out[name].Data = []byte(strings.Replace(string(out[name].Data), from, to, 1))
+	return out
+}
+
+// failsWith checks the message of a grading's first failure.
+func failsWith(t *testing.T, s setup, message string) {
+	t.Helper()
+	s.Seeds = 1
+	if f := firstFailure(grade(t, s)); f == nil {
+		t.Errorf("expected %q, found no failure", message)
+	} else if !strings.Contains(f.Message.En, message) {
+		t.Errorf("expected %q, found %q", message, f.Message.En)
+	}
+}
+
+func TestUnusualServicesPass(t *testing.T) {
+	for _, x := range []struct{ name, lab, quick, all string }{
+		{"lock-counter", "kvlock", "", ""},
+		{"shards-on-kvraft", "shardkv", "^shards/shared$", ""},
+		{"rsm-needless-election", "kvraft", "^rsm/", "^rsm/"},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			s := setup{Dir: layCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.all)}
+			if testing.Short() {
+				s.Match, s.Seeds = regexp.MustCompile(x.quick), 2
+			}
+			allPass(t, grade(t, s))
+		})
+	}
+}
+
+// A clerk of kvraft that knows one server can't find a leader, but it works with kvsrv.
+func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
+	files := withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
+		"for i := range 3 {\n\t\tnames = append(names, tester.ServerName(tester.GRP0, i))\n\t}",
+		"names = append(names, tester.ServerName(tester.GRP0, 0))")
+	allPass(t, grade(t, setup{
+		Dir: ".", Files: files, Lab: labNamed(t, "shardkv").Files(), Match: regexp.MustCompile("^shards/static$"), Seeds: 3,
+	}))
+}
+
+func TestLeasesNumberedByCounter(t *testing.T) {
+	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
+		"next()}\n}\n\nvar handles, _ = 0, rand.Int\n\nfunc next() string { handles++; return fmt.Sprint(handles) }")
+	allPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
+}
+
+func TestShardClerksNumberedByCounter(t *testing.T) {
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", extends = "shardkv", parts = ["p.star"])`)},
+		"p.star": {Data: []byte(`part("p", points = 1)
+def third(c):
+    c.get(2, "a")
+test(third, servers = 6, group_size = 3, clients = 3)`)},
+	}
+	failsWith(t, setup{Dir: layCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 3")
+}
+
+// Only a request that a leader has refused excuses an extra write.
+func TestWriteAppliedTwiceFails(t *testing.T) {
+	const apply = "value := rsm.sm.DoOp(op.Req)"
+	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
+		"if msg.CommandIndex == 1 { rsm.sm.DoOp(op.Req) }\n"+apply)
+	failsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
+		"another request")
+}
+
+func TestSlowClerkIsNoLabError(t *testing.T) {
+	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
+	after := func(wait string) setup {
+		return setup{
+			Dir: ".", Files: withReplaced(t, correctLock(t), "kvsrv1/client.go", head, head+wait),
+			Lab: fstest.MapFS{
+				"lab.star": {Data: []byte(`lab(name = "own", extends = "kvsrv", parts = ["p.star"])`)},
+				"p.star":   {Data: []byte("part('p', points = 1)\ndef t(c):\n    c.get(0, 'a')\ntest(t, servers = 1, clients = 1)")},
+			},
+		}
+	}
+	allPass(t, grade(t, after("time.Sleep(2 * time.Second)")))
+	failsWith(t, after("time.Sleep(time.Hour)"), "10s")
+}
+
+// docs/students/mit-labs.md lists this difference from the course's tests of 2020.
+func TestSavedAppliedIndexFails(t *testing.T) {
+	failsWith(t, setup{Dir: layCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
+}
+
+func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
+	shards, lock := labNamed(t, "shardkv").Files(), labNamed(t, "kvlock").Files()
+	for name, x := range map[string]struct {
+		setup
+		want, not string
+	}{
+		"two calls in a line": {
+			setup{Dir: layCase(t, "shards-one-more-parameter"), Lab: shards},
+			"MakeShardCtrler has the wrong signature", "MakeClerk",
+		},
+		"one name in two packages": {
+			setup{Dir: ".", Lab: shards, Files: withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")),
+				"src/kvraft1/server.go", "func StartKVServer(", "func StartKVServer(extra bool, ")},
+			"kvraft1/server.go", "kvsrv1",
+		},
+		"a mistake in the adapter": {
+			setup{Dir: ".", Files: correctLock(t), Lab: withReplaced(t, lock, "adapter/2025.go.txt", "e.Clnt(), ", "")},
+			"not enough arguments in call to kvsrv.MakeClerk", "wrong signature",
+		},
+	} {
+		if _, err := x.build(t); err == nil || !strings.Contains(err.Error(), x.want) || strings.Contains(err.Error(), x.not) {
+			t.Errorf("%s: expected %q without %q, found %v", name, x.want, x.not, err)
+		}
+	}
+}

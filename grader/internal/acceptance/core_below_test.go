@@ -1,0 +1,107 @@
+package acceptance
+
+import (
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+)
+
+// without leaves out a folder of files.
+func without(t *testing.T, files fs.FS, dir string) fstest.MapFS {
+	t.Helper()
+	out := layers(t, files)
+	maps.DeleteFunc(out, func(p string, _ *fstest.MapFile) bool { return strings.HasPrefix(p, dir+"/") })
+	return out
+}
+
+// Services pass on the reference Raft, also in a folder that has no Raft.
+func TestCorrectServicePassesOnTheCore(t *testing.T) {
+	own := without(t, correctKV(t), "raft")
+	for lab, files := range map[string]fs.FS{"kv": own, "lock": own, "kvraft": checkout("kvraft2025")(t)} {
+		r := grade(t, setup{
+			Dir: ".", Files: files, Lab: labNamed(t, lab).Files(), OnCore: true, Seeds: 1,
+			Match: regexp.MustCompile("^(snapshots/(restarts|install)|lock/many|rsm/basic)$"),
+		})
+		allPass(t, r)
+		if r.Raft != grader.ReferenceRaft || lab != "kvraft" && len(r.SkippedFiles) > 0 {
+			t.Errorf("%s: the result says that the Raft is %q, and that %q was left out", lab, r.Raft, r.SkippedFiles)
+		}
+	}
+}
+
+// Whatever Raft the folder holds, the module is the same, and so is each run.
+func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
+	if testing.Short() {
+		t.Skip("TestCorrectServicePassesOnTheCore is enough")
+	}
+	var was *grader.Result
+	raft := fstest.MapFS{"raft/raft.go": {Data: []byte("package raft // and nothing else\n"), Mode: 0o444}}
+	for i, files := range []fs.FS{without(t, correctKV(t), "raft"), correctKV(t), over(t, labNamed(t, "kv").Files(), without(t, correctKV(t), "raft"), raft)} {
+		r := grade(t, setup{
+			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/left_behind)$"),
+			Seed: 7, Workers: 1 + i%2,
+		})
+		allPass(t, r)
+		if i == 0 {
+			was = r
+			continue
+		}
+		if r.Module != was.Module || r.Hash != was.Hash {
+			t.Errorf("folder %d: module %.12s and runs %.12s, expected %.12s and %.12s", i, r.Module, r.Hash, was.Module, was.Hash)
+		}
+		if !slices.ContainsFunc(r.SkippedFiles, func(f grader.SkippedFile) bool { return f.File == "raft/raft.go" }) {
+			t.Errorf("folder %d: the result does not say that raft/raft.go was left out, but %q", i, r.SkippedFiles)
+		}
+	}
+}
+
+// edited is the correct service, without a Raft, with a text of its server replaced.
+func edited(t *testing.T, old, new string) fs.FS {
+	t.Helper()
+	files := without(t, correctKV(t), "raft")
+	server := string(files["kv/server.go"].Data)
+	if strings.Count(server, old) != 1 {
+		t.Fatalf("expected once in the server, found %d times: %s", strings.Count(server, old), old)
+	}
+	files["kv/server.go"].Data = []byte(strings.Replace(server, old, new, 1))
+	return files
+}
+
+// What a report shows of stacks is the student's code alone: a command that cannot
+// be saved ends the server with the line that gave it to Raft, and a lock that is
+// kept is shown with who keeps it.
+func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
+	for _, x := range []struct {
+		old, new string
+		kind     check.Kind
+		stack    []string
+	}{
+		{"labgob.Register(Op{})", "_ = labgob.Register", check.Fault, []string{"kv.(*KVServer).Do(", "not registered"}},
+		{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n", check.Fault, []string{"Mutex held since", "kv.(*KVServer).Do("}},
+	} {
+		r := grade(t, setup{Dir: ".", Files: edited(t, x.old, x.new), Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^service/basic$"), Seeds: 1})
+		f := firstFailure(r)
+		if f == nil || f.Kind != x.kind {
+			t.Errorf("%q: expected a %s, found %+v", x.new, x.kind, f)
+			continue
+		}
+		for _, text := range x.stack {
+			if !strings.Contains(f.Message.En+"\n"+f.Stack, text) {
+				t.Errorf("%q: expected %s in the stack, found %s\n%s", x.new, text, f.Message, f.Stack)
+			}
+		}
+		if strings.Contains(f.Stack, "raftlabkit") {
+			t.Errorf("%q: the stack shows the kit:\n%s", x.new, f.Stack)
+		}
+		if !strings.HasSuffix(f.Replay, " --raft reference") {
+			t.Errorf("the command that repeats it is %q", f.Replay)
+		}
+	}
+}

@@ -1,0 +1,10 @@
+//go:build !unix
+
+package acceptance
+
+import "time"
+
+var begun = time.Now()
+
+// cpuTime is the wall time where the CPU time is not known.
+func cpuTime() time.Duration { return time.Since(begun) }

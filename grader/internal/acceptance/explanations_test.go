@@ -1,0 +1,188 @@
+package acceptance
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// A failure's explanation names what the run shows, its hints fit that, and the event
+// log ends with the event that broke the property.
+func TestExplanationsOfCases(t *testing.T) {
+	for _, c := range []struct {
+		name, lab, run string
+		seed           uint64
+		short          bool     // also run by go test -short
+		message        string   // a part of it
+		so             string   // the conclusion, "" for none
+		hint           string   // a part of the first hint, "" for no hint at all
+		evidence       string   // a part of some evidence, or ""
+		steps          []string // how the explanation ends
+		log            []string // the rows of the event log about the server that failed, as it ends
+		prints         string   // a part of some print, or ""
+	}{
+		{
+			name: "small-letter-printed", run: "election/initial", seed: 1, short: true,
+			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
+		},
+		{
+			name: "leader-id-zero", run: "election/reelection", seed: 1,
+			message: "term 2 has two leaders", hint: "Two leaders need two majorities",
+			so: "So server 0 became leader of term 2 on a reply to its Raft.AppendEntries, without asking for votes in that term.",
+		},
+		{
+			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,
+			message: "labgob: type not registered for interface: kvraft.Args; call labgob.Register(kvraft.Args{})",
+		},
+		{
+			name: "kv-waits-for-heartbeat", lab: "kvraft", run: "service/speed", seed: 1,
+			message: "time for 200 operations", hint: "only when a timer fires",
+			so: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
+		},
+		{
+			name: "kv-wrong-until-told", lab: "kvraft", run: "service/basic", seed: 1,
+			message: `client 0's Get("a") has not returned`, hint: "The leader replies", evidence: "non-default variable/field WrongLeader",
+			so: `So server 3, the leader, replied 351 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
+		},
+		{
+			name: "resend-after-defeat", run: "agreement/old_leader", seed: 1,
+			message: "different commands at index 2", hint: "Only the leader of a term sends AppendEntries",
+			so: "So server 1 sent Raft.AppendEntries in term 2, but the leader of that term is server 2.",
+		},
+		{
+			name: "resend-after-defeat", run: "partition/short_terms", seed: 1,
+			message: "server 1 sent Raft.AppendEntries in term 6, although the leader of that term is server 0", hint: "Only the leader of a term sends AppendEntries",
+			so: "So server 1 sent Raft.AppendEntries in term 6, but the leader of that term is server 0.",
+		},
+		{
+			name: "loop-variable", run: "election/reelection", seed: 1,
+			message: "no leader", hint: "Every peer must get its own call",
+			so: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
+		},
+		{
+			name: "apply-without-order", run: "persistence/churn", seed: 2,
+			message: "server 4 applied index 13 right after index 11", hint: "The service runs whatever",
+			steps: []string{"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries", "server 4 applies 1013 at index 13"},
+			log:   []string{"applies 1013 at index 13", "Apply Order violated"},
+		},
+		{
+			name: "applier-waits-first", run: "agreement/unread", seed: 1,
+			message: "only 2 of 3 servers applied index 12", hint: "whether commitIndex has grown",
+			so:    "So server 2 has known since 4.704484 s that index 12 is committed, but the last index that it has applied is 2.",
+			steps: []string{"server 2 sends server 1 its Raft.AppendEntries", "server 2 applies 1002 at index 2"},
+		},
+		{
+			name: "only-start-sends-entries", run: "agreement/rejoin", seed: 1,
+			message: "only 2 of 3 servers applied index 5", hint: "When it refuses a heartbeat",
+			so:    "So server 1, the leader, has applied index 5. But all its 96 requests to server 2, which lacks that entry, were empty.",
+			steps: []string{"server 1 becomes leader of term 4", "server 1 sends server 2 its Raft.AppendEntries"},
+		},
+		{
+			name: "persist-without-snapshot", run: "compaction/installed", seed: 1,
+			message: "an installed snapshot was lost in a crash", hint: "A snapshot replaces the beginning of the log",
+			steps: []string{"server 1 restarts"},
+			log:   []string{"enters term 3", "Snapshot Integrity violated"},
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && !c.short {
+				t.Skip("a build for each case")
+			}
+			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
+			if c.lab != "" {
+				o.Lab, _ = labs.Named(c.lab)
+			}
+			f := failureOf(t, o)
+			if f == nil {
+				t.Fatal("the test passed")
+			}
+			if !strings.Contains(f.Message.En, c.message) {
+				t.Errorf("message %q, want one with %q", f.Message, c.message)
+			}
+			if f.Conclusion.En != c.so {
+				t.Errorf("conclusion %q, want %q", f.Conclusion, c.so)
+			}
+			if c.hint == "" && len(f.Hints) > 0 || c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint)) {
+				t.Errorf("hints %v, want the first with %q", f.Hints, c.hint)
+			}
+			if !slices.ContainsFunc(f.Evidence, func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }) && c.evidence != "" {
+				t.Errorf("evidence %q, want some with %q", f.Evidence, c.evidence)
+			}
+			if !slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }) && c.prints != "" {
+				t.Errorf("prints %+v, want one with %q", f.Prints, c.prints)
+			}
+			endsWith(t, "steps", f.Steps, c.steps)
+			endsWith(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), func(e grader.TimelineEvent) bool { return e.Server != f.Server }), c.log)
+		})
+	}
+}
+
+// endsWith compares the beginnings of the last events.
+func endsWith(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
+	t.Helper()
+	if len(events) < len(want) {
+		t.Fatalf("%s: found %+v, want it to end with %q", name, events, want)
+	}
+	for i, e := range events[len(events)-len(want):] {
+		if !strings.HasPrefix(e.What.En, want[i]) {
+			t.Errorf("%s: found %q, want %q", name, e.What, want[i])
+		}
+	}
+}
+
+// failureOf grades one test and returns its failure, or nil.
+func failureOf(t *testing.T, o setup) *grader.Failure {
+	t.Helper()
+	res, err := tryGrade(t, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return res.Parts[0].Tests[0].Failure
+}
+
+func TestPointOfNoReturn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("up to 60 runs")
+	}
+	o := setup{Dir: layCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
+	program := o.mustBuild(t)
+	res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := program.Reproducer(&res.Parts[0].Tests[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := grader.FindPointOfNoReturn(t.Context(), program, r, grader.Options{})
+	if err != nil || found == nil || found.Before > found.Time || found.Time > r.Time {
+		t.Errorf("found %+v, %v, want a moment before the failure at %d", found, err, r.Time)
+	}
+}
+
+// A lock is not held for ever if the server only waits for a test that doesn't read applyCh.
+func TestReportNamesUnreadChannel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a server with a planted bug")
+	}
+	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("testdata/correct"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := failureOf(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^agreement/unread$"), Seeds: 1})
+	if f == nil {
+		t.Fatal("the test passed")
+	}
+	if !strings.Contains(f.Message.En, "is stuck while its service doesn't read applyCh") {
+		t.Errorf("message %q", f.Message)
+	}
+	if !slices.ContainsFunc(f.Events, func(e grader.TimelineEvent) bool { return strings.HasPrefix(e.What.En, "its service stops") }) {
+		t.Errorf("event log %+v", f.Events)
+	}
+}

@@ -1,0 +1,84 @@
+package acceptance
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/corpus"
+)
+
+// With -short, tests run each feature once. Without it, they cover every planted
+// bug, course year and test. These flags select more or fewer of them.
+var (
+	seedsFlag = flag.Int("seeds", 0, "run each test of the correct servers with `N` seeds; 0 means the test's own number")
+	shareFlag = flag.String("share", "1/1", "run only this share of the programs, such as 2/4")
+	bugsFlag  = flag.String("bugs", "", "grade only the programs whose names contain one of these comma-separated `words`")
+	update    = flag.Bool("update", false, "rewrite the expected results")
+	soakFlag  = flag.Bool("soak", false, "also run the searches that take minutes")
+)
+
+// cacheDir is where the command keeps compiled modules too, so that no test
+// compiles again what an earlier one or an earlier run has compiled.
+func cacheDir(t testing.TB) string {
+	t.Helper()
+	dir, err := os.UserCacheDir()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return filepath.Join(dir, "raftlab")
+}
+
+// seedsOf returns the first seed and the number of seeds for each test of a
+// correct server: what the flags say, else 1 with -short, else the standard number.
+func seedsOf(standard int) (first uint64, n int) {
+	if testing.Short() {
+		standard = 1
+	}
+	return *firstFlag, cmp.Or(*seedsFlag, standard)
+}
+
+// soakOnly skips a search, which belongs to make soak.
+func soakOnly(t *testing.T) {
+	if !*soakFlag {
+		t.Skip("needs -soak")
+	}
+}
+
+// selected returns what -bugs names, or else the few with -short, or else all. -share takes every
+// n-th of them, so that shares cost about the same.
+func selected[T any](t *testing.T, all []T, name func(T) string, few ...string) (list []T) {
+	t.Helper()
+	if *bugsFlag != "" {
+		words := strings.Split(*bugsFlag, ",")
+		all = slices.DeleteFunc(all, func(x T) bool {
+			return !slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name(x), w) })
+		})
+		if len(all) == 0 {
+			t.Fatalf("no name contains one of %q", words)
+		}
+	} else if testing.Short() {
+		all = slices.DeleteFunc(all, func(x T) bool { return !slices.Contains(few, name(x)) })
+		if len(all) != len(few) {
+			t.Errorf("found only %d of %v", len(all), few)
+		}
+	}
+	part, of := 1, 1
+	if k, _ := fmt.Sscanf(*shareFlag, "%d/%d", &part, &of); k != 2 || part < 1 || part > of {
+		t.Fatalf("-share: want a share such as 2/4, got %q", *shareFlag)
+	}
+	for i := part - 1; i < len(all); i += of {
+		list = append(list, all[i])
+	}
+	return list
+}
+
+func selectBugs(t *testing.T, bugs []corpus.Bug, few ...string) []corpus.Bug {
+	t.Helper()
+	return selected(t, bugs, func(b corpus.Bug) string { return b.Name }, few...)
+}

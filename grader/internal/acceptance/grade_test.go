@@ -1,0 +1,226 @@
+package acceptance
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// allPass reports every failure, and whether there was none.
+func allPass(t *testing.T, r *grader.Result) {
+	t.Helper()
+	for _, p := range r.Parts {
+		for _, x := range p.Tests {
+			if f := x.Failure; f != nil {
+				t.Errorf("%s/%s seed %d: %s at %.3f s: %s (%s)", x.Part, x.Name, f.Seed, f.Property, float64(f.Time)/1e9, f.Message, f.Test)
+			}
+			for _, run := range x.Runs {
+				if len(run.Undecided) > 0 {
+					t.Errorf("%s/%s seed %d: the history of %q was too long to be searched", x.Part, x.Name, run.Seed, run.Undecided)
+				}
+			}
+		}
+	}
+	if r.Points != r.Max || r.Status != grader.Passed {
+		t.Errorf("%s with %g points of %g", r.Status, r.Points, r.Max)
+	}
+}
+
+func TestCorePassesEveryTest(t *testing.T) {
+	first, seeds := seedsOf(0)
+	r := grade(t, setup{Seed: first, Seeds: seeds})
+	allPass(t, r)
+	if r.Max != 100 {
+		t.Errorf("the lab has %g points, expected 100", r.Max)
+	}
+}
+
+// No two servers share a clock, so a server that seeds math/rand from time.Now
+// elects a leader, and so does one that polls every 10 ms.
+func TestEveryClockElects(t *testing.T) {
+	first, seeds := seedsOf(250)
+	for _, d := range []string{"seeded", "polling"} {
+		t.Run(d, func(t *testing.T) {
+			r := grade(t, setup{Dir: "testdata/variants/" + d, Match: regexp.MustCompile("^election/initial$"), Seed: first, Seeds: seeds})
+			x := r.Parts[0].Tests[0]
+			if len(x.Runs) != seeds {
+				t.Fatalf("%d runs, expected %d", len(x.Runs), seeds)
+			}
+			if f := x.Failure; f != nil {
+				t.Errorf("seed %d: %s: %s", f.Seed, f.Property, f.Message)
+			}
+		})
+	}
+}
+
+const sliceOfTests = "election/(restarts|bad_network)|persistence/crash_points|compaction/late_snapshots"
+
+// hashedServers are the folders of the servers whose hashes are compared; "" is the reference.
+var hashedServers = map[string]string{"core": "", "module": "testdata/correct"}
+
+var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module` (TestSameHashAnywhere starts itself with it)")
+
+// The verdict depends on code and seeds alone: not on the process, the number
+// of workers, or how busy the machine is.
+func TestSameHashAnywhere(t *testing.T) {
+	if mode := *hashFlag; mode != "" {
+		fmt.Println("hash:", grade(t, setup{Dir: hashedServers[mode], Match: regexp.MustCompile(sliceOfTests), Seeds: 1, Workers: 1}).Hash)
+		return
+	}
+	for _, mode := range []string{"core", "module"} {
+		var want string
+		o := setup{Dir: hashedServers[mode], Match: regexp.MustCompile(sliceOfTests), Seeds: 1}
+		for _, workers := range []int{1, 2, 7} {
+			o.Workers = workers
+			stop := make(chan struct{})
+			if workers == 2 {
+				for range 4 {
+					go spin(stop) // both cores are busy with something else
+				}
+			}
+			got := grade(t, o).Hash
+			close(stop)
+			if want == "" {
+				want = got
+			}
+			if got != want {
+				t.Errorf("%s: hash %s with %d workers, %s with 1", mode, got, workers, want)
+			}
+		}
+		out, err := exec.Command(os.Args[0], "-test.run", "^TestSameHashAnywhere$", "-test.v", "-hash", mode).CombinedOutput()
+		if err != nil || !strings.Contains(string(out), "hash: "+want) {
+			t.Errorf("%s: another process: %v\n%s\nexpected hash: %s", mode, err, out, want)
+		}
+	}
+}
+
+func spin(stop chan struct{}) {
+	for {
+		select {
+		case <-stop:
+			return
+		default: //lint:ignore SA5004 it has to keep a processor busy
+		}
+	}
+}
+
+// An index below zero, which only a mistake can give, is told as the server gave it.
+func TestIndexBelowZeroIsTold(t *testing.T) {
+	bug := corpus.Bug{Name: "index-below-zero", Edits: []corpus.Edit{{
+		File: "raft/apply.go", Old: "\t\t\t\t\tCommandIndex: rf.lastApplied,\n", New: "\t\t\t\t\tCommandIndex: rf.lastApplied - 2,\n",
+	}}}
+	files, err := bug.Apply(os.DirFS("testdata/correct"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := setup{Dir: ".", Files: files, Match: regexp.MustCompile("^agreement/basic$"), Seeds: 1}
+	for _, p := range grade(t, o).Parts {
+		for _, x := range p.Tests {
+			if x.Name != "basic" {
+				continue
+			}
+			f := x.Failure
+			if f == nil || f.Property != string(check.ApplyOrder) || !strings.Contains(f.Message.En, "applied index -1 right after index 0") {
+				t.Fatalf("found %+v", f)
+			}
+			for _, e := range f.Events {
+				if strings.Contains(e.What.En, "at index -1") {
+					return
+				}
+			}
+			t.Fatalf("the story does not have the index: %+v", f.Events)
+		}
+	}
+	t.Fatal("agreement/basic did not run")
+}
+
+func TestPartsAndRun(t *testing.T) {
+	r := grade(t, setup{Parts: []string{"3b"}, Match: regexp.MustCompile("^3B/basic$")})
+	if len(r.Parts) != 1 || len(r.Parts[0].Tests) != 1 || r.Parts[0].Tests[0].Name != "basic" {
+		t.Errorf("asked for 3B/basic, got %+v", r.Parts)
+	}
+	for _, o := range []setup{{Parts: []string{"nonsense"}}, {Match: regexp.MustCompile("nonsense")}} {
+		if _, err := tryGrade(t, o); !errors.Is(err, grader.ErrNoTests) {
+			t.Errorf("%+v: %v, expected ErrNoTests", o, err)
+		}
+	}
+}
+
+// A lab of one's own whose test fails: the core must be told apart from the lab.
+func TestOwnLab(t *testing.T) {
+	lab := func(body string) fstest.MapFS {
+		return fstest.MapFS{
+			"lab.star":  {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
+			"p.star":    {Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    " + body + "\ntest(t)\n")},
+			"README.md": {Data: []byte("not read")},
+		}
+	}
+	r := grade(t, setup{Lab: lab(`c.fail("Agreement", "as asked")`)})
+	if f := r.Parts[0].Tests[0].Failure; f == nil || f.Property != "Agreement" || f.Test != "p.star:3" || f.Kind != check.Liveness || r.Points != 0 || r.Max != 3 {
+		t.Errorf("got %+v", r)
+	}
+	for _, body := range []string{"c.nothing()", "c.sleep(-1)", "x = 1 // 0", "c.start(9, 1)", `c.fail("No Such Property", "")`, "c.wait_until(lambda: False, within = 3600*s)"} {
+		_, err := tryGrade(t, setup{Lab: lab(body)})
+		var le *script.Error
+		if !errors.As(err, &le) || !strings.HasPrefix(le.Pos, "p.star:3") {
+			t.Errorf("%s: %v, expected a *script.Error at p.star:3", body, err)
+		}
+	}
+}
+
+// With FirstFailure a test has the verdict that all its runs give, and nothing
+// tells which of the runs after the first failure were done.
+func TestFirstFailureEndsATest(t *testing.T) {
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
+		"p.star":   {Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    if c.chance(0.25):\n        c.fail(\"Agreement\", \"as drawn\")\ndef u(c):\n    c.sleep(1*s)\ntest(t)\ntest(u)\n")},
+	}
+	all := grade(t, setup{Lab: lab, Seeds: 24})
+	want := *all
+	first := slices.IndexFunc(all.Parts[0].Tests[0].Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed })
+	if first < 1 || first > 12 {
+		t.Fatalf("the first of 24 runs to fail is %d: choose other seeds", first)
+	}
+	for _, workers := range []int{1, 4} {
+		got := grade(t, setup{Lab: lab, Seeds: 24, FailFast: true, Workers: workers})
+		a, b := &want.Parts[0].Tests[0], &got.Parts[0].Tests[0]
+		if d := cmp.Diff(a.Runs[:first+1], b.Runs); d != "" {
+			t.Errorf("%d workers, runs: (- expected, + found)\n%s", workers, d)
+		}
+		if b.SkippedRuns != len(a.Runs)-len(b.Runs) {
+			t.Errorf("%d workers: %d of %d runs done, and %d left out", workers, len(b.Runs), len(a.Runs), b.SkippedRuns)
+		}
+		b.Runs, b.SkippedRuns = a.Runs, 0
+		if d := cmp.Diff(want.Parts, got.Parts); d != "" {
+			t.Errorf("%d workers: (- expected, + found)\n%s", workers, d)
+		}
+	}
+}
+
+func TestCancelled(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	o := grader.Options{Progress: func(p grader.Progress) {
+		if p.Done > 5 {
+			cancel()
+		}
+	}}
+	_, err := grader.Grade(ctx, setup{}.mustBuild(t), grader.Spec{Seeds: 10000}, o)
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("cancelled: %v", err)
+	}
+}

@@ -1,0 +1,200 @@
+package acceptance
+
+import (
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/labs"
+)
+
+const (
+	// huntCPU is what a hunt may take to find a bug: a minute of one core. It is
+	// counted in CPU time, so that the machine's other work has no influence.
+	huntCPU = time.Minute
+	// huntWorlds is more than one core runs in a minute.
+	huntWorlds = 1500
+)
+
+// huntSlice are bugs that depend on who wins which election.
+var huntSlice = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
+
+// TestHuntFinds plants bugs that a hunt must find, by their names, within a minute of
+// one core's time.
+func TestHuntFinds(t *testing.T) {
+	soakOnly(t)
+	bugs := bugsIn(t, "bugs")
+	if *bugsFlag == "" {
+		bugs = slices.DeleteFunc(bugs, func(b corpus.Bug) bool { return !slices.Contains(huntSlice, b.Name) })
+	}
+	bugs = selectBugs(t, bugs)
+	huntBugs(t, bugs, os.DirFS("testdata/correct"), len(bugs))
+}
+
+// Of the bugs planted into the service and the lock, a hunt finds nine of ten. It
+// doesn't look for exceeded budgets.
+func TestHuntFindsInServices(t *testing.T) {
+	soakOnly(t)
+	bugs := bugsIn(t, "bugs-kv")
+	bugs = selectBugs(t, bugs)
+	enough := (9*len(bugs) + 9) / 10
+	huntBugs(t, bugs, correctKV(t), enough)
+}
+
+// huntBugs plants bugs into a correct solution, and fails those that a hunt finds
+// under another name, or late, and finding fewer than enough.
+func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
+	found, short := 0, 0
+	for _, b := range bugs {
+		files, err := b.Apply(correct)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lab, _ := labs.Named(b.Lab)
+		p, err := setup{Dir: ".", Files: files, Lab: lab}.build(t)
+		if err != nil {
+			t.Errorf("%s: %v", b.Name, err)
+			continue
+		}
+		begin := cpuTime()
+		var at time.Duration
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntWorlds}, grader.Options{Progress: func(p grader.Progress) {
+			if p.Stage == grader.StageShrink && at == 0 {
+				at = cpuTime() - begin
+			}
+		}})
+		cpu := cpuTime() - begin
+		p.Close() // all of them need too much memory
+		switch {
+		case err != nil:
+			t.Errorf("%s: %v", b.Name, err)
+		case r.Found == nil:
+			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s", b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
+		default:
+			f := r.Found.Test.Failure
+			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s", b.Name, r.Found.Scenario, at.Seconds(),
+				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried, (cpu - at).Seconds(), f.Property, f.Message)
+			if !slices.Contains(b.Properties, check.Property(f.Property)) {
+				t.Errorf("MISNAMED %s\n    accepted: %v", line, b.Properties)
+				break
+			}
+			if at > huntCPU {
+				t.Logf("SLOW     %s", line) // not found, as one that is missed
+				break
+			}
+			found++
+			if r.Found.Actions <= hunt.ShortScenario {
+				short++
+			}
+			t.Log("found    " + line)
+			if testing.Verbose() {
+				t.Log("\n" + r.Found.Script)
+			}
+		}
+	}
+	if found < enough {
+		t.Errorf("%d of %d found, expected %d", found, len(bugs), enough)
+	}
+	t.Logf("%d of %d found, %d of these with at most %d actions", found, len(bugs), short, hunt.ShortScenario)
+	if 10*short < 9*found {
+		t.Errorf("%d of %d scripts have at most %d actions, expected nine of ten", short, found, hunt.ShortScenario)
+	}
+}
+
+// The page hunts one scenario at a time. That must be the same search.
+func TestHuntInSteps(t *testing.T) {
+	p := grader.Reference(labNamed(t, ""))
+	search := func(h grader.HuntSpec) *grader.HuntResult {
+		t.Helper()
+		r, err := grader.Hunt(t.Context(), p, h, grader.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	whole := search(grader.HuntSpec{Scenarios: 3})
+	for i := range whole.Scenarios {
+		whole.Virtual -= search(grader.HuntSpec{First: i, Scenarios: 1}).Virtual
+	}
+	if whole.Virtual != 0 {
+		t.Errorf("the steps differ from the whole search by %d ns of virtual time", whole.Virtual)
+	}
+}
+
+var scenariosFlag = flag.Int("scenarios", 100, "try `N` random scenarios on each correct server")
+
+// A hunt finds nothing in correct servers.
+func TestHuntIsSilent(t *testing.T) {
+	type server struct {
+		what   string
+		dir    string
+		files  fs.FS
+		lab    fs.FS
+		onCore bool
+	}
+	scenarios := *scenariosFlag
+	servers := []server{
+		{what: "the core"}, {what: "a Raft", dir: "testdata/correct"}, {what: "an actor", dir: "testdata/variants/actor"},
+		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()}, {what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onCore: true},
+		{what: "a lock", dir: ".", files: correctKV(t), lab: labNamed(t, "lock").Files()},
+		{what: "the course's, 2024", dir: kvraftYear(t, "2024").lay(t), lab: labNamed(t, "kvraft").Files()},
+		{what: "the course's, 2025", dir: kvraftYear(t, "2025").lay(t), lab: labNamed(t, "kvraft").Files()},
+	}
+	if testing.Short() {
+		servers, scenarios = servers[:2], 10
+	}
+	for _, x := range servers {
+		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnCore: x.onCore}.mustBuild(t)
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: scenarios}, grader.Options{})
+		switch {
+		case err != nil:
+			t.Fatal(err)
+		case r.Found != nil:
+			t.Errorf("%s: world %d: %s: %s\n%s", x.what, r.Found.Scenario, r.Found.Test.Failure.Property, r.Found.Test.Failure.Message, r.Found.Script)
+		default:
+			t.Logf("%-26s %d worlds, %.0f s virtual in %.1f s: nothing broke", x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
+		}
+	}
+}
+
+// What breaks in the very moment in which a message arrives can be told as a
+// short script too: the failures of the bundled example bug.
+func TestFailuresOfTheExampleBugShrink(t *testing.T) {
+	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)
+	seeds := []uint64{1, 11}
+	if testing.Short() {
+		seeds = seeds[:1]
+	}
+	for _, seed := range seeds {
+		spec := grader.Spec{Match: regexp.MustCompile("^election/two_candidates$"), Seed: seed}
+		res, err := grader.Grade(t.Context(), p, spec, grader.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := p.Reproducer(&res.Parts[0].Tests[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := grader.Shrink(t.Context(), p, r, grader.Options{})
+		switch {
+		case err != nil:
+			t.Errorf("seed %d: %v", seed, err)
+		case c.Actions > hunt.ShortScenario:
+			t.Errorf("seed %d: %d actions of %d are left, expected at most %d:\n%s", seed, c.Actions, c.ActionsBefore, hunt.ShortScenario, c.Script)
+		case c.Test.Failure == nil || c.Test.Failure.Property != r.Property:
+			t.Errorf("seed %d: the script breaks %+v, expected %s:\n%s", seed, c.Test.Failure, r.Property, c.Script)
+		default:
+			t.Logf("seed %d: %d actions of %d after %d runs", seed, c.Actions, c.ActionsBefore, c.ScenariosTried)
+		}
+	}
+}

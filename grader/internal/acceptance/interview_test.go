@@ -1,0 +1,79 @@
+package acceptance
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// An interview has questions with answers about moments in the run. Another number chooses other
+// ones.
+func TestInterview(t *testing.T) {
+	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	run := grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1}
+	all := interview(t, p, run)
+	first, other := grader.ChooseQuestions(all, 1), grader.ChooseQuestions(all, 2)
+	if len(first) != grader.Questions || slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
+		t.Errorf("%+v\n%+v", first, other)
+	}
+	i := slices.IndexFunc(all, func(q grader.Question) bool { return strings.Contains(q.Ask.En, "refuse to vote") })
+	if i < 0 {
+		t.Fatalf("no question about a vote: %+v", all)
+	}
+	var answer string
+	for _, a := range all[i].Answer {
+		answer += a.En + "\n"
+	}
+	for _, fact := range []string{"handles Raft.RequestVote from server", "votedFor = ", "VoteGranted:false", "raft/election.go:"} {
+		if !strings.Contains(answer, fact) {
+			t.Errorf("the answer doesn't say %q:\n%s", fact, answer)
+		}
+	}
+}
+
+// Wrong servers can be asked too.
+func TestInterviewsOfWrongServers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("TestInterview asks a correct one")
+	}
+	for _, b := range bugsIn(t, "bugs")[:20] {
+		t.Run(b.Name, func(t *testing.T) {
+			files, err := b.Apply(os.DirFS("testdata/correct"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			p := setup{Dir: ".", Files: files}.mustBuild(t)
+			interview(t, p, grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1})
+		})
+	}
+}
+
+// interview checks that each question is about a moment in the trace, in both languages.
+func interview(t *testing.T, p *grader.Program, run grader.Run) []grader.Question {
+	t.Helper()
+	rec, questions, err := p.Interview(t.Context(), run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := rec.Outcome.Trace.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	trace, err := sim.DecodeTrace(b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(questions) < grader.Questions {
+		t.Errorf("only %d questions", len(questions))
+	}
+	for _, q := range questions {
+		if q.Record >= len(trace.Records) || trace.Records[q.Record].T != q.Time || len(q.Answer) == 0 || q.Ask.En == q.Ask.Zh {
+			t.Errorf("%+v", q)
+		}
+	}
+	return questions
+}

@@ -1,0 +1,215 @@
+package acceptance
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// over lays folders over the skeleton of a lab.
+func over(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
+	t.Helper()
+	skeleton, err := labs.Skeleton(lab)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return layers(t, append([]fs.FS{skeleton}, folders...)...)
+}
+
+// layers lays folders over each other.
+func layers(t *testing.T, folders ...fs.FS) fstest.MapFS {
+	t.Helper()
+	out := fstest.MapFS{}
+	for _, files := range folders {
+		err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
+			if err != nil || d.IsDir() {
+				return err
+			}
+			data, err := fs.ReadFile(files, name)
+			out[name] = &fstest.MapFile{Data: data, Mode: 0o444}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return out
+}
+
+// A skeleton gets no point, and each failure tells a beginner what is missing:
+// at first a Raft, then the service, then the lock.
+func TestSkeletonsOfServices(t *testing.T) {
+	raft, kv := os.DirFS("testdata/correct"), fstest.MapFS{}
+	for _, name := range []string{"kv/server.go", "kv/client.go"} {
+		data, err := os.ReadFile("testdata/correct-kv/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		kv[name] = &fstest.MapFile{Data: data, Mode: 0o444}
+	}
+	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
+	const controller = "shardctrler/shardctrler.go"
+	skeleton, err := fs.ReadFile(over(t, labNamed(t, "shardkv").Files()), controller)
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := fstest.MapFS{controller: {Mode: 0o444, Data: []byte(strings.NewReplacer(
+		"\t// TODO part 1: Choose a key, and put cfg.String() there.\n", "\tsck.Put(\"config\", cfg.String(), 0)\n",
+		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
+	).Replace(string(skeleton)))}}
+	for _, x := range []struct {
+		name, lab string
+		done      []fs.FS
+		property  string // of the first failure
+		message   string // in it
+	}{
+		{"kv alone", "kv", nil, "Leader Elected", "no server sent an RPC"},
+		{"kv on a Raft", "kv", []fs.FS{raft}, "Linearizability", "Get of a missing key must return ErrNoKey and version 0"},
+		{"lock without a server", "kvlock", nil, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
+		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
+		{"shards alone", "shardkv", nil, "Shard Assignment", "Query returned nil"},
+		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), first}, "Linearizability", `Put("0", "<0.0>", 0) returned the error ""`},
+		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), first}, "Shard Assignment", "Join has returned, but the configuration has the wrong groups"},
+		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token", `got the lock "l" with token 0, but token 0 had already been issued`},
+	} {
+		if testing.Short() && x.lab == "shardkv" && x.done != nil {
+			continue
+		}
+		t.Run(x.name, func(t *testing.T) {
+			lab, _ := labs.Named(x.lab)
+			r, err := tryGrade(t, setup{Dir: ".", Files: over(t, lab, x.done...), Lab: lab, Seeds: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r.Points != 0 {
+				t.Errorf("expected 0 points, found %g", r.Points)
+			}
+			for _, p := range r.Parts {
+				for _, test := range p.Tests {
+					f := test.Failure
+					if f == nil {
+						t.Errorf("%s/%s passes", p.Name, test.Name)
+						continue
+					}
+					if f.Kind == check.Fault || f.Kind == check.Engine || f.Message.IsZero() || len(f.Hints) == 0 {
+						t.Errorf("%s/%s: expected a failure that helps, found %s %s: %q, %d hints", p.Name, test.Name, f.Kind, f.Property, f.Message, len(f.Hints))
+					}
+				}
+			}
+			if f := firstFailure(r); f == nil || f.Property != x.property || !strings.Contains(f.Message.En, x.message) {
+				t.Errorf("expected first %s: ...%s..., found %+v", x.property, x.message, f)
+			}
+		})
+	}
+}
+
+// The folder from grade init tells which labs it is for.
+func TestSkeletonTellsItsLabs(t *testing.T) {
+	for lab, want := range map[string]string{
+		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
+	} {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, over(t, labNamed(t, lab).Files())); err != nil {
+			t.Fatal(err)
+		}
+		var begun []string
+		for _, name := range labs.Names {
+			if l := labNamed(t, name); labs.FirstFile(l.Files()) != "" && l.Submission().Begun(dir) {
+				begun = append(begun, name)
+			}
+		}
+		if got := strings.Join(begun, " "); got != want {
+			t.Errorf("the skeleton of %s is for %s, expected %s", lab, got, want)
+		}
+	}
+}
+
+// inOwnLayout returns a function that selects folders and files of correct servers for the MIT course, in
+// the layout of the skeletons.
+func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
+	t.Helper()
+	folders := strings.NewReplacer("src/", "", "kvraft1/rsm", "rsm", "kvsrv1/rpc", "rpc", "kvsrv1/lock", "lock", "kvsrv1/", "kvsrv/",
+		"shardkv1/shard", "shard", "shardkv1/", "shardkv/")
+	code := strings.NewReplacer(`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`, `"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
+		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`, `"6.5840/shardkv1/`, `"raftlab.example/lab/`, "1\"\n", "\"\n", `"6.5840/`, `"raftlab.example/lab/`,
+		"[]tester.IService", "[]any", "StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends")
+	all := fstest.MapFS{}
+	for _, name := range archives {
+		a, err := txtar.ParseFile("testdata/" + name + ".txtar")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range a.Files {
+			text := code.Replace(string(f.Data))
+			all[folders.Replace(f.Name)] = &fstest.MapFile{Data: []byte(text), Mode: 0o444}
+		}
+	}
+	return func(names ...string) fs.FS {
+		some := fstest.MapFS{}
+		for file, f := range all {
+			if slices.ContainsFunc(names, func(n string) bool { return file == n || strings.HasPrefix(file, n+"/") }) {
+				some[file] = f
+			}
+		}
+		return some
+	}
+}
+
+// What has been written in the layout of the skeletons passes.
+func TestLabsOfCourseInOwnLayout(t *testing.T) {
+	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
+	for _, x := range []struct {
+		lab, match string
+		files      []fs.FS
+	}{
+		{"kvlock", "", []fs.FS{course("kvsrv", "lock")}},
+		{"shardkv", "^(shards/join_leave|recovery/unfinished)$", []fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
+	} {
+		if testing.Short() && x.lab == "shardkv" {
+			continue
+		}
+		t.Run(x.lab, func(t *testing.T) {
+			o := setup{Dir: ".", Files: over(t, labNamed(t, x.lab).Files(), x.files...), Lab: labNamed(t, x.lab).Files(), Seeds: 1}
+			if x.match != "" {
+				o.Match = regexp.MustCompile(x.match)
+			}
+			allPass(t, grade(t, o))
+		})
+	}
+}
+
+// What goes wrong without a fencing token is seen in the store that the lock
+// guards: a client that slept longer than its lease writes over its successor.
+func TestALockWithoutFencingLosesAWrite(t *testing.T) {
+	bugs := bugsIn(t, "bugs-kv")
+	i := slices.IndexFunc(bugs, func(b corpus.Bug) bool { return b.Name == "lock-without-fencing" })
+	if i < 0 {
+		t.Fatal("the corpus has no bug lock-without-fencing")
+	}
+	files, err := bugs[i].Apply(correctKV(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := tryGrade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Match: regexp.MustCompile("^leases/paused_holder$")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := firstFailure(r)
+	if f == nil || f.Property != "Fencing Token" {
+		t.Fatalf("expected a failure of Fencing Token, found %+v", f)
+	}
+	const found = `client 0 has token 1, client 1 has token 1, and the store contains "what client 0 wrote"`
+	if !strings.Contains(f.Message.En, "overwrote client 1") || f.Found.En != found {
+		t.Errorf("expected the lost write to be told, and\n%s\nfound %s\n%s", found, f.Message, f.Found)
+	}
+}

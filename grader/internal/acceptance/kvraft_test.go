@@ -1,0 +1,257 @@
+package acceptance
+
+import (
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// withService is a checkout of a year with a correct Raft, and a service.
+func withService(t *testing.T, name, service string) *year {
+	t.Helper()
+	y := readYear(t, name)
+	y.grade = "."
+	archive, err := txtar.ParseFile("testdata/kvraft/" + service + ".txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range archive.Files {
+		y.files[f.Name] = f.Data
+		if name == "2022" {
+			y.files[f.Name] = []byte(strings.ReplaceAll(string(f.Data), `"6.5840/`, `"6.824/`))
+		}
+	}
+	return y
+}
+
+// kvraftYear is a checkout with a correct Raft and a correct service.
+func kvraftYear(t *testing.T, year string) *year {
+	t.Helper()
+	y := withService(t, year, map[string]string{"2022": "2024", "2024": "2024", "2025": "2025", "2026": "2025"}[year])
+	if year == "2022" {
+		// The service asks Raft before it takes a snapshot.
+		server := "src/kvraft/server.go"
+		y.files[server] = []byte(strings.Replace(string(y.files[server]), "if msg.SnapshotValid && msg.SnapshotIndex > kv.applied {",
+			"if msg.SnapshotValid && kv.rf.CondInstallSnapshot(msg.SnapshotTerm, msg.SnapshotIndex, msg.Snapshot) {", 1))
+	}
+	if year == "2026" {
+		// Servers are processes, and start themselves; nobody needs IService.
+		server := "src/kvraft1/server.go"
+		y.files[server] = []byte(strings.ReplaceAll(string(y.files[server]), "[]tester.IService", "[]any") + `
+// NewServer is called by the server's process.
+func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid, srv int, persister *tester.Persister) []any {
+	return StartKVServer(ends, Gid, srv, persister, tester.MaxRaftState)
+}
+`)
+		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"], "\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
+	}
+	return y
+}
+
+// Correct services of the course's years pass, and their parts go by that year's
+// names.
+func TestCourseServicePasses(t *testing.T) {
+	for year, parts := range map[string]map[string]string{
+		"2022": {"service": "3A", "snapshots": "3B"},
+		"2024": {"service": "4A", "snapshots": "4B"},
+		"2025": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
+		"2026": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
+	} {
+		if testing.Short() && year != "2024" && year != "2026" {
+			continue
+		}
+		t.Run(year, func(t *testing.T) {
+			o := setup{Dir: kvraftYear(t, year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
+			o.Match = regexp.MustCompile("^(rsm/basic|service/one_key|snapshots/install)$")
+			r := grade(t, o)
+			allPass(t, r)
+			got := map[string]string{}
+			for _, p := range r.Parts {
+				if p.Status != grader.Absent {
+					got[p.Name] = p.Course
+				}
+			}
+			if !maps.Equal(got, parts) {
+				t.Errorf("the parts are called %v, expected %v", got, parts)
+			}
+			t.Logf("%s\n%g of %g points, %v to build, %v to run", r.Edition, r.Points, r.Max, r.Timing.Build, r.Timing.Run)
+		})
+	}
+}
+
+// courseBug is a mistake planted into one of the correct services.
+type courseBug struct {
+	year, name string
+	edits      []string // file, old, new, ...
+	part       string   // whose tests find it
+	properties []check.Property
+}
+
+var courseBugs = []courseBug{
+	{"2024", "no memory of what was done", []string{
+		"src/kvraft/server.go", "if args.Serial <= d.Serial {", "if args.Kind == \"Get\" && args.Serial <= d.Serial {",
+		"src/kvraft/server.go", "; d.Serial == args.Serial {", "; args.Kind == \"Get\" && d.Serial == args.Serial {",
+	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "a leader answers reads with what it has", []string{
+		"src/kvraft/server.go", "\tindex, term, leader := kv.rf.Start(*args)\n", `	if _, leads := kv.rf.GetState(); leads && args.Kind == "Get" {
+		*reply = Reply{Err: OK, Value: kv.data[args.Key]}
+		kv.mu.Unlock()
+		return
+	}
+	index, term, leader := kv.rf.Start(*args)
+`,
+	}, "service", []check.Property{"Stale Read", "Linearizability", "Lost Update"}},
+	{"2024", "a waiting request is told that its index is done", []string{
+		"src/kvraft/server.go", "if w.args != args {", "if false && w.args != args {",
+		"src/kvraft/server.go", "if w.term != term {", "if false && w.term != term {",
+	}, "service", []check.Property{"Lost Update", "Linearizability"}},
+	{"2024", "what was done is not in the snapshot", []string{
+		"src/kvraft/server.go", "e.Encode(kv.clients)", "e.Encode(map[int64]done{})",
+	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "the log is never cut", []string{
+		"src/kvraft/server.go", "if kv.maxraftstate > 0 &&", "if kv.maxraftstate < -1 &&",
+	}, "snapshots", []check.Property{"Log Size"}},
+	{"2024", "a restart forgets the snapshot", []string{
+		"src/kvraft/server.go", "\tkv.restore(persister.ReadSnapshot())\n", "",
+	}, "snapshots", []check.Property{"Lost Update", "Linearizability"}},
+	{"2025", "a put that was sent twice is said to have failed", []string{
+		"src/kvraft1/client.go", "if again && reply.Err == rpc.ErrVersion {", "if false && again {",
+	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2025", "a server answers reads with what it has", []string{
+		"src/kvraft1/server.go", "\terr, result := kv.rsm.Submit(*args)\n\tif err != rpc.OK {\n\t\treply.Err = err\n\t\treturn\n\t}\n\t*reply = result.(rpc.GetReply)\n", `	if _, leads := kv.rsm.Raft().GetState(); !leads {
+		reply.Err = rpc.ErrWrongLeader
+		return
+	}
+	*reply = kv.DoOp(*args).(rpc.GetReply)
+`,
+	}, "service", []check.Property{"Stale Read", "Linearizability", "Lost Update"}},
+	{"2025", "versions are not looked at", []string{
+		"src/kvraft1/server.go", "case e.Version != r.Version:", "case e.Version < r.Version:",
+	}, "service", []check.Property{"Linearizability"}},
+	{"2025", "Submit returns the result of whatever stands at its index", []string{
+		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
+		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
+	}, "rsm", []check.Property{"Commit Without Majority", "Linearizability"}},
+	{"2025", "Submit waits for ever for an entry that is lost", []string{
+		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
+		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
+	}, "rsm", []check.Property{"Client Progress"}},
+	{"2025", "DoOp on the leader alone", []string{
+		"src/kvraft1/rsm/rsm.go", "\t\tvalue := rsm.sm.DoOp(op.Req)\n", "\t\tvar value any\n\t\tif op.Me == rsm.me {\n\t\t\tvalue = rsm.sm.DoOp(op.Req)\n\t\t}\n",
+	}, "rsm", []check.Property{"Agreement", "Linearizability"}},
+	{"2025", "a snapshot that is installed is not restored", []string{
+		"src/kvraft1/rsm/rsm.go", "\t\t\trsm.sm.Restore(msg.Snapshot)\n\t\t\tcontinue\n", "\t\t\tcontinue\n",
+	}, "snapshots", []check.Property{"Lost Update", "Stale Read", "Linearizability"}},
+	{"2025", "a restart forgets the snapshot", []string{
+		"src/kvraft1/rsm/rsm.go", "\t\tsm.Restore(snapshot)\n", "",
+	}, "rsm_snapshots", []check.Property{"Linearizability", "Agreement"}},
+}
+
+// Who has not begun to write gets nothing, and is told what was expected, in both
+// languages.
+func TestFreshCourseServiceGetsNothing(t *testing.T) {
+	for year, says := range map[string][]string{
+		"2024": {"a Put had returned, but a later Get doesn't show it", `is missing from "all", but its Append had returned`},
+		"2025": {`client 0's Get("a") returned the error ""`, "no Submit returned OK within 10000 ms"},
+	} {
+		if testing.Short() && year != "2025" {
+			continue
+		}
+		t.Run(year, func(t *testing.T) {
+			r := grade(t, setup{Dir: withService(t, year, "fresh-"+year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1})
+			if r.Points != 0 || r.Max < 80 {
+				t.Errorf("%g points of %g", r.Points, r.Max)
+			}
+			said := map[string]bool{}
+			for _, p := range r.Parts {
+				for _, x := range p.Tests {
+					if x.Failure == nil {
+						t.Errorf("%s/%s passes", x.Part, x.Name)
+						continue
+					}
+					said[x.Failure.Message.En] = true
+					if x.Failure.Expected.IsZero() {
+						t.Errorf("%s/%s: %s: nothing is expected", x.Part, x.Name, x.Failure.Message)
+					}
+					for _, text := range []i18n.Text{x.Failure.Message, x.Failure.Expected} {
+						if text.Zh == text.En && strings.Contains(text.En, " ") {
+							t.Errorf("no Chinese for %q", text)
+						}
+					}
+				}
+			}
+			t.Log(slices.Sorted(maps.Keys(said)))
+			for _, s := range says {
+				if !slices.ContainsFunc(slices.Collect(maps.Keys(said)), func(m string) bool { return strings.Contains(m, s) }) {
+					t.Errorf("nobody says %q", s)
+				}
+			}
+		})
+	}
+}
+
+// A call that begins at the moment at which another returned comes after it.
+func TestStaleReadRightAfterWrite(t *testing.T) {
+	adapter, err := fs.Sub(labNamed(t, "kvraft").Files(), "adapter")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "ties", packages = ["kvraft", "rsm", "raft"], model = "kv", extends = "kv", parts = ["ties.star"])`)},
+		"ties.star": {Data: []byte(`
+part("ties", title = "Ties", points = 1)
+
+def at_once(c):
+    c.put(0, "k", "<old>", 0)
+    l = c.wait_leader()
+    rest = [i for i in range(c.servers) if i != l]
+    c.partition([l], rest)
+    c.reach(1, rest)
+    c.reach(0, [l])
+    c.wait_leader(among = rest)
+    c.append(1, "k", "<new>")
+    c.get(0, "k")
+
+test(at_once, clients = 2)
+`)},
+	}
+	err = fs.WalkDir(adapter, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		data, err := fs.ReadFile(adapter, name)
+		lab["adapter/"+name] = &fstest.MapFile{Data: data}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := failureOf(t, setup{Dir: layCase(t, "kv-leader-reads-alone"), Lab: lab, Seeds: 1})
+	if f == nil || f.Property != string(check.Linearizability) {
+		t.Errorf("expected a violation of Linearizability, found %+v", f)
+	}
+}
+
+// A long history is shown as the two operations that contradict each other.
+func TestHistoryIsShort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("TestStaleReadAfterManyAppends checks this without a build")
+	}
+	f := failureOf(t, setup{
+		Dir: layCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
+		Match: regexp.MustCompile("^service/speed$"), Seeds: 1,
+	})
+	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",199")` {
+		t.Errorf("expected the last Append and a Get, found %+v", f)
+	}
+}

@@ -1,0 +1,80 @@
+package acceptance
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
+)
+
+// withModules returns the correct server with the modules of testdata/modules.txtar.
+func withModules(t *testing.T) fstest.MapFS {
+	t.Helper()
+	archive, err := txtar.ParseFile("testdata/modules.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := txtar.FS(archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return layers(t, os.DirFS("testdata/correct"), files)
+}
+
+// addModuleFiles adds n empty files to each of some new packages that the logger imports.
+func addModuleFiles(files fstest.MapFS, packages, n int) {
+	list := files["vendor/modules.txt"]
+	for p := range packages {
+		imp := fmt.Sprint("example.com/note/p", p)
+		list.Data = []byte(strings.Replace(string(list.Data), "note/tty\n", "note/tty\n"+imp+"\n", 1))
+		files["vendor/"+imp+".go"] = &fstest.MapFile{Data: fmt.Appendf(nil, "package note\nimport _ %q", imp)}
+		for i := range n {
+			files[fmt.Sprintf("vendor/%s/f%d.go", imp, i)] = &fstest.MapFile{Data: []byte("package p")}
+		}
+	}
+}
+
+func TestModulesArePorted(t *testing.T) {
+	files := withModules(t)
+	addModuleFiles(files, 2, 150)
+	allPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
+}
+
+func TestModuleProblemNamesTheImport(t *testing.T) {
+	const note = "vendor/example.com/note/"
+	set := func(name, text string) func(fstest.MapFS) {
+		return func(f fstest.MapFS) { f[note+name] = &fstest.MapFile{Data: []byte(text)} }
+	}
+	for name, x := range map[string]struct {
+		change func(fstest.MapFS)
+		says   string
+	}{
+		"system calls":      {func(f fstest.MapFS) { delete(f, note+"tty/tty_js.go") }, "doesn't compile for WebAssembly"},
+		"a ported file":     {set("x_linux.go", "package note\n//go:linkname a b\n"), "//go:linkname is not allowed"},
+		"too many files":    {func(f fstest.MapFS) { addModuleFiles(f, 4, 150) }, "600 Go files in other modules"},
+		"a crowded package": {func(f fstest.MapFS) { addModuleFiles(f, 1, 300) }, "200 Go files"},
+		"too much data":     {set("verb.txt", strings.Repeat("\x00", 1<<20)), "bytes in total"},
+		"an embedded link": {func(f fstest.MapFS) {
+			f[note+"verb.txt"] = &fstest.MapFile{Data: []byte("posix.go"), Mode: fs.ModeSymlink}
+			set("use.go", "package note\nvar _ = verb")(f)
+		}, "because it imports embed"},
+		"an embedded file outside": {func(f fstest.MapFS) {
+			set("data.go", "package note\nimport _ \"embed\"\n\n//go:embed ../../../go.mod\nvar data string")(f)
+			set("use.go", "package note\nvar _ = data")(f)
+		}, "because it imports embed"},
+	} {
+		files := withModules(t)
+		x.change(files)
+		_, err := setup{Dir: ".", Files: files}.build(t)
+		for _, want := range []string{x.says, `raft/debug.go:6 imports "example.com/note"`} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%s: expected %q, found %v", name, want, err)
+			}
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package acceptance
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// TestPassedRunsAreNotRepeated tests that a second grading of the same code runs only what failed,
+// and gives the same result; that other code and more seeds run; and that damaged files are ignored.
+func TestPassedRunsAreNotRepeated(t *testing.T) {
+	dir := t.TempDir()
+	grade := func(p *grader.Program, seeds, known int) []byte {
+		t.Helper()
+		spec := grader.Spec{Match: regexp.MustCompile("^election/(initial|two_candidates)$"), Seeds: seeds}
+		r, err := grader.Grade(t.Context(), p, spec, grader.Options{PassedDir: dir})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Timing.Known != known {
+			t.Errorf("%d runs were known, want %d", r.Timing.Known, known)
+		}
+		r.Timing = grader.Timing{}
+		return r.JSON()
+	}
+	same := func(got, want []byte) {
+		t.Helper()
+		if !bytes.Equal(got, want) {
+			t.Errorf("the second result is\n%s\nwant\n%s", got, want)
+		}
+	}
+
+	bug := setup{Dir: "testdata/example-bug"}.mustBuild(t)
+	first := grade(bug, 1, 0)
+	same(grade(bug, 1, 1), first)
+	correct := setup{Dir: "testdata/correct"}.mustBuild(t)
+	first = grade(correct, 1, 0)
+	second := grade(correct, 2, 2)
+	same(grade(correct, 1, 2), first)
+
+	files, err := filepath.Glob(filepath.Join(dir, "*.json"))
+	if err != nil || len(files) != 2 {
+		t.Fatalf("found %q, %v; want a file for each program", files, err)
+	}
+	for _, f := range files {
+		b, err := os.ReadFile(f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b[len(b)/2]++
+		if err := os.WriteFile(f, b, 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	same(grade(correct, 2, 0), second)
+}

@@ -1,0 +1,241 @@
+package acceptance
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/corpus"
+)
+
+// A fixture is a program with a row in the table of verdicts.
+type fixture struct {
+	name  string
+	lab   string
+	files source
+	// onReference runs a service on the reference Raft.
+	onReference bool
+
+	bug *corpus.Bug // nil for a correct program
+
+	// lacks has the parts whose code isn't written yet. The program passes all parts before the first one.
+	lacks []string
+}
+
+// A source lays out a program when a test needs it.
+type source func(*testing.T) fs.FS
+
+func folder(dir string) source {
+	return func(*testing.T) fs.FS { return os.DirFS("testdata/" + dir) }
+}
+
+func checkout(base string) source {
+	return func(t *testing.T) fs.FS { return os.DirFS(layBase(t, base)) }
+}
+
+// correctKV is the correct Raft with the correct service and lock on top.
+func correctKV(t *testing.T) fs.FS {
+	return layers(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
+}
+
+// etcd lays out go.etcd.io/raft behind the lab's interface, and downloads the module.
+func etcd(t *testing.T) fs.FS {
+	cmd := exec.Command("go", "mod", "download")
+	cmd.Dir, cmd.Env = "testdata/etcd", append(os.Environ(), "GOWORK=off")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("go mod download: %v\n%s", err, out)
+	}
+	return os.DirFS(cmd.Dir)
+}
+
+// with replaces texts in the program. The arguments are pairs of a regular expression, which must match,
+// and its replacement.
+func (s source) with(pairs ...string) source {
+	return func(t *testing.T) fs.FS {
+		files := layers(t, s(t))
+		for pair := range slices.Chunk(pairs, 2) {
+			old, found := regexp.MustCompile(pair[0]), false
+			for _, f := range files {
+				found = found || old.Match(f.Data)
+				f.Data = old.ReplaceAll(f.Data, []byte(pair[1]))
+			}
+			if !found {
+				t.Fatalf("the program doesn't contain %s", old)
+			}
+		}
+		return files
+	}
+}
+
+// stub lets a method return at once, as in a skeleton. method is a regular expression for its type
+// and name, such as `Raft\) Start`.
+func (s source) stub(method, results string) source {
+	return s.with(`(?m)^func \(\w+ \*`+method+`\(.*\{$`, "$0\n\treturn "+results)
+}
+
+// fixtures returns all programs, except for the hostile submissions of package batch.
+func fixtures(t *testing.T) []fixture {
+	list := slices.Concat(correctPrograms(t), raftStages(), serviceStages(), plantedBugs(t))
+	for _, f := range list {
+		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || f.lab == "kvraft" && f.bug == nil) {
+			f.name, f.onReference = f.name+"-on-reference", true
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+func correctPrograms(t *testing.T) []fixture {
+	list := []fixture{
+		{name: "correct/raft", lab: "raft", files: folder("correct")},
+		{name: "correct/raft-mit2025", lab: "raft", files: folder("mit2025")},
+		{name: "correct/raft-ruler", lab: "raft", files: folder("ruler/server")},
+		{name: "correct/raft-loop", lab: "raft", files: folder("ruler/loop-server")},
+		{name: "correct/kv", lab: "kv", files: correctKV},
+		{name: "correct/lock", lab: "lock", files: correctKV},
+		{name: "correct/kvsrv", lab: "kvsrv", files: correctLock},
+		{name: "correct/kvlock", lab: "kvlock", files: correctLock},
+		{name: "correct/shardkv-2024", lab: "shardkv", files: correctShards},
+		{name: "correct/shardkv-2025", lab: "shardkv", files: correctShards2025},
+		{name: "designs/etcd", lab: "raft", files: etcd},
+		{name: "designs/etcd-prevote", lab: "raft", files: source(etcd).with("guarded = false", "guarded = true")},
+	}
+	for _, year := range []string{"2022", "2024", "2025", "2026"} {
+		list = append(list, fixture{name: "correct/kvraft-" + year, lab: "kvraft", files: checkout("kvraft" + year)})
+	}
+	for _, name := range namesIn(t, "variants") {
+		list = append(list, fixture{name: "correct/raft-" + name, lab: "raft", files: folder("variants/" + name)})
+	}
+	for _, name := range namesIn(t, "designs") {
+		files := func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/"+name)) }
+		list = append(list, fixture{name: "designs/" + name, lab: "raft", files: files})
+	}
+	return list
+}
+
+// namesIn lists a folder of testdata, without the extension of archives.
+func namesIn(t *testing.T, dir string) (names []string) {
+	entries, err := os.ReadDir("testdata/" + dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range entries {
+		names = append(names, strings.TrimSuffix(e.Name(), ".txtar"))
+	}
+	return names
+}
+
+// raftStages returns correct servers whose authors have not begun a part yet.
+func raftStages() (list []fixture) {
+	for _, style := range []struct {
+		name  string
+		files source
+	}{
+		{"raft", folder("correct")},
+		{"raft-beginner", folder("variants/beginner")},
+		{"raft-actor", folder("variants/actor")},
+		{"raft-2024", checkout("y2024")},
+		{"raft-thesis", func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/thesis")) }},
+	} {
+		noSnapshots := style.files.stub(`Raft\) Snapshot`, "")
+		noDisk := noSnapshots.stub(`Raft\) (persist|save)`, "")
+		noLog := noDisk.stub(`Raft\) Start`, "-1, 0, false")
+		list = append(list,
+			stage(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
+			stage(style.name, noDisk, "persistence", "compaction"),
+			stage(style.name, noSnapshots, "compaction"))
+	}
+	return list
+}
+
+// stage returns a program that lacks the code for some parts. Its name begins with that of its lab.
+func stage(name string, files source, lacks ...string) fixture {
+	lab, _, _ := strings.Cut(name, "-")
+	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, lacks: lacks}
+}
+
+func serviceStages() []fixture {
+	noSnapshots := []string{`\w+\.maxraftstate > 0`, "false"}
+	kv := source(correctKV).with(noSnapshots...)
+	// It has no timeouts, remembers no client, and takes any entry at its index for its own.
+	trusting := kv.stub(`KVServer\) deposed`, "").with(
+		`retryAfter = .*`, "retryAfter = time.Hour",
+		`kv\.clients\[op\.Client\] = .*`, "",
+		`if w\.op\.Client != .*`, "if false {")
+	// Its clerk sends each request once.
+	noRetries := source(correctLock).with(`time\.Sleep\(100 \* time\.Millisecond\)`, "time.Sleep(time.Hour)")
+	kvraft := checkout("kvraft2025").with(noSnapshots...)
+	noFencing := source(correctShards2025).with(
+		`if r\.Num < s\.Num \{`, "if false {",
+		`sck\.Put\(changeTo\(next\.Num\), next\.String\(\), 0\)`,
+		"_, v, _ := sck.Get(changeTo(next.Num)); sck.Put(changeTo(next.Num), next.String(), v)",
+		`sck\.Put\(current, next\.String\(\), version\)`, "_, version, _ = sck.Get(current); $0")
+	return []fixture{
+		stage("kv", trusting, "faults", "snapshots"),
+		stage("kv", kv, "snapshots"),
+		stage("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
+		stage("kvsrv", noRetries, "faults"),
+		stage("kvlock", noRetries, "loss"),
+		stage("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
+		stage("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
+		stage("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
+		stage("shardkv-2024", source(correctShards).with(`(Clerk\) Get\(key string\) string) \{.*`, `$1 { return "" }`), "shards"),
+		stage("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing"),
+		stage("shardkv-2025", noFencing, "fencing"),
+	}
+}
+
+func plantedBugs(t *testing.T) (list []fixture) {
+	for _, set := range []struct {
+		dir  string
+		base source
+	}{
+		{"bugs", folder("correct")},
+		{"bugs-beginner", folder("variants/beginner")},
+		{"ruler/a", folder("ruler/server")},
+		{"ruler/loop", folder("ruler/loop-server")},
+		{"bugs-kv", correctKV},
+		{"bugs-kvlock", correctLock},
+		{"bugs-shardkv", correctShards},
+	} {
+		for _, b := range bugsIn(t, set.dir) {
+			base := set.base
+			if b.Part == "recovery" || b.Part == "fencing" { // controllers can crash only since 2025
+				base = correctShards2025
+			}
+			files := func(t *testing.T) fs.FS {
+				files, err := b.Apply(base(t))
+				if err != nil {
+					t.Fatal(err)
+				}
+				return files
+			}
+			if strings.HasPrefix(set.dir, "ruler/") { // these were labelled without knowing the tests
+				b.Part, b.Properties = "", nil
+			}
+			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b})
+		}
+	}
+	for _, b := range courseBugs {
+		files := func(t *testing.T) fs.FS {
+			y := kvraftYear(t, b.year)
+			y.edit(t, b.edits)
+			return os.DirFS(y.lay(t))
+		}
+		name := "bugs-kvraft/" + b.year + "-" + strings.ReplaceAll(b.name, " ", "-")
+		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: &corpus.Bug{Part: b.part, Properties: b.properties}})
+	}
+	for _, b := range []struct{ name, part, old, new string }{
+		{"clerk-hides-the-doubt", "faults", "if again && reply", "if again && false && reply"},
+		{"versions-ignored", "basic", "e.version != args.Version", "e.version > args.Version"},
+		{"clerk-gives-up", "faults", `(reply.Version, reply.Err\s+\}\s+)time.Sleep.*`, `${1}return "", 0, rpc.ErrNoKey`},
+	} {
+		files := source(correctLock).with(b.old, b.new)
+		list = append(list, fixture{name: "bugs-kvsrv/" + b.name, lab: "kvsrv", files: files, bug: &corpus.Bug{Part: b.part}})
+	}
+	return list
+}

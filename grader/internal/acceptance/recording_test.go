@@ -1,0 +1,96 @@
+package acceptance
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// Looking at the variables changes neither a correct server's run nor a wrong one's.
+func TestRecordingChangesNoRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("TestStateTableHasTheTellingField records one run")
+	}
+	bugs := bugsIn(t, "bugs")
+	compare := func(name string, s setup) {
+		t.Run(name, func(t *testing.T) {
+			p := s.mustBuild(t)
+			spec := s.spec()
+			spec.Seeds = 1
+			runs, err := p.Runs(spec)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, r := range runs {
+				out, err := p.Run(t.Context(), r)
+				if err != nil {
+					t.Fatal(err)
+				}
+				rec, err := p.Record(t.Context(), r, 0)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if rec.Outcome.Run.Hash != out.Run.Hash {
+					t.Errorf("%v: hash %s with recording, %s without", r, rec.Outcome.Run.Hash, out.Run.Hash)
+				}
+				if out.Failure != nil {
+					break
+				}
+			}
+		})
+	}
+	compare("correct", setup{Dir: "testdata/correct"})
+	for _, b := range bugs[:50] {
+		files, err := b.Apply(os.DirFS("testdata/correct"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		compare(b.Name, setup{Dir: ".", Files: files, Parts: []string{b.Part}})
+	}
+}
+
+// The player can show that a server holds a vote in memory but not on its disk.
+func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
+	files, err := bugNamed(t, "vote-not-saved").Apply(os.DirFS("testdata/correct"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := setup{Dir: ".", Files: files}.mustBuild(t)
+	rec, err := p.Record(t.Context(), grader.Run{Part: "election", Test: "two_candidates", Seed: 1}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := rec.Variables()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	field := slices.Index(v.Fields, "votedFor")
+	if field < 0 {
+		t.Fatalf("the fields are %q, expected votedFor among them", v.Fields)
+	}
+	// last returns a server's value after a record.
+	last := func(changes []grader.VariableChange, server, record int) (value string) {
+		for _, c := range changes {
+			if c[0] <= record && c[1] == server && c[2] == field {
+				value = v.Values[c[3]]
+			}
+		}
+		return value
+	}
+	differs := slices.ContainsFunc(v.Memory, func(c grader.VariableChange) bool {
+		disk := last(v.Disk, c[1], c[0])
+		return c[2] == field && disk != "" && disk != v.Values[c[3]]
+	})
+	if !differs {
+		t.Error("memory and disk never differ in votedFor")
+	}
+	records := rec.Outcome.Run.Records
+	for _, c := range slices.Concat(v.Memory, v.Disk) {
+		if c[0] < 0 || c[0] >= int(records) {
+			t.Fatalf("change %v is outside of the trace's %d records", c, records)
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package acceptance
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// Servers that rely on how a simulation happens to schedule them fail: on the order
+// of go statements, on a next command that wakes what missed its wake-up, and on
+// no message that arrives while a new goroutine has not run yet.
+func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
+	for _, c := range []struct{ name, test, property string }{
+		{"apply-without-order", "agreement/concurrent", "Apply Order"},
+		{"cond-without-loop", "agreement/unread", "Recovery"},
+		{"late-candidate", "election/voter_stands", "Election Safety"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && c.name != "apply-without-order" {
+				t.Skip("one server is enough in a short test")
+			}
+			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}
+			f := firstFailure(grade(t, o))
+			if f == nil {
+				t.Fatalf("%s passes", c.test)
+			}
+			if f.Property != c.property {
+				t.Errorf("%s: expected %s, found %s: %s", c.test, c.property, f.Property, f.Message)
+			}
+		})
+	}
+}
+
+// countsClerks makes the clerks of the service since 2025 number themselves, and
+// its servers remember by these numbers what was done.
+var countsClerks = []string{
+	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply", "\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
+	"src/kvraft1/client.go", "\t\"time\"\n", "\t\"sync/atomic\"\n\t\"time\"\n",
+	"src/kvraft1/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
+	"src/kvraft1/client.go", "\tleader  int\n", "\tleader  int\n\tme      int64\n\tserial  rpc.Tversion\n",
+	"src/kvraft1/client.go", "servers: servers}", "servers: servers, me: atomic.AddInt64(&clerks, 1)}",
+	"src/kvraft1/client.go", "\targs := rpc.PutArgs{Key: key, Value: value, Version: version}\n\tagain := false // an earlier one may have been done\n", "\tck.serial++\n\targs := rpc.PutArgs{Key: key, Value: value, Version: version, Client: ck.me, Serial: ck.serial}\n",
+	"src/kvraft1/client.go", "\t\t\tif again && reply.Err == rpc.ErrVersion {\n\t\t\t\treturn rpc.ErrMaybe\n\t\t\t}\n", "",
+	"src/kvraft1/client.go", "\t\t// A server that no longer leads may have let it into its log.\n\t\tagain = true\n", "",
+	"src/kvraft1/server.go", "\t\"bytes\"\n", "\t\"bytes\"\n\t\"strconv\"\n",
+	"src/kvraft1/server.go", "\tcase rpc.PutArgs:\n\t\te, ok := kv.data[r.Key]\n\t\tswitch {\n", `	case rpc.PutArgs:
+		client := "client " + strconv.FormatInt(r.Client, 10)
+		if last, ok := kv.data[client]; ok && last.Version >= r.Serial {
+			return rpc.PutReply{Err: rpc.Err(last.Value)}
+		}
+		reply := kv.put(r)
+		kv.data[client] = entry{string(reply.Err), r.Serial}
+		return reply
+	}
+	panic("kvraft: an operation of no kind")
+}
+
+func (kv *KVServer) put(r rpc.PutArgs) rpc.PutReply {
+	e, ok := kv.data[r.Key]
+	switch {
+`,
+	"src/kvraft1/server.go", "\t\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\t\treturn rpc.PutReply{Err: rpc.OK}\n\t}\n\tpanic(\"kvraft: an operation of no kind\")\n", "\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\treturn rpc.PutReply{Err: rpc.OK}\n",
+}
+
+// Clerks may be numbered by a package variable: the course makes all of them in one
+// process.
+func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
+	for _, year := range []string{"2022", "2024", "2025", "2026"} {
+		t.Run(year, func(t *testing.T) {
+			if testing.Short() && year != "2024" {
+				t.Skip("one year is enough in a short test")
+			}
+			o := setup{Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
+			if year == "2024" {
+				o.Dir = layCase(t, "kv-clerk-counter")
+			} else {
+				y := kvraftYear(t, year)
+				edits := countsClerks
+				if year == "2022" {
+					edits = []string{
+						"src/kvraft/client.go", "\t\"crypto/rand\"\n\t\"encoding/binary\"\n", "\t\"sync/atomic\"\n",
+						"src/kvraft/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
+						"src/kvraft/client.go", "\tvar b [8]byte\n\trand.Read(b[:])\n\treturn &Clerk{servers: servers, me: int64(binary.LittleEndian.Uint64(b[:]) >> 1)}", "\treturn &Clerk{servers: servers, me: atomic.AddInt64(&clerks, 1)}",
+					}
+				}
+				y.edit(t, edits)
+				o.Dir = y.lay(t)
+			}
+			if testing.Short() {
+				o.Match = regexp.MustCompile("^service/one_key$")
+			}
+			allPass(t, grade(t, o))
+		})
+	}
+}
+
+// edit replaces text in the checkout's files: file, old, new, ... Each old text must
+// be there once.
+func (y *year) edit(t *testing.T, edits []string) {
+	t.Helper()
+	for i := 0; i < len(edits); i += 3 {
+		text := string(y.files[edits[i]])
+		if n := strings.Count(text, edits[i+1]); n != 1 {
+			t.Fatalf("%s: expected once, found %d times: %s", edits[i], n, edits[i+1])
+		}
+		y.files[edits[i]] = []byte(strings.Replace(text, edits[i+1], edits[i+2], 1))
+	}
+}

@@ -1,0 +1,89 @@
+package acceptance
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// tellingFields has, for planted bugs of different kinds, the variable whose values give
+// the bug away.
+var tellingFields = map[string]string{
+	"always-truncates":             "log",
+	"appends-without-looking":      "log",
+	"applier-waits-before-looking": "lastApplied",
+	"candidate-keeps-its-vote":     "votedFor",
+	"command-not-sent":             "log",
+	"commit-on-start":              "matchIndex",
+	"conflict-hint-too-high":       "nextIndex",
+	"decoded-over-a-value":         "votedFor",
+	"heartbeat-to-itself":          "currentTerm",
+	"install-acknowledged-too-far": "baseIndex",
+	"install-not-saved":            "baseIndex",
+	"leader-not-counted":           "commitIndex",
+	"lock-held-during-call":        "mu",
+	"log-saved-without-last":       "log",
+	"match-from-next":              "matchIndex",
+	"old-snapshot-rolls-back":      "lastApplied",
+	"quorum-check-truncated":       "lastAnswer",
+	"saved-every-fourth-entry":     "log",
+	"snapshot-index-not-checked":   "baseIndex",
+	"snapshot-saved-after-state":   "baseIndex",
+}
+
+// The short table of variables in a report has the one that gives the bug away. Recording
+// the variables doesn't change the run.
+func TestStateTableHasTheTellingField(t *testing.T) {
+	bugs := bugsIn(t, "bugs")
+	found := 0
+	for _, b := range bugs {
+		want := tellingFields[b.Name]
+		if want == "" || testing.Short() && found == 1 {
+			continue
+		}
+		found++
+		t.Run(b.Name, func(t *testing.T) {
+			files, err := b.Apply(os.DirFS("testdata/correct"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			s := setup{Dir: ".", Files: files, Parts: []string{b.Part}, FailFast: true}
+			p := s.mustBuild(t)
+			res, err := grader.Grade(t.Context(), p, s.spec(), grader.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			failed := firstFailed(res)
+			if failed == nil {
+				t.Fatal("no test fails")
+			}
+			run := failed.Runs[len(failed.Runs)-1]
+			rec, err := p.Record(t.Context(), grader.Run{Part: failed.Part, Test: failed.Name, Seed: run.Seed}, 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if rec.Outcome.Run.Hash != run.Hash {
+				t.Errorf("recording changed the run: hash %s, expected %s", rec.Outcome.Run.Hash, run.Hash)
+			}
+
+			rows, err := grader.FindState(t.Context(), p, failed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var shown []string
+			for _, r := range rows {
+				if r.Relevant {
+					shown = append(shown, r.Field)
+				}
+			}
+			if !slices.Contains(shown, want) {
+				t.Errorf("%s: the table shows %q, expected %s among them", failed.Failure.Property, shown, want)
+			}
+		})
+	}
+	if !testing.Short() && found != len(tellingFields) {
+		t.Errorf("%d of %d bugs are in the corpus", found, len(tellingFields))
+	}
+}

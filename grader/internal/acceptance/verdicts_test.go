@@ -1,0 +1,260 @@
+package acceptance
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/labs"
+)
+
+var (
+	searchFlag = flag.Bool("search", false, "grade each planted bug anew, instead of repeating the run in its row")
+	shrinkFlag = flag.Bool("shrink", false, "shrink the failing run of each planted bug")
+	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
+)
+
+// quickFixtures are graded with -short.
+var quickFixtures = strings.Fields(`
+	stages/raft-before-agreement stages/raft-before-persistence stages/raft-before-compaction
+	correct/kv correct/lock correct/kvsrv correct/kvlock
+	bugs/vote-not-saved bugs/snapshot-loses-term bugs-beginner/votes-twice bugs-kv/table-not-in-snapshot
+	bugs-kv/lock-without-fencing bugs-kvlock/maybe-counts-as-acquired bugs-shardkv/leave-keeps-shards`)
+
+// tableGo is the Go release for which the table has its seeds. With another one, the runs differ.
+const tableGo = "go1.26."
+
+const verdictsFile = "testdata/verdicts.txt"
+
+// TestVerdicts compares the verdict on each program with its row in the table.
+func TestVerdicts(t *testing.T) {
+	table := verdicts.Open(t, verdictsFile, *update)
+	exact := strings.HasPrefix(runtime.Version(), tableGo) && *firstFlag == 1 && *seedsFlag == 0
+	if *update && !exact {
+		t.Fatalf("the table is for %sx and the default seeds", tableGo)
+	}
+	shrunk := newShrinker(t)
+	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }, quickFixtures...) {
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
+			got, deserved := verdicts.Row{}, verdicts.Fails
+			if f.bug == nil {
+				got, deserved = f.gradeCorrect(t, p), verdicts.Passes
+			} else {
+				var found *grader.TestResult
+				if exact && !*update && !*searchFlag {
+					found = repeat(t, p, table.Row(f.name))
+				}
+				if found == nil {
+					found = f.search(t, p)
+				}
+				got = f.judgeBug(t, p, found)
+				shrunk.add(t, p, found)
+			}
+
+			var err error
+			switch {
+			case *update:
+				err = table.Update(got, deserved)
+			case exact:
+				err = table.Check(got, deserved)
+			case got.Result != table.Row(f.name).Result:
+				_, err = table.Accept(got, deserved)
+			}
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func TestEveryProgramHasOneRow(t *testing.T) {
+	var want []string
+	for _, f := range fixtures(t) {
+		want = append(want, f.name)
+	}
+	slices.Sort(want)
+	rows := slices.DeleteFunc(verdicts.Open(t, verdictsFile, false).Programs(), func(name string) bool {
+		return strings.HasPrefix(name, "hostile/")
+	})
+	if d := cmp.Diff(want, rows); d != "" {
+		t.Errorf("run make verdicts, or remove the row (- programs, + rows):\n%s", d)
+	}
+	for _, lab := range labs.Names {
+		for _, kind := range []string{"correct/", "stages/"} {
+			if !slices.ContainsFunc(fixtures(t), func(f fixture) bool { return f.lab == lab && strings.HasPrefix(f.name, kind) }) {
+				t.Errorf("the lab %s has no program in %s", lab, kind)
+			}
+		}
+	}
+}
+
+func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
+	t.Helper()
+	r, err := grader.Grade(t.Context(), p, s, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, mistake := range r.Undeclared() {
+		t.Error(mistake)
+	}
+	return r
+}
+
+// gradeCorrect returns the verdict on a program without bugs. It may get at most a tenth of the points
+// for a part that it lacks.
+func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
+	var points, advice, failures []string
+	written := true
+	for _, part := range mustGrade(t, p, grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}).Parts {
+		if part.Status == grader.Absent {
+			continue
+		}
+		points = append(points, fmt.Sprintf("%.4g", part.Points))
+		if slices.Contains(f.lacks, part.Name) {
+			written = false
+			if part.Points > part.Max/10 {
+				passed := slices.DeleteFunc(slices.Clone(part.Tests), func(x grader.TestResult) bool { return x.Failure != nil })
+				for _, x := range passed {
+					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", x.Part, x.Name, part.Points, part.Max)
+				}
+			}
+		}
+		if !written {
+			continue
+		}
+		for _, x := range part.Tests {
+			if e := x.Failure; e != nil {
+				t.Logf("%s/%s: %s (%s)", x.Part, x.Name, e.Message, e.Test)
+				failures = append(failures, verdicts.Caught(x.Part, x.Name, e.Seed, e.Property))
+			} else if len(x.Advice()) > 0 {
+				advice = append(advice, x.Part+"/"+x.Name)
+			}
+			if slices.ContainsFunc(x.Runs, func(r grader.RunResult) bool { return len(r.Undecided) > 0 }) {
+				t.Errorf("%s/%s: a history is too long to be checked", x.Part, x.Name)
+			}
+		}
+	}
+	if len(failures) > 0 {
+		return verdicts.Row{Program: f.name, Result: verdicts.Fails, Detail: strings.Join(failures, ", ")}
+	}
+	if len(advice) > 0 {
+		points = slices.Concat(points, []string{"with advice in"}, advice)
+	}
+	return verdicts.Row{Program: f.name, Result: verdicts.Passes, Detail: strings.Join(points, " ")}
+}
+
+// repeat does the one run that a row names. It returns nil if the run shows nothing, or isn't a part of
+// a default grading.
+func repeat(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
+	part, test, seed, ok := row.Run()
+	runs, err := p.Runs(grader.Spec{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !ok || !slices.Contains(runs, grader.Run{Part: part, Test: test, Seed: seed}) {
+		return nil
+	}
+	failed, advised := findings(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
+	if failed == nil {
+		return advised
+	}
+	return failed
+}
+
+// search returns the first test that fails, or else the first one with advice, or nil. A bug that belongs
+// to a part has to be found there, because students run one part at a time.
+func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestResult) {
+	for _, part := range p.Lab().Parts {
+		if f.bug.Part != "" && f.bug.Part != part.Name {
+			continue
+		}
+		failed, advised := findings(t, p, grader.Spec{Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true})
+		if failed != nil {
+			return failed
+		}
+		if advice == nil {
+			advice = advised
+		}
+	}
+	return advice
+}
+
+// findings returns the first test that fails and the first one with advice. It compares the
+// explanations of all failures with their traces.
+func findings(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
+	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
+		for _, x := range slices.Backward(part.Tests) {
+			if x.Failure != nil {
+				failed = &x
+				for _, wrong := range checkStatements(t, p, &x) {
+					t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, wrong)
+				}
+			} else if len(x.Advice()) > 0 {
+				advised = &x
+			}
+		}
+	}
+	return failed, advised
+}
+
+// judgeBug returns the verdict on a bug. The test that has found it must name one of its properties.
+func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestResult) verdicts.Row {
+	row := verdicts.Row{Program: f.name, Result: verdicts.Missed}
+	if found == nil {
+		return row
+	}
+	row.Result = verdicts.Fails
+	if found.Failure == nil {
+		row.Result, found = verdicts.Advice, p.Lab().EnforceAdvice(found)
+	}
+	e := found.Failure
+	row.Detail = verdicts.Caught(found.Part, found.Name, e.Seed, e.Property)
+	if f.bug.Properties != nil && !slices.Contains(f.bug.Properties, check.Property(e.Property)) {
+		t.Errorf("%s: %s. Expected one of %q", row.Detail, e.Message, f.bug.Properties)
+	}
+	return row
+}
+
+// A shrinker checks that nine of ten failures shrink to a short scenario, if -shrink asks for that.
+type shrinker struct{ failures, short atomic.Int64 }
+
+func newShrinker(t *testing.T) *shrinker {
+	s := new(shrinker)
+	t.Cleanup(func() {
+		if short, all := s.short.Load(), s.failures.Load(); 10*short < 9*all {
+			t.Errorf("%d of %d scenarios have at most %d actions, expected nine of ten", short, all, hunt.ShortScenario)
+		}
+	})
+	return s
+}
+
+func (s *shrinker) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
+	if !*shrinkFlag || found == nil || found.Failure == nil {
+		return
+	}
+	r, err := p.Reproducer(found)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.failures.Add(1)
+	switch scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{}); {
+	case errors.Is(err, grader.ErrNoScript): // the failure rests on what the test has measured
+	case err != nil:
+		t.Fatal(err)
+	case scenario.Actions <= hunt.ShortScenario:
+		s.short.Add(1)
+	}
+}

@@ -1,0 +1,103 @@
+package acceptance
+
+import (
+	"flag"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/grader/vet"
+)
+
+var codeFlag = flag.String("code", "", "vet the submissions in the subfolders of `DIR` too")
+
+// TestVetNoise: grade vet finds nothing in the correct servers, in the shape of
+// each year of the course and of each service. -code names a folder of submissions
+// to list findings for; whether those are right is for a reader to say.
+func TestVetNoise(t *testing.T) {
+	root, version, err := build.FindGo(t.Context(), build.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	lib := vet.NewLibrary(os.DirFS(root + "/src"))
+	check := func(o submission.Source) ([]vet.Finding, error) {
+		o.GoVersion = version
+		tree, err := submission.Prepare(o)
+		if err != nil {
+			return nil, err
+		}
+		return vet.Check(tree, lib, version)
+	}
+	right := map[string]submission.Source{}
+	for _, dir := range []string{"correct", "variants/actor", "variants/polling", "variants/seeded"} {
+		right[dir] = submission.Source{Dir: "testdata/" + dir, Lab: labNamed(t, "").Submission()}
+	}
+	for _, service := range []string{"kv", "lock"} {
+		right[service] = submission.Source{Dir: ".", Files: correctKV(t), Lab: labNamed(t, service).Submission()}
+	}
+	years, err := filepath.Glob("testdata/years/*.txtar")
+	if err != nil || len(years) < 7 {
+		t.Fatal(years, err)
+	}
+	for _, file := range years {
+		year := strings.TrimSuffix(filepath.Base(file), ".txtar")
+		right[year] = submission.Source{Dir: readYear(t, year).lay(t), Lab: labNamed(t, "").Submission()}
+	}
+	for _, year := range []string{"2022", "2024", "2025", "2026"} {
+		right["kvraft "+year] = submission.Source{Dir: kvraftYear(t, year).lay(t), Lab: labNamed(t, "kvraft").Submission()}
+	}
+	sum := 0
+	for _, name := range slices.Sorted(maps.Keys(right)) {
+		found, err := check(right[name])
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		for _, f := range found {
+			sum++
+			t.Errorf("%s: %s", name, f)
+		}
+	}
+	t.Logf("%d correct servers: %d findings", len(right), sum)
+
+	public := *codeFlag
+	if public == "" {
+		return
+	}
+	entries, err := os.ReadDir(public)
+	if err != nil {
+		t.Fatal(err)
+	}
+	read, without := 0, 0
+	sum = 0
+	count := map[string]int{}
+	begin := time.Now()
+	for _, e := range entries {
+		if !e.IsDir() {
+			continue
+		}
+		found, err := check(submission.Source{Dir: filepath.Join(public, e.Name()), Lab: labNamed(t, "").Submission()})
+		if err != nil {
+			first, _, _ := strings.Cut(err.Error(), "\n")
+			t.Logf("%-24s not read: %s", e.Name(), first)
+			continue
+		}
+		if read++; len(found) == 0 {
+			without++
+		}
+		for _, f := range found {
+			count[f.Check]++
+			sum++
+			t.Logf("%-24s %s", e.Name(), f)
+		}
+	}
+	t.Logf("%d folders read in %.1f s: %d findings in %d of them", read, time.Since(begin).Seconds(), sum, read-without)
+	for _, name := range slices.Sorted(maps.Keys(count)) {
+		t.Logf("    %-14s %d", name, count[name])
+	}
+}

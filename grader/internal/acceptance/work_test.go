@@ -1,0 +1,122 @@
+package acceptance
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+)
+
+// A run that needs too much work fails, and names the line that was running. Other tests have the
+// same result as alone, with any number of workers.
+func TestWorkIsLimited(t *testing.T) {
+	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	run := func(tests string, fuel int64, workers int) []grader.TestResult {
+		spec := grader.Spec{Match: regexp.MustCompile("^agreement/(" + tests + ")$"), Seeds: 1, Fuel: fuel}
+		r, err := grader.Grade(t.Context(), p, spec, grader.Options{Workers: workers})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.Parts[0].Tests
+	}
+	used := func(r grader.TestResult) int64 { return int64(r.Runs[0].Fuel) }
+	free := run("basic|concurrent", 0, 2)
+	fuel := 10 * (used(free[0]) + used(free[1])) / 2
+	together := run("basic|concurrent", fuel, 1)
+	if d := cmp.Diff(together, run("basic|concurrent", fuel, 4)); d != "" {
+		t.Errorf("with 4 workers (- expected, + found):\n%s", d)
+	}
+	for i, test := range together {
+		if d := cmp.Diff(run(test.Name, fuel, 1)[0], test); d != "" {
+			t.Errorf("%s next to another test (- expected, + found):\n%s", test.Name, d)
+		}
+		f := test.Failure
+		switch cheap := used(free[i]) < fuel/10; {
+		case cheap && f != nil:
+			t.Errorf("%s needs less than its limit, but it failed: %v", test.Name, f.Message)
+		case !cheap && (f == nil || f.Property != string(check.Work) || !strings.HasPrefix(f.Code, "raft/") || len(f.Hints) == 0):
+			t.Errorf("expected %s to use up its limit, with a line of code and hints, found %+v", test.Name, f)
+		}
+	}
+}
+
+// withLoop is the correct server with another goroutine.
+func withLoop(t *testing.T, loop string) fstest.MapFS {
+	files := layers(t, os.DirFS("testdata/correct"))
+	code := string(files["raft/raft.go"].Data)
+	files["raft/raft.go"].Data = []byte(strings.Replace(code, "\tgo rf.ticker()\n", "\tgo rf.loop()\n\tgo rf.ticker()\n", 1))
+	files["raft/loop.go"] = &fstest.MapFile{Mode: 0o444, Data: []byte(`package raft
+
+import "time"
+
+var sum int
+
+func (rf *Raft) loop() {
+	for !rf.killed() {
+		` + loop + `
+	}
+}
+`)}
+	return files
+}
+
+// A program that does far too much work ends each test after one run.
+func TestExpensiveServersEndSoon(t *testing.T) {
+	if testing.Short() {
+		t.Skip("TestWorkIsLimited is enough")
+	}
+	files := withLoop(t, "for i := range 2_000_000 { sum += i }; time.Sleep(time.Millisecond)")
+	for _, test := range grade(t, setup{Dir: ".", Files: files, Parts: []string{"election"}}).Parts[0].Tests {
+		if f := test.Failure; f == nil || f.Property != string(check.Work) || !strings.HasPrefix(f.Code, "raft/loop.go") || len(test.Runs) != 1 {
+			t.Errorf("expected %s to end after one run because of the loop, found %d runs and %+v", test.Name, len(test.Runs), f)
+		}
+	}
+}
+
+// A busy loop fails only the test that looks for one. Everything else is judged as without it, and
+// the runs name the line.
+func TestBusyLoopFailsOneTest(t *testing.T) {
+	o := setup{Dir: layCase(t, "looks-without-a-pause")}
+	if testing.Short() {
+		o.Match, o.Seeds = regexp.MustCompile("^(election/heartbeats|agreement/(basic|rejoin))$"), 1
+	}
+	named, all := 0, 0
+	for _, p := range grade(t, o).Parts {
+		all += len(p.Tests)
+		for _, test := range p.Tests {
+			f := test.Failure
+			switch {
+			case p.Name == "election" && test.Name == "heartbeats":
+				named++
+				if f == nil || f.Property != string(check.NoBusyLoop) || !strings.HasPrefix(f.Code, "src/raft1/raft.go:") || !strings.Contains(f.Stack, "committer") {
+					t.Errorf("expected %s to report the loop in committer, found %+v", test.Name, f)
+				}
+			case f != nil:
+				t.Errorf("%s: %v", test.Name, f.Message)
+			case len(test.Runs[0].BusyLoops) > 0:
+				named++
+				if loops := test.Runs[0].BusyLoops; len(loops) != 1 || !strings.HasPrefix(loops[0], "src/raft1/raft.go:") {
+					t.Errorf("%s: expected one busy loop, found %q", test.Name, loops)
+				}
+			}
+		}
+	}
+	if named*10 < all*8 { // in some runs, no server lives long enough
+		t.Errorf("expected almost all of %d tests to name the loop, found %d", all, named)
+	}
+}
+
+// A server that looks for work every millisecond passes all tests.
+func TestPollingServerPasses(t *testing.T) {
+	o := setup{Dir: layCase(t, "looks-every-millisecond")}
+	if testing.Short() {
+		o.Match, o.Seeds = regexp.MustCompile("^compaction/basic$"), 1
+	}
+	allPass(t, grade(t, o))
+}

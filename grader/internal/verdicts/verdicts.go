@@ -1,0 +1,164 @@
+package verdicts
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// A Result is the kind of a verdict.
+type Result string
+
+const (
+	Passes   Result = "passes"   // the program gets all points for what it implements
+	Fails    Result = "fails"    // a test fails
+	Advice   Result = "advice"   // all tests pass, but one shows the bug as advice
+	Missed   Result = "missed"   // no test notices the bug
+	Rejected Result = "rejected" // the program is not graded
+)
+
+// A Row is the verdict on one program.
+type Row struct {
+	Program string
+	Result  Result
+	// Detail is "part/test seed property" for Fails and Advice. For Passes, it has the points of each
+	// part and the tests with advice.
+	Detail string
+	// Reason is written by hand. It says why the result isn't the one that the program deserves.
+	Reason string
+}
+
+func (r Row) String() string {
+	line := fmt.Sprintf("%-52s %-8s %s", r.Program, r.Result, r.Detail)
+	if r.Reason != "" {
+		line += "  # " + r.Reason
+	}
+	return strings.TrimSpace(line)
+}
+
+// Caught returns the Detail for a run that shows a bug.
+func Caught(part, test string, seed uint64, property string) string {
+	return fmt.Sprintf("%s/%s %d %s", part, test, seed, property)
+}
+
+// Run returns the run that Detail names, if it names one.
+func (r Row) Run() (part, test string, seed uint64, ok bool) {
+	_, err := fmt.Sscan(r.Detail, &test, &seed)
+	part, test, ok = strings.Cut(test, "/")
+	return part, test, seed, ok && err == nil
+}
+
+// A Table has a row for each program. It is safe for concurrent use.
+type Table struct {
+	comment string // the lines before the first row
+	mu      sync.Mutex
+	rows    map[string]Row
+}
+
+// Parse reads a table. Each line is a comment, or a row as Row.String writes it.
+func Parse(text string) (*Table, error) {
+	t := &Table{rows: make(map[string]Row)}
+	for i, line := range strings.Split(text, "\n") {
+		row, reason, _ := strings.Cut(line, "#")
+		words := strings.Fields(row)
+		if len(words) == 0 {
+			if line = strings.TrimSpace(line); line != "" {
+				t.comment += line + "\n"
+			}
+			continue
+		}
+		results := []Result{Passes, Fails, Advice, Missed, Rejected}
+		if len(words) < 2 || !slices.Contains(results, Result(words[1])) {
+			return nil, fmt.Errorf("line %d: expected a program and one of %v, found %q", i+1, results, line)
+		}
+		if _, twice := t.rows[words[0]]; twice {
+			return nil, fmt.Errorf("line %d: %s has two rows. Remove one", i+1, words[0])
+		}
+		t.rows[words[0]] = Row{words[0], Result(words[1]), strings.Join(words[2:], " "), strings.TrimSpace(reason)}
+	}
+	return t, nil
+}
+
+// String returns the table's file.
+func (t *Table) String() string {
+	var b strings.Builder
+	b.WriteString(t.comment + "\n")
+	for _, name := range t.Programs() {
+		fmt.Fprintln(&b, t.Row(name))
+	}
+	return b.String()
+}
+
+// Programs returns the names of all rows, sorted.
+func (t *Table) Programs() []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.Sorted(maps.Keys(t.rows))
+}
+
+// Row returns a program's row, or the zero Row.
+func (t *Table) Row(program string) Row {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.rows[program]
+}
+
+// Accept returns the row that may replace the program's current one. It refuses any other result than
+// the deserved one, unless the current row already has that verdict and a reason.
+func (t *Table) Accept(got Row, deserved Result) (Row, error) {
+	if got.Result == deserved {
+		return got, nil
+	}
+	old := t.Row(got.Program)
+	if old.Result != got.Result || old.Reason == "" || got.Result == Fails && old.Detail != got.Detail {
+		return old, fmt.Errorf("expected %q, but the verdict is\n%v\nFix the lab. If the verdict is right, "+
+			"write this row into the table, and add # and the reason", deserved, got)
+	}
+	got.Reason = old.Reason
+	return got, nil
+}
+
+// Check returns an error unless the table has this verdict.
+func (t *Table) Check(got Row, deserved Result) error {
+	got, err := t.Accept(got, deserved)
+	if old := t.Row(got.Program); err == nil && got != old {
+		return fmt.Errorf("the verdict has changed. Run make verdicts, and read the diff:\n- %v\n+ %v", old, got)
+	}
+	return err
+}
+
+// Update replaces the program's row, unless Accept refuses that.
+func (t *Table) Update(got Row, deserved Result) error {
+	got, err := t.Accept(got, deserved)
+	if err == nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.rows[got.Program] = got
+	}
+	return err
+}
+
+// Open reads the table in a file. With update, the end of the test writes it back.
+func Open(t testing.TB, file string, update bool) *Table {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table, err := Parse(string(text))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	if update {
+		t.Cleanup(func() {
+			if err := os.WriteFile(file, []byte(table.String()), 0o666); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	return table
+}

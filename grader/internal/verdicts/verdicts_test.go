@@ -1,0 +1,58 @@
+package verdicts
+
+import (
+	"cmp"
+	"maps"
+	"testing"
+)
+
+func TestUpdateRefusesRegressions(t *testing.T) {
+	for _, c := range []struct {
+		name, old, got string
+		deserved       Result
+		want           string // "" if the update is refused
+	}{
+		{"a new bug", "", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
+		{"another seed", "p fails a/b 1 Memory", "p fails a/b 2 Memory", Fails, "p fails a/b 2 Memory"},
+		{"a lost bug", "p fails a/b 1 Memory", "p missed", Fails, ""},
+		{"a bug that becomes advice", "p fails a/b 1 Memory", "p advice a/b 1 Memory", Fails, ""},
+		{"an edit without a reason", "p missed", "p missed", Fails, ""},
+		{"an edit with a reason", "p missed # a race", "p missed", Fails, "p missed # a race"},
+		{"lost advice", "p advice a/b 1 Memory # waste", "p missed", Fails, ""},
+		{"a bug that is found again", "p missed # a race", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
+		{"a false alarm", "p passes 100", "p fails a/b 1 Memory", Passes, ""},
+		{"another false alarm", "p fails a/b 1 Memory # a rule", "p fails a/c 1 Memory", Passes, ""},
+	} {
+		parse := func(text string) *Table {
+			table, err := Parse(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return table
+		}
+		table, got := parse(c.old), parse(c.got).Row("p")
+		if err := table.Check(got, c.deserved); (err == nil) != (c.want == c.old) {
+			t.Errorf("%s: Check returned %v", c.name, err)
+		}
+		err := table.Update(got, c.deserved)
+		if want := parse(cmp.Or(c.want, c.old)); (err != nil) != (c.want == "") || table.String() != want.String() {
+			t.Errorf("%s: Update returned %v, and the table is %v", c.name, err, table)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add("# verdicts\r\n\r\np fails a/b 1 No Panic\r\nq  missed # a # race\n")
+	f.Add("p passes\np passes")
+	f.Add("p")
+	f.Fuzz(func(t *testing.T, text string) {
+		table, err := Parse(text)
+		if err != nil {
+			return
+		}
+		again, err := Parse(table.String())
+		if err != nil || !maps.Equal(again.rows, table.rows) || again.comment != table.comment {
+			t.Errorf("%q is written as %q: %v", text, table, err)
+		}
+	})
+}
