@@ -571,8 +571,8 @@ func (r *runner) mStableLeader(a call) (starlark.Value, error) {
 	return nil, r.violate(&check.Violation{
 		Property: check.LeaderStability, Server: l, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d stopped being leader of term %d although nothing failed",
-			"没有发生故障，服务器 %d 却不再是任期 %d 的领导者", l, term),
+			"server %d led term %d, but it stepped down or a new election began, although nothing failed",
+			"服务器 %d 是任期 %d 的领导者；没有发生故障，它却退位了，或者又开始了新的选举", l, term),
 		Expected: i18n.Sprintf("server %d remains leader of term %d", "服务器 %d 一直是任期 %d 的领导者", l, term),
 		Found:    r.states(reach),
 	})

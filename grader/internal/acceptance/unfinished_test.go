@@ -17,6 +17,8 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 		{"election/initial", "election.go", "	go rf.heartbeats(rf.currentTerm)\n", "", "it sends no heartbeats"},
 		{"agreement/basic", "raft.go", "	if rf.role != leader || rf.killed() {\n", "	if true {\n", "Start accepts no command yet"},
 		{"agreement/basic", "apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n", "whether commitIndex has grown"},
+		{"persistence/all_restart", "persist.go", "	rf.persister.Save(w.Bytes(), rf.snapshot)\n", "", "No server has saved anything yet."},
+		{"compaction/basic", "snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n", "No server has saved a snapshot yet."},
 	} {
 		t.Run(c.hint, func(t *testing.T) {
 			edit := corpus.Bug{Edits: []corpus.Edit{{File: "raft/" + c.file, Old: c.old, New: c.new}}}

@@ -65,6 +65,7 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages) *Explanation {
 	default:
 		x.lastApplies()
 	}
+	x.nothingSaved()
 	if x.out.Advice != nil {
 		x.out.First, x.out.Unfinished = i18n.Text{}, false
 	}
@@ -183,7 +184,9 @@ func (x *explainer) evidence() {
 		}
 		x.out.Evidence = append(x.out.Evidence, i18n.Sprintf("%v printed: %s", "%v 输出：%s", x.node(w.Server), w.Text))
 	}
-	x.unsavedReplies()
+	if x.savedState { // otherwise, persistence is the work of a later part
+		x.unsavedReplies()
+	}
 }
 
 // addCrashes adds a server's crashes and restarts between two positions. It reports whether there

@@ -28,7 +28,9 @@ func (x *explainer) noProgress() {
 		x.slowOperations()
 	}
 	x.singlePeer()
-	x.idleApplier()
+	if x.v.Property != check.LeaderElected { // before there is a log, messages may carry placeholders
+		x.idleApplier()
+	}
 	x.missingEntries()
 	if x.out.First.IsZero() {
 		x.unfinished()

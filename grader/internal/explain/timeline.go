@@ -25,6 +25,8 @@ type Timeline struct {
 	violatedAt int
 	printed    uint64 // bytes, by all nodes
 	warnings   []Print
+
+	savedState, savedSnapshot bool // by any server
 }
 
 // clusterSize returns the number of servers that have a Raft together.
@@ -136,6 +138,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		}
 		return
 	case sim.RecSave:
+		tl.savedState, tl.savedSnapshot = true, tl.savedSnapshot || len(r.More) > 0
 		e.data = nil // there are many, and they are large
 	case sim.RecObserve:
 		if r.Status == nil {

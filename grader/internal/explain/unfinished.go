@@ -1,6 +1,9 @@
 package explain
 
 import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -29,7 +32,27 @@ var (
 		"new entries with AppendEntries, and commits an entry when more than half of the servers have it. Every server "+
 		"sends committed entries to applyCh, in order.",
 		"Start 接受了命令，但没有服务器应用过任何命令。下一步请写：领导者用 AppendEntries 发送新条目，超过一半的服务器有了某个条目，就提交它。每台服务器按顺序把已提交的条目发送到 applyCh。")
+
+	nextPersist = i18n.New("No server has saved anything yet. Write this next: persist saves the term, the vote and "+
+		"the log whenever one of them changes, and Make reads them back.",
+		"还没有服务器保存过任何内容。下一步请写：每当任期、投票或日志改变，persist 就把它们保存下来，Make 再把它们读回来。")
+
+	nextSnapshot = i18n.New("No server has saved a snapshot yet. Write this next: Snapshot removes the entries up to "+
+		"its index from the log, and saves the snapshot together with the state.",
+		"还没有服务器保存过快照。下一步请写：Snapshot 从日志里删掉截至该索引的条目，并把快照和状态一起保存。")
 )
+
+// nothingSaved tells a beginner to write persist or Snapshot, if the failure is about them and they
+// have had no effect.
+func (x *explainer) nothingSaved() {
+	starts := slices.ContainsFunc(x.events, func(e event) bool { return e.kind == sim.RecRequest && e.name == "start" })
+	switch {
+	case x.v.Property == check.DurableTerm && !x.savedState:
+		x.out.First, x.out.Unfinished = nextPersist, true
+	case x.v.Property == check.LogSize && !x.savedSnapshot && starts: // in a service, the test doesn't call Start
+		x.out.First, x.out.Unfinished = nextSnapshot, true
+	}
+}
 
 // unfinished tells a beginner what to write next, if the run shows that a part of Raft does
 // nothing at all. The parts come in the order in which students write them.
