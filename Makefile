@@ -6,30 +6,30 @@ $(error Install Go 1.26 or newer: https://go.dev/dl)
 endif
 SEEDS ?= 1000
 SHARE ?= 1/1
+FIRST ?= 1
 export GOTOOLCHAIN = local
 # With -trimpath a second clone finds in Go's cache what the first one compiled.
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
 # These targets run students' code, and use a wazero that compiles it to faster machine code.
-FAST = build install release test-go test-go-all test-grader test-batch seeds power mutants hostile golden
+FAST = build install release test-go test-go-all test-grader test-batch test-verdicts verdicts seeds power hunts mutants \
+	hostile golden
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
 	GOWORK=off $(GO) run ./grader/internal/host/fastwazero $(@D)
 
-# The targets that help lists first.
-EVERYDAY = build install grade test test-go test-site lint fmt golden serve clean
+ACCEPTANCE = $(GO) test -count=1 -timeout 0 ./grader/internal/acceptance
 
-.PHONY: help
-help: ## list the targets
-	@awk -F ':.*## ' -v everyday='$(EVERYDAY)' ' \
-		BEGIN { n = split(everyday, order, " "); for (i = 1; i <= n; i++) first[order[i]] = 1 } \
-		/^## / { title = substr($$0, 4) } \
-		!/^[a-z0-9-]+:.*## / { next } \
-		$$1 in first { says[$$1] = $$2; next } \
-		{ if (title != last) { rest = rest "\n" title "\n"; last = title } rest = rest sprintf("  %-14s %s\n", $$1, $$2) } \
-		END { for (i = 1; i <= n; i++) printf "  %-14s %s\n", order[i], says[order[i]]; printf "%s", rest }' Makefile
+# The targets that help lists.
+EVERYDAY = build install grade serve test test-go test-site test-all soak lint fmt golden verdicts bench clean help-all
+
+.PHONY: help help-all
+help:
+	@for t in $(EVERYDAY); do printf '  %-10s ' $$t; sed -n "s/^$$t:.*## //p" Makefile; done
+help-all: ## list all targets
+	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z0-9-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' Makefile
 
 ## The command
 
@@ -112,31 +112,56 @@ test-edge: edge ## only the Worker's tests in workerd and Chromium
 timings: ## where the time of the quick tests goes: steps, packages, slowest tests
 	@sh .ci/timings
 
-## Thorough tests: everything, for hours. CI runs them every night.
+## Thorough tests: every deterministic case once. CI runs a share of them for every change.
 
 .PHONY: test-all
-test-all: test-go-all test-grader test-batch power test-page-long worlds seeds fuzz cross ## all thorough tests
+test-all: test-verdicts test-batch test-grader test-go-all test-wazero test-page-long cross ## every deterministic case once
 
-.PHONY: test-go-all
-test-go-all: ## all Go packages but the next two
-	$(GO) test -timeout 0 -v $$($(GO) list ./... | grep -v -e '/grader$$' -e '/grader/batch$$')
-
-.PHONY: test-grader
-test-grader: ## every course year, data race and clinic case; hunts
-	$(GO) test -timeout 0 -v -skip '^TestPower' ./grader
+.PHONY: test-verdicts
+test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them
+	$(ACCEPTANCE) -run '^TestVerdicts$$' -bugs '$(BUGS)' -share $(SHARE)
 
 .PHONY: test-batch
 test-batch: ## whole courses, and every hostile submission
-	$(GO) test -timeout 0 -v ./grader/batch
+	$(GO) test -timeout 0 ./grader/batch
+
+.PHONY: test-grader
+test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes
+	$(ACCEPTANCE) -skip '^TestVerdicts$$'
+
+.PHONY: test-go-all
+test-go-all: ## all other Go packages
+	$(GO) test -timeout 0 $$($(GO) list ./... | grep -v -e '/acceptance$$' -e '/grader/batch$$')
+
+.PHONY: test-wazero
+test-wazero: bin/wazero/go.work ## wazero's own tests on our copy, and the hostile servers on the original
+	sh .ci/wazero
+	GOWORK=off $(GO) test -timeout 0 -run '^TestHostile$$' ./grader/batch -attacks '^run-'
 
 .PHONY: test-page-long
-test-page-long: edge ## the page: all pages and lessons in both languages, planted bugs, hostile requests, Firefox
+test-page-long: edge ## the page, or SHARE=2/4 of it: both languages, planted bugs, hostile requests, Firefox
 	sh .ci/chromium
-	cd site && npm run test:long
+	cd site && SHARE=$(SHARE) npm run test:long
 
 .PHONY: edge-hostile
 edge-hostile: edge ## only the 1000 hostile requests to the Worker
 	cd site && npm run --silent edge:hostile
+
+.PHONY: hostile
+hostile: ## grade every hostile submission, or ATTACKS=regexp: verdict, processor time, memory
+	$(GO) test -count=1 -timeout 60m -v -run '^TestHostile$$' ./grader/batch -attacks '$(or $(ATTACKS),.)'
+
+.PHONY: cross
+cross: ## compile and vet the command for other systems
+	@for t in windows/amd64 darwin/arm64 linux/arm64; do \
+		echo $$t; GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) build -o /dev/null ./cmd/grade || exit 1; \
+		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./grader/batch ./grader/build ./grader/submission || exit 1; done
+
+## Searches: many seeds and random inputs
+
+.PHONY: soak
+soak: ## search for failures for MINUTES=60: seeds, hunts, mutants, fuzzing, another Go, arm64
+	@sh .ci/soak $(or $(MINUTES),60)
 
 .PHONY: worlds
 worlds: ## the Raft core in 10,000 random clusters, and every bug planted into it
@@ -144,21 +169,21 @@ worlds: ## the Raft core in 10,000 random clusters, and every bug planted into i
 	$(GO) test -count=1 -timeout 0 -v -run '^TestPlantedBugs$$' ./raft -allbugs
 
 .PHONY: seeds
-seeds: ## no false alarm: correct servers with SEEDS seeds for each test; SHARE=2/8 runs a part
-	$(GO) test -count=1 -timeout 0 -v -run '^Test(Core|CorrectServer|CorrectService|CourseService)Passes|^TestEveryClock' ./grader -seeds $(SEEDS) -share $(SHARE)
+seeds: ## no false alarm: the correct programs of every lab with SEEDS seeds from FIRST; takes BUGS and SHARE
+	$(ACCEPTANCE) -v -run '^Test(Verdicts|CorePassesEveryTest)$$' -bugs '$(or $(BUGS),correct/)' -first $(FIRST) -seeds $(SEEDS) -share $(SHARE)
 
 .PHONY: power
-power: ## plant every bug, or BUGS=words, or SHARE=2/12 of them: the tests must find and name it; then the ruler
-	$(GO) test -count=1 -timeout 0 -v -run '^TestPower' ./grader -bugs '$(BUGS)' -share $(SHARE)
-	$(if $(BUGS),,$(GO) test -count=1 -timeout 0 -v -run '^TestRulerScore' ./grader -ruler a,b,loop)
+power: ## grade each planted bug anew, and check all explanations; takes FIRST, BUGS and SHARE
+	$(ACCEPTANCE) -v -run '^TestVerdicts$$' -search -bugs '$(or $(BUGS),$(ALL_BUGS))' -first $(FIRST) -share $(SHARE)
+ALL_BUGS = bugs,ruler/
+
+.PHONY: hunts
+hunts: ## grade hunt finds planted bugs, and nothing in correct servers
+	$(ACCEPTANCE) -v -run '^TestHunt' -soak -scenarios 1000
 
 .PHONY: mutants
 mutants: ## test MUTANTS=20 small mistakes in each correct server, or in those in PROGRAMS=DIRS: how many are found?
-	$(GO) test -count=1 -timeout 0 -v -run '^TestMutants$$' ./grader -mutants $(or $(MUTANTS),20) $(if $(PROGRAMS),-programs '$(PROGRAMS)')
-
-.PHONY: hostile
-hostile: ## grade every hostile submission, or ATTACKS=regexp: verdict, processor time, memory
-	$(GO) test -count=1 -timeout 60m -v -run '^TestHostile$$' ./grader/batch -attacks '$(or $(ATTACKS),.)'
+	$(ACCEPTANCE) -v -run '^TestMutants$$' -mutants $(or $(MUTANTS),20) $(if $(PROGRAMS),-programs '$(PROGRAMS)')
 
 .PHONY: fuzz
 fuzz: ## run every fuzz target for FUZZTIME (20s)
@@ -166,12 +191,6 @@ fuzz: ## run every fuzz target for FUZZTIME (20s)
 		for f in $$($(GO) test -list '^Fuzz' $$p | grep '^Fuzz'); do \
 			echo "== $$p $$f"; $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $${FUZZTIME:-20s} -fuzzminimizetime 20x $$p || exit 1; \
 		done; done
-
-.PHONY: cross
-cross: ## compile and vet the command for other systems
-	@for t in windows/amd64 darwin/arm64 linux/arm64; do \
-		echo $$t; GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) build -o /dev/null ./cmd/grade || exit 1; \
-		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./grader/batch ./grader/build ./grader/submission || exit 1; done
 
 ## The page
 
@@ -185,7 +204,7 @@ site/node_modules: site/package-lock.json
 
 .PHONY: site
 site: site/node_modules ## build site/dist
-	cd site && npm run wasm && npm run toolchain && npm run build
+	@sh .ci/rebuild site/dist 'npm run wasm && npm run toolchain && npm run build'
 
 .PHONY: serve
 serve: site ## build the page and serve it on this machine
@@ -193,7 +212,7 @@ serve: site ## build the page and serve it on this machine
 
 .PHONY: edge
 edge: site ## build the Worker and the page for Cloudflare: bin/edge
-	cd site && npm run edge
+	@sh .ci/rebuild bin/edge 'npm run edge'
 
 .PHONY: screenshots
 screenshots: site ## take pictures of the pages, on desktop and phone, light and dark: bin/screenshots
@@ -214,7 +233,15 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 .PHONY: golden
 golden: ## rewrite the expected outputs in testdata
 	$(GO) test -timeout 0 ./raft ./grader/submission ./grader/report ./cmd/grade -update
-	$(GO) test -run '^TestExampleBugIsFresh$$' ./grader -update
+	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|Handouts)' -update
+
+.PHONY: verdicts
+verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words
+	$(ACCEPTANCE) -run '^TestVerdicts$$' -update -bugs '$(BUGS)'
+ifeq ($(BUGS),)
+	$(GO) test -count=1 -timeout 0 -run '^TestHostile$$' ./grader/batch -update
+	sh .ci/inputs verdicts >grader/testdata/verdicts.sum
+endif
 
 .PHONY: player
 player: site/node_modules ## rebuild the player in the command's HTML report

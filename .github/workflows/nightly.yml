@@ -1,4 +1,4 @@
-# Runs `make test-all` every night, split into jobs that run at the same time.
+# Runs `make test-all` and `make soak` every night.
 # Hostile submissions run here, so the jobs may only read, and the actions are
 # named by their commits.
 name: nightly
@@ -14,20 +14,8 @@ jobs:
       fail-fast: false
       matrix:
         make:
-          - test-go-all
-          - test-grader
-          - test-batch
-          - power
-          - test-page-long
-          - worlds fuzz cross
-          - seeds SHARE=1/8
-          - seeds SHARE=2/8
-          - seeds SHARE=3/8
-          - seeds SHARE=4/8
-          - seeds SHARE=5/8
-          - seeds SHARE=6/8
-          - seeds SHARE=7/8
-          - seeds SHARE=8/8
+          - test-all
+          - soak MINUTES=240
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
