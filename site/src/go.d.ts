@@ -136,6 +136,7 @@ export interface Measurement {
   used: number;
   limit: number;
   unit: Text;
+  advice?: string;
 }
 
 export interface RunResult {
@@ -154,6 +155,7 @@ export interface RunResult {
   output?: number;
   undecided?: string[];
   busyLoops?: string[];
+  undeclared?: Text;
 }
 
 export interface TestResult {

@@ -22,7 +22,7 @@ const moment = (page: Page, sentence: string) =>
   page.locator('.chain li', { hasText: sentence }).getByRole('button').click();
 
 const pictures: Picture[] = [
-  { bug: 'vote-not-saved', test: 'election/two_candidates', set: async () => {} },
+  { bug: 'vote-not-saved', test: 'persistence/two_candidates', set: async () => {} },
   {
     bug: 'snapshot-term-is-current',
     test: 'compaction/snapshot_term',

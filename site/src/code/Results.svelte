@@ -65,6 +65,16 @@
     if (!shown) chosen = rows.find((r) => r.failed >= 0)?.name ?? '';
   });
   const failure = $derived(shown && outcomes[shown.failed]?.failure);
+  /** Waste that passing tests have measured, with the highest value of each kind. */
+  const advice = $derived(
+    rows.flatMap(({ name, result }) => {
+      const waste = (result?.status === 'passed' ? result.runs : [])
+        .flatMap((run) => run.budgets ?? [])
+        .filter((b) => b.advice && b.used > b.limit)
+        .sort((a, b) => a.used - b.used);
+      return [...new Map(waste.map((b) => [b.name.en, { test: name, ...b }])).values()];
+    }),
+  );
 
   const SIGNS = { passed: '✓', failed: '✕', running: '' };
   const number = (n: number): string => String(Math.round(n * 100) / 100);
@@ -87,6 +97,17 @@
     {/if}
     <small>{m.took(seconds(time.total), seconds(time.compile), seconds(time.run + time.prepare))}</small>
   </p>
+{/if}
+{#if advice.length}
+  <div class="advice">
+    <strong>{m.advice}</strong>
+    {#each advice as a (a)}
+      <p>
+        <code>{a.test}</code>
+        {m.adviceLine(a.name[lang] ?? a.name.en, number(a.used), a.unit[lang] ?? a.unit.en, number(a.limit))}
+      </p>
+    {/each}
+  </div>
 {/if}
 <details open={verdict && !shown}>
   <summary>
@@ -157,6 +178,11 @@
   }
   .verdict small {
     color: var(--quiet);
+  }
+  .advice,
+  .advice p {
+    margin: 0 0 0.4rem;
+    font-size: var(--s1);
   }
   summary {
     cursor: pointer;

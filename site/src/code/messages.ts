@@ -73,6 +73,9 @@ const en = {
   raftTitle: 'The Raft that the service stands on',
   raftOwn: 'my Raft',
   raftCore: 'the grader’s own Raft',
+  advice: 'Advice (costs no points)',
+  adviceLine: (name: string, used: string, unit: string, limit: string) =>
+    `${name}: ${used} ${unit}. Aim for at most ${limit}.`,
   onCore: 'on the grader’s own Raft',
   what: 'What to run',
   thisPart: (title: string) => `This part: ${title}`,
@@ -222,6 +225,8 @@ const zh: CodeMessages = {
   raftTitle: '服务所基于的 Raft',
   raftOwn: '我的 Raft',
   raftCore: '评分器自己的 Raft',
+  advice: '建议（不扣分）',
+  adviceLine: (name, used, unit, limit) => `${name}：${used} ${unit}。建议不超过 ${limit}。`,
   onCore: '基于评分器自己的 Raft',
   what: '运行什么',
   thisPart: (title) => `这一部分：${title}`,

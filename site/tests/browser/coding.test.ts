@@ -67,13 +67,13 @@ test('the correct server passes, and the command verifies the submission', async
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
   const { files } = planted(correct, 'vote-not-saved');
   await use(page, files);
-  await choose('election/two_candidates');
+  await choose('persistence/two_candidates');
   assert.match(await run(page), /FAILED/);
   // The module, the runs and every word are those of the command.
   const mine = await submission();
   assert.deepEqual(
     verdict(mine),
-    verdict(cli.json(cli.folder(files), '--run', '^election/two_candidates$', '--seeds', '2')),
+    verdict(cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2')),
   );
 
   const failure = page.locator('.failure').first();

@@ -12,7 +12,7 @@ let views: Views;
 let history: readonly ClientOperation[];
 before(async () => {
   views = await Views.create();
-  views.write('election', `${root}grader/testdata/example-bug`, '--run', 'election/two_candidates');
+  views.write('election', `${root}grader/testdata/example-bug`, '--run', 'persistence/two_candidates');
   history = views.writeService('put-version-ignored', 'kv', 'faults/storm').history!;
 });
 after(async () => {

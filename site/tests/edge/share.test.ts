@@ -85,7 +85,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   const maker = await fresh();
   await withhold(maker, COMPILER);
   const { page, errors } = await maker.open('code/election/');
-  await page.locator('.runbar select').selectOption('election/two_candidates'); // the lab is here
+  await page.locator('.runbar select').selectOption('persistence/two_candidates'); // the lab is here
   assert.match(await drop(page, `${dir}/server.wasm`), /FAILED/);
   await page.getByRole('button', { name: 'Share this run' }).click();
   await page.waitForSelector('a.short');

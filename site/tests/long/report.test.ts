@@ -7,7 +7,14 @@ import { Views } from '../browser/views.ts';
 let views: Views;
 before(async () => {
   views = await Views.create();
-  views.write('zh', `${root}grader/testdata/example-bug`, '--run', 'election/two_candidates', '--lang', 'zh');
+  views.write(
+    'zh',
+    `${root}grader/testdata/example-bug`,
+    '--run',
+    'persistence/two_candidates',
+    '--lang',
+    'zh',
+  );
   views.writeService('lease-too-short', 'lock', 'leases/silent_holder');
   views.writeInterview('ada', `${root}grader/testdata/correct`);
 });
