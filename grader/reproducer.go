@@ -73,7 +73,7 @@ func (p *Program) Reproducer(t *TestResult) (*Reproducer, error) {
 		return nil, err
 	}
 	r.LabName, r.Test = p.lab.Name, t.Part+"/"+t.Name
-	files, err := p.lab.GradingFiles()
+	files, err := p.lab.KeepFiles()
 	for name, data := range files {
 		r.files["lab/"+name] = data
 	}
