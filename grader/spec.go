@@ -66,8 +66,8 @@ func (s Spec) namesMoved(t *script.Test) bool {
 		return false
 	}
 	return slices.ContainsFunc(append([]string{from.Name}, from.Aliases...), func(part string) bool {
-		wholePart := s.Match.MatchString(part + "/X")
-		return !wholePart && s.Match.MatchString(part+"/"+t.Name)
+		misses := func(t *script.Test) bool { return !s.Match.MatchString(part + "/" + t.Name) }
+		return !misses(t) && slices.ContainsFunc(from.Tests, misses)
 	})
 }
 

@@ -1,21 +1,31 @@
 package grader
 
 import (
+	"fmt"
+	"io/fs"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // planned lists what a spec selects in a checkout of some year, by part/test, and how
 // many tests are skipped because they need a later part.
 func planned(t *testing.T, edition submission.Edition, s Spec) (names []string, skipped int) {
 	t.Helper()
-	lab, err := OpenLab("raft")
+	return plannedIn(t, labs.Raft(), edition, s)
+}
+
+func plannedIn(t *testing.T, files fs.FS, edition submission.Edition, s Spec) (names []string, skipped int) {
+	t.Helper()
+	lab, err := ReadLab(files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,10 +70,60 @@ func TestMatchTakesCourseNames(t *testing.T) {
 	}
 }
 
-// A student of the course who asks for "3A" gets no test that needs part 3C. Our own
+// A part has the same tests under each of its names, and the course's names cover all parts.
+func TestCourseNamesRunEveryTestOnce(t *testing.T) {
+	want, _ := planned(t, submission.Edition{}, Spec{})
+	for _, edition := range []submission.Edition{{}, {Name: "6.5840-2024", Number: "3"}} {
+		for _, parts := range []string{"3A 3B 3C 3D", "2A 2B 2C 2D", "election agreement persistence partition compaction"} {
+			var got []string
+			for part := range strings.FieldsSeq(parts) {
+				names, _ := planned(t, edition, Spec{Parts: []string{part}})
+				got = append(got, names...)
+			}
+			if d := cmp.Diff(want, got); d != "" {
+				t.Errorf("%s in %q (- expected, + found):\n%s", parts, edition.Name, d)
+			}
+		}
+	}
+}
+
+func TestMovedTestKeepsItsName(t *testing.T) {
+	for _, c := range []struct {
+		parts, match string
+		want         bool
+	}{
+		{"", "^election/two_candidates$", true},
+		{"", "election/two_", true},
+		{"", "3A/two_candidates", true},
+		{"election", "two_candidates", true},
+		{"agreement", "two_candidates|basic", false},
+		{"", "election/", false},
+		{"", "^election/[a-z_]+$", false},
+		{"", "3A", false},
+		{"election", ".", false},
+	} {
+		names, _ := planned(t, submission.Edition{}, Spec{Parts: strings.Fields(c.parts), Match: regexp.MustCompile(c.match)})
+		if slices.Contains(names, "persistence/two_candidates") != c.want {
+			t.Errorf("%s --run %s selects %v", c.parts, c.match, names)
+		}
+	}
+	for _, parts := range []string{`"raft/election.star"`, `"raft/election.star", "raft/persistence.star"`} {
+		lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = [` + parts + `], drop = ["election/two_candidates"])`)}}
+		if names, _ := plannedIn(t, lab, submission.Edition{}, Spec{}); strings.Contains(fmt.Sprint(names), "two_candidates") {
+			t.Errorf("a lab of %s doesn't drop the test: %v", parts, names)
+		}
+	}
+}
+
+// In a lab with the argument after, "3A" selects no test that needs part 3C. Our own
 // name of the part or of the test selects it anyway.
 func TestCourseNamesSkipTestsOfLaterParts(t *testing.T) {
 	edition := submission.Edition{Name: "6.5840-2024", Number: "3"}
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", parts = ["a.star", "raft/persistence.star"])`)},
+		"a.star": {Data: []byte(`part("election", also = ["3A"])
+test(lambda c: None, name = "two_of_three", after = "persistence")`)},
+	}
 	for _, c := range []struct {
 		spec Spec
 		want bool
@@ -75,7 +135,7 @@ func TestCourseNamesSkipTestsOfLaterParts(t *testing.T) {
 		{Spec{Match: regexp.MustCompile("election/two_of_three")}, true},
 		{Spec{}, true},
 	} {
-		names, skipped := planned(t, edition, c.spec)
+		names, skipped := plannedIn(t, lab, edition, c.spec)
 		if got := slices.Contains(names, "election/two_of_three"); got != c.want || (skipped > 0) == c.want {
 			t.Errorf("%+v: election/two_of_three selected: %v, %d tests skipped; expected %v", c.spec, got, skipped, c.want)
 		}
@@ -126,8 +186,7 @@ func TestOrder(t *testing.T) {
 			t.Fatalf("run %d is %s with seed %d", i, names[i], r.seed)
 		}
 	}
-	want := slices.DeleteFunc(slices.Clone(firstTests), func(name string) bool { return !slices.Contains(names, name) })
-	if d := cmp.Diff(want, names[:len(want)]); d != "" {
+	if d := cmp.Diff(firstTests, names[:len(firstTests)]); d != "" {
 		t.Errorf("the first tests (- expected, + found):\n%s", d)
 	}
 	first, second := names[:len(pl.tests)], names[len(pl.tests):]

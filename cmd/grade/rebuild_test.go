@@ -51,7 +51,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	tests := map[string]string{
-		"vote-not-saved": "election/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term", "commit-without-followers": "agreement/basic",
+		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term", "commit-without-followers": "agreement/basic",
 	}
 	dir := t.TempDir()
 	build := func(r rebuild) (command string, env []string) {

@@ -15,7 +15,7 @@ import (
 // The file that the page saves holds the folder: grade batch verify needs no other.
 func TestVerifyTakesThePagesFile(t *testing.T) {
 	dir := filepath.Join("..", "..", "grader", "testdata", "example-bug")
-	res := gradeFolder(t, dir, "^election/two_candidates$")
+	res := gradeFolder(t, dir, "^persistence/two_candidates$")
 	files := map[string]string{}
 	err := filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/limits"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -105,10 +106,10 @@ type server struct {
 // first violation.
 func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	if set.TicksPerSecond == 0 {
-		set.TicksPerSecond = 20000
+		set.TicksPerSecond = limits.TicksPerSecond
 	}
 	if set.CallsPerSecond == 0 {
-		set.CallsPerSecond = 3000
+		set.CallsPerSecond = limits.CallsPerSecond
 	}
 	if set.Pause == 0 {
 		set.Pause = 50 * sim.Millisecond

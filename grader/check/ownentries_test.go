@@ -18,6 +18,12 @@ func TestOwnEntriesAreNoticed(t *testing.T) {
 			o.save(&sim.Record{Data: []byte("term 1, entry")}, false)
 			o.step(&sim.Record{Kind: sim.RecTick}, true)
 		}, true},
+		{"the same after a refused command", func(o *ownEntries) {
+			o.step(&sim.Record{Kind: sim.RecRequest, Name: "start"}, false)
+			o.step(&sim.Record{Kind: sim.RecReceive}, false)
+			o.save(&sim.Record{Data: []byte("term 1, entry")}, false)
+			o.step(&sim.Record{Kind: sim.RecTick}, true)
+		}, true},
 		{"a command", func(o *ownEntries) {
 			o.step(&sim.Record{Kind: sim.RecRequest, Name: "start"}, true)
 			o.save(&sim.Record{Data: []byte("term 1, command")}, false)

@@ -28,8 +28,6 @@ func TestCourseTableIsComplete(t *testing.T) {
 			case n >= 0:
 				like++
 				want = "| `" + x.CourseTest[:n] + "` + `2" + x.CourseTest[n:] + "` or `3" + x.CourseTest[n:] + "` | " + name + " |"
-			case x.RequiresPart != "":
-				want = "| " + name + " * |"
 			default:
 				want = "| " + name + " |"
 			}

@@ -176,7 +176,7 @@ func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 		seeds = seeds[:1]
 	}
 	for _, seed := range seeds {
-		spec := grader.Spec{Match: regexp.MustCompile("^election/two_candidates$"), Seed: seed}
+		spec := grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seed: seed}
 		res, err := grader.Grade(t.Context(), p, spec, grader.Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/limits"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -59,7 +60,7 @@ func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
 	def(&opt.StepFuel, instrument.StartFuel)
 	def(&opt.RunFuel, RunFuel)
 	if opt.MemoryPages == 0 {
-		opt.MemoryPages = 512
+		opt.MemoryPages = limits.Memory >> 16
 	}
 	if opt.Workers == 0 {
 		opt.Workers = 2

@@ -1,0 +1,36 @@
+package batch
+
+import (
+	"errors"
+	"testing"
+)
+
+func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for course, want := range map[string]float64{
+		`parts = ["3A"]`:                                     20,
+		`parts = ["3C"]`:                                     35,
+		"parts = ['3C']\npoints = {3C = 30}":                 30,
+		"parts = ['persistence']\npoints = {3C = 30}":        30,
+		"parts = ['3C']\npoints = {3C = 30, partition = 10}": 40,
+		"points = {3A = 1, 3B = 1, 3C = 1, 3D = 1}":          4,
+		"tests.drop = ['election/*']":                        80,
+		"tests.drop = ['election/old_logs']":                 100 - 25.0/16,
+		"points = {'election/old_logs' = 10}":                110 - 25.0/16,
+	} {
+		c, err := ParseCourse("grade.toml", []byte(course))
+		if err != nil {
+			t.Fatal(err)
+		}
+		spec, err := NewSpec(c, lab, "")
+		if err := errors.Join(err, c.Validate("grade.toml", lab)); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.gradeOf(lab, Entry{}, &Record{Spec: spec}).Max; got != want {
+			t.Errorf("%s\nThe maximum is %g, expected %g", course, got, want)
+		}
+	}
+}

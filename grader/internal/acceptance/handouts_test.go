@@ -1,0 +1,165 @@
+package acceptance
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/limits"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/sim"
+	"golang.org/x/text/language"
+	"golang.org/x/text/message"
+	"golang.org/x/text/number"
+)
+
+// A limit is a row of a handout's table.
+type limit struct {
+	what   i18n.Text
+	most   float64
+	unit   i18n.Text
+	advice bool
+	tests  []string // nil: every test that has no row of its own
+}
+
+var (
+	limitsTable = regexp.MustCompile(`(?s)<!-- limits -->\n.*<!-- /limits -->`)
+	oneServer   = regexp.MustCompile(`server \d+|服务器 \d+ `)
+	seconds     = i18n.New("s", "秒")
+)
+
+// The handouts list the limits that the tests apply to a correct program. make golden writes the tables.
+func TestHandoutsStateEveryLimit(t *testing.T) {
+	for _, c := range []struct {
+		lab   string
+		files source // nil: the reference
+		pages string // a pattern for the files
+	}{
+		{"raft", nil, "labs/raft/handout/*.md"},
+		{"kv", correctKV, "labs/kv/handout/*.md"},
+		{"lock", correctKV, "labs/lock/handout/*.md"},
+		{"kvlock", correctLock, "labs/kvlock/handout/*.md"},
+		{"shardkv", correctShards2025, "labs/shardkv/handout/*.md"},
+		{"kvraft", checkout("kvraft2025"), "docs/students/mit-labs.md"},
+	} {
+		t.Run(c.lab, func(t *testing.T) {
+			o := setup{Lab: labNamed(t, c.lab).Files()}
+			if c.files != nil {
+				if testing.Short() {
+					t.Skip("grades a whole service")
+				}
+				o.Dir, o.Files = ".", c.files(t)
+			}
+			list := limitsOf(t, o.mustBuild(t))
+			pages, _ := filepath.Glob("../" + c.pages)
+			if len(pages) == 0 {
+				t.Fatalf("no file matches %s", c.pages)
+			}
+			for _, page := range pages {
+				checkLimits(t, page, formatLimits(list, strings.TrimSuffix(filepath.Base(page), ".md")))
+			}
+		})
+	}
+}
+
+func checkLimits(t *testing.T, page, table string) {
+	text, err := os.ReadFile(page)
+	if err == nil && *update {
+		text = limitsTable.ReplaceAllLiteral(text, []byte(table))
+		err = os.WriteFile(page, text, 0o666)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Contains(text, []byte(table)) {
+		t.Errorf("%s lacks this table. Run make golden:\n%s", page, table)
+	}
+}
+
+// limitsOf runs each test once, and returns the limits that it meets.
+func limitsOf(t *testing.T, p *grader.Program) []limit {
+	runs, err := p.Runs(grader.Spec{Seeds: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var times, budgets []limit
+	for _, run := range runs {
+		out, err := p.Run(t.Context(), run)
+		if err != nil || out.Failure != nil {
+			t.Fatalf("%v: %+v, %v", run, out, err)
+		}
+		for what, d := range out.Deadlines {
+			times = addLimit(times, limit{what: what, most: float64(d) / float64(sim.Second), unit: seconds}, run)
+		}
+		for _, m := range out.Run.Budgets {
+			what := i18n.Text{En: oneServer.ReplaceAllString(m.Name.En, "a server"), Zh: oneServer.ReplaceAllString(m.Name.Zh, "服务器")}
+			budgets = addLimit(budgets, limit{what: what, most: m.Limit, unit: m.Unit, advice: m.Advice != ""}, run)
+		}
+	}
+	return slices.Concat(usualAndShorter(times), budgets, []limit{
+		{what: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), most: limits.CallsPerSecond},
+		{what: i18n.New("wake-ups of a server per second", "一台服务器每秒醒来的次数"), most: limits.TicksPerSecond},
+		{what: i18n.New("memory of a server", "一台服务器的内存"), most: limits.Memory >> 20, unit: i18n.Verbatim("MiB")},
+		{what: i18n.New("loop iterations of a server without waiting", "一台服务器不等待而连续循环的次数"), most: instrument.StartFuel},
+		{what: i18n.New("loop iterations of a Raft group in one run", "一个 Raft 集群在一次运行中的循环次数"), most: host.RunFuel},
+	})
+}
+
+func addLimit(list []limit, l limit, run grader.Run) []limit {
+	i := slices.IndexFunc(list, func(o limit) bool { return o.what == l.what && o.most == l.most })
+	if i < 0 {
+		i, list = len(list), append(list, l)
+	}
+	list[i].tests = slices.Compact(append(list[i].tests, run.Part+"/"+run.Test))
+	return list
+}
+
+// usualAndShorter keeps the time limit that most tests have for something, and the shorter ones.
+func usualAndShorter(times []limit) (list []limit) {
+	slices.SortFunc(times, func(a, b limit) int {
+		return cmp.Or(cmp.Compare(a.what.En, b.what.En), len(b.tests)-len(a.tests), cmp.Compare(a.most, b.most))
+	})
+	var usual limit
+	for _, l := range times {
+		if l.what != usual.what {
+			usual, l.tests = l, nil
+		}
+		if l.most <= usual.most {
+			list = append(list, l)
+		}
+	}
+	return list
+}
+
+func formatLimits(list []limit, lang string) string {
+	var b strings.Builder
+	b.WriteString("<!-- limits -->\n")
+	for _, advice := range []bool{false, true} {
+		head := i18n.New("| limit that costs points | at most | tests |", "| 会扣分的限制 | 上限 | 测试 |")
+		if advice {
+			head = i18n.New("| advice | at most | tests |", "| 建议 | 上限 | 测试 |")
+		}
+		rows := ""
+		for _, l := range list {
+			if l.advice == advice {
+				most := strings.TrimSpace(message.NewPrinter(language.English).Sprint(number.Decimal(l.most)) + " " + l.unit.In(lang))
+				tests := cmp.Or(report.TestNames(l.tests, lang), i18n.New("any", "不限").In(lang))
+				rows += fmt.Sprintf("| %s | %s | %s |\n", l.what.In(lang), most, tests)
+			}
+		}
+		if rows != "" {
+			fmt.Fprintf(&b, "\n%s\n|---|---|---|\n%s", head.In(lang), rows)
+		}
+	}
+	return b.String() + "\n<!-- /limits -->"
+}
