@@ -264,9 +264,24 @@ func namesRealCommand(line string) error {
 	return nil
 }
 
-// TestDocsLinkToFiles checks the links between the project's documents.
+// anchors returns the anchors that GitHub gives to the headings of a Markdown text.
+func anchors(text string) (all []string) {
+	text = regexp.MustCompile("(?ms)^```.*?^```").ReplaceAllString(text, "")
+	dropped := regexp.MustCompile(`\]\([^)]*\)|[^\pL\pN _-]`)
+	for _, m := range regexp.MustCompile(`(?m)^#+ +(.*\S)`).FindAllStringSubmatch(text, -1) {
+		name := strings.ReplaceAll(dropped.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-")
+		anchor := name
+		for n := 1; slices.Contains(all, anchor); n++ {
+			anchor = fmt.Sprintf("%s-%d", name, n)
+		}
+		all = append(all, anchor)
+	}
+	return all
+}
+
+// TestDocsLinkToFiles checks the links between the project's documents, including their anchors.
 func TestDocsLinkToFiles(t *testing.T) {
-	link := regexp.MustCompile(`\]\(([^):#\s]+)(?:#[^)\s]*)?\)`)
+	link := regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]*))?\)`)
 	files, err := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
 	if err != nil {
 		t.Fatal(err)
@@ -277,8 +292,20 @@ func TestDocsLinkToFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			if _, err := os.Stat(filepath.Join(filepath.Dir(file), filepath.FromSlash(m[1]))); err != nil {
-				t.Errorf("%s: %v", strings.TrimPrefix(file, repository), err)
+			from, target := strings.TrimPrefix(file, repository), file
+			if m[1] != "" {
+				target = filepath.Join(filepath.Dir(file), filepath.FromSlash(m[1]))
+			}
+			if _, err := os.Stat(target); err != nil {
+				t.Errorf("%s: %v", from, err)
+			} else if m[2] != "" && filepath.Ext(target) == ".md" {
+				page, err := os.ReadFile(target)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if all := anchors(string(page)); !slices.Contains(all, m[2]) {
+					t.Errorf("%s: %s#%s is not a heading. Use one of %v", from, m[1], m[2], all)
+				}
 			}
 		}
 	}
