@@ -16,6 +16,9 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 		{"election/initial", "election.go", "	if args.Term < rf.currentTerm {\n		return\n	}\n", "	return\n", "nobody votes yet."},
 		{"election/initial", "election.go", "	go rf.heartbeats(rf.currentTerm)\n", "", "it sends no heartbeats"},
 		{"agreement/basic", "raft.go", "	if rf.role != leader || rf.killed() {\n", "	if true {\n", "Start accepts no command yet"},
+		{"agreement/basic", "replication.go", "		Entries:      slices.Clone(rf.log[prev+1-rf.baseIndex:]),\n",
+			"		Entries: slices.Clone(rf.log[:0]),\n", "sends committed entries to applyCh"},
+		// This server already replicates entries, so it must not be told to write that.
 		{"agreement/basic", "apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n", "whether commitIndex has grown"},
 		{"persistence/all_restart", "persist.go", "	rf.persister.Save(w.Bytes(), rf.snapshot)\n", "", "No server has saved anything yet."},
 		{"compaction/basic", "snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n", "No server has saved a snapshot yet."},
