@@ -11,6 +11,7 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log"
@@ -21,6 +22,18 @@ import (
 )
 
 const module = "github.com/tetratelabs/wazero"
+
+// checked is the version of wazero that the edits were checked for. Edits that still apply to another
+// version can be wrong. Before you change it:
+//
+//   - Check that environment in functions.go covers every field of a module that the compiler reads.
+//   - Check that moveTraps in traps.go still fits the code that the backend emits for a trap.
+//   - Run .ci/wazero.
+const checked = "v1.12.0"
+
+// ownFiles identify our output, because neither wazero nor _new has both. They are written early, so
+// an interrupted run leaves them too.
+var ownFiles = []string{"internal/engine/wazevo/functions.go", "LICENSE"}
 
 //go:embed all:_new
 var added embed.FS
@@ -60,17 +73,17 @@ func main() {
 
 // write writes the module to dir, and a go.work that uses it.
 func write(dir string) error {
-	var wazero, main struct{ Dir, GoVersion string }
+	var wazero, main struct{ Dir, Version, GoVersion string }
 	if err := ask(&wazero, "mod", "download", "-json", module); err != nil {
+		return err
+	}
+	if err := checkVersion(wazero.Version); err != nil {
 		return err
 	}
 	if err := ask(&main, "list", "-m", "-json"); err != nil {
 		return err
 	}
-	if err := os.RemoveAll(dir); err != nil {
-		return err
-	}
-	if err := copySources(dir, os.DirFS(wazero.Dir)); err != nil {
+	if err := removeOutput(dir); err != nil {
 		return err
 	}
 	files, err := fs.Sub(added, "_new")
@@ -78,6 +91,9 @@ func write(dir string) error {
 		return err
 	}
 	if err := os.CopyFS(dir, files); err != nil {
+		return err
+	}
+	if err := copySources(dir, os.DirFS(wazero.Dir)); err != nil {
 		return err
 	}
 	// The caches of both versions are separate, because this text is part of their keys.
@@ -110,6 +126,32 @@ func write(dir string) error {
 	}
 	work := fmt.Sprintf("go %s\n\nuse %q\n\nreplace %s => ./\n", main.GoVersion, filepath.ToSlash(root), module)
 	return os.WriteFile(filepath.Join(dir, "go.work"), []byte(work), 0o666)
+}
+
+// checkVersion returns an error unless the edits were checked for this version of wazero.
+func checkVersion(version string) error {
+	if version != checked {
+		return fmt.Errorf("go.mod requires wazero %s, but the edits were checked only for %s. "+
+			"Follow the steps at the constant checked in grader/internal/host/fastwazero/main.go", version, checked)
+	}
+	return nil
+}
+
+// removeOutput deletes the output of an earlier run. It fails if dir is any other folder with files.
+func removeOutput(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(entries) == 0 {
+		return nil
+	}
+	for _, name := range ownFiles {
+		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(name))); err != nil {
+			return fmt.Errorf("%s is not empty, and fastwazero did not write it. Choose another folder, or delete this one", dir)
+		}
+	}
+	return os.RemoveAll(dir)
 }
 
 // hash returns a short hash of all changes.

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestUncheckedVersionIsRefused(t *testing.T) {
+	if err := checkVersion("v1.99.0"); err == nil || !strings.Contains(err.Error(), "v1.99.0") {
+		t.Errorf("want an error with the version, got %v", err)
+	}
+}
+
+func TestOnlyOwnOutputIsDeleted(t *testing.T) {
+	own, other := t.TempDir(), t.TempDir()
+	if err := write(own); err != nil {
+		t.Fatal(err)
+	}
+	stale, precious := filepath.Join(own, "stale.go"), filepath.Join(other, "LICENSE")
+	for _, file := range []string{stale, precious} {
+		if err := os.WriteFile(file, nil, 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := write(own); err != nil {
+		t.Error(err)
+	}
+	if _, err := os.Stat(stale); err == nil {
+		t.Error("the earlier output was not deleted")
+	}
+	for _, target := range []string{other, precious} {
+		if err := write(target); err == nil {
+			t.Errorf("%s was not refused", target)
+		}
+	}
+	if _, err := os.Stat(precious); err != nil {
+		t.Error(err)
+	}
+}
