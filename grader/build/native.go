@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -47,7 +48,7 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 
 // nativeBuild compiles the tree with flags. It returns the go command's output and its error. If the
 // files can't be written, the error is a *submission.Error.
-func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Native, ps []patch, cgo string, flags ...string) (string, error) {
+func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string) (string, error) {
 	src := filepath.Join(n.dir, "src")
 	for name, data := range t.Files {
 		if err := writeFile(filepath.Join(src, filepath.FromSlash(name)), data); err != nil {
@@ -82,36 +83,23 @@ func cannotWrite(err error) error {
 		"无法写入临时文件：%s", err.Error()), freeSpace)
 }
 
-// A patch changes a file of Go's standard library: it replaces the text old, or appends to the file if
-// old is "". An optional patch is left out if it doesn't fit the release.
-type patch struct {
-	file, old, new string
-	optional       bool
-}
-
 // overlay writes the patched files to dir, and returns the name of the list for -overlay.
-func (tc *toolchain) overlay(dir string, ps []patch) (string, error) {
+func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 	std := filepath.Join(filepath.Dir(filepath.Dir(tc.cmd)), "src")
 	files := make(map[string]string)
 	for _, p := range ps {
-		name := filepath.Join(std, filepath.FromSlash(p.file))
+		name := filepath.Join(std, filepath.FromSlash(p.File))
 		text, ok := files[name]
 		if !ok {
 			src, err := os.ReadFile(name)
 			if err != nil {
-				return "", tc.unknown(p.file)
+				return "", tc.unknown(p.File)
 			}
 			text = string(src)
 		}
-		switch {
-		case p.old == "":
-			text += p.new
-		case strings.Count(text, p.old) == 1:
-			text = strings.Replace(text, p.old, p.new, 1)
-		case !p.optional:
-			return "", tc.unknown(p.file)
+		if files[name], ok = p.Apply(text); !ok {
+			return "", tc.unknown(p.File)
 		}
-		files[name] = text
 	}
 
 	replace := make(map[string]string)
@@ -152,31 +140,4 @@ func (tc *toolchain) unknown(file string) error {
 		"%[2]s 的 %[1]s 形式与预期不符，服务器无法以本机程序运行", file, tc.version), i18n.New(
 		"Use another Go release, and please report this.",
 		"请换一个 Go 版本，并报告此事。"))
-}
-
-// virtualTime lets a native server run in a bubble of package synctest. There, a goroutine also counts
-// as waiting if it waits for a mutex, or for a channel made outside of the bubble. Otherwise a server
-// that sleeps while it holds a lock would stop the clock. The runtime also tells the time of the next
-// timer. Package os creates the missing folder of a new file, as the grader does, so that code that
-// writes to logs/0.log works everywhere.
-var virtualTime = []patch{
-	insertAfter("os/file.go", "\ttestlog.Open(name)\n\tf, err := openFileNolog(name, flag, perm)\n",
-		"\tif err != nil && flag&O_CREATE != 0 && IsNotExist(err) && !filepathlite.IsAbs(name) &&\n"+
-			"\t\tMkdirAll(filepathlite.Dir(name), 0o777) == nil {\n"+
-			"\t\tf, err = openFileNolog(name, flag, perm)\n\t}\n").orNot(),
-	insertAfter("runtime/runtime2.go", "var isIdleInSynctest = [len(waitReasonStrings)]bool{\n",
-		"\twaitReasonSyncMutexLock: true, waitReasonSyncRWMutexLock: true, waitReasonSyncRWMutexRLock: true,\n"+
-			"\twaitReasonSyncWaitGroupWait: true, waitReasonChanReceive: true, waitReasonChanSend: true,\n"+
-			"\twaitReasonSelect: true,\n"),
-	{file: "runtime/synctest.go", new: "\n//go:linkname raftlabDeadline\n" +
-		"func raftlabDeadline() int64 { return getg().bubble.timers.wakeTime() }\n"},
-}
-
-func insertAfter(file, text, more string) patch {
-	return patch{file: file, old: text, new: text + more}
-}
-
-func (p patch) orNot() patch {
-	p.optional = true
-	return p
 }

@@ -5,10 +5,10 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/internal/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -20,7 +20,7 @@ func TestPatchesFitTheRelease(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := slices.Concat(virtualTime, bubbles, turns, followTurns, draws)
+	all := goruntime.Debug()
 	for _, dir := range append(strings.FieldsFunc(*goFlag, func(r rune) bool { return r == ',' }), root) {
 		tc := &toolchain{cmd: filepath.Join(dir, "bin", "go"), version: release}
 		if _, err := tc.overlay(t.TempDir(), all); err != nil {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -150,7 +151,7 @@ func (p *planner) link(main string) {
 	c.Args = []string{"-o", c.Out, "-importcfg", "/importcfg"}
 	if debug != "" {
 		info += "build\tDefaultGODEBUG=" + debug + "\n"
-		c.Args = append(c.Args, "-X=runtime.godebugDefault="+debug)
+		c.Args = append(c.Args, "-X="+goruntime.GodebugDefault+"="+debug)
 	}
 	info += "build\tCGO_ENABLED=0\nbuild\tGOARCH=wasm\nbuild\tGOOS=wasip1\n"
 	c.Args = append(append(append(c.Args, "-buildmode=c-shared"), linkFlags...), archive(main))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -124,7 +125,7 @@ func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Nativ
 	for _, p := range []string{"guest", "sched", "sync", "wire", "rand"} {
 		flags = append(flags, "-gcflags="+n.Kit+p+"=-race=false")
 	}
-	output, err := tc.nativeBuild(ctx, t, n, virtualTime, "1", flags...)
+	output, err := tc.nativeBuild(ctx, t, n, goruntime.Race(), "1", flags...)
 	var known *submission.Error
 	switch {
 	case errors.As(err, &known) && known.Kind == submission.Toolchain:

@@ -210,6 +210,7 @@ func TestOtherModulesAreRejected(t *testing.T) {
 		{"header only", good[:8], "is missing"},
 		{"truncated", good[:len(good)/2], "byte"},
 		{"no kit", change(func(s *sample) { s.names[0] = "main.x" }), "link the module with the kit"},
+		{"no sigpanic", change(func(s *sample) { s.names[2] = "runtime.other" }), "does not support this Go release"},
 		{"another scheduler", change(func(s *sample) { s.names[9] = "runtime.next" }), "does not support this Go release"},
 		{"two hooks", change(func(s *sample) { s.names[4] = "x_kit_guest.raftlabSpin" }), "two functions"},
 		{"unknown instruction", change(func(s *sample) { s.bodies[3] = []byte{0xfd, 0} }), "does not use instruction 0xfd"},

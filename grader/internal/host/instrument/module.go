@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/goruntime"
 )
 
 // Exports that are added to a module.
@@ -30,9 +32,6 @@ const (
 	exitHook = kitGuest + "raftlabExit"
 	turnHook = kitGuest + "raftlabTurn"
 )
-
-// runqget is the function in Go's runtime that takes the next goroutine from the run queue.
-const runqget = "runtime.runqget"
 
 const (
 	secCustom = 0
@@ -236,11 +235,11 @@ func (m *module) findHooks() error {
 			hook = &m.turn
 		case name == "os.Exit":
 			hook = &m.osExit
-		case name == runqget:
+		case name == goruntime.Runqget:
 			hook = &m.runqget
-		case name == "runtime.malg":
+		case name == goruntime.Malg:
 			hook = &m.malg
-		case name == "runtime.sigpanic":
+		case name == goruntime.Sigpanic:
 			hook = &m.sigpanic
 		default:
 			continue
@@ -253,12 +252,16 @@ func (m *module) findHooks() error {
 		}
 		*hook = i
 	}
-	if m.spin < 0 || m.exit < 0 || m.turn < 0 || m.sigpanic < 0 {
+	if m.spin < 0 || m.exit < 0 || m.turn < 0 {
 		return fmt.Errorf("the functions ...%s, ...%s and ...%s are missing: "+
 			"link the module with the kit and keep its function names", spinHook, exitHook, turnHook)
 	}
+	const unsupported = "the function %s is missing: raftlab does not support this Go release"
 	if m.runqget < 0 {
-		return fmt.Errorf("the function %s is missing: raftlab does not support this Go release", runqget)
+		return fmt.Errorf(unsupported, goruntime.Runqget)
+	}
+	if m.sigpanic < 0 {
+		return fmt.Errorf(unsupported, goruntime.Sigpanic)
 	}
 	return nil
 }

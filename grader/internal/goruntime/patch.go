@@ -1,0 +1,85 @@
+package goruntime
+
+import (
+	"bytes"
+	"embed"
+	"fmt"
+	"strings"
+
+	"golang.org/x/tools/txtar"
+)
+
+//go:embed patches/*.txtar
+var archives embed.FS
+
+// Race returns the patches for a native build with the race detector.
+func Race() []Patch { return load("virtual-time") }
+
+// Record returns the patches for a sandbox build that records its runs for the debugger.
+func Record() []Patch { return load("turns", "draws") }
+
+// Debug returns the patches for a native build that repeats a recorded run. They include all others.
+func Debug() []Patch { return load("virtual-time", "bubbles", "turns", "follow-turns", "draws") }
+
+// A Patch changes a file of Go's standard library.
+type Patch struct {
+	File string // relative to GOROOT/src, with slashes
+
+	old, new string // if old is "", new is appended
+	optional bool
+}
+
+// Apply returns the patched text of the file. It reports false if a required patch doesn't fit.
+func (p Patch) Apply(text string) (string, bool) {
+	switch {
+	case p.old == "":
+		return text + p.new, true
+	case strings.Count(text, p.old) == 1:
+		return strings.Replace(text, p.old, p.new, 1), true
+	}
+	return text, p.optional
+}
+
+// load reads embedded archives. It panics if one is malformed.
+func load(names ...string) (all []Patch) {
+	for _, name := range names {
+		data, err := archives.ReadFile("patches/" + name + ".txtar")
+		if err != nil {
+			panic(err)
+		}
+		patches, err := parse(data)
+		if err != nil {
+			panic(fmt.Errorf("patches/%s.txtar: %w", name, err))
+		}
+		all = append(all, patches...)
+	}
+	return all
+}
+
+func parse(data []byte) (all []Patch, _ error) {
+	// Git may convert line endings on Windows.
+	sections := txtar.Parse(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))).Files
+	for i := 0; i < len(sections); i++ {
+		verb, file, _ := strings.Cut(sections[i].Name, " ")
+		text := string(sections[i].Data)
+		if verb == "append" {
+			all = append(all, Patch{File: file, new: text})
+			continue
+		}
+		if verb != "find" && verb != "try" || i+1 == len(sections) {
+			return nil, fmt.Errorf("expected append, or find or try with another section, found %q", sections[i].Name)
+		}
+		i++
+		p := Patch{File: file, optional: verb == "try"}
+		switch change := string(sections[i].Data); sections[i].Name {
+		case "insert":
+			p.old, p.new = text, text+change
+		case "replace":
+			p.old, p.new = strings.TrimSuffix(text, "\n"), strings.TrimSuffix(change, "\n")
+		default:
+			return nil, fmt.Errorf("expected insert or replace, found %q", sections[i].Name)
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
