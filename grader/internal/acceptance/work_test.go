@@ -3,6 +3,7 @@ package acceptance
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -71,11 +72,38 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 	if testing.Short() {
 		t.Skip("TestWorkIsLimited is enough")
 	}
-	files := withLoop(t, "for i := range 2_000_000 { sum += i }; time.Sleep(time.Millisecond)")
-	for _, test := range grade(t, setup{Dir: ".", Files: files, Parts: []string{"election"}}).Parts[0].Tests {
-		if f := test.Failure; f == nil || f.Property != string(check.Work) || !strings.HasPrefix(f.Code, "raft/loop.go") || len(test.Runs) != 1 {
-			t.Errorf("expected %s to end after one run because of the loop, found %d runs and %+v", test.Name, len(test.Runs), f)
-		}
+	// Each change saves 4 MiB. In one piece, they would make the server run out of memory first.
+	saves := layers(t, os.DirFS("testdata/correct"))
+	persist := saves["raft/persist.go"]
+	persist.Data = []byte(strings.Replace(string(persist.Data), "\trf.persister.Save(w.Bytes(), rf.snapshot)",
+		"\tcopy(padded, w.Bytes())\n\tfor range 32 { rf.persister.Save(padded, rf.snapshot) }", 1) +
+		"\nvar padded = make([]byte, 128<<10)\n")
+	for _, x := range []struct {
+		name, code string
+		files      fstest.MapFS
+		passes     []string // tests that stay within the limit
+	}{
+		{"loops", "raft/loop.go", withLoop(t, "for i := range 2_000_000 { sum += i }; time.Sleep(time.Millisecond)"), nil},
+		{"saves", "raft/persist.go", saves, []string{"initial", "reelection", "many", "heartbeats", "one_way", "two_of_three"}},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			tests := grade(t, setup{Dir: ".", Files: x.files, Parts: []string{"election"}}).Parts[0].Tests
+			if len(tests) != 12 {
+				t.Errorf("expected 12 tests, found %d", len(tests))
+			}
+			var passes []string
+			for _, test := range tests {
+				if f := test.Failure; f == nil {
+					passes = append(passes, test.Name)
+				} else if f.Property != string(check.Work) || !strings.HasPrefix(f.Code, x.code) || len(test.Runs) != 1 {
+					t.Errorf("expected %s to end after one run because of %s, found %d runs and %s at %s: %v",
+						test.Name, x.code, len(test.Runs), f.Property, f.Code, f.Message)
+				}
+			}
+			if d := cmp.Diff(x.passes, passes); d != "" {
+				t.Errorf("tests that pass (- expected, + found):\n%s", d)
+			}
+		})
 	}
 }
 
@@ -86,29 +114,28 @@ func TestBusyLoopFailsOneTest(t *testing.T) {
 	if testing.Short() {
 		o.Match, o.Seeds = regexp.MustCompile("^(election/heartbeats|agreement/(basic|rejoin))$"), 1
 	}
-	named, all := 0, 0
+	// In the first run of these tests, no server reports the loop. That takes 100 ms without a wait.
+	silent := []string{"persistence/one_vote", "compaction/own_snapshots"}
 	for _, p := range grade(t, o).Parts {
-		all += len(p.Tests)
 		for _, test := range p.Tests {
 			f := test.Failure
 			switch {
 			case p.Name == "election" && test.Name == "heartbeats":
-				named++
 				if f == nil || f.Property != string(check.NoBusyLoop) || !strings.HasPrefix(f.Code, "src/raft1/raft.go:") || !strings.Contains(f.Stack, "committer") {
 					t.Errorf("expected %s to report the loop in committer, found %+v", test.Name, f)
 				}
 			case f != nil:
 				t.Errorf("%s: %v", test.Name, f.Message)
-			case len(test.Runs[0].BusyLoops) > 0:
-				named++
+			case slices.Contains(silent, p.Name+"/"+test.Name):
+				if loops := test.Runs[0].BusyLoops; len(loops) > 0 {
+					t.Errorf("%s/%s names the loop %q. Remove it from the silent tests", p.Name, test.Name, loops)
+				}
+			default:
 				if loops := test.Runs[0].BusyLoops; len(loops) != 1 || !strings.HasPrefix(loops[0], "src/raft1/raft.go:") {
-					t.Errorf("%s: expected one busy loop, found %q", test.Name, loops)
+					t.Errorf("%s/%s: expected one busy loop, found %q", p.Name, test.Name, loops)
 				}
 			}
 		}
-	}
-	if named*10 < all*8 { // in some runs, no server lives long enough
-		t.Errorf("expected almost all of %d tests to name the loop, found %d", all, named)
 	}
 }
 
