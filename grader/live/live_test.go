@@ -105,7 +105,7 @@ func debug(t *testing.T, s *Session) (port int, result func() (*grader.Outcome, 
 	return port, func() (*grader.Outcome, error) { err := <-ended; return out, err }
 }
 
-var twoCandidates = grader.Run{Part: "election", Test: "two_candidates", Seed: 1}
+var twoCandidates = grader.Run{Part: "persistence", Test: "two_candidates", Seed: 1}
 
 // The servers stop by themselves at a panic, in an endless loop, and in a service on top of Raft.
 func TestServersStopWhereTheyFail(t *testing.T) {
@@ -260,10 +260,13 @@ var goFlag = flag.String("go", "", "repeat a run with these `COMMANDS` of other 
 // The native build patches Go's runtime, so each release is tried.
 func TestOtherReleasesDoTheSame(t *testing.T) {
 	if *goFlag == "" {
-		t.Skip("no -go")
+		t.Skip("needs -go: see .ci/other-go")
 	}
 	for _, cmd := range strings.Split(*goFlag, ",") {
 		s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, cmd)
+		if s.Sandbox.Failure == nil {
+			t.Errorf("%s: %v does not find the planted bug", cmd, twoCandidates)
+		}
 		if _, exactly := s.Same(); !exactly {
 			t.Errorf("%s: natively %s, want %s", cmd, ending(s.Native), ending(s.Sandbox))
 		}
