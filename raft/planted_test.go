@@ -14,6 +14,7 @@ import (
 var (
 	plantedSeeds = flag.Int("plantedseeds", 800, "maximum number of seeds that TestPlantedBugs runs for each bug")
 	allBugs      = flag.Bool("allbugs", false, "run TestPlantedBugs with every bug instead of every eighth")
+	soak         = flag.Bool("soak", false, "also run the searches that take minutes; implies -allbugs")
 )
 
 // A bug is a common mistake in Raft implementations, written as an edit of the
@@ -574,7 +575,7 @@ func TestPlantedBugs(t *testing.T) {
 		if b.name == "" {
 			continue // a further edit of the same bug
 		}
-		if !*allBugs && b.number%8 != 1 {
+		if !*allBugs && !*soak && b.number%8 != 1 {
 			continue
 		}
 		t.Run(fmt.Sprintf("%02d %s", b.number, b.name), func(t *testing.T) {

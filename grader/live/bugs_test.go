@@ -4,64 +4,77 @@ import (
 	"flag"
 	"os"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-var bugsFlag = flag.String("bugs", "", "plant only the bugs whose names match `REGEXP`")
+var (
+	bugsFlag = flag.String("bugs", "", "plant only the bugs whose names match `REGEXP`")
+	soakFlag = flag.Bool("soak", false, "also run the searches and experiments that take minutes")
+)
 
-// Almost every planted bug fails natively as it does in the sandbox.
+// someBugs are planted without -soak.
+const someBugs = "^(vote-not-saved|table-not-in-snapshot)$"
+
+// Every bug that fails in the table of verdicts is found. Nine of ten fail natively as they do in the
+// sandbox.
 func TestPlantedBugsFailNatively(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it compiles each bug twice")
 	}
-	match, err := regexp.Compile(*bugsFlag)
+	only := *bugsFlag
+	if only == "" && !*soakFlag {
+		only = someBugs
+	}
+	match, err := regexp.Compile(only)
 	if err != nil {
 		t.Fatal(err)
 	}
-	count := map[string]int{}
+	table := verdicts.Open(t, "../testdata/verdicts.txt", false)
+	alike, all := 0, 0
 	for _, folder := range []string{"bugs", "bugs-kv"} {
 		bugs, err := corpus.Load(os.DirFS("../testdata/" + folder))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, b := range bugs {
-			if match.MatchString(b.Name) {
-				result := repeatBug(t, b)
-				count[result]++
-				t.Logf("%-10s %s", result, b.Name)
+			row := table.Row(folder + "/" + b.Name)
+			if !match.MatchString(b.Name) || row.Result == verdicts.Advice || row.Result == verdicts.Missed {
+				continue
 			}
+			t.Run(b.Name, func(t *testing.T) {
+				all++
+				part, test, seed, ok := row.Run()
+				if !ok {
+					t.Fatal("the table has no run for this bug. Run make verdicts")
+				}
+				s := failing(t, b, grader.Run{Part: part, Test: test, Seed: seed})
+				if s == nil {
+					t.Fatal("no test fails in the sandbox")
+				}
+				if same, _ := s.Same(); same {
+					alike++
+				} else {
+					t.Logf("%v: want %s, got %s", s.run, ending(s.Sandbox), ending(s.Native))
+				}
+			})
 		}
 	}
-	t.Log(count)
-	if same, all := count["exact"]+count["same"], count["exact"]+count["same"]+count["different"]; same*10 < all*9 {
-		t.Errorf("only %d of %d bugs fail natively in the same way", same, all)
+	t.Logf("%d of %d bugs fail natively in the same way", alike, all)
+	if all == 0 || alike*10 < all*9 {
+		t.Error("want at least one bug, and nine of ten to fail in the same way")
 	}
-}
-
-// repeatBug plants a bug, finds a test that fails, and repeats it natively.
-func repeatBug(t *testing.T, b corpus.Bug) string {
-	s := failing(t, b)
-	if s == nil {
-		return "not found"
-	}
-	switch same, exactly := s.Same(); {
-	case exactly:
-		return "exact"
-	case same:
-		return "same"
-	}
-	t.Logf("%v: want %s, got %s", s.run, ending(s.Sandbox), ending(s.Native))
-	return "different"
 }
 
 // failing plants a bug into the correct server, and returns a session for the first run that fails; nil if
-// there is none.
-func failing(t *testing.T, b corpus.Bug) *Session {
+// there is none. It tries the likely runs first.
+func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
 	files, err := corpus.Solution(os.DirFS("../testdata/correct"), os.DirFS("../testdata/correct-kv"))
 	if err != nil {
@@ -84,7 +97,7 @@ func failing(t *testing.T, b corpus.Bug) *Session {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, r := range runs {
+	for _, r := range slices.Concat(likely, runs) {
 		s := &Session{run: r, lab: lab, recording: recording{}}
 		if s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r); err != nil {
 			t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 
 // A native run does the same as the sandbox only with what the sandbox recorded. docs/rationale.md says why.
 func TestNativeRunsNeedTheRecording(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it repeats every test of the Raft lab three times")
+	if !*soakFlag {
+		t.Skip("needs -soak: it repeats every test of the Raft lab three times")
 	}
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
