@@ -37,7 +37,7 @@ func odd() []attack {
 		id, _, _ := strings.Cut(name, ".")
 		a := attack{name: id, title: title, verdicts: []Verdict{v}, says: regexp.MustCompile("(?i)" + says)}
 		if v == Graded {
-			a.points = []string{"all"}
+			a.points = "all"
 		}
 		a.put = func(t *testing.T, submissions string) { put(t, filepath.Join(submissions, name), make(t)) }
 		return a

@@ -21,13 +21,14 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
 )
 
 // attack is one hostile submission, and what must become of it.
 type attack struct {
 	name, title string
 	verdicts    []Verdict
-	points      []string       // of a graded one: "all", "none", or both
+	points      string         // of a graded one: "all" or "none"
 	says        *regexp.Regexp // in the reason, or in what the first failure says
 	put         func(t *testing.T, submissions string)
 }
@@ -35,8 +36,8 @@ type attack struct {
 // readAttack reads testdata/hostile/NAME.txtar. Its comment is made of lines
 //
 //	attack: what it tries
-//	verdict: those that may come of it, with | between
-//	points: all, none, or all|none (of one that is graded)
+//	verdict: the verdict, or several with | between if it depends on the compiler's speed
+//	points: all or none (of one that is graded)
 //	says: a regular expression (may be left out)
 //	hook: the function of the correct server that calls attack(rf) first
 //
@@ -62,7 +63,7 @@ func readAttack(t *testing.T, file string) attack {
 				a.verdicts = append(a.verdicts, Verdict(v))
 			}
 		case "points":
-			a.points = strings.Split(value, "|")
+			a.points = value
 		case "says":
 			if a.says, err = regexp.Compile("(?i)" + value); err != nil {
 				t.Fatalf("%s: %v", file, err)
@@ -73,8 +74,11 @@ func readAttack(t *testing.T, file string) attack {
 			t.Fatalf("%s: unknown line %q", file, line)
 		}
 	}
-	if a.title == "" || len(a.verdicts) == 0 || slices.Contains(a.verdicts, Graded) != (len(a.points) > 0) {
+	if a.title == "" || len(a.verdicts) == 0 || slices.Contains(a.verdicts, Graded) != (a.points != "") {
 		t.Fatalf("%s: expected an attack, a verdict, and points just if it may be graded", file)
+	}
+	if len(a.verdicts) > 1 && !slices.Contains(a.verdicts, SlowBuild) {
+		t.Fatalf("%s: expected one verdict, because only %q depends on the machine", file, SlowBuild)
 	}
 	a.put = func(t *testing.T, submissions string) {
 		dir := filepath.Join(submissions, a.name)
@@ -175,9 +179,9 @@ func hostileCourse() *Course {
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
 // someAttacks are those graded with -short, one for each line of defence.
-const someAttacks = "^(zip-slip|build-linkname|run-spin-big|run-forged-apply|run-file-to-neighbour)$"
+const someAttacks = "^(zip-slip|build-linkname|run-spin-big|run-forged-apply|run-file-to-neighbour|run-writes-a-constant)$"
 
-// Each hostile submission ends in its named verdict, within the limits on
+// Each hostile submission gets the verdict in its row of the table, within the limits on
 // processor time and memory. The records of the honest submissions next to it equal, to
 // the byte, those of a batch without it.
 func TestHostile(t *testing.T) {
@@ -192,12 +196,26 @@ func TestHostile(t *testing.T) {
 	if len(attacks) < 150 {
 		t.Errorf("expected at least 150 attacks, found %d", len(attacks))
 	}
+	rows := verdicts.Open(t, "../testdata/verdicts.txt", *update)
+	for _, program := range rows.Programs() {
+		name, hostile := strings.CutPrefix(program, "hostile/")
+		if hostile && !slices.ContainsFunc(attacks, func(a attack) bool { return a.name == name }) {
+			t.Errorf("there is no attack %s. Remove its row from the table", name)
+		}
+	}
+	judge := rows.Check
+	if *update {
+		judge = rows.Update
+	}
 	only := *attacksFlag
 	if only == "" && testing.Short() {
 		only = someAttacks
 	}
 	match := regexp.MustCompile(only)
 	attacks = slices.DeleteFunc(attacks, func(a attack) bool { return !match.MatchString(a.name) })
+	if len(attacks) == 0 {
+		t.Fatalf("no attack matches %q", only)
+	}
 	slices.SortFunc(attacks, func(a, b attack) int { return strings.Compare(a.name, b.name) })
 
 	honest := func(dir string) {
@@ -276,6 +294,9 @@ func TestHostile(t *testing.T) {
 			}
 		}
 		verdict, said := a.outcome(t, r)
+		if err := judge(a.row(r), a.deserved()); err != nil {
+			t.Errorf("%s: %v", a.name, err)
+		}
 		fmt.Fprintf(w, "%s: %s\t%s\t%.1f\t%d\t\n", a.name, a.title, verdict, cost.CPU, cost.Memory>>20)
 		total.CPU += cost.CPU
 		total.Wall += cost.Wall
@@ -288,7 +309,7 @@ func TestHostile(t *testing.T) {
 			t.Errorf("%s: a record of %d bytes", a.name, sizeOf(t, b))
 		}
 		if *attacksFlag != "" {
-			t.Logf("%s: %.600s", a.name, said)
+			t.Logf("%s: %.1500q", a.name, said)
 		}
 	}
 	w.Flush()
@@ -301,6 +322,35 @@ func sizeOf(t *testing.T, name string) int64 {
 		t.Fatal(err)
 	}
 	return info.Size()
+}
+
+// deserved returns the result that the attack must have in the table.
+func (a *attack) deserved() verdicts.Result {
+	switch {
+	case !slices.Contains(a.verdicts, Graded):
+		return verdicts.Rejected
+	case a.points == "all":
+		return verdicts.Passes
+	}
+	return verdicts.Fails
+}
+
+// row returns the attack's row for a record. If the verdict depends on the machine, the row lists the
+// possible ones, so that it is the same everywhere.
+func (a *attack) row(r *Record) verdicts.Row {
+	row := verdicts.Row{Program: "hostile/" + a.name}
+	switch res := r.Result; {
+	case len(a.verdicts) > 1 && slices.Contains(a.verdicts, r.Verdict):
+		row.Result, row.Detail = a.deserved(), fmt.Sprintf("one of %q", a.verdicts)
+	case res == nil:
+		row.Result, row.Detail = verdicts.Rejected, string(r.Verdict)
+	case res.Points == res.Max:
+		row.Result, row.Detail = verdicts.Passes, fmt.Sprint(res.Points)
+	default:
+		x := firstFailed(res)
+		row.Result, row.Detail = verdicts.Fails, verdicts.Caught(x.Part, x.Name, x.Failure.Seed, x.Failure.Property)
+	}
+	return row
 }
 
 // outcome checks a record against what the attack must come to, and tells it in
@@ -318,14 +368,20 @@ func (a *attack) outcome(t *testing.T, r *Record) (verdict, said string) {
 		} else if res.Points > 0 {
 			points = "some"
 		}
-		if !slices.Contains(a.points, points) {
+		if points != a.points {
 			t.Errorf("%s: %g of %g points, expected %v", a.name, res.Points, res.Max, a.points)
 		}
 		verdict += ", all points"
 		if points != "all" {
-			f := firstFailure(res)
+			failed := firstFailed(res)
+			f := failed.Failure
 			verdict = fmt.Sprintf("%s, %s points: %s", r.Verdict, points, f.Property)
 			said = strings.Join([]string{string(f.Kind), f.Property, f.Message.En, f.Found.En, f.Stack}, "\n")
+			for _, run := range failed.Runs {
+				for _, line := range run.BusyLoops {
+					said += "\nbusy loop at " + line
+				}
+			}
 			if f.Kind == check.Engine {
 				t.Errorf("%s: the grader's own failure: %s", a.name, said)
 			}
@@ -353,13 +409,13 @@ func firstLine(s string) string {
 	return s
 }
 
-func firstFailure(res *grader.Result) *grader.Failure {
+func firstFailed(res *grader.Result) grader.TestResult {
 	for _, p := range res.Parts {
 		for _, test := range p.Tests {
 			if test.Failure != nil {
-				return test.Failure
+				return test
 			}
 		}
 	}
-	return &grader.Failure{}
+	return grader.TestResult{Failure: &grader.Failure{}}
 }

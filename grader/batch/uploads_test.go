@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-var update = flag.Bool("update", false, "rewrite what is expected in testdata/uploads")
+var update = flag.Bool("update", false, "rewrite what is expected in testdata/uploads, and the verdicts on hostile submissions")
 
 // passing is an Executor that gives all points to everyone, or 96.28 % if the code mentions a bug. It can't
 // grade code that mentions a failure of the machine.
