@@ -31,7 +31,7 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 	line := sim.Record{T: 5, Kind: sim.RecLine, Node: -1, Peer: -1, Name: "election.star:12"}
 	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: 1, Peer: 2, Name: "Election Safety"}
 	tr := traceOf(t, sim.Header{
-		Lab: "raft", Test: "persistence/two_candidates", Seed: 4, Servers: 3,
+		Lab: "raft", Test: "election/two_candidates", Seed: 4, Servers: 3,
 		Failure: map[string]string{"en": "two leaders in term 2"}, Lines: map[string]string{"election.star:12": "c.wait_leader()"},
 	}, boot, line, broken)
 	got, lab, err := ReadTrace(tr)
