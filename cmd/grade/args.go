@@ -146,8 +146,11 @@ func pattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
 	}
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
-			if part, name, ok := strings.Cut(run, "/"); ok && p.HasName(part) && strings.EqualFold(name, t.Name) {
-				return regexp.MustCompile("^" + regexp.QuoteMeta(p.Name+"/"+t.Name) + "$"), nil
+			part, name, _ := strings.Cut(run, "/")
+			for _, in := range []*script.Part{p, t.MovedFrom} {
+				if in != nil && in.HasName(part) && strings.EqualFold(name, t.Name) {
+					return regexp.MustCompile("^" + regexp.QuoteMeta(in.Name+"/"+t.Name) + "$"), nil
+				}
 			}
 		}
 	}

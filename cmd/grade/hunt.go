@@ -197,7 +197,7 @@ func (c *cli) script(out io.Writer, what, file, src string) {
 }
 
 // saveFailures saves the first failing run of each test to a folder.
-func (c *cli) saveFailures(program *grader.Program, res *grader.Result, dir string) error {
+func (c *cli) saveFailures(program *grader.Program, res *grader.Result, f *gradeFlags) error {
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]
@@ -209,7 +209,8 @@ func (c *cli) saveFailures(program *grader.Program, res *grader.Result, dir stri
 			if err != nil {
 				return noVerdict{err}
 			}
-			file, err := c.writeSaved(dir, fmt.Sprintf("%s-%s-%d", t.Part, t.Name, r.Seed), r)
+			part := partAsTyped(program.Lab(), f.run, t.Part, t.Name)
+			file, err := c.writeSaved(f.save, fmt.Sprintf("%s-%s-%d", part, t.Name, r.Seed), r)
 			if err != nil {
 				return err
 			}

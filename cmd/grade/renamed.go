@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -68,4 +69,15 @@ func (c *cli) hint(texts ...i18n.Text) {
 			fmt.Fprintln(c.stderr, text)
 		}
 	}
+}
+
+// partAsTyped returns the part for the name of a test's file. If run, the value of --run, names the part
+// that the test has moved from, scripts expect the file under that name.
+func partAsTyped(lab *grader.Lab, run, part, test string) string {
+	for _, t := range partNamed(lab, part).Tests {
+		if t.Name == test && t.MovedFrom != nil && strings.Contains(run, t.MovedFrom.Name+"/") {
+			return t.MovedFrom.Name
+		}
+	}
+	return part
 }
