@@ -298,7 +298,7 @@ func TestActionGrades(t *testing.T) {
 		cmd := exec.Command(sh, filepath.Join(mustAbs(t, repository), ".github/actions/grade/grade.sh"))
 		cmd.Dir = work
 		cmd.Env = append(os.Environ(), "RUNNER_TEMP="+tmp, "GITHUB_OUTPUT="+output, "GITHUB_STEP_SUMMARY="+filepath.Join(tmp, "summary"), "GITHUB_WORKSPACE="+work,
-			"GRADE="+command, "DIRECTORY=election", "PARTS=3A", "LAB=", "COURSE=", "SEEDS=1", "LANG_OF_REPORT=en", "HINTS=2", "JUNIT="+filepath.Join(tmp, "junit.xml"), "FAIL_ON_ERROR=true")
+			"GRADE="+command, "DIRECTORY=election", "PARTS=persistence", "LAB=", "COURSE=", "SEEDS=1", "LANG_OF_REPORT=en", "HINTS=2", "JUNIT="+filepath.Join(tmp, "junit.xml"), "FAIL_ON_ERROR=true")
 		cmd.Env = append(cmd.Env, env...)
 		said, err := cmd.CombinedOutput()
 		if cmd.ProcessState == nil {
@@ -336,7 +336,7 @@ func TestActionGrades(t *testing.T) {
 		t.Errorf("commands: %q\n%s", commands, out)
 	}
 	for _, c := range commands[:max(0, len(commands)-1)] {
-		if !strings.HasPrefix(c, "::error title=election/") {
+		if !strings.HasPrefix(c, "::error title=persistence/") {
 			t.Errorf("a command that is no finding of the grader's: %q\n%s", c, out)
 		}
 	}
@@ -349,7 +349,7 @@ func TestActionGrades(t *testing.T) {
 			t.Errorf("%s: %v\n%s", name, err, b)
 		}
 	}
-	write(t, filepath.Join(work, "grade.toml"), "[points]\nelection = 7\n")
+	write(t, filepath.Join(work, "grade.toml"), "[points]\npersistence = 7\n")
 	if _, out, _ := run("COURSE=grade.toml", "HINTS="); !strings.Contains(out, "/7") {
 		t.Errorf("the course file gives 7 points:\n%s", out)
 	}
@@ -484,7 +484,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	cmd := exec.Command(sh, "-e", "-c", strings.Join(script, "\n"))
 	cmd.Dir = tmp
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"),
-		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=election", "GRADE_SEEDS=1", "GRADE_LANG=zh", "GRADE_VERSION=latest")
+		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=persistence", "GRADE_SEEDS=1", "GRADE_LANG=zh", "GRADE_VERSION=latest")
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil || cmd.ProcessState.ExitCode() != 1 {
 		t.Fatalf("%v\n%s", err, out)

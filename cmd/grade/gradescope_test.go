@@ -28,17 +28,17 @@ func TestGradescopeZipWorks(t *testing.T) {
 	course := filepath.Join(tmp, "grade.toml")
 	write(t, course, `
 title = "A course"
-parts = ["election"]
+parts = ["persistence"]
 due = 2026-10-01T00:00:00Z
 [seeds]
 first_env = "COURSE_SEED"
 count = 1
 [points]
-election = 20
+persistence = 20
 [late]
 per_day = 50
 [feedback]
-hidden = ["election/two_*"]
+hidden = ["persistence/two_*"]
 hide_seeds = true
 `)
 	archive := filepath.Join(tmp, "autograder.zip")

@@ -24,7 +24,9 @@ func gradedOnce(t *testing.T) *Record {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, err := NewSpec(short(), lab, release)
+	course := short()
+	course.Parts = []string{"persistence"}
+	spec, err := NewSpec(course, lab, release)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +96,7 @@ func TestTamperedResultsAreFound(t *testing.T) {
 		{"all points", func(r *Record) { r.Result.Points += 5 }, "points: the record says "},
 		{"a test's points", func(r *Record) { bad(r).Points = 3 }, "points: the record says 3, graded again it is 0"},
 		{"a test's most points", func(r *Record) { bad(r).Max = 0.5 }, "most points: the record says 0.5"},
-		{"a part's points", func(r *Record) { r.Result.Parts[0].Points = 99 }, "election: points: the record says 99"},
+		{"a part's points", func(r *Record) { r.Result.Parts[0].Points = 99 }, "persistence: points: the record says 99"},
 		{"a test that passed after all", func(r *Record) { bad(r).Status, bad(r).Failure = grader.Passed, nil }, "status: the record says passed, graded again it is failed"},
 		{"a run that passed after all", func(r *Record) { bad(r).Runs[0].Status = grader.Passed }, "status: the record says passed"},
 		{"another property", func(r *Record) { bad(r).Failure.Property = "No Panic" }, "property that broke: the record says No Panic"},
@@ -109,8 +111,8 @@ func TestTamperedResultsAreFound(t *testing.T) {
 			p := &r.Result.Parts[0]
 			p.Tests = append(p.Tests, p.Tests[0])
 			p.Points += p.Tests[0].Points
-		}, "election: points: the record says"},
-		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "election/easy: the record has it, graded again it is not there"},
+		}, "persistence: points: the record says"},
+		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "persistence/easy: the record has it, graded again it is not there"},
 		{"a verdict", func(r *Record) { r.Verdict, r.Result, r.Reason = NoBuild, nil, i18n.Verbatim("x") }, "verdict: the record says does not build, graded again it is graded"},
 	} {
 		altered := again(t, r)
