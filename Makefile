@@ -14,7 +14,7 @@ export GOROOT := $(shell $(GO) env GOROOT)
 
 # These targets run students' code, and use a wazero that compiles it to faster machine code.
 FAST = build install release test-go test-go-all test-grader test-batch test-verdicts verdicts seeds power hunts mutants \
-	hostile golden
+	hostile golden soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
@@ -26,7 +26,7 @@ ACCEPTANCE = $(GO) test -count=1 -timeout 0 ./grader/internal/acceptance
 EVERYDAY = build install grade serve test test-go test-site test-all soak lint fmt golden verdicts bench clean help-all
 
 .PHONY: help help-all
-help:
+help: ## list the main targets
 	@for t in $(EVERYDAY); do printf '  %-10s ' $$t; sed -n "s/^$$t:.*## //p" Makefile; done
 help-all: ## list all targets
 	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z0-9-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' Makefile
@@ -134,9 +134,8 @@ test-go-all: ## all other Go packages
 	$(GO) test -timeout 0 $$($(GO) list ./... | grep -v -e '/acceptance$$' -e '/grader/batch$$')
 
 .PHONY: test-wazero
-test-wazero: bin/wazero/go.work ## wazero's own tests on our copy, and the hostile servers on the original
+test-wazero: ## wazero's own tests on our copy, and the hostile servers on the original
 	sh .ci/wazero
-	GOWORK=off $(GO) test -timeout 0 -run '^TestHostile$$' ./grader/batch -attacks '^run-'
 
 .PHONY: test-page-long
 test-page-long: edge ## the page, or SHARE=2/4 of it: both languages, planted bugs, hostile requests, Firefox
@@ -180,6 +179,10 @@ ALL_BUGS = bugs,ruler/
 .PHONY: hunts
 hunts: ## grade hunt finds planted bugs, and nothing in correct servers
 	$(ACCEPTANCE) -v -run '^TestHunt' -soak -scenarios 1000
+
+.PHONY: native
+native: ## every planted bug fails in the editor's debugger as in the sandbox
+	$(GO) test -count=1 -timeout 0 -v -run 'TestPlantedBugsFailNatively|TestNativeRunsNeedTheRecording' ./grader/live -soak
 
 .PHONY: mutants
 mutants: ## test MUTANTS=20 small mistakes in each correct server, or in those in PROGRAMS=DIRS: how many are found?

@@ -68,24 +68,25 @@ func TestNightlyWorkflowRunsAllTests(t *testing.T) {
 		t.Errorf("%s: steps %q", name, order)
 	}
 
-	var run, shares []string
-	for _, words := range at(job, "strategy", "matrix", "make").([]any) {
-		targets, share, _ := strings.Cut(words.(string), " SHARE=")
-		run = append(run, strings.Fields(targets)...)
-		if share != "" {
-			shares = append(shares, share)
-		}
+	if run := fmt.Sprint(at(job, "strategy", "matrix", "make")); !strings.HasPrefix(run, "[test-all soak ") {
+		t.Errorf("%s runs %s, expected test-all and soak", name, run)
 	}
-	for i, share := range shares {
-		if want := fmt.Sprintf("%d/%d", i+1, len(shares)); share != want {
-			t.Errorf("%s: share %s, expected %s", name, share, want)
+}
+
+// The shares that CI takes in turns add up to make test-all.
+func TestSharesCoverAllTests(t *testing.T) {
+	_, shares, _ := strings.Cut(repositoryFile(t, ".ci/run"), "shares=(")
+	all := regexp.MustCompile(`(?m)^test-all: (.*) ##`).FindStringSubmatch(repositoryFile(t, "Makefile"))[1]
+	for target := range strings.FieldsSeq(all) {
+		found := regexp.MustCompile(target+`(?: SHARE=(\d+/\d+))?`).FindAllStringSubmatch(shares, -1)
+		if len(found) == 0 {
+			t.Errorf(".ci/run never runs %s", target)
 		}
-	}
-	slices.Sort(run)
-	all := strings.Fields(regexp.MustCompile(`(?m)^test-all: (.*) ##`).FindStringSubmatch(repositoryFile(t, "Makefile"))[1])
-	slices.Sort(all)
-	if run = slices.Compact(run); !slices.Equal(run, all) {
-		t.Errorf("%s runs %q, make test-all runs %q", name, run, all)
+		for i, m := range found {
+			if want := fmt.Sprintf("%d/%d", i+1, len(found)); m[1] != "" && m[1] != want {
+				t.Errorf(".ci/run: %s, expected the share %s", m[0], want)
+			}
+		}
 	}
 }
 

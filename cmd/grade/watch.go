@@ -99,6 +99,7 @@ func (c *cli) watch(ctx context.Context, g *grading, args []string, f *gradeFlag
 // watchRound grades once and shows the result. Errors that the student can fix are shown too,
 // and don't end the command.
 func (c *cli) watchRound(ctx context.Context, g *grading, f *gradeFlags) (*grader.Result, error) {
+	f.show.WholeParts = g.spec.Match == nil
 	run := c.start(f.show)
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)

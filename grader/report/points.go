@@ -34,9 +34,10 @@ func (r *Report) Result(res *grader.Result) {
 		}
 	case len(groups) > 0:
 		r.firstGroup(groups[0])
-		if !groups[0][0].Failure.Unfinished { // otherwise, the other tests fail because code is missing
-			r.otherGroups(groups[1:])
-		}
+		first := groups[0][0]
+		r.otherGroups(slices.DeleteFunc(slices.Clone(groups[1:]), func(g []*grader.TestResult) bool {
+			return first.Failure.Unfinished && g[0].Part != first.Part // later parts need the missing code too
+		}))
 	}
 	if r.o.Budgets || r.o.Verbose {
 		r.budgets(res)

@@ -48,13 +48,18 @@ func TestVerdicts(t *testing.T) {
 	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }, quickFixtures...) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
+			defer func() {
+				if t.Failed() { // Go says so only when all have ended, and make soak may stop before that
+					fmt.Println("--- FAIL:", t.Name())
+				}
+			}()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
 			got, deserved := verdicts.Row{}, verdicts.Fails
 			if f.bug == nil {
 				got, deserved = f.gradeCorrect(t, p), verdicts.Passes
 			} else {
 				var found *grader.TestResult
-				if exact && !*update && !*searchFlag {
+				if exact && !*searchFlag {
 					found = repeat(t, p, table.Row(f.name))
 				}
 				if found == nil {

@@ -64,6 +64,13 @@ test('the correct server passes, and the command verifies the submission', async
   assert.match(cli.run('batch', 'verify', file), /every trace hash agrees/);
 });
 
+test('a wasteful server passes with advice', async () => {
+  await use(page, planted(correct, 'retry-at-once').files);
+  await choose('agreement/lossy_link');
+  assert.match(await run(page), /PASSED/);
+  assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
+});
+
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
   const { files } = planted(correct, 'vote-not-saved');
   await use(page, files);
