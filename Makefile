@@ -115,7 +115,7 @@ timings: ## where the time of the quick tests goes: steps, packages, slowest tes
 ## Thorough tests: every deterministic case once. CI runs a share of them for every change.
 
 .PHONY: test-all
-test-all: test-verdicts test-batch test-grader test-go-all test-wazero test-page-long cross ## every deterministic case once
+test-all: test-grader test-go-all test-batch test-page-long test-verdicts test-wazero cross ## every deterministic case once
 
 .PHONY: test-verdicts
 test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them

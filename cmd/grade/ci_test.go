@@ -490,7 +490,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, name := range []string{"junit.xml", "feedback.md"} {
-		if b, err := os.ReadFile(filepath.Join(tmp, name)); err != nil || !bytes.Contains(b, []byte("two_candidates")) {
+		if b, err := os.ReadFile(filepath.Join(tmp, name)); err != nil || !bytes.Contains(b, []byte("persistence/copies")) {
 			t.Errorf("%s: %v\n%s", name, err, b)
 		}
 	}

@@ -29,7 +29,7 @@ type limit struct {
 	most   float64
 	unit   i18n.Text
 	advice bool
-	tests  []string // nil: every test that has no row of its own
+	tests  []string // nil: all other tests
 }
 
 var (
