@@ -74,8 +74,8 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "applier-waits-first", run: "agreement/unread", seed: 1,
 			message: "only 2 of 3 servers applied index 12", hint: "whether commitIndex has grown",
-			so:    "So server 2 has known since 4.704484 s that index 12 is committed, but the last index that it has applied is 2.",
-			steps: []string{"server 2 sends server 1 its Raft.AppendEntries", "server 2 applies 1002 at index 2"},
+			so:    "So server 2 has known since 4.704379 s that index 12 is committed, but the last index that it has applied is 2.",
+			steps: []string{"server 2 sends server 0 its Raft.AppendEntries", "server 2 applies 1002 at index 2"},
 		},
 		{
 			name: "only-start-sends-entries", run: "agreement/rejoin", seed: 1,
