@@ -102,7 +102,9 @@ func markRelevant(rows []StateRow, f *Failure) {
 		if isNumber(row) || row.Values[0] == "true" || row.Values[0] == "false" {
 			score++
 		}
-		if numbersServers(row.Values) || !differs(row.Values) && strings.HasPrefix(row.Values[0], "holds 0") {
+		// Servers that have all voted for themselves hold their own numbers, too.
+		me := numbersServers(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
+		if me || !differs(row.Values) && strings.HasPrefix(row.Values[0], "holds 0") {
 			score = 0 // me and unused channels
 		}
 		all = append(all, scored{i, score})

@@ -73,7 +73,7 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 }
 
 // failing plants a bug into the correct server, and returns a session for the first run that fails; nil if
-// there is none. It tries the likely runs first.
+// no run fails. It tries the likely runs first.
 func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
 	files, err := corpus.Solution(os.DirFS("../testdata/correct"), os.DirFS("../testdata/correct-kv"))
