@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/observer"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -133,7 +134,12 @@ type RunResult struct {
 	BusyLoops []string `json:"busyLoops,omitempty"`
 	// Undeclared says where the test relied on more than its part declares, which is a mistake in the lab.
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
+	// WrongSteps has the first step of each kind that Raft forbids. They alone cost no points.
+	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
 }
+
+// WrongStep is something that a server has done although Raft forbids it.
+type WrongStep = observer.WrongStep
 
 // Failure explains why a run failed.
 type Failure struct {

@@ -54,12 +54,22 @@ func (r *Report) Result(res *grader.Result) {
 	r.verdict(res, groups)
 }
 
-// advice lists the waste that passing tests have measured.
+// advice lists the waste that passing tests have measured, and each kind of wrong step that no failure shows.
 func (r *Report) advice(res *grader.Result) {
+	var seen []grader.WrongStep
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			for _, run := range t.Runs {
+				if run.Status == grader.Failed {
+					seen = append(seen, run.WrongSteps...)
+				}
+			}
+		}
+	}
 	first := true
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
-			for _, line := range Advice(&t, r.o.Lang) {
+			for _, line := range newAdvice(&t, r.o.Lang, &seen) {
 				if first {
 					r.section(r.m.adviceHead, "")
 					first = false
@@ -70,8 +80,14 @@ func (r *Report) advice(res *grader.Result) {
 	}
 }
 
-// Advice returns a sentence for each limit that a test has exceeded although it has passed.
+// Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
+// each kind of wrong step in its runs.
 func Advice(t *grader.TestResult, lang string) []string {
+	return newAdvice(t, lang, new([]grader.WrongStep))
+}
+
+// newAdvice is Advice without the kinds of wrong steps in seen. It adds the others to seen.
+func newAdvice(t *grader.TestResult, lang string, seen *[]grader.WrongStep) []string {
 	if t.Status != grader.Passed {
 		return nil
 	}
@@ -79,6 +95,14 @@ func Advice(t *grader.TestResult, lang string) []string {
 	for _, m := range t.Advice() {
 		line := fmt.Sprintf(messagesIn(lang).adviceLine, m.Name.In(lang), number(m.Used), m.Unit.In(lang), number(m.Limit))
 		lines = append(lines, clean(line))
+	}
+	for _, run := range t.Runs {
+		for _, step := range run.WrongSteps {
+			if !slices.ContainsFunc(*seen, func(s grader.WrongStep) bool { return s.Rule == step.Rule }) {
+				*seen = append(*seen, step)
+				lines = append(lines, clean(fmt.Sprintf(messagesIn(lang).harmlessStep, step.What.In(lang), clock(step.Time))))
+			}
+		}
 	}
 	return lines
 }

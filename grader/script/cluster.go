@@ -76,6 +76,14 @@ var methods = map[string]method{
 	"resume_apply": (*runner).mResumeApply,
 	"snapshot":     (*runner).mSnapshot,
 
+	// aimed faults
+	"block":     (*runner).mBlock,
+	"unblock":   (*runner).mUnblock,
+	"deliver":   (*runner).mDeliver,
+	"repeat":    (*runner).mRepeat,
+	"gather":    (*runner).mGather,
+	"wait_risk": (*runner).mWaitRisk,
+
 	// the service
 	"command":      (*runner).mCommand,
 	"start":        (*runner).mStart,
@@ -260,9 +268,10 @@ func (r *runner) reachable() []int {
 
 // peersOf returns the number of running servers that a server can talk to, including itself.
 func (r *runner) peersOf(i int) int {
+	open := func(from, to int) bool { return !r.cluster.LinkOf(from, to).Cut && !r.cluster.Blocked(from, to) }
 	k := 1
 	for j := range r.cluster.Servers() {
-		if j != i && r.cluster.Up(j) && !r.cluster.LinkOf(i, j).Cut && !r.cluster.LinkOf(j, i).Cut {
+		if j != i && r.cluster.Up(j) && open(i, j) && open(j, i) {
 			k++
 		}
 	}

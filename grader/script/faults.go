@@ -68,6 +68,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	}
 	clear(r.isolated)
 	r.cluster.ClearDelays()
+	r.cluster.Unblock(-1, -1)
 	r.cluster.SetLink(-1, -1, sim.Reliable)
 	for _, n := range all {
 		r.cluster.SetCrashPoint(n, nil)

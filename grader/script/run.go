@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/history"
+	"github.com/raftlab/raftlab/grader/internal/observer"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -74,6 +75,8 @@ type Outcome struct {
 	// Earlier is set if the violation is a broken rule without consequences in this run. With
 	// RunConfig.Strict, the run ends at that moment.
 	Earlier bool
+	// WrongSteps has the first step of each kind that Raft forbids. They need not have done harm.
+	WrongSteps []observer.WrongStep
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.
 	Err error
 	// Line is the position that the test had reached, such as "election.star:12". Source is its
@@ -125,6 +128,8 @@ type runner struct {
 	test        *Test
 	cluster     *sim.Cluster
 	checker     *check.Checker
+	observer    *observer.Observer
+	requests    sentRequests
 	rng         *sim.RNG
 	threads     []*thread
 	running     *thread
@@ -192,7 +197,8 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), reference: o.Reference,
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
-		nextCommand: 1000, recorder: o.Recorder, history: history.New()}
+		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
+		observer: observer.New(t.Servers), requests: sentRequests{}}
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.LeaderTerm, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses
@@ -209,6 +215,10 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		cfg.CutNotice = [2]sim.Time{sim.Millisecond, 100 * sim.Millisecond}
 	}
 	r.cluster = sim.New(cfg, o.Watch...)
+	r.cluster.AddWatcher(r.requests)
+	if l.Service.Model == "" && t.Groups() == 1 { // a service calls Start unseen
+		r.cluster.AddWatcher(r.observer)
+	}
 	r.cluster.AddWatcher(r.checker)
 	if config.SnapshotEvery > 0 || config.MaxRaftState > 0 {
 		r.reliesOn(featureSnapshots)
@@ -415,7 +425,7 @@ func (r *runner) finish() {
 		o.Earlier = true
 		r.checker.Report(v)
 	}
-	o.Violation = r.checker.Violation()
+	o.Violation, o.WrongSteps = r.checker.Violation(), r.observer.WrongSteps()
 	if v := o.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
 		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}

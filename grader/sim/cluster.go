@@ -53,6 +53,8 @@ type Cluster struct {
 	nodes    []node
 	links    [][]Link
 	delays   []linkDelay
+	blocks   []block
+	waiting  []queued // messages that blocks have stopped
 	watchers []Watcher
 	record   Record
 
@@ -77,6 +79,7 @@ type node struct {
 	server      Server
 	up          bool
 	booting     bool
+	gathering   bool // see Gather
 	incarnation int
 	disk        Disk
 	clockOffset Time
@@ -345,6 +348,7 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 		return id
 	}
 	ev := Event{Kind: RequestOp, Req: &Request{ID: id, Op: op, Index: index, Data: data}}
+	ev.More = nd.gathering && (op == "start" || op == "snapshot")
 	c.step(n, &ev)
 	return id
 }

@@ -26,9 +26,10 @@ const (
 
 func (u Change) String() string { return [...]string{"", " until a new term", " until elected"}[u] }
 
+var kindNames = map[MsgKind]string{0: "message", MsgOneWay: "one-way message", MsgCall: "call", MsgReply: "reply"}
+
 func (h DelayRule) String() string {
-	what := map[MsgKind]string{0: "message", MsgOneWay: "one-way message", MsgCall: "call", MsgReply: "reply"}[h.Kind]
-	return fmt.Sprintf("hold %d %s by %dus skip %d%v", h.Count, what, h.By/Microsecond, h.Skip, h.Until)
+	return fmt.Sprintf("hold %d %s by %dus skip %d%v", h.Count, kindNames[h.Kind], h.By/Microsecond, h.Skip, h.Until)
 }
 
 type linkDelay struct {

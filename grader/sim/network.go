@@ -275,8 +275,14 @@ func (c *Cluster) copyLost(caller, incarnation int, call uint64, why string) {
 		msg: Message{Kind: MsgCall, Call: call, Method: pc.method}})
 }
 
-// deliver delivers a message to its receiver.
+// deliver delivers a message to its receiver, unless it has to wait.
 func (c *Cluster) deliver(it *queued) {
+	if !c.waits(it) {
+		c.arrive(it)
+	}
+}
+
+func (c *Cluster) arrive(it *queued) {
 	nd := &c.nodes[it.node]
 	switch {
 	case c.links[it.from][it.node].Cut:
@@ -309,7 +315,7 @@ func (c *Cluster) receive(it *queued) {
 	c.emit(Record{
 		Kind: RecReceive, Node: it.node, Peer: it.from, ID: it.msg.ID, Call: it.msg.Call, Name: it.msg.Method,
 	})
-	c.ev = Event{Kind: Receive, From: it.from, Msg: it.msg, More: c.joining}
+	c.ev = Event{Kind: Receive, From: it.from, Msg: it.msg, More: c.joining || nd.gathering}
 	if it.msg.Kind == MsgCall {
 		c.ev.Msg.Call = it.msg.ID // unique across the sender's incarnations
 	}

@@ -139,6 +139,13 @@ export interface Measurement {
   advice?: string;
 }
 
+export interface WrongStep {
+  rule: string;
+  time: number;
+  server: number;
+  what: Text;
+}
+
 export interface RunResult {
   seed: number;
   status: 'passed' | 'failed' | 'skipped' | 'absent' | 'not graded';
@@ -156,6 +163,7 @@ export interface RunResult {
   undecided?: string[];
   busyLoops?: string[];
   undeclared?: Text;
+  wrongSteps?: WrongStep[];
 }
 
 export interface TestResult {

@@ -147,6 +147,11 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 			} else if len(x.Advice()) > 0 {
 				advice = append(advice, x.Part+"/"+x.Name)
 			}
+			for _, run := range x.Runs {
+				for _, step := range run.WrongSteps {
+					t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, run.Seed, step.Time, step.What)
+				}
+			}
 			if slices.ContainsFunc(x.Runs, func(r grader.RunResult) bool { return len(r.Undecided) > 0 }) {
 				t.Errorf("%s/%s: a history is too long to be checked", x.Part, x.Name)
 			}

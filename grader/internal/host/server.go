@@ -79,6 +79,9 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 		if f.Kind == 0 { // a client's operation
 			f.Kind, f.Name = wire.EvInvoke, ev.Req.Op
 		}
+		if ev.More {
+			f.Flag = 1
+		}
 		return f
 	}
 	return wire.Frame{}

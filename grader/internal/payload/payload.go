@@ -310,8 +310,16 @@ func (r *reader) count() int {
 }
 
 func (r *reader) message() Value {
+	w, rest := r.head()
+	v := r.value(w, r.types.find(w), 0)
+	r.b = rest
+	return v
+}
+
+// head reads a message up to its value. It returns the value's type, and the stream after the message.
+func (r *reader) head() (w *wire, rest []byte) {
 	body := r.bytes()
-	rest := r.b
+	rest = r.b
 	r.b = body
 	head := r.uint()
 	if head&1 != 0 {
@@ -322,10 +330,7 @@ func (r *reader) message() Value {
 		}
 		r.b = value
 	}
-	w := r.ref(head / 2)
-	v := r.value(w, r.types.find(w), 0)
-	r.b = rest
-	return v
+	return r.ref(head / 2), rest
 }
 
 func (r *reader) ref(n uint64) *wire {
@@ -391,11 +396,16 @@ func (r *reader) definition() {
 
 var errTooMuch = errors.New("more than can be shown")
 
-// value reads a value of type w. i is its number in the module's description.
-func (r *reader) value(w *wire, i, depth int) Value {
+// countValue enforces the limits for one more value.
+func (r *reader) countValue(depth int) {
 	if r.values++; r.values > maxValues || depth > maxDepth {
 		panic(damage{errTooMuch})
 	}
+}
+
+// value reads a value of type w. i is its number in the module's description.
+func (r *reader) value(w *wire, i, depth int) Value {
+	r.countValue(depth)
 	d := r.types.at(i)
 	if d.Kind != w.kind {
 		i = r.types.find(w)

@@ -14,8 +14,8 @@ const (
 	EvCall          // A call, B from, Name method, X arguments, Flag if another event follows in this step
 	EvReply         // A call, X reply, Flag as for EvCall
 	EvFailed        // A call
-	EvStart         // A request, X command
-	EvSnapshot      // A request, B index, X snapshot
+	EvStart         // A request, X command, Flag as for EvCall
+	EvSnapshot      // A request, B index, X snapshot, Flag as for EvCall
 	EvPause         // A request
 	EvResume        // A request
 	EvDump          // A request

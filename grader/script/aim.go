@@ -1,0 +1,131 @@
+package script
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"go.starlark.net/starlark"
+	"go.starlark.net/starlarkstruct"
+
+	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// With the methods in this file, a test chooses the moment at which a message arrives or a fault happens.
+
+// mWaitRisk waits until a server takes a wrong step that a fault could turn into a violation.
+func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
+	var within duration
+	if err := a.unpack("within", &within); err != nil {
+		return nil, err
+	}
+	var risk *observer.Risk
+	found, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool {
+		if risk == nil {
+			risk = r.observer.TakeRisk()
+		}
+		return risk != nil
+	})
+	if !found {
+		return starlark.None, err
+	}
+	return starlarkstruct.FromStringDict(starlark.String("risk"), starlark.StringDict{
+		"server": starlark.MakeInt(risk.Server), "index": starlark.MakeInt64(risk.Index), "without": intList(risk.Without),
+	}), nil
+}
+
+// messageKind is an argument that selects calls, replies or all messages.
+type messageKind sim.MsgKind
+
+// Unpack implements starlark.Unpacker.
+func (k *messageKind) Unpack(v starlark.Value) error {
+	name, _ := starlark.AsString(v)
+	kind, ok := delayedKinds[name]
+	if !ok {
+		return fmt.Errorf(`expected "reply", "call" or "any", found %s`, v)
+	}
+	*k = messageKind(kind)
+	return nil
+}
+
+// eachLink unpacks sources, targets and more arguments. It calls f for each link between them.
+func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
+	var source, target starlark.Value
+	if err := a.unpack(append([]any{"source", &source, "target", &target}, more...)...); err != nil {
+		return err
+	}
+	sources, err := r.servers(source, nil)
+	if err != nil {
+		return err
+	}
+	targets, err := r.servers(target, nil)
+	for _, from := range sources {
+		for _, to := range targets {
+			if from != to {
+				f(from, to)
+			}
+		}
+	}
+	return err
+}
+
+func (r *runner) mBlock(a call) (starlark.Value, error) {
+	var kind messageKind
+	return starlark.None, r.eachLink(a, func(from, to int) { r.cluster.Block(from, to, sim.MsgKind(kind)) }, "what?", &kind)
+}
+
+func (r *runner) mUnblock(a call) (starlark.Value, error) {
+	return starlark.None, r.eachLink(a, r.cluster.Unblock)
+}
+
+func (r *runner) mDeliver(a call) (starlark.Value, error) {
+	var kind messageKind
+	var newest, found bool
+	err := r.eachLink(a, func(from, to int) {
+		found = r.cluster.Deliver(from, to, sim.MsgKind(kind), newest) || found
+	}, "what?", &kind, "newest?", &newest)
+	return starlark.Bool(found), err
+}
+
+func (r *runner) mRepeat(a call) (starlark.Value, error) {
+	var back uint
+	var found bool
+	err := r.eachLink(a, func(from, to int) {
+		if list := r.requests[[2]int{from, to}]; back < uint(len(list)) {
+			r.cluster.DeliverCopy(from, to, list[len(list)-1-int(back)])
+			found = true
+		}
+	}, "back?", &back)
+	return starlark.Bool(found), err
+}
+
+func (r *runner) mGather(a call) (starlark.Value, error) {
+	n, err := r.oneServer(a)
+	if err == nil {
+		r.cluster.Gather(n)
+	}
+	return starlark.None, err
+}
+
+// sentRequests has the latest requests on each link, for repeat. A request that equals the one before
+// it doesn't count.
+type sentRequests map[[2]int][]sim.Message
+
+const maxRepeated = 32
+
+// Watch implements sim.Watcher.
+func (s sentRequests) Watch(r *sim.Record) {
+	if r.Kind != sim.RecSend || sim.MsgKind(r.Term) == sim.MsgReply {
+		return
+	}
+	link := [2]int{r.Node, r.Peer}
+	list := s[link]
+	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, r.Data) {
+		return
+	}
+	if len(list) == maxRepeated {
+		list = slices.Delete(list, 0, 1)
+	}
+	s[link] = append(list, sim.Message{Kind: sim.MsgKind(r.Term), Call: r.Call, Method: r.Name, Body: r.Data, ID: r.ID})
+}
