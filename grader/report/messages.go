@@ -131,7 +131,7 @@ var english = messages{
 	leftOut:      "Skipped %s: %s",
 	absent:       "not part of this year's lab",
 	adviceHead:   "Advice (costs no points)",
-	harmlessStep: "%s That happened at %s. It did no harm in this run, but it can in another.",
+	harmlessStep: "%s That happened at %s. It breaks a rule of Raft, although it did no harm in this run.",
 	adviceLine:   "%s: %s %s. Aim for at most %s.",
 	partsDone:    "Done: %s. Next: %s.",
 	busy: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
@@ -219,7 +219,7 @@ var chinese = messages{
 	leftOut:      "跳过 %s：%s",
 	absent:       "不属于这一年的实验",
 	adviceHead:   "建议（不扣分）",
-	harmlessStep: "%s这发生在 %s。这次运行没有造成后果，但别的运行可能会。",
+	harmlessStep: "%s这发生在 %s。这违反了 Raft 的规则，只是这次运行没有造成后果。",
 	adviceLine:   "%s：%s %s。建议不超过 %s。",
 	partsDone:    "已完成：%s。下一部分：%s。",
 	busy:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",

@@ -2,6 +2,8 @@ package payload
 
 import (
 	"bytes"
+	"math/rand/v2"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -109,6 +111,33 @@ func TestSavedStateIsAStream(t *testing.T) {
 	}
 }
 
+func TestScanFindsWhatWasEncoded(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	for range 200 {
+		var v struct {
+			A, B, C, D, E, F, G, H int
+			Log                    []entry
+		}
+		want := &Flat{}
+		for i, n := range []*int{&v.A, &v.B, &v.C, &v.D, &v.E, &v.F, &v.G, &v.H} {
+			*n = 500 * (rng.IntN(3) - 1)
+			want.Numbers = append(want.Numbers, Number{Name: string(rune('A' + i)), Value: int64(*n)})
+		}
+		for term := range 1 + rng.IntN(4) {
+			k := rng.IntN(3)
+			v.Log = append(v.Log, entry{term, []any{nil, 7, "x"}[k]})
+			want.Items = append(want.Items, Item{int64(term), []Command{{}, IntCommand(7), TextCommand([]byte("x"))}[k]})
+		}
+		b, err := labgob.Marshal(v)
+		if got := Scan(b); err != nil || !reflect.DeepEqual(got, want) {
+			t.Fatalf("%+v: got %+v, %v", v, got, err)
+		}
+		if got := Scan(b[:1+rng.IntN(len(b)-1)]); got != nil {
+			t.Fatalf("%+v: a part of it reads as %+v", v, got)
+		}
+	}
+}
+
 func FuzzValues(f *testing.F) {
 	types, err := Parse(labgob.Describe(args{}, big{}))
 	if err != nil {
@@ -122,5 +151,6 @@ func FuzzValues(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		types.Values(b)
 		(*Types)(nil).Values(b)
+		Scan(b)
 	})
 }

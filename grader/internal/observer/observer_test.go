@@ -1,0 +1,181 @@
+package observer
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/labgob"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+type (
+	logEntry struct {
+		Term    int
+		Command any
+	}
+	savedState struct {
+		Term, Vote int
+		Log        []logEntry
+	}
+	voteArgs struct {
+		Term, LastLogIndex, LastLogTerm int
+		Pre                             bool
+	}
+	appendArgs struct {
+		Term    int
+		Entries []logEntry
+	}
+	answer struct {
+		Term    int
+		Success bool
+	}
+)
+
+// A scene plays records to an Observer.
+type scene struct {
+	*Observer
+	records []sim.Record
+}
+
+func (s *scene) play(r sim.Record) {
+	r.T = sim.Second + sim.Time(len(s.records))
+	s.records = append(s.records, r)
+	s.Watch(&r)
+}
+
+func encoded(v any) []byte {
+	b, err := labgob.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return b
+}
+
+// logOf returns entries of term 5. Each command equals its index.
+func logOf(indexes ...int) (log []logEntry) {
+	for _, i := range indexes {
+		log = append(log, logEntry{5, i})
+	}
+	return log
+}
+
+func (s *scene) save(n, term, vote int, indexes ...int) {
+	s.play(sim.Record{Kind: sim.RecSave, Node: n, Data: encoded(savedState{term, vote, logOf(indexes...)})})
+}
+
+func (s *scene) enter(n int, term uint64, role sim.Role) {
+	s.play(sim.Record{Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: term, Role: role}})
+}
+
+// call lets server 1 get a request, handle it and say yes.
+func (s *scene) call(from int, method string, args any, handle func()) {
+	id := uint64(len(s.records))
+	s.play(sim.Record{Kind: sim.RecSend, Node: from, Peer: 1, ID: id, Term: uint64(sim.MsgCall), Name: method, Data: encoded(args)})
+	s.play(sim.Record{Kind: sim.RecReceive, Node: 1, Peer: from, ID: id})
+	handle()
+	s.play(sim.Record{
+		Kind: sim.RecSend, Node: 1, Peer: from, ID: id + 1, Call: id, Term: uint64(sim.MsgReply), Name: method,
+		Data: encoded(answer{5, true}),
+	})
+}
+
+// vote lets server 1 vote in term 6, and save the vote savedAs.
+func (s *scene) vote(candidate int, args voteArgs, savedAs int) {
+	s.enter(candidate, 6, sim.Follower)
+	s.call(candidate, "Raft.RequestVote", args, func() { s.save(1, 6, savedAs, 1, 2) })
+	s.enter(1, 6, sim.Follower)
+}
+
+func (s *scene) applies(index int) {
+	s.play(sim.Record{Kind: sim.RecApply, Index: uint64(index), Data: wire.AppendCommand(nil, index)})
+}
+
+// newScene begins in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 none.
+func newScene() *scene {
+	s := &scene{Observer: New(3)}
+	for n, role := range []sim.Role{sim.Leader, sim.Follower, sim.Follower} {
+		s.enter(n, 5, role)
+	}
+	for i := 1; i <= 3; i++ {
+		s.play(sim.Record{Kind: sim.RecRequest, Name: "start", Data: wire.AppendCommand(nil, i)})
+		s.play(sim.Record{Kind: sim.RecRespond, Flag: true, Index: uint64(i), Term: 5})
+	}
+	s.save(0, 5, 0, 1, 2, 3)
+	s.save(1, 5, 0, 1, 2)
+	s.applies(1)
+	return s
+}
+
+var newestLog = voteArgs{Term: 6, LastLogIndex: 3, LastLogTerm: 5}
+
+var scenes = []struct {
+	name string
+	play func(*scene)
+	rule Rule
+	risk *Risk
+}{
+	{"a shorter log", func(s *scene) { s.save(1, 5, 0, 1) }, EntryDropped, &Risk{1, 2, []int{1, 2}}},
+	{"a log that is repaired", func(s *scene) { s.save(1, 5, 0, 1); s.save(1, 5, 0, 1, 2) }, EntryDropped, nil},
+	{"a conflict with a new leader", func(s *scene) {
+		s.call(2, "Raft.AppendEntries", appendArgs{Term: 6}, func() { s.save(1, 6, -1, 1) })
+	}, "", nil},
+	{"the same with other names", func(s *scene) { s.call(2, "Raft.Take", 0, func() { s.save(1, 6, -1, 1) }) }, "", nil},
+	{"a save in another format", func(s *scene) { s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: []byte("{}")}) }, "", nil},
+	{"a log without its start", func(s *scene) { s.save(1, 5, 0, 2) }, LogGap, &Risk{Server: 1}},
+	{"the same with a snapshot", func(s *scene) {
+		s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: encoded(savedState{5, 0, logOf(2)}), More: wire.Digest{Index: 1}.Append(nil)})
+	}, "", nil},
+	{"a confirmation without a save", func(s *scene) {
+		s.call(0, "Raft.AppendEntries", appendArgs{5, logOf(3)}, func() {})
+	}, EntryUnsaved, &Risk{1, 3, []int{1, 2}}},
+	{"an entry on a majority", func(s *scene) { s.applies(2) }, "", nil},
+	{"an entry on one server", func(s *scene) { s.applies(3) }, AppliedEarly, &Risk{0, 3, []int{1, 2}}},
+	{"the same vote again", func(s *scene) { s.vote(0, newestLog, 0); s.vote(0, newestLog, 0) }, "", nil},
+	{"a term without the vote", func(s *scene) { s.vote(0, newestLog, -1) }, VoteUnsaved, &Risk{Server: 1}},
+	{"a pre-vote", func(s *scene) { s.vote(2, voteArgs{Term: 6, Pre: true}, -1) }, "", nil},
+	{"a cleared vote", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 6, -1, 1, 2) }, VoteForgotten, &Risk{Server: 1}},
+	{"the next term", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 7, -1, 1, 2) }, "", nil},
+	{"two votes", func(s *scene) { s.vote(0, newestLog, 0); s.vote(2, newestLog, 2) }, SecondVote, &Risk{Server: 1}},
+	{"an empty log", func(s *scene) { s.vote(2, voteArgs{Term: 6}, 2) }, VoteForOldLog, &Risk{Server: 1}},
+}
+
+func TestWrongStepsAndRisks(t *testing.T) {
+	for _, x := range scenes {
+		s := newScene()
+		x.play(s)
+		var got Rule
+		for _, step := range s.WrongSteps() {
+			got += step.Rule
+		}
+		if risk := s.TakeRisk(); got != x.rule || !reflect.DeepEqual(risk, x.risk) || s.TakeRisk() != nil {
+			t.Errorf("%s: got %q and %+v, expected %q and, once, %+v", x.name, got, risk, x.rule, x.risk)
+		}
+	}
+}
+
+// A program can do anything in any order.
+func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
+	s := newScene()
+	for _, x := range scenes {
+		x.play(s)
+	}
+	rng, risks := rand.New(rand.NewPCG(1, 2)), 0
+	for range 200 {
+		o := newScene()
+		for range 100 {
+			r := s.records[rng.IntN(len(s.records))]
+			r.Node = rng.IntN(3)
+			o.play(r)
+			if risk := o.TakeRisk(); risk != nil {
+				if risks++; len(o.WrongSteps()) == 0 || risk.Index > 0 && len(risk.Without) < 2 {
+					t.Fatalf("%+v after the wrong steps %v", risk, o.WrongSteps())
+				}
+			}
+		}
+	}
+	if risks == 0 {
+		t.Error("there was no risk")
+	}
+}
