@@ -189,8 +189,8 @@ var firstTests = []string{
 	"persistence/unreliable_agree", "compaction/newer_answers", "persistence/two_candidates", "persistence/two_crash",
 	"agreement/half", "persistence/copies", "election/votes_of_old_terms", "agreement/lossy_link",
 	"compaction/snapshot_term", "compaction/installed", "compaction/unread", "compaction/late_snapshots",
-	"partition/old_answers", "compaction/install_unreliable", "compaction/install", "persistence/torn_step",
-	"compaction/crash_points", "persistence/voter_stands", "agreement/old_logs",
+	"partition/old_answers", "compaction/install_unreliable", "compaction/install", "persistence/one_vote",
+	"compaction/crash_points", "agreement/late_requests", "agreement/old_logs",
 }
 
 // order returns the indexes of the runs in the order in which they should start: one run of each

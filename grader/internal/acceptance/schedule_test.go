@@ -13,7 +13,7 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	for _, c := range []struct{ name, test, property string }{
 		{"apply-without-order", "agreement/concurrent", "Apply Order"},
 		{"cond-without-loop", "agreement/unread", "Recovery"},
-		{"late-candidate", "election/voter_stands", "Election Safety"},
+		{"late-candidate", "election/rivals", "Election Safety"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if testing.Short() && c.name != "apply-without-order" {

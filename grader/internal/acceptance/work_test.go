@@ -88,8 +88,8 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			tests := grade(t, setup{Dir: ".", Files: x.files, Parts: []string{"election"}}).Parts[0].Tests
-			if len(tests) != 12 {
-				t.Errorf("expected 12 tests, found %d", len(tests))
+			if len(tests) != 13 {
+				t.Errorf("expected 13 tests, found %d", len(tests))
 			}
 			var passes []string
 			for _, test := range tests {

@@ -1,0 +1,197 @@
+# The next heartbeat repairs most damage. So these scenes bring a server into one situation, and strike right after
+# it. They demand nothing until the faults have ended: if a program takes another course, a scene just shows less.
+
+load("work.star", "others")
+
+lost = link(loss = 1.0)
+
+def next_scene(c, commit = True):
+    """Ends all faults. Returns all servers, with the leader first."""
+    c.calm()
+    c.wait_leader(within = 20 * s)
+    c.wait_until(lambda: c.leader() != None and len({c.term(i): i for i in range(c.servers)}) == 1, within = 2 * s)
+    if commit:
+        c.commit(servers = c.servers, within = 20 * s)
+    l = c.wait_leader(within = 20 * s)
+    return [l] + others(c, l)
+
+def hide(c, servers):
+    """The messages from and to these servers wait."""
+    c.block(servers, range(c.servers))
+    c.block(range(c.servers), servers)
+
+def wait_send(c, server, within = 150 * ms):
+    """Waits until a server, or one in a list, sends something."""
+    sent = c.bytes(server)
+    c.wait_until(lambda: c.bytes(server) > sent, within = within, every = 2 * ms)
+
+def deliver_all(c, source, target, what = "any"):
+    while c.deliver(source, target, what):
+        pass
+
+def wait_index(c, server, index):
+    c.wait_until(lambda: c.last_applied(server) >= index, within = 250 * ms, every = 1 * ms)
+
+def propose(c, leader):
+    """Starts a command, and returns its index or 0."""
+    r = c.start(leader, c.command())
+    return r.index if r != None and r.leader else 0
+
+def offer(c, leader, follower):
+    """Like propose, but waits for the follower's answer."""
+    index = propose(c, leader)
+    wait_send(c, follower)
+    return index
+
+def leave_behind(c, leader, follower, commands = 2):
+    """The leader commits commands that the follower misses."""
+    c.network(lost, source = leader, target = follower)
+    wait_index(c, leader, max([propose(c, leader) for _ in range(commands)]))
+    c.network(reliable, source = leader, target = follower)
+
+def elect(c, server, within = 8 * s):
+    """Lets only this server ask for votes, and reports whether it has won."""
+    rest = others(c, server)
+    c.block(rest, range(c.servers), "call")
+    return c.wait_until(lambda: c.leader(among = [server]) == server, within = within)
+
+def go_on_alone(c, majority):
+    """A majority goes on without the others. That shows whether it has all committed entries."""
+    c.calm(majority)
+    c.wait_leader(within = 20 * s)
+    c.commit(servers = len(majority), within = 20 * s)
+
+def strike(c, risk, restart):
+    """Turns a wrong step into a violation. The others may still commit the entry at risk, but can't repair a log."""
+    leader = c.leader()
+    majority = sorted(risk.without, key = lambda i: (i != risk.server, i == leader))[:c.majority]
+    if restart:
+        for i in majority or [risk.server]:
+            c.crash(i)
+    if majority:
+        c.block(range(c.servers), majority, "call")
+        c.wait_until(lambda: c.last_applied() >= risk.index, within = 500 * ms)
+    go_on_alone(c, majority or list(range(c.servers)))
+
+def late_copies(c, l, f, third, disturb = None):
+    """A follower confirms entries, and gets copies of older requests before it hears of the commit."""
+    hide(c, third)
+    if c.chance(0.7):
+        c.block(f, l)
+    else:
+        c.network(link(min = 3 * ms, max = 3 * ms)) # some leaders wait for each answer
+    offer(c, l, f)
+    index = offer(c, l, f)
+    c.block(l, f)
+    c.unblock(f, l)
+    wait_index(c, l, index)
+    if disturb:
+        disturb()
+    for back in range(c.pick([1, 3]), 12):
+        c.repeat([third, l], f, back)
+        if c.wait_risk(1 * ms):
+            break
+    c.sleep(15 * ms)
+    go_on_alone(c, [f, third])
+
+def under_load(c, f, rounds, disturb, restart):
+    """A bare majority works while its messages overtake each other. At the first risk, or at the end, it loses its leader."""
+    l = c.wait_leader(within = 20 * s)
+    behind = others(c, l, f)[:c.servers // 2]
+    hide(c, behind)
+    c.network(link(max = 10 * ms, dup = 0.2, late = 0.25, late_min = 20 * ms, late_max = 250 * ms))
+    for _ in range(rounds):
+        propose(c, c.leader(otherwise = l))
+        disturb()
+        risk = c.wait_risk(c.rand(1, 60) * ms)
+        if risk:
+            strike(c, risk, restart)
+            return
+    if restart:
+        c.crash(f)
+    go_on_alone(c, behind + [f])
+
+def out_of_turn(c, role, elections, snapshots):
+    """A server misses elections and commits. Then it gets some of the requests that it has missed, in any order."""
+    x, f, third = next_scene(c)
+    hide(c, x)
+    for _ in range(c.pick([0, 2, 5, 5])):
+        propose(c, x)
+    if role != "leader":
+        c.crash(x)
+    new = c.wait_leader(within = 20 * s)
+    if elections > 1:
+        wait_index(c, new, propose(c, new))
+        c.restart(new)
+        new = c.wait_leader(within = 20 * s)
+    c.network(lost, target = x)
+    for _ in range(2):
+        wait_index(c, new, propose(c, new))
+    if snapshots:
+        c.snapshot(new, back = c.rand(0, 1))
+    c.sleep(130 * ms)
+    if role != "leader":
+        c.restart(x)
+        c.sleep(15 * ms)
+    if role == "candidate":
+        wait_send(c, x, within = 2 * s)
+    c.network(reliable)
+    for back in c.pick([[0], [0], [0] + c.shuffle(range(5))]):
+        c.repeat(new, x, back)
+        c.sleep(6 * ms)
+    if c.chance(0.7):
+        c.restart(x)
+    if c.chance(0.5):
+        go_on_alone(c, [x, others(c, x, new)[0]])
+
+def in_each_role(c, snapshots):
+    for role, elections in [("leader", c.rand(1, 2)), ("follower", c.rand(1, 2)), ("candidate", 1), ("candidate", 2)]:
+        out_of_turn(c, role, elections, snapshots)
+    next_scene(c)
+
+def meet(c, x, snapshots):
+    """Calls of Start, waiting messages and the service all reach a server in one step, in any order."""
+    start = lambda: c.start(x, c.command(), wait = False)
+    deliver = lambda: c.deliver(others(c, x), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
+    events = c.rand(1, 3) * [start] + c.rand(2, 3) * [deliver]
+
+    # A service either reads applyCh or takes a snapshot.
+    snapshot = snapshots and c.chance(0.8)
+    if snapshot:
+        c.pause_apply(x)
+        events.append(lambda: c.snapshot(x))
+    c.gather(x)
+    for event in c.shuffle(events):
+        event()
+    if snapshot:
+        c.sleep(1 * ms)
+    c.resume_apply(x)
+    c.sleep(3 * ms)
+
+def meetings(c, rounds, snapshots):
+    """Calls meet in a leader, in a follower, and in a leader that is just being deposed."""
+    for _ in range(rounds):
+        l, f, third = next_scene(c)
+        if snapshots:
+            leave_behind(c, l, f)
+            c.snapshot(l)
+        c.block(l, f)
+        c.sleep(30 * ms) # until lost calls have failed
+        c.block([f, third], l)
+        for _ in range(2):
+            offer(c, l, third)
+        for x in [f, l, f]:
+            meet(c, x, snapshots)
+
+        c.calm()
+        wait_index(c, l, propose(c, l))
+        c.block([f, third], l)
+        offer(c, l, third)
+        hide(c, l)
+        new = c.wait_leader(among = [f, third], within = 20 * s)
+        wait_index(c, new, propose(c, new))
+        if c.chance(0.3):
+            c.deliver(l, new, newest = True) # so an answer tells of the new term, too
+            c.sleep(2 * ms)
+        meet(c, l, snapshots)
+    next_scene(c)
