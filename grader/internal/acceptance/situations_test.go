@@ -1,0 +1,70 @@
+package acceptance
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/sched"
+)
+
+// TestSituations compares the situations that a default grading reaches with testdata/situations.txt.
+func TestSituations(t *testing.T) {
+	if testing.Short() || !strings.HasPrefix(runtime.Version(), tableGo) {
+		t.Skip("it grades four servers, with the seeds of " + tableGo + "x")
+	}
+	t.Parallel()
+	styles := []source{design("plain"), folder("variants/beginner"), design("prevote"), folder("ruler/server")}
+	var counts []map[string]int
+	for _, files := range styles {
+		counts = append(counts, countSituations(t, setup{Dir: ".", Files: files(t)}.mustBuild(t)))
+	}
+	got := "# What a default grading reaches (x) in four servers: plain, beginner, prevote, ruler. Rewrite it with make golden.\n"
+	for _, s := range observer.Situations() {
+		for _, count := range counts {
+			got += []string{"- ", "x "}[min(1, count[s])]
+		}
+		got += fmt.Sprintln("", s)
+		t.Log(counts[0][s], counts[1][s], counts[2][s], counts[3][s], s)
+	}
+	const file = "testdata/situations.txt"
+	if *update {
+		if err := os.WriteFile(file, []byte(got), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(file)
+	if d := cmp.Diff(string(want), got); d != "" {
+		t.Errorf("%s (- recorded, + now): %v\n%s", file, err, d)
+	}
+}
+
+func countSituations(t *testing.T, p *grader.Program) map[string]int {
+	counts := map[string]int{}
+	for _, part := range p.Lab().Parts {
+		for _, x := range part.Tests {
+			for k := range uint64(x.Seeds) {
+				out, err := p.Run(t.Context(), grader.Run{Part: part.Name, Test: x.Name, Seed: *firstFlag + k})
+				if err != nil {
+					t.Fatal(err)
+				}
+				data, err := out.Trace.Encode()
+				if err != nil {
+					t.Fatal(err)
+				}
+				trace, err := sim.DecodeTrace(data)
+				if err != nil {
+					t.Fatal(err)
+				}
+				observer.CountSituations(trace, x.Config.Preempt == sched.Every, counts)
+			}
+		}
+	}
+	return counts
+}
