@@ -13,7 +13,7 @@ export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
 # These targets run students' code, and use a wazero that compiles it to faster machine code.
-FAST = build install release test-go test-go-all test-grader test-batch test-verdicts verdicts seeds power hunts mutants \
+FAST = build install release test-go test-go-all test-grader test-batch test-verdicts verdicts seeds power rates hunts mutants \
 	hostile golden soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
@@ -176,6 +176,10 @@ power: ## grade each planted bug anew, and check all explanations; takes FIRST, 
 	$(ACCEPTANCE) -v -run '^TestVerdicts$$' -search -bugs '$(or $(BUGS),$(ALL_BUGS))' -first $(FIRST) -share $(SHARE)
 ALL_BUGS = bugs,ruler/
 
+.PHONY: rates
+rates: ## how many of ten default gradings find each planted safety bug; takes FIRST, BUGS and SHARE
+	$(ACCEPTANCE) -v -run '^TestRates$$' -soak -bugs '$(BUGS)' -first $(FIRST) -share $(SHARE)
+
 .PHONY: hunts
 hunts: ## grade hunt finds planted bugs, and nothing in correct servers
 	$(ACCEPTANCE) -v -run '^TestHunt' -soak -scenarios 1000
@@ -236,7 +240,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 .PHONY: golden
 golden: ## rewrite the expected outputs in testdata
 	$(GO) test -timeout 0 ./raft ./grader/submission ./grader/report ./cmd/grade -update
-	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|Handouts)' -update
+	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|Handouts|Situations)' -update
 
 .PHONY: verdicts
 verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
@@ -21,6 +22,8 @@ type fixture struct {
 	onReference bool
 
 	bug *corpus.Bug // nil for a correct program
+	// labelled has the properties that the author of the bug expected it to break.
+	labelled []check.Property
 
 	// lacks has the parts whose code isn't written yet. The program passes all parts before the first one.
 	lacks []string
@@ -111,8 +114,7 @@ func correctPrograms(t *testing.T) []fixture {
 		list = append(list, fixture{name: "correct/raft-" + name, lab: "raft", files: folder("variants/" + name)})
 	}
 	for _, name := range namesIn(t, "designs") {
-		files := func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/"+name)) }
-		list = append(list, fixture{name: "designs/" + name, lab: "raft", files: files})
+		list = append(list, fixture{name: "designs/" + name, lab: "raft", files: design(name)})
 	}
 	return list
 }
@@ -139,7 +141,7 @@ func raftStages() (list []fixture) {
 		{"raft-beginner", folder("variants/beginner")},
 		{"raft-actor", folder("variants/actor")},
 		{"raft-2024", checkout("y2024")},
-		{"raft-thesis", func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/thesis")) }},
+		{"raft-thesis", design("thesis")},
 	} {
 		noSnapshots := style.files.stub(`Raft\) Snapshot`, "")
 		noDisk := noSnapshots.stub(`Raft\) (persist|save)`, "")
@@ -189,11 +191,20 @@ func serviceStages() []fixture {
 	}
 }
 
+// design returns a correct design. The one named plain is testdata/correct.
+func design(name string) source {
+	if name == "plain" {
+		return folder("correct")
+	}
+	return func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/"+name)) }
+}
+
 func plantedBugs(t *testing.T) (list []fixture) {
-	for _, set := range []struct {
+	type bugSet struct {
 		dir  string
 		base source
-	}{
+	}
+	sets := []bugSet{
 		{"bugs", folder("correct")},
 		{"bugs-beginner", folder("variants/beginner")},
 		{"ruler/a", folder("ruler/server")},
@@ -201,7 +212,11 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		{"bugs-kv", correctKV},
 		{"bugs-kvlock", correctLock},
 		{"bugs-shardkv", correctShards},
-	} {
+	}
+	for _, name := range namesIn(t, "bugs-in") {
+		sets = append(sets, bugSet{"bugs-in/" + name, design(name)})
+	}
+	for _, set := range sets {
 		for _, b := range bugsIn(t, set.dir) {
 			base := set.base
 			if b.Part == "recovery" || b.Part == "fencing" { // controllers can crash only since 2025
@@ -214,10 +229,11 @@ func plantedBugs(t *testing.T) (list []fixture) {
 				}
 				return files
 			}
+			labelled := b.Properties
 			if strings.HasPrefix(set.dir, "ruler/") { // these were labelled without knowing the tests
 				b.Part, b.Properties = "", nil
 			}
-			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b})
+			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, labelled: labelled})
 		}
 	}
 	for _, b := range courseBugs {

@@ -1,0 +1,91 @@
+package acceptance
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
+)
+
+// A planted safety bug must fail the default grading with minRate of firstSeeds first seeds.
+const minRate, firstSeeds = 9, 10
+
+// TestRates prints how often a default grading finds each planted safety bug, and which tests do.
+func TestRates(t *testing.T) {
+	soakOnly(t)
+	table := verdicts.Open(t, verdictsFile, false)
+	for _, f := range selected(t, safetyBugs(t, table), func(f fixture) string { return f.name }) {
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: f.files(t)}.mustBuild(t)
+			var tests []string
+			for _, part := range p.Lab().Parts {
+				for _, x := range part.Tests {
+					tests = append(tests, x.Names()[0])
+				}
+			}
+			// The order only saves time.
+			prefer := func(prefix string) {
+				other := func(name string) bool { return !strings.HasPrefix(name, prefix) }
+				first := slices.DeleteFunc(slices.Clone(tests), other)
+				tests = append(first, slices.DeleteFunc(tests, func(name string) bool { return !other(name) })...)
+			}
+			prefer(f.bug.Part + "/")
+			if part, test, _, ok := table.Row(strings.TrimSuffix(f.name, withPreVote)).Run(); ok {
+				prefer(part + "/" + test)
+			}
+
+			rate, finders := 0, map[string]int{}
+			for k := range uint64(firstSeeds) {
+				i := slices.IndexFunc(tests, func(name string) bool {
+					s := grader.Spec{Match: regexp.MustCompile("^" + name + "$"), Seed: *firstFlag + 100*k, FailFast: true}
+					r, err := grader.Grade(t.Context(), p, s, grader.Options{Workers: 1})
+					if err != nil {
+						t.Fatal(err)
+					}
+					return r.Status == grader.Failed
+				})
+				if i >= 0 {
+					rate++
+					finders[tests[i]]++
+					prefer(tests[i])
+				}
+			}
+			fmt.Printf("%2d of %d  %-55s %s\n", rate, firstSeeds, f.name, strings.TrimPrefix(fmt.Sprint(finders), "map"))
+			if rate < minRate {
+				fmt.Println("--- FAIL:", t.Name()) // make soak may stop before Go says so
+				t.Fail()
+			}
+		})
+	}
+}
+
+const withPreVote = "+prevote"
+
+// safetyBugs returns the Raft lab's planted bugs that can break a safety property, except for data races.
+// Those in the plain server are also planted in the one with PreVote, if their lines exist there.
+func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
+	unsafe := func(p check.Property) bool { return check.KindOf(p) == check.Safety }
+	preVote := design("prevote")(t)
+	for _, f := range plantedBugs(t) {
+		if f.lab != "raft" || !slices.ContainsFunc(f.labelled, unsafe) || strings.Contains(table.Row(f.name).Reason, "data race") {
+			continue
+		}
+		list = append(list, f)
+		if dir := path.Dir(f.name); dir != "bugs" && dir != "bugs-in/plain" {
+			continue
+		}
+		if files, err := f.bug.Apply(preVote); err == nil {
+			f.name, f.files = f.name+withPreVote, func(*testing.T) fs.FS { return files }
+			list = append(list, f)
+		}
+	}
+	return list
+}
