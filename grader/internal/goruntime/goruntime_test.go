@@ -55,7 +55,7 @@ func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 		})
 	}
 	private := regexp.MustCompile(`\bruntime\\*\.(\(|[a-z_])\w*|go:linkname \w+`)
-	used := map[string]bool{Malg: true, Sigpanic: true, GodebugDefault: true} // through their constants
+	used := map[string]bool{Malg: true, Sigpanic: true, Morestack: true, GodebugDefault: true} // through their constants
 	repository := os.DirFS("../../..")
 	err := fs.WalkDir(repository, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || name == "." {

@@ -76,7 +76,7 @@ func (m *module) rewriteCode(s section) ([]byte, error) {
 			break
 		}
 		i := m.imports + f
-		sc, err := scan(src, m.sigpanic)
+		sc, err := scan(src, m.unwinds)
 		if err != nil {
 			return nil, fmt.Errorf("function %d (%s): %w", i, m.names[i], err)
 		}
@@ -269,10 +269,10 @@ func (m *module) appendLengthCharge(b []byte) []byte {
 // scan finds the places to change in a function. It returns an error for instructions that Go
 // does not use.
 //
-// Go calls sigpanic if a pointer is nil. It never returns normally, but the code behind the call
+// The functions in unwinds never return normally, but the code behind each of their calls
 // checks that. As an unconditional jump, it tells the engine that such a call changes nothing for
 // the code that follows: memory and stack are where they were.
-func scan(f []byte, sigpanic int) (sites, error) {
+func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 	var s sites
 	var j jumps
 	r := reader{b: f}
@@ -291,7 +291,7 @@ func scan(f []byte, sigpanic int) (sites, error) {
 		switch {
 		case in.op == opCall || in.op == opCallInd:
 			s.calls = true
-		case in.op == opBrIf && j.recent[2].op == opCall && j.recent[2].arg == int64(sigpanic):
+		case in.op == opBrIf && unwinds[j.called()]:
 			at.op, at.label = opDrop, int(in.arg)
 			s.list = append(s.list, at)
 		case in.op == opLoop, in.op == opMemorySize, in.op == opMemoryGrow, in.op == opPrefix && in.arg >= opMemoryCopy:

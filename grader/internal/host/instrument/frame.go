@@ -254,7 +254,7 @@ func (f *frame) write(out, src []byte, begin, table int) []byte {
 		case i == begin+1:
 			out = f.appendBase(out, table)
 		case table > 0 && i == table:
-			out = appendJump(out, blocksOf(*in.table), 0)
+			out = appendJump(out, blocksOf(*in.table))
 		case e.drop || i+1 == table:
 		case e.arg != 0 && in.op == opI64Const:
 			out = appendS(append(out, in.op), in.arg+e.arg)
@@ -317,14 +317,23 @@ func blocksOf(table []uint64) []target {
 	return list
 }
 
-// appendJump appends a binary search for the number in local 0, and jumps to its target. depth
+// appendJump appends a jump to the target of the number in local 0. Most calls begin at the first one.
+func appendJump(b []byte, list []target) []byte {
+	if len(list) > 4 {
+		b = appendS(append(b, opLocalGet, 0, opI32Const), list[0].last)
+		b, list = appendU(append(b, opI32LeU, opBrIf), list[0].label), list[1:]
+	}
+	return appendSearch(b, list, 0)
+}
+
+// appendSearch appends a binary search for the number in local 0, and jumps to its target. depth
 // is the number of blocks around this code.
-func appendJump(b []byte, list []target, depth uint64) []byte {
+func appendSearch(b []byte, list []target, depth uint64) []byte {
 	for len(list) > 4 {
 		half := len(list) / 2
 		b = appendS(append(b, opBlock, blockEmpty, opLocalGet, 0, opI32Const), list[half-1].last)
 		b = append(b, opI32GtU, opBrIf, 0)
-		b = append(appendJump(b, list[:half], depth+1), opEnd)
+		b = append(appendSearch(b, list[:half], depth+1), opEnd)
 		list = list[half:]
 	}
 	for ; len(list) > 1; list = list[1:] {

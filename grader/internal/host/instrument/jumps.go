@@ -132,3 +132,14 @@ func (j *jumps) finish(list []site) {
 		}
 	}
 }
+
+// called returns the function whose result is on top of the stack, or -1. Go reads SP again after a call.
+func (j *jumps) called() int64 {
+	switch r := &j.recent; {
+	case r[2].op == opCall:
+		return r[2].arg
+	case r[0].op == opCall && r[1].op == opGlobalGet && r[2].op == opLocalSet:
+		return r[0].arg
+	}
+	return -1
+}

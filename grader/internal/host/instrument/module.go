@@ -68,6 +68,8 @@ type module struct {
 
 	// Function indexes, or -1 if a function is missing.
 	spin, exit, turn, osExit, runqget, malg, sigpanic int
+	// unwinds has the functions that Go calls for a nil pointer and for a full stack.
+	unwinds map[int64]bool
 }
 
 // Module returns an instrumented version of wasm whose memory is limited to maxPages of 64 KiB.
@@ -224,7 +226,11 @@ func (m *module) parseNames(r *reader) {
 
 // findHooks finds the functions that the inserted code uses.
 func (m *module) findHooks() error {
+	m.unwinds = make(map[int64]bool)
 	for i, name := range m.names {
+		if name == goruntime.Sigpanic || name == goruntime.Morestack || name == goruntime.Morestack+"_noctxt" {
+			m.unwinds[int64(i)] = true
+		}
 		var hook *int
 		switch {
 		case strings.HasSuffix(name, spinHook):
