@@ -4,16 +4,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/raftlab/raftlab/grader/internal/payload"
 )
 
 // Messages decodes the messages of a module. A nil *Messages decodes nothing: the reference Raft
 // uses another encoding.
-type Messages struct{ types *payload.Types }
+type Messages struct {
+	types    *payload.Types
+	outlines sync.Map // see outline
+}
 
 // NewMessages returns a decoder for the messages of a module with these types.
-func NewMessages(types *payload.Types) *Messages { return &Messages{types} }
+func NewMessages(types *payload.Types) *Messages { return &Messages{types: types} }
 
 // maxDetail limits the length of a message's fields in a report, in characters.
 const maxDetail = 64
@@ -66,7 +70,7 @@ func (m *Messages) number(e *event, name string) (n uint64, ok bool) {
 
 // field returns the text of a field, or "".
 func (m *Messages) field(e *event, name string) string {
-	if v := m.value(e); v != nil {
+	if v := m.outline(e); v != nil {
 		for _, f := range v.Fields {
 			if strings.EqualFold(f.Name, name) {
 				return f.Value.Text
@@ -78,7 +82,7 @@ func (m *Messages) field(e *event, name string) string {
 
 // count returns the number of elements of a field, or -1 if there is no such list.
 func (m *Messages) count(e *event, name string) int {
-	if v := m.value(e); v != nil {
+	if v := m.outline(e); v != nil {
 		for _, f := range v.Fields {
 			if strings.EqualFold(f.Name, name) && (f.Value.Kind == "slice" || f.Value.Omitted) {
 				return len(f.Value.Elems)

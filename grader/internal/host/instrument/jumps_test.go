@@ -149,7 +149,8 @@ func TestNilPointerLeavesFunction(t *testing.T) {
 	s := program.clone()
 	s.names = append(s.names, "main.nil")
 	s.bodies = append(s.bodies, []byte{
-		opBlock, blockEmpty, opI32Const, 0, opCall, 2, opBrIf, 0, opI32Const, 7, opReturn, opEnd, opI32Const, 1,
+		opBlock, blockEmpty, opI32Const, 0, opCall, 2, opGlobalGet, sp, opLocalSet, 0, opBrIf, 0,
+		opI32Const, 7, opReturn, opEnd, opI32Const, 1,
 	})
 	wasm, err := Module(s.build(), 16)
 	if err != nil {
