@@ -192,11 +192,11 @@ const maxShownTrace = 64 << 20
 func (c *cli) show(p *report.ReplayPage, html string) error {
 	file, err := html, error(nil)
 	if file == "" {
-		if file, err = viewFile(p); err != nil {
-			return errNoPage(err)
-		}
+		file, err = c.keepPage(p)
+	} else {
+		err = c.writePage(p, file)
 	}
-	if err := c.writePage(p, file); err != nil {
+	if err != nil {
 		return err
 	}
 	name, seed := strings.Trim(p.Test.Part+"/"+p.Test.Name, "/"), p.Run.Seed
@@ -226,18 +226,20 @@ func (c *cli) show(p *report.ReplayPage, html string) error {
 	return nil
 }
 
-// viewFile returns the file for a page without --html. It is in the cache, so that the
-// submission's folder stays unchanged.
-func viewFile(p *report.ReplayPage) (string, error) {
-	dir := cacheDir()
-	if dir == "" {
-		dir = os.TempDir()
+// keepPage writes a page without --html, and returns its file. It is in the cache, so that the
+// submission's folder stays unchanged, or else in a temporary folder.
+func (c *cli) keepPage(p *report.ReplayPage) (string, error) {
+	name := fmt.Sprintf("%s-%s-%d.html", fileName(p.Test.Part), fileName(p.Test.Name), p.Run.Seed)
+	file := filepath.Join(cacheDir(), "views", name)
+	if cacheDir() != "" && os.MkdirAll(filepath.Dir(file), 0o755) == nil && c.writePage(p, file) == nil {
+		return file, nil
 	}
-	dir = filepath.Join(dir, "views")
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
+	dir, err := os.MkdirTemp("", "raftlab-view-")
+	if err != nil {
+		return "", errNoPage(err)
 	}
-	return filepath.Join(dir, fmt.Sprintf("%s-%s-%d.html", fileName(p.Test.Part), fileName(p.Test.Name), p.Run.Seed)), nil
+	file = filepath.Join(dir, name)
+	return file, c.writePage(p, file)
 }
 
 // fileName makes an untrusted name safe for a file.

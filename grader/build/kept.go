@@ -3,12 +3,12 @@ package build
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/hex"
 	"fmt"
-	"os"
 	"path/filepath"
-	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/cache"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -20,30 +20,23 @@ func (tc *toolchain) moduleFile(dir string, t *submission.Tree) string {
 }
 
 // ReadKept reads what Keep wrote. It returns nil if the file is missing or damaged.
-func ReadKept(file string) []byte {
-	b, err := os.ReadFile(file)
-	if err != nil || len(b) < sha256.Size {
-		return nil
-	}
-	data, want := b[:len(b)-sha256.Size], b[len(b)-sha256.Size:]
-	if sum := sha256.Sum256(data); !bytes.Equal(sum[:], want) {
-		return nil
-	}
-	return data
-}
+func ReadKept(file string) []byte { return cache.Read(file) }
 
 // Keep writes data and its hash to a file. This only saves time later, so errors are ignored.
-func Keep(file string, data []byte) {
-	sum := sha256.Sum256(data)
-	if os.MkdirAll(filepath.Dir(file), 0o777) != nil {
-		return
+func Keep(file string, data []byte) { cache.Write(file, data) }
+
+// isWhole reports whether a module has all its sections. On a full disk, the linker cuts it off and
+// reports success. It writes the names of the functions last.
+func isWhole(wasm []byte) bool {
+	const header = 8
+	named := false
+	for rest := wasm[min(header, len(wasm)):]; len(rest) > 0; {
+		size, n := binary.Uvarint(rest[1:])
+		if n <= 0 || size > uint64(len(rest)-1-n) {
+			return false
+		}
+		named = named || rest[0] == 0 && bytes.HasPrefix(rest[1+n:], []byte("\x04name"))
+		rest = rest[1+n+int(size):]
 	}
-	f, err := os.CreateTemp(filepath.Dir(file), "new-")
-	if err != nil {
-		return
-	}
-	_, err = f.Write(append(slices.Clip(data), sum[:]...))
-	if f.Close() != nil || err != nil || os.Rename(f.Name(), file) != nil {
-		os.Remove(f.Name())
-	}
+	return named
 }

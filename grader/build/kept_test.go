@@ -33,7 +33,7 @@ func TestModulesAreKept(t *testing.T) {
 	if again := build(); again.Hash != first.Hash {
 		t.Errorf("the kept module has the hash %s, expected %s", again.Hash, first.Hash)
 	}
-	if after, err := os.Stat(files[0]); err != nil || !after.ModTime().Equal(before.ModTime()) {
+	if after, err := os.Stat(files[0]); err != nil || !os.SameFile(before, after) {
 		t.Error("unchanged code was compiled again")
 	}
 
@@ -47,5 +47,16 @@ func TestModulesAreKept(t *testing.T) {
 	}
 	if again := build(); !bytes.Equal(again.Wasm, first.Wasm) {
 		t.Error("a damaged module was used")
+	}
+
+	// Earlier releases kept what the linker left on a full disk.
+	Keep(files[0], first.Wasm[:len(first.Wasm)/2])
+	if again := build(); !bytes.Equal(again.Wasm, first.Wasm) {
+		t.Error("half a module was used")
+	}
+	for n := range first.Wasm {
+		if isWhole(first.Wasm[:n]) {
+			t.Fatalf("%d of %d bytes count as a whole module", n, len(first.Wasm))
+		}
 	}
 }

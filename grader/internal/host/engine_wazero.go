@@ -50,7 +50,17 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 	if err != nil {
 		return nil, err
 	}
-	return newWazero(ctx, wazero.NewRuntimeConfig(), wasm, opt)
+	var e engine
+	compile := func(cacheDir string) (err error) {
+		o := *opt
+		o.CacheDir = cacheDir
+		e, err = newWazero(ctx, wazero.NewRuntimeConfig(), wasm, &o)
+		return err
+	}
+	if opt.CacheDir == "" || withMachineCode(opt.CacheDir, wasm, compile) != nil {
+		err = compile("")
+	}
+	return e, err
 }
 
 func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *Options) (engine, error) {
@@ -67,9 +77,6 @@ func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *
 	if err := e.compile(experimental.WithCompilationWorkers(ctx, opt.Workers), wasm); err != nil {
 		e.close()
 		return nil, err
-	}
-	if opt.CacheDir != "" {
-		trimCache(opt.CacheDir, maxCache)
 	}
 	return e, nil
 }

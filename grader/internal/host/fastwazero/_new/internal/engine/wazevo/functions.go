@@ -42,8 +42,12 @@ type functionHeader struct {
 
 type functionsKey struct{}
 
-// functionsKept is the module ID that gives the file its name.
-var functionsKept = wasm.Module{ID: sha256.Sum256([]byte("functions"))}
+// functionsFile returns the name of the file. Package host recognizes it by its leading zeros.
+func functionsFile() [sha256.Size]byte {
+	key := fileCacheKey(&wasm.Module{})
+	clear(key[:8])
+	return key
+}
 
 // withFunctions reads the functions of the previous module. keep writes those of this one if many
 // are new.
@@ -53,14 +57,14 @@ func (e *engine) withFunctions(ctx context.Context, m *wasm.Module, listeners, e
 		return ctx, func() {}
 	}
 	f := &functions{env: environment(m), used: make(map[functionKey]*function)}
-	if r, ok, err := e.fileCache.Get(fileCacheKey(&functionsKept)); ok && err == nil {
+	if r, ok, err := e.fileCache.Get(functionsFile()); ok && err == nil {
 		b, _ := io.ReadAll(r)
 		r.Close()
 		f.known = parseFunctions(b)
 	}
 	return context.WithValue(ctx, functionsKey{}, f), func() {
 		if f.compiled > f.size/16 {
-			e.fileCache.Add(fileCacheKey(&functionsKept), bytes.NewReader(f.marshal())) // only saves time
+			e.fileCache.Add(functionsFile(), bytes.NewReader(f.marshal())) // only saves time
 		}
 	}
 }

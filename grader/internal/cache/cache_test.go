@@ -1,6 +1,7 @@
-package host
+package cache
 
 import (
+	"crypto/sha256"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,16 +9,14 @@ import (
 	"time"
 )
 
-func TestTrimCacheRemovesOldestFiles(t *testing.T) {
+func TestTrimRemovesLeastRecentlyUsed(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "wazero"), 0o777); err != nil {
 		t.Fatal(err)
 	}
 	for i, name := range []string{"b", "a", "d", "c"} { // from the oldest to the newest
 		path := filepath.Join(dir, "wazero", name)
-		if err := os.WriteFile(path, make([]byte, 100), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		Write(path, make([]byte, 100-sha256.Size))
 		when := time.Unix(int64(1000+i), 0)
 		if err := os.Chtimes(path, when, when); err != nil {
 			t.Fatal(err)
@@ -34,12 +33,13 @@ func TestTrimCacheRemovesOldestFiles(t *testing.T) {
 		return names
 	}
 
-	trimCache(dir, 400)
+	Trim(dir, 400)
 	if got := left(); len(got) != 4 {
 		t.Errorf("below the limit only %q are left", got)
 	}
-	trimCache(dir, 250)
-	if got := left(); !slices.Equal(got, []string{"c", "d"}) {
-		t.Errorf("%q are left, expected c and d", got)
+	Read(filepath.Join(dir, "wazero", "b"))
+	Trim(dir, 250)
+	if got := left(); !slices.Equal(got, []string{"b", "c"}) {
+		t.Errorf("%q are left, expected b and c", got)
 	}
 }

@@ -1,0 +1,108 @@
+package acceptance
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// hashWithCaches grades one run of the correct server, and returns the hashes of the module and the result.
+func hashWithCaches(t *testing.T, o build.Options) string {
+	t.Helper()
+	p, err := grader.Build(t.Context(), labNamed(t, ""), submission.Source{Dir: "testdata/correct"}, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	spec := grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 1}
+	r, err := grader.Grade(t.Context(), p, spec, grader.Options{PassedDir: o.ModuleDir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	allPass(t, r)
+	return r.Module + r.Hash
+}
+
+// zeroBlock zeroes the second block of a file, or the second half of a small one.
+func zeroBlock(file string) error {
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	clear(b[min(4096, len(b)/2):min(8192, len(b))])
+	return os.WriteFile(file, b, 0o666)
+}
+
+// underFile returns a folder that nobody can create, not even root.
+func underFile(t *testing.T) string {
+	file := filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(file, nil, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return filepath.Join(file, "cache")
+}
+
+// All kinds of files are damaged at once, because a whole one would keep the next kind from being read.
+func TestCacheNeverChangesResult(t *testing.T) {
+	t.Parallel()
+	o := build.Options{ModuleDir: t.TempDir()}
+	want := hashWithCaches(t, o)
+	files, _ := filepath.Glob(filepath.Join(o.ModuleDir, "*"))
+	if len(files) < 3 {
+		t.Fatalf("expected a module, machine code and passed runs, found %q", files)
+	}
+	damages := []func(string) error{zeroBlock, func(file string) error { return os.Truncate(file, 0) }, os.Remove}
+	if testing.Short() {
+		damages = damages[:1]
+	} else if hashWithCaches(t, build.Options{ModuleDir: underFile(t)}) != want {
+		t.Error("a cache that can't be written changed the result")
+	}
+	for i, damage := range damages {
+		for _, file := range files {
+			if err := damage(file); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if hashWithCaches(t, o) != want {
+			t.Errorf("damage %d changed the result", i)
+		}
+		for _, file := range files {
+			if build.ReadKept(file) == nil {
+				t.Errorf("damage %d: %s was not rebuilt", i, file)
+			}
+		}
+	}
+}
+
+// A changed string in a cached package would still link.
+func TestGoCacheNeverChangesModule(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles the standard library twice")
+	}
+	t.Parallel()
+	o := build.Options{CacheDir: t.TempDir()}
+	module := func() string {
+		m, err := build.Build(t.Context(), submission.Source{Dir: "testdata/correct", Lab: labNamed(t, "").Submission()}, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m.Hash
+	}
+	want, changed := module(), 0
+	files, _ := filepath.Glob(filepath.Join(o.CacheDir, "go-build", "*", "*-d"))
+	for _, file := range files {
+		b, _ := os.ReadFile(file)
+		if c := bytes.ReplaceAll(b, []byte("are asleep"), []byte("are awake!")); !bytes.Equal(b, c) && os.WriteFile(file, c, 0o666) == nil {
+			changed++
+		}
+	}
+	if got := module(); got != want || changed == 0 {
+		t.Errorf("after damage to %d packages, the module is %s, expected %s", changed, got, want)
+	}
+}

@@ -1,0 +1,76 @@
+// Package cache keeps files that only save time. A file that is damaged counts as missing, and a
+// folder that is full or read-only keeps nothing, so no function returns an error.
+//
+// It must not know what the files contain.
+package cache
+
+import (
+	"crypto/sha256"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+// MaxSize is the limit for the folder of compiled modules, in bytes. It holds about 30 versions of a server.
+const MaxSize = 300e6
+
+// Read returns what Write wrote, and marks the file as used. It returns nil if the file is missing or damaged.
+func Read(file string) []byte {
+	b, err := os.ReadFile(file)
+	end := len(b) - sha256.Size
+	if err != nil || end < 0 || sha256.Sum256(b[:end]) != [sha256.Size]byte(b[end:]) {
+		return nil
+	}
+	os.Chtimes(file, time.Time{}, time.Now())
+	return b[:end]
+}
+
+// Write replaces a file atomically with data and its hash.
+func Write(file string, data []byte) {
+	if os.MkdirAll(filepath.Dir(file), 0o777) != nil {
+		return
+	}
+	f, err := os.CreateTemp(filepath.Dir(file), "new-")
+	if err != nil {
+		return
+	}
+	sum := sha256.Sum256(data)
+	if _, err = f.Write(data); err == nil {
+		_, err = f.Write(sum[:])
+	}
+	if f.Close() != nil || err != nil || os.Rename(f.Name(), file) != nil {
+		os.Remove(f.Name())
+	}
+}
+
+// Trim deletes the least recently used files below dir until the rest takes at most max bytes.
+func Trim(dir string, max int64) {
+	type file struct {
+		path string
+		info fs.FileInfo
+	}
+	var files []file
+	size := int64(0)
+	filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return nil
+		}
+		if info, err := e.Info(); err == nil {
+			files = append(files, file{path, info})
+			size += info.Size()
+		}
+		return nil
+	})
+
+	slices.SortFunc(files, func(a, b file) int { return a.info.ModTime().Compare(b.info.ModTime()) })
+	for _, f := range files {
+		if size <= max {
+			break
+		}
+		if os.Remove(f.path) == nil {
+			size -= f.info.Size()
+		}
+	}
+}
