@@ -95,7 +95,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sc, err := scan(append([]byte{0}, append(s.bodies[len(s.bodies)-1], opEnd)...), -1)
+		sc, err := scan(append([]byte{0}, append(s.bodies[len(s.bodies)-1], opEnd)...), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
