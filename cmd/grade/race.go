@@ -32,14 +32,14 @@ without synchronization. grade itself cannot see data races, because it runs one
 goroutine at a time.
 
 The code runs with all your permissions, so use race only for code you trust. In CI, race
-does not run unless you pass --trust-native. It needs Go 1.25 or newer and a C compiler.
+does not run unless you pass --trust-native. It needs Go 1.26 or newer and a C compiler.
 The exit code is 1 if there is a data race, whether or not the tests pass.`,
 			`用 Go 的竞争检测器编译 DIR 中的代码，并在本机上以虚拟时间把每项测试运行一次。对于每个数据
 竞争，race 会指出哪两处代码没有同步就使用了同一块内存。grade 本身看不到数据竞争，因为它一次只
 运行一个 goroutine。
 
 代码以你的全部权限运行，所以只应该用于你信任的代码。在 CI 中，必须给出 --trust-native 才会
-运行。它需要 Go 1.25 或更新版本，以及 C 编译器。只要有数据竞争，退出码就是 1，与测试是否通过
+运行。它需要 Go 1.26 或更新版本，以及 C 编译器。只要有数据竞争，退出码就是 1，与测试是否通过
 无关。`),
 		Example: c.tr(`  grade race                                   run the whole lab
   grade race election                          run one part

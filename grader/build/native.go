@@ -69,6 +69,8 @@ func (tc *toolchain) nativeBuild(ctx context.Context, t *submission.Tree, n *Nat
 	c.Dir = src
 	c.Env = append(os.Environ(), tc.settings()...)
 	c.Env = append(c.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH, "CGO_ENABLED="+cgo, "PWD="+src)
+	// Go refuses an overlay for files in the module cache, where a downloaded release is.
+	c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(n.dir, "modules"))
 	out := &clipped{max: 1 << 20}
 	c.Stdout, c.Stderr = out, out
 	if err = c.Run(); ctx.Err() != nil {
@@ -121,14 +123,14 @@ func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 	return list, nil
 }
 
-// patched reports StageLibrary if this kind of build first has to compile a patched standard library. Call
+// patched reports StageDebugLibrary if this kind of build first has to compile a patched standard library. Call
 // the result after the build.
 func (tc *toolchain) patched(kind string, o *Options) (done func()) {
 	mark := filepath.Join(tc.marks, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
 	if tc.marked(mark) {
 		o.progress(StageBuild)
 	} else {
-		o.progress(StageLibrary)
+		o.progress(StageDebugLibrary)
 	}
 	return func() { tc.mark(mark) }
 }

@@ -36,8 +36,8 @@ func TestPatchesFitTheRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	old := &toolchain{version: "go1.24.13"}
-	if err := old.canDebug(); err == nil || !strings.Contains(err.Error(), "needs Go 1.25 or newer, but found go1.24.13") {
-		t.Errorf("want the oldest release in the message, got %v", err)
+	if err := old.canDebug(); err == nil || !strings.Contains(err.Error(), "go1.24.13 is too old") {
+		t.Errorf("want the release in the message, got %v", err)
 	}
 	tc := &toolchain{cmd: filepath.Join(unknown, "bin", "go"), version: "go1.99"}
 	_, err = tc.overlay(t.TempDir(), all)

@@ -20,9 +20,9 @@ var raceMemory = i18n.New(
 	"它需要固定地址的内存。在容器之外，请试试：setarch -R grade race")
 
 var raceNeeds = i18n.New(
-	"grade race needs Go 1.25 or newer, and a C compiler for cgo: on Debian and Ubuntu apt install gcc, "+
+	"grade race needs a C compiler for cgo: on Debian and Ubuntu apt install gcc, "+
 		"on Fedora dnf install gcc, on macOS xcode-select --install.",
-	"grade race 需要 Go 1.25 或更新版本，以及供 cgo 使用的 C 编译器：Debian 和 Ubuntu 用 apt install gcc，"+
+	"grade race 需要供 cgo 使用的 C 编译器：Debian 和 Ubuntu 用 apt install gcc，"+
 		"Fedora 用 dnf install gcc，macOS 用 xcode-select --install。")
 
 // Race compiles a student's folder to a Native. That runs with all rights of the user,
@@ -44,8 +44,8 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 	}
 	if submission.GoMinor(tc.version) < 25 {
 		return nil, fail(submission.Detector, nil, i18n.Sprintf(
-			"grade race needs Go 1.25 or newer, but found %s",
-			"grade race 需要 Go 1.25 或更新版本，但找到的是 %s", tc.version), raceNeeds)
+			"%s is too old for grade race",
+			"%s 版本过旧，无法运行 grade race", tc.version), install)
 	}
 	cc := strings.Fields(os.Getenv("CC"))
 	if len(cc) == 0 {

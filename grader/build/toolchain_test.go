@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -172,15 +171,36 @@ func TestNoGo(t *testing.T) {
 	}
 }
 
-func TestGoOutsideOfPath(t *testing.T) {
-	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		t.Fatal(err)
+func TestWhichGoIsUsed(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the stand-in for go is a shell script")
 	}
-	t.Setenv("PATH", t.TempDir())
-	t.Setenv("GOROOT", strings.TrimSpace(string(root)))
-	if cmd, tried := lookGo(""); !strings.HasPrefix(cmd, strings.TrimSpace(string(root))) {
-		t.Errorf("found %q, tried %v", cmd, tried)
+	modules := t.TempDir()
+	t.Setenv("GOMODCACHE", modules)
+	root := func(release string) string {
+		dir := filepath.Join(modules, "golang.org", "toolchain@v0.0.1-"+release+"."+runtime.GOOS+"-"+runtime.GOARCH)
+		write(t, dir+"/bin/go", fmt.Appendf(nil, "#!/bin/sh\necho '{\"GOVERSION\":%q}'\n", release))
+		if err := os.Chmod(dir+"/bin/go", 0o777); err != nil {
+			t.Fatal(err)
+		}
+		return dir
+	}
+	old, usable := root("go1.22.1")+"/bin", root("go1.30.1")+"/bin"
+	t.Setenv("GOROOT", root("go1.31.1"))
+	root("go1.32.1")
+	for _, c := range []struct{ path, toolchain, want string }{
+		{usable, "auto", "go1.30.1"},
+		{old + ":" + usable, "", "go1.30.1"},
+		{old, "local", "go1.31.1"},
+		{"", "", "go1.31.1"},
+		{usable, "go1.32.1+auto", "go1.32.1"},
+		{usable, "go1.22.1", "go1.30.1"},
+	} {
+		t.Setenv("PATH", c.path)
+		t.Setenv("GOTOOLCHAIN", c.toolchain)
+		if got, err := Release(t.Context(), Options{}); got != c.want {
+			t.Errorf("%+v: found %q, %v", c, got, err)
+		}
 	}
 }
 
@@ -189,8 +209,8 @@ func TestOldOrBrokenGo(t *testing.T) {
 		t.Skip("the stand-in for go is a shell script")
 	}
 	for _, test := range []struct{ script, text string }{
-		{`echo '{"GOVERSION":"go1.23.4","GOROOT":"/nowhere"}'`, "needs Go 1.24 or newer, but found go1.23.4"},
-		{`echo '{"GOVERSION":"","GOROOT":""}'`, "needs Go 1.24 or newer"},
+		{`echo '{"GOVERSION":"go1.23.4","GOROOT":"/nowhere"}'`, "go1.23.4 at "},
+		{`echo '{"GOVERSION":"","GOROOT":""}'`, "is too old"},
 		{`echo no toolchain >&2; exit 2`, "no toolchain"},
 		{`echo this is not JSON`, "does not work"},
 	} {

@@ -100,7 +100,11 @@ func (p *process) close() {
 }
 
 // interrupt ends the process, even if it stands at a breakpoint. Delve then ends the program, too.
-func (p *process) interrupt() { p.cmd.Process.Signal(os.Interrupt) }
+func (p *process) interrupt() {
+	if p.cmd.Process.Signal(os.Interrupt) != nil { // Windows has no such signal
+		p.cmd.Process.Kill()
+	}
+}
 
 // output passes on what the program and Delve write, and keeps its end.
 type output struct {

@@ -120,7 +120,7 @@ func (r *Report) stage(p grader.Progress) string {
 	switch p.Stage {
 	case string(build.StageCheck):
 		return r.m.stageCheck
-	case string(build.StageLibrary):
+	case string(build.StageLibrary), string(build.StageDebugLibrary):
 		return r.m.stageLibrary
 	case string(build.StageSelfTest):
 		return r.m.stageSelfTest
