@@ -29,7 +29,7 @@ func TestReleaseFits(t *testing.T) {
 	}
 	std := os.DirFS(strings.TrimSpace(string(root)) + "/src")
 	source := ""
-	for _, file := range []string{"os_wasm.go", "proc.go", "runtime.go", "stack.go"} {
+	for _, file := range []string{"os_wasm.go", "proc.go", "runtime.go", "stack.go", "stubs.go"} {
 		source += read(t, std, "runtime/"+file)
 	}
 	for name, declaration := range Symbols {
