@@ -69,6 +69,9 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 			return nil, fmt.Errorf("%w: a hunt has one group of servers, and the lab %s needs several", ErrNoTests, p.lab.Name)
 		}
 	}
+	if p.hasNoDisk() {
+		return nil, fmt.Errorf("%w: a hunt crashes servers, but those of this lab have no disk. Use grade soak", ErrNoTests)
+	}
 	begin := time.Now()
 	h.Seed = cmp.Or(h.Seed, 1)
 	head := p.head()

@@ -1,6 +1,7 @@
 package grader
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -42,6 +43,12 @@ func ReadLab(files fs.FS) (*Lab, error) {
 		files = layers{files, ours}
 		lab.Adapters = layers{lab.Adapters, ours}
 	}
+	if exists(files, mainAdapter) {
+		lab.Adapters = files
+	}
+	if lab.Hash, err = hashWithGiven(lab.Hash, files); err != nil {
+		return nil, &script.Error{Pos: givenDir, Msg: err.Error()}
+	}
 	hints, err := readHints(files, lab.Extends, named)
 	if err != nil {
 		return nil, err
@@ -65,7 +72,38 @@ func (l *Lab) Starter() fs.FS {
 
 // Submission returns what the lab asks of a submission.
 func (l *Lab) Submission() submission.Lab {
-	return submission.Lab{Packages: l.Packages, Files: l.Adapters}
+	s := submission.Lab{Packages: l.Packages, Files: l.Adapters}
+	if exists(l.files, givenDir) {
+		s.Given, _ = fs.Sub(l.files, givenDir) // the name is valid
+	}
+	return s
+}
+
+// The files that fit a lab to another course.
+const (
+	mainAdapter = "adapter/main.go.txt"
+	givenDir    = "given"
+)
+
+// hashWithGiven adds these files to a lab's hash, because results depend on them.
+func hashWithGiven(hash string, files fs.FS) (string, error) {
+	for _, root := range []string{mainAdapter, givenDir} {
+		if !exists(files, root) {
+			continue
+		}
+		err := fs.WalkDir(files, root, func(name string, e fs.DirEntry, err error) error {
+			if err != nil || !e.Type().IsRegular() || e.Name()[0] == '.' {
+				return err
+			}
+			data, err := fs.ReadFile(files, name)
+			hash = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%s %q %s", hash, name, data)))
+			return err
+		})
+		if err != nil {
+			return "", err
+		}
+	}
+	return hash, nil
 }
 
 // GradingFiles returns the files that grading needs: all but the handout and the skeleton.

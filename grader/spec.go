@@ -137,7 +137,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 			continue
 		}
 		res := PartResult{Name: part.Name, Also: part.Aliases, Title: part.Title, Status: Skipped, Tests: []TestResult{}}
-		if slices.ContainsFunc(part.Requires, func(method string) bool { return slices.Contains(p.edition.Lacks, method) }) {
+		if p.isAbsent(part) {
 			absent = append(absent, part.Name)
 			res.Status = Absent
 			pl.parts = append(pl.parts, res)

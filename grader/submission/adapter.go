@@ -23,8 +23,12 @@ type Lab struct {
 	// looks for a Raft.
 	Packages []string
 	// Files is the lab's folder. Its files adapter/YEAR.go.txt are package main of the
-	// module to compile. Each is for the course's lab from that year on.
+	// module to compile. Each is for the course's lab from that year on. adapter/main.go.txt
+	// is for all years.
 	Files fs.FS
+	// Given, if not nil, has a folder for each package with files that replace or join the student's.
+	// Its go.mod is for submissions without one. Names may have the additional suffix .txt.
+	Given fs.FS
 }
 
 // raftPackage is the only package whose API is known here, because it differs between
@@ -69,8 +73,10 @@ func (l Lab) adapters() (map[int]*adapter, error) {
 	}
 	for _, name := range names {
 		year, err := strconv.Atoi(strings.TrimSuffix(path.Base(name), ".go.txt"))
-		if err != nil {
-			return nil, fmt.Errorf("%s: the name must be a year, such as 2025.go.txt", name)
+		if name == "adapter/main.go.txt" {
+			year = 1
+		} else if err != nil {
+			return nil, fmt.Errorf("%s: the name must be main.go.txt or a year, such as 2025.go.txt", name)
 		}
 		src, err := fs.ReadFile(l.Files, name)
 		if err != nil {
@@ -166,7 +172,7 @@ func (l *layout) findAdapter() error {
 		}
 	}
 	if l.adapter = all[from]; l.adapter == nil {
-		return fail(Usage, nil, i18n.Sprintf(
+		return unrecognized(i18n.Sprintf(
 			"this lab can't grade a checkout of %s",
 			"这个实验无法评 %s 的代码", l.year.name), i18n.Sprintf(
 			"It grades checkouts since %d. Choose another lab with --lab. Recognized: %v",
@@ -213,7 +219,7 @@ func (l *layout) findPackages(f *folder) error {
 			continue
 		}
 		if p.dir = l.findPackage(f, p.name); p.dir == "" {
-			return fail(Usage, nil, i18n.Sprintf(
+			return unrecognized(i18n.Sprintf(
 				"there is no package %s next to package %s",
 				"package %[2]s 旁边没有 package %[1]s", p.name, l.main.name), i18n.Sprintf(
 				"Run grade in the folder that contains both, or choose another lab with --lab. Recognized: %v",

@@ -1,6 +1,7 @@
 package submission
 
 import (
+	"cmp"
 	"go/ast"
 	"go/scanner"
 	"go/token"
@@ -156,7 +157,7 @@ func (c *checker) load(p *pkg) bool {
 	c.skipped = append(c.skipped, d.skipped...)
 	lower := make(map[string]string)
 	for _, s := range d.sources {
-		shown := c.f.shown(path.Join(p.dir, s.name))
+		shown := cmp.Or(s.given, c.f.shown(path.Join(p.dir, s.name)))
 		if other := lower[strings.ToLower(s.name)]; other != "" {
 			c.broken.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"differs from %s only in case",
@@ -203,7 +204,7 @@ func (c *checker) load(p *pkg) bool {
 				"请去掉生成的数据。")})
 			return false
 		}
-		file := &file{shown: shown, src: s.src, fset: token.NewFileSet()}
+		file := &file{shown: shown, src: s.src, given: s.given != "", fset: token.NewFileSet()}
 		file.path = path.Join(strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.l.edition.Module), "/"), s.name)
 		if file.ast = parse(file.fset, shown, s.src, &c.broken); file.ast == nil {
 			c.directives(file) // report them even if the file has syntax errors

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	gotypes "go/types"
 	"math"
 	"path"
 	"regexp"
@@ -25,6 +26,8 @@ type edition struct {
 	// redelivers: commands in a snapshot may be applied again.
 	redelivers bool
 	noKill     bool // servers are processes, so nobody calls Kill
+	noDisk     bool // Make takes no Persister
+	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
 }
 
 // editions are the known labs, the newest first.
@@ -37,6 +40,8 @@ var editions = []edition{
 	{name: "6.824-2022", number: "2", classic: true},
 	{name: "6.824-2021", number: "2", classic: true, redelivers: true},
 	{name: "6.824-2020", number: "2", classic: true, noSnapshots: true},
+	{name: "6.824-2016", number: "2", classic: true, noSnapshots: true, plainGob: true},
+	{name: "no-disk", number: "2", classic: true, noSnapshots: true, noDisk: true},
 }
 
 // Editions returns the names that Source.Edition accepts.
@@ -48,8 +53,11 @@ func Editions() []string {
 	return names
 }
 
-// year returns the year of the course. Our own lab is newer than all of them.
+// year returns the year whose adapters fit. Our own lab is newer than all of them.
 func (e edition) year() int {
+	if e.noSnapshots {
+		return 2020
+	}
 	if year, err := strconv.Atoi(e.name[len(e.name)-4:]); err == nil {
 		return year
 	}
@@ -70,6 +78,8 @@ type evidence struct {
 	imports   []string
 	persister bool     // it declares type Persister
 	makeTakes bool     // Make takes a *Persister without a package
+	noDisk    bool     // Make takes three parameters, and the last is a chan ApplyMsg
+	indexOnly bool     // ApplyMsg has the field Index, and no CommandValid
 	save      bool     // Persister has a method Save
 	methods   []string // of Raft
 	process   bool     // servers get a *tester.TesterClnt, as since 2026
@@ -95,6 +105,7 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 		if file == nil {
 			continue
 		}
+		e.indexOnly = e.indexOnly || isIndexOnly(declared[*ast.StructType](file, "ApplyMsg"))
 		for _, decl := range file.Decls {
 			switch decl := decl.(type) {
 			case *ast.FuncDecl:
@@ -107,6 +118,8 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 				case decl.Recv != nil && receiver(decl) == "Persister":
 					e.save = e.save || decl.Name.Name == "Save"
 				case decl.Recv == nil && decl.Name.Name == "Make":
+					params := decl.Type.Params
+					e.noDisk = params.NumFields() == 3 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
 					for _, p := range decl.Type.Params.List {
 						if star, ok := p.Type.(*ast.StarExpr); ok {
 							id, ok := star.X.(*ast.Ident)
@@ -136,6 +149,16 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 		}
 	}
 	return e
+}
+
+// isIndexOnly reports whether an ApplyMsg, which may be nil, has the form of 2016.
+func isIndexOnly(msg *ast.StructType) bool {
+	has := func(name string) bool {
+		return slices.ContainsFunc(msg.Fields.List, func(f *ast.Field) bool {
+			return slices.ContainsFunc(f.Names, func(id *ast.Ident) bool { return id.Name == name })
+		})
+	}
+	return msg != nil && has("Index") && !has("CommandValid")
 }
 
 func (e *evidence) uses(name string) string {
@@ -170,8 +193,10 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
 	}
 	name, why := editions[0].name, i18n.Text{}
+	e := &evidence{}
 	if !l.anyYear {
-		name, why = l.recogniseYear(f, l.evidence(f, imports))
+		e = l.evidence(f, imports)
+		name, why = l.recogniseYear(f, e)
 	}
 	if l.onReference {
 		where = i18n.New("the grader's own Raft", "评分器自己的 Raft")
@@ -195,6 +220,12 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 	p.Name, p.Number = name, l.year.number
 	if l.year.noSnapshots {
 		p.Lacks = []string{"Snapshot"}
+		if e.test("Test", "3") != "" { // other courses have their own numbers
+			p.Number = "3"
+		}
+	}
+	if l.year.noDisk {
+		p.Lacks = append(p.Lacks, diskType)
 	}
 	p.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
 	if l.year.classic && p.GoMod == "" {
@@ -207,6 +238,9 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 
 // recogniseYear returns the edition that the evidence points to, and the reason.
 func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Text) {
+	if e.noDisk {
+		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
+	}
 	if !e.makeTakes && (!e.persister || e.uses("raftapi") != "") {
 		tester, api := e.uses("tester1"), e.uses("raftapi")
 		switch {
@@ -223,7 +257,11 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 		return "raftlab", i18n.Text{}
 	}
 	says := func(name string) i18n.Text { return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.testFile, name) }
-	if t := e.test("Test", "3"); t != "" {
+	has := func(m string) bool { return slices.Contains(e.methods, m) }
+	if e.indexOnly {
+		return "6.824-2016", i18n.New("; ApplyMsg has the field Index", "；ApplyMsg 有字段 Index")
+	}
+	if t := e.test("Test", "3"); t != "" && (has("Snapshot") || e.test("TestSnapshot", "3") != "") {
 		return "6.5840-2024", says(t)
 	}
 	if e.test("Test", "2") != "" {
@@ -236,7 +274,6 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 		}
 		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.testFile)
 	}
-	has := func(m string) bool { return slices.Contains(e.methods, m) }
 	switch {
 	case !has("Snapshot"):
 		return "6.824-2020", i18n.New(

@@ -74,6 +74,9 @@ type Error struct {
 	Problems []Problem `json:"problems"`
 	// More counts problems that are not listed.
 	More int `json:"more,omitempty"`
+	// Unrecognized says that there is Go code, but the grader can't tell where the lab's is. The work
+	// may be correct, so it is not graded, instead of getting 0 points.
+	Unrecognized bool `json:"unrecognized,omitempty"`
 	// Edition is what the folder was recognized as, or nil.
 	Edition *Edition `json:"edition,omitempty"`
 
@@ -102,6 +105,13 @@ func (e *Error) Unwrap() error { return e.Cause }
 // fail returns an Error with one problem that belongs to no file.
 func fail(k Kind, cause error, reason, advice i18n.Text) *Error {
 	return &Error{Kind: k, Problems: []Problem{{Reason: reason, Advice: advice}}, Cause: cause}
+}
+
+// unrecognized returns the Error for a layout that the grader doesn't know.
+func unrecognized(reason, advice i18n.Text) *Error {
+	e := fail(Usage, nil, reason, advice)
+	e.Unrecognized = true
+	return e
 }
 
 // problems collects problems. Beyond max, it only counts them.

@@ -132,6 +132,7 @@ func (t *Tree) restoreNames(msg string) string {
 		}
 	}
 	msg = strings.ReplaceAll(t.plainNames(msg), t.code.kitPath("rand"), "math/rand")
+	msg = strings.ReplaceAll(msg, t.code.kitPath("gob"), "encoding/gob")
 	return strings.TrimSuffix(strings.ReplaceAll(msg, "; check go.mod)", ")"), " ")
 }
 

@@ -47,9 +47,10 @@ type dir struct {
 
 // source is an unparsed .go file.
 type source struct {
-	name string
-	src  []byte // the part that could be read
-	bad  string // why it can't be compiled, such as its size; or ""
+	name  string
+	src   []byte // the part that could be read
+	bad   string // why it can't be compiled, such as its size; or ""
+	given string // its path in the lab, or "" if it is the student's
 }
 
 func openFolder(src *Source) (*folder, error) {

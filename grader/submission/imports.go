@@ -66,6 +66,8 @@ func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
 		replace(c.kitPath("sync"))
 	case imp == "math/rand" && f.mentions(spec, "rand", "Seed"):
 		replace(c.kitPath("rand"))
+	case imp == "encoding/gob" && c.l.year.plainGob && p.module == nil:
+		replace(c.kitPath("gob"))
 	case std:
 	case own:
 		c.ownImport(p, f, spec, imp)
@@ -98,7 +100,7 @@ func (c *checker) gopath(p *pkg, imp string, std bool) string {
 	case strings.HasPrefix(dir, ".."):
 		return ""
 	}
-	if ok, _ := c.f.isDir(dir); !ok || !validImport(within(c.l.root, dir)) {
+	if c.f.list(dir) == nil || !validImport(within(c.l.root, dir)) {
 		return ""
 	}
 	return c.l.edition.Module + "/" + within(c.l.root, dir)
@@ -120,7 +122,7 @@ func (c *checker) ownImport(p *pkg, f *file, spec *ast.ImportSpec, imp string) {
 		return // the folder need not exist
 	}
 	dir := c.ownDir(imp)
-	if ok, link := c.f.isDir(dir); !ok {
+	if ok, link := c.f.isDir(dir); !ok && c.f.list(dir) == nil { // the lab may give the package
 		reason := i18n.Sprintf("package %s not found: there is no folder %s", "找不到包 %s：没有文件夹 %s", imp, c.f.shown(dir))
 		advice := i18n.Sprintf("Check the import path. The module is %s.", "请检查导入路径。模块是 %s。", c.l.edition.Module)
 		if link != "" {

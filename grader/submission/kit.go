@@ -1,6 +1,7 @@
 package submission
 
 import (
+	_ "embed" // for the generated file
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -12,6 +13,9 @@ import (
 
 	"github.com/raftlab/raftlab/labs/kit"
 )
+
+//go:embed glue/gob.txt
+var gobText string
 
 // addKit copies the kit's packages to the paths that the student's code imports, and
 // generates package main.
@@ -62,6 +66,9 @@ func (t *Tree) addKit() error {
 		return err
 	}
 	t.addKVTest()
+	if t.code.l.year.plainGob {
+		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
+	}
 	switch l := t.code.l; {
 	case l.onReference:
 		return t.addCore()

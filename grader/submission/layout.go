@@ -24,7 +24,7 @@ type Edition struct {
 	// "3" for 3A to 3D, or "" outside of the course.
 	Number string `json:"number,omitempty"`
 	// Lacks names functions that the lab only asks for in other years, such as
-	// "Snapshot" in 2020.
+	// "Snapshot" in 2020. It has "Persister" if servers have no disk.
 	Lacks []string `json:"lacks,omitempty"`
 	// OnReference: the grader's own Raft replaces package raft.
 	OnReference bool `json:"onReference,omitempty"`
@@ -59,12 +59,19 @@ func (l *layout) ownRaft() bool { return l.lab.HasRaft() && !l.onReference }
 // recognise finds the lab's packages and their module, and the year of the lab.
 func recognise(f *folder, src *Source) (*layout, error) {
 	l := &layout{lab: src.Lab, onReference: src.OnReference, confined: src.Confine, main: labPackage{name: raftPackage}}
+	if _, err := l.lab.adapters(); err != nil {
+		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
+	}
 	if !l.lab.HasRaft() {
 		l.main.name = l.lab.Packages[0]
 	}
 	if err := f.findCheckoutRoot(l.lab, src.Confine); err != nil {
 		return nil, err
 	}
+	if err := f.narrow(src.Folder, l.main.name); err != nil {
+		return nil, err
+	}
+	l.anyYear = l.lab.ownInterface() != nil
 	find := l.findMain
 	if src.OnReference {
 		find = l.findOnReference
@@ -78,6 +85,9 @@ func recognise(f *folder, src *Source) (*layout, error) {
 	}
 	if err := l.findLocal(f, src.Confine); err != nil {
 		return nil, err
+	}
+	if err := l.addGiven(f); err != nil {
+		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 	p := &l.edition
 	p.Dir, p.OnReference = f.shown(l.main.dir), l.onReference

@@ -292,7 +292,7 @@ func (c *checker) rejectDirectWrites(d *disk) {
 	}
 }
 
-// classicText is the generated file of package raft for 2020 to 2024, with placeholders
+// classicText is the generated file of package raft up to 2024, with placeholders
 // in capitals. persisterText declares the Persister, with the methods of every year, if
 // the student's persister.go is missing.
 //
@@ -328,14 +328,20 @@ func (c *adapted) classicGlue(g edition) []byte {
 		server, _, _ = strings.Cut(server, "// Snapshot")
 	}
 	text += server
+	if g.noDisk {
+		text = strings.Replace(text, "RaftlabOpen(env), ", "", 1)
+	}
 	if d == nil {
 		text += persisterText
+		if g.plainGob {
+			text += "func (ps *Persister) SaveSnapshot(b []byte) { ps.mu.Lock(); ps.snapshot = b; ps.mu.Unlock(); raftlabSaved(ps) }\n"
+		}
 		d = &disk{state: "raftstate", snapshot: "snapshot", made: true}
 	}
 	made, snapshot, read := d.glue("env.Snapshot")
 	var fields, service []string
 	for _, f := range slices.Sorted(maps.Keys(c.applies)) {
-		fields = append(fields, f+": m."+c.applies[f]+",")
+		fields = append(fields, f+": "+c.applies[f]+",")
 	}
 	if c.conditional(g) {
 		service = append(service, "env.CondInstall = func(rf raftlabguest.Raft, term, index int, b []byte) bool {",
@@ -350,8 +356,8 @@ func (c *adapted) classicGlue(g edition) []byte {
 	).Replace(text))
 }
 
-// applyFields maps the fields of ApplyMsg that the service reads to the student's. Some
-// students rename the indexes.
+// applyFields maps the fields of ApplyMsg that the service reads to expressions with the student's
+// message m. Some students rename the indexes.
 func (c *checker) applyFields() map[string]string {
 	var st *ast.StructType
 	var at *file
@@ -371,16 +377,23 @@ func (c *checker) applyFields() map[string]string {
 			names = append(names, id.Name)
 		}
 	}
+	if isIndexOnly(st) {
+		valid := "true"
+		if has["UseSnapshot"] != "" {
+			valid = "!m.UseSnapshot"
+		}
+		return map[string]string{"CommandValid": valid, "Command": "m.Command", "CommandIndex": "m.Index"}
+	}
 	fields := make(map[string]string)
 	for _, want := range strings.Fields("CommandValid Command CommandIndex SnapshotValid Snapshot SnapshotTerm SnapshotIndex") {
 		if has[want] != "" {
-			fields[want] = want
+			fields[want] = "m." + want
 			continue
 		}
 		begin, isIndex := strings.CutSuffix(want, "Index")
 		for _, n := range names {
 			if isIndex && has[n] == "int" && strings.HasPrefix(n, begin) && n != begin+"Term" {
-				fields[want] = n
+				fields[want] = "m." + n
 			}
 		}
 		if fields[want] == "" && strings.HasPrefix(want, "Command") {

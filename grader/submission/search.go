@@ -30,7 +30,8 @@ const (
 // package raft without Make, counts only if there is nothing else.
 func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	base := f.within()
-	complete := func(p string) bool { return name != raftPackage || declaresMake(f.list(p)) }
+	constructor := lab.constructor()
+	complete := func(p string) bool { return name != raftPackage || declaresFunc(f.list(p), constructor) }
 	inModule := func(p string) bool { return f.inModule(p, confined) }
 	var found []string
 	if hasPackage(f.list(base), name) {
@@ -44,7 +45,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 		}
 	}
 	if len(found) == 0 || found[0] == base && len(found) == 1 {
-		below, err := searchPackage(f, name)
+		below, err := searchPackage(f, name, complete)
 		if err != nil && len(found) == 0 {
 			return "", err
 		}
@@ -61,9 +62,14 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			})
 		})
 	}
-	for _, better := range []func(string) bool{complete, inModule, nextToService} {
+	// The course has shipped a second copy of a service deeper in its module. Copies of a Raft are
+	// different assignments, so nothing tells which one is meant.
+	highest := func(p string) bool {
+		return name != raftPackage && strings.Count(p, "/") == strings.Count(found[0], "/")
+	}
+	for _, better := range []func(string) bool{complete, inModule, nextToService, highest} {
 		if slices.ContainsFunc(found, better) {
-			found = slices.DeleteFunc(found, func(p string) bool { return !better(p) })
+			found = slices.DeleteFunc(slices.Clone(found), func(p string) bool { return !better(p) })
 		}
 	}
 	switch {
@@ -72,7 +78,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	case len(found) == 1 || found[0] == base:
 		return found[0], nil
 	}
-	e := &Error{Kind: Usage}
+	e := &Error{Kind: Usage, Unrecognized: true}
 	for _, p := range found {
 		s := f.list(p).sources[0]
 		e.Problems = append(e.Problems, Problem{File: f.shown(path.Join(p, s.name)), Reason: i18n.Sprintf(
@@ -106,14 +112,25 @@ func (f *folder) inModule(p string, confined bool) bool {
 	return false
 }
 
-// searchPackage searches all folders below the student's for a package. A package raft
-// counts only with a func Make.
-func searchPackage(f *folder, name string) ([]string, error) {
+// searchPackage searches all folders below the student's for a package that is complete.
+func searchPackage(f *folder, name string, complete func(dir string) bool) ([]string, error) {
+	found, all := f.findDirs(func(d *dir) bool { return hasPackage(d, name) && complete(d.path) })
+	if !all {
+		return nil, unrecognized(i18n.Sprintf(
+			"found no package %s among the first %d files here",
+			"这里的前 %[2]d 个文件中没有 package %[1]s", name, searchEntries), i18n.Sprintf(
+			"Pass the folder that contains it, for example: grade src/%s1",
+			"请指定它所在的文件夹，例如：grade src/%s1", name))
+	}
+	return found, nil
+}
+
+// findDirs returns the matching folders, the highest first. all is false if there were too many files.
+func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 	type at struct {
 		path  string
 		depth int
 	}
-	var found []string
 	seen := 0
 	for queue := []at{{f.within(), 0}}; len(queue) > 0; queue = queue[1:] {
 		d := f.list(queue[0].path)
@@ -121,13 +138,9 @@ func searchPackage(f *folder, name string) ([]string, error) {
 			continue
 		}
 		if seen += d.entries; seen > searchEntries {
-			return nil, fail(Usage, nil, i18n.Sprintf(
-				"found no package %s among the first %d files here",
-				"这里的前 %[2]d 个文件中没有 package %[1]s", name, searchEntries), i18n.Sprintf(
-				"Pass the folder that contains it, for example: grade src/%s1",
-				"请指定它所在的文件夹，例如：grade src/%s1", name))
+			return found, false
 		}
-		if hasPackage(d, name) && (name != raftPackage || declaresMake(d)) {
+		if match(d) {
 			found = append(found, d.path)
 		}
 		if queue[0].depth < searchDepth {
@@ -136,7 +149,34 @@ func searchPackage(f *folder, name string) ([]string, error) {
 			}
 		}
 	}
-	return found, nil
+	return found, true
+}
+
+// narrow limits the search for the package main to Source.Folder.
+func (f *folder) narrow(folder, main string) error {
+	folder = path.Clean("/" + strings.ReplaceAll(folder, `\`, "/"))
+	if folder == "/" {
+		return nil
+	}
+	hasCode := false
+	found, _ := f.findDirs(func(d *dir) bool {
+		hasCode = hasCode || len(d.sources) > 0
+		return strings.HasSuffix(strings.ToLower("/"+d.path), strings.ToLower(folder))
+	})
+	isContent := slices.ContainsFunc(append(places(main), "."), func(p string) bool {
+		return hasPackage(f.list(path.Join(f.within(), p)), main)
+	})
+	switch {
+	case len(found) == 1 || len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/"):
+		f.search = found[0]
+	case len(found) > 1 || hasCode && !isContent:
+		return unrecognized(i18n.Sprintf(
+			"expected one folder %s, found %d",
+			"应有一个文件夹 %s，实际有 %d 个", folder[1:], len(found)), i18n.New(
+			"The course grades the code in that folder. Move yours there.",
+			"课程只评这个文件夹里的代码。请把你的代码移到那里。"))
+	}
+	return nil
 }
 
 // noPackage explains why a package was not found.
@@ -180,7 +220,7 @@ func noPackage(f *folder, name string, lab Lab) error {
 				}
 			}
 			if found != "" {
-				return &Error{Kind: Compile, Problems: []Problem{{
+				return &Error{Kind: Compile, Unrecognized: true, Problems: []Problem{{
 					File: f.shown(path.Join(p, s.name)), Line: line,
 					Reason: i18n.Sprintf("expected package %s, found package %s", "应为 package %s，实为 package %s", name, found),
 					Advice: i18n.Sprintf(
@@ -198,11 +238,11 @@ func noPackage(f *folder, name string, lab Lab) error {
 	switch {
 	case files > 0:
 		if name == raftPackage {
-			return fail(Usage, nil, i18n.New(
-				"none of the Go files here belongs to a package raft with a func Make",
-				"这里的 Go 文件都不属于带有 func Make 的 package raft"), advice)
+			return unrecognized(i18n.Sprintf(
+				"none of the Go files here belongs to a package raft with a func %s",
+				"这里的 Go 文件都不属于带有 func %s 的 package raft", lab.constructor()), advice)
 		}
-		return fail(Usage, nil, i18n.Sprintf(
+		return unrecognized(i18n.Sprintf(
 			"none of the Go files here belongs to a package %s",
 			"这里的 Go 文件都不属于 package %s", name), advice)
 	case tests > 0:
@@ -228,15 +268,18 @@ func (f *folder) hasAny(packages []string) bool {
 
 // hasPackage reports whether a folder contains a package with this name.
 func hasPackage(d *dir, name string) bool {
-	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool { n, _ := s.clause(); return n == name })
+	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool {
+		n, _ := s.clause()
+		return n == name || n == "raftkv" && name == "kvraft" // its name until 2018
+	})
 }
 
-// declaresMake reports whether a folder declares Make. A file with a syntax error counts if it
+// declaresFunc reports whether a folder declares a function. A file with a syntax error counts if it
 // seems to, so that the student gets the compiler's message.
-func declaresMake(d *dir) bool {
+func declaresFunc(d *dir, name string) bool {
 	for _, s := range d.sources {
 		file, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
-		if file != nil && findFunc(file, "Make") != nil || err != nil && bytes.Contains(s.src, []byte("\nfunc Make(")) {
+		if file != nil && findFunc(file, name) != nil || err != nil && bytes.Contains(s.src, []byte("\nfunc "+name+"(")) {
 			return true
 		}
 	}

@@ -17,6 +17,9 @@ import (
 
 // makeSignature returns the signature of raft.Make in that year.
 func (g edition) makeSignature() string {
+	if g.noDisk {
+		return "func Make(peers []*labrpc.ClientEnd, me int, applyCh chan ApplyMsg) *Raft"
+	}
 	if g.classic {
 		return "func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft"
 	}

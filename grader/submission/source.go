@@ -14,6 +14,9 @@ type Source struct {
 	Dir string
 	// Files, if not nil, holds the submission. Dir is then a path in it.
 	Files fs.FS
+	// Folder, if not "", is the folder with the lab's packages, such as "assignment4". It may be at any
+	// depth below Dir, and Dir may also hold just its content.
+	Folder string
 	// Confine forbids searching for a go.mod above Dir. Use it if other submissions are
 	// in the folders next to Dir.
 	Confine bool
@@ -84,6 +87,7 @@ func Prepare(src Source) (*Tree, error) {
 	t, err := l.prepare(f, &src)
 	if e, ok := err.(*Error); ok {
 		e.Edition = &l.edition
+		e.Unrecognized = l.ownRaft() && !declaresFunc(f.list(l.main.dir), l.lab.constructor())
 	}
 	return t, err
 }

@@ -17,6 +17,7 @@ import (
 
 // file is a file of the submission that will be compiled.
 type file struct {
+	given bool   // by the lab
 	shown string // path as the student sees it
 	path  string // in Tree.Files
 	src   []byte

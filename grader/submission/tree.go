@@ -60,7 +60,7 @@ func layOut(a *adapted) (*Tree, error) {
 			t.provideProgramName(file)
 			file.pauseLoops(a.kitPath("sched"), k)
 			t.Files[file.path], t.files[file.path] = file.rewritten(), file
-			if p.module == nil {
+			if p.module == nil && !file.given {
 				t.Sources = append(t.Sources, SourceFile{file.shown, p.importPath + "/" + path.Base(file.path), file.src})
 			}
 		}

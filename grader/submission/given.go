@@ -1,0 +1,95 @@
+package submission
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A course with another interface than MIT's describes it in an adapter, and replaces the
+// framework in its handout with Lab.Given.
+
+// ownInterface returns package raft as the lab's only adapter describes it. It returns nil if the
+// adapter relies on what the grader knows about MIT's years.
+func (l Lab) ownInterface() *labPackage {
+	all, _ := l.adapters() // recognise reports the error
+	for _, a := range all {
+		if len(all) > 1 || bytes.Contains(a.src, []byte("raft.Raftlab")) || bytes.Contains(a.src, []byte("kit/raftapi")) {
+			break
+		}
+		if i := slices.IndexFunc(a.packages, func(p labPackage) bool { return p.name == raftPackage }); i >= 0 {
+			return &a.packages[i]
+		}
+	}
+	return nil
+}
+
+// constructor returns the name of the function that tells the student's package raft from others.
+func (l Lab) constructor() string {
+	if p := l.ownInterface(); p != nil {
+		if i := slices.IndexFunc(p.functions, func(f function) bool { return f.of == "" }); i >= 0 {
+			return p.functions[i].name
+		}
+	}
+	return "Make"
+}
+
+// addGiven lets the folder list the files of Lab.Given. Their packages are next to the main one.
+func (l *layout) addGiven(f *folder) error {
+	if l.lab.Given == nil {
+		return nil
+	}
+	parent := path.Dir(l.main.dir)
+	if l.main.dir == l.root {
+		parent = l.root
+	}
+	return fs.WalkDir(l.lab.Given, ".", func(name string, e fs.DirEntry, err error) error {
+		plain := strings.TrimSuffix(name, ".txt")
+		if err != nil || e.IsDir() || e.Name()[0] == '.' || plain != "go.mod" && path.Ext(plain) != ".go" {
+			return err
+		}
+		src, err := fs.ReadFile(l.lab.Given, name)
+		if err != nil {
+			return err
+		}
+		s := source{name: path.Base(plain), src: src, given: "given/" + name}
+		switch pkg := path.Dir(plain); {
+		case plain == "go.mod":
+			m, bad := parseGoMod(src)
+			if bad != nil {
+				return fmt.Errorf("%s: %v", s.given, bad)
+			}
+			if l.edition.GoMod == "" {
+				l.edition.Module, l.edition.GoMod, l.goLine, l.mod = m.module, s.given, cmp.Or(m.goLine, l.goLine), m
+			}
+		case pkg == ".":
+			return fmt.Errorf("%s: move it to the folder of its package, such as given/raft", s.given)
+		case framework[path.Base(pkg)] != "":
+			return fmt.Errorf("%s: the grader replaces package %s itself, so remove the file", s.given, pkg)
+		case pkg == l.main.name:
+			f.give(l.main.dir, s)
+		default:
+			f.give(path.Join(parent, pkg), s)
+		}
+		return nil
+	})
+}
+
+// give adds a source to the listing of a folder, which need not exist.
+func (f *folder) give(p string, s source) {
+	d := cmp.Or(f.list(p), &dir{path: p})
+	f.dirs[p] = d
+	i := slices.IndexFunc(d.sources, func(own source) bool { return own.name == s.name })
+	if i < 0 {
+		d.sources = append(d.sources, s)
+		return
+	}
+	d.sources[i] = s
+	d.skipped = append(d.skipped, Skipped{f.shown(path.Join(p, s.name)), i18n.New("replaced by the lab's version", "由实验提供的版本代替")})
+}
