@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -47,6 +48,68 @@ func (c *cli) args(least, most int) cobra.PositionalArgs {
 		use := strings.TrimSuffix(cmd.CommandPath(), " "+cmd.Name()) + " " + cmd.Use
 		return i18n.Errorf("%s takes %s, %s; usage: %s", "%s %s，%s；用法：%s", cmd.CommandPath(), want, found, use)
 	}
+}
+
+// goStyle translates flags that people know from go test.
+var goStyle = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}
+
+// fromGoStyle returns the command line with our own names for these flags, and for --version.
+func fromGoStyle(args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		name, _, _ := strings.Cut(arg, "=")
+		switch {
+		case arg == "--":
+			return args
+		case i == 0 && (arg == "--version" || arg == "-version"):
+			args[i] = "version"
+		case goStyle[name] != "" && (i == 0 || args[i-1] != "--run"):
+			args[i] = goStyle[name] + arg[len(name):]
+		}
+	}
+	return args
+}
+
+// flagError points from the flag -race to the command.
+func (c *cli) flagError(_ *cobra.Command, err error) error {
+	if strings.HasSuffix(err.Error(), "-race") {
+		return fmt.Errorf("%w%s", err, c.didYouMean("race"))
+	}
+	return err
+}
+
+// testNamed returns the test that a word names, such as election/initial or 3A/initial.
+func testNamed(lab *grader.Lab, word string) *script.Test {
+	part, name, _ := strings.Cut(word, "/")
+	for _, p := range lab.Parts {
+		for _, t := range p.Tests {
+			inPart := p.HasName(part) || t.MovedFrom != nil && t.MovedFrom.HasName(part)
+			if inPart && strings.EqualFold(name, t.Name) || slices.Contains(t.Replaces, word) {
+				return t
+			}
+		}
+	}
+	return nil
+}
+
+// takeTests turns the tests among the arguments into a value for --run, and returns the other
+// arguments. If there are tests, the value also selects the parts.
+func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
+	var tests, parts []string
+	for _, arg := range args {
+		switch t := testNamed(lab, arg); {
+		case isDir(arg) || t == nil && partNamed(lab, arg) == nil:
+			rest = append(rest, arg)
+		case t != nil:
+			tests = append(tests, "^"+regexp.QuoteMeta(t.Part.Name+"/"+t.Name)+"$")
+		default:
+			parts = append(parts, "^"+regexp.QuoteMeta(arg)+"/")
+		}
+	}
+	if len(tests) == 0 {
+		return "", args
+	}
+	return strings.Join(append(tests, parts...), "|"), rest
 }
 
 // sortArgs separates the lab's parts from the folder.
@@ -98,6 +161,14 @@ func partNames(lab *grader.Lab) string {
 
 // suggest suggests a part or a command for an unknown word.
 func (c *cli) suggest(lab *grader.Lab, word string) string {
+	switch {
+	case word == "hint" || word == "hints":
+		return c.didYouMean("--hints 3")
+	case word == "test" || word == "./...":
+		return strings.TrimSpace(c.didYouMean(""))
+	case strings.HasPrefix(word, "Test"):
+		return c.didYouMean("--run " + word)
+	}
 	words := slices.Clone(c.commands)
 	for _, p := range lab.Parts {
 		words = append(words, p.Name)
@@ -109,7 +180,7 @@ func (c *cli) suggest(lab *grader.Lab, word string) string {
 	}
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
-			if strings.EqualFold(word, t.Name) || strings.EqualFold(word, p.Name+"/"+t.Name) {
+			if strings.EqualFold(word, t.Name) || isTypo(word, p.Name+"/"+t.Name) {
 				return c.didYouMean("--run " + p.Name + "/" + t.Name)
 			}
 		}

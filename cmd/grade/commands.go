@@ -69,7 +69,7 @@ func (c *cli) init(dir string) error {
 	}
 	cd := ""
 	if dir != "." {
-		cd = "    cd " + dir + "\n"
+		cd = "    cd " + quote(dir) + "\n"
 	}
 	first := filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
 	if len(lab.Packages) == 1 {
@@ -106,13 +106,23 @@ func (c *cli) mustBeEmpty(dir string) error {
 
 func (c *cli) listCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "list",
-		Short: c.tr("List the tests and their points", "列出测试和分值"),
-		Args:  c.args(0, 0),
-		RunE: func(*cobra.Command, []string) error {
+		Use:               "list [PART...] [DIR]",
+		Short:             c.tr("List the tests and their points", "列出测试和分值"),
+		ValidArgsFunction: c.completeParts,
+		RunE: func(_ *cobra.Command, args []string) error {
+			if c.lab == "" && len(args) > 0 {
+				c.recognise(args, "")
+			}
 			lab, err := c.openLab(c.lab)
 			if err != nil {
 				return err
+			}
+			parts, _, err := c.sortArgs(lab, args)
+			if err != nil {
+				return err
+			}
+			if len(parts) > 0 {
+				lab.Parts = slices.DeleteFunc(lab.Parts, func(p *script.Part) bool { return !slices.ContainsFunc(parts, p.HasName) })
 			}
 			if c.json {
 				c.stdout.Write(report.LabJSON(lab))

@@ -75,6 +75,8 @@ func (c *cli) debugInEditor(ctx context.Context, g *grading, args []string, e *e
 			"端口 %d 已被占用，也许是另一个 grade debug。请用 --port 选择别的端口：%v", e.port, err)
 	}
 	l.Close()
+	ctx, stopSignals := untilTerminated(ctx)
+	defer stopSignals()
 
 	run := c.startQuietly()
 	defer run.Stop()

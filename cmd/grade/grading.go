@@ -68,6 +68,10 @@ func (c *cli) readArgs(g *grading, args []string) (err error) {
 	}
 	g.labName = c.lab
 	g.spec.Seed, g.spec.Seeds = g.seed, g.seeds
+	tests, args := takeTests(g.lab, args)
+	if tests != "" && g.run != "" {
+		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")
+	}
 	if g.spec.Parts, g.dir, err = c.sortArgs(g.lab, args); err != nil {
 		return err
 	}
@@ -75,7 +79,7 @@ func (c *cli) readArgs(g *grading, args []string) (err error) {
 		return i18n.Errorf("lab check runs the reference Raft, so it takes no submission: found %s",
 			"lab check 运行的是参考 Raft，不需要提交的代码，却给了 %s", g.dir)
 	}
-	if g.spec.Match, err = pattern(g.lab, g.run); err != nil || g.reference {
+	if g.spec.Match, err = pattern(g.lab, cmp.Or(tests, g.run)); err != nil || g.reference {
 		return err
 	}
 	g.source = submission.Source{Dir: cmp.Or(g.dir, "."), Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}

@@ -60,6 +60,7 @@ func (c *cli) setHelp(root *cobra.Command) {
 	for _, name := range []string{"run", "seeds", "hints", "verbose"} {
 		common.Flags().AddFlag(root.Flags().Lookup(name))
 	}
+	common.Flags().Bool("version", false, c.tr("print the version", "显示版本"))
 	root.SetUsageTemplate(usage + overview + c.tr("Flags:", "选项：") + "\n" + common.Flags().FlagUsages() + "\n" + c.tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes") + "\n")
 }
@@ -91,15 +92,17 @@ func (c *cli) flagsTopic(root *cobra.Command) *cobra.Command {
 	return &cobra.Command{Use: "flags", Short: c.tr("List all flags", "列出所有选项"),
 		Long: c.tr(`grade [PART...] [DIR] [flags]
 
-PART is a part of the lab, such as election or 3A. grade list shows all parts.
-DIR is a folder made by grade init, or a checkout of MIT 6.824 or 6.5840 from 2020
+PART is a part of the lab, such as election or 3A, or a test, such as
+election/initial. grade list shows them all.
+DIR is a folder made by grade init, or a checkout of MIT 6.824 or 6.5840 from 2016
 or later. Without DIR, grade uses the current folder.
 
 Flags:`,
 			`grade [PART...] [DIR] [flags]
 
-PART 是实验的一个部分，例如 election 或 3A；grade list 会列出所有部分。DIR 是
-grade init 生成的文件夹，或 2020 年以来 MIT 6.824 / 6.5840 的代码仓库；省略时为当前
+PART 是实验的一个部分，例如 election 或 3A，也可以是一项测试，例如
+election/initial；grade list 会把它们全部列出。DIR 是
+grade init 生成的文件夹，或 2016 年以来 MIT 6.824 / 6.5840 的代码仓库；省略时为当前
 文件夹。
 
 选项：`) + "\n" + flags}

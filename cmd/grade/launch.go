@@ -8,12 +8,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // launchName is the name of our entry in VS Code's launch.json.
 const launchName = "grade debug"
+
+var launchPort = regexp.MustCompile(`"port"\s*:\s*(\d+)`)
 
 // writeLaunch adds our entry to .vscode/launch.json, or updates it, and returns the folder to open in VS
 // Code: the repository that contains dir, or dir itself.
@@ -54,7 +58,7 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
       "hideSystemGoroutines": true,
       "showPprofLabels": ["server"]
     }`, launchName, port)
-	if len(bytes.TrimSpace(text)) == 0 {
+	if len(bytes.Trim(text, "\ufeff \t\r\n")) == 0 {
 		return fmt.Appendf(nil, "{\n  \"version\": \"0.2.0\",\n  \"configurations\": [\n    %s\n  ]\n}\n", entry), nil
 	}
 	replace := func(from, to int, by string) []byte {
@@ -90,7 +94,11 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 			}
 			var has struct{ Name string }
 			if end := int(d.InputOffset()); json.Unmarshal(raw, &has) == nil && has.Name == launchName {
-				return replace(end-len(raw), end, entry), nil
+				from := end - len(raw)
+				if at := launchPort.FindSubmatchIndex(raw); at != nil { // the user may have added settings
+					return replace(from+at[2], from+at[3], strconv.Itoa(port)), nil
+				}
+				return replace(from, end, entry), nil
 			}
 		}
 		return replace(begin, begin, "\n    "+entry+","), nil
@@ -98,10 +106,10 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 	return nil, errors.New("it has no configurations")
 }
 
-// plainJSON replaces comments and commas before a closing bracket, which VS Code allows, by spaces. All
-// offsets stay the same.
+// plainJSON replaces what VS Code allows by spaces: a byte order mark, comments, and commas before a
+// closing bracket. All offsets stay the same.
 func plainJSON(text []byte) []byte {
-	out := bytes.Clone(text)
+	out := bytes.Replace(text, []byte("\ufeff"), []byte("   "), 1)
 	comma := -1 // offset of a comma that nothing has followed yet
 	for i := 0; i < len(out); i++ {
 		end := i

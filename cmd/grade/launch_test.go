@@ -20,6 +20,8 @@ func TestLaunchEntryKeepsTheRest(t *testing.T) {
 		{"no file", ""},
 		{"no entries", `{"configurations": [ /* none */], /* x */"version": "0.2.0"}`},
 		{"comments", own},
+		{"byte order mark", "\ufeff" + own},
+		{"comments", `{"configurations": [{"name": "grade debug", /* mine */ "port": 4000, "stopOnEntry": true}]}`},
 	} {
 		first, err := withLaunchEntry([]byte(c.text), 2345)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"syscall"
 
 	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -47,6 +48,12 @@ func wrapVerdict(err error) error {
 	return noVerdict{err}
 }
 
+// untilTerminated returns a context that also ends if the process is told to stop, or loses its terminal.
+// It is for commands that would leave something behind.
+func untilTerminated(ctx context.Context) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
+}
+
 // run runs the command and returns its exit code.
 func run(args []string, stdout, stderr io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
@@ -59,7 +66,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	c := newCLI(args, stdout, stderr)
 	defer c.close()
 	root := c.root()
-	root.SetArgs(args)
+	root.SetArgs(fromGoStyle(args))
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)

@@ -109,7 +109,7 @@ func (c *cli) race(ctx context.Context, g *grading, args []string, full bool) er
 func (c *cli) raceReport(res *race.Result, g *grading, full bool) {
 	w := c.stdout
 	if len(res.Races) == 0 {
-		c.print("No data races in %d runs of %d tests. Run grade to see whether the tests pass.\n",
+		c.print("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.\n",
 			"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。\n", res.Runs, res.Tests)
 	} else {
 		c.print("Data races: %d\n", "数据竞争：%d 处\n", len(res.Races))

@@ -23,7 +23,8 @@ func (c *cli) recognise(args []string, run string) {
 		if info, err := os.Stat(arg); err == nil && info.IsDir() {
 			dir = arg
 		} else {
-			words = append(words, arg)
+			part, _, _ := strings.Cut(arg, "/") // of a test
+			words = append(words, part)
 		}
 	}
 	best := 0

@@ -55,11 +55,11 @@ func (c *cli) root() *cobra.Command {
 		Example: c.tr(`  grade                            grade the current folder
   grade election                   run one part of the tests
   grade 3A 3B ~/6.5840             grade two parts of a checkout of the MIT labs
-  grade --run agreement/rejoin -v  run one test and show all details`,
+  grade agreement/rejoin -v        run one test and show all details`,
 			`  grade                            为当前文件夹评分
   grade election                   只运行一个部分的测试
   grade 3A 3B ~/6.5840             为 MIT 实验代码的两个部分评分
-  grade --run agreement/rejoin -v  运行一项测试，显示全部细节`),
+  grade agreement/rejoin -v        运行一项测试，显示全部细节`),
 		SilenceErrors: true, SilenceUsage: true,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Name() == cobra.ShellCompRequestCmd {
@@ -78,8 +78,11 @@ func (c *cli) root() *cobra.Command {
 	c.choice(root, "lang", "en", "zh")
 	c.choice(root, "color", "auto", "always", "never")
 	root.PersistentFlags().SortFlags = false
-	addGroup(root, c.tr("For students:", "学生："), c.initCommand(), c.listCommand(), c.watchCommand(), c.viewCommand(), c.debugCommand(), c.clinicCommand(), c.replayCommand(),
-		c.huntCommand(), c.soakCommand(), c.raceCommand(), c.vetCommand(), c.buildCommand())
+	root.SetFlagErrorFunc(c.flagError)
+	addGroup(root, c.tr("Every day:", "日常使用："), c.initCommand(), c.listCommand(), c.watchCommand(), c.clinicCommand())
+	addGroup(root, c.tr("When a test fails:", "测试失败时："), c.viewCommand(), c.debugCommand(), c.replayCommand())
+	addGroup(root, c.tr("Before you hand in:", "提交之前："),
+		c.raceCommand(), c.vetCommand(), c.huntCommand(), c.soakCommand(), c.buildCommand())
 	batch := c.batchCommand()
 	batch.AddCommand(c.workerCommand(), c.mergeCommand(), c.verifyCommand(), c.gradescopeCommand())
 	addGroup(root, c.tr("For instructors:", "教师："), batch, c.progressCommand())
@@ -99,11 +102,16 @@ func (c *cli) root() *cobra.Command {
 
 // report returns a Report that writes to w. o says how much it shows.
 func (c *cli) report(w io.Writer, o report.Options) *report.Report {
+	return report.New(w, c.styled(w, o))
+}
+
+// styled returns o with the language, the student's code, and the width and colors of w.
+func (c *cli) styled(w io.Writer, o report.Options) report.Options {
 	o.Lang, o.Width, o.Color, o.ASCII = c.lang, terminalWidth(w), c.colored(w), !unicodeTerminal()
 	if c.code != nil {
 		o.Code = c.code.FS()
 	}
-	return report.New(w, o)
+	return o
 }
 
 // folderFlags are the flags of grade itself.

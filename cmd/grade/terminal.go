@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mattn/go-isatty"
+	"golang.org/x/term"
 )
 
 // isTerminal reports whether w is a terminal that can redraw a line.
@@ -38,12 +39,13 @@ func terminalWidth(w io.Writer) int {
 	if !ok || !isTerminal(w) {
 		return widthOfFiles
 	}
-	return columnsOf(f) // 0 if unknown
+	columns, _, _ := term.GetSize(int(f.Fd()))
+	return columns // 0 if unknown
 }
 
 // locale returns the system's locale for a category, such as LC_MESSAGES.
 func locale(category string) string {
-	return cmp.Or(os.Getenv("LC_ALL"), os.Getenv(category), os.Getenv("LANG"))
+	return cmp.Or(os.Getenv("LC_ALL"), os.Getenv(category), os.Getenv("LANG"), systemLocale())
 }
 
 // unicodeTerminal reports whether line-drawing characters work. They don't on old Windows

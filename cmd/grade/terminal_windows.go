@@ -1,16 +1,9 @@
 package main
 
-import (
-	"os"
+import "golang.org/x/sys/windows"
 
-	"golang.org/x/sys/windows"
-)
-
-// columnsOf returns the width of the terminal f, or 0.
-func columnsOf(f *os.File) int {
-	var info windows.ConsoleScreenBufferInfo
-	if err := windows.GetConsoleScreenBufferInfo(windows.Handle(f.Fd()), &info); err != nil {
-		return 0
-	}
-	return int(info.Window.Right - info.Window.Left)
+// systemLocale returns the user's display language, such as zh-CN. Windows doesn't set LANG.
+func systemLocale() string {
+	languages, _ := windows.GetUserPreferredUILanguages(windows.MUI_LANGUAGE_NAME)
+	return append(languages, "")[0]
 }

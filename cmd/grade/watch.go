@@ -15,7 +15,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/report"
 )
 
 func (c *cli) watchCommand() *cobra.Command {
@@ -29,10 +28,21 @@ func (c *cli) watchCommand() *cobra.Command {
 		Use:   "watch [PART...] [DIR] [flags]",
 		Short: c.tr("Grade again after every save", "每次保存后重新评分"),
 		Long: c.tr(`Grade the folder, and grade it again each time a Go file changes. Tests that failed last
-time run first. The others run once those pass. Saving a file cancels the grading in
-progress. Press Ctrl-C to stop.`,
-			`为文件夹评分，之后每当 Go 文件有改动就重新评分。上次失败的测试先运行，它们通过后再运行其余
-的。保存文件会取消正在进行的评分。按 Ctrl-C 退出。`),
+time run first. Saving a file cancels the grading in progress.
+
+In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
+
+  h  show the next hint            b  open the failing run in the browser
+  d  show or hide the details      n  go on to the next part, after a pass
+  q  quit`,
+			`为文件夹评分，之后每当 Go 文件有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
+进行的评分。
+
+在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
+
+  h  显示下一条提示                b  在浏览器中打开失败的运行
+  d  显示或隐藏细节                n  通过之后，进入下一部分
+  q  退出`),
 		Example: c.tr(`  grade watch                   watch the current folder
   grade watch election          run only one part
   grade watch --until-pass 3A   stop when everything passes`,
@@ -59,67 +69,19 @@ func (c *cli) watch(ctx context.Context, g *grading, args []string, f *gradeFlag
 		return err
 	}
 	f.show.Replay = g.replay
-	tidy := isTerminal(c.stdout)
+	ctx, quit := untilTerminated(ctx)
+	defer quit()
+	s := &watchSession{c: c, g: g, f: f, stdout: c.stdout}
+	defer s.close()
+	if !c.json && isTerminal(c.stdout) && isTerminal(os.Stdin) {
+		s.takeTerminal(ctx, quit)
+	}
 	w := &watcher{
-		look:  func() uint64 { return fingerprint(g.source.Dir) },
+		look:  func() uint64 { return fingerprint(g.source.Dir) + s.moves.Load() },
 		pause: 200 * time.Millisecond,
-		grade: func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
-			round := *g
-			if only != nil {
-				round.spec.Match = only
-			}
-			return c.watchRound(ctx, &round, f)
-		},
-		say: func(what event, n int) {
-			if c.json {
-				return
-			}
-			switch what {
-			case changed:
-				if tidy {
-					fmt.Fprint(c.stdout, "\x1b[H\x1b[2J\x1b[3J")
-				} else {
-					fmt.Fprintln(c.stdout)
-				}
-				c.print("Changed at %s\n", "%s 有改动\n", time.Now().Format(time.TimeOnly))
-			case failingFirst:
-				c.print("Failed tests first: %d\n", "先运行失败的测试：%d 项\n", n)
-			case theRest:
-				fmt.Fprint(c.stdout, "\n"+c.tr("They pass now. Running everything:\n", "它们通过了。现在运行全部测试：\n"))
-			case waiting:
-				c.print("\nWaiting for changes in %s (Ctrl-C to stop)\n",
-					"\n等待 %s 中的改动（按 Ctrl-C 退出）\n", g.source.Dir)
-			}
-		},
-		until: until,
+		grade: s.grade, say: s.say, until: until, always: s.screen != nil,
 	}
 	return w.run(ctx)
-}
-
-// watchRound grades once and shows the result. Errors that the student can fix are shown too,
-// and don't end the command.
-func (c *cli) watchRound(ctx context.Context, g *grading, f *gradeFlags) (*grader.Result, error) {
-	f.show.WholeParts = g.spec.Match == nil
-	run := c.start(f.show)
-	defer run.Stop()
-	program, res, err := g.grade(ctx, run)
-	run.Stop()
-	switch {
-	case ctx.Err() != nil:
-		return nil, ctx.Err()
-	case err != nil && (report.CauseOf(err) == report.Build || report.CauseOf(err) == report.Usage):
-		if c.json {
-			c.stdout.Write(report.ErrorJSON(err))
-		} else {
-			c.report(c.stdout, f.show).Error(err)
-		}
-		return nil, nil
-	case err != nil:
-		return nil, noVerdict{err}
-	}
-	defer program.Close()
-	run.Result(res)
-	return res, c.keepFailures(ctx, program, res, f)
 }
 
 type event int
@@ -141,6 +103,8 @@ type watcher struct {
 	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
 	say   func(what event, n int)
 	until bool
+	// always runs all tests, even if some that failed before still fail.
+	always bool
 }
 
 func (w *watcher) run(ctx context.Context) error {
@@ -171,7 +135,7 @@ func (w *watcher) run(ctx context.Context) error {
 
 var errChanged = errors.New("a file changed")
 
-// round runs the tests that failed before and, if they pass now, all tests. It returns whether
+// round runs the tests that failed before and then, usually, all tests. It returns whether
 // it ran all tests, and which ones failed.
 func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all bool, left []string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -186,8 +150,8 @@ func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all 
 		w.say(failingFirst, len(failed))
 		res, err = w.grade(ctx, only(failed))
 	}
-	if err == nil && (len(failed) == 0 || res != nil && res.Status == grader.Passed) {
-		if len(failed) > 0 {
+	if err == nil && (len(failed) == 0 || res != nil && (w.always || res.Status == grader.Passed)) {
+		if len(failed) > 0 && !w.always {
 			w.say(theRest, 0)
 		}
 		all = true
@@ -244,6 +208,9 @@ func only(tests []string) *regexp.Regexp {
 // Polling works on every file system, and also when an editor replaces a whole folder.
 func fingerprint(dir string) uint64 {
 	h := fnv.New64a()
+	if target, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = target // WalkDir follows no link
+	}
 	filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return nil // it went away meanwhile

@@ -52,6 +52,7 @@ func (r *Report) Result(res *grader.Result) {
 	r.undecided(res)
 	r.busyLoops(res)
 	r.verdict(res, groups)
+	r.release(res)
 }
 
 // advice lists the waste that passing tests have measured.

@@ -57,7 +57,7 @@ func (r *Report) Error(err error) {
 		r.text("  ", clean(strings.TrimPrefix(err.Error(), grader.ErrNoTests.Error()+": ")), r.p.plain)
 	default:
 		r.headline(r.m.engineFailed)
-		r.text("  ", r.in(i18n.Message(err)), r.p.plain)
+		r.text("  ", strings.TrimPrefix(r.in(i18n.Message(err)), grader.ErrEngine.Error()+": "), r.p.plain)
 		r.printf("\n")
 		r.text("  ", r.m.engineAdvice, r.p.plain)
 	}

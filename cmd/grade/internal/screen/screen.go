@@ -1,0 +1,243 @@
+// Package screen shows a text that scrolls between a headline and a line of keys, in the whole terminal.
+//
+// It knows terminals. It must not know what the text says or what the keys do.
+package screen
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"golang.org/x/term"
+	"golang.org/x/text/width"
+)
+
+// A Page is the content of a Screen. Only Body has several lines, and it may have colors.
+type Page struct {
+	Head, Body, Keys string
+	More             string // is added to Keys if Body goes on below
+}
+
+// A Place says which part of a new page to show.
+type Place int
+
+// The places.
+const (
+	Top    Place = iota
+	Stay         // the same lines as before
+	Change       // the first line that differs
+)
+
+// Resized is passed as a key when the terminal's size has changed.
+const Resized rune = -1
+
+// A Screen is a terminal in raw mode. Its methods are safe for concurrent use.
+type Screen struct {
+	restore func()
+
+	mu            sync.Mutex
+	out           io.Writer // nil after Close
+	columns, rows int
+	page          Page
+	lines         []string // of the body
+	top           int      // the first one that is visible
+	status        string
+	drawn         []string // the rows in the terminal
+}
+
+// Open takes over a terminal, or returns nil if it can't. It calls quit for q and Ctrl-C. It calls press
+// for other keys that don't scroll, one at a time.
+func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
+	columns, rows, err := term.GetSize(int(out.Fd()))
+	if err != nil || columns == 0 || rows == 0 {
+		return nil
+	}
+	before, err := term.MakeRaw(int(in.Fd()))
+	if err != nil {
+		return nil
+	}
+	fmt.Fprint(out, "\x1b[?1049h\x1b[?25l") // the alternate screen, without a cursor
+	keys, closed := make(chan rune, 16), make(chan struct{})
+	s := &Screen{out: out, columns: columns, rows: rows, restore: func() {
+		close(closed)
+		fmt.Fprint(out, "\x1b[?25h\x1b[?1049l")
+		term.Restore(int(in.Fd()), before)
+	}}
+	go func() {
+		s.read(in, keys)
+		quit()
+	}()
+	go func() {
+		for tick := time.Tick(200 * time.Millisecond); ; { // Windows has no signal for a new size
+			select {
+			case <-closed:
+				return
+			case key := <-keys:
+				press(key)
+			case <-tick:
+				if columns, rows, err := term.GetSize(int(out.Fd())); err == nil && s.resize(columns, rows) {
+					press(Resized)
+				}
+			}
+		}
+	}()
+	return s
+}
+
+// Close gives the terminal back.
+func (s *Screen) Close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.out = nil
+	s.restore()
+}
+
+// resize sets the size, and reports whether it is new.
+func (s *Screen) resize(columns, rows int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	changed := columns != s.columns || rows != s.rows
+	if changed {
+		s.columns, s.rows, s.drawn = columns, rows, nil
+	}
+	return changed
+}
+
+// token matches an escape sequence or a character.
+var token = regexp.MustCompile(`(?s)\x1b[\[O][0-9;]*[A-Za-z~]|.`)
+
+// read handles keys until the user quits.
+func (s *Screen) read(in io.Reader, keys chan<- rune) {
+	for buf := make([]byte, 4096); ; {
+		n, err := in.Read(buf)
+		if err != nil {
+			return
+		}
+		for _, key := range token.FindAllString(string(buf[:n]), -1) {
+			if key == "q" || key == "\x03" || key == "\x04" {
+				return
+			}
+			if !s.scroll(key) && len(keys) < cap(keys) { // never wait, so that quitting always works
+				keys <- rune(key[0])
+			}
+		}
+	}
+}
+
+// scroll moves the body as less does, and reports whether the key is for that.
+func (s *Screen) scroll(key string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch strings.Replace(key, "\x1bO", "\x1b[", 1) {
+	case "j", "\r", "\x1b[B":
+		s.top++
+	case "k", "\x1b[A":
+		s.top--
+	case " ", "\x1b[6~":
+		s.top += s.height()
+	case "\x1b[5~":
+		s.top -= s.height()
+	case "g", "\x1b[H", "\x1b[1~":
+		s.top = 0
+	case "G", "\x1b[F", "\x1b[4~":
+		s.top = len(s.lines)
+	default:
+		return false
+	}
+	s.draw()
+	return true
+}
+
+// Show replaces the page.
+func (s *Screen) Show(p Page, at Place) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	old := s.lines
+	s.page, s.lines = p, wrap(strings.Trim(p.Body, "\n"), s.columns)
+	switch at {
+	case Top:
+		s.top = 0
+	case Change:
+		i := 0
+		for i < min(len(old), len(s.lines)) && old[i] == s.lines[i] {
+			i++
+		}
+		s.top = i - s.height()/2
+	}
+	s.draw()
+}
+
+// Write shows the last line of b below the body, unless it is blank.
+func (s *Screen) Write(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if text := strings.TrimSpace(strings.ReplaceAll(string(b), "\x1b[K", "")); text != "" {
+		s.status = text[strings.LastIndexAny(text, "\r\n")+1:]
+		s.draw()
+	}
+	return len(b), nil
+}
+
+// statusLines returns the status, which may end in the long name of a file.
+func (s *Screen) statusLines() []string {
+	lines := wrap(s.status, s.columns)
+	return lines[:min(len(lines), 3)]
+}
+
+// height returns the number of rows for the body.
+func (s *Screen) height() int { return max(0, s.rows-2-len(s.statusLines())) }
+
+// frame returns the rows of the terminal.
+func (s *Screen) frame() []string {
+	body := make([]string, s.height())
+	s.top = max(0, min(s.top, len(s.lines)-len(body)))
+	keys := s.page.Keys
+	if s.top+copy(body, s.lines[s.top:]) < len(s.lines) {
+		keys += "   " + s.page.More
+	}
+	bar := func(text string) []string { return wrap("\x1b[7m "+text+strings.Repeat(" ", s.columns), s.columns)[:1] }
+	return slices.Concat(bar(s.page.Head), body, s.statusLines(), bar(keys))[:s.rows]
+}
+
+// draw writes the rows that have changed, so that nothing flickers.
+func (s *Screen) draw() {
+	if s.out == nil {
+		return
+	}
+	var b strings.Builder
+	rows := s.frame()
+	for i, row := range rows {
+		if i >= len(s.drawn) || row != s.drawn[i] {
+			fmt.Fprintf(&b, "\x1b[%d;1H\x1b[K%s\x1b[m", i+1, row)
+		}
+	}
+	s.drawn = rows
+	io.WriteString(s.out, b.String())
+}
+
+// wrap splits a text into at least one line. No line is wider than columns.
+func wrap(text string, columns int) (lines []string) {
+	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
+		from, used := 0, 0
+		for _, at := range token.FindAllStringIndex(line, -1) {
+			r, _ := utf8.DecodeRuneInString(line[at[0]:])
+			n := 1
+			if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
+				n = 2
+			} else if r == '\x1b' {
+				n = 0
+			}
+			if used += n; used > columns {
+				lines, from, used = append(lines, line[from:at[0]]), at[0], n
+			}
+		}
+		lines = append(lines, line[from:])
+	}
+	return lines
+}

@@ -1,0 +1,45 @@
+package screen
+
+import (
+	"io"
+	"math/rand/v2"
+	"strings"
+	"testing"
+)
+
+func TestFrameAlwaysFits(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 1))
+	text := func(pieces ...string) (s string) {
+		for range r.IntN(100) {
+			s += pieces[r.IntN(len(pieces))]
+		}
+		return s
+	}
+	asColumns := strings.NewReplacer("任", "xx", "\x1b[7m", "")
+	s := &Screen{out: io.Discard}
+	for i := range 100 {
+		s.resize(2+r.IntN(40), 1+r.IntN(20))
+		s.Show(Page{Head: text("a", "任"), Body: text("abc", "任", "\t", "\n", "\x1b[7m")}, Place(r.IntN(3)))
+		io.WriteString(s, text("status", "任", "\r"))
+		s.read(strings.NewReader(text("j", "k", " ", "G", "\x1b[5~", "\x1b", "\xff")), nil)
+		if len(s.drawn) != s.rows {
+			t.Fatalf("round %d: %d rows in a terminal with %d", i, len(s.drawn), s.rows)
+		}
+		for _, row := range s.drawn {
+			if len(asColumns.Replace(row)) > s.columns || strings.ContainsAny(row, "\r\n\t") {
+				t.Fatalf("round %d: %q doesn't fit into %d columns", i, row, s.columns)
+			}
+		}
+	}
+}
+
+func TestScrolling(t *testing.T) {
+	for keys, want := range map[string]string{"": "12", "k": "12", "\x1b[B": "23", " ": "34", "G\x1bOA": "56", "jqj": "23"} {
+		s := &Screen{out: io.Discard, columns: 10, rows: 5}
+		s.Show(Page{Body: "1\n2\n3\n4\n5\n6\n7\n"}, Top)
+		s.read(strings.NewReader(keys), nil)
+		if got := s.drawn[1] + s.drawn[2]; got != want {
+			t.Errorf("%q shows the lines %s, expected %s", keys, got, want)
+		}
+	}
+}
