@@ -279,7 +279,7 @@ clean: ## remove everything that was built
 ## Measurements
 
 .PHONY: bench
-bench: ## compare the speed of gradings with BASE=REVISION: a correct server, and 50 bugs until the first failure
+bench: ## compare the speed of gradings with BASE=REVISION: correct servers of three labs, and planted bugs
 	@sh .ci/bench $(BASE)
 
 .PHONY: bench-batch

@@ -115,7 +115,8 @@ func (p *Program) Verdict(s Spec, outcomes []*Outcome) (*Result, error) {
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	var (
 		mu     sync.Mutex
-		ended  = make(map[int]int) // by test: the first run that made the later ones pointless
+		ended  = make(map[int]int)            // by test: the first run that made the later ones pointless
+		stops  = make([]func(), len(pl.runs)) // of the runs that have begun
 		failed = make([]bool, len(pl.tests))
 		order  = slices.DeleteFunc(pl.order(), func(i int) bool { return outcomes[i] != nil })
 		done   = len(pl.runs) - len(order)
@@ -124,13 +125,21 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 	err := inParallel(o.workers(), len(order), func(n int) error {
 		i := order[n]
 		r := pl.runs[i]
+		needed, stop := context.WithCancel(ctx)
+		defer stop()
 		mu.Lock()
+		stops[i] = stop
 		first, ok := ended[r.test]
 		mu.Unlock()
 		var out *Outcome
 		if !ok || i < first {
 			var err error
-			if out, err = p.run(ctx, pl.tests[r.test].Test, r.seed, runOptions{fuel: pl.spec.runFuel(pl.tests[r.test].Test)}); err != nil {
+			t := pl.tests[r.test].Test
+			out, err = p.run(needed, t, r.seed, runOptions{fuel: pl.spec.runFuel(t)})
+			if needed.Err() != nil {
+				out, err = nil, ctx.Err()
+			}
+			if err != nil {
 				return err
 			}
 		}
@@ -140,6 +149,11 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 		outcomes[i] = out
 		if first, ok := ended[r.test]; out != nil && pl.spec.skipsRest(out) && (!ok || i < first) {
 			ended[r.test] = i
+			for k := i + 1; k < len(stops) && pl.runs[k].test == r.test; k++ {
+				if stops[k] != nil {
+					stops[k]()
+				}
+			}
 		}
 		done++
 		progress := Progress{Stage: StageTest, Done: done, Total: len(pl.runs)}

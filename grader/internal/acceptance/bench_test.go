@@ -99,3 +99,49 @@ func BenchmarkFirstFailure(b *testing.B) {
 	}
 	b.ReportMetric(0, "ns/op")
 }
+
+// gradeTime returns the processor time from the code of a fixture to its verdict, in seconds. As in a batch, no
+// machine code is cached. TestWriteBenchPrograms has written the code.
+func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float64 {
+	programs := os.Getenv("BENCH_PROGRAMS")
+	if programs == "" {
+		b.Skip("needs make bench")
+	}
+	lab, err := grader.OpenLab(labName)
+	if err != nil {
+		b.Fatal(err)
+	}
+	begin := cpuTime()
+	p, err := grader.Build(b.Context(), lab, submission.Source{Dir: programs + "/" + fixture, Confine: true}, build.Options{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer p.Close()
+	r, err := grader.Grade(b.Context(), p, grader.Spec{}, grader.Options{})
+	if err != nil || r.Status != want {
+		b.Fatalf("%s has not %s: %v", fixture, want, err)
+	}
+	b.ReportMetric(0, "ns/op")
+	return (cpuTime() - begin).Seconds()
+}
+
+func BenchmarkKVRaft(b *testing.B) {
+	for b.Loop() {
+		b.ReportMetric(gradeTime(b, "kvraft", "correct/kvraft-2024", grader.Passed), "cpu-s")
+	}
+}
+
+func BenchmarkShards(b *testing.B) {
+	for b.Loop() {
+		b.ReportMetric(gradeTime(b, "shardkv", "correct/shardkv-2024", grader.Passed), "cpu-s")
+	}
+}
+
+// BenchmarkSlowBugs grades a busy loop and a flood of calls, the kinds of bugs that take longest.
+func BenchmarkSlowBugs(b *testing.B) {
+	for b.Loop() {
+		b.ReportMetric(gradeTime(b, "raft", "correct/raft", grader.Passed), "correct-cpu-s")
+		b.ReportMetric(gradeTime(b, "raft", "bugs/applier-spins", grader.Failed), "loop-cpu-s")
+		b.ReportMetric(gradeTime(b, "raft", "ruler/loop/snapshot-term-not-saved", grader.Failed), "flood-cpu-s")
+	}
+}

@@ -1,0 +1,44 @@
+package grader
+
+import (
+	"context"
+	"regexp"
+	"testing"
+	"testing/synctest"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// silent is a server that does nothing, so it fails every test.
+type silent struct{}
+
+func (silent) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	return fx, sim.Never
+}
+func (silent) Close() {}
+
+// The second run never ends by itself.
+func TestPointlessRunIsStopped(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		begun, p := make(chan struct{}), Reference(lab)
+		p.start = func(ctx context.Context, r Run, _ int64) (sim.Factory, func() int64) {
+			if r.Seed == 2 {
+				close(begun)
+				<-ctx.Done()
+			}
+			<-begun
+			return func(int, int, uint64) sim.Server { return silent{} }, func() int64 { return 0 }
+		}
+		r, err := Grade(t.Context(), p, Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 2, FailFast: true}, Options{Workers: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if test := r.Parts[0].Tests[0]; test.Status != Failed || test.SkippedRuns != 1 {
+			t.Errorf("%s with %d skipped runs, expected a failure with one", test.Status, test.SkippedRuns)
+		}
+	})
+}
