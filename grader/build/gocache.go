@@ -30,16 +30,19 @@ func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record boo
 	}
 	var e *submission.Error
 	if errors.As(err, &e) && e.Kind == submission.Internal && strings.Contains(e.Error(), tc.cache) {
-		tmp, tmpErr := os.MkdirTemp("", "raftlab-cache-")
-		if tmpErr != nil {
-			return nil, err
+		if *tc.spare == "" {
+			if *tc.spare, err = os.MkdirTemp("", "raftlab-cache-"); err != nil {
+				return nil, e
+			}
 		}
-		defer os.RemoveAll(tmp)
-		again.cache, again.server = tmp, ""
+		again.cache, again.server = *tc.spare, ""
 		return again.compileOnce(ctx, t, record)
 	}
 	return wasm, err
 }
+
+// close deletes the temporary cache, if compile has needed one.
+func (tc *toolchain) close() { os.RemoveAll(*tc.spare) }
 
 // removeDamaged verifies the cached packages that a build with -work has read, and reports whether
 // any was damaged. The name of such a file is its hash.
