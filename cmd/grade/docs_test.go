@@ -35,6 +35,7 @@ func guides(t *testing.T) []string {
 // end with exit code 0 or 1. Comments such as <!-- run: COMMAND --> prepare files; readers
 // don't see them. With -update, the output is written anew.
 func TestGuides(t *testing.T) {
+	t.Parallel()
 	for _, file := range guides(t) {
 		b, err := os.ReadFile(file)
 		if err != nil {
@@ -45,6 +46,7 @@ func TestGuides(t *testing.T) {
 			continue
 		}
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) {
+			t.Parallel()
 			g := newGuide(t)
 			if strings.HasSuffix(file, ".zh.md") {
 				g.env = append(g.env, "LC_ALL=zh_CN.UTF-8")
@@ -69,20 +71,9 @@ func newGuide(t *testing.T) *guide {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bin, dir := t.TempDir(), t.TempDir()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	// A batch starts itself by its real name, so a symbolic link would start the tests.
-	if b, err := os.ReadFile(self); err != nil {
-		t.Fatal(err)
-	} else if err := os.WriteFile(filepath.Join(bin, "grade"), b, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	env := append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"),
-		"RAFTLAB="+root, "LC_ALL=en_US.UTF-8", "BROWSER=true", "CI=")
-	return &guide{t, dir, env}
+	// TestMain put grade into the path.
+	env := append(os.Environ(), "RAFTLAB="+root, "LC_ALL=en_US.UTF-8", "BROWSER=true", "CI=")
+	return &guide{t, t.TempDir(), env}
 }
 
 // run returns the document with the output that its commands have today.

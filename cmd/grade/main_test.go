@@ -56,6 +56,7 @@ func linkCommand(t *testing.T, dir string) string {
 //	released RELEASE        writes what users stored with a release
 //	trace PAGE FILE         writes the trace that a page of grade view holds
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

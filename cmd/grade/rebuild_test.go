@@ -22,10 +22,12 @@ type rebuild struct {
 	fits func() bool
 }
 
+// Each build changes several things, because compiling the command takes long.
 var rebuilds = []rebuild{
-	{name: "without symbols and optimisation", flags: []string{"-ldflags=-s -w", "-gcflags=github.com/raftlab/raftlab/grader/...=-N -l"}},
-	{name: "with wazero as it is", env: []string{"GOWORK=off"}}, // make test-all uses a faster one
-	{name: "without paths and cgo", env: []string{"CGO_ENABLED=0"}, flags: []string{"-trimpath"}},
+	{
+		name: "without symbols and optimisation, with wazero as it is", env: []string{"GOWORK=off"},
+		flags: []string{"-trimpath", "-ldflags=-s -w", "-gcflags=github.com/raftlab/raftlab/grader/...=-N -l"},
+	},
 	// The compiler may fuse a product and a sum of floats, as it does on arm64.
 	{name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"}, fits: func() bool { return runtime.GOARCH == "amd64" && hasFMA() }},
 	// 32 bits, and wazero interprets there: another engine runs the module.
@@ -44,8 +46,9 @@ func hasFMA() bool {
 // on a network that loses and reorders, a failure at the first command.
 func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	if testing.Short() {
-		t.Skip("compiles the command six times")
+		t.Skip("compiles the command three times")
 	}
+	t.Parallel()
 	bugs, err := corpus.Load(os.DirFS("../../grader/testdata/bugs"))
 	if err != nil {
 		t.Fatal(err)
@@ -94,7 +97,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		return file, *d
 	}
 
-	command, env := build(rebuild{name: "as it is"})
+	command, env := "grade", os.Environ() // TestMain put it into the path
 	first := map[string]grader.Reproducer{}
 	files := map[string]string{}
 	for _, b := range bugs {

@@ -29,6 +29,7 @@ func unpackReleased(release, dir string) error {
 // TestReleasedCommands runs the command lines of testdata/released.txt in a folder with the files
 // that they name. TestMain put grade into the path.
 func TestReleasedCommands(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("testdata/released.txt")
 	if err != nil {
 		t.Fatal(err)
