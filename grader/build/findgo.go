@@ -3,6 +3,7 @@ package build
 import (
 	"cmp"
 	"context"
+	"errors"
 	gobuild "go/build"
 	"go/version"
 	"maps"
@@ -22,6 +23,8 @@ var install = i18n.New(
 	"Install Go 1.26 or newer from https://go.dev/dl/ and open a new terminal.",
 	"请从 https://go.dev/dl/ 安装 Go 1.26 或更新的版本，并打开新的终端。")
 
+var errOld = errors.New("the Go release is too old")
+
 // findGo returns the first installed Go that can build modules for the grader. So students can keep
 // the old Go of their course in PATH. If there is none, the error is about the first one.
 func findGo(ctx context.Context, o *Options) (*toolchain, error) {
@@ -39,8 +42,8 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 			continue
 		}
 		tc, err := useGo(ctx, cmd, o)
-		if err == nil {
-			return tc, nil
+		if first == nil && !errors.Is(err, errOld) || err == nil {
+			return tc, err // a broken Go must not silently lead to another release
 		}
 		first = cmp.Or(first, err)
 	}
