@@ -13,10 +13,11 @@ import (
 	"os/exec"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
@@ -50,13 +51,6 @@ type Reply struct {
 	TraceSeed uint64            `json:"traceSeed,omitempty"`
 	Variables *grader.Variables `json:"variables,omitempty"`
 	Interview *Interview        `json:"interview,omitempty"`
-}
-
-// ResourceUsage is what a grading took on the machine that did it. It is not part of the record.
-type ResourceUsage struct {
-	CPU    float64 `json:"cpu"`    // seconds of CPU time, including compilers
-	Wall   float64 `json:"wall"`   // seconds
-	Memory int64   `json:"memory"` // bytes that the largest of its processes had at its peak
 }
 
 // maxFrame limits the messages between the two processes, in bytes.
@@ -111,10 +105,9 @@ func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 	if err := readFrame(r, &j); err != nil {
 		return fmt.Errorf("reading the job: %w", err)
 	}
-	if err := confine(j.Spec.Limits); err != nil {
+	if err := confine.Self(j.Spec.Limits); err != nil {
 		return fmt.Errorf("limiting this process: %w", err)
 	}
-	watchdog(j.Spec.Limits)
 	reply, err := j.do(ctx)
 	if err != nil {
 		return err
@@ -160,12 +153,12 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	program, err := grader.Build(ctx, lab, submission.Source{
 		Dir: ".", Files: files.FS(), Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all
-	}, build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: j.Spec.Limits.build()})
+	}, build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)})
 	if err != nil {
 		return nil, err
 	}
 	defer program.Close()
-	rec.Functions = functionsOf(program.Sources())
+	rec.Functions = similar.FunctionsOf(program.Sources())
 	res, err := grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
 	if err != nil {
 		return nil, err
@@ -246,15 +239,15 @@ func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	cmd := exec.CommandContext(timed, command[0], command[1:]...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = &in, &limitedBuffer{&out, maxFrame + 4}, errs
 	cmd.Dir = tmp
-	cmd.Env = environment(tmp, lim)
+	cmd.Env = confine.Environment(tmp, lim)
 	cmd.WaitDelay = grace
-	killTree(cmd)
+	confine.KillTree(cmd)
 	// The kernel ends the child when the thread that started it ends.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	begin := time.Now()
 	err = cmd.Run()
-	usage := usageOf(cmd.ProcessState, time.Since(begin))
+	usage := confine.UsageOf(cmd.ProcessState, time.Since(begin))
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -267,7 +260,7 @@ func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
 			}
 		}
 	}
-	v, reason := died(err, timed.Err() != nil, cmd.ProcessState, errs.String(), lim)
+	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.String(), lim)
 	r := failed(j, v, reason)
 	r.Usage = usage
 	return r, nil
@@ -294,44 +287,6 @@ func failed(j *Job, v Verdict, reason i18n.Text) *Reply {
 	rec := newRecord(&j.Spec, j.Submission)
 	rec.Verdict, rec.Reason = v, reason
 	return &Reply{Record: rec.JSON()}
-}
-
-// died finds out why a process ended from what it left behind.
-func died(err error, timeout bool, state *os.ProcessState, said string, lim Limits) (Verdict, i18n.Text) {
-	switch {
-	case timeout:
-		return TooSlow, i18n.Sprintf("grading took more than %d s, the limit", "评分超过 %d 秒的上限", lim.Time)
-	case overCPU(state, lim) || strings.HasPrefix(said, saysNoTime):
-		return TooSlow, i18n.Sprintf(
-			"grading used more than %d s of CPU time, the limit",
-			"评分占用的 CPU 时间超过 %d 秒的上限", lim.CPU)
-	case strings.Contains(said, "out of memory") || strings.Contains(said, "cannot allocate memory"):
-		return OutOfSpace, i18n.Sprintf(
-			"grading used more than %d MiB of memory, the limit",
-			"评分占用的内存超过 %d MiB 的上限", lim.Memory>>20)
-	case strings.HasPrefix(said, "panic: ") || strings.HasPrefix(said, "fatal error: ") || strings.Contains(said, "\ngoroutine "):
-		first, _, _ := strings.Cut(said, "\n")
-		return Crashed, i18n.Sprintf("the grading process crashed: %s", "评分进程崩溃：%s", first)
-	case signalled(state):
-		return Crashed, i18n.Sprintf("the grading process was killed: %s", "评分进程被终止：%s", state.String())
-	}
-	if said = strings.TrimSpace(said); said != "" {
-		return Ungraded, i18n.Verbatim(said)
-	}
-	return Ungraded, i18n.Sprintf("the grading process failed: %v", "评分进程失败：%v", err)
-}
-
-// environment returns the environment variables for the grading process: only those that the go
-// command needs, and no secrets.
-func environment(tmp string, lim Limits) []string {
-	env := []string{"TMPDIR=" + tmp, "TMP=" + tmp, "TEMP=" + tmp, "GOMAXPROCS=1", "GOTRACEBACK=single",
-		fmt.Sprintf("GOMEMLIMIT=%d", lim.Memory*3/4)}
-	for _, name := range []string{"PATH", "HOME", "GOROOT", "GOCACHE", "GOPATH", "GOMODCACHE", "XDG_CACHE_HOME", "LocalAppData", "USERPROFILE", "SystemRoot", "windir", "ComSpec", "PATHEXT"} {
-		if v, ok := os.LookupEnv(name); ok {
-			env = append(env, name+"="+v)
-		}
-	}
-	return env
 }
 
 // head keeps the beginning of what is written to it, because a program that dies first says

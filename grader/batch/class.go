@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -41,7 +42,7 @@ func FindStudents(args []string) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
 	archives := 0
 	for _, arg := range args {
-		if archiveKind(arg) != "" {
+		if intake.ArchiveKind(arg) != "" {
 			archives++
 		}
 	}
@@ -51,12 +52,12 @@ func FindStudents(args []string) (*Class, error) {
 		case err != nil:
 			return nil, i18n.Errorf(
 				"%s: expected a folder of submissions, an archive or a CSV file: %v",
-				"%s：应为存放提交的文件夹、压缩包或 CSV 文件：%v", arg, cause(err))
+				"%s：应为存放提交的文件夹、压缩包或 CSV 文件：%v", arg, intake.Cause(err))
 		case info.IsDir():
 			err = c.folder(arg)
 		case slices.Contains(tables, strings.ToLower(filepath.Ext(arg))):
 			err = c.table(arg)
-		case archiveKind(arg) != "":
+		case intake.ArchiveKind(arg) != "":
 			err = c.archive(arg, archives == 1)
 		default:
 			return nil, i18n.Errorf(
@@ -83,7 +84,7 @@ func FindStudents(args []string) (*Class, error) {
 func (c *Class) folder(dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, cause(err))
+		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
 	}
 	defer root.Close()
 	abs, err := filepath.Abs(dir)
@@ -92,10 +93,10 @@ func (c *Class) folder(dir string) error {
 	}
 	d, err := lms.Read(root.FS(), filepath.Base(abs))
 	if err != nil {
-		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, cause(err))
+		return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", dir, intake.Cause(err))
 	}
 	for _, u := range d.Unused {
-		if kept(u.Path) && !d.Recognised() {
+		if intake.IsSource(u.Path) && !d.Recognised() {
 			return i18n.Errorf(
 				"%s contains %s, so it is a submission and not a folder of submissions. To grade it: grade %s",
 				"%s 里有 %s，所以它是一份提交，而不是存放提交的文件夹。要为它评分：grade %s", dir, u.Path, dir)
@@ -142,7 +143,7 @@ func (c *Class) add(d *lms.Download, from string) {
 		c.Unused = append(c.Unused, u)
 	}
 	c.Notes = append(c.Notes, d.Notes...)
-	zipped := archiveKind(from) != ""
+	zipped := intake.ArchiveKind(from) != ""
 	for _, s := range d.Submissions {
 		c.Systems[s.System]++
 		st := Student{

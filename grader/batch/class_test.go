@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 )
 
 const ada = "package raft // Ada's\n"
@@ -35,7 +37,7 @@ func rows(t *testing.T, args ...string) string {
 		case err != nil:
 			t.Errorf("%s: %v", s.ID, err)
 		default:
-			lines = append(lines, s.ID+": "+strings.Join(f.names(), " "))
+			lines = append(lines, s.ID+": "+strings.Join(intake.Names(f), " "))
 		}
 	}
 	return strings.Join(lines, "\n")

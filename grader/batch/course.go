@@ -21,6 +21,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -194,7 +195,7 @@ func (e *CourseError) Message() i18n.Text {
 func ReadCourse(name string) (*Course, error) {
 	b, err := os.ReadFile(name)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Sprintf("cannot read the course file: %v", "无法读取课程文件：%v", cause(err))}
+		return nil, &CourseError{File: name, Msg: i18n.Sprintf("cannot read the course file: %v", "无法读取课程文件：%v", intake.Cause(err))}
 	}
 	return ParseCourse(name, b)
 }

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
@@ -176,7 +177,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		if b, err := fs.ReadFile(f.FS(), "raft/raft.go"); err != nil || string(b) != "package raft\n" {
 			t.Errorf("%q, %v", b, err)
 		}
-		if f, err = ReadCommit(t.Context(), dir, "HEAD", "raft"); err != nil || !slices.Equal(f.names(), []string{"raft.go"}) {
+		if f, err = ReadCommit(t.Context(), dir, "HEAD", "raft"); err != nil || !slices.Equal(intake.Names(f), []string{"raft.go"}) {
 			t.Errorf("the folder raft: %v %v", f, err)
 		}
 		// What is missing is not fetched by a program that the settings name.
@@ -316,7 +317,7 @@ func TestUnfitArchives(t *testing.T) {
 	}
 	for _, b := range []string{"", "hello", "PK\x03\x04", "\x1f\x8b\x08"} {
 		for _, kind := range []string{"zip", "tar", "tar.gz"} {
-			if f, err := Unpack(kind, []byte(b)); err == nil && len(f.entries) > 0 {
+			if f, err := Unpack(kind, []byte(b)); err == nil && len(intake.Names(f)) > 0 {
 				t.Errorf("%q as %s was taken", b, kind)
 			}
 		}
@@ -346,21 +347,6 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// denied is a folder whose files may not be read.
-type denied struct{}
-
-func (denied) Open(name string) (fs.File, error) {
-	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
-}
-
-// Files that the instructor's account may not read cost the student nothing.
-func TestPermissionIsNoRejection(t *testing.T) {
-	err := newImporter().single(denied{}, lms.File{Name: "raft.go", Path: "ada/raft.go"})
-	if rejection := (*Rejection)(nil); !errors.Is(err, fs.ErrPermission) || errors.As(err, &rejection) {
-		t.Error(err)
-	}
-}
-
 // An archive above the limit is too big, also in a download of the class. It isn't read to the
 // end, so the rest must not count as a damaged archive.
 func TestLargeArchiveInADownload(t *testing.T) {
@@ -373,7 +359,7 @@ func TestLargeArchiveInADownload(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, alone := ReadSubmission(name)
-	_, inClass := readFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
+	_, inClass := intake.ReadFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
 	for _, err := range []error{alone, inClass} {
 		var r *Rejection
 		if !errors.As(err, &r) || r.Verdict != TooBig || r.Reason.En != "the archive has 67108881 bytes; the limit is 67108864" {

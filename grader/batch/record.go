@@ -15,36 +15,6 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Verdict is the outcome of grading a submission. Every submission has one.
-type Verdict string
-
-const (
-	Graded     Verdict = "graded"           // the record has a Result
-	Nothing    Verdict = "nothing to grade" // no folder or archive, or no Raft in it
-	Unreadable Verdict = "unreadable"       // a damaged archive, or one with forbidden names
-	TooBig     Verdict = "too big"          // more files or bytes than a submission may have
-	Refused    Verdict = "refused"          // the code breaks a rule for submitted code
-	NoBuild    Verdict = "does not build"   // it does not compile, or is not the lab's server
-	SlowBuild  Verdict = "slow build"       // the compiler ran out of time
-	TooSlow    Verdict = "too slow"         // the grading took too long
-	OutOfSpace Verdict = "out of memory"    // the grading needed too much memory
-	Crashed    Verdict = "crashed"          // the grading process died more than once
-	// Ungraded means that the grader or the machine failed. The next batch tries again, and
-	// no points are lost.
-	Ungraded Verdict = "not graded"
-)
-
-var chinese = map[Verdict]string{
-	Graded: "已评分", Nothing: "没有可评分的内容", Unreadable: "无法读取", TooBig: "太大", Refused: "被拒绝",
-	NoBuild: "无法编译", SlowBuild: "编译太慢", TooSlow: "运行太慢", OutOfSpace: "内存不足", Crashed: "崩溃", Ungraded: "未评分",
-}
-
-// Text returns the verdict as reports show it.
-func (v Verdict) Text() i18n.Text { return i18n.Text{En: string(v), Zh: chinese[v]} }
-
-// Final reports whether the verdict is kept when the batch runs again.
-func (v Verdict) Final() bool { return v != Ungraded }
-
 // RecordFormat is the version of the Record's JSON form.
 const RecordFormat = 2
 
@@ -83,22 +53,14 @@ type Spec struct {
 	Limits  Limits   `json:"limits"`
 }
 
-// Limits are the limits for one submission.
-type Limits struct {
-	Work   int64 `json:"work"`   // loops in 10 runs; deterministic, so this limit should be reached first
-	CPU    int   `json:"cpu"`    // seconds of CPU time, as a safety net
-	Time   int   `json:"time"`   // seconds of wall time, as a safety net
-	Memory int64 `json:"memory"` // bytes of each process
-}
-
 // DefaultLimits returns limits that no honest server has reached.
 func DefaultLimits() Limits {
 	return Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
 }
 
-// build returns the limits for compiling: a tenth of the CPU time for each compiler, but the
+// buildLimits returns the limits for compiling: a tenth of the CPU time for each compiler, but the
 // whole wall time, because the machine may be busy.
-func (l Limits) build() build.Limits {
+func buildLimits(l Limits) build.Limits {
 	cpu := max(time.Duration(l.CPU)*time.Second/10, time.Second)
 	return build.Limits{CPU: cpu, Time: max(20*cpu, time.Minute), Memory: l.Memory}
 }

@@ -58,25 +58,6 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	return b, s.export(b, v, formats)
 }
 
-// similar looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
-// without the folder with the given code.
-func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
-	if len(b.Students) < 2 {
-		return nil
-	}
-	given, err := c.givenCode(lab)
-	if err != nil {
-		return err
-	}
-	b.similar = similar(b.Students, functionsOf(given))
-	if err := writeWhole(filepath.Join(s.dir, "similar.json"), similarJSON(b.similar)); err != nil {
-		return err
-	}
-	b.wrote("similar.json")
-	b.wrote("jplag/")
-	return s.jplag(b.Students, given)
-}
-
 // compare adds the points that students had before they last changed. The grade book of that
 // time is kept in grades.previous.json.
 func (s *Store) compare(b *GradeBook) error {

@@ -13,6 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -52,7 +53,7 @@ type Student struct {
 // read returns what the student submitted.
 func (s *Student) read(ctx context.Context) (*Files, error) {
 	if s.Path == "" {
-		return nil, &Rejection{Nothing, i18n.New("nothing was submitted", "没有提交任何内容"), i18n.Text{}}
+		return nil, &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
 	}
 	var f *Files
 	var err error
@@ -62,12 +63,12 @@ func (s *Student) read(ctx context.Context) (*Files, error) {
 	case s.Commit != "":
 		f, err = ReadCommit(ctx, s.Path, s.Commit, s.Folder)
 	case len(s.Files) > 0:
-		f, err = readFiles(s.Path, s.Files)
+		f, err = intake.ReadFiles(s.Path, s.Files)
 	default:
 		f, err = ReadSubmission(s.Path)
 	}
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, &Rejection{Nothing, i18n.New("nothing was submitted", "没有提交任何内容"), i18n.Text{}}
+		return nil, &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
 	}
 	return f, err
 }

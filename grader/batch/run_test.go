@@ -281,7 +281,7 @@ func TestStoreSweepsOldLeftovers(t *testing.T) {
 
 func FuzzParseRecord(f *testing.F) {
 	s := Spec{Grader: "v1", Limits: DefaultLimits()}
-	f.Add(newRecord(&s, "x").reject(&Rejection{TooBig, i18n.Verbatim("large"), i18n.Text{}}).JSON())
+	f.Add(newRecord(&s, "x").reject(&Rejection{Verdict: TooBig, Reason: i18n.Verbatim("large")}).JSON())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r, err := ParseRecord(b)
 		if err == nil && r.Key != r.Spec.Key(r.Submission) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -59,11 +60,11 @@ func TestSimilarFindsCopies(t *testing.T) {
 		"ada": original, "bob": copied, "cy": sources(t, "../../raft"), "dora": nil, "emil": nil,
 	} {
 		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: student}},
-			record: &Record{Functions: functionsOf(files)}})
+			record: &Record{Functions: similar.FunctionsOf(files)}})
 	}
 	slices.SortFunc(grades, func(a, b *Grade) int { return strings.Compare(a.ID, b.ID) })
 
-	groups := similar(grades, nil)
+	groups := findCopies(grades, nil)
 	if len(groups) != 1 || !slices.Equal(groups[0].Students, []string{"ada", "bob"}) {
 		t.Fatalf("groups: %+v", groups)
 	}
@@ -73,7 +74,7 @@ func TestSimilarFindsCopies(t *testing.T) {
 	if f := groups[0].Pairs[0].Functions; len(f) < 10 || f[0][0].Name != "AppendEntries" || f[0][1].Name != "AppendEntriesOf2" {
 		t.Errorf("functions: %+v", f)
 	}
-	if groups := similar(grades, functionsOf(original)); len(groups) != 0 {
+	if groups := findCopies(grades, similar.FunctionsOf(original)); len(groups) != 0 {
 		t.Errorf("given code: %+v", groups)
 	}
 }
@@ -90,13 +91,13 @@ func TestGivenCodeIsMissing(t *testing.T) {
 
 // A large class of copies is compared quickly, and is one group.
 func TestSimilarInALargeClass(t *testing.T) {
-	functions := functionsOf(sources(t, "../testdata/correct/raft"))
+	functions := similar.FunctionsOf(sources(t, "../testdata/correct/raft"))
 	var grades []*Grade
 	for i := range 5000 {
 		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: fmt.Sprintf("s%04d", i)}},
 			record: &Record{Functions: functions}})
 	}
-	if groups := similar(grades, nil); len(groups) != 1 || len(groups[0].Students) != 5000 {
+	if groups := findCopies(grades, nil); len(groups) != 1 || len(groups[0].Students) != 5000 {
 		t.Errorf("%d groups", len(groups))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -33,7 +34,7 @@ var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 func OpenStore(dir string) (*Store, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, i18n.Errorf("%s: expected a folder for the results: %v", "%s：应为存放结果的文件夹：%v", dir, cause(err))
+		return nil, i18n.Errorf("%s: expected a folder for the results: %v", "%s：应为存放结果的文件夹：%v", dir, intake.Cause(err))
 	}
 	if len(entries) > 0 {
 		if info, err := os.Stat(filepath.Join(dir, "records")); err != nil || !info.IsDir() {
@@ -45,7 +46,7 @@ func OpenStore(dir string) (*Store, error) {
 	s := &Store{dir}
 	for _, sub := range []string{"records", "submissions", "traces", "costs", "labs"} {
 		if err := os.MkdirAll(filepath.Join(dir, sub), 0o777); err != nil {
-			return nil, i18n.Errorf("cannot create the results folder %s: %v", "无法创建结果文件夹 %s：%v", dir, cause(err))
+			return nil, i18n.Errorf("cannot create the results folder %s: %v", "无法创建结果文件夹 %s：%v", dir, intake.Cause(err))
 		}
 	}
 	s.sweep(time.Hour)
@@ -279,7 +280,7 @@ func (s *Store) putManifest(m *Manifest) error {
 func (s *Store) Manifest() (*Manifest, error) {
 	b, err := os.ReadFile(filepath.Join(s.dir, "batch.json"))
 	if err != nil {
-		return nil, i18n.Errorf("%s is not a results folder of grade batch: %v", "%s 不是 grade batch 的结果文件夹：%v", s.dir, cause(err))
+		return nil, i18n.Errorf("%s is not a results folder of grade batch: %v", "%s 不是 grade batch 的结果文件夹：%v", s.dir, intake.Cause(err))
 	}
 	var m Manifest
 	if err := json.Unmarshal(b, &m); err != nil {

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 )
 
 var update = flag.Bool("update", false, "rewrite what is expected in testdata/uploads, and the verdicts on hostile submissions")
@@ -33,7 +34,7 @@ func (p passing) Grade(_ context.Context, keys []string, job func(string) (*Job,
 		if err != nil {
 			return err
 		}
-		code := f.entries["lab/raft/raft.go"].data
+		code := intake.Contents(f, "lab/raft/raft.go")
 		rec := newRecord(&j.Spec, j.Submission)
 		if bytes.Contains(code, []byte("machine")) {
 			if err := done(key, &Reply{Record: rec.reject(&Rejection{Verdict: Ungraded}).JSON()}); err != nil {

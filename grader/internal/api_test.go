@@ -49,6 +49,7 @@ func exported(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var moved []string // the name of an internal type, then that of its public alias
 	for _, p := range list {
 		if len(p.Errors) > 0 {
 			t.Fatal(p.Errors)
@@ -59,8 +60,15 @@ func exported(t *testing.T) []string {
 		for _, name := range p.Types.Scope().Names() {
 			if o := p.Types.Scope().Lookup(name); o.Exported() {
 				lines = append(lines, describe(o)...)
+				if target := typeText(types.Unalias(o.Type())); o.Type() != types.Unalias(o.Type()) && strings.Contains(target, "/internal/") {
+					moved = append(moved, target, typeText(o.Type()))
+				}
 			}
 		}
+	}
+	aliases := strings.NewReplacer(moved...)
+	for _, line := range lines {
+		lines = append(lines, aliases.Replace(line))
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines)

@@ -1,6 +1,6 @@
 //go:build !unix
 
-package batch
+package confine
 
 import (
 	"os"
@@ -14,14 +14,15 @@ const lacksMemory, lacksCPU = true, true
 // GOMEMLIMIT and the caller's time limit.
 func confine(Limits) error { return nil }
 
-// killTree relies on the go command to stop its compilers when it is killed.
-func killTree(*exec.Cmd) {}
+// KillTree relies on the go command to stop its compilers when it is killed.
+func KillTree(*exec.Cmd) {}
 
 func overCPU(*os.ProcessState, Limits) bool { return false }
 
 func signalled(*os.ProcessState) bool { return false }
 
-func usageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
+// UsageOf returns what a process has used.
+func UsageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
 	c := ResourceUsage{Wall: wall.Seconds()}
 	if state != nil {
 		c.CPU = (state.UserTime() + state.SystemTime()).Seconds()

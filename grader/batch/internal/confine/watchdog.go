@@ -1,4 +1,4 @@
-package batch
+package confine
 
 import (
 	"fmt"
@@ -13,7 +13,7 @@ func Unlimited() (memory, cpu bool) { return lacksMemory, lacksCPU }
 
 const watchEvery = 250 * time.Millisecond
 
-// The messages of a process that ended itself. died looks for them.
+// The messages of a process that ended itself. Died looks for them.
 const (
 	saysNoMemory = "fatal error: out of memory"
 	saysNoTime   = "fatal error: out of processor time"

@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
@@ -33,7 +35,7 @@ func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 		return err
 	})
 	if err != nil {
-		return nil, i18n.Errorf("cannot read given = %q: %v", "无法读取 given = %q：%v", c.Given, cause(err))
+		return nil, i18n.Errorf("cannot read given = %q: %v", "无法读取 given = %q：%v", c.Given, intake.Cause(err))
 	}
 	return files, nil
 }
@@ -66,13 +68,53 @@ func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
 		if err != nil {
 			return err
 		}
-		for name, e := range code.entries {
+		for _, name := range intake.Names(code) {
 			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return f.File == name }) {
-				if err := write("submissions/"+g.ID+"/"+name, e.data); err != nil {
+				if err := write("submissions/"+g.ID+"/"+name, intake.Contents(code, name)); err != nil {
 					return err
 				}
 			}
 		}
 	}
 	return nil
+}
+
+// similar looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
+// without the folder with the given code.
+func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
+	if len(b.Students) < 2 {
+		return nil
+	}
+	given, err := c.givenCode(lab)
+	if err != nil {
+		return err
+	}
+	b.similar = findCopies(b.Students, similar.FunctionsOf(given))
+	if err := writeWhole(filepath.Join(s.dir, "similar.json"), similarJSON(b.similar)); err != nil {
+		return err
+	}
+	b.wrote("similar.json")
+	b.wrote("jplag/")
+	return s.jplag(b.Students, given)
+}
+
+// findCopies compares the submissions. One member stands for a team.
+func findCopies(grades []*Grade, given []Function) []Similar {
+	var all []similar.Work
+	seen := make(map[[2]string]bool)
+	for _, g := range grades {
+		if key := [2]string{g.Group, g.Submission}; g.Group == "" || !seen[key] {
+			seen[key] = true
+			all = append(all, similar.Work{Student: g.ID, Functions: g.record.Functions, Result: g.record.Result})
+		}
+	}
+	return similar.Find(all, given)
+}
+
+// similarJSON is the file that lists the groups.
+func similarJSON(groups []Similar) []byte {
+	return indented(struct {
+		Format int       `json:"format"`
+		Groups []Similar `json:"groups"`
+	}{RecordFormat, groups})
 }

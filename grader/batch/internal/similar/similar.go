@@ -1,4 +1,6 @@
-package batch
+// Package similar finds programs with a common origin, by their structure and their behavior. It must not
+// know who was allowed to work together.
+package similar
 
 import (
 	"cmp"
@@ -6,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -49,11 +52,18 @@ type program struct {
 	runs      map[string]string // behavior by test and seed
 }
 
-// similar finds the groups. Functions in given, the code that everyone got, don't count.
-func similar(grades []*Grade, given []Function) []Similar {
-	programs := make([]*program, len(grades))
-	for i, g := range grades {
-		programs[i] = programOf(g, given)
+// Work is what a student submitted.
+type Work struct {
+	Student   string
+	Functions []Function
+	Result    *grader.Result // nil if the code didn't run
+}
+
+// Find finds the groups. Functions in given, the code that everyone got, don't count.
+func Find(all []Work, given []Function) []Similar {
+	programs := make([]*program, len(all))
+	for i, w := range all {
+		programs[i] = programOf(w, given)
 	}
 	var pairs []SimilarPair
 	for _, c := range candidates(programs) {
@@ -97,10 +107,10 @@ func similar(grades []*Grade, given []Function) []Similar {
 	return groups
 }
 
-func programOf(g *Grade, given []Function) *program {
-	p := &program{student: g.ID, runs: make(map[string]string)}
+func programOf(w Work, given []Function) *program {
+	p := &program{student: w.Student, runs: make(map[string]string)}
 	var shapes []string
-	for _, f := range g.record.Functions {
+	for _, f := range w.Functions {
 		if !slices.ContainsFunc(given, func(x Function) bool { return x.Shape == f.Shape }) {
 			p.functions = append(p.functions, f)
 			p.size += f.Size
@@ -109,8 +119,8 @@ func programOf(g *Grade, given []Function) *program {
 	}
 	slices.Sort(shapes)
 	p.shape = strings.Join(shapes, " ")
-	if g.record.Result != nil {
-		for _, part := range g.record.Result.Parts {
+	if w.Result != nil {
+		for _, part := range w.Result.Parts {
 			for _, t := range part.Tests {
 				for _, r := range t.Runs {
 					if r.RPCs >= minMessages {
@@ -239,12 +249,4 @@ func (p *SimilarPair) Evidence() i18n.Text {
 		text = text.Add(i18n.Sprintf("the same behavior in %d of %d runs", "%[2]d 次运行中有 %[1]d 次行为相同", p.Runs, p.RunsOf))
 	}
 	return text
-}
-
-// similarJSON is the file that lists the groups.
-func similarJSON(groups []Similar) []byte {
-	return indented(struct {
-		Format int       `json:"format"`
-		Groups []Similar `json:"groups"`
-	}{RecordFormat, groups})
 }

@@ -1,4 +1,4 @@
-package batch
+package similar
 
 import (
 	"crypto/sha256"
@@ -24,9 +24,9 @@ type Function struct {
 	Shape string `json:"shape"`
 }
 
-// functionsOf returns the functions in the files, except small ones, which look the same in
+// FunctionsOf returns the functions in the files, except small ones, which look the same in
 // everyone's code.
-func functionsOf(files []submission.SourceFile) []Function {
+func FunctionsOf(files []submission.SourceFile) []Function {
 	var list []Function
 	for _, f := range files {
 		fset := token.NewFileSet()

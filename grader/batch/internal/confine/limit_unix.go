@@ -1,6 +1,6 @@
 //go:build unix
 
-package batch
+package confine
 
 import (
 	"os"
@@ -38,8 +38,8 @@ func confine(lim Limits) error {
 	return set(unix.RLIMIT_DATA, uint64(lim.Memory))
 }
 
-// killTree kills all processes that c has started when c's context ends.
-func killTree(c *exec.Cmd) {
+// KillTree kills all processes that c has started when c's context ends.
+func KillTree(c *exec.Cmd) {
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	dieWithParent(c.SysProcAttr)
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
@@ -62,7 +62,8 @@ func signalled(state *os.ProcessState) bool {
 	return ok && ws.Signaled()
 }
 
-func usageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
+// UsageOf returns what a process has used.
+func UsageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
 	c := ResourceUsage{Wall: wall.Seconds()}
 	if state == nil {
 		return c

@@ -1,4 +1,4 @@
-package batch
+package intake
 
 import (
 	"bufio"
@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -91,7 +92,7 @@ func gitDir(repo string) (string, error) {
 	return dir, nil
 }
 
-func leadsElsewhere(name string) *Rejection {
+func leadsElsewhere(name string) *verdict.Rejection {
 	return unreadable(i18n.New(
 		"Submit a complete clone (git clone --no-hardlinks), not a worktree or a shared clone.",
 		"请提交完整的克隆（git clone --no-hardlinks），不要用 worktree 或 --shared。"), i18n.Sprintf(
@@ -157,7 +158,7 @@ func (g *gitCommand) take(t *importer, line string, left *int64) error {
 	switch {
 	case words[0] == submodule:
 		return nil
-	case words[0] != link && !kept(name):
+	case words[0] != link && !IsSource(name):
 		return t.add(name, entry{})
 	}
 	if _, err := fmt.Fprintln(g.in, words[2]); err != nil {

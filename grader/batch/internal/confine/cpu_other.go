@@ -1,6 +1,6 @@
 //go:build !windows
 
-package batch
+package confine
 
 // cpuUsed is not needed where the kernel limits CPU time.
 func cpuUsed() int64 { return 0 }

@@ -1,4 +1,4 @@
-package batch
+package confine
 
 import (
 	"os"
@@ -6,21 +6,23 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 )
 
 // Where the kernel does not limit a grading's process, its own watch ends it, with
 // words from which the batch makes the verdict.
 func TestWatchdog(t *testing.T) {
-	lim := DefaultLimits()
+	lim := Limits{CPU: 300, Memory: 2 << 30}
 	for _, c := range []struct {
 		name        string
 		memory, cpu []int64 // what the meters say, one look after the other
 		looks       int
-		want        Verdict
+		want        verdict.Verdict
 	}{
-		{"memory at last", []int64{0, lim.Memory, lim.Memory + 1}, nil, 3, OutOfSpace},
-		{"time at last", nil, []int64{0, int64(lim.CPU) * 1e9, int64(lim.CPU)*1e9 + 1}, 3, TooSlow},
-		{"both", []int64{0, 0}, []int64{0, 1 << 62}, 2, TooSlow},
+		{"memory at last", []int64{0, lim.Memory, lim.Memory + 1}, nil, 3, verdict.OutOfSpace},
+		{"time at last", nil, []int64{0, int64(lim.CPU) * 1e9, int64(lim.CPU)*1e9 + 1}, 3, verdict.TooSlow},
+		{"both", []int64{0, 0}, []int64{0, 1 << 62}, 2, verdict.TooSlow},
 	} {
 		looks := 0
 		meter := func(says []int64, counts bool) func() int64 {
@@ -37,9 +39,9 @@ func TestWatchdog(t *testing.T) {
 		}
 		said := ""
 		watch(lim, 0, meter(c.memory, true), meter(c.cpu, c.memory == nil), func(word string) { said = word })
-		verdict, reason := died(os.ErrProcessDone, false, nil, said, lim)
-		if verdict != c.want || looks != c.looks || !strings.Contains(reason.En, "the limit") {
-			t.Errorf("%s: after %d looks %q: %s, %s; expected %s after %d", c.name, looks, said, verdict, reason, c.want, c.looks)
+		got, reason := Died(os.ErrProcessDone, false, nil, said, lim)
+		if got != c.want || looks != c.looks || !strings.Contains(reason.En, "the limit") {
+			t.Errorf("%s: after %d looks %q: %s, %s; expected %s after %d", c.name, looks, said, got, reason, c.want, c.looks)
 		}
 	}
 	// The real meter sees what this process takes.

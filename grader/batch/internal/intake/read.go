@@ -1,4 +1,4 @@
-package batch
+package intake
 
 import (
 	"archive/tar"
@@ -12,12 +12,13 @@ import (
 	"path"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// archives by the ending of their names.
-func archiveKind(name string) string {
+// ArchiveKind returns "zip", "tar" or "tar.gz" for the name of an archive, and otherwise "".
+func ArchiveKind(name string) string {
 	name = strings.ToLower(name)
 	switch {
 	case strings.HasSuffix(name, ".zip"):
@@ -31,7 +32,7 @@ func archiveKind(name string) string {
 }
 
 // ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links, writes
-// nothing, and respects the limits. Errors of type *Rejection are about the submission, all others
+// nothing, and respects the limits. Errors of type *verdict.Rejection are about the submission, all others
 // about the machine.
 func ReadSubmission(name string) (*Files, error) {
 	info, err := os.Stat(name)
@@ -41,7 +42,7 @@ func ReadSubmission(name string) (*Files, error) {
 	if info.IsDir() {
 		return takeFolder(name)
 	}
-	kind := archiveKind(name)
+	kind := ArchiveKind(name)
 	switch {
 	case !info.Mode().IsRegular():
 		return nil, unreadable(handIn, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
@@ -64,7 +65,7 @@ func ReadSubmission(name string) (*Files, error) {
 	return Unpack(kind, b)
 }
 
-// Unpack reads an archive of the kind "zip", "tar" or "tar.gz". Its errors are of type *Rejection.
+// Unpack reads an archive of the kind "zip", "tar" or "tar.gz". Its errors are of type *verdict.Rejection.
 func Unpack(kind string, b []byte) (*Files, error) {
 	t := newImporter()
 	if err := t.unpack(kind, b); err != nil {
@@ -153,11 +154,11 @@ func cannotRead(name string, err error) error {
 	if errors.Is(err, fs.ErrPermission) {
 		return err
 	}
-	return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), cause(err)))
+	return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), Cause(err)))
 }
 
-// readFiles reads a student's files in a download of the class, which is a folder or a zip.
-func readFiles(name string, files []lms.File) (*Files, error) {
+// ReadFiles reads a student's files in a download of the class, which is a folder or a zip.
+func ReadFiles(name string, files []lms.File) (*Files, error) {
 	fsys, closer, err := openDownload(name)
 	if err != nil {
 		return nil, err
@@ -217,8 +218,8 @@ func openDownload(name string) (fs.FS, io.Closer, error) {
 	return root.FS(), root, nil
 }
 
-// cause removes the operation and the path that package os adds to an error.
-func cause(err error) error {
+// Cause removes the operation and the path that package os adds to an error.
+func Cause(err error) error {
 	var pe *fs.PathError
 	if errors.As(err, &pe) {
 		return pe.Err
@@ -328,7 +329,7 @@ func (t *importer) tar(r io.Reader) error {
 			err = t.add(name, entry{mode: fs.ModeNamedPipe})
 		}
 		if err != nil {
-			var u *Rejection
+			var u *verdict.Rejection
 			if !errors.As(err, &u) {
 				err = unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
 			}

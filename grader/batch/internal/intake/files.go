@@ -1,4 +1,4 @@
-package batch
+package intake
 
 import (
 	"archive/zip"
@@ -16,6 +16,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -45,20 +46,15 @@ const (
 	maxArchives = 3         // archives in archives
 )
 
-// Rejection is the reason why a submission can't be read.
-type Rejection struct {
-	Verdict Verdict
-	Reason  i18n.Text
-	Advice  i18n.Text
+func unreadable(advice, reason i18n.Text) *verdict.Rejection {
+	return &verdict.Rejection{Verdict: verdict.Unreadable, Reason: reason, Advice: advice}
 }
 
-func (e *Rejection) Error() string { return e.Reason.En }
+func tooBig(advice, reason i18n.Text) *verdict.Rejection {
+	return &verdict.Rejection{Verdict: verdict.TooBig, Reason: reason, Advice: advice}
+}
 
-func unreadable(advice, reason i18n.Text) *Rejection { return &Rejection{Unreadable, reason, advice} }
-
-func tooBig(advice, reason i18n.Text) *Rejection { return &Rejection{TooBig, reason, advice} }
-
-func archiveTooBig(size int64) *Rejection {
+func archiveTooBig(size int64) *verdict.Rejection {
 	return tooBig(onlyServer, i18n.Sprintf(
 		"the archive has %d bytes; the limit is %d",
 		"压缩包有 %d 字节；上限为 %d", size, int64(MaxArchive)))
@@ -142,12 +138,12 @@ func shown(name string) string {
 	return fmt.Sprintf("%q", name)
 }
 
-// kept reports whether a build may read the contents of a file.
-func kept(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
+// IsSource reports whether a build may read the contents of a file.
+func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
 
 // read reports whether the contents of a file are needed.
 func (t *importer) read(name string) bool {
-	return kept(name) || archiveKind(name) != "" && t.depth < maxArchives
+	return IsSource(name) || ArchiveKind(name) != "" && t.depth < maxArchives
 }
 
 // add adds a file. It rejects a name that appears twice, because programs disagree on what that
@@ -172,7 +168,7 @@ func (t *importer) regular(name string, r io.Reader) error {
 	switch {
 	case !t.read(name):
 		return t.add(name, entry{})
-	case !kept(name):
+	case !IsSource(name):
 		limit := MaxArchive - t.packed
 		b, err := io.ReadAll(io.LimitReader(r, limit+1))
 		if err != nil {
@@ -217,7 +213,7 @@ func (t *importer) unpackInner() error {
 			if len(inner) == 1 {
 				t.prefix = strings.TrimPrefix(path.Dir(name), ".")
 			}
-			if err := t.unpack(archiveKind(name), inner[name]); err != nil {
+			if err := t.unpack(ArchiveKind(name), inner[name]); err != nil {
 				return err
 			}
 		}
@@ -301,3 +297,9 @@ func (f *Files) Zip() []byte {
 	}
 	return buf.Bytes()
 }
+
+// Names returns the names of a submission's files, sorted.
+func Names(f *Files) []string { return f.names() }
+
+// Contents returns what was kept of a file. It follows no links.
+func Contents(f *Files, name string) []byte { return f.entries[name].data }

@@ -1,0 +1,67 @@
+package batch
+
+import (
+	"context"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
+)
+
+// These types are defined in the packages that work with them.
+type (
+	// Verdict is the outcome of grading a submission. Every submission has one.
+	Verdict = verdict.Verdict
+	// Rejection is the reason why a submission can't be read.
+	Rejection = verdict.Rejection
+	// Files is a submission in memory.
+	Files = intake.Files
+	// Limits are the limits for one submission.
+	Limits = confine.Limits
+	// ResourceUsage is what a grading took on the machine that did it.
+	ResourceUsage = confine.ResourceUsage
+	// Function is a function of a student's code.
+	Function = similar.Function
+	// Similar is a group of students whose programs are too similar to be independent.
+	Similar = similar.Similar
+	// SimilarPair says what the programs of two students have in common.
+	SimilarPair = similar.SimilarPair
+)
+
+// The verdicts. Only Graded has a result, and only Ungraded is not the student's fault.
+const (
+	Graded     Verdict = verdict.Graded
+	Nothing    Verdict = verdict.Nothing
+	Unreadable Verdict = verdict.Unreadable
+	TooBig     Verdict = verdict.TooBig
+	Refused    Verdict = verdict.Refused
+	NoBuild    Verdict = verdict.NoBuild
+	SlowBuild  Verdict = verdict.SlowBuild
+	TooSlow    Verdict = verdict.TooSlow
+	OutOfSpace Verdict = verdict.OutOfSpace
+	Crashed    Verdict = verdict.Crashed
+	Ungraded   Verdict = verdict.Ungraded
+)
+
+// Limits on a submission. A larger one is not graded.
+const (
+	MaxEntries  = intake.MaxEntries  // files and folders
+	MaxUnpacked = intake.MaxUnpacked // bytes that an archive unpacks to
+	MaxArchive  = intake.MaxArchive  // bytes of an archive
+)
+
+// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. Errors of type *Rejection are
+// about the submission, all others about the machine.
+func ReadSubmission(name string) (*Files, error) { return intake.ReadSubmission(name) }
+
+// ReadCommit reads a commit of an untrusted git repository, or the folder sub in it.
+func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
+	return intake.ReadCommit(ctx, repo, commit, sub)
+}
+
+// Unpack reads an archive of the kind "zip", "tar" or "tar.gz". Its errors are of type *Rejection.
+func Unpack(kind string, b []byte) (*Files, error) { return intake.Unpack(kind, b) }
+
+// Unlimited reports which resources the kernel can't limit on this system.
+func Unlimited() (memory, cpu bool) { return confine.Unlimited() }
