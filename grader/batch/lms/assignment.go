@@ -73,7 +73,7 @@ func (g *GradeBook) column(t *table.Table, assignment string, titles []string) (
 		return found[0], true
 	}
 	contains := func(title string) func(string) bool {
-		return func(name string) bool { return title != "" && strings.Contains(fold(name), fold(title)) }
+		return func(name string) bool { return hasWords(fold(name), fold(title)) }
 	}
 	if assignment != "" {
 		for _, fits := range []func(string) bool{
@@ -107,4 +107,13 @@ func fold(s string) string { return strings.ToLower(table.Clean(norm.NFKC.String
 // readOnly reports whether Canvas computes a column.
 func readOnly(t *table.Table, col int) bool {
 	return slices.ContainsFunc(t.Rows, func(r table.Row) bool { return strings.Contains(r.Cells[col], "read only") })
+}
+
+// word matches a word, a number or a Chinese character.
+var word = regexp.MustCompile(`\p{Han}|\pN+|[^\PL\p{Han}]+`)
+
+// hasWords reports whether a name contains a title as whole words. "Project draft" doesn't contain "raft".
+func hasWords(name, title string) bool {
+	words := func(s string) string { return " " + strings.Join(word.FindAllString(s, -1), " ") + " " }
+	return word.MatchString(title) && strings.Contains(words(name), words(title))
 }

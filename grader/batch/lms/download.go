@@ -61,8 +61,10 @@ type Unused struct {
 // Download is what a class handed in.
 type Download struct {
 	Submissions []*Submission
-	Unused      []Unused
-	Notes       []i18n.Text // what the instructor should check
+	// Earlier are attempts that a later one in Submissions replaces. Their files are also in Unused.
+	Earlier []*Submission
+	Unused  []Unused
+	Notes   []i18n.Text // what the instructor should check
 }
 
 // Recognised reports whether any file follows the convention of a system.
@@ -312,6 +314,7 @@ func (d *Download) latest() {
 			return false
 		}
 		d.drop(s.Files)
+		d.Earlier = append(d.Earlier, s)
 		return true
 	})
 	for _, s := range d.Submissions {

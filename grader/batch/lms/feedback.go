@@ -43,6 +43,10 @@ func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page [
 	}
 	if f.system == Moodle { // in a folder such as Ada Lovelace_812345_assignfeedback_file_
 		dir := noSeparator.ReplaceAllString(name, " ") + "_" + number + "_assignfeedback_file_"
+		if f.done[dir] { // a group has one folder
+			return nil
+		}
+		f.done[dir] = true
 		all := make(fstest.MapFS)
 		for name, file := range files {
 			all[dir+"/"+name] = file
@@ -117,3 +121,6 @@ func pack(name string, files fstest.MapFS) ([]byte, error) {
 func moodleComment(text string) string {
 	return "<pre>" + strings.ReplaceAll(html.EscapeString(strings.TrimSpace(text)), "\n", "<br>") + "</pre>"
 }
+
+// ourComment matches what moodleComment returns for a report, but not a teacher's comment.
+var ourComment = regexp.MustCompile(`^<pre>[^<]*<br ?/?>[\d.]+ (of [\d.]+ points|分（满分).*</pre>$`)

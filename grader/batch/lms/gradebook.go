@@ -3,6 +3,7 @@ package lms
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -27,6 +28,9 @@ type Person struct {
 	Group  string
 	// Submitted is the time of the submission as the system shows it; "" if it is unknown.
 	Submitted string
+	// Extension is the end of an extension as the system shows it, or "".
+	Extension string
+	Draft     bool // the student has uploaded files, but not submitted them
 
 	row table.Row
 }
@@ -75,6 +79,24 @@ func people(system System, t *table.Table) []Person {
 	return all
 }
 
+// Only returns the grade book with some of its People, which keep chooses by their index.
+func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
+	out := *g
+	out.Rows = slices.Clone(g.Rows)
+	for i, p := range g.People() {
+		if !keep(i) {
+			out.Rows[p.row.Line-1] = nil
+		}
+	}
+	out.Rows = slices.DeleteFunc(out.Rows, func(row []string) bool { return row == nil })
+	return &out
+}
+
+// headed returns the index of a column that is not uploaded again, or -1.
+func headed(t *table.Table, name string) int {
+	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
+}
+
 // person returns the student of a row, or nil if it is not a student's.
 func person(system System, t *table.Table, r table.Row) *Person {
 	get := func(key string) string { return t.Get(r, key) }
@@ -98,6 +120,15 @@ func person(system System, t *table.Table, r table.Row) *Person {
 		p.Name, p.Number = get("name"), lastNumber.FindString(table.ID(get("id")))
 		p.ID = cmp.Or(p.Name, get("id")) // without a name for blind marking
 		p.Names = []string{get("number"), get("login")}
+		if i := headed(t, "Status"); i >= 0 {
+			status := table.Clean(r.Cells[i])
+			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
+			p.Extension, _, _ = strings.Cut(p.Extension, " -")
+			p.Draft = strings.HasPrefix(status, "Draft")
+		}
+		if p.Group == "Default group" { // everyone who is in none
+			p.Group = ""
+		}
 		if p.Number == "" {
 			return nil
 		}

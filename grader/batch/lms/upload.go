@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/csv"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,7 @@ type Grade struct {
 	Submitted bool   // if not, these are the zero points for nothing
 	Number    string // identifies the student, if a spreadsheet has changed the number
 	Comment   string // plain text for the student, if the grade book has a column for it
+	Replace   bool   // an old grade, even if those of others stay
 }
 
 // Outcome says what an upload does to a student's grade.
@@ -112,24 +114,25 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		out[0][k] = "Section"
 	}
 	if g.System == Canvas && u.Max > 0 && !g.fresh {
-		points := make([]string, len(t.Header))
-		points[max(t.Column("name"), t.Column("last"))], points[col] = "Points Possible", number(u.Max)
-		out = append(out, g.layout(t, col, points))
+		row := make([]string, len(t.Header))
+		row[max(t.Column("name"), t.Column("last"))], row[col] = "Points Possible", number(u.Max)
+		out = append(out, g.layout(t, col, row))
 	}
 	for i, p := range g.People() {
 		cells := slices.Clone(p.row.Cells)
-		if _, ok := table.Number(cells[col]); ok && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
+		if _, ok := parsePoints(t, cells[col]); ok && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
 			cells[col] = strings.Replace(cells[col], ",", ".", 1) // Moodle reads a decimal comma only in some languages
 		}
 		id := p.Number
 		if grade := grades[i]; grade != nil {
 			id = cmp.Or(id, grade.Number)
-			c := change(t, p.row, col, grade, u.Max, replace)
+			c := change(t, p.row, col, grade, u.Max, replace || grade.Replace)
 			u.Changes[i] = c
 			if c.Outcome == New || c.Outcome == Changed {
 				cells[col] = c.New
 			}
-			if k := t.Column("comments"); k >= 0 && grade.Comment != "" && (c.Outcome == Changed || c.Outcome != Kept && strings.TrimSpace(cells[k]) == "") {
+			if k := t.Column("comments"); k >= 0 && grade.Comment != "" &&
+				(c.Outcome == Changed && ourComment.MatchString(cells[k]) || c.Outcome != Kept && strings.TrimSpace(cells[k]) == "") {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
@@ -159,7 +162,7 @@ func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, 
 	}
 	x = math.Round(x*100) / 100
 	c := Change{Old: table.Clean(row.Cells[col]), New: strconv.FormatFloat(x, 'f', -1, 64)}
-	old, isNumber := table.Number(c.Old)
+	old, isNumber := parsePoints(t, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open"))
 	switch {
 	case isNumber && math.Round(old*100)/100 == x:
@@ -225,6 +228,10 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 	name := t.Header[col]
 	switch {
 	case g.fresh:
+	case g.System == Moodle && headed(t, "Scale") >= 0:
+		return 0, i18n.Errorf(
+			"the assignment is graded with a scale, which is not supported. Set its grade type to Point, and download the worksheet again",
+			"这项作业使用等级评分，目前不支持。请把成绩类型改为分数，再重新下载评分表")
 	case g.System == Moodle:
 		if k := t.Column("maximum"); k >= 0 {
 			name = t.Header[k]
@@ -251,7 +258,7 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 	slices.Sort(cells)
 	found := 0.0
 	for i, c := range slices.Compact(cells) {
-		f, ok := table.Number(c)
+		f, ok := parsePoints(t, c)
 		if !ok || i > 0 && f != found {
 			return 0, i18n.Errorf(
 				"the points of the assignment can't be read: the column %q has %s",
@@ -263,3 +270,13 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 }
 
 func number(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+
+var threeDecimals = regexp.MustCompile(`^\d+[.,]\d{3}$`)
+
+// parsePoints parses a grade or a maximum. Moodle never groups digits, so 100.000 is 100 there.
+func parsePoints(t *table.Table, cell string) (float64, bool) {
+	if t.Kind == moodleTable && threeDecimals.MatchString(cell) {
+		cell += "0"
+	}
+	return table.Number(cell)
+}

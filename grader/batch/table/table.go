@@ -1,6 +1,7 @@
 package table
 
 import (
+	"bytes"
 	"encoding/csv"
 	"errors"
 	"io"
@@ -27,6 +28,7 @@ type Kind struct {
 type Column struct {
 	Key   string
 	Names []string
+	Times bool // its cells are times, which all have the same order of day and month
 }
 
 // Table is a table without the blank rows, titles and totals around it.
@@ -63,10 +65,13 @@ func (t *Table) Get(r Row, key string) string {
 	return ""
 }
 
-// Read finds the table of one of the kinds in a file. The first kind that fits decides.
+// Read finds the table of one of the kinds in a text file or an .xlsx workbook. The first kind that fits decides.
 func Read(b []byte, kinds ...*Kind) (*Table, error) {
 	if len(b) > MaxSize {
 		return nil, i18n.Errorf("the table has %d bytes; the limit is %d", "表格有 %d 字节；上限为 %d", len(b), MaxSize)
+	}
+	if bytes.HasPrefix(b, []byte("PK\x03\x04")) {
+		return readWorkbook(b, kinds)
 	}
 	text, codePage, err := Text(b)
 	if err != nil {
@@ -83,6 +88,10 @@ func Read(b []byte, kinds ...*Kind) (*Table, error) {
 			separators = []rune(sep)[:1]
 		}
 	}
+	return readText(text, codePage, separators, kinds)
+}
+
+func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, error) {
 	for _, kind := range kinds {
 		var best *Table
 		var separator rune
@@ -205,6 +214,11 @@ func (t *Table) read(rows []Row) error {
 			}
 		}
 		t.Rows = append(t.Rows, r)
+	}
+	for _, c := range t.Kind.Columns {
+		if i := t.Column(c.Key); c.Times && i >= 0 {
+			t.orderDates(i)
+		}
 	}
 	return nil
 }

@@ -1,0 +1,140 @@
+package table
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Limits on a workbook, because a small archive can unpack to any size.
+const (
+	maxUnpacked = 64 << 20 // bytes
+	maxCells    = 2 << 20  // of a sheet, including empty ones before the last of a row
+)
+
+// readWorkbook finds the table in an .xlsx file. Only one visible sheet may have one.
+func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
+	f, err := excelize.OpenReader(bytes.NewReader(b),
+		excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked})
+	if err != nil {
+		return nil, errWorkbook(err)
+	}
+	defer f.Close()
+
+	var found *Table
+	var foundIn string
+	var first error
+	for _, sheet := range f.GetSheetList() {
+		if visible, err := f.GetSheetVisible(sheet); err != nil || !visible {
+			continue
+		}
+		text, err := sheetText(f, sheet)
+		if err != nil {
+			return nil, errWorkbook(err)
+		}
+		switch t, err := readText(text, "", []rune{','}, kinds); {
+		case t == nil:
+			first = cmp.Or(first, err)
+		case err != nil:
+			return nil, err
+		case found != nil:
+			return nil, i18n.Errorf("the sheets %q and %q both list students. Hide one, or save each as a file",
+				"工作表 %q 和 %q 都列有学生。请隐藏其中一个，或分别另存为文件", foundIn, sheet)
+		default:
+			found, foundIn = t, sheet
+		}
+	}
+	if found == nil {
+		return nil, cmp.Or(first, errWorkbook(errors.New("no sheets")))
+	}
+	return found, nil
+}
+
+func errWorkbook(err error) error {
+	return i18n.Errorf("the spreadsheet can't be read as .xlsx (%v). Save it as \"CSV UTF-8\"",
+		"无法按 .xlsx 读取这个电子表格（%v）。请另存为“CSV UTF-8”", err)
+}
+
+// sheetText returns a sheet as CSV. It has the stored values, because formats hide digits and seconds.
+func sheetText(f *excelize.File, sheet string) (string, error) {
+	all, err := sheetCells(f, sheet)
+	if err != nil {
+		return "", err
+	}
+	props, err := f.GetWorkbookProps()
+	if err != nil {
+		return "", err
+	}
+	for y, cells := range all {
+		for x, cell := range cells {
+			days, err := strconv.ParseFloat(cell, 64)
+			if err != nil || !(days > 30_000 && days < 100_000) { // from 1982 to 2173
+				continue
+			}
+			at, err := excelize.ExcelDateToTime(days, props.Date1904 != nil && *props.Date1904)
+			switch date, clock := dateFormat(f, sheet, x, y); {
+			case err != nil || !date:
+			case clock || strings.Contains(cell, "."):
+				cells[x] = at.Round(time.Second).Format(time.DateTime)
+			default: // a day is not the same as its midnight
+				cells[x] = at.Format(time.DateOnly)
+			}
+		}
+	}
+	var text strings.Builder
+	err = csv.NewWriter(&text).WriteAll(all)
+	return text.String(), err
+}
+
+func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
+	rows, err := f.Rows(sheet)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for count, size := 0, 0; rows.Next(); {
+		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range cells {
+			size += len(c) // many cells can share one long text
+		}
+		if count += 1 + len(cells); count > maxCells || size > MaxSize {
+			return nil, i18n.Errorf("the sheet %q is too large", "工作表 %q 太大", sheet)
+		}
+		all = append(all, cells)
+	}
+	return all, rows.Error()
+}
+
+// literal matches the texts, colors and locales in a number format.
+var literal = regexp.MustCompile(`"[^"]*"|\[[^]]*\]|\\.`)
+
+// dateFormat reports whether a cell shows its number as a date, and whether with the time of day.
+func dateFormat(f *excelize.File, sheet string, x, y int) (date, clock bool) {
+	name, err := excelize.CoordinatesToCellName(x+1, y+1)
+	if err != nil {
+		return false, false
+	}
+	id, _ := f.GetCellStyle(sheet, name) // 0 is the default style
+	style, err := f.GetStyle(id)
+	if err != nil {
+		return false, false
+	}
+	if style.CustomNumFmt != nil {
+		code := strings.ToLower(literal.ReplaceAllString(*style.CustomNumFmt, ""))
+		return strings.ContainsAny(code, "ydh"), strings.Contains(code, "h")
+	}
+	n := style.NumFmt // the built-in formats, including the East Asian ones
+	return n >= 14 && n <= 22 || n >= 27 && n <= 36 || n >= 50 && n <= 58, n >= 18 && n <= 22
+}
