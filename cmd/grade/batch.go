@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 	"unicode"
 
@@ -23,13 +22,13 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report/export"
 )
 
 // batchFlags holds the flags of grade batch.
 type batchFlags struct {
 	bookFlags
 	shard, cache, regrade string
+	explain               string
 	workers               int
 	player, only          bool
 	remove                []string
@@ -47,14 +46,14 @@ Blackboard or Classroom 50 as it is, or a folder with one folder or archive per 
 Add the exported grade book, and grade fills it in for upload. Grades that are already
 there stay, unless you add --replace-grades. Add a class list to include names, groups
 and students who submitted nothing. It can come from one of these systems, or be a CSV
-file with some of the columns student, name, email, group, path, commit, folder and
-submitted.
+or .xlsx file with some of the columns student, name, email, team, path, commit, folder
+and submitted.
 
 Each submission runs in its own process with limits on time and memory. Every student
 gets points, or the reason why there are none.
 
-Results go to the results folder as they arrive. If a batch is interrupted, run the
-same command again to continue. Identical submissions are graded once.
+The results folder keeps every attempt, table and course file, so later commands need
+only what is new. If a batch is interrupted, run the same command again to continue.
 
 A result stays, even if the lab, the course file or grade has changed since then. New
 submissions are graded with the same tests. To grade everyone again, add --regrade. It
@@ -63,12 +62,13 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
 如果加上导出的成绩册，grade 会填好成绩，供你上传。已有的成绩会保留，除非加上 --replace-grades。
-再加上学生名单，就有姓名和小组，没有提交的学生也会列出。名单可以来自这些系统，也可以是 CSV 文件，
-包含 student、name、email、group、path、commit、folder 和 submitted 中的几列。
+再加上学生名单，就有姓名和小组，没有提交的学生也会列出。名单可以来自这些系统，也可以是 CSV 或
+.xlsx 文件，包含 student、name、email、team、path、commit、folder 和 submitted 中的几列。
 
 每份提交在单独的进程里运行，时间和内存都有限制。每个学生都会得到分数，或者没有分数的原因。
 
-结果随时写入结果文件夹。批次中断后，再运行同一条命令就会继续。相同的提交只评一次。
+结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
+命令就会继续。
 
 即使实验、课程文件或 grade 后来有变化，已有的结果也会保留，新的提交使用相同的测试。要重新为
 所有人评分，请加上 --regrade，它会列出哪些成绩会改变。要采用新成绩，请用 --regrade=accept。`),
@@ -82,11 +82,22 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
   grade batch submissions/ --shard 2/8 --out shard2/   只评八分之一
   grade batch merge --out results/ shard1/ shard2/ ... 合并所有份额
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
-		Args: c.args(1, -1),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if f.explain != "" && len(args) > 0 {
+				return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
+					"--explain 只读取结果文件夹，不需要其他文件，却给了 %s", args[0])
+			}
+			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || err == nil && !f.only {
+				return nil
+			}
+			return c.args(1, -1)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error { return c.batch(cmd.Context(), &f, args) },
 	}
 	fl := cmd.Flags()
 	c.bookFlags(cmd, &f.bookFlags)
+	fl.StringVar(&f.explain, "explain", "", c.tr("show the attempts of `STUDENT`, and each step to the final grade",
+		"显示学生 `STUDENT` 的所有提交，以及得出最终成绩的每一步"))
 	c.batchWorkersFlag(cmd, &f.workers)
 	fl.StringVar(&f.shard, "shard", "", c.tr("grade only share `I/N` of the submissions, such as 2/8",
 		"只评第 `I/N` 份额的提交，例如 2/8"))
@@ -156,22 +167,24 @@ func (c *cli) batch(ctx context.Context, f *batchFlags, args []string) error {
 	if err != nil {
 		return err
 	}
-	formats, course, lab, err := c.readBookFlags(&f.bookFlags)
+	r, err := c.readBookFlags(&f.bookFlags)
 	if err != nil {
 		return err
 	}
-	class, err := batch.FindStudents(args)
-	if err != nil {
+	if f.explain != "" {
+		return c.explainGrade(r, f)
+	}
+	class := &batch.Class{}
+	if len(args) > 0 {
+		if class, err = batch.FindStudents(args); err != nil {
+			return err
+		}
+	}
+	if err := c.lockResults(ctx, r); err != nil {
 		return err
 	}
-	store, err := batch.OpenStore(f.out)
-	if err != nil {
-		return err
-	}
-	if err := c.prepareUpload(f, store, class, course, lab); err != nil {
-		return err
-	}
-	if lab, err = c.labOfResults(store, course, lab); err != nil {
+	defer r.unlock()
+	if err := c.recall(r, &f.bookFlags); err != nil {
 		return err
 	}
 	self, err := os.Executable()
@@ -182,7 +195,7 @@ func (c *cli) batch(ctx context.Context, f *batchFlags, args []string) error {
 	show := newBatchProgress(c, c.stderr)
 	show.say(strings.Join(c.systems(class), "\n"))
 	o := batch.Options{
-		Class: class, Course: course, CourseFile: f.course, Lab: lab, Store: store,
+		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.only,
 		Command: []string{self, gradingName}, Workers: f.workers, Shard: shard, Shards: shards,
 		GoCache: f.cache, Player: f.player, Progress: show.progress, Regrade: regrade,
 		Tell: func(m i18n.Text) { show.say(printable(m.In(c.lang))) },
@@ -214,19 +227,45 @@ func (c *cli) batch(ctx context.Context, f *batchFlags, args []string) error {
 	if err != nil {
 		return c.batchError(err)
 	}
-	if regrade != batch.KeepResults && !c.json {
-		c.printChanges(summary, regrade)
-	}
-	return c.batchReport(store, course, lab, summary, formats)
+	return c.batchReport(r, summary)
 }
 
-// printChanges lists the grades that a regrade changes.
-func (c *cli) printChanges(s *batch.Summary, r batch.Regrade) {
+// explainGrade shows how a student's grade follows from their attempts. It writes nothing.
+func (c *cli) explainGrade(r *results, f *batchFlags) error {
+	if err := c.recall(r, &f.bookFlags); err != nil {
+		return err
+	}
+	book, err := batch.MakeGradeBook(r.store, r.course, r.lab)
+	if err != nil {
+		return err
+	}
+	lines, err := book.Explain(f.explain)
+	if err != nil {
+		return err
+	}
+	if c.json {
+		return writeJSON(c.stdout, map[string]any{"explanation": lines})
+	}
+	for _, line := range lines {
+		fmt.Fprintln(c.stdout, printable(line.In(c.lang)))
+	}
+	return nil
+}
+
+// printChanges lists the grades that a command changes, and why.
+func (c *cli) printChanges(s *batch.Summary) {
+	points := func(x float64, none bool) string {
+		if none {
+			return c.tr("no grade", "没有成绩")
+		}
+		return fmt.Sprint(x)
+	}
 	c.print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
 	for _, g := range s.Changes {
-		fmt.Fprintf(c.stdout, "  %s: %g → %g\n", printable(g.Student), g.Before, g.After)
+		fmt.Fprintf(c.stdout, "  %s: %s → %s  (%s)\n", printable(g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+			printable(g.Reason.In(c.lang)))
 	}
-	if r == batch.PreviewRegrade && len(s.Changes) > 0 {
+	if s.Preview && len(s.Changes) > 0 {
 		c.print("The results folder still has the old grades. To use the new ones, run the same command with --regrade=accept.\n",
 			"结果文件夹里仍是原来的成绩。要采用新成绩，请用 --regrade=accept 再运行同一条命令。\n")
 	}
@@ -272,17 +311,35 @@ func (c *cli) batchError(err error) error {
 		c.note("Interrupted. Run the same command again to continue.\n",
 			"已中断。再运行同一条命令就会继续。\n")
 		return exitWith(exitInterrupted)
-	case errors.As(err, &ce):
+	case errors.As(err, &ce), errors.As(err, new(*batch.InputError)):
 		return err
 	}
 	return noVerdict{err}
 }
 
-// batchReport writes the grade book and prints a summary.
-func (c *cli) batchReport(store *batch.Store, course *batch.Course, lab *grader.Lab, s *batch.Summary, formats []export.Format) error {
-	book, err := batch.Report(store, course, lab, time.Now(), formats)
+// report writes the grade book, except in a preview, and updates the summary.
+func (r *results) report(s *batch.Summary) (*batch.GradeBook, error) {
+	if s.Preview {
+		return &batch.GradeBook{Files: []string{}}, nil
+	}
+	book, err := batch.Report(r.store, r.course, r.lab, time.Now(), r.formats)
 	if err != nil {
-		return noVerdict{err}
+		return nil, err
+	}
+	s.Changes = book.Changes
+	clear(s.Verdicts) // they were those of the last attempts
+	for _, g := range book.Students {
+		s.Verdicts[g.Verdict]++
+	}
+	return book, nil
+}
+
+// batchReport writes the grade book and prints a summary.
+func (c *cli) batchReport(r *results, s *batch.Summary) error {
+	store := r.store
+	book, err := r.report(s)
+	if err != nil {
+		return c.batchError(err)
 	}
 	ungraded := s.Verdicts[batch.Ungraded]
 	if c.json {
@@ -300,6 +357,12 @@ func (c *cli) batchReport(store *batch.Store, course *batch.Course, lab *grader.
 			Uploads []*batch.Upload `json:"uploads,omitempty"`
 			Files   []string        `json:"files"` // in Out; students/*/ stands for each student's
 		}{store.Dir(), s, class, book.Missing, book.Notes, book.Uploads, book.Files})
+	}
+	if s.Changes != nil {
+		c.printChanges(s)
+	}
+	if s.Preview {
+		return nil
 	}
 	c.print("%d students, %d different submissions: %d already done, %d graded now\n",
 		"%d 名学生，%d 份不同的提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Distinct, s.Reused, s.Graded)
@@ -362,86 +425,6 @@ func (c *cli) shard(s string) (i, n int, err error) {
 			"--shard：应为 I/N，I 从 1 到 N，例如 2/8，实为 %q", s)
 	}
 	return i, n, nil
-}
-
-// batchProgress shows the progress of a batch: one line on a terminal, or a line for each
-// grading otherwise.
-type batchProgress struct {
-	c     *cli
-	w     io.Writer
-	live  bool
-	mu    sync.Mutex
-	shown bool
-	last  batch.Progress
-}
-
-func newBatchProgress(c *cli, w io.Writer) *batchProgress {
-	return &batchProgress{c: c, w: w, live: isTerminal(w)}
-}
-
-func (b *batchProgress) progress(p batch.Progress) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	begins := p.Stage != b.last.Stage
-	b.last = p
-	var line string
-	switch p.Stage {
-	case "read":
-		line = b.c.tr("reading submissions  %d/%d  %s", "读取提交  %d/%d  %s", p.Done, p.Total, p.Student)
-	case "prepare":
-		line = b.c.prepare()
-	default:
-		if p.Student == "" {
-			line = fmt.Sprintf("%d/%d", p.Done, p.Total)
-		} else {
-			line = b.c.tr("%d/%d  %s: %s", "%d/%d  %s：%s", p.Done, p.Total, p.Student, p.Verdict.Text().In(b.c.lang))
-		}
-		if p.Reused > 0 {
-			line += "  (" + b.c.tr("%d already done", "%d 份已完成", p.Reused) + ")"
-		}
-		if p.Left > 0 {
-			line += "  " + b.c.tr("%s left", "还需 %s", p.Left)
-		}
-	}
-	switch {
-	case b.live:
-		const bar = 20
-		if p.Stage == "grade" && p.Total > 0 {
-			full := bar * p.Done / p.Total
-			line = "[" + strings.Repeat("=", full) + strings.Repeat(" ", bar-full) + "] " + line
-		}
-		width := terminalWidth(b.w)
-		if width <= 0 {
-			width = 80
-		}
-		if r := []rune(line); len(r) > width-1 {
-			line = string(r[:width-1])
-		}
-		fmt.Fprintf(b.w, "\r\x1b[K%s", line)
-		b.shown = true
-	case p.Stage == "grade" && p.Student != "", begins && p.Stage != "read":
-		fmt.Fprintln(b.w, line)
-	}
-}
-
-// say writes a message without disturbing the progress line.
-func (b *batchProgress) say(line string) {
-	if line == "" {
-		return
-	}
-	b.stop()
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	fmt.Fprintln(b.w, line)
-}
-
-func (b *batchProgress) stop() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.shown {
-		fmt.Fprint(b.w, "\r\x1b[K")
-		b.shown = false
-	}
 }
 
 // printable makes untrusted text safe for a line on a terminal.

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"os"
+	"path/filepath"
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/labs"
@@ -50,5 +51,13 @@ func (c *cli) follow(g *grading, course *batch.Course) error {
 	g.spec.Seed, g.spec.Seeds = cmp.Or(g.spec.Seed, spec.Seed), cmp.Or(g.spec.Seeds, spec.Seeds)
 	g.spec.Fuel = spec.Limits.Work
 	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
+	dir := filepath.Join(g.source.Dir, filepath.FromSlash(course.Folder))
+	if info, err := os.Stat(dir); course.Folder != "" && err == nil && info.IsDir() {
+		if c.code != nil {
+			c.code.Close()
+		}
+		g.dir, g.source.Dir = dir, dir
+		c.code, _ = os.OpenRoot(dir) // without it, reports quote no code
+	}
 	return nil
 }

@@ -85,6 +85,10 @@ func (c *cli) gradescopeZip(content *gradescope.Contents, out string) error {
 	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil { // a secret seed may be in it
 		return err
 	}
+	if len(course.Students) > 0 {
+		c.note("Exceptions apply to students with that name, email address or student ID in Gradescope. A team has one score, so points and adjust must be the same for all its members.\n",
+			"例外按 Gradescope 里的姓名、邮箱或学号对应到学生。一个小组只有一个分数，所以全体成员的 points 和 adjust 必须相同。\n")
+	}
 	if c.json {
 		return writeJSON(c.stdout, struct {
 			File  string `json:"file"`

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,51 +18,76 @@ import (
 // bookFlags are the flags of the commands that write a grade book.
 type bookFlags struct {
 	out, course, formats string
-	replace              bool
+	replace              []string
 }
 
 func (c *cli) bookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl := cmd.Flags()
 	fl.StringVarP(&f.out, "out", "o", "", c.tr("write results to folder `DIR` (required)", "把结果写入文件夹 `DIR`（必填）"))
-	fl.StringVar(&f.course, "course", "", c.tr("read points, seeds, deadline and feedback rules from `FILE`",
-		"从 `FILE` 读取分值、种子、截止时间和反馈规则"))
+	fl.StringVar(&f.course, "course", "", c.tr("read points, seeds, deadline and feedback rules from `FILE` (default: the one used last)",
+		"从 `FILE` 读取分值、种子、截止时间和反馈规则（默认沿用上一次的）"))
 	fl.StringVar(&f.formats, "format", "", c.tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
-	fl.BoolVar(&f.replace, "replace-grades", false, c.tr("let an upload replace grades that are already in the grade book",
-		"上传时替换成绩册里已有的成绩"))
+	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.tr("let an upload replace grades that are already in the grade book: all, or those of =`STUDENTS`",
+		"上传时替换成绩册里已有的成绩：全部替换，或只替换 =`STUDENTS` 的"))
+	fl.Lookup("replace-grades").NoOptDefVal = "true"
 }
 
-// readBookFlags returns the formats to write, the course and its lab.
-func (c *cli) readBookFlags(f *bookFlags) ([]export.Format, *batch.Course, *grader.Lab, error) {
+// results is a locked results folder, with the course and the lab that apply to it.
+type results struct {
+	store   *batch.Store
+	unlock  func()
+	formats []export.Format
+	course  *batch.Course
+	lab     *grader.Lab
+}
+
+// readBookFlags checks the flags, before anything is written.
+func (c *cli) readBookFlags(f *bookFlags) (r *results, err error) {
 	if f.out == "" {
-		return nil, nil, nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
+		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
 	}
-	formats, err := c.batchFormats(f.formats)
-	if err != nil {
-		return nil, nil, nil, err
+	r = &results{store: batch.ReadStore(f.out)}
+	if r.formats, err = c.batchFormats(f.formats); err != nil {
+		return nil, err
 	}
-	course, lab, err := c.course(f.course)
-	if err == nil {
-		course.ReplaceGrades = f.replace
-	}
-	return formats, course, lab, err
+	r.course, r.lab, err = c.course(f.course)
+	return r, err
 }
 
-// prepareUpload applies the flags, and returns an error if the grades can't be uploaded.
-func (c *cli) prepareUpload(f *batchFlags, store *batch.Store, class *batch.Class, course *batch.Course, lab *grader.Lab) error {
-	if len(f.remove) > 0 || f.only {
-		removed, err := store.Remove(class, f.remove, f.only)
-		if err != nil {
+// lockResults creates the folder if necessary, and waits for other commands that use it.
+func (c *cli) lockResults(ctx context.Context, r *results) error {
+	store, err := batch.OpenStore(r.store.Dir())
+	if err != nil {
+		return err
+	}
+	r.store, r.unlock, err = store.Lock(ctx, func(m i18n.Text) { fmt.Fprintln(c.stderr, printable(m.In(c.lang))) })
+	if err != nil {
+		return c.batchError(err)
+	}
+	return nil
+}
+
+// recall uses the folder's course file and lab, unless the flags name others.
+func (c *cli) recall(r *results, f *bookFlags) (err error) {
+	if f.course == "" {
+		if r.course, err = r.store.Course(); err != nil {
 			return err
 		}
-		if len(removed) > 0 {
-			c.note("Removed from the results: %s\n", "已从结果中删除：%s\n", printable(strings.Join(removed, ", ")))
+		if c.lab == "" && r.course.Lab != "" {
+			if r.lab, err = batch.OpenLab(r.course.Lab); err != nil {
+				return noVerdict{err}
+			}
 		}
 	}
-	warning, err := class.CheckUpload(course, lab)
-	if err == nil && !warning.IsZero() {
-		fmt.Fprintln(c.stderr, printable(warning.In(c.lang)))
+	for _, name := range f.replace {
+		if all, err := strconv.ParseBool(name); err == nil && len(f.replace) == 1 {
+			r.course.ReplaceGrades = all
+		} else {
+			r.course.ReplaceOnly = append(r.course.ReplaceOnly, name)
+		}
 	}
+	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
 	return err
 }
 

@@ -26,42 +26,42 @@ func (c *cli) mergeCommand() *cobra.Command {
 		Use:   "merge --out DIR SHARD...",
 		Short: c.tr("Combine results from several machines", "合并多台机器的结果"),
 		Long: c.tr(`Copy the results of other results folders into the folder --out and write the grade
-book. The other folders come from grade batch --shard on other machines. merge rejects
+book. The other folders come from grade batch --shard or from assistants. merge rejects
 results that were graded with other settings, and results that contradict each other.`,
-			`把别的结果文件夹里的结果复制到 --out 文件夹，并写出成绩册。那些文件夹由别的机器上的
-grade batch --shard 写出。如果测试或评分设置不同，或结果互相矛盾，merge 会拒绝；grade 的
+			`把别的结果文件夹里的结果复制到 --out 文件夹，并写出成绩册。那些文件夹来自助教或
+grade batch --shard。如果测试或评分设置不同，或结果互相矛盾，merge 会拒绝；grade 的
 版本可以不同。`),
 		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error { return c.merge(&f, args) },
+		RunE: func(cmd *cobra.Command, args []string) error { return c.merge(cmd.Context(), &f, args) },
 	}
 	c.bookFlags(cmd, &f)
 	return cmd
 }
 
-func (c *cli) merge(f *bookFlags, shards []string) error {
-	formats, course, lab, err := c.readBookFlags(f)
+func (c *cli) merge(ctx context.Context, f *bookFlags, shards []string) error {
+	r, err := c.readBookFlags(f)
 	if err != nil {
 		return err
 	}
-	store, err := batch.OpenStore(f.out)
+	if err := c.lockResults(ctx, r); err != nil {
+		return err
+	}
+	defer r.unlock()
+	n, err := batch.Merge(r.store, shards)
 	if err != nil {
 		return err
 	}
-	n, err := batch.Merge(store, shards)
-	if err != nil {
-		return err
-	}
-	if lab, err = c.labOfResults(store, course, lab); err != nil {
+	if err := c.recall(r, f); err != nil {
 		return err
 	}
 	if !c.json {
 		c.print("Merged %d records.\n\n", "合并了 %d 条记录。\n\n", n)
 	}
-	m, err := store.Manifest()
+	m, err := r.store.Manifest()
 	if err != nil {
 		return err
 	}
-	return c.batchReport(store, course, lab, batch.Count(store, m), formats)
+	return c.batchReport(r, batch.Count(r.store, m))
 }
 
 func (c *cli) verifyCommand() *cobra.Command {

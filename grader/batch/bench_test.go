@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
@@ -112,7 +113,7 @@ func TestBenchBatch(t *testing.T) {
 	}
 	_, err = Run(ctx, o)
 	b, _ := json.Marshal(curve)
-	if e := writeWhole(curveFile, b); e != nil {
+	if e := disk.Write(curveFile, b); e != nil {
 		t.Fatal(e)
 	}
 	done := 0

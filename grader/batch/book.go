@@ -1,14 +1,20 @@
 package batch
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/csv"
+	"encoding/json"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -31,7 +37,11 @@ type GradeBook struct {
 	Uploads []*Upload `json:"uploads,omitempty"`
 	// Files are the files that Report has written. students/*/ stands for each student's folder.
 	Files []string `json:"-"`
+	// Changes are the grades that differ from those of the Report before. It is nil for the first one.
+	Changes []Change `json:"-"`
 
+	folder  *folder
+	labOf   func(*Record) *grader.Lab
 	similar []Similar
 }
 
@@ -44,36 +54,52 @@ func (b *GradeBook) wrote(name string) {
 
 // MakeGradeBook applies the course's rules to the records of a results folder.
 func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
-	m, err := s.Manifest()
+	f, err := (&Store{dir: s.dir, records: cmp.Or(s.records, new(sync.Map))}).openGraded(c)
 	if err != nil {
 		return nil, err
 	}
-	if m.Lab != lab.Name {
+	if f.spec.Lab != lab.Name {
 		return nil, i18n.Errorf(
 			"the results belong to the lab %s, not to %s. Name the lab that they were graded with",
-			"这些结果属于实验 %s，而不是 %s。请给出评分时使用的实验", m.Lab, lab.Name)
+			"这些结果属于实验 %s，而不是 %s。请给出评分时使用的实验", f.spec.Lab, lab.Name)
 	}
-	return s.gradeBook(m, c, lab), nil
+	return f.gradeBook(lab), nil
 }
 
-func (s *Store) gradeBook(m *Manifest, c *Course, lab *grader.Lab) *GradeBook {
-	labOf := s.labs(m, lab)
-	b := &GradeBook{Format: RecordFormat, Course: c.Title, Lab: m.Lab, Spec: m.Spec, Due: c.Due.Time, Class: m.Class}
+func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
+	m, c := f.manifest(), f.course
+	b := &GradeBook{Format: RecordFormat, Course: c.Title, Lab: m.Lab, Spec: m.Spec, Due: c.Due.Time, Class: m.Class, folder: f}
 	records := make(map[string]*Record)
 	for _, e := range m.Entries {
-		if r := s.Record(e.Key); r != nil {
+		if r := f.store.Record(e.Key); r != nil {
 			records[e.Key] = r
-		} else {
-			b.Missing = append(b.Missing, e.ID)
 		}
 	}
-	absent := b.absentParts(records)
-	for _, e := range m.Entries {
-		if r := records[e.Key]; r != nil {
-			b.Students = append(b.Students, c.gradeOf(without(labOf(r), absent[r.Spec.Profile]), e, r))
+	labOf, absent := f.store.labs(m, lab), b.absentParts(records)
+	b.labOf = func(r *Record) *grader.Lab { return without(labOf(r), absent[r.Spec.Profile]) }
+	for _, s := range enrolled(f.Roll) {
+		var attempts []*Grade
+		for _, a := range f.candidates(s) {
+			attempts = append(attempts, b.score(s, a))
+		}
+		if slices.Contains(attempts, nil) {
+			b.Missing = append(b.Missing, s.ID)
+		} else {
+			b.Students = append(b.Students, f.conclude(s, attempts))
 		}
 	}
 	return b
+}
+
+// score returns the points of an attempt's tests, or nil if it has no record yet.
+func (b *GradeBook) score(s *roll.Student, a *roll.Attempt) *Grade {
+	e, r := b.folder.entry(s, a)
+	if r == nil {
+		return nil
+	}
+	g := b.folder.course.score(b.labOf(r), e, r)
+	g.attempt = a
+	return g
 }
 
 // labs returns a function that finds the lab of a record.
@@ -113,6 +139,30 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 
 // JSON returns the grade book as JSON.
 func (b *GradeBook) JSON() []byte { return indented(b) }
+
+// writeJSON writes what JSON returns, one student at a time. All at once would double a batch's memory.
+func (b *GradeBook) writeJSON(out io.Writer) error {
+	frame := *b
+	if len(b.Students) > 0 {
+		frame.Students = []*Grade{nil}
+	}
+	head, tail, _ := bytes.Cut(indented(&frame), []byte("\n    null"))
+	w := bufio.NewWriter(out)
+	w.Write(head)
+	for i, g := range b.Students {
+		data, err := json.MarshalIndent(g, "    ", "  ")
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			w.WriteByte(',')
+		}
+		w.WriteString("\n    ")
+		w.Write(data)
+	}
+	w.Write(tail)
+	return w.Flush()
+}
 
 // CSV returns the grade book for spreadsheets, with a row for each student and a column for
 // each part. Untrusted text never becomes a formula.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -151,7 +152,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 	program, err := grader.Build(ctx, lab, submission.Source{
-		Dir: ".", Files: files.FS(), Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
+		Dir: intake.Locate(files, j.Spec.Folder), Files: files.FS(), Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all
 	}, build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)})
 	if err != nil {

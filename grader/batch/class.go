@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -28,10 +30,14 @@ type Class struct {
 	// Notes say what the instructor should check in the files.
 	Notes []i18n.Text `json:"notes,omitempty"`
 
-	listed []Student // in class lists without a path
+	// The files as they are. A results folder may know more about their students.
+	attempts []ledger.Attempt
+	tables   []ledger.Table
+	found    []Student       // Students as FindStudents left them; if a caller changes those, they count instead
+	removed  []ledger.Person // by Store.Remove
 }
 
-// tables are the endings of tables. Excel saves "Unicode text" as .txt, and spreadsheets get an error
+// tables are the endings of tables. Excel saves "Unicode text" as .txt, and .xls and .ods get an error
 // that says how to save them.
 var tables = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 
@@ -40,12 +46,7 @@ var tables = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 // student of a grade book or class list is in the result.
 func FindStudents(args []string) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
-	archives := 0
-	for _, arg := range args {
-		if intake.ArchiveKind(arg) != "" {
-			archives++
-		}
-	}
+	downloads := areDownloads(args)
 	for _, arg := range args {
 		info, err := os.Stat(arg)
 		switch {
@@ -58,7 +59,7 @@ func FindStudents(args []string) (*Class, error) {
 		case slices.Contains(tables, strings.ToLower(filepath.Ext(arg))):
 			err = c.table(arg)
 		case intake.ArchiveKind(arg) != "":
-			err = c.archive(arg, archives == 1)
+			err = c.archive(arg, downloads)
 		default:
 			return nil, i18n.Errorf(
 				"%s: expected a folder of submissions, an archive (zip, tar, tar.gz) or a CSV file",
@@ -68,10 +69,12 @@ func FindStudents(args []string) (*Class, error) {
 			return nil, err
 		}
 	}
-	c.join()
-	if err := c.unique(); err != nil {
-		return nil, err
+	c.Students, c.found = []Student{}, []Student{}
+	r := new(Course).roll(ledger.Log{c.unread()})
+	if r.Twice != nil {
+		return nil, r.Twice
 	}
+	c.setStudents(r)
 	if len(c.Students) == 0 {
 		return nil, i18n.Errorf(
 			"no submissions in %s: expected a folder or an archive for each student",
@@ -106,13 +109,34 @@ func (c *Class) folder(dir string) error {
 	return nil
 }
 
-// archive adds the submissions of a class, or a single one. A student's archive must not add
-// submissions for others. So a class is the only archive, and its name isn't a student's file.
-func (c *Class) archive(name string, sole bool) error {
-	s := lms.Single(filepath.Base(name))
-	if z, err := zip.OpenReader(name); err == nil && sole && s.System == lms.Plain {
+// areDownloads reports whether the archives among the arguments are downloads of classes, except those that
+// a system has named after a student. A student's archive must not add submissions for others, so it takes
+// only one ordinary archive to make them all students'.
+func areDownloads(args []string) bool {
+	return !slices.ContainsFunc(args, func(name string) bool {
+		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
+			return false
+		}
+		z, err := zip.OpenReader(name)
+		if err != nil {
+			return true
+		}
 		defer z.Close()
-		if root, ok := lms.IsClass(z); ok {
+		_, ok := lms.IsClass(z)
+		return !ok
+	})
+}
+
+// archive adds the submissions of a class, or a single one.
+func (c *Class) archive(name string, download bool) error {
+	s := lms.Single(filepath.Base(name))
+	if z, err := zip.OpenReader(name); err == nil {
+		defer z.Close()
+		if root, ok := lms.IsClass(z); ok && s.System == lms.Plain && !download {
+			c.Notes = append(c.Notes, i18n.Sprintf(
+				"%s was graded as one student's archive. If it is the download of a class, pass it in a separate command",
+				"%s 被当作一名学生的压缩包评分。如果它是全班的下载文件，请用单独的命令给出", name))
+		} else if ok && s.System == lms.Plain {
 			sub, err := fs.Sub(z, root)
 			if err != nil {
 				return err
@@ -121,7 +145,7 @@ func (c *Class) archive(name string, sole bool) error {
 			if err != nil {
 				return err
 			}
-			for _, s := range d.Submissions {
+			for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 				for i := range s.Files {
 					s.Files[i].Path = strings.TrimPrefix(root+"/"+s.Files[i].Path, "./")
 				}
@@ -131,8 +155,9 @@ func (c *Class) archive(name string, sole bool) error {
 		}
 	}
 	c.Systems[s.System]++
-	c.Students = append(c.Students, Student{ID: safeID(s.ID), Name: s.Name, System: s.System,
-		Number: s.Number, Late: s.Late, Path: name})
+	st := Student{ID: roll.SafeID(s.ID), Name: s.Name, System: s.System,
+		Number: s.Number, Late: s.Late, Path: name, LocalTime: s.LocalTime}
+	c.attempts = append(c.attempts, st.attempt(absolute(name)))
 	return nil
 }
 
@@ -146,8 +171,11 @@ func (c *Class) add(d *lms.Download, from string) {
 	zipped := intake.ArchiveKind(from) != ""
 	for _, s := range d.Submissions {
 		c.Systems[s.System]++
+	}
+	people := ledger.Table{Source: absolute(from)}
+	for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 		st := Student{
-			ID: safeID(s.ID), Name: s.Name, Email: s.Email, Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
+			ID: roll.SafeID(s.ID), Name: s.Name, Email: s.Email, Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
 			System: s.System, Number: s.Number, Late: s.Late, Path: from, Files: s.Files,
 		}
 		switch {
@@ -156,7 +184,19 @@ func (c *Class) add(d *lms.Download, from string) {
 		case s.System == lms.Plain && !zipped:
 			st.Path, st.Files = filepath.Join(from, s.Files[0].Path), nil
 		}
-		c.Students = append(c.Students, st)
+		if s.System == lms.Gradescope { // it lists each member of a team with the submission
+			people.Grouping = ledger.Teams
+		}
+		if st.Path == "" || s.System == lms.Gradescope {
+			people.Rows = append(people.Rows, st.row())
+		}
+		if a := st.attempt(people.Source); st.Path != "" {
+			a.Own = s.Group != ""
+			c.attempts = append(c.attempts, a)
+		}
+	}
+	if people.Rows != nil {
+		c.tables = slices.Insert(c.tables, 0, people)
 	}
 }
 
@@ -186,7 +226,7 @@ func (c *Class) table(name string) error {
 		if len(book.People()) == 0 {
 			return fail(empty)
 		}
-		c.Books = append(c.Books, book)
+		c.book(book, absolute(name))
 		return nil
 	}
 	all, err := roster(t, filepath.Dir(name))
@@ -196,124 +236,43 @@ func (c *Class) table(name string) error {
 	if len(all) == 0 {
 		return fail(empty)
 	}
-	for _, s := range all {
-		if s.Path == "" {
-			c.listed = append(c.listed, s)
-		} else {
-			c.Students = append(c.Students, s)
-		}
-	}
+	c.list(t, all, absolute(name))
 	return nil
 }
 
-// withBooks returns the class with grade books of an earlier batch, for the systems that have no newer one.
-func (c *Class) withBooks(old []*lms.GradeBook) *Class {
-	all := *c
-	all.Books, all.Notes = slices.Clone(c.Books), slices.Clone(c.Notes)
-	for _, book := range old {
-		if slices.ContainsFunc(c.Books, func(b *lms.GradeBook) bool { return b.System == book.System }) {
-			continue
-		}
-		all.Books = append(all.Books, book)
-		if slices.Contains(uploadSystems, book.System) {
-			all.Notes = append(all.Notes, i18n.Sprintf(
-				"The grade book of %s is from an earlier batch. If grades have changed there since, export it again and pass it, too",
-				"%s 的成绩册来自之前的批次。如果之后那里的成绩有变化，请重新导出，并同时给出", book.System))
+// list adds the students of a class list.
+func (c *Class) list(t *table.Table, all []Student, source string) {
+	list := ledger.Table{Source: source}
+	for _, key := range []string{"email", "number", "login", "student"} {
+		if t.Column(key) >= 0 {
+			list.KeyColumn = key
 		}
 	}
-	return &all
+	if i := t.Column("group"); i >= 0 {
+		meant := map[string]ledger.Grouping{"team": ledger.Teams, "groups": ledger.LikelySections}
+		list.Grouping = cmp.Or(meant[table.Fold(t.Header[i])], ledger.LikelyTeams)
+	}
+	for _, s := range all {
+		row := s.row()
+		if s.Path == "" {
+			row.Submitted = s.stamp()
+		} else {
+			c.attempts = append(c.attempts, s.attempt(source))
+		}
+		list.Rows = append(list.Rows, row)
+	}
+	// Class lists come before grade books, so that their names become the IDs.
+	c.tables = slices.Insert(c.tables, len(c.tables)-len(c.Books), list)
 }
 
-// join combines the submissions with the class lists and grade books. Students who handed in
-// nothing are added.
-func (c *Class) join() {
-	c.share()
-	var unknown []string // times
-	rows := match(lms.Plain, persons(c.listed), c.Students)
-	if len(rows) == 0 && len(c.listed) > 0 && len(c.Students) > 0 {
-		c.Notes = append(c.Notes, i18n.Sprintf(
-			"The class list names none of the students who submitted. It has %s, and a submission is from %s. Add a column with the names in the submissions",
-			"学生名单里没有任何提交了作业的学生。名单里有 %s，而有一份提交来自 %s。请加上一列，写上提交里的名称", c.listed[0].ID, c.Students[0].ID))
-	}
-	for i, l := range c.listed {
-		if k, ok := rows[i]; ok {
-			c.Students[k].describe(l)
-		} else {
-			c.Students = append(c.Students, l)
-		}
-	}
-	for _, b := range c.Books {
-		people := b.People()
-		rows := match(b.System, people, c.Students)
-		for i, p := range people {
-			l := Student{ID: safeID(p.ID), Name: p.Name, Email: p.Email, System: b.System, Number: p.Number, Group: p.Group}
-			k, submitted := rows[i]
-			if !submitted {
-				c.Students = append(c.Students, l)
-				continue
-			}
-			if s := &c.Students[k]; s.Submitted.IsZero() && s.LocalTime == "" { // a class list knows better
-				var err error
-				if l.Submitted, l.LocalTime, err = table.Time(p.Submitted); err != nil && strings.ContainsAny(p.Submitted, "0123456789") {
-					unknown = append(unknown, p.Submitted)
-				}
-			}
-			c.Students[k].describe(l)
-		}
-	}
+// book adds the students of a grade book.
+func (c *Class) book(book *lms.GradeBook, source string) {
+	t, unknown := bookTable(book)
+	t.Source = source
+	c.Books, c.tables = append(c.Books, book), append(c.tables, t)
 	if len(unknown) > 0 {
 		c.Notes = append(c.Notes, i18n.Sprintf(
 			"%d times of submissions can't be read, such as %q. Switch the system to English and download the file again",
 			"有 %d 个提交时间无法读取，例如 %q。请把系统切换成英文，再重新下载文件", len(unknown), unknown[0]))
 	}
-}
-
-// persons returns the students of a class list as people.
-func persons(listed []Student) []lms.Person {
-	all := make([]lms.Person, len(listed))
-	for i, s := range listed {
-		all[i] = lms.Person{ID: s.ID, Name: s.Name, Email: s.Email, Number: cmp.Or(s.Number, s.ID), Group: s.Group,
-			Names: append([]string{s.ID, s.Email}, s.Names...)}
-	}
-	return all
-}
-
-// describe adds what a class list or grade book says about the student.
-func (s *Student) describe(l Student) {
-	s.Name, s.Email, s.Group = cmp.Or(l.Name, s.Name), cmp.Or(l.Email, s.Email), cmp.Or(l.Group, s.Group)
-	for _, name := range l.Names {
-		if !slices.Contains(s.Names, name) {
-			s.Names = append(s.Names, name)
-		}
-	}
-	if s.System == l.System || s.Path == "" && s.Number == "" {
-		s.System, s.Number = l.System, cmp.Or(s.Number, l.Number)
-	}
-	if !l.Submitted.IsZero() || l.LocalTime != "" {
-		s.Submitted, s.LocalTime = l.Submitted, l.LocalTime
-	}
-}
-
-// unique gives each student a name that nobody else has.
-func (c *Class) unique() error {
-	count := make(map[string]int)
-	for _, s := range c.Students {
-		count[strings.ToLower(s.ID)]++ // each student gets a folder, and some file systems ignore case
-	}
-	for i := range c.Students {
-		if s := &c.Students[i]; count[strings.ToLower(s.ID)] > 1 && s.Number != "" {
-			s.ID = safeID(s.ID + " " + s.Number)
-		}
-	}
-	slices.SortStableFunc(c.Students, func(a, b Student) int { return strings.Compare(a.ID, b.ID) })
-	seen := make(map[string]string)
-	for _, s := range c.Students {
-		if other, twice := seen[strings.ToLower(s.ID)]; twice {
-			return i18n.Errorf(
-				"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
-				"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", s.ID, other, s.Path)
-		}
-		seen[strings.ToLower(s.ID)] = s.Path
-	}
-	return nil
 }

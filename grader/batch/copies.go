@@ -8,7 +8,9 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -18,7 +20,9 @@ import (
 // givenCode reads the code that students started from.
 func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	var given fs.FS
-	if c.Given != "" {
+	if c.given != nil {
+		given = c.given.FS()
+	} else if c.Given != "" {
 		given = os.DirFS(c.Given)
 	} else if skeleton, err := labs.Skeleton(lab.Starter()); err == nil {
 		given = skeleton
@@ -60,7 +64,7 @@ func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
 			return err
 		}
 	}
-	for _, g := range grades {
+	for _, g := range onePerTeam(grades) {
 		if len(g.record.Functions) == 0 {
 			continue // it did not compile, or there is nothing to compare
 		}
@@ -68,8 +72,9 @@ func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
 		if err != nil {
 			return err
 		}
+		root := intake.Locate(code, g.record.Spec.Folder)
 		for _, name := range intake.Names(code) {
-			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return f.File == name }) {
+			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return path.Join(root, f.File) == name }) {
 				if err := write("submissions/"+g.ID+"/"+name, intake.Contents(code, name)); err != nil {
 					return err
 				}
@@ -90,7 +95,7 @@ func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 	b.similar = findCopies(b.Students, similar.FunctionsOf(given))
-	if err := writeWhole(filepath.Join(s.dir, "similar.json"), similarJSON(b.similar)); err != nil {
+	if err := disk.Write(filepath.Join(s.dir, "similar.json"), similarJSON(b.similar)); err != nil {
 		return err
 	}
 	b.wrote("similar.json")
@@ -98,15 +103,27 @@ func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
 	return s.jplag(b.Students, given)
 }
 
-// findCopies compares the submissions. One member stands for a team.
+// onePerTeam leaves out all but one member of each team, so that no submission is compared with itself.
+func onePerTeam(grades []*Grade) (all []*Grade) {
+	type work struct {
+		team       *roll.Student // its first member
+		submission string
+	}
+	seen := make(map[work]bool)
+	for _, g := range grades {
+		if g.Group == "" {
+			all = append(all, g)
+		} else if w := (work{g.student.Mates[0], g.Submission}); !seen[w] {
+			all, seen[w] = append(all, g), true
+		}
+	}
+	return all
+}
+
 func findCopies(grades []*Grade, given []Function) []Similar {
 	var all []similar.Work
-	seen := make(map[[2]string]bool)
-	for _, g := range grades {
-		if key := [2]string{g.Group, g.Submission}; g.Group == "" || !seen[key] {
-			seen[key] = true
-			all = append(all, similar.Work{Student: g.ID, Functions: g.record.Functions, Result: g.record.Result})
-		}
+	for _, g := range onePerTeam(grades) {
+		all = append(all, similar.Work{Student: g.ID, Functions: g.record.Functions, Result: g.record.Result})
 	}
 	return similar.Find(all, given)
 }

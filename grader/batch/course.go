@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"os"
 	"path"
@@ -22,6 +23,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -48,6 +50,13 @@ type Course struct {
 	Due   Time   `toml:"-"` // the deadline
 	// When is Due as written in the file: a TOML date-time with a time zone, or a string.
 	When any `toml:"due"`
+	// Deadlines are those of single parts, written like When. Other parts have Due.
+	Deadlines map[string]any `toml:"deadlines"`
+	// TimeZone, such as "America/New_York", applies to all times without an offset.
+	TimeZone string `toml:"time_zone"`
+	Attempts string `toml:"attempts"` // which one counts: "last", the default, or "best"
+	Groups   string `toml:"groups"`   // what those in class lists are: "teams" or "sections"; "" to detect it
+	Folder   string `toml:"folder"`   // of the lab inside each submission; "" to detect it
 
 	Seeds    SeedRules          `toml:"seeds"`
 	Points   map[string]float64 `toml:"points"` // by "part" or "part/test"
@@ -55,15 +64,32 @@ type Course struct {
 	Late     LateRules          `toml:"late"`
 	Feedback FeedbackRules      `toml:"feedback"`
 	Tests    TestRules          `toml:"tests"`
-	// Students are exceptions, by Student.ID.
+	Safety   SafetyRules        `toml:"safety"`
+	// Students are exceptions, by Student.ID or anything else that names one student.
 	Students map[string]*StudentRules `toml:"students"`
 
 	// ReplaceGrades lets an upload replace grades that are already in a grade book. It is no
 	// setting of the file, because the file outlives the decision.
 	ReplaceGrades bool `toml:"-"`
+	// ReplaceOnly does the same for some students, who also get a separate file for upload.
+	ReplaceOnly []string `toml:"-"`
 
 	// Renamed has a hint for each old name in the file.
 	Renamed []i18n.Text `toml:"-"`
+
+	zone      *time.Location // nil without a TimeZone
+	deadlines map[string]time.Time
+	file      *ledger.Course // if ReadCourse has read it
+	stored    *ledger.Course // if it comes from a results folder
+	given     *Files         // that folder's copy of Given
+}
+
+const bestAttempt = "best"
+
+// SafetyRules limit the points of a server that violates a safety property, in percent. nil is no limit.
+type SafetyRules struct {
+	PartCap  *float64 `toml:"part_cap"`  // of each part in which it happens
+	TotalCap *float64 `toml:"total_cap"` // of all points
 }
 
 // SeedRules choose the seeds.
@@ -110,9 +136,10 @@ type LimitRules struct {
 
 // LateRules are the penalties for late submissions.
 type LateRules struct {
-	Grace   Duration `toml:"grace"`    // no penalty within this time after the deadline
-	PerDay  float64  `toml:"per_day"`  // percent of the points for each day that has begun
-	MaxDays int      `toml:"max_days"` // after them nothing is left; 0: no such day
+	Grace    Duration `toml:"grace"`     // no penalty within this time after the deadline
+	PerDay   float64  `toml:"per_day"`   // percent of the points for each day that has begun
+	MaxDays  int      `toml:"max_days"`  // after them nothing is left; 0: no such day
+	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
 
 // FeedbackRules control what students see.
@@ -129,20 +156,6 @@ type FeedbackRules struct {
 
 // Time is a point in time with its time zone.
 type Time struct{ time.Time }
-
-// readTime converts a time of the course file: a TOML date-time with a time zone, or a string.
-func readTime(when any) (t time.Time, err error) {
-	switch when := when.(type) {
-	case nil:
-		return t, nil
-	case time.Time:
-		return when, nil
-	case string:
-		return parseTime(when)
-	default: // a date or a time without its zone, or no time at all
-		return parseTime(fmt.Sprint(when))
-	}
-}
 
 func parseTime(s string) (time.Time, error) {
 	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07:00", "2006-01-02 15:04:05 -0700"} {
@@ -197,7 +210,12 @@ func ReadCourse(name string) (*Course, error) {
 	if err != nil {
 		return nil, &CourseError{File: name, Msg: i18n.Sprintf("cannot read the course file: %v", "无法读取课程文件：%v", intake.Cause(err))}
 	}
-	return ParseCourse(name, b)
+	c, err := ParseCourse(name, b)
+	if err == nil {
+		text, _, _ := table.Text(b) // ParseCourse has checked it
+		c.file = &ledger.Course{Source: absolute(name), Text: text}
+	}
+	return c, err
 }
 
 // ParseCourse parses a course file. name is for messages. Unknown settings are errors, because
@@ -219,9 +237,10 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	c := file.Course
 	c.rename(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
-	if c.Due.Time, err = readTime(c.When); err != nil {
-		err = &CourseError{Key: "due", Msg: i18n.Message(err)}
+	if c.Folder != "" {
+		c.Folder = path.Clean(strings.ReplaceAll(c.Folder, `\`, "/"))
 	}
+	err = c.readDeadlines()
 	if err == nil {
 		err = c.readExceptions()
 	}
@@ -271,9 +290,11 @@ func courseError(name string, err error) error {
 // keysBeside returns the settings that exist in the same table as key.
 func keysBeside(key []string) string {
 	tables := map[string]string{
-		"": "title, assignment, lab, parts, edition, raft, modules, due, [seeds], [points], [limits], [late], [feedback], [tests], [students.NAME]", "seeds": "first, first_env, count",
-		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days", "feedback": "lang, hints, hidden, hide_seeds",
-		"tests": "drop, full_marks, enforce_advice", "students": "due, points, reason",
+		"": "title, assignment, lab, parts, edition, raft, modules, given, folder, due, time_zone, attempts, groups, " +
+			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",
+		"safety": "part_cap, total_cap", "seeds": "first, first_env, count",
+		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days, free_days", "feedback": "lang, hints, hidden, hide_seeds",
+		"tests": "drop, full_marks, enforce_advice", "students": "due, deadlines, attempt, points, adjust, reason",
 	}
 	if len(key) > 1 {
 		if s := tables[key[0]]; s != "" {
@@ -334,11 +355,23 @@ func (c *Course) check() error {
 		return between("limits.work", 1, 1e9, c.Limits.Work)
 	case c.Late.PerDay < 0 || c.Late.PerDay > 100:
 		return between("late.per_day", 0, 100, c.Late.PerDay)
+	case c.Late.FreeDays < 0 || c.Late.FreeDays > 60:
+		return between("late.free_days", 0, 60, c.Late.FreeDays)
+	case c.Attempts != "" && c.Attempts != "last" && c.Attempts != bestAttempt:
+		return choice("attempts", []string{"last", bestAttempt}, c.Attempts)
+	case c.Groups != "" && c.Groups != "teams" && c.Groups != "sections":
+		return choice("groups", []string{"teams", "sections"}, c.Groups)
+	case outside(c.Safety.PartCap, 0, 100):
+		return between("safety.part_cap", 0, 100, *c.Safety.PartCap)
+	case outside(c.Safety.TotalCap, 0, 100):
+		return between("safety.total_cap", 0, 100, *c.Safety.TotalCap)
+	case c.Folder != "" && !fs.ValidPath(c.Folder):
+		return bad("folder", "expected a folder inside a submission, such as src/raft, found %q", "应为提交里的文件夹，例如 src/raft，实为 %q", c.Folder)
 	case c.Late.MaxDays < 0:
 		return bad("late.max_days", "expected a number of days, found %d", "应为天数，实为 %d", c.Late.MaxDays)
-	case (c.Late.PerDay > 0 || c.Late.MaxDays > 0) && c.Due.IsZero():
+	case (c.Late.PerDay > 0 || c.Late.MaxDays > 0 || c.Late.FreeDays > 0) && !c.hasDeadline():
 		return bad("late.per_day", "a late policy needs a deadline. Set due", "迟交规则需要截止时间，请设置 due")
-	case len(c.Feedback.Hidden) > 0 && c.Due.IsZero():
+	case len(c.Feedback.Hidden) > 0 && !c.hasDeadline():
 		return bad("feedback.hidden", "tests are hidden until the deadline, so set due", "测试会隐藏到截止时间，请设置 due")
 	case c.Feedback.Lang != "" && c.Feedback.Lang != "en" && c.Feedback.Lang != "zh":
 		return choice("feedback.lang", []string{"en", "zh"}, c.Feedback.Lang)
@@ -363,6 +396,9 @@ func (c *Course) check() error {
 	_, err := c.limits()
 	return err
 }
+
+// outside reports whether a setting is there and out of range.
+func outside(x *float64, least, most float64) bool { return x != nil && !(*x >= least && *x <= most) }
 
 // limits returns the course's limits, or the defaults.
 func (c *Course) limits() (Limits, error) {
@@ -420,6 +456,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 		}
 	}
 	if err := cmp.Or(
+		c.fitDeadlines(name, lab),
 		fitPatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
 		fitPatterns(name, "tests.drop", c.Tests.Drop, lab),
 		fitPatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -127,8 +128,8 @@ func TestSafeID(t *testing.T) {
 	for in, want := range map[string]string{
 		"ann": "ann", "Ann Lee": "Ann Lee", "李明": "李明", "../x": "_.._x", "a/b": "a_b", "-rf": "_-rf", "nul": "_nul", "CON.txt": "_CON.txt", "a\x1b[2J": "a_[2J", "x.": "x", "\xff": "_",
 	} {
-		if got := safeID(in); got != want {
-			t.Errorf("safeID(%q) = %q, expected %q", in, got, want)
+		if got := roll.SafeID(in); got != want {
+			t.Errorf("roll.SafeID(%q) = %q, expected %q", in, got, want)
 		}
 	}
 }
@@ -166,7 +167,7 @@ func TestPointsAndLateness(t *testing.T) {
 		days int
 		left float64
 	}{{-time.Hour, 0, 1}, {30 * time.Minute, 0, 1}, {61 * time.Minute, 1, 0.75}, {25 * time.Hour, 1, 0.75}, {26 * time.Hour, 2, 0.5}, {74 * time.Hour, 4, 0}} {
-		g := c.gradeOf(lab, Entry{Student: Student{Submitted: due.Add(k.late)}}, r)
+		g := gradeOf(c, lab, Entry{Student: Student{Submitted: due.Add(k.late)}}, r)
 		election := 0.0
 		for _, tg := range g.Tests {
 			if tg.Part == "election" {

@@ -1,10 +1,16 @@
-// Package batch grades many untrusted submissions. It reads each one into a limited copy in
-// memory, grades it in its own process, and keeps one record per distinct submission in a
-// results folder. An interrupted batch continues from there.
+// Package batch grades many untrusted submissions, over a whole semester. A results folder stores what
+// each command was given, and one record for each distinct submission. Grades and all other files are
+// derived from these, so commands can be repeated, interrupted and run at the same time.
 //
-// It knows submissions, the course file, the results folder, and how to distribute work over
-// processes and machines. It must not know how a verdict is reached (package grader) or shown
-// (package report).
+//	class.go, roster.go      find the submissions and tables in a command's arguments
+//	admit.go, run.go         add them to the folder, and grade what has no record
+//	facts.go                 derives the state of the folder
+//	grades.go, final.go      apply the course file
+//	report.go                writes the files
 //
-// Start with [Run]. [Serve] runs in the process that grades.
+// Its internal packages read untrusted archives (intake), limit processes (confine), store facts (ledger),
+// decide who is who (roll), count late days (policy) and find copies (similar). None of them may know how
+// a verdict is reached (package grader).
+//
+// Start with [Run] and [Report]. [Serve] runs in the process that grades.
 package batch

@@ -25,7 +25,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 		var b GradeBook
 		absent := b.absentParts(map[string]*Record{"a": graded, "b": broken})
 		for _, r := range []*Record{graded, broken} {
-			if g := new(Course).gradeOf(without(lab, absent[r.Spec.Profile]), Entry{}, r); g.Max != c.most || len(b.Notes) != c.notes {
+			if g := new(Course).score(without(lab, absent[r.Spec.Profile]), Entry{}, r); g.Max != c.most || len(b.Notes) != c.notes {
 				t.Errorf("edition %q, %s: the maximum is %g, with %d notes; expected %g and %d", c.chosen, r.Verdict, g.Max, len(b.Notes), c.most, c.notes)
 			}
 		}

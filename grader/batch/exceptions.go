@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -8,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -24,15 +27,16 @@ type TestRules struct {
 
 // StudentRules are the exceptions for one student.
 type StudentRules struct {
-	When   any      `toml:"due"`    // an extension, written like Course.When
-	Points *float64 `toml:"points"` // replaces the final points
-	Reason string   `toml:"reason"`
+	When      any            `toml:"due"`    // an extension, written like Course.When
+	Points    *float64       `toml:"points"` // replaces the final points
+	Reason    string         `toml:"reason"`
+	Adjust    float64        `toml:"adjust"`    // is added to the final points
+	Deadlines map[string]any `toml:"deadlines"` // extensions for single parts
+	Attempt   string         `toml:"attempt"`   // the beginning of the hash of the submission that counts
 
-	due time.Time
+	due       time.Time
+	deadlines map[string]time.Time
 }
-
-// rulesOf returns the exceptions for a student, or nil.
-func (c *Course) rulesOf(id string) *StudentRules { return c.Students[table.Clean(id)] }
 
 // readExceptions parses the extensions, and rejects exceptions without a reason.
 func (c *Course) readExceptions() error {
@@ -43,13 +47,28 @@ func (c *Course) readExceptions() error {
 	for id, s := range c.Students {
 		key := "students." + id
 		var err error
-		if s.due, err = readTime(s.When); err != nil {
+		if s.due, err = c.readTime(s.When); err != nil {
 			return &CourseError{Key: key, Msg: i18n.Message(err)}
+		}
+		if s.deadlines, err = c.readTimes(key+".deadlines", s.Deadlines); err != nil {
+			return err
+		}
+		switch {
+		case len(s.deadlines) > 0 && len(c.deadlines) == 0:
+			return &CourseError{Key: key, Msg: i18n.New("the course has no [deadlines], so write the extension as due", "课程没有 [deadlines]，请用 due 写延期")}
+		case !s.due.IsZero() && len(c.deadlines) > 0 && !s.due.After(c.allDeadlines()[0]):
+			return &CourseError{Key: key, Msg: i18n.New("the extension ends before the first deadline", "延期的时间早于第一个截止时间")}
+		case s.Adjust != 0 && s.Points != nil:
+			return &CourseError{Key: key, Msg: i18n.New("set either points or adjust, not both", "points 和 adjust 只能设置一个")}
+		case outside(&s.Adjust, -1e6, 1e6):
+			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", s.Adjust)}
+		case s.Attempt != "" && len(s.Attempt) < 8:
+			return &CourseError{Key: key, Msg: i18n.New("attempt must be the 8 characters that --explain shows", "attempt 必须是 --explain 显示的 8 个字符")}
 		}
 		if strings.TrimSpace(s.Reason) == "" {
 			return &CourseError{Key: key, Msg: i18n.New("an exception needs a reason", "例外情况需要写明 reason")}
 		}
-		if s.Points != nil && !(*s.Points >= 0 && *s.Points <= 1e6) {
+		if outside(s.Points, 0, 1e6) {
 			return &CourseError{Key: key, Msg: i18n.Sprintf("points can't be %g", "分值不能是 %g", *s.Points)}
 		}
 	}
@@ -87,52 +106,77 @@ func fitPatterns(file, key string, patterns []string, lab *grader.Lab) error {
 	return nil
 }
 
-// except applies the student's exceptions to a grade.
-func (c *Course) except(g *Grade) {
-	s := c.rulesOf(g.ID)
-	if s == nil {
-		return
-	}
-	if !s.due.IsZero() {
-		g.Exceptions = append(g.Exceptions, i18n.Sprintf(
-			"extension until %s: %s",
-			"延期至 %s：%s", s.due.Format("2006-01-02 15:04 -07:00"), s.Reason))
-	}
-	if s.Points != nil {
-		g.Exceptions = append(g.Exceptions, i18n.Sprintf(
-			"%s points instead of %s: %s",
-			"%s 分，而不是 %s 分：%s", twoDecimals(*s.Points), twoDecimals(g.Final), s.Reason))
-		g.Final = *s.Points
+// findExceptions finds the student of each exception.
+func (f *folder) findExceptions() {
+	f.rules = make(map[*roll.Student]*StudentRules)
+	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
+		r := f.course.Students[name]
+		s, err := f.Find(name)
+		switch {
+		case err != nil:
+		case s == nil || s.Removed:
+			f.nobodys = append(f.nobodys, name)
+		case f.rules[s] != nil:
+			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
+		case r.Attempt != "" && len(s.Attempts) > 0 && r.choose(s) == nil:
+			err = i18n.Errorf("%s has no attempt %s. --explain lists the attempts", "%s 没有提交 %s。--explain 会列出所有提交", s.ID, r.Attempt)
+		default:
+			f.rules[s] = r
+		}
+		if err != nil {
+			f.Questions = append(f.Questions, (&CourseError{Key: "students." + name, Msg: i18n.Message(err)}).Message())
+		}
 	}
 }
 
-// noteExceptions lists what the course file changes, and exceptions for nobody.
-func (b *GradeBook) noteExceptions(c *Course) {
-	if len(c.Tests.Drop) > 0 {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Tests that don't count: %s",
-			"不计分的测试：%s", strings.Join(c.Tests.Drop, ", ")))
-	}
-	if len(c.Tests.FullMarks) > 0 {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Tests with full marks for everyone: %s",
-			"所有人都得满分的测试：%s", strings.Join(c.Tests.FullMarks, ", ")))
-	}
-	if len(c.Tests.EnforceAdvice) > 0 {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Tests in which advice costs points: %s",
-			"建议也计分的测试：%s", strings.Join(c.Tests.EnforceAdvice, ", ")))
-	}
-	var nobody []string
-	for id := range c.Students {
-		if !slices.ContainsFunc(b.Students, func(g *Grade) bool { return table.Clean(g.ID) == id }) {
-			nobody = append(nobody, id)
+// choose returns the first attempt that the exception names, or nil.
+func (r *StudentRules) choose(s *roll.Student) *roll.Attempt {
+	for _, a := range s.Attempts {
+		if r != nil && r.Attempt != "" && strings.HasPrefix(a.Submission, r.Attempt) {
+			return a
 		}
 	}
-	if len(nobody) > 0 {
-		slices.Sort(nobody)
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"The course file has exceptions for students who are not in the grade book: %s. Write the names as in grades.csv",
-			"课程文件里有些例外情况的学生不在成绩册中：%s。请使用 grades.csv 里的名称", few(nobody)))
-	}
+	return nil
 }
+
+// chosen returns the attempt that the instructor has chosen for a student or a teammate, or nil.
+func (f *folder) chosen(s *roll.Student) *roll.Attempt {
+	a := f.rules[s].choose(s)
+	for _, m := range s.Mates {
+		a = cmp.Or(a, f.rules[m].choose(s))
+	}
+	return a
+}
+
+// except applies a student's personal points, and lists all their exceptions with the reason.
+func (f *folder) except(g *Grade) {
+	r := f.rules[g.student]
+	if r == nil {
+		return
+	}
+	note := func(t i18n.Text) { g.Exceptions = append(g.Exceptions, i18n.Sprintf("%s: %s", "%s：%s", t, r.Reason)) }
+	for _, due := range append(slices.SortedFunc(maps.Values(r.deadlines), time.Time.Compare), r.due) {
+		if !due.IsZero() {
+			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.clock(due)))
+		}
+	}
+	if r.Attempt != "" {
+		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
+	}
+	var step i18n.Text
+	switch before := g.Final; {
+	case r.Points != nil:
+		g.Final = *r.Points
+		step = i18n.Sprintf("%s points instead of %s", "%s 分，而不是 %s 分", twoDecimals(g.Final), twoDecimals(before))
+	case r.Adjust != 0:
+		g.Final = max(0, round(before+r.Adjust))
+		step = arrow(i18n.Sprintf("adjusted by %s", "调整 %s 分", fmt.Sprintf("%+g", r.Adjust)), before, g.Final)
+	default:
+		return
+	}
+	g.Steps = append(g.Steps, step)
+	note(step)
+}
+
+// personal reports whether the instructor has set or adjusted the points.
+func (g *Grade) personal() bool { return len(g.Steps) > g.teamSteps }

@@ -40,7 +40,7 @@ func TestExceptions(t *testing.T) {
 	}
 	grade := func(id string) *Grade {
 		late := time.Date(2026, 10, 3, 0, 0, 0, 0, time.UTC)
-		return c.gradeOf(lab, Entry{Student: Student{ID: id, Submitted: late}}, &Record{Verdict: Graded, Result: res})
+		return gradeOf(c, lab, Entry{Student: Student{ID: id, Submitted: late}}, &Record{Verdict: Graded, Result: res})
 	}
 	ada, bob, cy := grade("ada"), grade("Bob Smith"), grade("cy")
 	if ada.LateDays != 0 || cy.LateDays != 2 || ada.Final != ada.Points || cy.Final >= cy.Points || cy.Points == 0 {
@@ -72,6 +72,7 @@ func TestExceptions(t *testing.T) {
 		t.Errorf("%d\n%s", full, csv)
 	}
 	c.Students["eve"] = &StudentRules{}
+	b.folder = folderOf(c, ada.Entry, bob.Entry)
 	if b.noteExceptions(c); !strings.Contains(fmt.Sprint(b.Notes), "not in the grade book: eve") {
 		t.Error(b.Notes)
 	}

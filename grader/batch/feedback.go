@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
@@ -28,10 +29,7 @@ const feedbackHints = 2
 // kept, feedback.html. It counts hidden tests but does not name them.
 func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
 	dir := filepath.Join(s.dir, "students", g.ID)
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return err
-	}
-	if err := writeWhole(filepath.Join(dir, "feedback.txt"), g.text(v)); err != nil {
+	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.text(v)); err != nil {
 		return err
 	}
 	b.wrote("students/*/feedback.txt")
@@ -44,22 +42,22 @@ func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
 }
 
 // returnFeedback writes the archives that Canvas and Moodle take in one upload.
-func (s *Store) returnFeedback(b *GradeBook) error {
+func (s *Store) returnFeedback(b *GradeBook, v view) error {
 	for _, system := range lms.FeedbackSystems {
 		all := slices.DeleteFunc(slices.Clone(b.Students), func(g *Grade) bool {
 			return g.System != system || g.Path == "" || g.Verdict == Ungraded
 		})
 		name := "feedback-" + strings.ToLower(string(system)) + ".zip"
 		if len(all) == 0 {
-			if err := remove(filepath.Join(s.dir, name)); err != nil {
+			if err := disk.Remove(filepath.Join(s.dir, name)); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := createWhole(filepath.Join(s.dir, name), func(out io.Writer) error {
+		if err := disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
 			w := lms.NewFeedbackWriter(out, system)
 			for _, g := range all {
-				if err := s.addFeedback(w, g); err != nil {
+				if err := s.addFeedback(w, g, v); err != nil {
 					return err
 				}
 			}
@@ -73,7 +71,7 @@ func (s *Store) returnFeedback(b *GradeBook) error {
 }
 
 // addFeedback adds what feedback has written for a student.
-func (s *Store) addFeedback(w *lms.FeedbackWriter, g *Grade) error {
+func (s *Store) addFeedback(w *lms.FeedbackWriter, g *Grade, v view) error {
 	files := g.Files
 	if len(files) == 0 {
 		name := filepath.Base(g.Path)
@@ -89,7 +87,16 @@ func (s *Store) addFeedback(w *lms.FeedbackWriter, g *Grade) error {
 			return err
 		}
 	}
-	return w.Add(cmp.Or(g.Name, g.ID), g.Number, files, text, page)
+	name, number := cmp.Or(g.Name, g.ID), g.Number
+	if g.attempt.Author() == nil {
+		name, number = g.attempt.ID, g.attempt.Number
+	}
+	if g.attempt.Author() == nil || g.System == lms.Canvas && len(g.student.Mates) > 1 { // all members get this file
+		team := *g
+		team.ID, team.Final, team.Steps, team.deductedDays = cmp.Or(g.Group, name), g.teamFinal, g.Steps[:g.teamSteps], 0
+		text = team.text(v)
+	}
+	return w.Add(name, number, files, text, page)
 }
 
 // text returns the feedback as plain text.
@@ -103,10 +110,13 @@ func (g *Grade) text(v view) []byte {
 		}
 		b.WriteByte('\n')
 	}
-	for _, e := range g.Exceptions {
+	for _, e := range g.Steps {
 		b.WriteString(e.In(v.lang) + "\n")
 	}
 	b.WriteByte('\n')
+	if g.rejected != nil {
+		b.Write(append(g.whyRejected(v), '\n'))
+	}
 	if g.record.Result == nil {
 		b.Write(g.why(v))
 		return b.Bytes()
@@ -121,7 +131,15 @@ func (g *Grade) text(v view) []byte {
 			"%d tests are hidden until the deadline. Their points are already included.",
 			"有 %d 项测试在截止时间之后才显示，分数已计入。", hidden).In(v.lang) + "\n")
 	}
+	b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
+		"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
 	return b.Bytes()
+}
+
+// whyRejected explains why the last attempt has no result.
+func (g *Grade) whyRejected(v view) []byte {
+	head := i18n.New("The last attempt could not be tested:", "最后一次提交无法测试：")
+	return append([]byte(head.In(v.lang)+"\n"), g.rejected.why(v)...)
 }
 
 // why explains why there is no result.
@@ -155,7 +173,17 @@ func (g *Grade) why(v view) []byte {
 // Apply returns a result with the course's points, as the student may see it at a time, and the
 // number of tests that are still hidden.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
-	return c.gradeOf(lab, Entry{}, &Record{Verdict: Graded, Result: res}).shown(c.secret(now))
+	g, secret := c.score(lab, Entry{}, &Record{Verdict: Graded, Result: res}), c.secret(now)
+	shown, hidden := g.shown(secret)
+	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return secret && t.Hidden })
+	for i := range shown.Parts {
+		p := &shown.Parts[i]
+		if points, caps := c.capped(tests, []string{p.Name}); caps != nil {
+			p.Points, shown.Points = points, round(shown.Points-p.Points+points)
+		}
+	}
+	shown.Points, _ = c.cappedTotal(tests, shown.Points, g.Max)
+	return shown, hidden
 }
 
 // shown returns the result with the course's points and without hidden tests, and the number of
@@ -177,7 +205,7 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 		}
 		for _, t := range p.Tests {
 			tg, counts := grades[t.Part+"/"+t.Name]
-			if !counts {
+			if !counts || tg.result == nil && !tg.FullMarks { // the attempt for this part did not run
 				continue
 			}
 			if tg.FullMarks {
@@ -208,7 +236,7 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 // writes none if the trace was not kept, if the test is hidden, or if seeds are hidden, because
 // a trace reveals its seed.
 func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
-	if err := remove(file); err != nil {
+	if err := disk.Remove(file); err != nil {
 		return false, err // one of before, which may now be hidden
 	}
 	kept := s.trace(g.Key)
@@ -217,7 +245,7 @@ func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
 	}
 	g.player = kept.Test
 	for _, t := range g.Tests {
-		if t.Part+"/"+t.Name != kept.Test || t.result == nil || v.secret && t.Hidden {
+		if t.Part+"/"+t.Name != kept.Test || t.result == nil || t.record != g.record || v.secret && t.Hidden {
 			continue
 		}
 		for i := range t.result.Runs {
@@ -229,7 +257,7 @@ func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
 				if err := report.WriteReplayPage(&b, page); err != nil {
 					return false, err
 				}
-				return true, writeWhole(file, b.Bytes())
+				return true, disk.Write(file, b.Bytes())
 			}
 		}
 	}

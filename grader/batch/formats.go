@@ -3,12 +3,12 @@ package batch
 import (
 	"bytes"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
@@ -23,9 +23,9 @@ type view struct {
 }
 
 // viewOf returns what students may see at a time.
-func (c *Course) viewOf(now time.Time) view {
-	v := view{lang: "en", hints: feedbackHints, secret: c.secret(now)}
-	v.seeds = !c.Feedback.HideSeeds || !c.Due.IsZero() && !v.secret
+func (c *Course) viewOf(now time.Time, extensions ...time.Time) view {
+	v := view{lang: "en", hints: feedbackHints, secret: c.secret(now, extensions...)}
+	v.seeds = !c.Feedback.HideSeeds || c.hasDeadline() && !v.secret
 	if c.Feedback.Lang != "" {
 		v.lang = c.Feedback.Lang
 	}
@@ -49,6 +49,9 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.secret,
 	}
+	for _, step := range g.Steps {
+		s.Steps = append(s.Steps, step.In(v.lang))
+	}
 	o := v.options()
 	switch g.Verdict {
 	case Graded:
@@ -57,6 +60,9 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		s.State, s.Why = export.Ungraded, string(g.why(v))
 	default:
 		s.State, s.Why = export.Rejected, string(g.why(v))
+	}
+	if g.rejected != nil {
+		s.Why = string(g.whyRejected(v))
 	}
 	if g.Verdict != Graded {
 		s.Where = export.Places(g.record.Problems, v.lang)
@@ -162,14 +168,8 @@ func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func
 		want = err == nil
 	}
 	if !want {
-		return remove(name)
+		return disk.Remove(name)
 	}
 	b.wrote(pattern)
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return err
-	}
-	if old, err := os.ReadFile(name); err == nil && bytes.Equal(old, data.Bytes()) {
-		return nil
-	}
-	return writeWhole(name, data.Bytes())
+	return disk.Write(name, data.Bytes())
 }

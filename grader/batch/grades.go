@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 )
@@ -23,10 +24,21 @@ type Grade struct {
 	Final    float64     `json:"final"`
 	Tests    []TestGrade `json:"tests"`
 	Hash     string      `json:"hash,omitempty"` // over all traces
-	// Exceptions say what the instructor decided for this student, and why.
+	// Exceptions say what the instructor decided for this student, and why. Students don't see them.
 	Exceptions []i18n.Text `json:"exceptions,omitempty"`
+	// Steps lead from Points to Final. Students see them.
+	Steps []i18n.Text `json:"steps,omitempty"`
 
-	deductedDays int // LateDays if they cost points, else 0
+	deductedDays int         // LateDays if they alone explain Final, else 0
+	penalized    bool        // lateness cost points
+	teamFinal    float64     // Final before personal exceptions
+	teamSteps    int         // the Steps that lead to it
+	dues         []time.Time // the student's deadlines
+
+	student  *roll.Student
+	attempt  *roll.Attempt   // that Entry describes; nil if there is none
+	counted  []*roll.Attempt // for each deadline
+	rejected *Grade          // the last attempt, if it didn't run and an earlier one counts
 
 	record *Record
 	lab    *grader.Lab // with its tests
@@ -51,11 +63,11 @@ type TestGrade struct {
 	FullMarks bool `json:"fullMarks,omitempty"`
 
 	result *grader.TestResult // nil if it was not run
+	record *Record            // that has the result
 }
 
-// gradeOf applies the course's rules to a record.
-func (c *Course) gradeOf(lab *grader.Lab, e Entry, r *Record) *Grade {
-	e.Submitted = c.submitted(&e.Student)
+// score gives the tests of a record the course's points.
+func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab}
 	results := make(map[string]*grader.TestResult)
 	if r.Result != nil {
@@ -76,7 +88,8 @@ func (c *Course) gradeOf(lab *grader.Lab, e Entry, r *Record) *Grade {
 			if named(c.Tests.Drop, t) {
 				continue
 			}
-			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i], Hidden: named(c.Feedback.Hidden, t)}
+			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
+				Hidden: named(c.Feedback.Hidden, t), record: r}
 			if res := results[p.Name+"/"+t.Name]; res != nil {
 				if named(c.Tests.EnforceAdvice, t) {
 					res = lab.EnforceAdvice(res)
@@ -97,17 +110,6 @@ func (c *Course) gradeOf(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 	}
 	g.Points, g.Max = round(g.Points), round(g.Max)
-	due := c.Due.Time
-	if s := c.rulesOf(e.ID); s != nil && !s.due.IsZero() {
-		due = s.due
-	}
-	g.LateDays = c.lateDays(due, e.Submitted)
-	late := round(g.Points * c.kept(g.LateDays))
-	g.Final = late
-	c.except(g)
-	if late < g.Points && g.Final == late {
-		g.deductedDays = g.LateDays
-	}
 	return g
 }
 
@@ -159,26 +161,3 @@ func (c *Course) weight(t *script.Test) float64 {
 	}
 	return t.Points
 }
-
-// lateDays returns how many days have begun after a deadline and the grace period.
-func (c *Course) lateDays(due, submitted time.Time) int {
-	if due.IsZero() || submitted.IsZero() {
-		return 0
-	}
-	late := submitted.Sub(due.Add(c.Late.Grace.Duration))
-	if late <= 0 {
-		return 0
-	}
-	return int(math.Ceil(late.Hours() / 24))
-}
-
-// kept returns the share of the points that is left after a number of late days.
-func (c *Course) kept(days int) float64 {
-	if c.Late.MaxDays > 0 && days > c.Late.MaxDays {
-		return 0
-	}
-	return max(0, 1-float64(days)*c.Late.PerDay/100)
-}
-
-// secret reports whether anything is still hidden from students at a time.
-func (c *Course) secret(now time.Time) bool { return !c.Due.IsZero() && now.Before(c.Due.Time) }

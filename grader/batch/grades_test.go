@@ -3,6 +3,9 @@ package batch
 import (
 	"errors"
 	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
 func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
@@ -29,8 +32,27 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 		if err := errors.Join(err, c.Validate("grade.toml", lab)); err != nil {
 			t.Fatal(err)
 		}
-		if got := c.gradeOf(lab, Entry{}, &Record{Spec: spec}).Max; got != want {
+		if got := c.score(lab, Entry{}, &Record{Spec: spec}).Max; got != want {
 			t.Errorf("%s\nThe maximum is %g, expected %g", course, got, want)
 		}
 	}
+}
+
+// gradeOf returns the grade of a student with one attempt.
+func gradeOf(c *Course, lab *grader.Lab, e Entry, r *Record) *Grade {
+	f := folderOf(c, e)
+	return f.conclude(f.Students[0], []*Grade{c.score(lab, e, r)})
+}
+
+func folderOf(c *Course, entries ...Entry) *folder {
+	f, _ := new(Store).derive(ledger.Log{{Input: settled(entries, &Class{})}}, c) // only results can make it fail
+	return f
+}
+
+func (b *GradeBook) finals() map[string]float64 {
+	all := make(map[string]float64)
+	for id, g := range b.past().graded() {
+		all[id] = g.Final
+	}
+	return all
 }

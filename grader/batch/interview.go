@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -93,5 +94,5 @@ func (s *Store) interview(g *Grade, v view, b *GradeBook) error {
 	}
 	g.interview = path.Join("interviews", g.ID+".html")
 	b.wrote("interviews/*.html")
-	return writeWhole(filepath.Join(s.dir, filepath.FromSlash(g.interview)), page.Bytes())
+	return disk.Write(filepath.Join(s.dir, filepath.FromSlash(g.interview)), page.Bytes())
 }

@@ -27,8 +27,8 @@ func OpenLab(name string) (*grader.Lab, error) {
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
 		return nil, i18n.Errorf("%s: expected a folder with a lab.star file, found none", "%s：应为含有 lab.star 的文件夹，但没有找到", name)
 	}
-	if m, err := (&Store{name}).Manifest(); err == nil {
-		return (&Store{name}).Lab(m.LabHash)
+	if m, err := ReadStore(name).Manifest(); err == nil {
+		return ReadStore(name).Lab(m.LabHash)
 	}
 	return grader.ReadLab(os.DirFS(name))
 }

@@ -2,76 +2,64 @@ package batch
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Merge copies the records of several results folders into one and returns how many were new.
-// Final records with the same key must be equal, because the same input always has the same
-// verdict. Records that are not final are replaced.
+// Merge adds the facts and records of other results folders, and returns how many records were new. The
+// folders can come from different versions of grade, but must have the same tests and settings. Final
+// records with the same key must be equal, because the same input always has the same verdict.
 func Merge(s *Store, dirs []string) (int, error) {
-	all, err := s.Manifest()
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	s, unlock, err := s.Lock(context.Background(), nil)
+	if err != nil {
 		return 0, err
 	}
-	if len(dirs) == 0 && all == nil {
+	defer unlock()
+	f, err := s.open(&Course{})
+	if err != nil {
+		return 0, err
+	}
+	if len(dirs) == 0 && f.spec == nil {
 		return 0, i18n.Errorf("name at least one results folder to merge", "请至少给出一个要合并的结果文件夹")
 	}
-	n, first := 0, s.dir // where all comes from
+	n, log, spec, first := 0, f.log, f.spec, s.dir
 	for _, dir := range dirs {
-		from := &Store{dir}
-		m, err := from.Manifest()
+		// Its files never change, and a fact is written after its code. So reading needs no lock.
+		other, err := ReadStore(dir).openGraded(&Course{})
 		if err != nil {
 			return n, err
 		}
-		if all == nil {
-			all, first = m, dir
-		} else if err := all.join(m, first, s, from); err != nil {
+		if spec == nil {
+			spec, first = other.spec, dir
+		}
+		if a, b := spec.settings(), other.spec.settings(); a.Key("") != b.Key("") {
+			return n, i18n.Errorf(
+				"%s was graded in another way than the other folders. Different: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
+				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
+				dir, i18n.Join(a.changes(&b), i18n.New(", ", "、")), dir, first)
+		}
+		taken, err := s.take(other.store)
+		if n += taken; err != nil {
 			return n, err
 		}
-		in, err := s.take(from)
-		n += in
-		if err != nil {
+		if log, err = log.Union(other.log, other.store.factsDir()); err != nil {
 			return n, err
 		}
 	}
-	return n, s.putManifest(all)
-}
-
-// join adds the students of another shard's manifest. Shards can come from different versions of
-// grade, but must have the same tests and settings. If both have a result of a student, the
-// first one counts.
-func (m *Manifest) join(other *Manifest, first string, to, from *Store) error {
-	if a, b := m.Spec.settings(), other.Spec.settings(); a.Key("") != b.Key("") {
-		return i18n.Errorf(
-			"%s was graded in another way than the other folders. Different: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
-			"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
-			from.dir, i18n.Join(a.changes(&b), i18n.New(", ", "、")), from.dir, first)
+	if err := log.Save(s.factsDir()); err != nil {
+		return n, err
 	}
-	final := func(s *Store, key string) bool {
-		r := s.Record(key)
-		return r != nil && r.Verdict.Final()
+	if f, err = s.derive(log, s.courseOrNone()); err != nil {
+		return n, err
 	}
-	for _, e := range other.Entries {
-		i, found := slices.BinarySearchFunc(m.Entries, e.ID, func(x Entry, id string) int { return strings.Compare(x.ID, id) })
-		switch {
-		case !found:
-			m.Entries = slices.Insert(m.Entries, i, e)
-		case m.Entries[i].Submission != e.Submission:
-			return i18n.Errorf(
-				"%s has a different submission of %s than the other folders: %.12s instead of %.12s",
-				"%s 里 %s 的提交与其他文件夹不同：%.12s，而不是 %.12s", from.dir, e.ID, e.Submission, m.Entries[i].Submission)
-		case m.Entries[i].Key != e.Key && !final(to, m.Entries[i].Key) && final(from, e.Key):
-			m.Entries[i].Key = e.Key
-		}
-	}
-	return nil
+	return n, f.save()
 }
 
 // take copies the files of another results folder.
@@ -102,7 +90,8 @@ func (s *Store) take(from *Store) (int, error) {
 					continue // half written: it counts as none
 				}
 				if ours := s.Record(key); ours != nil && ours.Verdict.Final() {
-					if theirs.Verdict.Final() && !bytes.Equal(ours.JSON(), theirs.JSON()) {
+					// Attempts that can't be read share a key, although their reasons may differ.
+					if theirs.Verdict.Final() && ours.Verdict != Unreadable && ours.Verdict != TooBig && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 						return n, i18n.Errorf(
 							"the records of %s in %s and %s contradict each other. Run grade batch verify on both",
 							"%s 在 %s 和 %s 中的记录互相矛盾。请对两者运行 grade batch verify", key, s.dir, from.dir)
@@ -113,7 +102,7 @@ func (s *Store) take(from *Store) (int, error) {
 			} else if _, err := os.Stat(to); err == nil {
 				continue
 			}
-			if err := writeWhole(to, b); err != nil {
+			if err := disk.Write(to, b); err != nil {
 				return n, err
 			}
 		}

@@ -48,9 +48,11 @@ type Spec struct {
 	Raft grader.Raft `json:"raft,omitempty"`
 	// Modules are the modules that students may import, as path@version.
 	Modules []string `json:"modules,omitempty"`
-	Seed    uint64   `json:"seed"`
-	Seeds   int      `json:"seeds"` // runs of each test; 0: each test's own number
-	Limits  Limits   `json:"limits"`
+	// Folder is the lab's folder inside a submission. If it is "", it is detected.
+	Folder string `json:"folder,omitempty"`
+	Seed   uint64 `json:"seed"`
+	Seeds  int    `json:"seeds"` // runs of each test; 0: each test's own number
+	Limits Limits `json:"limits"`
 }
 
 // DefaultLimits returns limits that no honest server has reached.

@@ -1,67 +1,80 @@
 package batch
 
 import (
-	"os"
-	"path/filepath"
+	"context"
 	"slices"
-	"strings"
+	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // Remove leaves students out of a class and removes them from the results of earlier batches. names are
-// those in grades.csv. With others, it also removes everyone who isn't in the class. Their records stay,
-// so they can come back without being graded again. It returns the names of those it removed.
+// those in grades.csv. With others, it also removes everyone who isn't in the class. Their attempts stay,
+// and they come back when a later batch names them. It returns the names of those it removed.
+//
+// Options.Remove does the same as a part of a batch.
 func (s *Store) Remove(class *Class, names []string, others bool) ([]string, error) {
-	var removed []string
-	named := func(id string) bool {
-		return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, id) })
-	}
-	out := func(id string) bool {
-		if !slices.Contains(removed, id) {
-			removed = append(removed, id)
-		}
-		return true
-	}
-	class.Students = slices.DeleteFunc(class.Students, func(st Student) bool { return named(st.ID) && out(st.ID) })
-	m, err := s.Manifest()
-	if err == nil {
-		in := make(map[string]bool)
-		for _, st := range class.Students {
-			in[strings.ToLower(st.ID)] = true
-			in[string(st.System)+"\n"+st.Number] = st.Number != ""
-		}
-		m.Entries = slices.DeleteFunc(m.Entries, func(e Entry) bool {
-			gone := others && !in[strings.ToLower(e.ID)] && !in[string(e.System)+"\n"+e.Number]
-			return (named(e.ID) || gone) && out(e.ID)
-		})
-	}
-	for _, n := range names {
-		if !slices.ContainsFunc(removed, func(id string) bool { return strings.EqualFold(n, id) }) {
-			return nil, i18n.Errorf(
-				"there is no student %q. Write the name as in grades.csv",
-				"没有学生 %q。请使用 grades.csv 里的名称", n)
-		}
-	}
-	if len(class.Students) == 0 {
-		return nil, i18n.Errorf("no student is left", "没有剩下任何学生")
-	}
-	if err != nil || len(removed) == 0 { // there are no results yet
-		return removed, nil
-	}
-	if err := s.putManifest(m); err != nil {
+	s, unlock, err := s.Lock(context.Background(), nil)
+	if err != nil {
 		return nil, err
 	}
-	for _, id := range removed {
-		if id != safeID(id) || id == "" { // an altered batch.json
-			continue
+	defer unlock()
+	log, err := s.facts()
+	if err != nil {
+		return nil, err
+	}
+	course := s.courseOrNone()
+	both := course.roll(append(slices.Clip(log), class.unread()))
+	gone, err := leaving(both, names, others)
+	if err != nil {
+		return nil, err
+	}
+	var ids []string
+	for _, st := range gone {
+		ids, class.removed = append(ids, st.ID), append(class.removed, st.Ref)
+	}
+	out := func(st Student) bool {
+		found, _ := both.Find(st.ID) // a name that fits several students stays
+		return slices.Contains(gone, found)
+	}
+	class.Students, class.found = slices.DeleteFunc(class.Students, out), slices.DeleteFunc(class.found, out)
+	f, err := s.derive(log.Add(ledger.Fact{Removed: class.removed}, time.Now()), course)
+	if err != nil {
+		return nil, err
+	}
+	return ids, f.save()
+}
+
+// leaving returns the students with the names and, with others, those that the last input doesn't name.
+func leaving(r *roll.Roll, names []string, others bool) (gone []*roll.Student, err error) {
+	named := make(map[*roll.Student]bool)
+	for _, name := range names {
+		s, err := findStudent(r, name)
+		if err != nil {
+			return nil, err
 		}
-		for _, old := range []string{filepath.Join("students", id), filepath.Join("gradescope", id+".json")} {
-			if err := os.RemoveAll(filepath.Join(s.dir, old)); err != nil {
-				return nil, err
-			}
+		named[s] = true
+	}
+	left := false
+	for _, s := range r.Students {
+		if named[s] || others && !s.InLast && !s.Removed {
+			gone = append(gone, s)
+		} else if !s.Removed || s.InLast {
+			left = true
 		}
 	}
-	slices.Sort(removed)
-	return removed, nil
+	if !left && gone != nil {
+		return nil, i18n.Errorf("no student is left", "没有剩下任何学生")
+	}
+	return gone, nil
+}
+
+func findStudent(r *roll.Roll, name string) (*roll.Student, error) {
+	s, err := r.Find(name)
+	if s == nil && err == nil {
+		err = i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)
+	}
+	return s, err
 }

@@ -2,100 +2,114 @@ package batch
 
 import (
 	"cmp"
-	"encoding/json"
-	"maps"
+	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// Report writes the grade book, the feedback and the given formats into the results folder. It
-// uses only the records. now determines what is still hidden from students.
+// Report writes the grade book, the feedback and the given formats into the results folder. It grades
+// nothing. now determines what is still hidden from students. The folder keeps a course from ReadCourse.
 func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []export.Format) (*GradeBook, error) {
+	s, unlock, err := s.Lock(context.Background(), nil)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	past := s.pastGrades("grades.json")
 	b, err := MakeGradeBook(s, c, lab)
 	if err != nil {
 		return nil, err
 	}
-	if b.Class != nil {
-		b.Notes = append(b.Notes, b.Class.Notes...)
+	f := b.folder
+	if err := f.unanswered(); err != nil {
+		return nil, err
 	}
-	v := c.viewOf(now)
-	if err := s.uploads(b, c, v); err != nil {
+	course, err := s.courseFact(f.log, c)
+	if err != nil {
+		return nil, err
+	}
+	f.log = f.log.Add(ledger.Fact{Course: course}, time.Now())
+	if err := f.save(); err != nil {
+		return nil, err
+	}
+
+	var extended time.Time
+	for _, g := range b.Students {
+		extended = later(extended, g.Extension)
+	}
+	v := c.viewOf(now, extended)
+	b.noteInput()
+	if err := s.uploads(b, v, now); err != nil {
 		return nil, err
 	}
 	b.noteExceptions(c)
 	b.noteLateness(c)
-	if err := s.compare(b); err != nil {
+	b.noteAttempts()
+	if err := s.compare(b, past); err != nil {
 		return nil, err
 	}
-	for name, data := range map[string][]byte{"grades.csv": b.CSV(), "grades.json": b.JSON()} {
-		if err := writeWhole(filepath.Join(s.dir, name), data); err != nil {
-			return nil, err
-		}
-		b.wrote(name)
-	}
-	if err := s.similar(b, c, lab); err != nil {
+	if err := s.writeFiles(b, lab, v, formats); err != nil {
 		return nil, err
 	}
-	interviews := filepath.Join(s.dir, "interviews") // those of former submissions go
-	if err := cmp.Or(os.RemoveAll(interviews), os.Mkdir(interviews, 0o777)); err != nil {
-		return nil, err
-	}
-	for _, g := range b.Students {
-		if err := s.feedback(g, v, b); err != nil {
-			return nil, err
-		}
-		if err := s.interview(g, v, b); err != nil {
-			return nil, err
-		}
-	}
-	if err := s.returnFeedback(b); err != nil {
-		return nil, err
-	}
-	return b, s.export(b, v, formats)
+	// This comes last, so that the command after an interrupted one still lists the changes.
+	b.wrote("grades.json")
+	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
 
-// compare adds the points that students had before they last changed. The grade book of that
-// time is kept in grades.previous.json.
-func (s *Store) compare(b *GradeBook) error {
-	last, now := s.finals("grades.json"), b.finals()
-	if last != nil && !maps.Equal(last, now) {
-		old, err := os.ReadFile(filepath.Join(s.dir, "grades.json"))
-		if err == nil {
-			err = writeWhole(filepath.Join(s.dir, "grades.previous.json"), old)
-		}
-		if err != nil {
+func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []export.Format) error {
+	b.wrote("grades.csv")
+	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
+		return err
+	}
+	if err := s.similar(b, b.folder.course, lab); err != nil {
+		return err
+	}
+	current := make(map[string]bool)
+	for _, g := range b.Students {
+		if err := cmp.Or(s.feedback(g, v, b), s.interview(g, v, b)); err != nil {
 			return err
 		}
+		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interview} {
+			current[strings.ToLower(table.Clean(name))] = true
+		}
 	}
-	before := s.finals("grades.previous.json")
+	for _, dir := range []string{"students", "gradescope", "interviews"} { // files of former students and submissions go
+		entries, _ := os.ReadDir(filepath.Join(s.dir, dir)) // it needn't exist
+		for _, e := range entries {
+			if !current[strings.ToLower(table.Clean(dir+"/"+e.Name()))] && (dir != "students" || e.IsDir()) && e.Name()[0] != '.' {
+				if err := os.RemoveAll(filepath.Join(s.dir, dir, e.Name())); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	if err := s.returnFeedback(b, v); err != nil {
+		return err
+	}
+	return s.export(b, v, formats)
+}
+
+// compare lists the changes since the last grade book, and adds the points that students had before any
+// last changed. The grade book of that time is kept in grades.previous.json.
+func (s *Store) compare(b *GradeBook, past *pastBook) error {
+	if b.Changes = b.changesSince(past); len(b.Changes) == 0 {
+		past = s.pastGrades("grades.previous.json")
+	} else if err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json")); err != nil {
+		return err
+	}
+	before := past.graded()
 	for _, g := range b.Students {
-		if f, ok := before[g.ID]; ok {
-			g.before = &f
+		if was := before[g.ID]; was != nil {
+			g.before = &was.Final
 		}
 	}
 	return nil
-}
-
-// finals returns the final points of everyone in a grade book of the folder, or nil.
-func (s *Store) finals(name string) map[string]float64 {
-	var b GradeBook
-	data, err := os.ReadFile(filepath.Join(s.dir, name))
-	if err != nil || json.Unmarshal(data, &b) != nil {
-		return nil // there is none, or another version wrote it
-	}
-	return b.finals()
-}
-
-func (b *GradeBook) finals() map[string]float64 {
-	all := make(map[string]float64)
-	for _, g := range b.Students {
-		if g.Verdict != Ungraded {
-			all[g.ID] = g.Final
-		}
-	}
-	return all
 }

@@ -10,10 +10,9 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -47,30 +46,29 @@ type Student struct {
 	// Names are other identifiers in a class list, such as the number in the university.
 	Names []string `json:"names,omitempty"`
 
-	stored string // a copy of the submission from an earlier batch; "" to read Path
+	// Extension is the end of an extension, or zero.
+	Extension time.Time `json:"extension,omitzero"`
+
+	localExtension string // like LocalTime
+}
+
+func nothingSubmitted() *Rejection {
+	return &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
 }
 
 // read returns what the student submitted.
 func (s *Student) read(ctx context.Context) (*Files, error) {
-	if s.Path == "" {
-		return nil, &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
-	}
-	var f *Files
-	var err error
-	switch {
-	case s.stored != "":
-		f, err = ReadSubmission(s.stored)
+	switch _, err := os.Stat(s.Path); {
+	case s.Path == "":
+		return nil, nothingSubmitted()
+	case errors.Is(err, os.ErrNotExist):
+		return nil, i18n.Errorf("%s does not exist", "%s 不存在", s.Path)
 	case s.Commit != "":
-		f, err = ReadCommit(ctx, s.Path, s.Commit, s.Folder)
+		return ReadCommit(ctx, s.Path, s.Commit, s.Folder)
 	case len(s.Files) > 0:
-		f, err = intake.ReadFiles(s.Path, s.Files)
-	default:
-		f, err = ReadSubmission(s.Path)
+		return intake.ReadFiles(s.Path, s.Files)
 	}
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, &Rejection{Verdict: Nothing, Reason: i18n.New("nothing was submitted", "没有提交任何内容")}
-	}
-	return f, err
+	return ReadSubmission(s.Path)
 }
 
 // ReadRoster reads a class list: a table with a row for each student, see lms.ClassList. Our own
@@ -94,15 +92,24 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 		return nil, err
 	}
 	var all []Student
-	seen := make(map[[3]string]bool) // a student in several sections has several rows
+	seen := make(map[[3]string]int) // a student can have a row for each section or attempt
 	for _, r := range t.Rows {
 		s, err := listed(t, r, dir)
 		if err != nil {
 			return nil, i18n.Errorf("line %d: %v", "第 %d 行：%v", r.Line, err)
 		}
-		if key := [3]string{s.ID, s.Name, s.Path}; s.ID != "" && !seen[key] {
-			seen[key] = true
-			all = append(all, s)
+		p := s.person()
+		key := [3]string{p.Key(), s.Path, s.Commit}
+		i, again := seen[key]
+		switch {
+		case s.ID == "":
+		case !again:
+			seen[key], all = len(all), append(all, s)
+		case s.LocalTime != "" && !all[i].Submitted.IsZero() || all[i].LocalTime != "" && !s.Submitted.IsZero():
+			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
+				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
+		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted): // the code is that of the last attempt
+			all[i].Submitted, all[i].LocalTime = s.Submitted, s.LocalTime
 		}
 	}
 	return all, nil
@@ -166,11 +173,11 @@ func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 		s.System, s.Number = lms.Canvas, id
 	}
 	if id := get("student"); id != "" {
-		if s.ID = table.ID(id); s.ID != safeID(s.ID) {
+		if s.ID = table.ID(id); s.ID != roll.SafeID(s.ID) {
 			return s, i18n.Errorf("the student %q can't be used as a folder's name", "学生 %q 不能用作文件夹的名称", id)
 		}
 	} else {
-		s.ID = safeID(cmp.Or(table.ID(get("login")), s.Name, s.Email, table.ID(get("number")), s.Number))
+		s.ID = roll.SafeID(cmp.Or(table.ID(get("login")), s.Name, s.Email, table.ID(get("number")), s.Number))
 	}
 	if s.ID == "" && s.Path != "" {
 		return s, i18n.Errorf("the column %q is empty", "列 %q 是空的", "student")
@@ -184,29 +191,8 @@ func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 	if at := get("submitted"); at != "" && at != "-" {
 		s.Submitted, s.LocalTime, err = table.Time(at)
 	}
+	if at := get("extension"); at != "" && at != "-" && err == nil {
+		s.Extension, s.localExtension, err = table.Time(at)
+	}
 	return s, err
-}
-
-// reserved are file names that Windows uses for devices.
-var reserved = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
-
-// safeID returns a name that works as a folder on every system. It can't move the cursor or
-// point to another folder.
-func safeID(s string) string {
-	var b strings.Builder
-	for _, r := range s {
-		if r == utf8.RuneError || !unicode.IsPrint(r) || strings.ContainsRune(`/\:*?"<>|`, r) {
-			r = '_'
-		}
-		b.WriteRune(r)
-		if b.Len() > 100 {
-			break
-		}
-	}
-	out := strings.TrimRight(b.String(), ". ")
-	stem, _, _ := strings.Cut(out, ".")
-	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reserved, strings.ToLower(stem)) {
-		out = "_" + out
-	}
-	return out
 }

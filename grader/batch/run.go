@@ -3,19 +3,19 @@ package batch
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -41,6 +41,9 @@ type Options struct {
 	Progress func(Progress)
 	// Regrade says what happens to existing results. By default, they stay.
 	Regrade Regrade
+	// Remove names students to remove from the results. OnlyThese removes those who are not in Class.
+	Remove    []string
+	OnlyThese bool
 	// Tell, if not nil, is called with messages for the instructor.
 	Tell func(i18n.Text)
 }
@@ -75,19 +78,24 @@ type Summary struct {
 	OtherShards int             `json:"elsewhere,omitempty"` // those of other shards that are not there
 	Verdicts    map[Verdict]int `json:"verdicts"`            // students by verdict
 	Changes     []Change        `json:"changes,omitempty"`   // grades that a regrade changes
+	Preview     bool            `json:"preview,omitempty"`   // the changes were not made
 }
 
-// Run reads all submissions, grades those without a record, and writes the manifest. When it
-// returns without an error, every submission of its share has a record. A submission can't make
-// it fail.
+// Run adds the class to the facts of the results folder, and grades the attempts that need a record. When
+// it returns without an error, every submission of its shard has one. A submission can't make it fail.
+// If the input is ambiguous, the error is an *InputError.
 func Run(ctx context.Context, o Options) (*Summary, error) {
 	if o.Workers < 1 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	if o.Course == nil {
-		o.Course = &Course{}
+	o.Course, o.Class = cmp.Or(o.Course, &Course{}), cmp.Or(o.Class, &Class{})
+	store, unlock, err := o.Store.Lock(ctx, o.Tell)
+	if err != nil {
+		return nil, err
 	}
-	b := &batch{o: &o, byKey: make(map[string]*grading)}
+	defer unlock()
+	o.Store = store
+	b := &batch{o: &o, byKey: make(map[string]*grading), given: make(map[string]*Rejection)}
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
@@ -102,30 +110,23 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := b.prepare(ctx); err != nil {
 		return nil, err
 	}
-	if err := b.readAll(ctx); err != nil {
+	if err := b.admit(ctx); err != nil {
 		return nil, err
 	}
-	var todo []*grading
-	for _, g := range b.all {
-		if g.mine && !g.done {
-			todo = append(todo, g)
+	todo, err := b.plan()
+	if err != nil {
+		return nil, err
+	}
+	b.tellKept()
+	if o.Regrade == KeepResults { // a regrade takes effect only when it is complete
+		if err := b.now.save(); err != nil {
+			return nil, err
 		}
 	}
 	if err := b.gradeAll(ctx, todo); err != nil {
 		return nil, err
 	}
-	var changes []Change
-	if o.Regrade != KeepResults {
-		var err error
-		if changes, err = b.finishRegrade(); err != nil {
-			return nil, err
-		}
-	}
-	s, err := b.summary()
-	if s != nil {
-		s.Changes = changes
-	}
-	return s, err
+	return b.conclude(todo)
 }
 
 // batch is the state of one Run.
@@ -135,12 +136,12 @@ type batch struct {
 	packed []byte      // see Job.Lab
 	spec   Spec        // for new gradings
 	wanted Spec        // what the course file and this version of grade ask for
-	all    []*grading  // by submission
-	byKey  map[string]*grading
-	m      Manifest
+	pinned bool        // the folder's results and settings stay
 
-	old     *Manifest          // of earlier batches in the results folder; nil if there were none
-	results map[handedIn]*Spec // that are kept
+	old, now *folder               // without and with this batch
+	fact     ledger.Fact           // what this batch adds
+	given    map[string]*Rejection // its submissions; nil for those that could be read
+	byKey    map[string]*grading
 
 	mu     sync.Mutex
 	begin  time.Time
@@ -154,8 +155,6 @@ type batch struct {
 type grading struct {
 	key, submission string
 	student         string // one of those who handed this in
-	mine            bool   // of this shard
-	done            bool
 }
 
 // prepare determines the Spec and compiles what all gradings need.
@@ -171,9 +170,7 @@ func (b *batch) prepare(ctx context.Context) error {
 	if b.packed, err = packLab(b.lab); err != nil {
 		return err
 	}
-	b.spec, err = NewSpec(o.Course, o.Lab, version)
-	b.keepSettings()
-	return err
+	return b.chooseSettings(version)
 }
 
 // Prepare returns the Go release on this machine. If this machine grades, it also compiles what
@@ -195,7 +192,7 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	}
 	s := Spec{
 		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
-		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim,
+		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder,
 	}
 	if c.Raft.IsReference() {
 		s.Raft = c.Raft
@@ -211,85 +208,77 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	return s, nil
 }
 
-// readAll reads the submissions and writes the manifest. Submissions that it can't read get
-// their record here.
-func (b *batch) readAll(ctx context.Context) error {
-	o := b.o
-	b.m = Manifest{Course: o.Course.Title, Lab: b.lab.Name, LabHash: b.lab.Hash, Spec: b.spec, Class: o.Class}
-	students := o.Class.Students
-	if b.old != nil {
-		students = b.keep(students)
-	}
-	for i, s := range students {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		b.progress(Progress{Stage: "read", Done: i, Total: len(students), Student: s.ID})
-		hash, rejection, err := b.read(ctx, &s)
-		if err != nil {
-			return err
-		}
-		spec := b.specFor(s.ID, hash)
-		key := spec.Key(hash)
-		b.m.Entries = append(b.m.Entries, Entry{Student: s, Key: key, Submission: hash})
-		if b.byKey[key] != nil {
-			continue
-		}
-		g := &grading{key: key, submission: hash, student: s.ID}
-		b.byKey[key] = g
-		b.all = append(b.all, g)
-		if rejection != nil {
-			if err := o.Store.Put(key, &Reply{Record: newRecord(spec, hash).reject(rejection).JSON()}); err != nil {
-				return err
+// needed returns the submissions that need a record. Their order is the same on all shards.
+func (b *batch) needed() []*grading {
+	students := make(map[string]string)
+	for _, s := range enrolled(b.now.Roll) {
+		candidates := b.now.candidates(s)
+		for _, a := range s.Attempts {
+			if slices.Contains(candidates, a) || b.given[a.Submission] != nil {
+				students[a.Submission] = cmp.Or(students[a.Submission], s.ID)
 			}
-			g.done = true
+		}
+		if len(s.Attempts) == 0 {
+			hash := rejectionHash(s.ID, Nothing)
+			students[hash], b.given[hash] = s.ID, nothingSubmitted()
 		}
 	}
-	slices.SortStableFunc(b.m.Entries, func(x, y Entry) int { return strings.Compare(x.ID, y.ID) })
-	// Shards must be the same for different versions of grade, and keys are not.
-	slices.SortFunc(b.all, func(x, y *grading) int {
-		return cmp.Or(strings.Compare(x.submission, y.submission), strings.Compare(x.key, y.key))
-	})
-	turn := 0 // of the shards, over what is to be graded: a rejected submission is no work
-	for _, g := range b.all {
-		g.mine = o.Shards == 0 || turn%o.Shards == o.Shard-1
-		if !g.done {
-			turn++
-		}
-		if r := o.Store.Record(g.key); r != nil && r.Verdict.Final() && !g.done {
-			g.done = true
-			b.reused++
-		}
-		if g.mine && !g.done {
-			b.total++
+	for _, s := range b.now.Students { // a replaced attempt can count again, and a student can come back
+		for _, a := range s.Attempts {
+			if !b.pinned && b.old.keys[a.Submission] != nil {
+				students[a.Submission] = cmp.Or(students[a.Submission], s.ID)
+			}
 		}
 	}
-	b.tellKept()
-	if err := o.Store.putLab(b.lab.Hash, b.packed); err != nil || o.Regrade != KeepResults {
-		return err // a regrade must not lose the old results if it is interrupted
+	var all, earlier []*grading
+	for _, hash := range slices.Sorted(maps.Keys(students)) {
+		g := &grading{key: b.spec.Key(hash), submission: hash, student: students[hash]}
+		if _, ok := b.given[hash]; ok {
+			all = append(all, g)
+		} else {
+			earlier = append(earlier, g)
+		}
 	}
-	return o.Store.putManifest(&b.m)
+	return append(all, earlier...)
 }
 
-// read reads and stores a student's submission, and returns its hash. A submission that can't be graded has
-// a rejection.
-func (b *batch) read(ctx context.Context, s *Student) (string, *Rejection, error) {
-	files, err := s.read(ctx)
-	if err == nil {
-		hash := files.Hash()
-		return hash, nil, b.o.Store.PutSubmission(hash, files.Zip())
-	}
-	var rejection *Rejection
-	if !errors.As(err, &rejection) {
-		if ctx.Err() != nil {
-			return "", nil, ctx.Err()
+// plan completes the batch's fact with the keys of the records, and returns what this shard has to grade.
+// Submissions that can't be read get their record here.
+func (b *batch) plan() (todo []*grading, err error) {
+	o := b.o
+	results := &ledger.Results{Spec: indented(b.spec), Keys: make(map[string]string), Regrade: !b.pinned && b.old.spec != nil}
+	turn := 0 // of the shards
+	for _, g := range b.needed() {
+		spec, kept := &b.spec, b.old.result(g.submission)
+		if b.pinned && kept != nil {
+			spec, g.key = &kept.Spec, kept.Key
 		}
-		// The machine has failed, or the roster is wrong. That concerns only this student.
-		rejection = &Rejection{Ungraded, i18n.Verbatim(err.Error()), i18n.New(
-			"Fix the roster or the folder, and run the batch again.",
-			"请修正名单或文件夹，然后重新运行。")}
+		if i := slices.Index(b.old.keys[g.submission], g.key); i < 0 || i > 0 && results.Regrade {
+			results.Keys[g.submission] = g.key
+		}
+		if !o.Store.hasSubmission(g.submission) {
+			rejection := b.given[g.submission]
+			if rejection == nil && kept != nil && kept.Result == nil && kept.Key != g.key {
+				rejection = &Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
+			}
+			if rejection != nil {
+				if err := o.Store.Put(g.key, &Reply{Record: newRecord(spec, g.submission).reject(rejection).JSON()}); err != nil {
+					return nil, err
+				}
+			}
+			continue
+		}
+		if r := o.Store.Record(g.key); r != nil && r.Verdict.Final() {
+			b.reused++
+		} else if o.Shards == 0 || turn%o.Shards == o.Shard-1 {
+			todo, b.byKey[g.key] = append(todo, g), g
+		}
+		turn++
 	}
-	return rejectionHash(s.ID, rejection.Verdict), rejection, nil
+	if b.total = len(todo); len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
+		b.fact.Results = results
+	}
+	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packed), b.now.setLog(b.old.log.Add(b.fact, time.Now())))
 }
 
 // gradeAll grades on this machine.
@@ -376,7 +365,6 @@ func (b *batch) finish(g *grading, r *Reply) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	g.done = true
 	b.done++
 	p := Progress{Stage: "grade", Done: b.done, Total: b.total, Reused: b.reused, Student: g.student,
 		Verdict: rec.Verdict}
@@ -393,15 +381,31 @@ func (b *batch) progress(p Progress) {
 	}
 }
 
-// summary counts the records in the results folder.
-func (b *batch) summary() (*Summary, error) {
-	s := Count(b.o.Store, &b.m)
-	s.Reused, s.Graded, s.Kept = b.reused, b.done, b.kept
-	for _, g := range b.all {
-		if g.mine && b.o.Store.Record(g.key) == nil {
+func (b *batch) tell(t i18n.Text) {
+	if b.o.Tell != nil {
+		b.o.Tell(t)
+	}
+}
+
+// conclude saves the batch, unless it is a preview, and counts the records.
+func (b *batch) conclude(graded []*grading) (*Summary, error) {
+	o, f := b.o, b.now
+	for _, g := range graded {
+		if o.Store.Record(g.key) == nil {
 			return nil, fmt.Errorf("the record of %s is gone from the results folder", g.student)
 		}
 	}
+	var changes []Change
+	if o.Regrade != KeepResults && b.old.spec != nil {
+		changes = f.gradeBook(o.Lab).changesSince(b.old.gradeBook(o.Lab).past())
+	}
+	if o.Regrade == PreviewRegrade && b.old.spec != nil {
+		f = b.old
+	} else if err := f.save(); err != nil {
+		return nil, err
+	}
+	s := Count(o.Store, f.manifest())
+	s.Reused, s.Graded, s.Kept, s.Changes, s.Preview = b.reused, b.done, b.kept, changes, f == b.old
 	return s, nil
 }
 

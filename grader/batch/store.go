@@ -4,14 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"sync"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -19,14 +20,18 @@ import (
 // Store is a results folder. Whatever is in it is done. Files are written under another name
 // and then renamed, so a file is always complete, even if the writer was killed.
 //
+//	facts/HASH.json        what each command was given
 //	records/KEY.json       the record of each grading
 //	submissions/HASH.zip   each submission
 //	traces/KEY.json        the first failing run and the interview, for the player
 //	costs/KEY.json         what the grading took
 //	labs/HASH.zip          the tests of these results
-//	batch.json             the students and their submissions
+//	batch.json             the students and their submissions, derived from the facts
 //	the rest               written by Report from these files
-type Store struct{ dir string }
+type Store struct {
+	dir     string
+	records *sync.Map // those read so far, by key; nil unless the folder is locked
+}
 
 var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
@@ -43,7 +48,7 @@ func OpenStore(dir string) (*Store, error) {
 				"%s 不是结果文件夹，里面有 %s。请给出一个新文件夹", dir, entries[0].Name())
 		}
 	}
-	s := &Store{dir}
+	s := &Store{dir: dir}
 	for _, sub := range []string{"records", "submissions", "traces", "costs", "labs"} {
 		if err := os.MkdirAll(filepath.Join(dir, sub), 0o777); err != nil {
 			return nil, i18n.Errorf("cannot create the results folder %s: %v", "无法创建结果文件夹 %s：%v", dir, intake.Cause(err))
@@ -54,13 +59,14 @@ func OpenStore(dir string) (*Store, error) {
 }
 
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.
-func ReadStore(dir string) *Store { return &Store{dir} }
+func ReadStore(dir string) *Store { return &Store{dir: dir} }
 
 // sweep removes temporary files of writers that were killed. Another process may still be
 // writing files younger than age.
 func (s *Store) sweep(age time.Duration) {
 	names, _ := filepath.Glob(filepath.Join(s.dir, "*", ".writing-*")) // the pattern is well formed
-	for _, name := range names {
+	top, _ := filepath.Glob(filepath.Join(s.dir, ".writing-*"))
+	for _, name := range append(names, top...) {
 		if info, err := os.Lstat(name); err == nil && time.Since(info.ModTime()) > age {
 			os.Remove(name) // it is only in the way
 		}
@@ -69,53 +75,6 @@ func (s *Store) sweep(age time.Duration) {
 
 // Dir returns the path of the folder.
 func (s *Store) Dir() string { return s.dir }
-
-// writeWhole writes a file completely or not at all.
-func writeWhole(name string, b []byte) error {
-	return createWhole(name, func(w io.Writer) error {
-		_, err := w.Write(b)
-		return err
-	})
-}
-
-// createWhole is writeWhole for contents that needn't fit into memory.
-func createWhole(name string, write func(io.Writer) error) error {
-	f, err := os.CreateTemp(filepath.Dir(name), ".writing-*")
-	if err != nil {
-		return err
-	}
-	tmp := f.Name()
-	err = write(f)
-	if err == nil {
-		err = f.Chmod(0o644)
-	}
-	if err == nil {
-		err = f.Sync() // a rename must not outlive the contents
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(tmp, name)
-	}
-	if err != nil {
-		os.Remove(tmp)
-	}
-	return err
-}
-
-// writeOnce writes a file whose name is the hash of its contents, unless it exists.
-func writeOnce(name string, b []byte) error {
-	if _, err := os.Stat(name); err == nil {
-		return nil
-	}
-	return writeWhole(name, b)
-}
-
-// remove removes a file if it exists.
-func remove(name string) error {
-	if err := os.Remove(name); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
-}
 
 // indented returns v as JSON. v can always be encoded.
 func indented(v any) []byte {
@@ -130,6 +89,11 @@ func (s *Store) path(kind, key, ext string) string { return filepath.Join(s.dir,
 
 // Record returns the record of a key, or nil if there is no valid one.
 func (s *Store) Record(key string) *Record {
+	if s.records != nil {
+		if r, ok := s.records.Load(key); ok {
+			return r.(*Record)
+		}
+	}
 	if !isKey(key) {
 		return nil
 	}
@@ -140,6 +104,9 @@ func (s *Store) Record(key string) *Record {
 	r, err := ParseRecord(b)
 	if err != nil || r.Key != key {
 		return nil
+	}
+	if s.records != nil && r.Verdict.Final() { // only others are replaced
+		s.records.Store(key, r)
 	}
 	return r
 }
@@ -153,7 +120,7 @@ func (s *Store) Put(key string, r *Reply) error {
 	if r.Trace != nil || r.Interview != nil {
 		b, err := json.Marshal(trace{r.TraceTest, r.TraceSeed, r.Trace, r.Variables, r.Interview})
 		if err == nil {
-			err = writeWhole(s.path("traces", key, ".json"), b)
+			err = disk.Write(s.path("traces", key, ".json"), b)
 		}
 		if err != nil {
 			return err
@@ -162,13 +129,16 @@ func (s *Store) Put(key string, r *Reply) error {
 	if r.Usage != (ResourceUsage{}) {
 		b, err := json.Marshal(r.Usage)
 		if err == nil {
-			err = writeWhole(s.path("costs", key, ".json"), append(b, '\n'))
+			err = disk.Write(s.path("costs", key, ".json"), append(b, '\n'))
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return writeWhole(s.path("records", key, ".json"), r.Record)
+	if s.records != nil {
+		defer s.records.Delete(key)
+	}
+	return disk.Write(s.path("records", key, ".json"), r.Record)
 }
 
 // trace holds what is kept of a submission's runs: the failing run to look at first, and an
@@ -195,7 +165,12 @@ func (s *Store) trace(key string) *trace {
 
 // PutSubmission stores a submission.
 func (s *Store) PutSubmission(hash string, zip []byte) error {
-	return writeOnce(s.path("submissions", hash, ".zip"), zip)
+	return disk.WriteOnce(s.path("submissions", hash, ".zip"), zip)
+}
+
+func (s *Store) hasSubmission(hash string) bool {
+	_, err := os.Stat(s.path("submissions", hash, ".zip"))
+	return err == nil
 }
 
 // Submission returns a stored submission.
@@ -219,7 +194,7 @@ func (s *Store) Submission(hash string) (*Files, error) {
 
 // putLab stores what packLab returns for a lab.
 func (s *Store) putLab(hash string, packed []byte) error {
-	return writeOnce(s.path("labs", hash, ".zip"), packed)
+	return disk.WriteOnce(s.path("labs", hash, ".zip"), packed)
 }
 
 // Lab returns a lab with which results of the folder were graded. hash is its Hash. Folders of the
@@ -262,6 +237,8 @@ type Manifest struct {
 	Spec    Spec    `json:"spec"`
 	Class   *Class  `json:"class,omitempty"`
 	Entries []Entry `json:"students"`
+	// Derived means that the folder has facts, from which the manifest follows. Earlier releases have none.
+	Derived bool `json:"derived,omitempty"`
 }
 
 // Entry is a student with the key of their grading.
@@ -269,11 +246,6 @@ type Entry struct {
 	Student
 	Key        string `json:"key"`
 	Submission string `json:"submission"`
-}
-
-func (s *Store) putManifest(m *Manifest) error {
-	m.Format = RecordFormat
-	return writeWhole(filepath.Join(s.dir, "batch.json"), indented(m))
 }
 
 // Manifest reads batch.json, also of earlier formats. The error is fs.ErrNotExist if the file doesn't exist.

@@ -4,12 +4,19 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -43,8 +50,15 @@ var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
 
 // CheckUpload returns an error if the grades can't be uploaded, such as when someone who submitted would get
 // nothing. So nobody hears that after hours. If only the assignment has to be chosen, that is the warning.
+//
+// Run does the same, with everything that the results folder knows.
 func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
-	for _, book := range c.Books {
+	return checkUpload(course.roll(ledger.Log{c.unread()}), c.Books, course, lab)
+}
+
+// checkUpload checks new grade books.
+func checkUpload(r *roll.Roll, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
+	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
 		}
@@ -57,58 +71,84 @@ func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text,
 			return warning, i18n.Errorf("%s: %v", "%s：%v", book.System, err)
 		}
 	}
-	b := &GradeBook{Class: c}
-	for _, s := range c.Students {
-		b.Students = append(b.Students, &Grade{Entry: Entry{Student: s}})
+	if len(books) > 0 {
+		_, err = unmatched(r)
 	}
-	_, err = b.strangers()
 	return warning, err
 }
 
 // titles are the names that the assignment may have.
 func (c *Course) titles(lab string) []string { return []string{c.Title, lab} }
 
-// strangers returns the students who submitted and are in none of the exported grade books. It returns
-// an error if one of them could be a person in a grade book without a submission, who would get 0.
-func (b *GradeBook) strangers() (names []string, err error) {
-	if b.Class == nil {
-		return nil, nil
+// book is a grade book with the student of each of its People, or nil.
+type book struct {
+	*lms.GradeBook
+	students []*roll.Student
+	recent   bool // it came with the last input
+}
+
+// only returns the rows of some students.
+func (b book) only(keep func(*roll.Student) bool) book {
+	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roll.Student) bool { return !keep(s) })
+	if len(students) > 0 && len(students) < len(b.students) {
+		b.GradeBook = b.Only(func(i int) bool { return keep(b.students[i]) })
 	}
-	students := b.students()
-	found := make(map[int]bool)
+	b.students = students
+	return b
+}
+
+// booksOf returns a system's grade books, the newest first. Older ones contribute only the students that
+// newer ones lack, such as those of another section.
+func booksOf(r *roll.Roll, system lms.System) (all []book) {
+	seen := make(map[*roll.Student]bool)
+	for _, x := range r.Books {
+		if x.Book.System != system {
+			continue
+		}
+		b := book{x.Book, x.Students, x.InLast}.only(func(s *roll.Student) bool {
+			return all == nil || s != nil && !s.Removed && !seen[s]
+		})
+		for _, s := range b.students {
+			seen[s] = true
+		}
+		if len(b.students) > 0 {
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+// unmatched returns the students who submitted and are in none of the exported grade books. It returns
+// an error if one of them could be a person in a grade book without a submission, who would get 0.
+func unmatched(r *roll.Roll) (names []string, err error) {
+	found := make(map[*roll.Student]bool)
 	exported := make(map[lms.System]bool)
 	type person struct {
-		lms.Person
+		*roll.Student
 		system lms.System
 	}
 	var idle []person // without a submission
-	for _, book := range b.Class.Books {
-		if !slices.Contains(uploadSystems, book.System) {
-			continue
-		}
-		exported[book.System] = true
-		people := book.People()
-		rows := match(book.System, people, students)
-		for i, p := range people {
-			if k, ok := rows[i]; ok && students[k].Path != "" {
-				found[k] = true
-			} else {
-				idle = append(idle, person{p, book.System})
+	for _, system := range uploadSystems {
+		for _, b := range booksOf(r, system) {
+			exported[system] = true
+			for _, s := range b.students {
+				if s != nil && len(s.Attempts) > 0 {
+					found[s] = true
+				} else if s != nil && !s.Removed {
+					idle = append(idle, person{s, system})
+				}
 			}
 		}
 	}
-	if len(exported) == 0 {
-		return nil, nil
-	}
-	for k, s := range students {
+	for _, s := range enrolled(r) {
 		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System] // gets a new grade book
-		if s.Path == "" || found[k] || elsewhere {
+		if len(exported) == 0 || len(s.Attempts) == 0 || found[s] || elsewhere {
 			continue
 		}
 		names = append(names, s.ID)
 		i := slices.IndexFunc(idle, func(p person) bool {
-			numbered := s.System == p.system && s.Number != "" && p.Number != ""
-			return !numbered || len(found) == 0 || slices.Contains(spellings(p.Name), table.Fold(s.Name)) || slices.Contains(spellings(p.Name), table.Fold(s.ID))
+			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
+			return !numbered || len(found) == 0 || roll.SameName(s.Name, p.Name) || roll.SameName(s.ID, p.Name)
 		})
 		if i >= 0 && err == nil {
 			err = i18n.Errorf(
@@ -118,105 +158,181 @@ func (b *GradeBook) strangers() (names []string, err error) {
 				s.ID, idle[i].system, cmp.Or(idle[i].Name, idle[i].ID), s.ID)
 		}
 	}
-	slices.Sort(names)
 	return names, err
 }
 
-func (b *GradeBook) students() []Student {
-	all := make([]Student, len(b.Students))
-	for i, g := range b.Students {
-		all[i] = g.Student
-	}
-	return all
+// uploader makes the files with grades.
+type uploader struct {
+	*GradeBook
+	view     view
+	now      time.Time
+	grades   map[*roll.Student]*Grade
+	selected map[*roll.Student]bool // by Course.ReplaceOnly
 }
 
-// uploads writes the grades for Canvas and Moodle: into the grade book that was exported from
+// uploads writes the grades for Canvas and Moodle: into the grade books that were exported from
 // there, or for the students whose submissions come from there.
-func (s *Store) uploads(b *GradeBook, c *Course, v view) error {
-	strangers, wrong := b.strangers()
-	if len(strangers) > 0 && wrong == nil {
+func (s *Store) uploads(b *GradeBook, v view, now time.Time) error {
+	u := &uploader{b, v, now, make(map[*roll.Student]*Grade), make(map[*roll.Student]bool)}
+	for _, g := range b.Students {
+		u.grades[g.student] = g
+	}
+	for _, name := range b.folder.course.ReplaceOnly {
+		student, _ := b.folder.Find(name) // unanswered has checked it
+		u.selected[student] = true
+	}
+	names, wrong := unmatched(b.folder.Roll)
+	if len(names) > 0 && wrong == nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"These students submitted, but are not in the grade book: %s",
-			"这些学生提交了作业，但不在成绩册里：%s", few(strangers)))
+			"这些学生提交了作业，但不在成绩册里：%s", few(names)))
 	}
 	for _, system := range uploadSystems {
-		name := "grades-" + strings.ToLower(string(system)) + ".csv"
-		u, err := b.upload(system, c, v)
-		if u != nil && wrong != nil {
-			u, err = nil, wrong
-		}
-		if err != nil {
-			b.Notes = append(b.Notes, i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", name, err))
-		}
-		if err := s.put(b, name, "", u != nil, func(w *bytes.Buffer) error {
-			_, err := w.Write(u.CSV)
+		u.system(system, wrong)
+	}
+	for _, file := range b.Uploads {
+		b.wrote(file.File)
+		if err := disk.Write(filepath.Join(s.dir, file.File), file.CSV); err != nil {
 			return err
-		}); err != nil {
-			return err
-		}
-		if u != nil {
-			u.File = name
-			b.Uploads = append(b.Uploads, u)
 		}
 	}
-	return nil
+	entries, err := os.ReadDir(s.dir)
+	for _, e := range entries {
+		if isUpload(e.Name()) && !slices.Contains(b.Files, e.Name()) {
+			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
+		}
+	}
+	return err
 }
 
-// upload returns the grade book for a system, or nil if nobody's submission comes from there.
-func (b *GradeBook) upload(system lms.System, c *Course, v view) (*Upload, error) {
-	var book *lms.GradeBook
-	if b.Class != nil {
-		for _, x := range b.Class.Books {
-			if x.System == system {
-				book = x
-			}
-		}
-	}
-	exported := book != nil
+var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
+
+// system adds the uploads for a system. wrong, if not nil, prevents them.
+func (u *uploader) system(system lms.System, wrong error) {
+	c, stem := u.folder.course, "grades-"+strings.ToLower(string(system))
+	books := booksOf(u.folder.Roll, system)
+	exported := books != nil
 	if !exported {
+		var b book
 		var people []lms.Person
-		for _, g := range b.Students {
+		for _, g := range u.Students {
 			if g.System == system && g.Number != "" {
 				people = append(people, lms.Person{ID: g.ID, Name: g.Name, Email: g.Email, Number: g.Number})
 			}
 		}
 		if len(people) == 0 {
-			return nil, nil
+			return
 		}
-		book = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, b.Lab), people)
+		b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
+		for _, p := range b.People() {
+			i := slices.IndexFunc(u.Students, func(g *Grade) bool { return g.Number == p.Number && g.System == system })
+			if b.students = append(b.students, nil); i >= 0 {
+				b.students[len(b.students)-1] = u.Students[i].student
+			}
+		}
+		books = []book{b}
 	}
-	people := book.People()
-	rows := match(system, people, b.students())
-	groups := b.noteGroups(system, people, rows)
-	grades := make([]*lms.Grade, len(people))
-	for i := range people {
-		k, ok := rows[i]
-		if !ok {
+	groups := system == lms.Canvas && u.noteGroups(books)
+	var all, selected []*Upload
+	for _, b := range books {
+		file, err := u.fill(b, groups)
+		if err = cmp.Or(err, wrong); err != nil && all == nil {
+			u.Notes = append(u.Notes, i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
+			return
+		} else if err != nil {
+			u.Notes = append(u.Notes, i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
+				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
 			continue
 		}
-		g := b.Students[k]
-		if g.Verdict == Ungraded || groups && g.Path == "" { // nobody's fault, so nobody's zero
-			continue
-		}
-		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: g.Path != "", Number: g.Number}
-		if system == lms.Moodle && g.Path != "" {
-			grades[i].Comment = string(g.text(v))
+		all = addUpload(all, file, stem)
+		if b = b.only(func(s *roll.Student) bool { return u.selected[s] }); len(b.students) > 0 {
+			if file, err := u.fill(b, groups); err == nil { // it has worked with all rows
+				selected = addUpload(selected, file, stem+"-selected")
+			}
 		}
 	}
-	out, err := book.Upload(c.Assignment, c.titles(b.Lab), grades, c.ReplaceGrades)
+	u.notePoints(all[0], exported)
+	u.Uploads = slices.Concat(u.Uploads, all, selected)
+}
+
+// addUpload adds the rows of u to the file with the same columns, or else adds a file.
+func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
+	for _, x := range all {
+		head := uploadHead.Find(x.CSV)
+		if x.Max == u.Max && bytes.HasPrefix(u.CSV, head) {
+			x.CSV, x.Students = append(u.CSV, x.CSV[len(head):]...), append(u.Students, x.Students...)
+			return all
+		}
+	}
+	if u.File = stem + ".csv"; all != nil {
+		u.File = fmt.Sprintf("%s-book%d.csv", stem, len(all)+1)
+	}
+	return append(all, u)
+}
+
+// uploadHead matches the rows above the students.
+var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
+
+// fill puts the grades into a grade book. With groups, a student without a file may have submitted.
+func (u *uploader) fill(b book, groups bool) (*Upload, error) {
+	c := u.folder.course
+	grades := make([]*lms.Grade, len(b.students))
+	for i, s := range b.students {
+		g := u.grades[s]
+		if g == nil || g.Verdict == Ungraded { // nobody's fault, so nobody's zero
+			continue
+		}
+		earned := g.Path != "" || g.personal()
+		if !earned && (groups || u.now.Before(g.Extension)) {
+			continue
+		}
+		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: earned,
+			Number: s.Numbers[b.System], Replace: u.selected[s]}
+		if b.System == lms.Moodle && g.Path != "" {
+			grades[i].Comment = string(g.text(u.view))
+		}
+	}
+	out, err := b.Upload(c.Assignment, c.titles(u.Lab), grades, c.ReplaceGrades)
 	if err != nil {
 		return nil, err
 	}
-	u := &Upload{System: system, Upload: *out}
+	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
 		if change.Outcome != "" {
-			g := b.Students[rows[i]]
-			u.Students = append(u.Students, StudentChange{g.ID, change, g.Path == ""})
+			file.Students = append(file.Students, StudentChange{b.students[i].ID, change, !grades[i].Submitted})
 		}
 	}
-	slices.SortStableFunc(u.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
-	b.notePoints(u, exported)
-	return u, nil
+	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
+	return file, nil
+}
+
+// noteGroups reports whether files from Canvas seem to be named after groups, although nobody said who
+// is in them. Then a student without a file may have submitted with a group.
+func (u *uploader) noteGroups(books []book) bool {
+	example := ""
+	var without []string
+	for _, b := range books {
+		for _, s := range b.students {
+			switch g := u.grades[s]; {
+			case g == nil:
+			case g.Path == "":
+				without = append(without, g.ID)
+			case example == "" && g.Group == "" && g.System == lms.Canvas && g.attempt.Number != "" && g.Name != "" &&
+				!roll.Resembles(g.attempt.ID, g.Name):
+				example = g.attempt.ID + " (" + g.Name + ")"
+			}
+		}
+	}
+	if example == "" || len(without) == 0 {
+		return false
+	}
+	slices.Sort(without)
+	u.Notes = append(u.Notes, i18n.Sprintf(
+		"Some files have other names than the students in the grade book, such as %s. If they are from groups, pass a class list with the "+
+			"columns name and group, too. Students without a file get no grade until then: %s",
+		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
+		example, few(without)))
+	return true
 }
 
 // notePoints says how the grades fit the assignment.
@@ -237,41 +353,6 @@ func (b *GradeBook) notePoints(u *Upload, exported bool) {
 			"Canvas will create a new assignment %q from %s. To fill an existing one, pass the exported grade book, too",
 			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请同时给出导出的成绩册", u.Assignment, "grades-canvas.csv"))
 	}
-}
-
-// noteGroups reports whether files from Canvas seem to be named after groups, although nobody said who
-// is in them. Then a student without a file may have submitted with a group.
-func (b *GradeBook) noteGroups(system lms.System, people []lms.Person, rows map[int]int) bool {
-	if system != lms.Canvas {
-		return false
-	}
-	example := ""
-	var without []string
-	for i, p := range people {
-		k, ok := rows[i]
-		if !ok {
-			continue
-		}
-		g := b.Students[k]
-		name := table.Fold(g.ID)
-		switch {
-		case g.Path == "":
-			without = append(without, g.ID)
-		case g.Group == "" && g.Number != "" && example == "" && p.Name != "" && g.ID != p.ID &&
-			!slices.ContainsFunc(spellings(p.Name), func(s string) bool { return strings.HasPrefix(name, s) }):
-			example = g.ID + " (" + p.Name + ")"
-		}
-	}
-	if example == "" || len(without) == 0 {
-		return false
-	}
-	slices.Sort(without)
-	b.Notes = append(b.Notes, i18n.Sprintf(
-		"Some files have other names than the students in the grade book, such as %s. If they are from groups, pass a class list with the "+
-			"columns name and group, too. Students without a file get no grade until then: %s",
-		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
-		example, few(without)))
-	return true
 }
 
 // few lists at most ten names.

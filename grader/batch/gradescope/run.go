@@ -1,6 +1,8 @@
 package gradescope
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,8 +10,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/labs"
@@ -40,7 +45,11 @@ func (e *ErrNotGraded) Error() string { return "not graded: " + e.Reason }
 type metadata struct {
 	Created    when       `json:"created_at"`
 	Assignment assignment `json:"assignment"`
+	Previous   []previous `json:"previous_submissions"`
 	Users      []struct {
+		Name  string          `json:"name"`
+		Email string          `json:"email"`
+		SID   json.RawMessage `json:"sid"`
 		// Assignment is there if a student has individual dates.
 		Assignment assignment `json:"assignment"`
 	} `json:"users"`
@@ -68,16 +77,32 @@ func (w *when) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// due is the deadline: the latest of the assignment's and of what the group's
-// members were granted.
-func (m *metadata) due() time.Time {
-	due := m.Assignment.Due.Time
-	for _, u := range m.Users {
-		if u.Assignment.Due.After(due) {
-			due = u.Assignment.Due.Time
+// students returns the authors of the submission in a folder.
+func (m *metadata) students(dir string) []batch.Student {
+	all := make([]batch.Student, max(1, len(m.Users)))
+	for i := range all {
+		all[i] = batch.Student{ID: fmt.Sprint("submission-", i+1), Group: "team", Path: dir, Submitted: m.Created.Time}
+	}
+	for i, u := range m.Users {
+		all[i].Name, all[i].Email, all[i].Extension = u.Name, u.Email, u.Assignment.Due.Time
+		if sid := strings.Trim(string(u.SID), `"`); sid != "" && sid != "null" {
+			all[i].Names = []string{sid}
+		}
+		if !all[i].Extension.After(m.Assignment.Due.Time) {
+			all[i].Extension = time.Time{}
 		}
 	}
-	return due
+	return all
+}
+
+// due returns the assignment's deadline or, without one, the latest of its authors.
+func (m *metadata) due() (latest time.Time) {
+	for _, u := range m.Users {
+		if u.Assignment.Due.After(latest) {
+			latest = u.Assignment.Due.Time
+		}
+	}
+	return cmp.Or(m.Assignment.Due.Time, latest)
 }
 
 func readMetadata(name string) (*metadata, error) {
@@ -98,14 +123,14 @@ func readMetadata(name string) (*metadata, error) {
 // Run grades what Gradescope has put into Root, and writes results/results.json.
 func Run(ctx context.Context, o Options) error {
 	source := filepath.Join(o.Root, "source")
-	course := &batch.Course{}
+	meta, err := readMetadata(filepath.Join(o.Root, "submission_metadata.json"))
+	if err != nil {
+		return err
+	}
 	file := filepath.Join(source, "grade.toml")
-	if _, err := os.Stat(file); err == nil {
-		if course, err = batch.ReadCourse(file); err != nil {
-			return err
-		}
-	} else {
-		file = ""
+	course, err := courseIn(file, meta)
+	if err != nil {
+		return err
 	}
 	labDir := filepath.Join(source, "lab")
 	if _, err := os.Stat(labDir); err != nil {
@@ -115,24 +140,15 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	meta, err := readMetadata(filepath.Join(o.Root, "submission_metadata.json"))
-	if err != nil {
-		return err
-	}
-	if due := meta.due(); !due.IsZero() { // Gradescope's dates are those that students see
-		course.Due.Time = due
-	}
-	if course.Limits.Time.Duration == 0 {
-		course.Limits.Time.Duration = defaultTime
-	}
 	tmp, err := os.MkdirTemp("", "raftlab-gradescope-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	student := batch.Student{ID: "submission", Path: filepath.Join(o.Root, "submission"), Submitted: meta.Created.Time}
+	students := meta.students(filepath.Join(o.Root, "submission"))
 	if o.Check {
-		if student, err = skeleton(tmp, labDir); err != nil {
+		students = students[:1]
+		if students[0], err = skeleton(tmp, labDir); err != nil {
 			return err
 		}
 	}
@@ -141,23 +157,13 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	if _, err := batch.Run(ctx, batch.Options{
-		Class: &batch.Class{Students: []batch.Student{student}}, Course: course, CourseFile: file, Lab: lab, Store: store, Command: o.Command, Workers: 1,
-		GoCache: filepath.Join(source, "gocache"),
+		Class: &batch.Class{Students: students}, Course: course, CourseFile: file, Lab: lab, Store: store,
+		Command: o.Command, Workers: 1, GoCache: filepath.Join(source, "gocache"),
 	}); err != nil {
 		return err
 	}
-	book, err := batch.Report(store, course, lab, o.Now, []export.Format{export.Gradescope})
-	if err != nil {
-		return err
-	}
-	if g := book.Students[0]; g.Verdict == batch.Ungraded || o.Check && g.Verdict != batch.Graded {
-		return &ErrNotGraded{string(g.Verdict) + ": " + g.Reason.En}
-	}
-	if o.Check {
-		return nil
-	}
-	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", student.ID+".json"))
-	if err != nil {
+	b, err := result(store, course, lab, meta, &o)
+	if err != nil || o.Check {
 		return err
 	}
 	results := filepath.Join(o.Root, "results")
@@ -165,6 +171,69 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	return os.WriteFile(filepath.Join(results, "results.json"), b, 0o666)
+}
+
+// courseIn reads the course file, if there is one, and adapts it to Gradescope.
+func courseIn(file string, meta *metadata) (*batch.Course, error) {
+	course := &batch.Course{}
+	if _, err := os.Stat(file); err == nil {
+		if course, err = batch.ReadCourse(file); err != nil {
+			return nil, err
+		}
+	}
+	course.Due.Time = cmp.Or(meta.due(), course.Due.Time) // Gradescope's dates are those that students see
+	course.Limits.Time.Duration = cmp.Or(course.Limits.Time.Duration, defaultTime)
+	course.Given, course.Groups = "", "teams"
+	for _, s := range course.Students {
+		s.Attempt = "" // there, instructors activate a submission instead
+	}
+	return course, nil
+}
+
+// result returns results.json for the submission that a batch has graded.
+func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
+	m, err := store.Manifest()
+	if err != nil {
+		return nil, err
+	}
+	r := store.Record(m.Entries[0].Key)
+	if r.Verdict == batch.Ungraded || o.Check && r.Verdict != batch.Graded {
+		return nil, &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
+	}
+	var own *outcome
+	if course.Attempts == "best" || len(course.Deadlines) > 0 {
+		own = outcomeOf(r)
+		if err := addPrevious(store, m.Spec, meta.Previous); err != nil {
+			return nil, err
+		}
+	}
+	book, err := batch.MakeGradeBook(store, course, lab)
+	if err != nil {
+		return nil, err
+	}
+	split := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != book.Students[0].Final })
+	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
+	for _, s := range course.Students {
+		if extended = extended || s.When != nil; split { // a team has one score
+			s.Points, s.Adjust = nil, 0
+		}
+	}
+	if _, err := batch.Report(store, course, lab, o.Now, []export.Format{export.Gradescope}); err != nil {
+		return nil, err
+	}
+	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", m.Entries[0].ID+".json"))
+	if extended { // Gradescope doesn't know when the last deadline of the course file is over
+		b = bytes.ReplaceAll(b, []byte(`"visibility": "after_due_date"`), []byte(`"visibility": "after_published"`))
+	}
+	if err != nil || own == nil {
+		return b, err
+	}
+	var fields map[string]any
+	if err := json.Unmarshal(b, &fields); err != nil {
+		return nil, err
+	}
+	fields["extra_data"].(map[string]any)["attempt"] = own
+	return json.MarshalIndent(fields, "", "  ")
 }
 
 // skeleton writes what students begin with: the lab's, or the built-in lab's.

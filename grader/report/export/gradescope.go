@@ -105,6 +105,7 @@ func (s *Sheet) heading() string {
 			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), number(s.Points), number(s.Max))
 		}
 	}
+	out = strings.Join(append([]string{out}, s.Steps...), "\n")
 	if s.Why != "" {
 		out += "\n\n" + s.Why
 	}

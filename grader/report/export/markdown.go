@@ -31,6 +31,9 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 			p.put(" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")")
 		}
 		p.put("\n\n")
+		for _, step := range s.Steps {
+			p.put(inline(step) + "\n\n")
+		}
 	}
 	if s.State != Graded {
 		p.put("**" + inline(s.Verdict) + "**\n\n" + fence(s.Why))

@@ -78,6 +78,8 @@ type Sheet struct {
 	Final    float64 // what is left of Points after LateDays
 	LateDays int     // that cost points
 	Tests    []Test
+	// Steps lead from Points to Final, in Lang.
+	Steps []string
 	// Secret says that students can't see hidden tests yet.
 	Secret bool
 	Facts  []Fact // by which the grading can be repeated

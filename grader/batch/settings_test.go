@@ -3,7 +3,6 @@ package batch
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,83 +10,8 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
-
-// The cases are those in the comment of keep. Ann and Bob were in an earlier batch, in the same group.
-func TestKeep(t *testing.T) {
-	const submitted, nothing = "old.zip", ""
-	for _, c := range []struct {
-		name    string
-		earlier Student   // Ann
-		now     []Student // this batch
-		regrade Regrade
-		want    string
-	}{
-		{"submits again", Student{Path: submitted}, []Student{{ID: "ann", Path: "new.zip"}}, KeepResults, "ann: new.zip, bob: new.zip"},
-		{"submits again under another name", Student{Path: submitted, System: lms.Canvas, Number: "7"},
-			[]Student{{ID: "leeann", Path: "new.zip", System: lms.Canvas, Number: "7"}}, KeepResults, "ann: new.zip, bob: new.zip"},
-		{"submits again, like another member", Student{Path: submitted},
-			[]Student{{ID: "ann", Path: "new.zip"}, {ID: "bob", Path: "bob.zip"}}, KeepResults, "ann: new.zip, bob: bob.zip"},
-		{"submits at last", Student{Path: nothing}, []Student{{ID: "ann", Path: "new.zip"}}, KeepResults, "ann: new.zip, bob: new.zip"},
-
-		{"another member submits", Student{Path: submitted}, []Student{{ID: "bob", Path: "bob.zip"}}, KeepResults, "ann: bob.zip, bob: bob.zip"},
-		{"another member submits, and a list has both", Student{Path: submitted},
-			[]Student{{ID: "ann", Name: "Ann Lee"}, {ID: "bob", Path: "bob.zip"}}, KeepResults, "ann (Ann Lee): bob.zip, bob: bob.zip"},
-		{"another member submits at last, and a list has both", Student{Path: nothing},
-			[]Student{{ID: "ann", Name: "Ann Lee"}, {ID: "bob", Path: "bob.zip"}}, KeepResults, "ann (Ann Lee): bob.zip, bob: bob.zip"},
-		{"left the group", Student{Path: submitted}, []Student{{ID: "bob", Path: "bob.zip", Group: "g"}}, KeepResults, "ann: kept, bob: bob.zip"},
-
-		{"regrade", Student{Path: submitted}, nil, PreviewRegrade, "ann: stored, bob: stored"},
-		{"regrade with a list", Student{Path: submitted}, []Student{{ID: "ann", Name: "Ann Lee"}}, AcceptRegrade, "ann (Ann Lee): stored, bob: stored"},
-		{"regrade of nothing", Student{Path: nothing}, nil, AcceptRegrade, "ann: nothing, bob: stored"},
-		{"regrade of an unreadable submission", Student{Path: "old.rar"}, nil, AcceptRegrade, "ann: kept, bob: stored"},
-
-		{"others submit", Student{Path: submitted}, []Student{{ID: "eve", Path: "eve.zip"}}, KeepResults, "ann: kept, bob: kept, eve: eve.zip"},
-		{"another Ann submits", Student{Path: submitted, System: lms.Canvas, Number: "7"},
-			[]Student{{ID: "ann", Path: "new.zip", System: lms.Canvas, Number: "8"}}, KeepResults, "ann 8: new.zip, ann: kept, bob: kept"},
-		{"submits to another assignment in Moodle", Student{Path: submitted, System: lms.Moodle, Number: "7"},
-			[]Student{{ID: "ann", Path: "new.zip", System: lms.Moodle, Number: "8"}}, KeepResults, "ann: new.zip, bob: new.zip"},
-		{"is only in a list", Student{Path: submitted}, []Student{{ID: "ANN", Name: "Ann Lee"}}, KeepResults, "ann (Ann Lee): kept, bob: kept"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			store, err := OpenStore(t.TempDir())
-			if err != nil {
-				t.Fatal(err)
-			}
-			put(t, store.path("submissions", submitted, ".zip"), nil)
-			c.earlier.ID, c.earlier.Group = "ann", "g"
-			old := &Manifest{Entries: []Entry{
-				{Student: c.earlier, Submission: c.earlier.Path},
-				{Student: Student{ID: "bob", Group: "g", Path: submitted}, Submission: submitted},
-			}}
-			b := &batch{o: &Options{Store: store, Regrade: c.regrade}, old: old}
-
-			var got []string
-			say := func(s *Student, what string) {
-				got = append(got, strings.Replace(fmt.Sprintf("%s (%s): %s", s.ID, s.Name, what), " ()", "", 1))
-			}
-			for _, s := range b.keep(c.now) {
-				switch {
-				case s.Path == "":
-					say(&s, "nothing")
-				case s.stored != "":
-					say(&s, "stored")
-				default:
-					say(&s, s.Path)
-				}
-			}
-			for _, e := range b.m.Entries {
-				say(&e.Student, "kept")
-			}
-			slices.Sort(got)
-			if s := strings.Join(got, ", "); s != c.want {
-				t.Errorf("%s; expected %s", s, c.want)
-			}
-		})
-	}
-}
 
 // strictGrader is an executor that finds fault with every server that builds: the last test fails.
 // It can't grade the submission in ungraded.

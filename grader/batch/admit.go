@@ -1,0 +1,134 @@
+package batch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// admit reads the submissions, and derives the class with them. It stores no fact yet.
+func (b *batch) admit(ctx context.Context) error {
+	o := b.o
+	in := o.Class.input()
+	for i := range in.Attempts {
+		b.progress(Progress{Stage: "read", Done: i, Total: len(in.Attempts), Student: in.Attempts[i].ID})
+		if err := b.read(ctx, &in.Attempts[i]); err != nil {
+			return err
+		}
+	}
+	if b.old.log.IsNew(in) {
+		b.fact.Input = in
+	}
+	var err error
+	if b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course); err != nil {
+		return err
+	}
+
+	named := o.Course.roll(append(slices.Clip(b.old.log), &ledger.Fact{Input: in}))
+	gone, err := leaving(named, o.Remove, o.OnlyThese)
+	if err = cmp.Or(named.Twice, err); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	inBatch := make(map[string]bool)
+	for _, s := range named.Students {
+		inBatch[s.ID] = s.InLast
+		leaves := slices.Contains(gone, s) ||
+			slices.ContainsFunc(o.Class.removed, func(p ledger.Person) bool { return p.Key() == s.Ref.Key() })
+		switch {
+		case leaves && !s.Removed:
+			b.fact.Removed = append(b.fact.Removed, s.Ref)
+		case !leaves && s.Removed && s.InLast:
+			b.fact.Restored = append(b.fact.Restored, s.Ref)
+		case !s.Removed && !s.InLast && len(o.Class.Students) > 0:
+			b.kept++
+		}
+	}
+	if b.now, err = o.Store.derive(b.old.log.Add(b.fact, time.Now()), o.Course); err != nil {
+		return err
+	}
+	if err := b.check(); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	b.tellReplaced(inBatch)
+	return nil
+}
+
+// check returns an error if the input is ambiguous, so that nobody hears it after hours of grading.
+func (b *batch) check() error {
+	if err := b.now.unanswered(); err != nil {
+		return err
+	}
+	warning, err := checkUpload(b.now.Roll, b.o.Class.Books, b.o.Course, b.lab)
+	if err == nil && !warning.IsZero() {
+		b.tell(warning)
+	}
+	return err
+}
+
+// unanswered returns an error if a name, a group or an exception is ambiguous.
+func (f *folder) unanswered() error {
+	if len(f.Questions) > 0 {
+		return &InputError{i18n.Join(f.Questions[:min(5, len(f.Questions))], i18n.Verbatim("\n"))}
+	}
+	for _, name := range f.course.ReplaceOnly {
+		if _, err := findStudent(f.Roll, name); err != nil {
+			return &InputError{i18n.Message(err)}
+		}
+	}
+	return nil
+}
+
+// read stores the code of an attempt, or notes why it can't be graded, and sets its hash.
+func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx)
+	if err == nil {
+		a.Submission = files.Hash()
+		b.given[a.Submission] = nil
+		if b.o.Store.hasSubmission(a.Submission) {
+			return nil
+		}
+		return b.o.Store.PutSubmission(a.Submission, files.Zip())
+	}
+	var rejection *Rejection
+	if !errors.As(err, &rejection) {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		// The machine has failed, or the roster is wrong. That concerns only this student.
+		b.tell(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
+		a.Failed = true
+		rejection = &Rejection{Verdict: Ungraded, Reason: i18n.Message(err), Advice: i18n.New(
+			"Fix the roster or the folder, and run the batch again.",
+			"请修正名单或文件夹，然后重新运行。")}
+	}
+	a.Submission = rejectionHash(a.ID, rejection.Verdict)
+	b.given[a.Submission] = rejection
+	return nil
+}
+
+// tellReplaced names the students whose submissions in this batch can't count.
+func (b *batch) tellReplaced(inBatch map[string]bool) {
+	given := func(a *roll.Attempt) bool {
+		_, ok := b.given[a.Submission]
+		return ok
+	}
+	var names []string
+	for _, s := range enrolled(b.now.Roll) {
+		if inBatch[s.ID] && slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.now.candidates(s), given) {
+			names = append(names, s.ID)
+		}
+	}
+	if len(names) > 0 {
+		b.tell(i18n.Sprintf("These files have an attempt that another one replaces: %s. To see all attempts: --explain STUDENT",
+			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", few(names)))
+	}
+}

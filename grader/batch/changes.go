@@ -1,0 +1,194 @@
+package batch
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Change is a grade that a command changes.
+type Change struct {
+	Student string  `json:"student"`
+	Before  float64 `json:"before"`
+	After   float64 `json:"after"`
+	// New means that the student had no grade before, and Gone that they have none now.
+	New    bool      `json:"new,omitempty"`
+	Gone   bool      `json:"gone,omitempty"`
+	Reason i18n.Text `json:"reason,omitzero"`
+}
+
+// pastBook is as much of an earlier grade book as explains a change.
+type pastBook struct {
+	Due      time.Time
+	Course   string
+	Students []pastGrade
+}
+
+type pastGrade struct {
+	ID, Key, Submission string
+	Verdict             Verdict
+	Submitted           time.Time
+	Points, Final       float64
+	Steps, Exceptions   []i18n.Text
+}
+
+// pastGrades reads a grade book of the folder. It returns nil if there is none that this version can read.
+func (s *Store) pastGrades(name string) *pastBook {
+	var b pastBook
+	data, err := os.ReadFile(filepath.Join(s.dir, name))
+	if err != nil || json.Unmarshal(data, &b) != nil {
+		return nil
+	}
+	return &b
+}
+
+func (b *GradeBook) past() *pastBook {
+	p := &pastBook{}
+	for _, g := range b.Students {
+		p.Students = append(p.Students, pastGrade{g.ID, g.Key, g.Submission, g.Verdict, g.Submitted, g.Points, g.Final, g.Steps, nil})
+	}
+	return p
+}
+
+// hadRules reports whether the grades show that a course file was used.
+func (p *pastBook) hadRules() bool {
+	return p != nil && (!p.Due.IsZero() || p.Course != "" ||
+		slices.ContainsFunc(p.Students, func(g pastGrade) bool { return len(g.Exceptions) > 0 }))
+}
+
+// graded returns the students who had a grade, by ID.
+func (p *pastBook) graded() map[string]*pastGrade {
+	all := make(map[string]*pastGrade)
+	for i := 0; p != nil && i < len(p.Students); i++ {
+		if g := &p.Students[i]; g.Verdict != Ungraded {
+			all[g.ID] = g
+		}
+	}
+	return all
+}
+
+// changesSince lists the final points that differ from those of an earlier grade book, if there is one.
+func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
+	if p == nil {
+		return nil
+	}
+	list = []Change{}
+	before, waiting := p.graded(), slices.Clone(b.Missing)
+	for _, g := range b.Students {
+		switch was := before[g.ID]; {
+		case g.Verdict == Ungraded:
+			waiting = append(waiting, g.ID)
+			continue
+		case was == nil:
+			list = append(list, Change{Student: g.ID, After: g.Final, New: true, Reason: g.since(&pastGrade{})})
+		case was.Final != g.Final:
+			list = append(list, Change{Student: g.ID, Before: was.Final, After: g.Final, Reason: g.since(was)})
+		}
+		delete(before, g.ID)
+	}
+	for id, was := range before {
+		why := i18n.New("no longer in the results", "已不在结果中")
+		if slices.Contains(waiting, id) {
+			why = i18n.New("an attempt is not graded yet", "有一次提交尚未评分")
+		}
+		list = append(list, Change{Student: id, Before: was.Final, Gone: true, Reason: why})
+	}
+	slices.SortFunc(list, func(x, y Change) int { return strings.Compare(x.Student, y.Student) })
+	return list
+}
+
+// since says why a grade differs from an earlier one.
+func (g *Grade) since(was *pastGrade) i18n.Text {
+	var why []i18n.Text
+	steps := slices.DeleteFunc(slices.Clone(g.Steps), func(t i18n.Text) bool { return slices.Contains(was.Steps, t) })
+	switch {
+	case g.Submission != was.Submission && g.attempt == nil:
+		why = append(why, g.Reason)
+	case g.Submission != was.Submission:
+		why = append(why, i18n.Sprintf("submission %s", "提交 %s", origin(g.student, g.attempt)))
+	case g.Key != was.Key && g.attempt != nil:
+		why = append(why, i18n.New("graded again", "重新评分"))
+	case !g.Submitted.Equal(was.Submitted):
+		why = append(why, i18n.New("new submission time", "提交时间有变"))
+	case g.Points != was.Points && len(steps) == 0:
+		why = append(why, i18n.New("the course file counts the tests differently", "课程文件改变了测试的计分"))
+	case len(steps) == 0:
+		why = append(why, i18n.New("a deduction or an exception no longer applies", "某项扣分或例外不再适用"))
+	}
+	return i18n.Join(append(why, steps...), i18n.New("; ", "；"))
+}
+
+// origin says where a student's attempt comes from.
+func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
+	switch author := a.Author(); {
+	case author == nil:
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, a.ID)
+	case author != s:
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, author.ID)
+	}
+	return i18n.Verbatim(a.Path)
+}
+
+// Explain returns lines for the instructor with all attempts of a student, and each step from the points
+// of the tests to the final grade. b must come from MakeGradeBook or Report.
+func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
+	s, err := findStudent(b.folder.Roll, name)
+	if err != nil {
+		return nil, err
+	}
+	lines := []i18n.Text{i18n.Verbatim(s.ID)}
+	if len(s.Mates) > 1 {
+		var ids []string
+		for _, m := range s.Mates {
+			ids = append(ids, m.ID)
+		}
+		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, strings.Join(ids, ", ")))
+	}
+	g := &Grade{Verdict: Ungraded}
+	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
+		g = b.Students[i]
+	}
+	lines = append(lines, i18n.Sprintf("Attempts: %d (* counts)", "提交次数：%d（* 表示计分）", len(s.Attempts)))
+	for i, a := range s.Attempts {
+		mark, when, worth := " ", i18n.New("time unknown", "时间未知"), Ungraded.Text()
+		if slices.Contains(g.counted, a) {
+			mark = "*"
+		}
+		if at, ok := b.folder.course.place(a.When(), g.dues...); !ok {
+			when = i18n.Verbatim(at.Format("2006-01-02 15:04"))
+		} else if !at.IsZero() {
+			when = i18n.Verbatim(b.folder.course.clock(at))
+		}
+		if x := b.score(s, a); x != nil && x.Verdict == Graded {
+			worth = i18n.Sprintf("%s points", "%s 分", twoDecimals(x.Points))
+		} else if x != nil {
+			worth = x.Verdict.Text()
+		}
+		head := i18n.Verbatim(fmt.Sprintf("%s %d  %.8s", mark, i+1, a.Submission))
+		lines = append(lines, i18n.Join([]i18n.Text{head, when, worth, origin(s, a)}, i18n.Verbatim("  ")))
+	}
+	switch {
+	case s.Removed:
+		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
+	case g.Verdict == Ungraded:
+		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
+	}
+	lines = append(lines, i18n.Sprintf("Tests: %s of %s points", "测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
+	for _, step := range g.Steps {
+		lines = append(lines, i18n.Verbatim("  ").Add(step))
+	}
+	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
+	for _, m := range s.Mates {
+		if r := b.folder.rules[m]; r != nil {
+			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", m.ID, r.Reason))
+		}
+	}
+	return lines, nil
+}

@@ -1,0 +1,188 @@
+package batch
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+	_ "time/tzdata" // Windows and small containers have no time zones
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/policy"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// readDeadlines parses the time zone and the deadlines of the course.
+func (c *Course) readDeadlines() (err error) {
+	if c.TimeZone != "" {
+		if c.zone, err = time.LoadLocation(c.TimeZone); err != nil || c.TimeZone == "Local" {
+			return &CourseError{Key: "time_zone", Msg: i18n.Sprintf(
+				"expected a time zone such as America/New_York, found %q", "应为时区，例如 Asia/Shanghai，实为 %q", c.TimeZone)}
+		}
+	}
+	if c.Due.Time, err = c.readTime(c.When); err != nil {
+		return &CourseError{Key: "due", Msg: i18n.Message(err)}
+	}
+	c.deadlines, err = c.readTimes("deadlines", c.Deadlines)
+	return err
+}
+
+func (c *Course) readTimes(key string, all map[string]any) (map[string]time.Time, error) {
+	times := make(map[string]time.Time)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		var err error
+		if times[name], err = c.readTime(all[name]); err != nil {
+			return nil, &CourseError{Key: key + "." + name, Msg: i18n.Message(err)}
+		}
+	}
+	return times, nil
+}
+
+// readTime converts a TOML date-time or a string. It needs an offset, unless the course names its zone.
+func (c *Course) readTime(when any) (time.Time, error) {
+	if t, ok := when.(time.Time); ok || when == nil {
+		return t, nil
+	}
+	text := fmt.Sprint(when)
+	if _, local, _ := table.Time(text); local != "" && c.zone != nil {
+		return time.ParseInLocation(table.Local, local, c.zone)
+	}
+	return parseTime(text)
+}
+
+// fitDeadlines checks that each deadline names a part, and that each graded part has a deadline.
+func (c *Course) fitDeadlines(file string, lab *grader.Lab) error {
+	tables := map[string]map[string]time.Time{"deadlines": c.deadlines}
+	for id, s := range c.Students {
+		tables["students."+id+".deadlines"] = s.deadlines
+	}
+	for _, key := range slices.Sorted(maps.Keys(tables)) {
+		for _, name := range slices.Sorted(maps.Keys(tables[key])) {
+			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(name) }) {
+				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf("the lab %s has no part %q", "实验 %s 没有部分 %q", lab.Name, name)}
+			}
+		}
+	}
+	for _, p := range lab.Parts {
+		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && (len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, p.HasName)) {
+			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
+				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
+		}
+	}
+	return nil
+}
+
+// allDeadlines returns the course's deadlines without extensions, the earliest first.
+func (c *Course) allDeadlines() []time.Time {
+	all := append(slices.Collect(maps.Values(c.deadlines)), c.Due.Time)
+	slices.SortFunc(all, func(a, b time.Time) int { return cmp.Or(a.Compare(b), offset(a)-offset(b)) })
+	return slices.DeleteFunc(all, time.Time.IsZero)
+}
+
+func (c *Course) hasDeadline() bool { return !c.Due.IsZero() || len(c.deadlines) > 0 }
+
+// ofPart returns a part's time in a table, under any of its names, or zero.
+func ofPart(times map[string]time.Time, p *script.Part) time.Time {
+	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
+		if t, ok := times[name]; ok && p.HasName(name) {
+			return t
+		}
+	}
+	return time.Time{}
+}
+
+func (c *Course) deadline(p *script.Part) time.Time {
+	return cmp.Or(ofPart(c.deadlines, p), c.Due.Time)
+}
+
+// extends reports whether an extension that names no part moves a deadline. It moves the last one before it.
+func (c *Course) extends(due, until time.Time) bool {
+	return !due.IsZero() && until.After(due) &&
+		!slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return t.After(due) && t.Before(until) })
+}
+
+// dueFor returns a student's deadline for a part. A team has the latest one of its members.
+func (f *folder) dueFor(s *roll.Student, p *script.Part) (latest time.Time) {
+	c, regular := f.course, f.course.deadline(p)
+	for _, m := range s.Mates {
+		due := regular
+		if r := f.rules[m]; r != nil {
+			if !r.due.IsZero() && (len(c.deadlines) == 0 || c.extends(regular, r.due)) {
+				due = r.due
+			}
+			due = cmp.Or(ofPart(r.deadlines, p), due)
+		}
+		var granted time.Time
+		for _, stamp := range m.Extensions {
+			// A system has one extension for each student. The next one leaves that of an earlier part alone.
+			if until, _ := c.place(stamp); c.extends(regular, until) {
+				granted = until
+			} else if len(c.deadlines) == 0 {
+				granted = time.Time{}
+			}
+		}
+		latest = later(latest, later(due, granted))
+	}
+	return latest
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+func offset(t time.Time) int {
+	_, seconds := t.Zone() // not t.Location, which can be this machine's
+	return seconds
+}
+
+// otherSeason reports whether the offsets of two times differ as those of summer and winter do.
+func otherSeason(a, b time.Time) bool {
+	return offset(a)-offset(b) == 3600 || offset(b)-offset(a) == 3600
+}
+
+// place returns the time of a stamp. One without a zone is in the course's time zone, or else has the offset
+// of the nearest deadline or extension. If there is none, it is read as UTC, and ok is false.
+func (c *Course) place(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
+	t, err := time.ParseInLocation(table.Local, s.Local, cmp.Or(c.zone, time.UTC))
+	if err != nil {
+		return s.Time, true
+	}
+	if c.zone != nil || !c.hasDeadline() {
+		return t, c.zone != nil
+	}
+	all := c.allDeadlines()
+	for _, x := range extensions {
+		if otherSeason(x, all[0]) {
+			all = append(all, x)
+		}
+	}
+	east := offset(slices.MinFunc(all, func(a, b time.Time) int { return cmp.Compare(a.Sub(t).Abs(), b.Sub(t).Abs()) }))
+	return t.Add(-time.Duration(east) * time.Second).In(time.FixedZone("", east)), true
+}
+
+// clock formats a time for people.
+func (c *Course) clock(t time.Time) string {
+	return t.In(cmp.Or(c.zone, t.Location())).Format("2006-01-02 15:04 -07:00")
+}
+
+func (c *Course) late() policy.Late {
+	return policy.Late{Grace: c.Late.Grace.Duration, PerDay: c.Late.PerDay, MaxDays: c.Late.MaxDays, FreeDays: c.Late.FreeDays, Zone: c.zone}
+}
+
+// secret reports whether anything is still hidden from students at a time. It is, until the last extension
+// and the free days after it are over.
+func (c *Course) secret(now time.Time, extensions ...time.Time) bool {
+	all := append(c.allDeadlines(), extensions...)
+	for _, s := range c.Students {
+		all = append(slices.AppendSeq(all, maps.Values(s.deadlines)), s.due)
+	}
+	return c.hasDeadline() && now.Before(c.late().End(slices.MaxFunc(all, time.Time.Compare), c.Late.FreeDays))
+}

@@ -1,0 +1,233 @@
+package batch
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// InputError means that the instructor must change or add something. The grades are as they were.
+type InputError struct{ Msg i18n.Text }
+
+func (e *InputError) Error() string { return e.Msg.En }
+
+// Message returns the error in both languages.
+func (e *InputError) Message() i18n.Text { return e.Msg }
+
+// Lock waits until no other command uses the folder, and returns a Store to use until unlock. Run, Merge
+// and Report lock the folder themselves, so only a sequence of them needs Lock. A lock ends with its
+// process. tell may be nil.
+func (s *Store) Lock(ctx context.Context, tell func(i18n.Text)) (locked *Store, unlock func(), err error) {
+	if s.records != nil {
+		return s, func() {}, nil
+	}
+	if tell == nil {
+		tell = func(i18n.Text) {}
+	}
+	lock := flock.New(filepath.Join(s.dir, ".lock"), flock.SetPermissions(0o666), flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	switch ok, err := lock.TryLock(); {
+	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.ENOLCK):
+		tell(i18n.Sprintf("The file system of %s has no locks. Run one command at a time.",
+			"%s 所在的文件系统不支持加锁。请一次只运行一条命令。", s.dir))
+	case err != nil:
+		return nil, nil, i18n.Errorf("cannot lock %s: %v", "无法锁定 %s：%v", s.dir, intake.Cause(err))
+	case !ok:
+		tell(i18n.Sprintf("Waiting for another command that uses %s.", "正在等待另一条使用 %s 的命令结束。", s.dir))
+		if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
+			return nil, nil, err
+		}
+	}
+	return &Store{dir: s.dir, records: new(sync.Map)}, func() { lock.Close() }, nil
+}
+
+func (s *Store) factsDir() string { return filepath.Join(s.dir, "facts") }
+
+// facts returns the folder's facts. If an earlier release wrote batch.json, that is one of them.
+func (s *Store) facts() (ledger.Log, error) {
+	log, err := ledger.Read(s.factsDir())
+	if err != nil {
+		return nil, err
+	}
+	m, err := s.Manifest()
+	if errors.Is(err, fs.ErrNotExist) || err == nil && m.Derived && len(log) > 0 {
+		return log, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	f := m.fact()
+	if slices.ContainsFunc(log, func(x *ledger.Fact) bool { return x.Imported == f.Imported }) {
+		return log, nil
+	}
+	f.Results.Regrade = len(log) > 0
+	return log.Add(f, time.Time{}), nil
+}
+
+// fact converts the manifest of an earlier release.
+func (m *Manifest) fact() ledger.Fact {
+	results := &ledger.Results{Spec: indented(m.Spec), Keys: make(map[string]string)}
+	for _, e := range m.Entries {
+		results.Keys[e.Submission] = e.Key
+	}
+	return ledger.Fact{Imported: ledger.Hash(indented(m)), Input: settled(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
+}
+
+// folder is what follows from the facts of a results folder and a course.
+type folder struct {
+	*roll.Roll
+	store  *Store
+	log    ledger.Log
+	course *Course
+	spec   *Spec               // nil before the first batch
+	keys   map[string][]string // see ledger.Log.Results
+
+	rules   map[*roll.Student]*StudentRules
+	nobodys []string // names in the course file that fit no student
+}
+
+// open derives the state of the folder from its stored facts.
+func (s *Store) open(c *Course) (*folder, error) {
+	log, err := s.facts()
+	if err != nil {
+		return nil, err
+	}
+	return s.derive(log, c)
+}
+
+// openGraded is like open, but fails for a folder that has had no batch.
+func (s *Store) openGraded(c *Course) (*folder, error) {
+	f, err := s.open(c)
+	if err == nil && f.spec == nil {
+		return nil, i18n.Errorf("%s is not a results folder of grade batch: %v", "%s 不是 grade batch 的结果文件夹：%v", s.dir, fs.ErrNotExist)
+	}
+	return f, err
+}
+
+func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
+	f := &folder{Roll: c.roll(log), store: s, course: c}
+	f.findExceptions()
+	return f, f.setLog(log)
+}
+
+func (c *Course) roll(log ledger.Log) *roll.Roll {
+	return roll.Build(log, roll.Options{Groups: c.Groups, Time: func(s ledger.Stamp) time.Time {
+		at, _ := c.place(s)
+		return at
+	}})
+}
+
+// setLog replaces the facts with ones that have the same students and attempts.
+func (f *folder) setLog(log ledger.Log) error {
+	spec, keys := log.Results()
+	if f.log, f.keys = log, keys; spec == nil {
+		return nil
+	}
+	f.spec = new(Spec)
+	return json.Unmarshal(spec, f.spec)
+}
+
+// enrolled returns the students who were not removed.
+func enrolled(r *roll.Roll) []*roll.Student {
+	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roll.Student) bool { return s.Removed })
+}
+
+// result returns the final record that counts for a submission, or nil.
+func (f *folder) result(submission string) *Record {
+	for _, key := range f.keys[submission] {
+		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
+			return r
+		}
+	}
+	return nil
+}
+
+// entry returns a student with one of their attempts, or with none, and its record if that exists.
+func (f *folder) entry(s *roll.Student, a *roll.Attempt) (Entry, *Record) {
+	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
+	if a != nil {
+		e.Submission = a.Submission
+	}
+	e.Key = f.spec.Key(e.Submission)
+	r := f.result(e.Submission)
+	if r == nil && a == nil {
+		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
+	}
+	for _, key := range append([]string{e.Key}, f.keys[e.Submission]...) {
+		if r == nil {
+			r = f.store.Record(key)
+		}
+	}
+	if r != nil {
+		e.Key = r.Key
+	}
+	return e, r
+}
+
+// candidates returns the attempts that can count for a student. Without any, it returns one that is nil.
+func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
+	switch chosen := f.chosen(s); {
+	case len(s.Attempts) == 0:
+		return []*roll.Attempt{nil}
+	case chosen != nil:
+		return []*roll.Attempt{chosen}
+	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
+		return s.Attempts
+	}
+	return s.Attempts[len(s.Attempts)-1:]
+}
+
+// manifest lists the students with their latest attempts that can count.
+func (f *folder) manifest() *Manifest {
+	m := &Manifest{Format: RecordFormat, Derived: true, Course: f.course.Title, Lab: f.spec.Lab, LabHash: f.spec.Hash,
+		Spec: *f.spec, Class: &Class{}}
+	for _, fact := range f.log {
+		if in := fact.Input; in != nil {
+			m.Class = &Class{Systems: in.Systems, Unused: in.Unused, Notes: in.Notes}
+		}
+	}
+	for _, system := range uploadSystems {
+		for _, b := range slices.Backward(booksOf(f.Roll, system)) {
+			m.Class.Books = append(m.Class.Books, b.GradeBook)
+		}
+	}
+	for _, s := range enrolled(f.Roll) {
+		all := f.candidates(s)
+		e, _ := f.entry(s, all[len(all)-1])
+		m.Entries = append(m.Entries, e)
+	}
+	return m
+}
+
+// save stores the new facts, and then batch.json, which other programs and earlier releases read.
+func (f *folder) save() error {
+	if err := f.log.Save(f.store.factsDir()); err != nil || f.spec == nil {
+		return err
+	}
+	for _, s := range enrolled(f.Roll) {
+		if len(s.Attempts) > 0 {
+			continue
+		}
+		if e, r := f.entry(s, nil); f.store.Record(e.Key) == nil {
+			if err := f.store.Put(e.Key, &Reply{Record: r.JSON()}); err != nil {
+				return err
+			}
+		}
+	}
+	return disk.Write(filepath.Join(f.store.dir, "batch.json"), indented(f.manifest()))
+}

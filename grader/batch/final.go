@@ -1,0 +1,183 @@
+package batch
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/policy"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A stage is the parts that a student has to submit by one deadline.
+type stage struct {
+	parts        []string
+	regular, due time.Time // without and with an extension
+}
+
+func (f *folder) stages(s *roll.Student, g *Grade) (all []stage) {
+	for _, p := range g.lab.Parts {
+		if !slices.ContainsFunc(g.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
+			continue
+		}
+		next := stage{regular: f.course.deadline(p), due: f.dueFor(s, p)}
+		i := slices.IndexFunc(all, func(x stage) bool { return x.regular.Equal(next.regular) && x.due.Equal(next.due) })
+		if i < 0 {
+			i, all = len(all), append(all, next)
+		}
+		all[i].parts = append(all[i].parts, p.Name)
+	}
+	return all
+}
+
+// conclude returns a student's grade. attempts are those that can count, with the points of their tests.
+// The steps are: caps for safety, the late penalty, the choice of attempts, and personal exceptions.
+func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
+	c, last := f.course, attempts[len(attempts)-1]
+	stages := f.stages(s, last)
+	var dues []time.Time
+	for _, st := range stages {
+		dues = append(dues, st.due)
+	}
+	for _, a := range attempts {
+		if at, ok := c.place(a.stamp(), dues...); ok {
+			a.Submitted = at
+		}
+		if a.student, a.dues = s, dues; a.Verdict == Ungraded { // it could be the one that counts
+			return a
+		}
+	}
+	options := make([][]policy.Option, len(stages))
+	for i, st := range stages {
+		for k, a := range attempts {
+			points, _ := c.capped(a.Tests, st.parts)
+			o := policy.Option{Attempt: k, Points: points, Days: c.late().Days(st.due, a.Submitted)}
+			if o.Days == 0 && c.Attempts != bestAttempt { // it replaces the earlier ones
+				options[i] = nil
+			}
+			if len(stages) == 1 {
+				o.Points, _ = c.cappedTotal(a.Tests, o.Points, a.Max)
+			}
+			options[i] = append(options[i], o)
+		}
+	}
+	choices := c.late().Choose(options)
+	g := combine(attempts, stages, choices)
+	for i, choice := range choices {
+		c.count(g, stages[i], choice, attempts[choice.Attempt], len(stages) > 1)
+	}
+	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(stages) > 1 {
+		g.Final, g.Steps = final, append(g.Steps, step...)
+	}
+	if last.Verdict != Graded && last.Key != g.Key {
+		g.rejected = last
+	}
+	g.teamFinal, g.teamSteps = g.Final, len(g.Steps)
+	f.except(g)
+	if len(choices) == 1 && g.Final < g.Points && g.Final == round(g.Points*c.late().Kept(g.LateDays)) {
+		g.deductedDays = g.LateDays
+	}
+	return g
+}
+
+// combine returns the latest attempt that counts, with each stage's tests from the attempt chosen for it.
+func combine(attempts []*Grade, stages []stage, choices []policy.Choice) *Grade {
+	var g Grade
+	for k, a := range attempts {
+		counts := len(choices) == 0 || slices.ContainsFunc(choices, func(c policy.Choice) bool { return c.Attempt == k })
+		if counts && (a.Verdict == Graded || g.Verdict != Graded) {
+			g = *a
+		}
+	}
+	if len(stages) > 1 {
+		g.Tests, g.Points = nil, 0
+		for _, p := range g.lab.Parts {
+			for i, st := range stages {
+				for _, t := range attempts[choices[i].Attempt].Tests {
+					if t.Part == p.Name && slices.Contains(st.parts, p.Name) {
+						g.Tests, g.Points = append(g.Tests, t), g.Points+t.Points
+					}
+				}
+			}
+		}
+	}
+	g.Points, g.Final = round(g.Points), 0
+	return &g
+}
+
+// count adds the points of a stage to a grade, and explains them. a is the attempt that was chosen.
+func (c *Course) count(g *Grade, st stage, choice policy.Choice, a *Grade, several bool) {
+	g.Final, g.LateDays = round(g.Final+choice.Final), g.LateDays+choice.Days
+	g.counted = append(g.counted, a.attempt)
+	step := func(t i18n.Text) {
+		if several {
+			t = i18n.Sprintf("%s: %s", "%s：%s", strings.Join(st.parts, ", "), t)
+		}
+		g.Steps = append(g.Steps, t)
+	}
+	if all := g.student.Attempts; len(all) > 1 {
+		points, _ := new(Course).capped(a.Tests, st.parts)
+		step(i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
+			slices.Index(all, a.attempt)+1, twoDecimals(points)))
+	}
+	points, caps := c.capped(a.Tests, st.parts)
+	g.Steps = append(g.Steps, caps...)
+	if _, caps = c.cappedTotal(a.Tests, points, a.Max); !several {
+		g.Steps = append(g.Steps, caps...)
+	}
+	if !st.due.Equal(st.regular) {
+		g.Extension = later(g.Extension, st.due)
+		step(i18n.Sprintf("extension until %s", "延期至 %s", c.clock(st.due)))
+	}
+	if choice.Free > 0 {
+		step(i18n.Sprintf("free late days used: %d of %d", "已使用免罚迟交天数：%d 天，共 %d 天", choice.Free, c.Late.FreeDays))
+	}
+	if choice.Final < choice.Points {
+		g.penalized = true
+		days := i18n.Sprintf("%d days late", "迟交 %d 天", choice.Days)
+		if choice.Days == 1 {
+			days = i18n.New("1 day late", "迟交 1 天")
+		}
+		step(arrow(days, choice.Points, choice.Final))
+	}
+}
+
+func arrow(why i18n.Text, before, after float64) i18n.Text {
+	return i18n.Sprintf("%s: %s → %s", "%s：%s → %s", why, twoDecimals(before), twoDecimals(after))
+}
+
+// unsafe reports whether the test failed because a safety property was violated.
+func (t TestGrade) unsafe() bool {
+	return t.result != nil && t.result.Failure != nil && t.result.Failure.Kind == check.Safety
+}
+
+// capped returns the points of some parts after the cap for each, and a step for each cap that costs points.
+func (c *Course) capped(tests []TestGrade, parts []string) (sum float64, steps []i18n.Text) {
+	for _, part := range parts {
+		points, most, unsafe := 0.0, 0.0, false
+		for _, t := range tests {
+			if t.Part == part {
+				points, most, unsafe = points+t.Points, most+t.Max, unsafe || t.unsafe()
+			}
+		}
+		if limit := c.Safety.PartCap; unsafe && limit != nil && round(points) > round(most**limit/100) {
+			why := i18n.Sprintf("a safety violation caps %s at %g%%", "违反安全性，%s 最多得 %g%%", part, *limit)
+			points, steps = most**limit/100, append(steps, arrow(why, points, most**limit/100))
+		}
+		sum += points
+	}
+	return round(sum), steps
+}
+
+// cappedTotal is like capped, for the cap on all points.
+func (c *Course) cappedTotal(tests []TestGrade, points, most float64) (float64, []i18n.Text) {
+	limit := c.Safety.TotalCap
+	if limit == nil || points <= round(most**limit/100) || !slices.ContainsFunc(tests, TestGrade.unsafe) {
+		return points, nil
+	}
+	left := round(most * *limit / 100)
+	why := i18n.Sprintf("a safety violation caps the total at %g%%", "违反安全性，总分最多得 %g%%", *limit)
+	return left, []i18n.Text{arrow(why, points, left)}
+}

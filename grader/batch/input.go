@@ -1,0 +1,146 @@
+package batch
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+)
+
+// This file converts between the exported Student and Class, and the facts.
+
+func (s *Student) person() ledger.Person {
+	return ledger.Person{ID: s.ID, Name: s.Name, Email: s.Email, System: s.System, Number: s.Number, Names: s.Names}
+}
+
+func (s *Student) stamp() ledger.Stamp { return ledger.Stamp{Time: s.Submitted, Local: s.LocalTime} }
+
+func (s *Student) attempt(source string) ledger.Attempt {
+	return ledger.Attempt{Person: s.person(), Source: source, Submitted: s.stamp(), Late: s.Late,
+		Path: s.Path, Files: s.Files, Commit: s.Commit, Folder: s.Folder}
+}
+
+func (s *Student) row() ledger.Row {
+	return ledger.Row{Person: s.person(), Group: s.Group, Extension: ledger.Stamp{Time: s.Extension, Local: s.localExtension}}
+}
+
+// studentOf returns a student with an attempt, which may be nil.
+func studentOf(s *roll.Student, a *roll.Attempt) Student {
+	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team, System: s.System, Number: s.Number, Names: s.Names}
+	if a != nil {
+		out.System, out.Number, out.Late = a.System, s.Numbers[a.System], a.Late
+		out.Path, out.Files, out.Commit, out.Folder = a.Path, a.Files, a.Commit, a.Folder
+		out.Submitted, out.LocalTime = a.When().Time, a.When().Local
+	}
+	return out
+}
+
+// bookTable returns what a grade book says about its students, and the times in it that can't be read.
+func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
+	stamp := func(text string) (s ledger.Stamp) {
+		if strings.ContainsAny(text, "0123456789") {
+			var err error
+			if s.Time, s.Local, err = table.Time(text); err != nil {
+				unknown = append(unknown, text)
+			}
+		}
+		return s
+	}
+	t.Book = book
+	for _, p := range book.People() {
+		var names []string
+		for _, name := range p.Names {
+			if name != "" && name != p.Name && name != p.ID && name != p.Number && name != p.Email {
+				names = append(names, name)
+			}
+		}
+		t.Rows = append(t.Rows, ledger.Row{
+			Person: ledger.Person{ID: roll.SafeID(p.ID), Name: p.Name, Email: p.Email, System: book.System, Number: p.Number, Names: names},
+			Group:  p.Group, Submitted: stamp(p.Submitted), Extension: stamp(p.Extension), Draft: p.Draft,
+		})
+		if p.Group != "" { // Moodle has the column only if students submit in groups
+			t.Grouping = ledger.Teams
+		}
+	}
+	return t, unknown
+}
+
+// settled returns the input for students who already have their submissions: those of an earlier release,
+// or of a caller who has filled in Class.Students. A group is a team if all members have the same one.
+func settled(entries []Entry, c *Class) *ledger.Input {
+	work := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
+	first, section := make(map[string]string), make(map[string]bool)
+	for _, e := range entries {
+		first[e.Group] = cmp.Or(first[e.Group], work(&e))
+		section[e.Group] = section[e.Group] || first[e.Group] != work(&e)
+	}
+	in := &ledger.Input{Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
+	var all ledger.Table
+	teams, idle := ledger.Table{Grouping: ledger.Teams}, ledger.Table{Grouping: ledger.LikelyTeams}
+	for _, e := range entries {
+		row := e.row()
+		switch {
+		case e.Group == "" || section[e.Group]:
+		case e.Path == "":
+			idle.Rows = append(idle.Rows, row)
+		default:
+			teams.Rows = append(teams.Rows, row)
+		}
+		row.Group = ""
+		all.Rows = append(all.Rows, row)
+		if e.Path != "" {
+			a := e.attempt("")
+			a.Submission, a.Own, a.Failed = e.Submission, true, e.Submission == rejectionHash(e.ID, Ungraded)
+			in.Attempts = append(in.Attempts, a)
+		}
+	}
+	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, idle}, func(t ledger.Table) bool { return t.Rows == nil })
+	for _, book := range c.Books {
+		t, _ := bookTable(book)
+		t.Source, t.Grouping, t.UploadOnly = string(book.System), "", true
+		in.Tables = append(in.Tables, t)
+	}
+	return in
+}
+
+// input returns the class as a new input, whose submissions are still to be read.
+func (c *Class) input() *ledger.Input {
+	if c.found == nil || !reflect.DeepEqual(c.Students, c.found) {
+		entries := make([]Entry, len(c.Students))
+		for i, s := range c.Students {
+			entries[i].Student = s
+		}
+		return settled(entries, c)
+	}
+	return &ledger.Input{Attempts: slices.Clone(c.attempts), Tables: slices.Clone(c.tables),
+		Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
+}
+
+// unread returns the class as a fact without reading any code. All submissions count as different.
+func (c *Class) unread() *ledger.Fact {
+	in := c.input()
+	for i := range in.Attempts {
+		in.Attempts[i].Submission = strconv.Itoa(i)
+	}
+	return &ledger.Fact{Input: in, Removed: c.removed}
+}
+
+// setStudents lists the students of a roll with their last attempts.
+func (c *Class) setStudents(r *roll.Roll) {
+	c.Students = []Student{}
+	for _, s := range enrolled(r) {
+		var last *roll.Attempt
+		if n := len(s.Attempts); n > 0 {
+			last = s.Attempts[n-1]
+		}
+		c.Students = append(c.Students, studentOf(s, last))
+	}
+	c.found = slices.Clone(c.Students)
+}

@@ -1,0 +1,145 @@
+package ledger
+
+import (
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Format is the version of a Fact's JSON form.
+const Format = 1
+
+// A Fact is what one command added to a results folder.
+type Fact struct {
+	Format   int       `json:"format"`
+	Received time.Time `json:"received,omitzero"` // orders the facts
+	// Imported is the hash of the batch.json of an earlier release that the fact was made from.
+	Imported string   `json:"imported,omitempty"`
+	Input    *Input   `json:"input,omitempty"`
+	Course   *Course  `json:"course,omitempty"`
+	Results  *Results `json:"results,omitempty"`
+	Removed  []Person `json:"removed,omitempty"`
+	Restored []Person `json:"restored,omitempty"`
+
+	id   string // the hash of its file
+	data []byte // its file, until it is saved
+}
+
+// Input is what the arguments of a command contained.
+type Input struct {
+	Attempts []Attempt          `json:"attempts,omitempty"`
+	Tables   []Table            `json:"tables,omitempty"`
+	Systems  map[lms.System]int `json:"systems,omitempty"`
+	Unused   []lms.Unused       `json:"unused,omitempty"`
+	Notes    []i18n.Text        `json:"notes,omitempty"`
+}
+
+// Person is a student or a team as one file names them.
+type Person struct {
+	ID     string     `json:"id"`
+	Name   string     `json:"name,omitempty"`
+	Email  string     `json:"email,omitempty"`
+	System lms.System `json:"system,omitempty"`
+	Number string     `json:"number,omitempty"` // in System
+	Names  []string   `json:"names,omitempty"`  // other identifiers
+}
+
+// Key is equal for persons whose fields are all equal.
+func (p *Person) Key() string {
+	return strings.Join(append([]string{p.ID, p.Name, p.Email, string(p.System), p.Number}, p.Names...), "\x00")
+}
+
+// Stamp is a time as a file gives it: with a time zone, or as a text in the layout table.Local.
+type Stamp struct {
+	Time  time.Time `json:"time,omitzero"`
+	Local string    `json:"local,omitempty"`
+}
+
+// IsZero reports whether the time is unknown.
+func (s Stamp) IsZero() bool { return s.Time.IsZero() && s.Local == "" }
+
+// An Attempt is code that someone submitted.
+type Attempt struct {
+	Person
+	Source     string `json:"source,omitempty"` // the absolute path of the argument
+	Submission string `json:"submission"`       // the hash of the code
+	Submitted  Stamp  `json:"submitted,omitzero"`
+	Late       bool   `json:"late,omitempty"` // marked by the system
+
+	Path   string     `json:"path"`
+	Files  []lms.File `json:"files,omitempty"`
+	Commit string     `json:"commit,omitempty"`
+	Folder string     `json:"folder,omitempty"`
+
+	// Own means that the source lists the attempt for each member of a team, so it needs no sharing.
+	Own bool `json:"own,omitempty"`
+	// Failed means that the code couldn't be read, through no fault of the student.
+	Failed bool `json:"failed,omitempty"`
+	// Reverted means that Source has changed back to code that the folder already knows.
+	Reverted bool `json:"reverted,omitempty"`
+}
+
+// Grouping says what a table means by a group.
+type Grouping string
+
+const (
+	Teams          Grouping = "teams"
+	LikelyTeams    Grouping = "likely teams"    // a column "group"
+	LikelySections Grouping = "likely sections" // the column "Groups" of Moodle's participants
+)
+
+// A Table is a class list or a grade book.
+type Table struct {
+	Source string `json:"source,omitempty"`
+	// Rows are the students. In a grade book, they are in the order of its People.
+	Rows     []Row          `json:"rows"`
+	Book     *lms.GradeBook `json:"book,omitempty"`
+	Grouping Grouping       `json:"grouping,omitempty"` // "" without a column of groups
+	// KeyColumn names the column of a class list with each row's first identifier.
+	KeyColumn string `json:"keyColumn,omitempty"`
+	// UploadOnly means that the grade book adds nobody to the class.
+	UploadOnly bool `json:"uploadOnly,omitempty"`
+	// Reverted means that Source has changed back to a table that the folder already knows.
+	Reverted bool `json:"reverted,omitempty"`
+
+	hash string
+}
+
+// Hash identifies the contents of a table, which must not change afterwards.
+func (t *Table) Hash() string {
+	if t.hash == "" {
+		contents := *t
+		contents.Source, contents.Reverted = "", false
+		t.hash = Hash(encode(contents))
+	}
+	return t.hash
+}
+
+// Row is what a table says about a student.
+type Row struct {
+	Person
+	Group     string `json:"group,omitempty"`
+	Submitted Stamp  `json:"submitted,omitzero"`
+	Extension Stamp  `json:"extension,omitzero"`
+	Draft     bool   `json:"draft,omitempty"`
+}
+
+// Course is a version of the course file.
+type Course struct {
+	Source string `json:"source"`
+	Text   string `json:"text"`
+	Given  string `json:"given,omitempty"` // the hash of the code that students started from
+	// Replaces names the facts whose course files were in use before.
+	Replaces []string `json:"replaces,omitempty"`
+}
+
+// Results says which records belong to submissions. The records may not exist yet.
+type Results struct {
+	Spec json.RawMessage   `json:"spec"`           // the tests and settings from now on
+	Keys map[string]string `json:"keys,omitempty"` // of the records, by submission
+	// Regrade means that these records take precedence over earlier ones.
+	Regrade bool `json:"regrade,omitempty"`
+}

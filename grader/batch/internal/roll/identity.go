@@ -1,0 +1,255 @@
+package roll
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A mention is a person in one file. Mentions of the same student form a tree, whose root is the oldest.
+type mention struct {
+	ledger.Person
+	index, fact int
+	rank        int  // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
+	enrolls     bool // it makes the student a member of the class
+	parent      *mention
+
+	// Only a root's fields below are valid.
+	files   []int             // that mention the student; a file mentions nobody twice
+	handles map[string]string // such as the number in Moodle; a student has one of each kind
+	removed bool
+	student *Student
+}
+
+func (m *mention) root() *mention {
+	for m.parent != nil {
+		m = m.parent
+	}
+	return m
+}
+
+// A level is a kind of evidence that two mentions are the same student, from strong to weak.
+type level int
+
+const (
+	byNumber     level = iota // in the same system
+	byIdentifier              // an email address, a login, a student number
+	byBareNumber              // a folder or a row that is named by the number in a system
+	byName
+	bySpelling // the name in another order, or without accents
+	levels
+)
+
+// keys returns the texts by which a person is compared on a level.
+func (l level) keys(p *ledger.Person) []string {
+	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their numbers mean nothing elsewhere
+	var keys []string
+	switch l {
+	case byNumber:
+		if p.Number != "" && p.System != lms.Gradescope { // students type that one themselves
+			keys = []string{string(p.System) + p.Number}
+		}
+	case byIdentifier:
+		keys = append([]string{p.Email}, p.Names...)
+		if !opaque {
+			keys = append(keys, p.Number)
+		}
+		if !opaque && p.ID != SafeID(p.Name) {
+			keys = append(keys, p.ID)
+		}
+		keys = identifiers(keys)
+	case byBareNumber:
+		if opaque && p.Number != "" {
+			keys = []string{string(p.System) + p.Number}
+		} else if strings.Trim(p.ID, "0123456789") == "" {
+			keys = []string{string(lms.Canvas) + p.ID, string(lms.Moodle) + p.ID}
+		}
+	case byName:
+		keys = []string{strings.ToLower(table.Clean(p.Name)), strings.ToLower(table.Clean(p.ID))}
+	case bySpelling:
+		keys = append(spellings(cmp.Or(p.Name, p.ID)), table.Fold(p.ID))
+	}
+	slices.Sort(keys)
+	return slices.DeleteFunc(slices.Compact(keys), func(k string) bool { return k == "" })
+}
+
+// distinct reports whether two students must be different people, although they share a key.
+func (l level) distinct(a, b *mention) bool {
+	if l == byNumber {
+		return false
+	}
+	for kind, x := range a.handles {
+		// Moodle numbers people anew in each assignment, so an identifier overrules it. Canvas doesn't.
+		if y, ok := b.handles[kind]; ok && x != y && (l > byIdentifier || kind == string(lms.Canvas)) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
+}
+
+// candidates returns those of the students with a key who could be m. If two of them can't both be m, it
+// returns just these, and false.
+func (l level) candidates(m *mention, all []*mention) (found []*mention, clear bool) {
+	for _, x := range all {
+		if x == m || l.distinct(m, x) {
+			continue
+		}
+		if i := slices.IndexFunc(found, func(y *mention) bool { return l.distinct(x, y) }); i >= 0 {
+			return []*mention{found[i], x}, false
+		}
+		found = append(found, x)
+	}
+	return found, true
+}
+
+// registry answers the question "is this the same student?". An answer is final, so a namesake who arrives
+// later changes nothing.
+type registry struct {
+	all     []*mention
+	linked  int // mentions that link has seen
+	index   [levels]map[string][]*mention
+	unclear [levels][]string // keys that fitted several students
+}
+
+func (r *registry) add(p ledger.Person, fact int) *mention {
+	m := &mention{Person: p, index: len(r.all), fact: fact, handles: make(map[string]string)}
+	if p.Number != "" {
+		m.handles[string(p.System)] = p.Number
+	}
+	r.all = append(r.all, m)
+	return m
+}
+
+// link connects the new mentions with each other and with the earlier ones. given are all mentions in the
+// same command, among which a name is looked up first.
+func (r *registry) link(given []*mention) {
+	for l := range levels {
+		if r.index[l] == nil {
+			r.index[l] = make(map[string][]*mention)
+		}
+		touched := make(map[string]bool)
+		for _, m := range r.all[r.linked:] {
+			for _, key := range l.keys(&m.Person) {
+				r.index[l][key], touched[key] = append(r.index[l][key], m), true
+			}
+		}
+		here := make(map[*mention]bool)
+		for _, m := range given {
+			here[m.root()] = true
+		}
+		for _, key := range slices.Sorted(maps.Keys(touched)) {
+			if l >= byName {
+				l.join(slices.DeleteFunc(r.with(l, key), func(m *mention) bool { return !here[m] }))
+			}
+			if !l.join(r.with(l, key)) && !l.join(present(r.with(l, key))) {
+				r.unclear[l] = append(r.unclear[l], key)
+			}
+		}
+	}
+	r.linked = len(r.all)
+}
+
+// with returns the students who have a key, as roots.
+func (r *registry) with(l level, key string) []*mention {
+	var all []*mention
+	for _, m := range r.index[l][key] {
+		all = append(all, m.root())
+	}
+	slices.SortFunc(all, func(a, b *mention) int { return a.index - b.index })
+	return slices.Compact(all)
+}
+
+func present(all []*mention) []*mention {
+	return slices.DeleteFunc(all, func(m *mention) bool { return m.removed })
+}
+
+// join merges students with the same key if there is only one way to do so. It reports whether that
+// settles all of them.
+func (l level) join(all []*mention) (settled bool) {
+	if len(all) < 2 {
+		return true
+	}
+	same := make(map[*mention][]*mention)
+	for _, m := range all {
+		if found, clear := l.candidates(m, all); clear {
+			same[m] = found
+		}
+	}
+	for _, m := range all {
+		for _, x := range same[m] {
+			if same[x] != nil && m.parent == nil && x.parent == nil {
+				x.parent, m.removed = m, m.removed || x.removed
+				m.files = append(m.files, x.files...)
+				maps.Copy(m.handles, x.handles)
+				x.files, x.handles = nil, nil
+			}
+		}
+	}
+	return len(same) == len(all)
+}
+
+// questions asks about each name that still fits several students.
+func (r *registry) questions() (list []i18n.Text) {
+	asked := make(map[*mention]bool)
+	for l := byName; l < levels; l++ {
+		for _, key := range r.unclear[l] {
+			all := present(r.with(l, key))
+			for _, m := range all {
+				if two, clear := l.candidates(m, all); !clear && !asked[m] {
+					asked[m] = true
+					list = append(list, i18n.Sprintf(
+						"%s could be %s or %s. In a class list, add the column student with each one's number or login",
+						"%s 可能是 %s，也可能是 %s。请在学生名单里加上 student 一列，写上各自的编号或用户名",
+						m.label(), two[0].label(), two[1].label()))
+				}
+			}
+		}
+	}
+	return list
+}
+
+func (m *mention) label() string {
+	if detail := cmp.Or(m.Number, m.Email); detail != "" {
+		return m.ID + " (" + detail + ")"
+	}
+	return m.ID
+}
+
+// Find returns the student that an instructor means by an ID, an email address, a login or a name. It
+// returns nil if there is none, and an error if there are several.
+func (r *Roll) Find(name string) (*Student, error) {
+	if s := r.byID[idKey(name)]; s != nil {
+		return s, nil
+	}
+	for l := byIdentifier; l < levels; l++ {
+		var found *Student
+		for _, key := range l.keys(&ledger.Person{ID: name}) {
+			for _, m := range present(r.people.with(l, key)) {
+				if found != nil && m.student != nil && m.student != found {
+					return nil, i18n.Errorf("%q could be %q or %q. Write the name as in grades.csv",
+						"%q 可能是 %q，也可能是 %q。请使用 grades.csv 里的名称", name, found.ID, m.student.ID)
+				}
+				found = cmp.Or(found, m.student)
+			}
+		}
+		if found != nil {
+			return found, nil
+		}
+	}
+	return nil, nil
+}
+
+// Resembles reports whether a text, such as the name of a file, begins with a person's name.
+func Resembles(text, name string) bool {
+	text = table.Fold(text)
+	return slices.ContainsFunc(spellings(name), func(s string) bool { return strings.HasPrefix(text, s) })
+}
+
+// SameName reports whether a text spells a person's name.
+func SameName(text, name string) bool { return slices.Contains(spellings(name), table.Fold(text)) }

@@ -1,0 +1,231 @@
+package roll
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A group is a team, a section or a tutorial. Groups of two tables are the same if they have the same name
+// and a common member, because each section may have its own "group 1".
+type group struct {
+	name     string
+	grouping ledger.Grouping
+	facts    []int            // with tables that name it
+	members  []*Student       // at any time
+	authors  map[*Student]int // members who submitted, with the fact in which they first did
+	team     bool
+}
+
+// membership says that a student is in a group, or in none, from a fact on.
+type membership struct {
+	fact  int
+	group *group
+	weak  bool // from a list that probably names sections
+}
+
+// groupAt returns the student's group at the time of a fact. The first one also applies to earlier facts.
+func (s *Student) groupAt(fact int) (g *group) {
+	for i, m := range s.memberships {
+		if m.fact <= fact || i == 0 {
+			g = m.group
+		}
+	}
+	return g
+}
+
+func (g *group) membersAt(fact int) []*Student {
+	return slices.DeleteFunc(slices.Clone(g.members), func(s *Student) bool { return s.groupAt(fact) != g })
+}
+
+// teamNames returns the folded names under which a submission is a group's, and not a person's. Its number
+// is then the group's, too.
+func teamNames(log ledger.Log) map[string]bool {
+	names, people := make(map[string]bool), make(map[string]bool)
+	for _, f := range log {
+		if f.Input == nil {
+			continue
+		}
+		for _, t := range f.Input.Tables {
+			for _, row := range t.Rows {
+				if row.Group != "" {
+					names[table.Fold(row.Group)], people[table.Fold(row.ID)] = true, true
+				}
+			}
+		}
+	}
+	maps.DeleteFunc(names, func(name string, _ bool) bool { return people[name] || name == "" })
+	return names
+}
+
+func groupKey(name string) string { return cmp.Or(table.Fold(name), name) }
+
+// groups reads the groups of all tables, and returns them by their groupKey.
+func (b *builder) groups() map[string][]*group {
+	all := make(map[string][]*group)
+	for _, t := range b.sheets {
+		if t.Grouping == "" {
+			continue
+		}
+		here := make(map[string]*group)
+		for i, row := range t.Rows {
+			key := groupKey(row.Group)
+			for _, g := range all[key] {
+				if slices.Contains(g.members, t.rows[i].root().student) {
+					here[key] = g
+				}
+			}
+		}
+		for i, row := range t.Rows {
+			key := groupKey(row.Group)
+			if here[key] == nil && key != "" {
+				here[key] = &group{name: row.Group, grouping: t.Grouping, authors: make(map[*Student]int)}
+				all[key] = append(all[key], here[key])
+			}
+			if t.fresh {
+				t.rows[i].root().student.join(membership{t.fact, here[key], t.Grouping == ledger.LikelySections})
+			}
+		}
+		for _, g := range here {
+			g.facts = append(g.facts, t.fact)
+			if t.Grouping == ledger.Teams || g.grouping == ledger.LikelySections {
+				g.grouping = t.Grouping
+			}
+		}
+	}
+	return all
+}
+
+// join adds a membership. A section never replaces a team.
+func (s *Student) join(m membership) {
+	if m.group != nil && !m.weak {
+		s.memberships = slices.DeleteFunc(s.memberships, func(x membership) bool { return x.weak })
+	}
+	n := len(s.memberships)
+	if n > 0 && m.weak && !s.memberships[0].weak || m.group == nil && (n == 0 || s.memberships[n-1].fact == m.fact) {
+		return
+	}
+	s.memberships = append(s.memberships, m)
+	if m.group != nil && !slices.Contains(m.group.members, s) {
+		m.group.members = append(m.group.members, s)
+	}
+}
+
+// share decides whom each attempt counts for: the team as it was when the attempt was last passed. So new
+// teams leave earlier work alone, and passing a download with a corrected list corrects it.
+func (b *builder) share() {
+	groups := b.groups()
+	passed := make(map[string]int)
+	for _, o := range b.offers {
+		passed[o.Key()+o.Submission] = o.fact
+	}
+	for _, o := range b.offers {
+		o.passed = passed[o.Key()+o.Submission]
+		if o.by == nil {
+			o.group = b.named(o, groups[groupKey(o.ID)])
+			continue
+		}
+		o.author = o.by.root().student
+		if o.group = o.author.groupAt(o.passed); o.group != nil {
+			if _, ok := o.group.authors[o.author]; !ok {
+				o.group.authors[o.author] = o.fact
+			}
+		}
+	}
+	var all []*group
+	for _, key := range slices.Sorted(maps.Keys(groups)) {
+		all = append(all, groups[key]...)
+	}
+	b.classify(all)
+
+	for _, o := range b.offers {
+		if o.group != nil && o.group.team && !o.Own {
+			o.owners = o.group.membersAt(o.passed)
+		} else if o.author != nil {
+			o.owners = []*Student{o.author}
+		}
+		for _, s := range o.owners {
+			s.offers, s.InLast = append(s.offers, o), s.InLast || o.fact == b.last && !s.Removed
+		}
+		if o.author != nil && o.fact == b.last {
+			o.author.InLast = true
+		}
+	}
+	for _, g := range all {
+		members := g.membersAt(len(b.log))
+		if g.team || b.Groups == "" && g.grouping == ledger.LikelyTeams && sameCode(members) {
+			for _, s := range members {
+				s.Team, s.Mates = g.name, members
+			}
+		}
+	}
+}
+
+// sameCode reports whether everyone has last submitted the same code.
+func sameCode(all []*Student) bool {
+	code := make(map[string]bool)
+	for _, s := range all {
+		if len(s.offers) == 0 {
+			return false
+		}
+		code[s.offers[len(s.offers)-1].Submission] = true
+	}
+	return len(code) == 1
+}
+
+// named returns the group that a submission is named after. That makes it a team.
+func (b *builder) named(o *offer, all []*group) *group {
+	all = slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return len(g.membersAt(o.passed)) == 0 })
+	for _, fits := range []func(*group) bool{
+		func(g *group) bool { return slices.Contains(g.facts, o.fact) },
+		func(g *group) bool { return g.facts[0] <= o.fact },
+		func(*group) bool { return true },
+	} {
+		if found := slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return !fits(g) }); len(found) == 1 {
+			found[0].team = true
+			return found[0]
+		}
+	}
+	b.Questions = append(b.Questions, i18n.Sprintf(
+		"%s is named after a group, but %d groups have that name. Pass it with one class list that names all its members",
+		"%s 以小组命名，但叫这个名字的小组有 %d 个。请同时给出一份列有该小组全部成员的学生名单", o.ID, len(all)))
+	return nil
+}
+
+// classify decides which groups are teams. If nobody says so, a group is a section if several members
+// submitted at once, and a team if only one did.
+func (b *builder) classify(all []*group) {
+	var single, unclear []*group
+	sections := 0
+	for _, g := range all {
+		facts := slices.Sorted(maps.Values(g.authors))
+		switch {
+		case g.team || b.Groups == "sections":
+		case b.Groups == "teams" || g.grouping == ledger.Teams:
+			g.team = true
+		case len(facts) == 0 || len(g.members) == 1:
+			g.team = g.grouping == ledger.LikelyTeams
+		case len(facts) == 1:
+			single = append(single, g)
+		case g.grouping == ledger.LikelyTeams && facts[1] > max(facts[0], g.facts[0]): // it was a team until then
+			unclear = append(unclear, g)
+		default:
+			sections++
+		}
+	}
+	for _, g := range single {
+		g.team = g.grouping == ledger.LikelyTeams && sections <= len(single)
+		if !g.team && (g.grouping == ledger.LikelyTeams || sections == 0) {
+			unclear = append(unclear, g)
+		}
+	}
+	for _, g := range unclear {
+		b.Questions = append(b.Questions, i18n.Sprintf(
+			`can't tell whether the members of the group %q share their submissions. Add groups = "teams" or groups = "sections" to the course file`,
+			`无法确定小组 %q 的成员是否共用提交。请在课程文件里加上 groups = "teams" 或 groups = "sections"`, g.name))
+	}
+}

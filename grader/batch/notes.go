@@ -1,0 +1,122 @@
+package batch
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// noteInput says what to check in the files.
+func (b *GradeBook) noteInput() {
+	b.Notes = slices.Concat(b.Notes, b.Class.Notes, b.folder.Notes)
+	for _, system := range uploadSystems {
+		if slices.ContainsFunc(booksOf(b.folder.Roll, system), func(x book) bool { return !x.recent }) {
+			b.Notes = append(b.Notes, i18n.Sprintf(
+				"The grade book of %s is from an earlier batch. If grades have changed there since, export it again and pass it, too",
+				"%s 的成绩册来自之前的批次。如果之后那里的成绩有变化，请重新导出，并同时给出", system))
+		}
+	}
+}
+
+// noteWho adds a note that ends with everyone it applies to, unless that is nobody.
+func (b *GradeBook) noteWho(note i18n.Text, applies func(*Grade) bool) {
+	var ids []string
+	for _, g := range b.Students {
+		if g.attempt != nil && applies(g) {
+			ids = append(ids, g.ID)
+		}
+	}
+	if len(ids) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf("%s: %s", "%s：%s", note, strings.Join(ids, ", ")))
+	}
+}
+
+// noteAttempts says what to check about the attempts that count.
+func (b *GradeBook) noteAttempts() {
+	b.noteWho(i18n.New("Graded with a teammate's submission", "按队友的提交评分"),
+		func(g *Grade) bool { return g.attempt.Author() != nil && g.attempt.Author() != g.student })
+	b.noteWho(i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
+		func(g *Grade) bool { return g.student.Draft })
+	b.noteWho(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"),
+		func(g *Grade) bool { return g.student.Outdated })
+	releases := make(map[string]bool)
+	for _, g := range b.Students {
+		if g.Verdict == Graded {
+			releases[g.record.Spec.Go] = true
+		}
+	}
+	if len(releases) > 1 {
+		b.Notes = append(b.Notes, i18n.Sprintf("The results come from several Go releases: %s. To use one for everyone, add --regrade",
+			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", few(slices.Sorted(maps.Keys(releases)))))
+	}
+}
+
+// noteExceptions lists what the course file changes, and exceptions for nobody.
+func (b *GradeBook) noteExceptions(c *Course) {
+	if len(c.Tests.Drop) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Tests that don't count: %s",
+			"不计分的测试：%s", strings.Join(c.Tests.Drop, ", ")))
+	}
+	if len(c.Tests.FullMarks) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Tests with full marks for everyone: %s",
+			"所有人都得满分的测试：%s", strings.Join(c.Tests.FullMarks, ", ")))
+	}
+	if len(c.Tests.EnforceAdvice) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Tests in which advice costs points: %s",
+			"建议也计分的测试：%s", strings.Join(c.Tests.EnforceAdvice, ", ")))
+	}
+	if nobody := b.folder.nobodys; len(nobody) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"The course file has exceptions for students who are not in the grade book: %s. Write the names as in grades.csv",
+			"课程文件里有些例外情况的学生不在成绩册中：%s。请使用 grades.csv 里的名称", few(nobody)))
+	}
+}
+
+// noteLateness says who loses points for lateness, and whose lateness can't be judged.
+func (b *GradeBook) noteLateness(c *Course) {
+	if !c.hasDeadline() || c.Late.PerDay == 0 && c.Late.MaxDays == 0 {
+		return
+	}
+	b.noteWho(i18n.New("Late penalty", "迟交扣分"), func(g *Grade) bool { return g.penalized })
+	b.noteWho(i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
+		func(g *Grade) bool { return g.Late && !g.Submitted.IsZero() && !g.Submitted.After(c.allDeadlines()[0]) })
+	b.noteWho(i18n.New("A change of the clocks may decide about a late day, so set time_zone in the course file", "夏令时的切换可能影响迟交天数，请在课程文件里设置 time_zone"),
+		func(g *Grade) bool {
+			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.dues, func(due time.Time) bool {
+				shifted := g.Submitted.Add(time.Duration(offset(g.Submitted)-offset(due)) * time.Second)
+				return otherSeason(due, g.Submitted) && c.late().Days(due, shifted) != c.late().Days(due, g.Submitted)
+			})
+		})
+	var unknown, late []string
+	for _, g := range b.Students {
+		switch {
+		case !g.Submitted.IsZero() || g.Path == "":
+		case g.Late:
+			late = append(late, g.ID)
+		default:
+			unknown = append(unknown, g.ID)
+		}
+	}
+	if len(late) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Marked as late, but without a time, so there is no late penalty: %s. Add the times in a class list",
+			"标记为迟交，但没有提交时间，所以没有扣分：%s。请在学生名单里写上时间", few(late)))
+	}
+	if len(unknown) > 0 && (!b.marksLate() || len(c.deadlines) > 0) {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Without a submission time, there is no late penalty: %s. Add the times in a class list",
+			"没有提交时间，所以无法判断是否迟交：%s。请在学生名单里写上时间", few(unknown)))
+	}
+}
+
+// marksLate reports whether all submissions come from Canvas, which marks late ones.
+func (b *GradeBook) marksLate() bool {
+	return !slices.ContainsFunc(b.Students, func(g *Grade) bool { return g.Path != "" && g.System != lms.Canvas })
+}

@@ -1,0 +1,99 @@
+package batch
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// Course returns the course file that the folder was last given, or an empty course. It fails if that
+// would lose rules: if merged folders have different files, or if an earlier release didn't store the file.
+func (s *Store) Course() (*Course, error) {
+	log, err := s.facts()
+	if err != nil {
+		return nil, err
+	}
+	all, _ := log.Courses()
+	switch {
+	case len(all) > 1:
+		return nil, i18n.Errorf(
+			"the merged folders have different course files, %s and %s. Name the one that counts for everyone: --course FILE",
+			"合并的文件夹使用了不同的课程文件：%s 和 %s。请指定对所有人生效的那一个：--course FILE", all[0].Source, all[1].Source)
+	case len(all) == 1:
+		return s.storedCourse(all[0])
+	case len(log) > 0 && log[0].Imported != "" && s.pastGrades("grades.json").hadRules():
+		return nil, i18n.Errorf(
+			"%s was graded with a course file, but doesn't contain it. Add --course FILE once, and the folder keeps it",
+			"%s 评分时使用了课程文件，但文件夹里没有保存它。请加上一次 --course FILE，之后文件夹会记住", s.dir)
+	}
+	return &Course{}, nil
+}
+
+// storedCourse parses a stored course file. It works without the folders that the file names.
+func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
+	c, err := ParseCourse(stored.Source, []byte(stored.Text))
+	if err != nil {
+		return nil, err
+	}
+	c.stored, c.Renamed = stored, nil
+	if _, err := os.Stat(c.Lab); err != nil && !slices.Contains(labs.Names, c.Lab) && c.Lab != "" {
+		c.Lab = s.dir
+	}
+	if stored.Given != "" {
+		c.given, err = s.Submission(stored.Given)
+	}
+	return c, err
+}
+
+// edited reports whether the file has changed since the folder stored it.
+func (c *Course) edited() bool {
+	if c.stored == nil {
+		return false
+	}
+	_, missing := os.Stat(c.stored.Source)
+	now, err := ReadCourse(c.stored.Source)
+	return missing == nil && (err != nil || now.file.Text != c.stored.Text)
+}
+
+// courseFact returns the fact that makes c the folder's course file, or nil if none is needed.
+func (s *Store) courseFact(log ledger.Log, c *Course) (*ledger.Course, error) {
+	if c.file == nil {
+		return nil, nil
+	}
+	fact := *c.file
+	if c.Given != "" {
+		if given, err := ReadSubmission(c.Given); err == nil { // givenCode reports errors
+			fact.Given = given.Hash()
+			if err := s.PutSubmission(fact.Given, given.Zip()); err != nil {
+				return nil, err
+			}
+		}
+	}
+	var current []*ledger.Course
+	current, fact.Replaces = log.Courses()
+	if len(current) == 1 && current[0].Text == fact.Text && current[0].Given == fact.Given {
+		return nil, nil
+	}
+	return &fact, nil
+}
+
+// absolute returns a path that doesn't depend on the current folder.
+func absolute(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
+	}
+	return name
+}
+
+// courseOrNone is for work that writes no grades. Report needs the right course.
+func (s *Store) courseOrNone() *Course {
+	c, err := s.Course()
+	if err != nil {
+		return &Course{}
+	}
+	return c
+}

@@ -1,0 +1,216 @@
+package batch
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A results folder keeps the tests and settings of its first batch, so that all students of a
+// class are judged in the same way. A result stays until the student submits other code, or until
+// the instructor asks for Regrade.
+
+// Regrade says whether to grade again what has a result.
+type Regrade string
+
+const (
+	KeepResults Regrade = "" // grade only what has no result
+	// PreviewRegrade grades everyone with the current tests and settings and lists the grades
+	// that would change. The old results stay in use.
+	PreviewRegrade Regrade = "preview"
+	// AcceptRegrade does the same and then uses the new results.
+	AcceptRegrade Regrade = "accept"
+)
+
+// openResults reads what earlier batches left in the results folder, and chooses the lab.
+func (b *batch) openResults() error {
+	o := b.o
+	log, err := o.Store.facts()
+	if err != nil {
+		return err
+	}
+	course := o.Course
+	if all, _ := log.Courses(); len(all) > 0 {
+		if course, err = o.Store.storedCourse(all[0]); err != nil {
+			return err
+		}
+	}
+	if b.old, err = o.Store.derive(log, course); err != nil {
+		return err
+	}
+	if o.Course.edited() {
+		b.tell(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course.",
+			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本。", o.Course.stored.Source))
+	}
+	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
+	b.lab, b.pinned = o.Lab, o.Regrade == KeepResults && b.old.anyResult() != nil
+	if !b.pinned || b.old.spec.Hash == o.Lab.Hash {
+		return nil
+	}
+	if b.old.spec.Lab != o.Lab.Name {
+		return i18n.Errorf(
+			"%s has results of the lab %s, and this is the lab %s. Name another folder for the results",
+			"%s 里是实验 %s 的结果，而这次是实验 %s。请给出另一个结果文件夹", o.Store.dir, b.old.spec.Lab, o.Lab.Name)
+	}
+	lab, err := o.Store.Lab(b.old.spec.Hash)
+	if err == nil {
+		b.lab = lab
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// anyResult returns the result of a submission that ran, or nil.
+func (f *folder) anyResult() *grader.Result {
+	for _, submission := range slices.Sorted(maps.Keys(f.keys)) {
+		if r := f.result(submission); r != nil && r.Result != nil {
+			return r.Result
+		}
+	}
+	return nil
+}
+
+// chooseSettings determines the Spec for new gradings.
+func (b *batch) chooseSettings(goRelease string) (err error) {
+	c, old := *b.o.Course, b.old.spec
+	if c.stored != nil && old != nil && c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == "" {
+		c.Seeds.FirstEnv, c.Seeds.First = "", old.Seed
+	}
+	b.wanted, err = NewSpec(&c, b.o.Lab, goRelease)
+	if b.spec = b.wanted; err != nil || !b.pinned {
+		return err
+	}
+	b.spec = old.settings()
+	b.spec.Grader, b.spec.Go, b.spec.Lab, b.spec.Hash = b.wanted.Grader, b.wanted.Go, b.lab.Name, b.lab.Hash
+	if old.Go != goRelease {
+		b.tell(i18n.Sprintf(
+			"Warning: %s was graded with %s, and this machine has %s. The same seed gives other runs with another Go release.",
+			"警告：%s 是用 %s 评分的，而这台机器上是 %s。Go 版本不同时，同一个种子会产生不同的运行。", b.o.Store.dir, old.Go, goRelease))
+	}
+
+	was, now := old.Parts, b.wanted.Parts
+	apart := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
+	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
+	if apart || moved && !slices.Equal(was, now) {
+		return &InputError{i18n.Sprintf(
+			"the results in %s belong to other parts (%s). Name another folder for this assignment. To grade the same submissions with the new parts, add --regrade",
+			"%s 里的结果属于别的部分（%s）。请为这项作业另选一个文件夹。要用新的部分为同一批提交评分，请加上 --regrade",
+			b.o.Store.dir, cmp.Or(b.old.course.Assignment, strings.Join(was, ", ")))}
+	}
+	return nil
+}
+
+// tellKept says which results a regrade could change, and why.
+func (b *batch) tellKept() {
+	if b.o.Tell == nil || !b.pinned {
+		return
+	}
+	kept, lost := 0, false
+	var why []i18n.Text
+	for _, e := range b.now.manifest().Entries {
+		r := b.old.result(e.Submission)
+		if r == nil || r.Spec.Key("") == b.wanted.Key("") {
+			continue
+		}
+		spec := &r.Spec
+		kept++
+		lost = lost || spec.Hash != b.lab.Hash
+		for _, c := range spec.changes(&b.wanted) {
+			if !slices.Contains(why, c) {
+				why = append(why, c)
+			}
+		}
+	}
+	if kept == 0 {
+		return
+	}
+	b.o.Tell(i18n.Sprintf(
+		"Students who keep their results: %d. Changed since then: %s.",
+		"保留原有结果的学生：%d 名。此后有变化的是：%s。", kept, i18n.Join(why, i18n.New(", ", "、"))))
+	if lost {
+		b.o.Tell(i18n.New(
+			"Their tests are not in the results folder, so new submissions are graded with others.",
+			"结果文件夹里没有他们的测试，所以新的提交使用别的测试评分。"))
+	} else {
+		b.o.Tell(i18n.New(
+			"New submissions are graded with the same tests and settings as theirs.",
+			"新的提交使用与他们相同的测试和设置评分。"))
+	}
+	if moved := b.movedTests(); len(moved) > 0 {
+		b.o.Tell(i18n.Sprintf(
+			"Their results count tests in a part that doesn't ask for the necessary code yet, so correct work may "+
+				"have lost points: %s. A regrade would correct that.",
+			"在他们的结果里，有些测试需要后面部分的代码，却计入了前面的部分，所以正确的作业也可能被扣分：%s。重新评分可以纠正这一点。",
+			few(moved)))
+	}
+	b.o.Tell(i18n.New(
+		"To see which grades would change if you grade everyone again, add --regrade.",
+		"想知道重新为所有人评分会改变哪些成绩，请加上 --regrade。"))
+}
+
+// movedTests returns the tests of the kept results that count in a later part today.
+func (b *batch) movedTests() []string {
+	kept := b.old.anyResult()
+	var moved []string
+	for _, p := range b.o.Lab.Parts {
+		for _, t := range p.Tests {
+			if t.MovedFrom == nil || kept == nil {
+				continue
+			}
+			counted := kept.Only(func(x *grader.TestResult) bool { return x.Part == t.MovedFrom.Name && x.Name == t.Name })
+			if counted.Max > 0 {
+				moved = append(moved, t.MovedFrom.Name+"/"+t.Name)
+			}
+		}
+	}
+	return moved
+}
+
+// settings returns the part of a Spec that the instructor chooses: all but the versions of the
+// grader and of Go.
+func (s Spec) settings() Spec {
+	s.Grader, s.Go = "", ""
+	if s.Raft == "core" { // its name in format 1
+		s.Raft = grader.ReferenceRaft
+	}
+	return s
+}
+
+// changes lists what differs between two Specs, without the values of seeds, which may be secret.
+func (s *Spec) changes(now *Spec) []i18n.Text {
+	a, b := s.settings(), now.settings()
+	var list []i18n.Text
+	for _, c := range []struct {
+		en, zh   string
+		was, now any
+	}{
+		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
+		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
+		{"the edition", "课程年份", a.Profile, b.Profile},
+		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
+		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
+		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},
+		{"the seeds", "种子", [2]any{a.Seed, a.Seeds}, [2]any{b.Seed, b.Seeds}},
+		{"the limits", "限额", a.Limits, b.Limits},
+	} {
+		if c.was != c.now {
+			list = append(list, i18n.New(c.en, c.zh))
+		}
+	}
+	if s.Grader != now.Grader {
+		list = append(list, i18n.Sprintf("grade (%s, now %s)", "grade（原为 %s，现为 %s）", s.Grader, now.Grader))
+	}
+	if s.Go != now.Go {
+		list = append(list, i18n.Sprintf("Go (%s, now %s)", "Go（原为 %s，现为 %s）", s.Go, now.Go))
+	}
+	return list
+}
