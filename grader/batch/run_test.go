@@ -135,7 +135,7 @@ func TestBatch(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	want := map[string]Verdict{
-		"ann": Graded, "bob": Graded, "cy": Refused, "di": NoBuild, "ed": Graded, "flo": Nothing, "gus": Unreadable, "hal": Nothing, "ida": Nothing,
+		"ann": Graded, "bob": Graded, "cy": Refused, "di": NoBuild, "ed": Graded, "flo": Nothing, "gus": Unreadable, "hal": Nothing, "ida": Ungraded,
 	}
 	book, err := Report(o.Store, o.Course, o.Lab, time.Now(), export.Formats())
 	if err != nil {
