@@ -30,7 +30,9 @@ spec:
 ---
 grade:
   stage: "$[[ inputs.stage ]]"
-  image: "$[[ inputs.image ]]"
+  image:
+    name: "$[[ inputs.image ]]"
+    entrypoint: [""] # the runner needs a shell, and our image starts grade
   variables:
     GOTOOLCHAIN: local
     GRADE_DIRECTORY: "$[[ inputs.directory ]]"
@@ -43,6 +45,12 @@ grade:
     key: "grade-$GRADE_VERSION"
     paths: [.cache/grade]
   script:
+    # A template for students may have no code yet. The cache has the Go files of modules.
+    - |
+      if [ -z "$(find "$GRADE_DIRECTORY" -name .cache -prune -o -name '*.go' -print | head -n 1)" ]; then
+        echo "There are no Go files yet, so there is nothing to grade."
+        exit 0
+      fi
     # GitLab only caches files in the project's folder.
     - |
       if ! command -v grade >/dev/null; then
@@ -52,12 +60,6 @@ grade:
     - set -- --lang "$GRADE_LANG" --color never --format junit=junit.xml --format markdown=feedback.md
     - if [ -n "$GRADE_COURSE" ]; then set -- "$@" --course "$GRADE_COURSE"; fi
     - if [ "$GRADE_SEEDS" != 0 ]; then set -- "$@" --seeds "$GRADE_SEEDS"; fi
-    # A template for students may have no code yet.
-    - |
-      if [ -z "$(find "$GRADE_DIRECTORY" -name '*.go' | head -n 1)" ]; then
-        echo "There are no Go files yet, so there is nothing to grade."
-        exit 0
-      fi
     # The parts are separate words, so they must be split.
     - grade $GRADE_PARTS "$@" -- "$(realpath "$GRADE_DIRECTORY")"
   artifacts:

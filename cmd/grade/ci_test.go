@@ -496,6 +496,25 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	}
 }
 
+// The job gets a shell in any image, and doesn't take cached modules for the student's code.
+func TestGitLabJobWithoutCode(t *testing.T) {
+	job := at(ciFile(t, ".ci/gitlab.yml")[1], "grade")
+	if entry, _ := at(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
+		t.Errorf("entrypoint %q, expected an empty one", entry)
+	}
+	cmd := exec.Command("sh", "-e", "-c", at(job, "script").([]any)[0].(string))
+	if cmd.Err != nil {
+		t.Skip("no sh here")
+	}
+	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "GRADE_DIRECTORY=.")
+	if err := os.CopyFS(filepath.Join(cmd.Dir, ".cache/grade/modules"), os.DirFS("../../grader/testdata/correct")); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := cmd.CombinedOutput(); err != nil || !bytes.Contains(out, []byte("no Go files yet")) {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // What the container file copies is there.
 func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	b, err := os.ReadFile(filepath.Join(repository, ".ci/Containerfile"))
