@@ -35,9 +35,9 @@ func (b *batch) admit(ctx context.Context) error {
 	if err = cmp.Or(named.Twice, err); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
-	inBatch := make(map[string]bool)
+	passed := make(map[string][]string)
 	for _, s := range named.Students {
-		inBatch[s.ID] = s.InLast
+		passed[s.ID] = s.Passed
 		leaves := slices.Contains(gone, s) ||
 			slices.ContainsFunc(o.Class.removed, func(p ledger.Person) bool { return p.Key() == s.Ref.Key() })
 		switch {
@@ -55,7 +55,7 @@ func (b *batch) admit(ctx context.Context) error {
 	if err := b.check(); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
-	b.tellReplaced(inBatch)
+	b.tellReplaced(passed)
 	return nil
 }
 
@@ -116,14 +116,11 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 }
 
 // tellReplaced names the students whose submissions in this batch can't count.
-func (b *batch) tellReplaced(inBatch map[string]bool) {
-	given := func(a *roll.Attempt) bool {
-		_, ok := b.given[a.Submission]
-		return ok
-	}
+func (b *batch) tellReplaced(passed map[string][]string) {
 	var names []string
 	for _, s := range enrolled(b.now.Roll) {
-		if inBatch[s.ID] && slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.now.candidates(s), given) {
+		given := func(a *roll.Attempt) bool { return slices.Contains(passed[s.ID], a.Submission) }
+		if slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.now.candidates(s), given) {
 			names = append(names, s.ID)
 		}
 	}

@@ -26,8 +26,6 @@ type Change struct {
 
 // pastBook is as much of an earlier grade book as explains a change.
 type pastBook struct {
-	Due      time.Time
-	Course   string
 	Students []pastGrade
 }
 
@@ -36,7 +34,7 @@ type pastGrade struct {
 	Verdict             Verdict
 	Submitted           time.Time
 	Points, Final       float64
-	Steps, Exceptions   []i18n.Text
+	Steps               []i18n.Text
 }
 
 // pastGrades reads a grade book of the folder. It returns nil if there is none that this version can read.
@@ -52,15 +50,9 @@ func (s *Store) pastGrades(name string) *pastBook {
 func (b *GradeBook) past() *pastBook {
 	p := &pastBook{}
 	for _, g := range b.Students {
-		p.Students = append(p.Students, pastGrade{g.ID, g.Key, g.Submission, g.Verdict, g.Submitted, g.Points, g.Final, g.Steps, nil})
+		p.Students = append(p.Students, pastGrade{g.ID, g.Key, g.Submission, g.Verdict, g.Submitted, g.Points, g.Final, g.Steps})
 	}
 	return p
-}
-
-// hadRules reports whether the grades show that a course file was used.
-func (p *pastBook) hadRules() bool {
-	return p != nil && (!p.Due.IsZero() || p.Course != "" ||
-		slices.ContainsFunc(p.Students, func(g pastGrade) bool { return len(g.Exceptions) > 0 }))
 }
 
 // graded returns the students who had a grade, by ID.

@@ -76,6 +76,7 @@ func (s *Store) facts() (ledger.Log, error) {
 		return log, nil
 	}
 	f.Results.Regrade = len(log) > 0
+	f.LostCourse = m.Spec.Seed > 1 || s.hadRules()
 	return log.Add(f, time.Time{}), nil
 }
 

@@ -39,6 +39,9 @@ func (b *GradeBook) noteWho(note i18n.Text, applies func(*Grade) bool) {
 func (b *GradeBook) noteAttempts() {
 	b.noteWho(i18n.New("Graded with a teammate's submission", "按队友的提交评分"),
 		func(g *Grade) bool { return g.attempt.Author() != nil && g.attempt.Author() != g.student })
+	b.noteWho(i18n.New("Graded with the submission of a former team. If that team was a mistake, pass the download with the new list",
+		"按以前小组的提交评分。如果原来的分组有误，请同时给出下载的文件和新名单"),
+		func(g *Grade) bool { return g.student.OfFormerTeam(g.attempt) })
 	b.noteWho(i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		func(g *Grade) bool { return g.student.Draft })
 	b.noteWho(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"),

@@ -2,9 +2,11 @@ package batch
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -18,10 +20,11 @@ import (
 )
 
 // stored are results folders that releases wrote, and their course files. Format 1 is that of
-// 2a099c0, format 2 that of b13967f.
+// 2a099c0, format 2 that of b13967f and b0086f2.
 var stored = []struct{ release, results, course string }{
 	{"2a099c0", "results", "small.toml"},
 	{"b13967f", "results-builtin", "builtin.toml"},
+	{"b0086f2", "results", "course.toml"},
 	{"b13967f", "results", "course.toml"},
 }
 
@@ -120,6 +123,7 @@ func TestReleasedResults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			students := len(grades(t, want)) - 1
 			course, err := ReadCourse(filepath.Join(dir, r.course))
 			if err != nil {
 				t.Fatal(err)
@@ -133,7 +137,7 @@ func TestReleasedResults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if n, err := Merge(merged, []string{results}); err != nil || n != 3 {
+			if n, err := Merge(merged, []string{results}); err != nil || n != students {
 				t.Fatalf("%d records merged, %v", n, err)
 			}
 			book, err := MakeGradeBook(merged, course, lab)
@@ -156,7 +160,7 @@ func TestReleasedResults(t *testing.T) {
 				t.Fatal(err)
 			}
 			equalGrades(t, "run again", book.CSV(), want)
-			if s := strings.Join(told, "\n"); !strings.Contains(s, "keep their results: 3") || !strings.Contains(s, "--regrade") {
+			if s := strings.Join(told, "\n"); !strings.Contains(s, fmt.Sprint("keep their results: ", students)) || !strings.Contains(s, "--regrade") {
 				t.Errorf("told %q", s)
 			}
 			if m, err := store.Manifest(); err != nil || m.Format != RecordFormat {
@@ -168,9 +172,40 @@ func TestReleasedResults(t *testing.T) {
 	}
 }
 
+// Folders of former releases accept a late student, and keep the course file from then on.
+func TestReleasedResultsAcceptALateStudent(t *testing.T) {
+	for _, r := range stored {
+		store, course, tests := openRelease(t, r.release, r.results, r.course)
+		if _, err := store.Course(); err == nil && (course.hasDeadline() || course.Seeds.First > 1) {
+			t.Errorf("%v: the folder opens without its rules", r)
+		}
+		m, err := store.Manifest()
+		if err != nil {
+			t.Fatal(err)
+		}
+		kept, _ := store.Lab(m.LabHash) // not there for a lab that a user wrote
+		late := Student{ID: "zoe", Path: filepath.Join(t.TempDir(), "zoe.zip")}
+		put(t, late.Path, lab(t, ada))
+		o := Options{Class: &Class{Students: []Student{late}}, Course: course, Lab: tests, Store: store, Executor: passing{cmp.Or(kept, tests)}}
+		if _, err := Run(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		if course, err = store.Course(); err != nil {
+			t.Fatal(err)
+		}
+		b, err := Report(store, course, tests, time.Now(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c := b.Changes; len(c) != 1 || c[0].Student != "zoe" || c[0].After == 0 {
+			t.Errorf("%v: %+v", r, c)
+		}
+	}
+}
+
 // New submissions get the tests of the class, not those of this release.
 func TestReleasedTests(t *testing.T) {
-	for _, r := range stored[:2] { // not of a lab that a user wrote
+	for _, r := range stored[:3] { // not of a lab that a user wrote
 		s := ReadStore(filepath.Join(unpackRelease(t, r.release), r.results))
 		m, err := s.Manifest()
 		if err != nil {

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,7 +26,7 @@ func (s *Store) Course() (*Course, error) {
 			"合并的文件夹使用了不同的课程文件：%s 和 %s。请指定对所有人生效的那一个：--course FILE", all[0].Source, all[1].Source)
 	case len(all) == 1:
 		return s.storedCourse(all[0])
-	case len(log) > 0 && log[0].Imported != "" && s.pastGrades("grades.json").hadRules():
+	case slices.ContainsFunc(log, func(f *ledger.Fact) bool { return f.LostCourse }):
 		return nil, i18n.Errorf(
 			"%s was graded with a course file, but doesn't contain it. Add --course FILE once, and the folder keeps it",
 			"%s 评分时使用了课程文件，但文件夹里没有保存它。请加上一次 --course FILE，之后文件夹会记住", s.dir)
@@ -96,4 +97,10 @@ func (s *Store) courseOrNone() *Course {
 		return &Course{}
 	}
 	return c
+}
+
+// hadRules reports whether the folder's grades have a deadline or an exception.
+func (s *Store) hadRules() bool {
+	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // an interrupted batch has none
+	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
 }

@@ -28,6 +28,11 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // see kill
+		fmt.Println()
+		command(os.Args[2], os.Args[3:]...)
+		os.Exit(0)
+	}
 	os.Exit(m.Run())
 }
 

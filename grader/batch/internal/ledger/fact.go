@@ -17,7 +17,10 @@ type Fact struct {
 	Format   int       `json:"format"`
 	Received time.Time `json:"received,omitzero"` // orders the facts
 	// Imported is the hash of the batch.json of an earlier release that the fact was made from.
-	Imported string   `json:"imported,omitempty"`
+	Imported string `json:"imported,omitempty"`
+	// LostCourse means that its grades followed a course file, which that release did not store.
+	LostCourse bool `json:"lostCourse,omitempty"`
+
 	Input    *Input   `json:"input,omitempty"`
 	Course   *Course  `json:"course,omitempty"`
 	Results  *Results `json:"results,omitempty"`

@@ -43,7 +43,8 @@ type Student struct {
 	Numbers       map[lms.System]string // the latest in each system
 	Ref           ledger.Person         // names the student in Fact.Removed and Fact.Restored
 	Removed       bool
-	InLast        bool // the last input names the student, or has an attempt for them
+	InLast        bool     // the last input names the student, or has an attempt for them
+	Passed        []string // the submissions for them in the last input
 
 	Team     string     // "" without one
 	Mates    []*Student // the team including the student, or only the student

@@ -3,6 +3,7 @@ package roll
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
@@ -149,7 +150,9 @@ func (b *builder) share() {
 			o.owners = []*Student{o.author}
 		}
 		for _, s := range o.owners {
-			s.offers, s.InLast = append(s.offers, o), s.InLast || o.fact == b.last && !s.Removed
+			if s.offers = append(s.offers, o); o.fact == b.last && !s.Removed {
+				s.InLast, s.Passed = true, append(s.Passed, o.Submission)
+			}
 		}
 		if o.author != nil && o.fact == b.last {
 			o.author.InLast = true
@@ -228,4 +231,9 @@ func (b *builder) classify(all []*group) {
 			`can't tell whether the members of the group %q share their submissions. Add groups = "teams" or groups = "sections" to the course file`,
 			`无法确定小组 %q 的成员是否共用提交。请在课程文件里加上 groups = "teams" 或 groups = "sections"`, g.name))
 	}
+}
+
+// OfFormerTeam reports whether the student has left the team with which they share an attempt.
+func (s *Student) OfFormerTeam(a *Attempt) bool {
+	return len(a.owners) > 1 && a.group != s.groupAt(math.MaxInt)
 }

@@ -1,0 +1,82 @@
+//go:build unix
+
+package batch
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+)
+
+var benchCommands = flag.String("commands", "", "compare these grade commands on a large folder: OLD,NEW")
+
+// TestBenchFolder repeats a batch of 3,000 rows with 2,000 stored results, with each command in turn. The
+// first command has written the folders. Their records are copies of one grading of the part election.
+func TestBenchFolder(t *testing.T) {
+	if *benchCommands == "" {
+		t.Skip("needs -commands")
+	}
+	commands, dir := strings.Split(*benchCommands, ","), t.TempDir()
+	run := func(command, out string, args ...string) ResourceUsage {
+		cmd := exec.Command(command, append([]string{"batch", "--course", "grade.toml", "--player=false", "--out", out}, args...)...)
+		cmd.Dir = dir
+		begin := time.Now()
+		if said, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, said)
+		}
+		return confine.UsageOf(cmd.ProcessState, time.Since(begin))
+	}
+	put(t, filepath.Join(dir, "grade.toml"), []byte(`parts = ["election"]`))
+	edited(t, filepath.Join(dir, "one", "ann"))
+	run(commands[0], "sample", "one")
+	largeClass(t, dir)
+	run(commands[0], "0", "class", "book.csv")
+	if err := os.CopyFS(filepath.Join(dir, "1"), os.DirFS(filepath.Join(dir, "0"))); err != nil {
+		t.Fatal(err)
+	}
+	for round := range 3 {
+		for i, command := range commands {
+			u := run(command, fmt.Sprint(i), "class", "book.csv")
+			t.Logf("round %d, %s: %.1f s, %.1f s of CPU, %d MiB", round+1, command, u.Wall, u.CPU, u.Memory>>20)
+		}
+	}
+	was, err1 := os.ReadFile(filepath.Join(dir, "0", "grades.csv"))
+	is, err2 := os.ReadFile(filepath.Join(dir, "1", "grades.csv"))
+	if err := cmp.Or(err1, err2); err != nil || !slices.Equal(was, is) {
+		t.Errorf("the grade books differ: %v", err)
+	}
+}
+
+// largeClass writes the download, the grade book and the records.
+func largeClass(t *testing.T, dir string) {
+	sample := ReadStore(filepath.Join(dir, "sample"))
+	m, err := sample.Manifest()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := sample.Record(m.Entries[0].Key)
+	book := []byte("Student,ID,Section,Raft (1)\nPoints Possible,,,100\n")
+	for i := range 3000 {
+		if book = fmt.Appendf(book, "\"Lee, N%d\",%d,A,\n", i, i+1); i >= 2000 {
+			continue
+		}
+		code := zipped(t, member{"raft/raft.go", fmt.Sprint("package raft // ", i), 0})
+		files, err := Unpack("zip", code)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Submission, r.Key = files.Hash(), r.Spec.Key(files.Hash())
+		put(t, filepath.Join(dir, "class", fmt.Sprintf("leen%d_%d_1_lab.zip", i, i+1)), code)
+		put(t, filepath.Join(dir, "0", "records", r.Key+".json"), r.JSON())
+	}
+	put(t, filepath.Join(dir, "book.csv"), book)
+}

@@ -1,0 +1,320 @@
+package batch
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/check"
+)
+
+var semesters = flag.Int("semesters", 6, "play this many random semesters")
+
+// tinyLab has the parts a and b, each with two tests of 25 points.
+func tinyLab() (*grader.Lab, error) {
+	files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "raft", title = "Tiny", parts = ["a.star", "b.star"])`)}}
+	for _, part := range []string{"a", "b"} {
+		text := fmt.Sprintf("part(%q, title = \"A part\", points = 50)\n", part)
+		for _, test := range []string{"one", "two"} {
+			text += fmt.Sprintf("def %s(c):\n    \"\"\"A test.\"\"\"\n    c.wait_leader()\ntest(%[1]s, title = \"a test\")\n", test)
+		}
+		files[part+".star"] = &fstest.MapFile{Data: []byte(text)}
+	}
+	return grader.ReadLab(files)
+}
+
+// marks is an Executor for tinyLab. The code begins with a mark for each test: + passes, - fails, and !
+// violates safety. Other code doesn't build.
+type marks struct{}
+
+func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+	for _, key := range keys {
+		j, err := job(key)
+		if err != nil {
+			return err
+		}
+		files, err := Unpack("zip", j.Zip)
+		if err != nil {
+			return err
+		}
+		r := newRecord(&j.Spec, j.Submission)
+		r.Verdict, r.Result = Graded, &grader.Result{Parts: []grader.PartResult{{Name: "a"}, {Name: "b"}}}
+		for i, mark := range intake.Contents(files, "lab/raft/raft.go")[:4] {
+			p := &r.Result.Parts[i/2]
+			t := grader.TestResult{Part: p.Name, Name: []string{"one", "two"}[i%2], Status: grader.Passed, Points: 25, Max: 25}
+			if kind, fails := map[byte]check.Kind{'-': check.Liveness, '!': check.Safety}[mark]; fails {
+				t.Status, t.Points, t.Failure = grader.Failed, 0, &grader.Failure{Kind: kind}
+			} else if mark != '+' {
+				r.Verdict, r.Result = NoBuild, nil
+				break
+			}
+			p.Tests = append(p.Tests, t)
+		}
+		if err := done(key, &Reply{Record: r.JSON()}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// command does what grade batch does, with marks. An argument that ends in .toml is the course file.
+func command(out string, args ...string) (*GradeBook, error) {
+	store, err := OpenStore(out)
+	if err != nil {
+		return nil, err
+	}
+	store, unlock, err := store.Lock(context.Background(), nil)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	o := Options{Store: store, Executor: marks{}}
+	if i := slices.IndexFunc(args, func(a string) bool { return strings.HasSuffix(a, ".toml") }); i >= 0 {
+		o.Course, err = ReadCourse(args[i])
+		args = slices.Concat(args[:i], args[i+1:])
+	} else {
+		o.Course, err = store.Course()
+	}
+	if err == nil && len(args) > 0 {
+		o.Class, err = FindStudents(args)
+	}
+	if err == nil {
+		o.Lab, err = tinyLab()
+	}
+	if err == nil {
+		_, err = Run(context.Background(), o)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return Report(store, o.Course, o.Lab, time.Time{}, nil)
+}
+
+// The model. Students are numbers, and a team is named by its first member.
+type (
+	modelAttempt struct{ student, hour, a, b int } // hour counts from the first deadline; a and b are points
+	model        struct {
+		team     []int
+		extended int // this student has two more days for the last deadline
+		best     bool
+		due      [2]int // of the parts, in hours
+	}
+)
+
+// grade returns a student's final points and number of attempts. given is in the order of submission.
+func (m *model) grade(student int, given []modelAttempt) (final float64, attempts int) {
+	given = slices.DeleteFunc(slices.Clone(given), func(x modelAttempt) bool { return m.team[x.student] != m.team[student] })
+	worth := func(due int, points func(modelAttempt) int) (most float64) {
+		if m.team[student] == m.team[m.extended] && due == m.due[1] {
+			due += 48
+		}
+		for _, x := range given {
+			days := max(0, (x.hour-due+23)/24)
+			if !m.best && (days == 0 || m.due[0] == m.due[1]) {
+				most = 0
+			}
+			most = max(most, float64(points(x)*max(0, 100-20*days))/100)
+		}
+		return most
+	}
+	if m.due[0] == m.due[1] {
+		return worth(m.due[0], func(x modelAttempt) int { return x.a + x.b }), len(given)
+	}
+	return worth(m.due[0], func(x modelAttempt) int { return x.a }) + worth(m.due[1], func(x modelAttempt) int { return x.b }), len(given)
+}
+
+// semester is a random class, with the files that its system would export.
+type semester struct {
+	model
+	start    []string   // the course file and the class list
+	commands [][]string // a download and its times
+	attempts [][]modelAttempt
+}
+
+func newSemester(t *testing.T, r *rand.Rand) *semester {
+	const students = 6
+	s := &semester{model: model{extended: r.IntN(students), best: r.IntN(2) == 0, due: [2]int{0, 72 * r.IntN(2)}}}
+	dir, moodle := t.TempDir(), r.IntN(2) == 0
+	file := func(name, text string) string {
+		put(t, filepath.Join(dir, name), []byte(text))
+		return filepath.Join(dir, name)
+	}
+	at := func(hour int) string { return time.Date(2026, 10, 1, hour, 0, 0, 0, time.UTC).Format(table.Local) }
+	name := func(i int) string { return []string{"Wei Zhang", "Ana Arden", "Ben Brook", "Cy Cole"}[i%4] } // with namesakes
+	course := fmt.Sprintf("time_zone = 'UTC'\ndue = %s\nlate.per_day = 20\nstudents.'%d@example.org' = {due = %s, reason = 'ill'}\n",
+		at(s.due[1]), s.extended, at(s.due[1]+48))
+	if s.best {
+		course += "attempts = 'best'\n"
+	}
+	if s.due[0] != s.due[1] {
+		course += "deadlines.a = " + at(0)
+	}
+	list := "student,name,email,team,section\n"
+	for i := range students {
+		if s.team = append(s.team, i); i > 0 && r.IntN(3) == 0 {
+			s.team[i] = s.team[r.IntN(i)]
+		}
+		list += fmt.Sprintf("%d,%s,%d@example.org,t%d,Monday\n", 100+i, name(i), i, s.team[i])
+	}
+	s.start = []string{file("grade.toml", course), file("class.csv", list)}
+
+	latest, hour := make(map[int]modelAttempt), -40
+	for n := range 6 {
+		var all []modelAttempt
+		whole := r.IntN(2) == 0 // the download also repeats earlier attempts
+		for k, i := range r.Perm(students) {
+			if k < 2 {
+				hour += 1 + r.IntN(30)
+				latest[i] = modelAttempt{i, hour, 25 * r.IntN(3), 25 * r.IntN(3)}
+			}
+			if x, ok := latest[i]; ok && (k < 2 || whole) {
+				all = append(all, x)
+			}
+		}
+		times := map[bool]string{false: "email,submitted\n", true: "Identifier,Full name,Email address,Grade,Last modified (submission)\n"}[moodle]
+		for _, x := range all {
+			i := x.student
+			path, row := fmt.Sprintf("%s_%d_%d_lab.zip", table.Fold(name(i)), 100+i, 9000+x.hour), fmt.Sprintf("%d@example.org", i)
+			if moodle {
+				path = fmt.Sprintf("%s_%d_assignsubmission_file/lab.zip", name(i), 100+i)
+				row = fmt.Sprintf("Participant %d,%s,%s,", 100+i, name(i), row)
+			}
+			file(fmt.Sprint(n, "/", path), string(lab(t, fmt.Sprint("--++"[x.a/25:][:2], "--++"[x.b/25:][:2], x))))
+			times += row + "," + at(x.hour) + "\n"
+		}
+		s.commands = append(s.commands, []string{filepath.Join(dir, fmt.Sprint(n)), file(fmt.Sprint(n, ".csv"), times)})
+		s.attempts = append(s.attempts, all)
+	}
+	return s
+}
+
+// compare compares a grade book with the model after some of the commands.
+func (s *semester) compare(b *GradeBook, done []int) error {
+	var given []modelAttempt
+	for _, n := range done {
+		given = append(given, s.attempts[n]...)
+	}
+	slices.SortFunc(given, func(x, y modelAttempt) int { return x.hour - y.hour })
+	given = slices.Compact(given)
+	if len(b.Students) != len(s.team) {
+		return fmt.Errorf("%d students, expected %d", len(b.Students), len(s.team))
+	}
+	for i, g := range b.Students {
+		if final, n := s.grade(i, given); g.Final != final || len(g.student.Attempts) != n {
+			return fmt.Errorf("after the commands %v, %s has %g points and %d attempts, expected %g and %d\n%+v\n%v",
+				done, g.ID, g.Final, len(g.student.Attempts), final, n, s.model, given)
+		}
+	}
+	return nil
+}
+
+// Commands in any order, repeated, at the same time, killed, or in another folder give the grades of the
+// model. There, a grade depends only on the set of the team's attempts.
+func TestRandomSemesters(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(*semesters) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			playSemester(t, rand.New(rand.NewPCG(seed, 1)))
+		})
+	}
+}
+
+func playSemester(t *testing.T, r *rand.Rand) {
+	s, out := newSemester(t, r), t.TempDir()
+	must := func(b *GradeBook, err error) *GradeBook {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	begin := time.Now()
+	b := must(command(out, s.start...))
+	took := time.Since(begin)
+	var done []int
+	for range 8 {
+		n, other, before := r.IntN(len(s.commands)), r.IntN(len(s.commands)), b.finals()
+		switch r.IntN(4) {
+		case 0:
+			b = must(command(out, s.commands[n]...))
+			for _, c := range b.Changes {
+				before[c.Student] = c.After
+			}
+			if !maps.Equal(before, b.finals()) {
+				t.Errorf("the changes %v lead to %v, not to %v", b.Changes, before, b.finals())
+			}
+		case 1:
+			var both errgroup.Group
+			for _, n := range []int{n, other} {
+				both.Go(func() error {
+					_, err := command(out, s.commands[n]...)
+					return err
+				})
+			}
+			must(nil, both.Wait())
+			b, done = must(command(out)), append(done, other)
+		case 2:
+			must(nil, kill(time.Duration(r.Float64()*float64(took)), out, s.commands[n]))
+			if b = must(command(out)); s.compare(b, done) == nil { // it takes effect completely, or not at all
+				b = must(command(out, s.commands[n]...))
+			}
+		case 3:
+			assistant := t.TempDir()
+			must(command(assistant, slices.Concat(s.start, s.commands[n])...))
+			_, err := Merge(ReadStore(out), []string{assistant})
+			must(nil, err)
+			b = must(command(out))
+		}
+		done = append(done, n)
+		must(nil, s.compare(b, done))
+	}
+	must(command(out, s.commands[done[0]]...))
+	files := snapshot(t, out)
+	must(command(out, s.start...))
+	must(command(out, s.commands[done[0]]...))
+	same(t, snapshot(t, out), files)
+}
+
+// kill runs a command in another process, and kills it some time after it has started up.
+func kill(after time.Duration, out string, args []string) error {
+	cmd := exec.Command(os.Args[0], append([]string{"run-one-command", out}, args...)...)
+	started, err := cmd.StdoutPipe()
+	if err := cmp.Or(err, cmd.Start()); err != nil {
+		return err
+	}
+	_, err = started.Read(make([]byte, 1))
+	defer time.AfterFunc(after, func() { cmd.Process.Kill() }).Stop()
+	cmd.Wait()
+	return err
+}
+
+// snapshot returns all files in a folder.
+func snapshot(t *testing.T, dir string) map[string][]byte {
+	all := make(map[string][]byte)
+	if err := filepath.WalkDir(dir, func(name string, e os.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			all[name], err = os.ReadFile(name)
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
