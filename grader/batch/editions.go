@@ -44,6 +44,9 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 
 // without returns a lab that lacks some parts.
 func without(lab *grader.Lab, parts []string) *grader.Lab {
+	if len(parts) == 0 {
+		return lab
+	}
 	l, s := *lab, *lab.Lab
 	s.Parts = slices.DeleteFunc(slices.Clone(s.Parts), func(p *script.Part) bool { return slices.Contains(parts, p.Name) })
 	l.Lab = &s

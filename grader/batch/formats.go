@@ -3,6 +3,7 @@ package batch
 import (
 	"bytes"
 	"errors"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -120,6 +121,11 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 			}
 		}
 	}
+	return s.exportClass(b, v, formats, title, all)
+}
+
+// exportClass writes the files that cover all students.
+func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	class := export.ClassOf(title, all)
 	for _, n := range b.Notes {
 		class.Notes = append(class.Notes, n.In(v.lang))
@@ -140,11 +146,15 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 		return err
 	}
 	for f, name := range ofAll {
+		if f == export.JUnit && slices.Contains(formats, f) { // too large for a buffer
+			b.wrote(name)
+			if err := disk.Create(filepath.Join(s.dir, name), func(w io.Writer) error { return export.WriteJUnit(w, title, all) }); err != nil {
+				return err
+			}
+			continue
+		}
 		if err := s.put(b, name, "", slices.Contains(formats, f), func(w *bytes.Buffer) error {
-			switch f {
-			case export.JUnit:
-				return export.WriteJUnit(w, title, all)
-			case export.Annotations:
+			if f == export.Annotations {
 				return export.WriteAnnotations(w, "", all)
 			}
 			return export.WriteSummary(w, class, all, export.MaxSummary)

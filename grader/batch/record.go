@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
+	"unique"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
@@ -123,6 +125,28 @@ func (r *Record) conclude(res *grader.Result, err error) *Record {
 
 // JSON returns the record as it is stored.
 func (r *Record) JSON() []byte { return indented(r) }
+
+// compact saves memory when thousands of records are open. It drops the spare capacity that decoding
+// leaves, and shares the lab's texts, which are the same in all of them.
+func (r *Record) compact() {
+	if r.Functions = slices.Clone(r.Functions); r.Result == nil {
+		return
+	}
+	for i := range r.Result.Parts {
+		p := &r.Result.Parts[i]
+		p.Tests = slices.Clone(p.Tests)
+		for k := range p.Tests {
+			t := &p.Tests[k]
+			t.Title, t.Runs = unique.Make(t.Title).Value(), slices.Clone(t.Runs)
+			for _, run := range t.Runs {
+				for n := range run.Budgets {
+					m := &run.Budgets[n]
+					m.Name, m.Unit = unique.Make(m.Name).Value(), unique.Make(m.Unit).Value()
+				}
+			}
+		}
+	}
+}
 
 // maxRecord limits the size of a record, in bytes.
 const maxRecord = 64 << 20

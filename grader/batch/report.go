@@ -3,6 +3,7 @@ package batch
 import (
 	"cmp"
 	"context"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -81,20 +82,29 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 			current[strings.ToLower(table.Clean(name))] = true
 		}
 	}
-	for _, dir := range []string{"students", "gradescope", "interviews"} { // files of former students and submissions go
-		entries, _ := os.ReadDir(filepath.Join(s.dir, dir)) // it needn't exist
-		for _, e := range entries {
-			if !current[strings.ToLower(table.Clean(dir+"/"+e.Name()))] && (dir != "students" || e.IsDir()) && e.Name()[0] != '.' {
-				if err := os.RemoveAll(filepath.Join(s.dir, dir, e.Name())); err != nil {
-					return err
-				}
-			}
-		}
+	if err := s.removeOutdated(current); err != nil {
+		return err
 	}
 	if err := s.returnFeedback(b, v); err != nil {
 		return err
 	}
 	return s.export(b, v, formats)
+}
+
+// removeOutdated removes the files of former students and submissions. current has the others, in lowercase.
+func (s *Store) removeOutdated(current map[string]bool) error {
+	for _, pattern := range []string{"students/*/feedback.txt", "gradescope/*.json", "interviews/*.html"} {
+		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
+		for _, name := range names {
+			if name = strings.TrimSuffix(name, "/feedback.txt"); current[strings.ToLower(table.Clean(name))] {
+				continue
+			}
+			if err := os.RemoveAll(filepath.Join(s.dir, name)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // compare lists the changes since the last grade book, and adds the points that students had before any

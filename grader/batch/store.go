@@ -106,6 +106,7 @@ func (s *Store) Record(key string) *Record {
 		return nil
 	}
 	if s.records != nil && r.Verdict.Final() { // only others are replaced
+		r.compact()
 		s.records.Store(key, r)
 	}
 	return r
