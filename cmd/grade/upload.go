@@ -28,8 +28,8 @@ func (c *cli) bookFlags(cmd *cobra.Command, f *bookFlags) {
 		"从 `FILE` 读取分值、种子、截止时间和反馈规则（默认沿用上一次的）"))
 	fl.StringVar(&f.formats, "format", "", c.tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
-	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.tr("let an upload replace grades that are already in the grade book: all, or those of =`STUDENTS`",
-		"上传时替换成绩册里已有的成绩：全部替换，或只替换 =`STUDENTS` 的"))
+	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.tr("let an upload replace grades in the grade book; for only some `STUDENTS`, write --replace-grades=ada,bob",
+		"上传时替换成绩册里已有的成绩；只替换部分学生 `STUDENTS` 时写成 --replace-grades=ada,bob"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 }
 

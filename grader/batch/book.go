@@ -1,11 +1,9 @@
 package batch
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/csv"
-	"encoding/json"
 	"io"
 	"slices"
 	"strconv"
@@ -140,28 +138,12 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 // JSON returns the grade book as JSON.
 func (b *GradeBook) JSON() []byte { return indented(b) }
 
-// writeJSON writes what JSON returns, one student at a time. All at once would double a batch's memory.
-func (b *GradeBook) writeJSON(out io.Writer) error {
+// writeJSON writes what JSON returns.
+func (b *GradeBook) writeJSON(w io.Writer) error {
 	frame := *b
-	if len(b.Students) > 0 {
-		frame.Students = []*Grade{nil}
-	}
-	head, tail, _ := bytes.Cut(indented(&frame), []byte("\n    null"))
-	w := bufio.NewWriter(out)
-	w.Write(head)
-	for i, g := range b.Students {
-		data, err := json.MarshalIndent(g, "    ", "  ")
-		if err != nil {
-			return err
-		}
-		if i > 0 {
-			w.WriteByte(',')
-		}
-		w.WriteString("\n    ")
-		w.Write(data)
-	}
-	w.Write(tail)
-	return w.Flush()
+	frame.Students = slices.Clone(b.Students)
+	clear(frame.Students)
+	return writeInPieces(w, &frame, 2, b.Students)
 }
 
 // CSV returns the grade book for spreadsheets, with a row for each student and a column for

@@ -163,7 +163,16 @@ func (c *Class) archive(name string, download bool) error {
 
 // add adds the submissions in a download.
 func (c *Class) add(d *lms.Download, from string) {
+	earlier := make(map[string]bool) // these files are attempts, too
+	for _, s := range d.Earlier {
+		for _, f := range s.Files {
+			earlier[f.Path] = true
+		}
+	}
 	for _, u := range d.Unused {
+		if earlier[u.Path] {
+			continue
+		}
 		u.Path = filepath.Join(from, filepath.FromSlash(u.Path))
 		c.Unused = append(c.Unused, u)
 	}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -95,7 +96,7 @@ func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 	b.similar = findCopies(b.Students, similar.FunctionsOf(given))
-	if err := disk.Write(filepath.Join(s.dir, "similar.json"), similarJSON(b.similar)); err != nil {
+	if err := disk.Create(filepath.Join(s.dir, "similar.json"), b.writeSimilar); err != nil {
 		return err
 	}
 	b.wrote("similar.json")
@@ -128,10 +129,15 @@ func findCopies(grades []*Grade, given []Function) []Similar {
 	return similar.Find(all, given)
 }
 
-// similarJSON is the file that lists the groups.
-func similarJSON(groups []Similar) []byte {
-	return indented(struct {
-		Format int       `json:"format"`
-		Groups []Similar `json:"groups"`
-	}{RecordFormat, groups})
+// writeSimilar writes the file that lists the groups.
+func (b *GradeBook) writeSimilar(w io.Writer) error {
+	type group struct {
+		Students []string `json:"students"`
+		Pairs    []any    `json:"pairs"`
+	}
+	groups, pairs := []group{}, []SimilarPair{}
+	for _, g := range b.similar {
+		groups, pairs = append(groups, group{g.Students, make([]any, len(g.Pairs))}), append(pairs, g.Pairs...)
+	}
+	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
 }

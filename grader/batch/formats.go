@@ -97,16 +97,18 @@ var (
 )
 
 // export writes the grade book in the given formats. It removes the files of all other formats,
-// because they may be out of date.
+// because they may be out of date. It comes last, and frees the records as it goes.
 func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	title := b.Course
 	if title == "" {
 		title = b.Lab
 	}
+	s.records.Clear()
 	var all []*export.Sheet
 	for _, g := range b.Students {
 		all = append(all, g.sheet(title, v.open()))
 		seen := g.sheet(title, v)
+		g.dropRecords()
 		for f, pattern := range perStudent {
 			if err := s.put(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
 				switch f {
@@ -182,4 +184,11 @@ func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func
 	}
 	b.wrote(pattern)
 	return disk.Write(name, data.Bytes())
+}
+
+func (g *Grade) dropRecords() {
+	g.record, g.rejected = nil, nil
+	for i := range g.Tests {
+		g.Tests[i].record, g.Tests[i].result = nil, nil
+	}
 }

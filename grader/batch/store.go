@@ -1,13 +1,17 @@
 package batch
 
 import (
+	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
@@ -83,6 +87,22 @@ func indented(v any) []byte {
 		panic(err)
 	}
 	return append(b, '\n')
+}
+
+// writeInPieces writes a large value as indented does, without holding all its JSON in memory. frame is the
+// value with nil for each item. The items are elements of arrays, at a depth of nesting.
+func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error {
+	w, prefix := bufio.NewWriter(out), strings.Repeat("  ", depth)
+	around := bytes.Split(indented(frame), []byte("\n"+prefix+"null"))
+	for i, item := range items {
+		data, err := json.MarshalIndent(item, prefix, "  ")
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(w, "%s\n%s%s", around[i], prefix, data)
+	}
+	w.Write(around[len(items)])
+	return w.Flush()
 }
 
 func (s *Store) path(kind, key, ext string) string { return filepath.Join(s.dir, kind, key+ext) }
