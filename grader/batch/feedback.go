@@ -110,7 +110,7 @@ func (g *Grade) text(v view) []byte {
 		}
 		b.WriteByte('\n')
 	}
-	for _, e := range g.Steps {
+	for _, e := range g.otherSteps() {
 		b.WriteString(e.In(v.lang) + "\n")
 	}
 	b.WriteByte('\n')
@@ -134,6 +134,14 @@ func (g *Grade) text(v view) []byte {
 	b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
 		"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
 	return b.Bytes()
+}
+
+// otherSteps returns the Steps without the late penalty, if the headline already explains that.
+func (g *Grade) otherSteps() []i18n.Text {
+	if g.deductedDays > 0 && !g.personal() {
+		return g.Steps[:len(g.Steps)-1]
+	}
+	return g.Steps
 }
 
 // whyRejected explains why the last attempt has no result.

@@ -76,7 +76,7 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	}
 	g.teamFinal, g.teamSteps = g.Final, len(g.Steps)
 	f.except(g)
-	if len(choices) == 1 && g.Final < g.Points && g.Final == round(g.Points*c.late().Kept(g.LateDays)) {
+	if len(choices) == 1 && g.penalized && g.Final == round(g.Points*c.late().Kept(g.LateDays)) {
 		g.deductedDays = g.LateDays
 	}
 	return g

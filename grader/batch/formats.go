@@ -50,7 +50,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.secret,
 	}
-	for _, step := range g.Steps {
+	for _, step := range g.otherSteps() {
 		s.Steps = append(s.Steps, step.In(v.lang))
 	}
 	o := v.options()

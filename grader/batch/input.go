@@ -97,7 +97,9 @@ func settled(entries []Entry, c *Class) *ledger.Input {
 		all.Rows = append(all.Rows, row)
 		if e.Path != "" {
 			a := e.attempt("")
-			a.Submission, a.Own, a.Failed = e.Submission, true, e.Submission == rejectionHash(e.ID, Ungraded)
+			a.Submission, a.Own = e.Submission, true
+			// Earlier releases took a wrong path for an empty submission.
+			a.Failed = e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
 			in.Attempts = append(in.Attempts, a)
 		}
 	}
