@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -21,6 +22,13 @@ func TestCourseFile(t *testing.T) {
 		{"[late]\nper_day = 1\nperday = 2\n", "x.toml:3: unknown setting late.perday; expected one of grace"},
 		{"profile = \"6.5840-1999\"\n", "x.toml: edition: expected one of"},
 		{"[seeds]\nfirst = \"one\"\n", "x.toml:2: "},
+		{"time_zone = 'New York'", "x.toml:1: time_zone: expected a time zone"},
+		{"time_zone = 'UTC'\ndue = 2026-10-01", "x.toml:2: due: expected a time"},
+		{"[deadlines]\nelection = 2026-10-01T12:00:00", "x.toml:2: deadlines.election: expected a time with a time zone"},
+		{"attempts = 'first'", "x.toml:1: attempts: expected one of last, best"},
+		{"folder = '../x'", "x.toml:1: folder: expected a folder inside"},
+		{"[safety]\npart_cap = nan", "x.toml:2: safety.part_cap: expected a number from 0 to 100"},
+		{"[students.ann]\npoints = 1\nadjust = 1", "x.toml:1: students.ann: set either"},
 		{"[seeds\n", "x.toml:1: "},
 		{"due = \"tomorrow\"\n", "x.toml:1: due: expected a time with a time zone"},
 		{"[late]\nper_day = 120\n", "x.toml:2: late.per_day: expected a number from 0 to 100"},
@@ -127,8 +135,8 @@ func TestSafeID(t *testing.T) {
 	for in, want := range map[string]string{
 		"ann": "ann", "Ann Lee": "Ann Lee", "李明": "李明", "../x": "_.._x", "a/b": "a_b", "-rf": "_-rf", "nul": "_nul", "CON.txt": "_CON.txt", "a\x1b[2J": "a_[2J", "x.": "x", "\xff": "_",
 	} {
-		if got := safeID(in); got != want {
-			t.Errorf("safeID(%q) = %q, expected %q", in, got, want)
+		if got := roll.SafeID(in); got != want {
+			t.Errorf("roll.SafeID(%q) = %q, expected %q", in, got, want)
 		}
 	}
 }
@@ -166,7 +174,7 @@ func TestPointsAndLateness(t *testing.T) {
 		days int
 		left float64
 	}{{-time.Hour, 0, 1}, {30 * time.Minute, 0, 1}, {61 * time.Minute, 1, 0.75}, {25 * time.Hour, 1, 0.75}, {26 * time.Hour, 2, 0.5}, {74 * time.Hour, 4, 0}} {
-		g := c.gradeOf(lab, Entry{Student: Student{Submitted: due.Add(k.late)}}, r)
+		g := gradeOf(c, lab, Entry{Student: Student{Submitted: due.Add(k.late)}}, r)
 		election := 0.0
 		for _, tg := range g.Tests {
 			if tg.Part == "election" {

@@ -3,12 +3,13 @@ package batch
 import (
 	"bytes"
 	"errors"
-	"os"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
@@ -23,9 +24,9 @@ type view struct {
 }
 
 // viewOf returns what students may see at a time.
-func (c *Course) viewOf(now time.Time) view {
-	v := view{lang: "en", hints: feedbackHints, secret: c.secret(now)}
-	v.seeds = !c.Feedback.HideSeeds || !c.Due.IsZero() && !v.secret
+func (c *Course) viewOf(now time.Time, extensions ...time.Time) view {
+	v := view{lang: "en", hints: feedbackHints, secret: c.secret(now, extensions...)}
+	v.seeds = !c.Feedback.HideSeeds || c.hasDeadline() && !v.secret
 	if c.Feedback.Lang != "" {
 		v.lang = c.Feedback.Lang
 	}
@@ -49,6 +50,9 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		Lang: v.lang, Verdict: g.Verdict.Text().In(v.lang),
 		Points: g.Points, Max: g.Max, Final: g.Final, LateDays: g.deductedDays, Secret: v.secret,
 	}
+	for _, step := range g.otherSteps() {
+		s.Steps = append(s.Steps, step.In(v.lang))
+	}
 	o := v.options()
 	switch g.Verdict {
 	case Graded:
@@ -57,6 +61,9 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		s.State, s.Why = export.Ungraded, string(g.why(v))
 	default:
 		s.State, s.Why = export.Rejected, string(g.why(v))
+	}
+	if g.rejected != nil {
+		s.Why = string(g.whyRejected(v))
 	}
 	if g.Verdict != Graded {
 		s.Where = export.Places(g.record.Problems, v.lang)
@@ -90,16 +97,18 @@ var (
 )
 
 // export writes the grade book in the given formats. It removes the files of all other formats,
-// because they may be out of date.
+// because they may be out of date. It comes last, and frees the records as it goes.
 func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	title := b.Course
 	if title == "" {
 		title = b.Lab
 	}
+	s.records.Clear()
 	var all []*export.Sheet
 	for _, g := range b.Students {
 		all = append(all, g.sheet(title, v.open()))
 		seen := g.sheet(title, v)
+		g.dropRecords()
 		for f, pattern := range perStudent {
 			if err := s.put(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
 				switch f {
@@ -114,6 +123,11 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 			}
 		}
 	}
+	return s.exportClass(b, v, formats, title, all)
+}
+
+// exportClass writes the files that cover all students.
+func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	class := export.ClassOf(title, all)
 	for _, n := range b.Notes {
 		class.Notes = append(class.Notes, n.In(v.lang))
@@ -134,11 +148,15 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 		return err
 	}
 	for f, name := range ofAll {
+		if f == export.JUnit && slices.Contains(formats, f) { // too large for a buffer
+			b.wrote(name)
+			if err := disk.Create(filepath.Join(s.dir, name), func(w io.Writer) error { return export.WriteJUnit(w, title, all) }); err != nil {
+				return err
+			}
+			continue
+		}
 		if err := s.put(b, name, "", slices.Contains(formats, f), func(w *bytes.Buffer) error {
-			switch f {
-			case export.JUnit:
-				return export.WriteJUnit(w, title, all)
-			case export.Annotations:
+			if f == export.Annotations {
 				return export.WriteAnnotations(w, "", all)
 			}
 			return export.WriteSummary(w, class, all, export.MaxSummary)
@@ -162,14 +180,15 @@ func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func
 		want = err == nil
 	}
 	if !want {
-		return remove(name)
+		return disk.Remove(name)
 	}
 	b.wrote(pattern)
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return err
+	return disk.Write(name, data.Bytes())
+}
+
+func (g *Grade) dropRecords() {
+	g.record, g.rejected = nil, nil
+	for i := range g.Tests {
+		g.Tests[i].record, g.Tests[i].result = nil, nil
 	}
-	if old, err := os.ReadFile(name); err == nil && bytes.Equal(old, data.Bytes()) {
-		return nil
-	}
-	return writeWhole(name, data.Bytes())
 }

@@ -7,43 +7,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
+	"unique"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 )
-
-// Verdict is the outcome of grading a submission. Every submission has one.
-type Verdict string
-
-const (
-	Graded     Verdict = "graded"           // the record has a Result
-	Nothing    Verdict = "nothing to grade" // no folder or archive, or no Raft in it
-	Unreadable Verdict = "unreadable"       // a damaged archive, or one with forbidden names
-	TooBig     Verdict = "too big"          // more files or bytes than a submission may have
-	Refused    Verdict = "refused"          // the code breaks a rule for submitted code
-	NoBuild    Verdict = "does not build"   // it does not compile, or is not the lab's server
-	SlowBuild  Verdict = "slow build"       // the compiler ran out of time
-	TooSlow    Verdict = "too slow"         // the grading took too long
-	OutOfSpace Verdict = "out of memory"    // the grading needed too much memory
-	Crashed    Verdict = "crashed"          // the grading process died more than once
-	// Ungraded means that the grader or the machine failed. The next batch tries again, and
-	// no points are lost.
-	Ungraded Verdict = "not graded"
-)
-
-var chinese = map[Verdict]string{
-	Graded: "已评分", Nothing: "没有可评分的内容", Unreadable: "无法读取", TooBig: "太大", Refused: "被拒绝",
-	NoBuild: "无法编译", SlowBuild: "编译太慢", TooSlow: "运行太慢", OutOfSpace: "内存不足", Crashed: "崩溃", Ungraded: "未评分",
-}
-
-// Text returns the verdict as reports show it.
-func (v Verdict) Text() i18n.Text { return i18n.Text{En: string(v), Zh: chinese[v]} }
-
-// Final reports whether the verdict is kept when the batch runs again.
-func (v Verdict) Final() bool { return v != Ungraded }
 
 // RecordFormat is the version of the Record's JSON form.
 const RecordFormat = 2
@@ -78,17 +50,11 @@ type Spec struct {
 	Raft grader.Raft `json:"raft,omitempty"`
 	// Modules are the modules that students may import, as path@version.
 	Modules []string `json:"modules,omitempty"`
-	Seed    uint64   `json:"seed"`
-	Seeds   int      `json:"seeds"` // runs of each test; 0: each test's own number
-	Limits  Limits   `json:"limits"`
-}
-
-// Limits are the limits for one submission.
-type Limits struct {
-	Work   int64 `json:"work"`   // loops in 10 runs; deterministic, so this limit should be reached first
-	CPU    int   `json:"cpu"`    // seconds of CPU time, as a safety net
-	Time   int   `json:"time"`   // seconds of wall time, as a safety net
-	Memory int64 `json:"memory"` // bytes of each process
+	// Folder is the lab's folder inside a submission. If it is "", it is detected.
+	Folder string `json:"folder,omitempty"`
+	Seed   uint64 `json:"seed"`
+	Seeds  int    `json:"seeds"` // runs of each test; 0: each test's own number
+	Limits Limits `json:"limits"`
 }
 
 // DefaultLimits returns limits that no honest server has reached.
@@ -96,9 +62,9 @@ func DefaultLimits() Limits {
 	return Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
 }
 
-// build returns the limits for compiling: a tenth of the CPU time for each compiler, but the
+// buildLimits returns the limits for compiling: a tenth of the CPU time for each compiler, but the
 // whole wall time, because the machine may be busy.
-func (l Limits) build() build.Limits {
+func buildLimits(l Limits) build.Limits {
 	cpu := max(time.Duration(l.CPU)*time.Second/10, time.Second)
 	return build.Limits{CPU: cpu, Time: max(20*cpu, time.Minute), Memory: l.Memory}
 }
@@ -159,6 +125,28 @@ func (r *Record) conclude(res *grader.Result, err error) *Record {
 
 // JSON returns the record as it is stored.
 func (r *Record) JSON() []byte { return indented(r) }
+
+// compact saves memory when thousands of records are open. It drops the spare capacity that decoding
+// leaves, and shares the lab's texts, which are the same in all of them.
+func (r *Record) compact() {
+	if r.Functions = slices.Clone(r.Functions); r.Result == nil {
+		return
+	}
+	for i := range r.Result.Parts {
+		p := &r.Result.Parts[i]
+		p.Tests = slices.Clone(p.Tests)
+		for k := range p.Tests {
+			t := &p.Tests[k]
+			t.Title, t.Runs = unique.Make(t.Title).Value(), slices.Clone(t.Runs)
+			for _, run := range t.Runs {
+				for n := range run.Budgets {
+					m := &run.Budgets[n]
+					m.Name, m.Unit = unique.Make(m.Name).Value(), unique.Make(m.Unit).Value()
+				}
+			}
+		}
+	}
+}
 
 // maxRecord limits the size of a record, in bytes.
 const maxRecord = 64 << 20

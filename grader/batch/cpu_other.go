@@ -1,6 +1,0 @@
-//go:build !windows
-
-package batch
-
-// cpuUsed is not needed where the kernel limits CPU time.
-func cpuUsed() int64 { return 0 }

@@ -1,0 +1,319 @@
+package intake
+
+import (
+	"archive/zip"
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"testing/fstest"
+	"time"
+	"unicode/utf8"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Files is a submission in memory: the names of all files, and the contents of those that a
+// build may read. It never changes.
+type Files struct {
+	entries map[string]entry
+	size    int64 // bytes of contents kept
+	hash    string
+}
+
+// entry is one file of a submission.
+type entry struct {
+	mode fs.FileMode // type bits only: 0, ModeSymlink, or ModeNamedPipe for all that is neither file nor link
+	data []byte      // contents, or the target of a link
+}
+
+// Limits on a submission. A larger one is not graded.
+const (
+	MaxEntries  = 10_000    // files and folders looked at
+	MaxUnpacked = 256 << 20 // bytes that an archive unpacks to
+	MaxArchive  = 64 << 20  // bytes of an archive
+	maxKept     = 32 << 20  // bytes of Go files and go.mod kept
+	maxFile     = 2 << 20   // bytes kept of one file; the build refuses more than 1 MiB
+	maxName     = 512       // bytes of a path
+	maxDepth    = 32        // folders in a path
+	maxArchives = 3         // archives in archives
+)
+
+func unreadable(advice, reason i18n.Text) *verdict.Rejection {
+	return &verdict.Rejection{Verdict: verdict.Unreadable, Reason: reason, Advice: advice}
+}
+
+func tooBig(advice, reason i18n.Text) *verdict.Rejection {
+	return &verdict.Rejection{Verdict: verdict.TooBig, Reason: reason, Advice: advice}
+}
+
+func archiveTooBig(size int64) *verdict.Rejection {
+	return tooBig(onlyServer, i18n.Sprintf(
+		"the archive has %d bytes; the limit is %d",
+		"压缩包有 %d 字节；上限为 %d", size, int64(MaxArchive)))
+}
+
+var (
+	handIn = i18n.New(
+		"Submit the folder with your Go files again, as a plain zip or tar.gz.",
+		"请把装有 Go 文件的文件夹重新打包成普通的 zip 或 tar.gz，再提交一次。")
+	onlyServer = i18n.New(
+		"Submit only your server, without generated files.",
+		"请只提交你的服务器，去掉生成的文件。")
+)
+
+// importer collects the files of one submission.
+type importer struct {
+	files Files
+	seen  int
+	// inner are archives in the submission. They matter only if there are no Go files.
+	inner  map[string][]byte
+	large  int64  // bytes of inner archives if they exceed the limit
+	packed int64  // bytes of inner archives so far
+	left   int64  // bytes that tar archives may still unpack to
+	depth  int    // archives around the one that is being unpacked
+	prefix string // the folder for the files of that archive
+}
+
+func newImporter() *importer {
+	return &importer{files: Files{entries: make(map[string]entry)}, inner: make(map[string][]byte), left: MaxUnpacked}
+}
+
+// name checks the name of an archive's entry and reports whether the entry matters. Files that
+// start with a dot and other people's packages don't, because a build never reads them.
+func (t *importer) name(name string) (clean string, wanted bool, err error) {
+	if t.seen++; t.seen > MaxEntries {
+		return "", false, tooBig(onlyServer, i18n.Sprintf(
+			"it contains more than %d files and folders, the limit",
+			"文件和文件夹超过 %d 个的上限", MaxEntries))
+	}
+	clean = strings.TrimSuffix(strings.TrimPrefix(name, "./"), "/")
+	full := clean
+	if t.prefix != "" {
+		full = t.prefix + "/" + clean
+	}
+	switch {
+	case clean == "" || clean == ".":
+		return "", false, nil
+	case len(full) > maxName || strings.Count(full, "/") >= maxDepth:
+		return "", false, unreadable(handIn, i18n.Sprintf(
+			"the name %s is longer than %d bytes or deeper than %d folders",
+			"名字 %s 长于 %d 字节，或深于 %d 层文件夹", shown(clean), maxName, maxDepth))
+	case !utf8.ValidString(clean) || strings.ContainsFunc(clean, func(r rune) bool { return r < ' ' || r == 0x7f }):
+		return "", false, unreadable(handIn, i18n.Sprintf(
+			"the name %s contains control characters or is not valid UTF-8",
+			"名字 %s 含有控制字符，或不是有效的 UTF-8", shown(clean)))
+	case strings.Contains(clean, `\`) || len(clean) > 1 && clean[1] == ':':
+		return "", false, unreadable(i18n.New(
+			"Create the archive with a program that uses / as the path separator.",
+			"请用以 / 作为路径分隔符的程序来打包。"), i18n.Sprintf(
+			"the name %s has a backslash or a drive letter",
+			"名字 %s 含有反斜杠或盘符", shown(clean)))
+	case !fs.ValidPath(clean):
+		return "", false, unreadable(handIn, i18n.Sprintf(
+			"the name %s points outside of the submission",
+			"名字 %s 指向提交内容之外", shown(name)))
+	}
+	for dir := range strings.SplitSeq(clean, "/") {
+		switch {
+		case dir[0] == '.', dir == "__MACOSX", dir == "node_modules", dir == "vendor":
+			return clean, false, nil
+		}
+	}
+	return full, true, nil
+}
+
+// shown returns an untrusted name on one line, shortened if necessary.
+func shown(name string) string {
+	if len(name) > 100 {
+		name = name[:100] + "…"
+	}
+	return fmt.Sprintf("%q", name)
+}
+
+// IsSource reports whether a build may read the contents of a file.
+func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
+
+// read reports whether the contents of a file are needed.
+func (t *importer) read(name string) bool {
+	return IsSource(name) || ArchiveKind(name) != "" && t.depth < maxArchives
+}
+
+// add adds a file. It rejects a name that appears twice, because programs disagree on what that
+// means.
+func (t *importer) add(name string, e entry) error {
+	if _, twice := t.files.entries[name]; twice {
+		return unreadable(handIn, i18n.Sprintf("it contains two files named %s", "其中有两个名为 %s 的文件", shown(name)))
+	}
+	if t.files.size += int64(len(e.data)); t.files.size > maxKept {
+		return tooBig(i18n.New(
+			"Remove generated code.",
+			"请去掉生成的代码。"), i18n.Sprintf(
+			"its Go files have more than %d bytes, the limit",
+			"Go 文件总共超过 %d 字节的上限", maxKept))
+	}
+	t.files.entries[name] = e
+	return nil
+}
+
+// regular adds a regular file. It may read more from r than it keeps.
+func (t *importer) regular(name string, r io.Reader) error {
+	switch {
+	case !t.read(name):
+		return t.add(name, entry{})
+	case !IsSource(name):
+		limit := MaxArchive - t.packed
+		b, err := io.ReadAll(io.LimitReader(r, limit+1))
+		if err != nil {
+			return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), err))
+		}
+		if size := int64(len(b)); size > limit {
+			if f, ok := r.(fs.File); ok {
+				if info, err := f.Stat(); err == nil {
+					size = info.Size()
+				}
+			}
+			t.large = max(t.large, t.packed+size)
+		} else if len(b) > 0 { // Zip keeps the names of archives, but not their contents
+			t.inner[name] = b
+			t.packed += int64(len(b))
+		}
+		return t.add(name, entry{})
+	}
+	b, err := io.ReadAll(io.LimitReader(r, maxFile))
+	if err != nil {
+		return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), err))
+	}
+	return t.add(name, entry{data: b})
+}
+
+// unpackInner replaces the archives in a submission without Go files with their contents.
+func (t *importer) unpackInner() error {
+	for t.depth = 1; t.depth <= maxArchives; t.depth++ {
+		for name := range t.files.entries {
+			if path.Ext(name) == ".go" {
+				return nil
+			}
+		}
+		if t.large > 0 {
+			return archiveTooBig(t.large)
+		}
+		inner := t.inner
+		t.inner = make(map[string][]byte)
+		for _, name := range slices.Sorted(maps.Keys(inner)) {
+			delete(t.files.entries, name)
+			t.prefix = name
+			if len(inner) == 1 {
+				t.prefix = strings.TrimPrefix(path.Dir(name), ".")
+			}
+			if err := t.unpack(ArchiveKind(name), inner[name]); err != nil {
+				return err
+			}
+		}
+	}
+	for _, name := range t.files.names() {
+		if slices.Contains([]string{".rar", ".7z", ".xz", ".txz", ".bz2", ".zst"}, strings.ToLower(path.Ext(name))) {
+			return unreadable(handIn, i18n.Sprintf(
+				"%s can't be opened: grade reads zip, tar and tar.gz",
+				"无法打开 %s：grade 只能读取 zip、tar 和 tar.gz", shown(name)))
+		}
+	}
+	return nil
+}
+
+// done opens archives in the submission, checks that no name is both a file and a folder, and
+// computes the hash.
+func (t *importer) done() (*Files, error) {
+	if err := t.unpackInner(); err != nil {
+		return nil, err
+	}
+	f := &t.files
+	for _, name := range f.names() {
+		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+			if _, file := f.entries[dir]; file {
+				return nil, unreadable(handIn, i18n.Sprintf(
+					"%s is both a file and a folder",
+					"%s 既是文件又是文件夹", shown(dir)))
+			}
+		}
+	}
+	h := sha256.New()
+	io.WriteString(h, "raftlab submission 1\n")
+	for _, name := range f.names() {
+		e := f.entries[name]
+		fmt.Fprintf(h, "%q %d %d\n", name, e.mode, len(e.data))
+		h.Write(e.data)
+	}
+	f.hash = hex.EncodeToString(h.Sum(nil))
+	return f, nil
+}
+
+func (f *Files) names() []string {
+	names := make([]string, 0, len(f.entries))
+	for name := range f.entries {
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Hash returns the SHA-256 of names, modes and contents, in hex.
+func (f *Files) Hash() string { return f.hash }
+
+// FS returns the submission as a file system.
+func (f *Files) FS() fs.FS {
+	fsys := make(fstest.MapFS, len(f.entries))
+	for name, e := range f.entries {
+		fsys[name] = &fstest.MapFile{Data: e.data, Mode: e.mode | 0o444}
+	}
+	return fsys
+}
+
+// Zip packs the submission. Equal submissions give equal bytes.
+func (f *Files) Zip() []byte {
+	var buf bytes.Buffer
+	z := zip.NewWriter(&buf)
+	for _, name := range f.names() {
+		e := f.entries[name]
+		h := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Unix(0, 0).UTC()}
+		h.SetMode(e.mode | 0o444)
+		w, err := z.CreateHeader(h)
+		if err == nil {
+			_, err = w.Write(e.data)
+		}
+		if err != nil {
+			panic(err) // a buffer takes everything
+		}
+	}
+	if err := z.Close(); err != nil {
+		panic(err)
+	}
+	return buf.Bytes()
+}
+
+// Names returns the names of a submission's files, sorted.
+func Names(f *Files) []string { return f.names() }
+
+// Contents returns what was kept of a file. It follows no links.
+func Contents(f *Files, name string) []byte { return f.entries[name].data }
+
+// Locate returns the shallowest folder whose path ends with dir, because archives often add a folder around
+// everything. Without one, the student may have submitted only its contents, so the result is ".".
+func Locate(f *Files, dir string) string {
+	found := "."
+	for _, name := range f.names() {
+		if i := strings.Index("/"+name, "/"+dir+"/"); i >= 0 {
+			if p := name[:i] + dir; found == "." || strings.Count(p, "/") < strings.Count(found, "/") {
+				found = p
+			}
+		}
+	}
+	return found
+}
