@@ -101,6 +101,7 @@ func (s Spec) skipsRest(o *Outcome) bool {
 // A plan lists what a Spec selects for a Program, in the lab's order.
 type plan struct {
 	spec  Spec
+	first []string     // see script.Lab.First
 	parts []PartResult // still without tests
 	tests []plannedTest
 	runs  []plannedRun
@@ -125,7 +126,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 		return nil, err
 	}
 	s.Seed, s.Fuel = cmp.Or(s.Seed, 1), cmp.Or(s.Fuel, DefaultFuel)
-	pl := &plan{spec: s}
+	pl := &plan{spec: s, first: p.lab.First}
 	otherYear := false // some names are those of another year
 	var absent []string
 	for _, part := range p.lab.Parts {
@@ -182,27 +183,16 @@ func (pl *plan) add(t *script.Test, part int) {
 	}
 }
 
-// firstTests are the tests that found the most planted bugs for their time. Each one finds a bug that
-// those before it miss.
-var firstTests = []string{
-	"agreement/concurrent", "partition/deaf_old_leader", "election/two_of_three", "agreement/counts", "compaction/basic",
-	"persistence/unreliable_agree", "compaction/newer_answers", "persistence/two_candidates", "persistence/two_crash",
-	"agreement/half", "persistence/copies", "election/votes_of_old_terms", "agreement/lossy_link",
-	"compaction/snapshot_term", "compaction/installed", "compaction/unread", "compaction/late_snapshots",
-	"partition/old_answers", "compaction/install_unreliable", "compaction/install", "persistence/one_vote",
-	"compaction/crash_points", "agreement/late_requests", "agreement/old_logs",
-}
-
 // order returns the indexes of the runs in the order in which they should start: one run of each
-// test, beginning with firstTests, then the second ones, and so on. Most mistakes show in the first
+// test, beginning with the lab's first tests, then the second ones, and so on. Most mistakes show in the first
 // run of some test. The verdict doesn't depend on this order.
 func (pl *plan) order() []int {
 	rank := func(r plannedRun) int {
 		t := pl.tests[r.test]
-		if i := slices.Index(firstTests, t.Part.Name+"/"+t.Name); i >= 0 {
+		if i := slices.Index(pl.first, t.Part.Name+"/"+t.Name); i >= 0 {
 			return i
 		}
-		return len(firstTests)
+		return len(pl.first)
 	}
 	order := make([]int, len(pl.runs))
 	for i := range order {

@@ -186,7 +186,7 @@ func TestOrder(t *testing.T) {
 			t.Fatalf("run %d is %s with seed %d", i, names[i], r.seed)
 		}
 	}
-	if d := cmp.Diff(firstTests, names[:len(firstTests)]); d != "" {
+	if d := cmp.Diff(lab.First, names[:len(lab.First)]); d != "" || len(lab.First) == 0 {
 		t.Errorf("the first tests (- expected, + found):\n%s", d)
 	}
 	first, second := names[:len(pl.tests)], names[len(pl.tests):]

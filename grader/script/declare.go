@@ -71,6 +71,7 @@ func (ld *loader) extend(name string) error {
 	l.Needs = append(l.Needs, append(base.Needs, name)...)
 	if len(l.Packages) == 0 {
 		l.Packages, l.Service, l.Adapters = base.Packages, base.Service, base.Adapters
+		l.First = append(l.First, base.First...)
 	}
 	return nil
 }
@@ -79,19 +80,22 @@ func (ld *loader) labCall(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	var title textValue
-	var parts, packages, drop starlark.Value
+	var parts, packages, drop, first starlark.Value
 	var points *starlark.Dict
 	extends, service := "", "" // the second is the old name
 	l := ld.lab
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
-		"drop?", &drop, "points?", &points, "service?", &service); err != nil {
+		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first); err != nil {
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)
 	var err error
 	if ld.drop, err = stringList("drop", drop); err != nil {
+		return nil, err
+	}
+	if l.First, err = stringList("first", first); err != nil {
 		return nil, err
 	}
 	if ld.points, err = pointsByName(points); err != nil {

@@ -36,6 +36,8 @@ type Lab struct {
 	// MaxLog limits the size in bytes of each server's saved state without the snapshot. Every
 	// test with snapshots checks it. 0 means no limit.
 	MaxLog int
+	// First lists the tests that run before the others, as part/test. No verdict depends on it.
+	First []string
 
 	sources map[string][]string // file -> lines
 }
@@ -137,9 +139,9 @@ func (p *Part) HasName(name string) bool {
 }
 
 // AliasInEdition reports whether an alias of the part is used in an edition of the course.
-func (p *Part) AliasInEdition(also, profile string) bool {
+func (p *Part) AliasInEdition(also, edition string) bool {
 	years, some := p.Editions[also]
-	return !some || slices.Contains(years, profile)
+	return !some || slices.Contains(years, edition)
 }
 
 // Source returns a line of the lab's source by its position, "file:line", without surrounding
