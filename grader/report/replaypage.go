@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/shards"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -167,7 +168,7 @@ func Decode(t *sim.Trace) *Decoded {
 	if err != nil {
 		types = nil // fields are then shown by the names that the bytes carry
 	}
-	d.Shards = shardSteps(t, types)
+	d.Shards = shards.Steps(t, types)
 	known := make(map[string][]int)
 	left := decodedBudget
 	for at := len(t.Records) - 1; at >= 0; at-- {
@@ -247,3 +248,6 @@ func plain(v payload.Value) any {
 	}
 	return v.Text
 }
+
+// ShardStep says where each shard of a sharded key/value service is after a record of a run.
+type ShardStep = shards.ShardStep

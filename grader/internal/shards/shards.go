@@ -1,4 +1,5 @@
-package report
+// Package shards reads from a trace which group serves each shard.
+package shards
 
 import (
 	"bytes"
@@ -82,8 +83,8 @@ type shardRequest struct {
 	led   bool          // the answer came from a leader
 }
 
-// shardSteps returns the steps of a run, or nil if no configuration was sent.
-func shardSteps(t *sim.Trace, types *payload.Types) []ShardStep {
+// Steps returns the steps of a run, or nil if no configuration was sent.
+func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
 	if t.Header.GroupSize == 0 && !bytes.Contains(t.Header.Types, []byte(`"Groups"`)) {
 		return nil // the run has no shards
 	}
