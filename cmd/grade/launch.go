@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strconv"
 
+	"github.com/tailscale/hujson"
+
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -65,7 +67,10 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 		return append(append(bytes.Clone(text[:from]), by...), text[to:]...)
 	}
 
-	plain := plainJSON(text)
+	plain, err := plainJSON(text)
+	if err != nil {
+		return nil, err
+	}
 	if err := json.Unmarshal(plain, &struct{ Configurations []any }{}); err != nil {
 		return nil, err
 	}
@@ -108,38 +113,7 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 
 // plainJSON replaces what VS Code allows by spaces: a byte order mark, comments, and commas before a
 // closing bracket. All offsets stay the same.
-func plainJSON(text []byte) []byte {
-	out := bytes.Replace(text, []byte("\ufeff"), []byte("   "), 1)
-	comma := -1 // offset of a comma that nothing has followed yet
-	for i := 0; i < len(out); i++ {
-		end := i
-		switch c := out[i]; {
-		case c == '"':
-			for i++; i < len(out) && out[i] != '"'; i++ {
-				if out[i] == '\\' {
-					i++
-				}
-			}
-			comma = -1
-		case bytes.HasPrefix(out[i:], []byte("//")):
-			for end < len(out) && out[end] != '\n' {
-				end++
-			}
-		case bytes.HasPrefix(out[i:], []byte("/*")):
-			if end = len(out); bytes.Contains(out[i+2:], []byte("*/")) {
-				end = i + 2 + bytes.Index(out[i+2:], []byte("*/")) + 2
-			}
-		case c == ',':
-			comma = i
-		case (c == ']' || c == '}') && comma >= 0:
-			out[comma], comma = ' ', -1
-		case c != ' ' && c != '\t' && c != '\n' && c != '\r':
-			comma = -1
-		}
-		for k := i; k < end; k++ {
-			out[k] = ' '
-		}
-		i = max(i, end-1)
-	}
-	return out
+func plainJSON(text []byte) ([]byte, error) {
+	// A comment in the last line needs a line break.
+	return hujson.Standardize(append(bytes.Replace(text, []byte("\ufeff"), []byte("   "), 1), '\n'))
 }

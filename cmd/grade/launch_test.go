@@ -42,7 +42,11 @@ func TestLaunchEntryKeepsTheRest(t *testing.T) {
 				Port int
 			}
 		}
-		if err := json.Unmarshal(plainJSON(second), &got); err != nil {
+		plain, err := plainJSON(second)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal(plain, &got); err != nil {
 			t.Errorf("%s: %v\n%s", c.name, err, second)
 		} else if e := got.Configurations[0]; e.Name != launchName || e.Port != 4000 {
 			t.Errorf("%s: the first entry is %+v", c.name, e)
