@@ -10,8 +10,8 @@ import (
 // limited has no limits on this system except GOMEMLIMIT.
 func limited(_ Limits, cmd string, args []string) (string, []string) { return cmd, args }
 
-// tie stops the compilers too when c's context ends. Windows would kill only the go command.
-func tie(c *exec.Cmd) (release func(), err error) {
+// dieWithParent stops the compilers too when c's context ends. Windows would kill only the go command.
+func dieWithParent(c *exec.Cmd) (release func(), err error) {
 	c.Cancel = func() error {
 		if exec.Command("taskkill", "/T", "/F", "/PID", strconv.Itoa(c.Process.Pid)).Run() == nil {
 			return nil

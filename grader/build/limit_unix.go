@@ -12,7 +12,7 @@ import (
 )
 
 // limitedCommand is a shell script that runs a command with limits. It also starts a
-// watcher, which reads from the pipe made by tie. Only this process holds the other
+// watcher, which reads from the pipe made by dieWithParent. Only this process holds the other
 // end. When that is closed, for whatever reason, the watcher kills the process group,
 // so no compiler survives a grading that was killed.
 const limitedCommand = `for l in %s; do (ulimit $l) 2>/dev/null && ulimit $l; done
@@ -40,9 +40,9 @@ func limited(lim Limits, cmd string, args []string) (string, []string) {
 	return shell, append([]string{"-c", fmt.Sprintf(limitedCommand, limits), cmd}, args...)
 }
 
-// tie stops all processes that c started when c's context ends, and when this process
+// dieWithParent stops all processes that c started when c's context ends, and when this process
 // ends. Call it before c starts, and release when c has ended.
-func tie(c *exec.Cmd) (release func(), err error) {
+func dieWithParent(c *exec.Cmd) (release func(), err error) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		return nil, err

@@ -73,7 +73,7 @@ func (s *Server) URL() string { return fmt.Sprintf("nats://127.0.0.1:%d", s.Port
 // clients wait until it answers.
 func (s *Server) Start() error {
 	s.cmd = exec.Command(s.exe, append([]string{"-a", "127.0.0.1", "-p", fmt.Sprint(s.Port), "-sd", s.Dir}, s.args...)...)
-	tie(s.cmd)
+	dieWithParent(s.cmd)
 	return s.cmd.Start()
 }
 
