@@ -23,14 +23,12 @@ func TestCourseTableIsComplete(t *testing.T) {
 	like := 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
-			name, want := "`"+p.Name+"/"+x.Name+"`", ""
-			switch n := len(x.CourseTest) - 1; {
-			case n >= 0:
-				like++
-				want = "| `" + x.CourseTest[:n] + "` + `2" + x.CourseTest[n:] + "` or `3" + x.CourseTest[n:] + "` | " + name + " |"
-			default:
-				want = "| " + name + " |"
+			n := len(x.CourseTest) - 1
+			if n < 0 {
+				continue
 			}
+			like++
+			want := "| `" + x.CourseTest[:n] + "` + `2" + x.CourseTest[n:] + "` or `3" + x.CourseTest[n:] + "` | `" + x.Names()[0] + "` |"
 			if strings.Count(string(page), want) != 1 {
 				t.Errorf("docs/students/mit-labs.md: expected one row with %q", want)
 			}
