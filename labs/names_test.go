@@ -31,6 +31,7 @@ var otherMeanings = map[string]string{
 	"grader/submission/adapter.go":       "package raft",
 	"grader/submission/core.go":          "package raft",
 	"grader/submission/kit.go":           "package raft",
+	"grader/submission/search.go":        "package kvraft, which was raftkv until 2018",
 	"grader/vet/lock/lock.go":            "a check",
 	"grader/vet/vet.go":                  "package raft",
 	"wasm/cluster/session/script.go":     "kinds of servers in the playground",
