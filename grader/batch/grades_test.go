@@ -21,8 +21,8 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 		"parts = ['3C']\npoints = {3C = 30, partition = 10}": 40,
 		"points = {3A = 1, 3B = 1, 3C = 1, 3D = 1}":          4,
 		"tests.drop = ['election/*']":                        80,
-		"tests.drop = ['election/old_logs']":                 100 - 25.0/21,
-		"points = {'election/old_logs' = 10}":                110 - 25.0/21,
+		"tests.drop = ['election/old_logs']":                 98.8095,
+		"points = {'election/old_logs' = 10}":                108.8095,
 	} {
 		c, err := ParseCourse("grade.toml", []byte(course))
 		if err != nil {
