@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/cause"
 	"github.com/raftlab/raftlab/grader/internal/explain"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/script"
@@ -39,6 +40,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 
 	if p.lab.Lab.Hints != 0 {
 		p.explain(f, timeline.Explain(v, messages))
+		p.setCause(f, p.evidentCause(f, out, timeline))
 	}
 	if f.Kind == check.Liveness {
 		for _, stack := range out.Busy {
@@ -52,6 +54,23 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 		f.Servers = t.Servers
 	}
 	return f
+}
+
+// evidentCause returns the cause of a failure if that takes no second run, or nil.
+func (p *Program) evidentCause(f *Failure, out *script.Outcome, timeline *explain.Timeline) *Cause {
+	broken := out.Violation.Property
+	if f.Kind == check.Fault && broken != check.NoDeadlock {
+		return cause.Stopped(p.code(), f.Stack, f.Server, f.Time)
+	}
+	if f.Unfinished || f.Kind == check.Fault || f.Kind == check.Budget {
+		return nil
+	}
+	for _, w := range timeline.Warnings(f.Time) {
+		if c := cause.Unexported(p.code(), w.Text, w.Server, w.Time); c != nil {
+			return c
+		}
+	}
+	return cause.Observed(out.WrongSteps, broken, timeline.Restarted())
 }
 
 func replayCommand(part, test string, seed uint64) string {

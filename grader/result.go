@@ -161,6 +161,8 @@ type Failure struct {
 	// Test is the line of the test that was running, Source its text.
 	Test   string `json:"test,omitempty"`
 	Source string `json:"source,omitempty"`
+	// Cause is nil if it is unknown. For most failures, only FindCauses finds it or its lines.
+	Cause *Cause `json:"cause,omitempty"`
 	// Code is the line of the student's code that the evidence points to.
 	Code  string `json:"code,omitempty"`
 	Stack string `json:"stack,omitempty"`

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -189,6 +190,11 @@ func (tl *Timeline) sent(id uint64) *event {
 		return &tl.events[at-tl.dropped]
 	}
 	return nil
+}
+
+// Restarted reports whether any node has restarted.
+func (tl *Timeline) Restarted() bool {
+	return slices.ContainsFunc(tl.nodes, func(n node) bool { return n.incarnation > 1 })
 }
 
 // Ended reports whether a server's program has ended since its last start.

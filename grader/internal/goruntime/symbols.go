@@ -8,6 +8,12 @@ const (
 	Morestack = "runtime.morestack" // grows a stack; there is also a variant with the suffix _noctxt
 )
 
+// Functions that get a probe.
+const (
+	Goexit     = "runtime.goexit1"     // ends a goroutine
+	PollOneoff = "runtime.poll_oneoff" // waits when no goroutine can run
+)
+
 // GodebugDefault is the variable that the linker sets to a program's default GODEBUG settings.
 const GodebugDefault = "runtime.godebugDefault"
 
@@ -20,6 +26,9 @@ var Symbols = map[string]string{
 	Sigpanic:       "func sigpanic() {",
 	Morestack:      "func morestack()",
 	GodebugDefault: "var godebugDefault string",
+
+	Goexit:     "func goexit1() {",
+	PollOneoff: "func poll_oneoff(",
 
 	"runtime.runqput":           "func runqput(pp *p, gp *g, next bool) {",
 	"runtime.startingStackSize": "var startingStackSize uint32 ",

@@ -152,6 +152,7 @@ func (e *jsEngine) instantiate(p *process) (instance, error) {
 }
 
 func (in *jsInstance) initialize() error {
+	running = in
 	engineInitialize(in.id, in.p.clock, in.fuelLeft, unsafe.Pointer(&in.out))
 	return in.finish()
 }
@@ -161,6 +162,7 @@ func (in *jsInstance) step(n int32, now int64) error {
 	if len(in.p.event) > 0 {
 		event = unsafe.Pointer(&in.p.event[0])
 	}
+	running = in
 	engineStep(in.id, now, in.fuelLeft, event, uint32(n), unsafe.Pointer(&in.out))
 	return in.finish()
 }

@@ -148,10 +148,11 @@ class Program {
         this.view();
         if (!this.event || !this.has(p, n)) return;
         const [from, at, length] = this.event;
-        this.bytes.set(new Uint8Array(from, at, Math.min(length, n >>> 0)), p >>> 0);
+        this.bytes.set(new Uint8Array(from.buffer, at, Math.min(length, n >>> 0)), p >>> 0);
       },
       stop: (reason, p, n) => {
         this.view();
+        if (reason < 0 && this.settings.probe(~reason, p, n)) return;
         if (reason < STOP_SPIN || reason > STOP_DEADLOCK) this.stop(STOP_KIT, new TextEncoder().encode(this.settings.UnknownReason));
         this.stop(reason, this.at(p, n));
       },
@@ -283,7 +284,7 @@ export function engine() {
   const compiled = [];
   const running = [];
   const idle = [];
-  let memory, settings, why = '';
+  let memory, probe, settings, why = '';
   const bytes = (p, n) => new Uint8Array(memory.buffer, p >>> 0, n >>> 0);
   const hex = (p) => Array.from(bytes(p, 32), (b) => b.toString(16).padStart(2, '0')).join('');
   const finish = (program, status, out) => {
@@ -298,7 +299,7 @@ export function engine() {
   const imports = {
     configure(p, n) {
       const s = JSON.parse(new TextDecoder().decode(bytes(p, n)));
-      settings = { ...s, Environ: new TextEncoder().encode(s.Environ), Epoch: BigInt(s.Epoch), MonoStart: BigInt(s.MonoStart) };
+      settings = { ...s, probe, Environ: new TextEncoder().encode(s.Environ), Epoch: BigInt(s.Epoch), MonoStart: BigInt(s.MonoStart) };
     },
     compile(p, n, hash) {
       try {
@@ -334,7 +335,12 @@ export function engine() {
     step(i, now, fuel, event, n, out) {
       const program = running[i];
       const step = program.exports.raftlab_step;
-      finish(program, program.run(now, fuel, n ? [memory.buffer, event >>> 0, n >>> 0] : null, () => step(n, now)), out);
+      finish(program, program.run(now, fuel, n ? [memory, event >>> 0, n >>> 0] : null, () => step(n, now)), out);
+    },
+    peek(i, p, n, to) {
+      const found = running[i].at(p, n);
+      bytes(to, found.length).set(found);
+      return found.length;
     },
     save(i) { running[i].save(); },
     restore(i) { running[i].restore(); },
@@ -349,5 +355,5 @@ export function engine() {
       idle.push(i);
     },
   };
-  return { imports, modules, bind(instance) { memory = instance.exports.mem; } };
+  return { imports, modules, bind(instance) { ({ mem: memory, raftlab_probe: probe } = instance.exports); } };
 }

@@ -32,6 +32,9 @@ type process struct {
 	state    []byte // see wire.FxState
 	names    map[string]string
 
+	probe  Probe
+	probed memory // at the last probe
+
 	stopped      stopReason
 	runtimeError []byte // the message that Go's runtime prints when a program dies
 	midLine      bool   // standard error is in the middle of a line

@@ -94,6 +94,11 @@ var kitFuncs = map[string]hostFunc{
 	},
 	"stop": func(p *process, m memory, a []uint64) uint64 {
 		reason := int32(a[0])
+		if reason < 0 && p.probe != nil {
+			p.probed = m
+			p.probe(&p.probed, int(^reason), uint32(a[1]), uint32(a[2]))
+			return 0
+		}
 		if reason < wire.StopSpin || reason > wire.StopDeadlock {
 			p.stop(stopKit, []byte(unknownReason))
 		}

@@ -1,6 +1,7 @@
 package observer
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -33,6 +34,9 @@ type WrongStep struct {
 
 // An Observer watches one run of one group of servers. It is a sim.Watcher.
 type Observer struct {
+	// OnWrongStep, unless it is nil, gets every wrong step, and the index of its entry or 0.
+	OnWrongStep func(step WrongStep, index int64)
+
 	now      sim.Time
 	servers  []server
 	leaders  map[int64]int // by term
@@ -104,6 +108,9 @@ func (o *Observer) WrongSteps() []WrongStep { return o.steps }
 // wrong notes a wrong step of server n. e is the entry that it endangers, or nil.
 func (o *Observer) wrong(rule Rule, n int, e *entry, what i18n.Text) {
 	o.suspect(n, e)
+	if o.OnWrongStep != nil {
+		o.OnWrongStep(WrongStep{rule, o.now, n, what}, cmp.Or(e, new(entry)).index)
+	}
 	if !slices.ContainsFunc(o.steps, func(s WrongStep) bool { return s.Rule == rule }) {
 		o.steps = append(o.steps, WrongStep{rule, o.now, n, what})
 	}

@@ -1,0 +1,119 @@
+package instrument
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"strings"
+)
+
+// A Line is a line of source code. File is the name that stack traces show.
+type Line struct {
+	File string
+	Line int
+}
+
+// lineTable is Go's table of functions and their lines, from its header on: see pcHeader and _func in
+// package runtime. Package debug/gosym can't read the addresses of WebAssembly.
+type lineTable []byte
+
+const lineTableMagic = "\xf1\xff\xff\xff\x00\x00\x01\x08"
+
+// Offsets in the header of a lineTable.
+const (
+	tableCount     = 8
+	tableNames     = 32
+	tableUnits     = 40
+	tableFiles     = 48
+	tableValues    = 56
+	tableFunctions = 64
+)
+
+// Offsets in the description of a function.
+const (
+	functionName  = 4
+	functionFiles = 20
+	functionLines = 24
+	functionUnit  = 32
+)
+
+// maxAddresses is more than a function can have.
+const maxAddresses = 1 << 16
+
+// findLineTable returns the table in a data section.
+func findLineTable(s section) (lineTable, error) {
+	const maxData = 1 << 26
+	var memory []byte
+	r := reader{b: s.body}
+	for n := r.u32(); n > 0 && r.err == nil; n-- {
+		r.bytes(2) // active, at i32.const
+		at, _, data := int(r.s32()), r.byte(), r.bytes(r.u32())
+		if at < 0 || at > maxData {
+			break
+		}
+		memory = append(memory, make([]byte, max(0, at+len(data)-len(memory)))...)
+		copy(memory[at:], data)
+	}
+	at := bytes.Index(memory, []byte(lineTableMagic))
+	if at < 0 {
+		return nil, errors.New("the module has no table of lines in a known format")
+	}
+	return memory[at:], nil
+}
+
+func (t lineTable) from(at int) []byte { return t[min(at, len(t)):] }
+
+func (t lineTable) number(at int) int {
+	if b := t.from(at); len(b) >= 4 {
+		return int(binary.LittleEndian.Uint32(b) &^ (1 << 31))
+	}
+	return 0
+}
+
+func (t lineTable) text(at int) string {
+	b := t.from(at)
+	b, _, _ = bytes.Cut(b[:min(len(b), 1024)], []byte{0})
+	return string(b)
+}
+
+// functions returns the offset of each function's description, by the name that it has in the module.
+func (t lineTable) functions(most int) map[string]int {
+	plain := func(r rune) rune {
+		if r == '.' || '0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' {
+			return r
+		}
+		return '_'
+	}
+	all, list := map[string]int{}, t.number(tableFunctions)
+	for i := range min(t.number(tableCount), most) {
+		f := list + t.number(list+8*i+4)
+		all[strings.Map(plain, t.text(t.number(tableNames)+t.number(f+functionName)))] = f
+	}
+	return all
+}
+
+// values decodes a table with a value for each address of a function, up to a number of addresses.
+func (t lineTable) values(offset, most int) (list []int) {
+	r := reader{b: t.from(t.number(tableValues) + offset)}
+	for value := -1; offset > 0 && len(list) < most; {
+		change, n := int(r.u32()), int(r.u32())
+		if n == 0 || change == 0 && len(list) > 0 {
+			break
+		}
+		value += change>>1 ^ -(change & 1)
+		for range min(n, most-len(list)) {
+			list = append(list, max(0, value))
+		}
+	}
+	return list
+}
+
+// lines returns the line for each of the first addresses of function f.
+func (t lineTable) lines(f, most int) (list []Line) {
+	files := t.values(t.number(f+functionFiles), most)
+	for i, line := range t.values(t.number(f+functionLines), len(files)) {
+		name := t.number(t.number(tableUnits) + 4*(t.number(f+functionUnit)+files[i]))
+		list = append(list, Line{t.text(t.number(tableFiles) + name), line})
+	}
+	return list
+}

@@ -1,0 +1,162 @@
+package instrument
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/goruntime"
+)
+
+// A probe tells the host where the program is. It calls the kit's import stop with the complement of its
+// number, the goroutine and SP. A new import would renumber all functions, and the engine would have to
+// compile them again. Probes change no memory, so the program does exactly what it does without them.
+
+// The numbers of probes.
+const (
+	ProbeEffect = iota // the kit is about to report an effect
+	ProbeIdle          // no goroutine can run
+	ProbeExit          // the goroutine ends
+	ProbeServer        // an interface with a server is 8 bytes above SP
+	ProbeBlock         // the first Block is about to run; the others follow
+)
+
+const (
+	serverHook      = kitGuest + "remoteMethods"
+	goroutineGlobal = 2
+)
+
+// A Block is code that runs without a jump. A call ends it.
+type Block struct {
+	Function int
+	// Lines has those of its calls and of its last instruction. Go records hardly any others.
+	Lines []Line
+}
+
+// A prober adds probes to a module.
+type prober struct {
+	*module
+	imported map[string]int64
+	blocks   []Block
+}
+
+// Probes returns wasm with a probe before each block of the functions in some files, and these blocks.
+// Pass the result to Module.
+func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error) {
+	m, err := parse(wasm)
+	if err != nil {
+		return nil, nil, err
+	}
+	p := &prober{module: m, imported: map[string]int64{}}
+	table, err := lineTable(nil), errors.New("the module has no data")
+	for _, s := range m.sections {
+		switch r := (reader{b: s.body}); s.id {
+		case secData:
+			table, err = findLineTable(s)
+		case secImport:
+			for i := range r.u32() {
+				_, name, _, _ := r.name(), r.name(), r.byte(), r.u32()
+				p.imported[name] = int64(i)
+			}
+		}
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	out := append(make([]byte, 0, len(wasm)+len(wasm)/16), header...)
+	for _, s := range m.sections {
+		if s.id == secCode {
+			s.body = p.code(s.body, table, wanted)
+		}
+		out = append(appendU(append(out, s.id), uint64(len(s.body))), s.body...)
+	}
+	return out, p.blocks, nil
+}
+
+// code returns the code section with probes.
+func (p *prober) code(body []byte, table lineTable, wanted func(file string) bool) []byte {
+	r, described := reader{b: body}, table.functions(len(p.types))
+	out := appendU(make([]byte, 0, len(body)+len(body)/16), r.u32())
+	for i := p.imports; r.left() > 0; i++ {
+		src, name := r.bytes(r.u32()), p.names[i]
+		f, known := described[name]
+		switch first := table.lines(f, 1); {
+		case strings.HasSuffix(name, kitGuest+"hostEmit"):
+			src = p.atEntry(src, ProbeEffect)
+		case name == goruntime.PollOneoff:
+			src = p.atEntry(src, ProbeIdle)
+		case name == goruntime.Goexit:
+			src = p.atEntry(src, ProbeExit)
+		case strings.HasSuffix(name, serverHook):
+			src = p.atEntry(src, ProbeServer)
+		case known && len(first) > 0 && wanted(first[0].File):
+			src = p.atBlocks(src, i, table.lines(f, maxAddresses))
+		}
+		out = append(appendU(out, uint64(len(src))), src...)
+	}
+	return out
+}
+
+func (p *prober) appendProbe(b []byte, n int) []byte {
+	b = appendS(append(b, opI32Const), int64(^n))
+	b = append(b, opGlobalGet, goroutineGlobal, opI32Wrap, opGlobalGet, sp, opCall)
+	return appendU(b, uint64(p.imported["stop"]))
+}
+
+// instructions returns a reader at the first instruction of a function.
+func instructions(src []byte) reader {
+	r := reader{b: src}
+	for n := r.u32(); n > 0 && r.err == nil; n-- {
+		r.u32()
+		r.byte()
+	}
+	return r
+}
+
+// atEntry adds a probe that runs when a function begins, but not when it goes on after a call.
+func (p *prober) atEntry(src []byte, n int) []byte {
+	start := instructions(src).pos
+	probe := p.appendProbe([]byte{opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty}, n)
+	return slices.Concat(src[:start], probe, []byte{opEnd}, src[start:])
+}
+
+// atBlocks adds a probe to each block of a function. Its jump table says which addresses belong to
+// which block: see jumps.
+func (p *prober) atBlocks(src []byte, function int, lines []Line) (out []byte) {
+	r, in := instructions(src), instruction{}
+	for r.left() > 0 && in.op != opBrTable {
+		r.instruction(&in)
+	}
+	if in.op != opBrTable {
+		return src
+	}
+	linesOf := map[int][]Line{}
+	for address, block := range (*in.table)[:min(len(lines), len(*in.table))] {
+		linesOf[int(block)] = append(linesOf[int(block)], lines[address])
+	}
+	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
+		if r.skipBlock() && linesOf[block] != nil {
+			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
+			p.blocks = append(p.blocks, Block{function, slices.Compact(linesOf[block])})
+		}
+		out = append(out, src[start:r.pos]...)
+	}
+	return out
+}
+
+// skipBlock reads up to the end of a block. It reports whether the block does more than to move local
+// variables. If not, the compiler has added it, and its line means nothing.
+func (r *reader) skipBlock() (works bool) {
+	var in instruction
+	for depth := 0; depth >= 0 && r.left() > 0; {
+		switch r.instruction(&in); in.op {
+		case opBlock, opLoop, opIf:
+			depth, works = depth+1, true
+		case opEnd:
+			depth--
+		default:
+			works = works || in.op == opNop || in.op == opReturn || in.op > opF64Const
+		}
+	}
+	return works
+}

@@ -1,0 +1,194 @@
+package tape
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+)
+
+// A File is one of the student's files.
+type File struct {
+	Path     string // in the student's folder
+	Compiled string // in stack traces
+	Data     []byte
+}
+
+// Code is the student's source code.
+type Code struct {
+	Statements []*Statement
+	// Globals has the constants and variables of the packages, by name.
+	Globals map[string]*ast.ValueSpec
+	// Fields has the declarations of the fields of all structs, by names such as "Entry.Term".
+	Fields map[string]*ast.Field
+
+	fset   *token.FileSet
+	text   map[string][]string            // by path
+	byLine map[instrument.Line]*Statement // by path, and by the compiled name
+	blocks [][]*Statement
+}
+
+// Parse reads the files. It skips those with errors.
+func Parse(files []File) *Code {
+	c := &Code{
+		Globals: map[string]*ast.ValueSpec{}, Fields: map[string]*ast.Field{},
+		fset: token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
+	}
+	for _, f := range files {
+		file, err := parser.ParseFile(c.fset, f.Path, f.Data, parser.SkipObjectResolution)
+		if err != nil {
+			continue
+		}
+		c.text[f.Path] = strings.Split(string(f.Data), "\n")
+		ast.Inspect(file, func(n ast.Node) bool {
+			switch n := n.(type) {
+			case *ast.FuncDecl:
+				if n.Body != nil {
+					scope{Code: c, file: f, function: n}.body(n.Body)
+				}
+				return false
+			case *ast.ValueSpec:
+				for _, name := range n.Names {
+					c.Globals[name.Name] = n
+				}
+			case *ast.TypeSpec:
+				c.addFields(n)
+			}
+			return true
+		})
+	}
+	return c
+}
+
+func (c *Code) addFields(t *ast.TypeSpec) {
+	if s, ok := t.Type.(*ast.StructType); ok {
+		for _, field := range s.Fields.List {
+			for _, name := range field.Names {
+				c.Fields[t.Name.Name+"."+name.Name] = field
+			}
+		}
+	}
+}
+
+// Position returns the path and the line of a position.
+func (c *Code) Position(pos token.Pos) (path string, line int) {
+	p := c.fset.PositionFor(pos, false)
+	return p.Filename, p.Line
+}
+
+// Text returns a line without its indentation, or "" if there is no such line.
+func (c *Code) Text(path string, line int) string {
+	if lines := c.text[path]; 0 < line && line <= len(lines) {
+		return strings.TrimSpace(lines[line-1])
+	}
+	return ""
+}
+
+// At returns the statement in a line, or nil.
+func (c *Code) At(path string, line int) *Statement {
+	return c.byLine[instrument.Line{File: path, Line: line}]
+}
+
+// A scope adds the statements at one place in a function to its Code.
+type scope struct {
+	*Code
+	file     File
+	function *ast.FuncDecl
+	parent   *Statement
+}
+
+// body adds the statements of a function, and an empty one for its closing brace.
+func (in scope) body(b *ast.BlockStmt) {
+	in.list(append(slices.Clip(b.List), &ast.EmptyStmt{Semicolon: b.Rbrace}))
+}
+
+func (in scope) list(list []ast.Stmt) {
+	var before *Statement
+	for _, n := range list {
+		s := in.add(n)
+		if before != nil {
+			s.before, before.after = before, s
+		}
+		before = s
+	}
+}
+
+// add adds a statement and those in it.
+func (in scope) add(n ast.Stmt) *Statement {
+	if l, ok := n.(*ast.LabeledStmt); ok {
+		return in.add(l.Stmt)
+	}
+	s, inner := newStatement(n)
+	s.Function, s.Parent, s.number = in.function, in.parent, int32(len(in.Statements))
+	in.Statements = append(in.Statements, s)
+	claim := func(n ast.Node) {
+		if path, line := in.Position(n.Pos()); in.At(path, line) == nil {
+			in.byLine[instrument.Line{File: path, Line: line}] = s
+			in.byLine[instrument.Line{File: in.file.Compiled, Line: line}] = s
+		}
+	}
+	claim(n)
+	s.Inspect(claim)
+
+	in.parent = s
+	s.Inspect(func(n ast.Node) {
+		if f, ok := n.(*ast.FuncLit); ok {
+			in.body(f.Body)
+		}
+	})
+	in.list(inner)
+	if n, ok := n.(*ast.IfStmt); ok && n.Else != nil {
+		in.add(n.Else)
+	}
+	return s
+}
+
+// SetBlocks finds the statements of a module's blocks.
+func (c *Code) SetBlocks(blocks []instrument.Block) {
+	type inFunction struct {
+		function  int
+		statement *Statement
+	}
+	listed := map[inFunction]bool{}
+	for _, b := range blocks {
+		for _, l := range b.Lines {
+			listed[inFunction{b.Function, c.byLine[l]}] = true
+		}
+	}
+	c.blocks = make([][]*Statement, len(blocks))
+	for i, b := range blocks {
+		unlisted := func(s *Statement) bool { return s != nil && !s.branches && !listed[inFunction{b.Function, s}] }
+		for _, l := range b.Lines {
+			for _, s := range c.byLine[l].withNeighbours(unlisted) {
+				if !s.noise && !slices.Contains(c.blocks[i], s) {
+					c.blocks[i] = append(c.blocks[i], s)
+				}
+			}
+		}
+	}
+}
+
+// withNeighbours returns s with the unlisted statements that run with it: those right before it, and those
+// after it if nothing else follows. Go's table has no line for a plain assignment in the middle of a block.
+func (s *Statement) withNeighbours(unlisted func(*Statement) bool) (list []*Statement) {
+	if s == nil {
+		return nil
+	}
+	first, last := s, s
+	for unlisted(first.before) {
+		first = first.before
+	}
+	for unlisted(last.after) {
+		last = last.after
+	}
+	if s.branches || last.after != nil && (last.after.Tests || !last.after.branches) {
+		last = s
+	}
+	for ; first != last.after; first = first.after {
+		list = append(list, first)
+	}
+	return list
+}

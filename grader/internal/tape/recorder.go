@@ -1,0 +1,204 @@
+package tape
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A Recorder writes the Tape of one run. It is a sim.Watcher.
+type Recorder struct {
+	// OtherCost, unless it is nil, returns what the run itself has cost so far.
+	OtherCost func() int
+
+	tape            Tape
+	until           sim.Time
+	limit           int
+	cost, otherCost int
+	ended           bool
+
+	// A server finishes a step before the simulation carries out its effects, and a crash can come between
+	// two of them. So the marks of a step wait here.
+	pending    []Mark
+	writes     []write
+	goroutines int32
+}
+
+type write struct {
+	name  Variable
+	value []int64
+}
+
+const (
+	recordCost   = 16
+	bytesPerCost = 32
+)
+
+// NewRecorder returns a Recorder that stops at a violation, after a time, or at a limit for its Cost.
+func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
+	return &Recorder{tape: Tape{Code: code, Servers: servers, history: map[variableOf][]Version{}}, until: until, limit: limit}
+}
+
+// Cost counts probes, records and data, in units that each take about as long as a probe.
+func (r *Recorder) Cost() int { return r.cost + r.otherCost }
+
+// Full reports whether the Recorder has reached its limit.
+func (r *Recorder) Full() bool { return r.tape.Full }
+
+// Tape returns the tape after the run.
+func (r *Recorder) Tape() *Tape { return &r.tape }
+
+// Wrap returns the factory for the run. factory must be for a module with probes.
+func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
+	return func(node, incarnation int, seed uint64) sim.Server {
+		s := &server{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
+		s.Server.(host.Probed).SetProbe(s.probe)
+		return s
+	}
+}
+
+// Watch implements sim.Watcher.
+func (r *Recorder) Watch(rec *sim.Record) {
+	if r.ended {
+		return
+	}
+	t, mark := &r.tape, Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
+	t.End = min(rec.T, r.until)
+	switch {
+	case rec.Kind == sim.RecViolation || rec.T > r.until:
+		r.flush()
+		r.ended, t.violated = true, rec.Kind == sim.RecViolation
+		return
+	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind == sim.RecPrint || rec.Kind > sim.RecCrash:
+		return
+	case rec.Kind == sim.RecCrash && rec.Flag:
+		r.pending = nil
+	default:
+		mark.Goroutine = r.flush()
+	}
+	kept := record{*rec, len(t.Marks)}
+	if rec.Status != nil {
+		kept.Status = new(*rec.Status)
+	}
+	t.Marks, t.records = append(t.Marks, mark), append(t.records, kept)
+	if r.OtherCost != nil {
+		r.otherCost = r.OtherCost()
+	}
+	r.spend(recordCost + (len(rec.Data)+len(rec.More))/bytesPerCost)
+}
+
+func (r *Recorder) spend(cost int) {
+	if r.cost += cost; r.Cost() > r.limit {
+		r.tape.Full, r.ended = true, true
+	}
+}
+
+// flush moves the pending marks before the next effect to the tape. It returns the effect's goroutine.
+func (r *Recorder) flush() (goroutine int32) {
+	t := &r.tape
+	for i, m := range r.pending {
+		switch m.Kind {
+		case Recorded:
+			r.pending = r.pending[i+1:]
+			return m.Goroutine
+		case Wrote:
+			w := r.writes[m.index]
+			key := variableOf{int(m.Server), w.name}
+			t.history[key] = append(t.history[key], Version{len(t.Marks), w.value})
+		}
+		t.Marks = append(t.Marks, m)
+	}
+	r.pending, r.writes = r.pending[:0], r.writes[:0]
+	return 0
+}
+
+// server watches one incarnation of a server.
+type server struct {
+	sim.Server
+	r    *Recorder
+	node int
+
+	address    uint64
+	cells      []*cell
+	goroutines map[uint32]int32 // by address
+	goroutine  int32            // at the last probe
+	ran        bool             // the student's code has run since the cells were read
+}
+
+func (s *server) watched() bool { return !s.r.ended && s.node < s.r.tape.Servers }
+
+func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	fx, next := s.Server.Step(now, ev, fx)
+	if s.watched() && !ev.More {
+		s.mark(Idle, 0)
+	}
+	return fx, next
+}
+
+func (s *server) mark(kind Kind, index int32) {
+	m, pending := Mark{kind, uint8(s.node), s.goroutine, index}, s.r.pending
+	if n := len(pending); kind != Ran || n == 0 || pending[n-1] != m {
+		s.r.pending = append(pending, m)
+	}
+}
+
+func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
+	if !s.watched() {
+		return
+	}
+	m, r := memory{from}, s.r
+	if s.ran {
+		s.readCells(m)
+	}
+	if s.goroutine = s.goroutines[goroutine]; s.goroutine == 0 {
+		r.goroutines++
+		s.goroutine, s.goroutines[goroutine] = r.goroutines, r.goroutines
+	}
+	switch block := number - instrument.ProbeBlock; {
+	case number == instrument.ProbeEffect:
+		s.mark(Recorded, 0)
+	case number == instrument.ProbeExit:
+		delete(s.goroutines, goroutine)
+	case number == instrument.ProbeServer:
+		s.findCells(m, uint64(sp)+wordSize)
+	case 0 <= block && block < len(r.tape.blocks):
+		for _, statement := range r.tape.blocks[block] {
+			s.mark(Ran, statement.number)
+		}
+		s.ran = true
+		r.spend(1 + len(r.tape.blocks[block])/4)
+	}
+}
+
+// findCells finds the variables of the server in the interface at an address.
+func (s *server) findCells(m memory, at uint64) {
+	f := finder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
+	f.walk(f.serverType, cell{number: route{0}}, 0)
+	s.address, s.cells = f.server, f.cells
+	for _, c := range s.cells {
+		if t := &s.r.tape; !slices.Contains(t.Variables, c.name) {
+			t.Variables = append(t.Variables, c.name)
+		}
+		c.update(m, s.address)
+		s.wrote(c)
+	}
+}
+
+func (s *server) readCells(m memory) {
+	s.ran = false
+	for _, c := range s.cells {
+		changed, numbers := c.update(m, s.address)
+		if changed {
+			s.wrote(c)
+			s.r.spend(1 + numbers*wordSize/bytesPerCost)
+		}
+		s.r.cost += len(c.raw) >> 13 // for comparing them
+	}
+}
+
+func (s *server) wrote(c *cell) {
+	s.mark(Wrote, int32(len(s.r.writes)))
+	s.r.writes = append(s.r.writes, write{c.name, c.value})
+}

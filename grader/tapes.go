@@ -1,0 +1,100 @@
+package grader
+
+import (
+	"context"
+
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// code parses the student's files.
+func (p *Program) code() *tape.Code {
+	var files []tape.File
+	for _, f := range p.Sources() {
+		files = append(files, tape.File{Path: f.Path, Compiled: f.Module, Data: f.Data})
+	}
+	return tape.Parse(files)
+}
+
+// A taper repeats runs of a program with probes.
+type taper struct {
+	program *Program
+	probed  *host.Module
+	code    *tape.Code
+	cost    int // of all runs so far: see tape.Recorder
+}
+
+// fuelPerCost is how much fuel takes as long as one unit of a taper's cost.
+const fuelPerCost = 40
+
+// taper adds probes to the program's module. It returns nil if it can't, for example with an unknown Go release.
+func (p *Program) taper(ctx context.Context) *taper {
+	if len(p.Sources()) == 0 {
+		return nil
+	}
+	wasm, blocks, err := instrument.Probes(p.module.Wasm, func(file string) bool { return p.sources()[file] != "" })
+	if err != nil {
+		return nil
+	}
+	probed, err := host.Compile(ctx, wasm, host.Options{CacheDir: p.cacheDir})
+	if err != nil {
+		return nil
+	}
+	t := &taper{program: p, probed: probed, code: p.code()}
+	t.code.SetBlocks(blocks)
+	return t
+}
+
+func (t *taper) close() { t.probed.Close() }
+
+// record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
+func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape, *sim.Recorder) {
+	rec, records := tape.NewRecorder(t.code, test.Servers, until, limit), sim.NewRecorder(false)
+	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
+	rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
+	t.program.watch(ctx, test, seed, rec.Wrap(factory), func(r *sim.Record) bool {
+		rec.Watch(r)
+		records.Watch(r)
+		return !rec.Full()
+	})
+	t.cost += rec.Cost()
+	return rec.Tape(), records
+}
+
+// repeat returns the tape of a run that had this result, or nil if the probes have changed it.
+func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, until sim.Time, limit int) *tape.Tape {
+	taped, records := t.record(ctx, test, run.Seed, until, limit)
+	if records.Hash().String() == run.Hash {
+		return taped
+	}
+	// The tape ends elsewhere, so compare it with as many records of the program itself.
+	want := sim.NewRecorder(false)
+	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, 0)
+	t.program.watch(ctx, test, run.Seed, factory, func(r *sim.Record) bool {
+		want.Watch(r)
+		return want.Records() < records.Records()
+	})
+	if t.cost += int(fuel() / fuelPerCost); want.Hash() != records.Hash() {
+		return nil
+	}
+	return taped
+}
+
+// watch runs a test for as long as see, which gets each record, returns true.
+func (p *Program) watch(ctx context.Context, t *script.Test, seed uint64, factory sim.Factory, see func(*sim.Record) bool) {
+	w := &watcher{see: see}
+	p.lab.Run(t, script.RunConfig{
+		Seed: seed, Factory: factory, Watch: []sim.Watcher{w}, LeaderTerm: p.messages().LeaderTerm,
+		Cancelled: func() bool { return w.done || ctx.Err() != nil },
+	})
+}
+
+type watcher struct {
+	see  func(*sim.Record) bool
+	done bool
+}
+
+func (w *watcher) Watch(r *sim.Record) { w.done = w.done || !w.see(r) }
