@@ -42,20 +42,37 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 			}
 		}
 	}
-	p.findCauses(ctx, append(first, later...))
+	p.findCauses(ctx, append(first, later...)...)
 	return ctx.Err()
 }
 
-// needsTape reports whether a tape can say more about a failure. The rules know only Raft.
-func (p *Program) needsTape(f *Failure) bool {
-	if p.lab.Lab.Hints == 0 || f.Unfinished || f.Cause != nil && f.Cause.Lines != nil {
+// needsTape reports whether a tape can say more about a test's failure.
+func (p *Program) needsTape(t *TestResult) bool {
+	test, err := p.lab.test(t.Part, t.Name)
+	f := t.Failure
+	if err != nil || f == nil || p.lab.Lab.Hints == 0 || f.explained() {
 		return false
 	}
-	return f.Property == string(check.NoDeadlock) || p.lab.Service.Model == "" && f.Time > 0 && cause.Explains(check.Property(f.Property))
+	broken := check.Property(f.Property)
+	return broken == check.NoDeadlock || f.Time > 0 && test.Groups() == 1 && cause.Explains(broken, p.lab.Service.Model != "")
 }
 
-func (p *Program) findCauses(ctx context.Context, failed []*TestResult) {
-	if failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t.Failure) }); len(failed) == 0 {
+// explained reports whether the first run has already said what there is to say.
+func (f *Failure) explained() bool {
+	if f.Cause != nil {
+		return f.Cause.Lines != nil
+	}
+	return f.Unfinished || !f.Conclusion.IsZero()
+}
+
+// FindCause is FindCauses for the outcome of a single run.
+func FindCause(ctx context.Context, p *Program, r Run, out *Outcome) error {
+	p.findCauses(ctx, &TestResult{Part: r.Part, Name: r.Test, Runs: []RunResult{out.Run}, Failure: out.Failure})
+	return ctx.Err()
+}
+
+func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
+	if failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t) }); len(failed) == 0 {
 		return
 	}
 	taper := p.taper(ctx)
@@ -63,6 +80,8 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult) {
 		return
 	}
 	defer taper.close()
+	// The tapes come from untrusted code. A mistake in reading them must not cost the report.
+	defer func() { _ = recover() }()
 
 	var tapes []*tape.Tape
 	var failures []*Failure
@@ -84,21 +103,34 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult) {
 	roles := cause.InferRoles(tapes)
 	for i, f := range failures {
 		if f.Property == string(check.NoDeadlock) {
-			p.setCause(f, cause.Deadlock(tapes[i], f.Stack, f.Server))
+			f.setCause(cause.Deadlock(tapes[i], f.Stack, f.Server))
 		} else {
-			p.setCause(f, cause.Find(tapes[i], roles, check.Property(f.Property)))
+			f.setCause(cause.Find(tapes[i], roles, check.Property(f.Property)))
 		}
 	}
 }
 
 // setCause adds a cause to a failure, unless it is nil. Its sentence becomes the conclusion, and its hint replaces
 // those of the property.
-func (p *Program) setCause(f *Failure, c *Cause) {
+func (f *Failure) setCause(c *Cause) {
 	if c == nil {
 		return
 	}
 	f.Cause, f.Conclusion = c, cmp.Or(c.What, f.Conclusion)
 	if hint := cause.Hint(c); !hint.IsZero() {
-		f.Hints = p.lab.limitHints([]i18n.Text{hint})
+		f.Hints = []i18n.Text{hint}
 	}
+}
+
+// WithoutLines returns the result without the lines of its failure's cause, for a course that withholds them.
+func (t *TestResult) WithoutLines() *TestResult {
+	if t.Failure == nil || t.Failure.Cause == nil {
+		return t
+	}
+	out, f, c := *t, *t.Failure, *t.Failure.Cause
+	out.Failure, f.Cause, c.Lines = &f, &c, nil
+	if c.What.IsZero() {
+		f.Cause = nil
+	}
+	return &out
 }

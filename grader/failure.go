@@ -40,7 +40,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 
 	if p.lab.Lab.Hints != 0 {
 		p.explain(f, timeline.Explain(v, messages))
-		p.setCause(f, p.evidentCause(f, out, timeline))
+		f.setCause(p.evidentCause(f, out, timeline))
 	}
 	if f.Kind == check.Liveness {
 		for _, stack := range out.Busy {

@@ -2,12 +2,14 @@ package grader
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/explain"
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -108,6 +110,9 @@ type Change struct {
 	Field  string `json:"field"`
 	Before string `json:"before"`
 	After  string `json:"after"`
+	// Code is the place of the statement that wrote the value, and Source its text. FindLines sets them.
+	Code   string `json:"code,omitempty"`
+	Source string `json:"source,omitempty"`
 }
 
 // Record repeats a run, and records the state of the servers from a moment on. For a
@@ -129,6 +134,32 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 	}
 	rec, _, err := p.record(ctx, t, r.Seed, &recorder{})
 	return rec, err
+}
+
+// FindLines repeats the run with probes. It adds the line that wrote each value, as far as it is known, and the
+// cause of the failure.
+func (r *Recording) FindLines(ctx context.Context) {
+	r.program.findCauses(ctx, r.Test)
+	taper := r.program.taper(ctx)
+	if taper == nil {
+		return
+	}
+	defer taper.close()
+	t := taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 10*tapeCost)
+	if t == nil {
+		return
+	}
+	for _, step := range r.Steps {
+		from := t.Of(step.record)
+		for i, c := range step.Changes {
+			name := tape.Variable(c.Field)
+			at := t.Last(step.Server, from, t.StepEnd(from), func(s *tape.Statement) bool { return s.Sets(name) != nil })
+			if at >= 0 {
+				file, line := t.Position(t.Statement(at).Node.Pos())
+				step.Changes[i].Code, step.Changes[i].Source = fmt.Sprintf("%s:%d", file, line), t.Text(file, line)
+			}
+		}
+	}
 }
 
 // Goroutines repeats a recorded run up to a step, and returns the locks that the server
@@ -319,7 +350,7 @@ func changes(before, after []host.Field) []Change {
 			old = before[k].Value
 		}
 		if old != f.Value {
-			out = append(out, Change{f.Name, old, f.Value})
+			out = append(out, Change{Field: f.Name, Before: old, After: f.Value})
 		}
 	}
 	return out

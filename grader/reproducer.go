@@ -210,7 +210,9 @@ func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace
 	if err != nil {
 		return nil, nil, err
 	}
-	return testResult(t, out), out.Trace, nil
+	res := testResult(t, out)
+	p.findCauses(ctx, res)
+	return res, out.Trace, nil
 }
 
 // testResult judges a test by a single run.

@@ -8,7 +8,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/cause"
 	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -84,11 +86,24 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 		}
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
 		p.explain(f, timeline.Explain(v, p.messages()))
+		if !f.explained() && h.GroupSize == 0 && h.Servers <= 64 && cause.Explains(v.Property, h.Clients > 0) {
+			f.setCause(causeIn(t, f))
+		}
 		if h.Clients > 0 {
 			f.Servers = h.Servers
 		}
 	}
 	return res, lab, nil
+}
+
+// causeIn returns the cause that the records of a trace show, or nil. It has no lines.
+func causeIn(t *sim.Trace, f *Failure) *Cause {
+	defer func() { _ = recover() }() // the records may be in an order that no run has
+	rec := tape.NewRecorder(tape.Parse(nil), t.Header.Servers, f.Time, causesCost)
+	for i := range t.Records {
+		rec.Watch(&t.Records[i])
+	}
+	return cause.Find(rec.Tape(), cause.InferRoles([]*tape.Tape{rec.Tape()}), check.Property(f.Property))
 }
 
 // failureText returns the Failure of a trace's header.

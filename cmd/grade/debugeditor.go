@@ -118,6 +118,9 @@ func (c *cli) debugInEditor(ctx context.Context, g *grading, args []string, e *e
 func (c *cli) waitsForEditor(s *live.Session, r grader.Run, dir string, port int, instead string) {
 	if f := s.Sandbox.Failure; f != nil {
 		fmt.Fprintf(c.stdout, "%s/%s: %s\n%s\n\n", r.Part, r.Test, f.Property, f.Message.In(c.lang))
+		if w := f.Cause; w != nil && !w.What.IsZero() {
+			c.print("%v: %v\n\n", "%v：%v\n\n", w.Title, w.What)
+		}
 	}
 	c.printDifferences(s, instead)
 	c.print("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", port)
@@ -130,15 +133,14 @@ func (c *cli) waitsForEditor(s *live.Session, r grader.Run, dir string, port int
 	c.print("  Neovim    run :DapContinue and choose %q\n", "  Neovim    执行 :DapContinue，选择 %q\n", launchName)
 	c.print("  terminal  dlv connect 127.0.0.1:%d, then continue\n", "  终端      dlv connect 127.0.0.1:%d，然后输入 continue\n", port)
 
-	if len(s.Stops) > 0 {
-		c.print("\nThey stop by themselves:\n", "\n它们会自动停下：\n")
+	if len(s.Stops) == 0 {
+		c.print("\nSet a breakpoint first. Without one, the servers run to the end.\n", "\n请先设置断点，否则服务器会一直运行到结束。\n")
+		return
 	}
+	c.print("\nThey stop by themselves:\n", "\n它们会自动停下：\n")
 	for _, stop := range s.Stops {
 		line := fmt.Sprintf("  %.6f s  %s", float64(stop.Event.Time)/1e9, stop.Event.What.In(c.lang))
-		if stop.Place != "" {
-			line = fmt.Sprintf("%-60s %s", line, filepath.Join(dir, filepath.FromSlash(stop.Place)))
-		}
-		fmt.Fprintln(c.stdout, line)
+		fmt.Fprintf(c.stdout, "%-60s %s\n", line, filepath.Join(dir, filepath.FromSlash(stop.Place)))
 	}
 	c.print("\nSet your own breakpoints, too. While a server stands, the others and the clock wait.\n",
 		"\n你也可以自己设置断点。一台服务器停下时，其他服务器和时钟都会等待。\n")

@@ -25,6 +25,8 @@ type grading struct {
 	serverFlags
 	edition   string // --edition
 	reference bool   // run the reference Raft instead
+	// withoutLines is set if the course withholds the lines of causes.
+	withoutLines bool
 
 	// The rest comes from the arguments. See readArgs.
 	lab     *grader.Lab

@@ -178,6 +178,9 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 		return noVerdict{err}
 	}
 	defer program.Close()
+	if err := g.findCauses(ctx, program, res, run); err != nil {
+		return noVerdict{err}
+	}
 	if err := explain(ctx, program, res, g.options(run), f.show.Verbose); err != nil {
 		return noVerdict{err}
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
@@ -72,15 +70,8 @@ func (c *cli) vet(ctx context.Context, raft string, args []string) error {
 	if err != nil {
 		return err
 	}
-	root, version, err := build.FindGo(ctx, build.Options{})
-	if err != nil {
-		return noVerdict{err}
-	}
-	tree, err := submission.Prepare(submission.Source{Dir: dir, GoVersion: version, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()})
-	if err != nil {
-		return noVerdict{err}
-	}
-	found, err := vet.Check(tree, vet.NewLibrary(os.DirFS(filepath.Join(root, "src"))), version)
+	src := submission.Source{Dir: dir, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()}
+	tree, found, err := vetSource(ctx, &src)
 	if err != nil {
 		return noVerdict{err}
 	}
@@ -90,7 +81,7 @@ func (c *cli) vet(ctx context.Context, raft string, args []string) error {
 			Edition  string        `json:"edition"`
 			Go       string        `json:"go"`
 			Findings []vet.Finding `json:"findings"`
-		}{tree.Edition.Name, version, found}); err != nil {
+		}{tree.Edition.Name, src.GoVersion, found}); err != nil {
 			return err
 		}
 	case len(found) == 0:

@@ -87,6 +87,9 @@ func (c *cli) view(ctx context.Context, f *viewFlags, args []string) error {
 	run := c.startQuietly()
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)
+	if err == nil {
+		err = g.findCauses(ctx, program, res, run)
+	}
 	run.Stop()
 	if err != nil {
 		return noVerdict{err}
@@ -141,6 +144,9 @@ func (c *cli) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs []st
 	}
 	defer program.Close()
 	rec, err := grader.RecordReplay(cmd.Context(), program, r)
+	if err == nil {
+		rec.FindLines(cmd.Context())
+	}
 	run.Stop()
 	if err != nil {
 		return noVerdict{err}

@@ -86,6 +86,9 @@ type openStart struct {
 
 // server is the state of one server, as far as it is visible.
 type server struct {
+	restarted   bool
+	failedCalls int // since callStart
+
 	term          uint64
 	leader        bool
 	observed      bool     // term and leader are known for this incarnation
@@ -253,6 +256,7 @@ func (c *Checker) Watch(r *sim.Record) {
 	case sim.RecBoot:
 		*s = server{
 			mustRestore: s.mustRestore, ledTerm: s.ledTerm, snapshotIndex: s.snapshotIndex, applied: s.snapshotIndex,
+			restarted: r.ID > 1,
 		}
 		c.votes.boot(r.Node)
 		c.own.boot(r.Node)
@@ -263,6 +267,8 @@ func (c *Checker) Watch(r *sim.Record) {
 			s.snapshotIndex = d.Index
 		}
 		c.own.save(r, s.snapshotIndex != before)
+	case sim.RecCallFailed:
+		s.failedCalls++
 	case sim.RecTick:
 		c.tick(r, s)
 	case sim.RecObserve:
@@ -327,14 +333,19 @@ func (c *Checker) tick(r *sim.Record, s *server) {
 // call reports servers that send too many RPCs.
 func (c *Checker) call(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
-		s.callStart, s.calls = r.T, 0
+		s.callStart, s.calls, s.failedCalls = r.T, 0, 0
 	}
 	s.calls++
 	if s.calls > c.settings.CallsPerSecond {
+		var failed i18n.Text
+		if 2*s.failedCalls > s.calls {
+			failed = i18n.Sprintf(". It keeps repeating calls that fail: %d have failed in that time",
+				"。它不断重复失败的调用：这段时间里有 %d 次调用失败", s.failedCalls)
+		}
 		v := c.violate(r, RPCBudget, -1, i18n.Sprintf(
-			"server %d sent %d RPCs within %d ms, most recently %s: each reply seems to trigger the next call at once",
-			"服务器 %d 在 %[3]d 毫秒内发出 %[2]d 次 RPC，最近一次是 %[4]s：似乎每个回复都会立刻触发下一次调用",
-			r.Node, s.calls, (r.T-s.callStart)/sim.Millisecond+1, r.Name))
+			"server %d sent %d RPCs within %d ms, most recently %s%v",
+			"服务器 %d 在 %[3]d 毫秒内发出 %[2]d 次 RPC，最近一次是 %[4]s%[5]v",
+			r.Node, s.calls, (r.T-s.callStart)/sim.Millisecond+1, r.Name, failed))
 		v.Expected = i18n.Sprintf(
 			"at most %d RPCs per second, even while logs are repaired",
 			"每秒最多 %d 次 RPC，修复日志时也一样", c.settings.CallsPerSecond)
@@ -396,12 +407,16 @@ func (c *Checker) elected(r *sim.Record, s *server) {
 	if votes >= majority {
 		return
 	}
+	var since i18n.Text
+	if s.restarted {
+		since = i18n.New(" since its restart", "（从它重启时算起）")
+	}
 	c.breakRule(&Violation{
 		Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d became leader of term %d, but at most %d of %d servers can have voted for it in that term",
-			"服务器 %d 成为任期 %d 的领导者，但在该任期内，%[4]d 台服务器中最多只有 %[3]d 台可能投票给它",
-			r.Node, s.term, votes, c.size),
+			"server %d became leader of term %d, but at most %d of %d servers can have voted for it in that term%v",
+			"服务器 %d 成为任期 %d 的领导者，但在该任期内，%[4]d 台服务器中最多只有 %[3]d 台可能投票给它%[5]v",
+			r.Node, s.term, votes, c.size, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
 		Found:    i18n.Sprintf("at most %d votes, its own included", "最多 %d 张选票，包括它自己的", votes),
 	})
@@ -611,8 +626,8 @@ func (c *Checker) checkCommit(r *sim.Record, show string) {
 				"该条目或更后的条目，还没有在其任期内由多数派向该任期的领导者确认",
 			r.Node, show, r.Index),
 		Expected: i18n.New(
-			"a leader counts copies only for entries of its own term, and commits earlier ones along with them",
-			"领导者只为自己任期的条目统计副本，更早的条目随之一起提交"),
+			"a server applies an entry only after a leader has committed it",
+			"领导者提交条目之后，服务器才能应用它"),
 		Found: i18n.Sprintf(
 			"index %d was committed, but only indexes up to %d can be",
 			"索引 %d 已提交，但最多只能提交到索引 %d", r.Index, settled),
@@ -626,8 +641,8 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 	switch {
 	case err != nil:
 		c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
-			"server %d delivered a snapshot that the service never took: %v",
-			"服务器 %d 交付的快照不是服务生成的：%v", r.Node, err))
+			"server %d delivered a snapshot of %d bytes that the service never took",
+			"服务器 %d 交付的快照（%d 字节）不是服务生成的", r.Node, len(r.Data)))
 	case idx != r.Index:
 		v := c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
 			"server %d delivered a snapshot with SnapshotIndex = %[3]d, but its state ends at index %[2]d",

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -317,13 +318,16 @@ func (d *Debugger) Here() string {
 		fmt.Fprintf(&b, "    %s\n", s.Code)
 	}
 	for _, c := range s.Changes {
+		text := fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After)
 		if c.Before == "" { // the server has just started
-			if !slices.Contains(empty, c.After) {
-				fmt.Fprintf(&b, "    %s = %s\n", c.Field, c.After)
+			if text = c.Field + " = " + c.After; slices.Contains(empty, c.After) {
+				continue
 			}
-		} else {
-			fmt.Fprintf(&b, "    %s: %s → %s\n", c.Field, c.Before, c.After)
 		}
+		if c.Code != "" {
+			text = fmt.Sprintf("%-24s  %s  %s", text, c.Code, strings.Map(printable, c.Source))
+		}
+		fmt.Fprintf(&b, "    %s\n", text)
 	}
 	for _, e := range s.Events {
 		what := e.What.In(d.lang)
@@ -338,7 +342,30 @@ func (d *Debugger) Here() string {
 	if f := d.rec.Test.Failure; f != nil && d.at == len(d.rec.Steps) {
 		fmt.Fprintf(&b, "%s: %s\n", f.Property, f.Message.In(d.lang))
 	}
+	if n := d.wrongStep(); n > 0 && (d.at == n || d.at == len(d.rec.Steps)) {
+		c := d.rec.Test.Failure.Cause
+		b.WriteString(d.say("%v (#%d): %v", "%v（#%d）：%v", c.Title, n, c.What))
+	}
 	return b.String()
+}
+
+// wrongStep returns the number of the step with the failure's cause, or 0.
+func (d *Debugger) wrongStep() int {
+	if f := d.rec.Test.Failure; f != nil && f.Cause != nil && !f.Cause.What.IsZero() {
+		for i, s := range slices.Backward(d.rec.Steps) {
+			if s.Server == f.Cause.Server && s.Time <= f.Cause.Time && !s.Down {
+				return i + 1
+			}
+		}
+	}
+	return 0
+}
+
+func printable(r rune) rune {
+	if !unicode.IsPrint(r) {
+		return ' '
+	}
+	return r
 }
 
 // empty are values that say nothing when a server starts.

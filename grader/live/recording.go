@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -24,10 +25,11 @@ type history struct {
 }
 
 type step struct {
-	begin sim.Time
-	place string // the first line of the student's code, such as raft/raft.go:42
-	busy  bool   // a loop ran again and again without waiting
-	stops uint64 // breakpoints, one per bit
+	begin  sim.Time
+	place  string // the first line of the student's code, such as raft/raft.go:42
+	caller int    // whose request the step handles, or -1
+	busy   bool   // a loop ran again and again without waiting
+	stops  uint64 // breakpoints, one per bit
 }
 
 // factory wraps the factory of a program that was built with Options.Record.
@@ -50,6 +52,9 @@ func (r *recorded) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Eff
 	r.replay.Turns, r.replay.Choices = append(r.replay.Turns, nil), append(r.replay.Choices, nil)
 	last := len(r.steps) - 1
 	s, turns, choices := &r.steps[last], &r.replay.Turns[last], &r.replay.Choices[last]
+	if s.caller = -1; ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
+		s.caller = ev.From
+	}
 	fx = slices.DeleteFunc(fx, func(e sim.Effect) bool {
 		s.busy = s.busy || e.Kind == sim.Busy
 		if e.Kind != sim.Note {
@@ -85,9 +90,9 @@ const maxStops = 64
 // stopAt sets the breakpoints for a failure, and returns them with their places. Each event leads to the
 // first line of the student's code in the step in which it happened.
 func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
-	add := func(s *step, place string, e grader.TimelineEvent) bool {
+	add := func(s *step, place string, e grader.TimelineEvent) {
 		if s == nil || place == "" && s.place == "" {
-			return false
+			return
 		}
 		place = cmp.Or(place, s.place)
 		k := slices.Index(places, place)
@@ -95,15 +100,23 @@ func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 			k, places = len(places), append(places, place)
 		}
 		if k >= maxStops || s.stops&(1<<k) != 0 {
-			return false
+			return
 		}
 		s.stops |= 1 << k
 		stops = append(stops, Stop{e, place})
-		return true
 	}
-	for _, e := range f.Steps {
-		if !add(r.at(e.Server, e.Time), "", e) {
-			stops = append(stops, Stop{Event: e})
+	if c := f.Cause; c != nil && f.Kind != check.Fault {
+		for _, l := range c.Lines {
+			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, l.Role)
+			if l.Breakpoint > 0 {
+				e := grader.TimelineEvent{Time: l.Time, Server: l.Server, Peer: -1, What: what}
+				add(r.at(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)
+			}
+		}
+	}
+	if f.Kind == check.Safety || f.Kind == check.Fault { // the steps of other failures are summaries
+		for _, e := range f.Steps {
+			add(r.at(e.Server, e.Time), "", e)
 		}
 	}
 	for _, o := range f.History {
@@ -124,8 +137,27 @@ func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 		}
 	}
 	add(r.at(f.Server, f.Time), f.Code, grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message})
+	if s, node := r.lastRequest(f); len(stops) == 0 && s != nil {
+		add(s, "", grader.TimelineEvent{Time: s.begin, Server: node, Peer: -1, What: i18n.Sprintf(
+			"server %d handles the last request before the failure", "服务器 %d 处理失败前的最后一个请求", node)})
+	}
 	slices.SortStableFunc(stops, func(a, b Stop) int { return cmp.Compare(a.Event.Time, b.Event.Time) })
 	return stops, places[:min(len(places), maxStops)]
+}
+
+// lastRequest returns the last step before a failure that handles a request, and its node. If the test has
+// clients, only their requests count.
+func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
+	for at, h := range r {
+		for i := range h.steps {
+			s := &h.steps[i]
+			later := found == nil || s.begin > found.begin || s.begin == found.begin && at.node < node
+			if s.caller >= f.Servers && s.place != "" && s.begin <= f.Time && later {
+				found, node = s, at.node
+			}
+		}
+	}
+	return found, node
 }
 
 // at returns the step of a node at a virtual time; nil if it took none. Within a step, each look at the
@@ -137,7 +169,7 @@ func (r recording) at(node int, t sim.Time) (found *step) {
 		}
 		for i := range h.steps {
 			s := &h.steps[i]
-			if s.begin <= t && t-s.begin < sim.Microsecond && (found == nil || s.begin >= found.begin) {
+			if max(t-s.begin, s.begin-t) < sim.Microsecond && (found == nil || s.begin >= found.begin) {
 				found = s
 			}
 		}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -13,17 +14,16 @@ const laneWidth = 4
 // spaceTimeDiagram draws events as a space-time diagram. Time runs down, each server and client has a
 // lane, and messages are arrows between lanes. The event that broke the property is marked.
 func (r *Report) spaceTimeDiagram(f *grader.Failure) {
-	events := f.Events
-	n, digits := 1, 0
+	events, nodes := lanes(f.Events)
+	n, digits := len(nodes), 0
 	for _, e := range events {
-		n = max(n, e.Server+1, e.Peer+1)
 		digits = max(digits, len(clock(e.Time)))
 	}
 	left := 4 + digits + 2
 	room := r.o.Width - left - n*laneWidth
 
 	head := strings.Repeat(" ", left)
-	for i := range n {
+	for _, i := range nodes {
 		head += pad(check.ShortName(i, f.Servers), laneWidth)
 	}
 	r.printf("%s\n", r.p.dim(strings.TrimRight(head, " ")))
@@ -48,6 +48,27 @@ func (r *Report) spaceTimeDiagram(f *grader.Failure) {
 			}
 		}
 	}
+}
+
+// maxIdleLanes is the size of a cluster up to which nodes without events have a lane too.
+const maxIdleLanes = 8
+
+// lanes returns the events with the numbers of lanes instead of nodes, and the node of each lane.
+func lanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int) {
+	n := 1
+	for _, e := range events {
+		n = max(n, e.Server+1, e.Peer+1)
+	}
+	for node := range n {
+		if n <= maxIdleLanes || slices.ContainsFunc(events, func(e grader.TimelineEvent) bool { return e.Server == node || e.Peer == node }) {
+			nodes = append(nodes, node)
+		}
+	}
+	events = slices.Clone(events)
+	for i, e := range events {
+		events[i].Server, events[i].Peer = slices.Index(nodes, e.Server), slices.Index(nodes, e.Peer)
+	}
+	return events, nodes
 }
 
 // row draws one event across n lanes.

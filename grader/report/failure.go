@@ -24,6 +24,8 @@ const (
 func (r *Report) Failure(t *grader.TestResult) {
 	f := t.Failure
 	r.failureHead(t)
+	r.failedRuns(t)
+	r.cause(f, true)
 	r.why(f)
 	r.variables(f)
 	if len(f.Events) > 0 {
@@ -42,12 +44,7 @@ func (r *Report) Failure(t *grader.TestResult) {
 		r.block(f.Stack, maxStack, false)
 	}
 	r.output(f, maxOutput)
-	if len(f.Evidence) > 0 {
-		r.section(r.m.evidence, "")
-		for _, e := range f.Evidence {
-			r.text("    ", r.in(e), r.p.plain)
-		}
-	}
+	r.evidence(f)
 	r.hints(f)
 	if again := r.replay(t); again != "" {
 		r.section(r.m.again, "")
@@ -55,7 +52,16 @@ func (r *Report) Failure(t *grader.TestResult) {
 	}
 }
 
-// failureHead writes which test failed, which property broke, when and where.
+func (r *Report) evidence(f *grader.Failure) {
+	if len(f.Evidence) > 0 {
+		r.section(r.m.evidence, "")
+	}
+	for _, e := range f.Evidence {
+		r.text("    ", r.in(e), r.p.plain)
+	}
+}
+
+// failureHead writes which test failed and which property broke.
 func (r *Report) failureHead(t *grader.TestResult) {
 	f := t.Failure
 	kind, means, style := r.kind(f.Kind)
@@ -67,6 +73,11 @@ func (r *Report) failureHead(t *grader.TestResult) {
 
 	r.printf("  %s  %s\n", style(property(f)), r.p.dim("("+means+")"))
 	r.text("  ", r.in(f.Message), r.p.plain)
+}
+
+// failedRuns writes when and where a test failed.
+func (r *Report) failedRuns(t *grader.TestResult) {
+	f := t.Failure
 	where := fmt.Sprintf(r.m.seedAt, f.Seed, clock(f.Time))
 	if r.o.HideSeeds {
 		where = fmt.Sprintf(r.m.at, clock(f.Time))
@@ -88,6 +99,11 @@ func (r *Report) failureHead(t *grader.TestResult) {
 
 // why writes what was expected and found, and what led to the failure.
 func (r *Report) why(f *grader.Failure) {
+	r.difference(f)
+	r.story(f)
+}
+
+func (r *Report) difference(f *grader.Failure) {
 	if len(f.History) > 0 {
 		r.history(f)
 	} else if !(f.Expected.IsZero() && f.Found.IsZero()) && !(f.Kind == check.Fault && strings.HasPrefix(f.Stack, f.Found.En)) {
@@ -96,7 +112,10 @@ func (r *Report) why(f *grader.Failure) {
 		r.pair(r.m.expected, r.in(f.Expected), w, r.p.add)
 		r.pair(r.m.found, r.in(f.Found), w, r.p.del)
 	}
-	if len(f.Steps) > 0 || !f.Conclusion.IsZero() || f.PointOfNoReturn != nil {
+}
+
+func (r *Report) story(f *grader.Failure) {
+	if len(f.Steps) > 0 || f.Cause == nil && !f.Conclusion.IsZero() || f.PointOfNoReturn != nil {
 		r.section(r.m.chain, "")
 		r.chain(f)
 	}
@@ -187,7 +206,7 @@ func (r *Report) chain(f *grader.Failure) {
 			at = ""
 		}
 	}
-	if !f.Conclusion.IsZero() {
+	if f.Cause == nil && !f.Conclusion.IsZero() {
 		r.text("    ", r.in(f.Conclusion), r.p.bold)
 	}
 	switch c := f.PointOfNoReturn; {
@@ -204,10 +223,14 @@ func (r *Report) chain(f *grader.Failure) {
 // prints returns what the servers and clients printed, with times and names. Without Verbose,
 // the failure of one server shows only the lines of that server, if there are any.
 func (r *Report) prints(f *grader.Failure) string {
-	one := !r.o.Verbose && slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return p.Server == f.Server })
+	server := f.Server
+	if f.Cause != nil {
+		server = f.Cause.Server
+	}
+	one := !r.o.Verbose && slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return p.Server == server })
 	var b strings.Builder
 	for _, p := range f.Prints {
-		if !one || p.Server == f.Server {
+		if !one || p.Server == server {
 			fmt.Fprintf(&b, "%s  %s  %s\n", clock(p.Time), check.ShortName(p.Server, f.Servers), p.Text)
 		}
 	}

@@ -49,14 +49,25 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 			}
 		}
 	}
+	// Not every failure gets lines. One without them goes with the first one that looks the same.
+	reasons := map[string]string{}
+	for _, t := range slices.Backward(failing) {
+		if Place(t.Failure) != t.Failure.Code {
+			reasons[symptom(t.Failure)], reasons[t.Failure.Cause.Rule] = Reason(t.Failure), Reason(t.Failure)
+		}
+	}
 	groups := GroupFailures(failing, func(t *grader.TestResult) (string, check.Kind, string) {
-		return t.Part, t.Failure.Kind, Reason(t.Failure)
+		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
+	// Within a part, a failure with a line is the better start.
+	located := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
+	for _, g := range groups {
+		moveToFront(g, located)
+	}
+	moveToFront(groups, func(g []*grader.TestResult) bool { return located(g[0]) && g[0].Part == failing[0].Part })
 	// In the first part that fails, missing code matters more than anything else.
 	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
-	if i := slices.IndexFunc(groups, unfinished); i > 0 {
-		groups = slices.Insert(slices.Delete(slices.Clone(groups), i, i+1), 0, groups[i])
-	}
+	moveToFront(groups, unfinished)
 	for _, g := range groups { // in the earliest part, the shortest history is the easiest to understand
 		n := 1
 		for n < len(g) && g[n].Part == g[0].Part {
@@ -69,8 +80,37 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	return groups
 }
 
-// Reason returns a text that is equal for failures with the same reason.
+// moveToFront moves the first element that ok accepts to the front.
+func moveToFront[T any](list []T, ok func(T) bool) {
+	if i := slices.IndexFunc(list, ok); i > 0 {
+		first := list[i]
+		copy(list[1:], list[:i])
+		list[0] = first
+	}
+}
+
+// Place returns the student's line that says most about a failure, such as raft/raft.go:42, or "".
+func Place(f *grader.Failure) string {
+	if f.Cause != nil && len(f.Cause.Lines) > 0 {
+		return f.Cause.Lines[0].Place()
+	}
+	return f.Code
+}
+
+// Reason returns a text that is equal for failures with the same cause or, if that is unknown, the same symptom.
 func Reason(f *grader.Failure) string {
+	switch c := f.Cause; {
+	case c == nil:
+		return symptom(f)
+	case len(c.Lines) == 0:
+		return c.Rule
+	case c.What.IsZero() && len(c.Lines) > 1: // a helper can fail for several callers
+		return Place(f) + " " + c.Lines[1].Place()
+	}
+	return Place(f)
+}
+
+func symptom(f *grader.Failure) string {
 	reason, _, _ := strings.Cut(withoutValues(f.Message.En), ", ") // the rest are consequences
 	return f.Property + "\n" + reason
 }
@@ -120,47 +160,6 @@ func fullNames(tests []*grader.TestResult) []string {
 		names[i] = t.Part + "/" + t.Name
 	}
 	return names
-}
-
-// firstGroup shows the failure to fix first, in about a screen.
-func (r *Report) firstGroup(tests []*grader.TestResult) {
-	r.failureHead(tests[0])
-	if len(tests) > 1 {
-		r.text("  ", SameReason(fullNames(tests), r.o.Lang), r.p.plain)
-	}
-	r.brief(tests[0])
-}
-
-// Brief writes what matters most about a test's failure, in about a screen.
-func (r *Report) Brief(t *grader.TestResult) {
-	r.failureHead(t)
-	r.brief(t)
-}
-
-func (r *Report) brief(t *grader.TestResult) {
-	if again := r.replay(t); again != "" {
-		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
-	}
-	r.why(t.Failure)
-	r.code(t.Failure)
-	r.variables(t.Failure)
-	r.output(t.Failure, 4)
-	r.hints(t.Failure)
-}
-
-// otherGroups lists the remaining failures, a line or two for each.
-func (r *Report) otherGroups(groups [][]*grader.TestResult) {
-	if len(groups) == 0 {
-		return
-	}
-	r.section(r.m.others, "")
-	for _, tests := range groups {
-		f := tests[0].Failure
-		kind, _, style := r.kind(f.Kind)
-		message := f.Property + ": " + strings.ReplaceAll(r.in(f.Message), "\n", " ")
-		r.printf("    %s  %s\n", style(pad(kind, 8)), cut(message, r.o.Width-14))
-		r.printf("    %s  %s\n", pad("", 8), r.p.dim(cut(TestNames(fullNames(tests), r.o.Lang), r.o.Width-14)))
-	}
 }
 
 // variables shows the student's variables at the moment of the failure: the few that say

@@ -138,6 +138,11 @@ func (r *Report) stage(p grader.Progress) string {
 	return p.Stage
 }
 
+// FindingCauses shows the verdict while grader.FindCauses runs, so that nobody has to wait for it.
+func (u *LiveProgress) FindingCauses(res *grader.Result) {
+	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.r.m.stageCause, number(res.Points), number(res.Max))})
+}
+
 // Stop erases the line. It may be called more than once.
 func (u *LiveProgress) Stop() {
 	u.once.Do(func() { close(u.stopped) })

@@ -32,6 +32,13 @@ type messages struct {
 	moreLines                                                                  string // count
 	nothingPrinted                                                             string
 
+	// A cause.
+	causeAt    string // title, time
+	inFunction string // place, function, role
+	printedBy  string // server
+	moreCauses string // count
+	stageCause string // points, of
+
 	// Points.
 	part, tests, points, total    string
 	allPassed, someFailed, notSet string // points, of
@@ -110,6 +117,9 @@ var english = messages{
 	certainLate:   "The failure was not certain until the end: after %s, it happens with only %d of %d other network schedules.", again: "Reproduce",
 	hint: "Hint %d", moreHints: "For another hint, add --hints %d", moreLines: "… lines left out: %d (--verbose shows them)",
 	nothingPrinted: "nothing",
+
+	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
+	moreCauses: "and %d more", stageCause: "FAILED  %s of %s points. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:    "PASSED  %s of %s points",
@@ -198,6 +208,9 @@ var chinese = messages{
 	certainLate:   "直到最后，失败都未成定局：从 %s 起换用另外 %[3]d 种网络调度，只有 %[2]d 种失败。", again: "重现",
 	hint: "提示 %d", moreHints: "再看一条提示：--hints %d", moreLines: "…… 省略 %d 行（--verbose 可显示）",
 	nothingPrinted: "无",
+
+	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
+	moreCauses: "另有 %d 个", stageCause: "未通过  %s 分（满分 %s）。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:    "通过  %s 分（满分 %s）",

@@ -25,25 +25,26 @@ func (r *Report) Result(res *grader.Result) {
 		}
 	}
 	groups := groupFailures(res)
-	switch {
-	case r.o.Verbose || tests == 1:
-		for _, g := range groups {
-			for _, t := range g {
-				r.Failure(t)
-			}
-		}
-	case len(groups) > 0:
-		r.firstGroup(groups[0])
-		first := groups[0][0]
-		r.otherGroups(slices.DeleteFunc(slices.Clone(groups[1:]), func(g []*grader.TestResult) bool {
-			return first.Failure.Unfinished && g[0].Part != first.Part // later parts need the missing code too
-		}))
+	if !r.o.Verbose && tests > 1 && len(groups) > 0 {
+		r.summary(res, groups)
+		return
+	}
+	for _, t := range slices.Concat(groups...) {
+		r.Failure(t)
 	}
 	if r.o.Budgets || r.o.Verbose {
 		r.budgets(res)
 	}
 	r.advice(res)
 	r.points(res)
+	r.remarks(res)
+	r.origin(res)
+	r.verdict(res, groups)
+	r.release(res)
+}
+
+// remarks writes what else a reader has to know about the points.
+func (r *Report) remarks(res *grader.Result) {
 	for _, mistake := range res.Undeclared() {
 		r.printf("\n")
 		r.text("  ", r.in(mistake), r.p.engine)
@@ -51,8 +52,6 @@ func (r *Report) Result(res *grader.Result) {
 	r.early(res)
 	r.undecided(res)
 	r.busyLoops(res)
-	r.verdict(res, groups)
-	r.release(res)
 }
 
 // advice lists the waste that passing tests have measured, and each kind of wrong step that no failure shows.
@@ -234,28 +233,17 @@ func columns(rows [][]string) []int {
 	return w
 }
 
-// verdict writes the last lines. They are the first ones that a tired reader sees.
-func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
-	r.printf("\n")
-	took := ""
-	if res.Timing.Total > 0 { // a kept record has no times
-		took = "  " + seconds(res.Timing.Total)
-		if n := res.Timing.Known; n > 0 {
-			took += fmt.Sprintf(r.m.known, n)
-		}
-		took = r.p.dim(took)
+// origin says what was graded.
+func (r *Report) origin(res *grader.Result) {
+	detected := res.Edition != "" && (r.o.Verbose || res.Edition != "raftlab")
+	if detected || res.Raft.IsReference() || r.o.Verbose {
+		r.printf("\n")
 	}
-	if res.Edition != "" && (r.o.Verbose || res.Edition != "raftlab") {
+	if detected {
 		r.text("  ", fmt.Sprintf(r.m.recognised, clean(res.Edition)+": "+r.in(res.EditionReason)), r.p.dim)
-		if !r.o.Verbose {
-			r.printf("\n")
-		}
 	}
 	if res.Raft.IsReference() {
 		r.text("  ", r.m.onCore, r.p.dim)
-		if !r.o.Verbose {
-			r.printf("\n")
-		}
 	}
 	if r.o.Verbose {
 		for _, f := range res.SkippedFiles {
@@ -270,7 +258,19 @@ func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
 		if res.Timing.Total > 0 {
 			r.text("  ", fmt.Sprintf(r.m.tookParts, seconds(res.Timing.Build), seconds(res.Timing.Compile), seconds(res.Timing.Run)), r.p.dim)
 		}
-		r.printf("\n")
+	}
+}
+
+// verdict writes the last lines. They are the first ones that a tired reader sees.
+func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
+	r.printf("\n")
+	took := ""
+	if res.Timing.Total > 0 { // a kept record has no times
+		took = "  " + seconds(res.Timing.Total)
+		if n := res.Timing.Known; n > 0 {
+			took += fmt.Sprintf(r.m.known, n)
+		}
+		took = r.p.dim(took)
 	}
 	switch res.Status {
 	case grader.Passed:

@@ -24,6 +24,8 @@ type fixture struct {
 	bug *corpus.Bug // nil for a correct program
 	// labelled has the properties that the author of the bug expected it to break.
 	labelled []check.Property
+	// base is the program without the bug, or nil.
+	base source
 
 	// lacks has the parts whose code isn't written yet. The program passes all parts before the first one.
 	lacks []string
@@ -233,7 +235,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 			if strings.HasPrefix(set.dir, "ruler/") { // these were labelled without knowing the tests
 				b.Part, b.Properties = "", nil
 			}
-			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, labelled: labelled})
+			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, labelled: labelled, base: base})
 		}
 	}
 	for _, b := range courseBugs {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -21,6 +22,8 @@ type Cause struct {
 	Server int       `json:"server"`
 	What   i18n.Text `json:"what,omitzero"`   // empty if the failure's message says it all
 	Lines  []Line    `json:"lines,omitempty"` // at most three, the most telling one first
+	// Prints are the last lines that the server had printed at the end of the step.
+	Prints []string `json:"prints,omitempty"`
 }
 
 // A Line is a line of the student's code, with its part in a Cause.
@@ -30,11 +33,10 @@ type Line struct {
 	Function string    `json:"function,omitempty"`
 	Text     string    `json:"text"`
 	Role     i18n.Text `json:"role"`
-	// Server ran the line at Time, as a part of the statement that begins in line Statement. That is 0
-	// for a declaration.
-	Server    int      `json:"server"`
-	Time      sim.Time `json:"time"`
-	Statement int      `json:"statement,omitempty"`
+	// Server ran the line at Time. A debugger can stop for it in line Breakpoint, unless that is 0.
+	Server     int      `json:"server"`
+	Time       sim.Time `json:"time"`
+	Breakpoint int      `json:"breakpoint,omitempty"`
 }
 
 // Place returns the file and the line, such as raft/raft.go:42.
@@ -89,11 +91,28 @@ func Find(t *tape.Tape, roles *Roles, broken check.Property) *Cause {
 	}
 	c := &Cause{Rule: f.rule.name, Title: f.rule.title(), Time: t.Time(f.at), Server: f.server, What: f.what}
 	c.addLines(f.lines())
+	c.addPrints(t.Prints)
 	return c
 }
 
-// Explains reports whether Find has rules for a property.
-func Explains(broken check.Property) bool { return topicsOf(broken, true) != nil }
+func (c *Cause) addPrints(all []sim.Record) {
+	const maxBytes = 1000
+	var text []byte
+	for _, p := range all {
+		if p.Node == c.Server && p.T <= c.Time {
+			text = append(text[max(0, len(text)-maxBytes):], p.Data...)
+		}
+	}
+	lines := strings.FieldsFunc(string(text[max(0, len(text)-maxBytes):]), func(r rune) bool { return r == '\n' })
+	c.Prints = append(c.Prints, lines[max(0, len(lines)-maxLines):]...)
+}
+
+// Explains reports whether Find has rules for a property. Below a service, it can't see commands, and knows only
+// about terms and votes.
+func Explains(broken check.Property, service bool) bool {
+	topics := topicsOf(broken, true)
+	return topics != nil && !(service && slices.ContainsFunc(topics, func(t topic) bool { return t&^(terms|votes) != 0 }))
+}
 
 // Observed returns the first of the observer's steps that can explain a broken property, or nil. It needs no tape,
 // and has no lines. A missing save does no harm unless a server has restarted.

@@ -100,7 +100,7 @@ func lineOf(code *tape.Code, file string, line int, role i18n.Text) Line {
 	l := Line{File: file, Line: line, Text: string(text[:min(len(text), maxText)]), Role: role}
 	if s := code.At(file, line); s != nil {
 		l.Function = s.Function.Name.Name
-		_, l.Statement = code.Position(s.Node.Pos())
+		l.Breakpoint = code.Breakpoint(s)
 	}
 	return l
 }

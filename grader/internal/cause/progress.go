@@ -84,7 +84,7 @@ func (r *replay) movedNext(c *call) []Line {
 
 // checkEnd looks for what a server has left undone at the end of the run.
 func (r *replay) checkEnd(s *server) {
-	if !s.made && r.age(s.boot) > longWait {
+	if !s.made && len(r.Statements) > 0 && r.age(s.boot) > longWait {
 		r.noteNoReturn(s, "Make", s.boot)
 	}
 	for _, c := range r.starts.all {

@@ -40,9 +40,6 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages) *Explanation {
 	x := &explainer{Timeline: tl, events: tl.group(v.Server, tl.events[:tl.endOf(v.Time)]), v: v, m: m, out: &Explanation{}}
 	x.evidence()
 	kind := check.KindOf(v.Property)
-	if kind == check.Safety || kind == check.Liveness {
-		x.wrongSender()
-	}
 	switch {
 	case kind == check.Liveness && tl.GroupSize > 0: // each group has its own leader and log
 	case kind == check.Liveness:
@@ -165,13 +162,6 @@ func durationText(t sim.Time) string {
 	return ms(t)
 }
 
-func seconds(t sim.Time) string {
-	return fmt.Sprintf("%d.%06d s", t/sim.Second, t%sim.Second/sim.Microsecond)
-}
-
-// maxEvidence limits the number of observations of the same kind.
-const maxEvidence = 3
-
 // evidence collects observations that are suspicious in any run.
 func (x *explainer) evidence() {
 	for _, w := range x.Warnings(x.v.Time) {
@@ -183,9 +173,6 @@ func (x *explainer) evidence() {
 			continue
 		}
 		x.out.Evidence = append(x.out.Evidence, i18n.Sprintf("%v printed: %s", "%v 输出：%s", x.node(w.Server), w.Text))
-	}
-	if x.savedState { // otherwise, persistence is the work of a later part
-		x.unsavedReplies()
 	}
 }
 
@@ -224,12 +211,14 @@ func (x *explainer) addSend(i int) {
 // oldMessage is the age from which steps mention how old a message is.
 const oldMessage = 100 * sim.Millisecond
 
-// addCause adds the message that started the step in which event i happened. It returns the
-// message, or nil if something else started the step.
-func (x *explainer) addCause(i int) *event {
+// addCause adds the message that started the step in which event i happened, if there is exactly one.
+func (x *explainer) addCause(i int) {
 	k := stepStart(x.events, i)
 	if k < 0 || x.events[k].kind != sim.RecReceive {
-		return nil
+		return
+	}
+	if k > 0 && x.events[k-1].node == x.events[k].node && x.events[k-1].t == x.events[k].t && stepStart(x.events, k-1) == k-1 {
+		return // the step has handled several events
 	}
 	e := &x.events[k]
 	m := x.sent(e.id)
@@ -252,7 +241,6 @@ func (x *explainer) addCause(i int) *event {
 	default:
 		x.addStep(k, "%v gets %v's %s%s", "%v 收到%v 的 %s%s", x.node(e.node), x.node(m.node), m.name, x.messageText(m))
 	}
-	return m
 }
 
 // addApply adds the command or snapshot that was applied at position i.
@@ -315,9 +303,12 @@ func (x *explainer) electedWithout(again, took int) {
 		return
 	}
 	x.addCampaign(c)
-	x.tooFewVotes(c)
-	if !x.leaderLostEntry(c, took) {
-		x.voterHadEntry(c, took)
+	voters := append([]vote{{voter: c.server, replied: c.wonAt, granted: true}}, c.votes...)
+	for _, v := range voters {
+		if at := x.appliedBefore(v.voter, took, v.replied); at >= 0 && v.granted {
+			x.addApply(at)
+			x.addCrashes(v.voter, at, v.replied)
+		}
 	}
 }
 
@@ -330,116 +321,15 @@ func (x *explainer) appliedBefore(server, took, end int) int {
 	})
 }
 
-// leaderLostEntry draws a conclusion if the winner of an election had applied the command itself.
-func (x *explainer) leaderLostEntry(c *campaign, took int) bool {
-	at := x.appliedBefore(c.server, took, c.wonAt)
-	if at < 0 {
-		return false
-	}
-	x.addApply(at)
-	index := x.events[took].index
-	if x.addCrashes(c.server, at, c.wonAt) {
-		x.conclude(about{advice: adviceLostLog},
-			"So %v had applied index %d, crashed, and then gave that index to another command.",
-			"可见%v 应用过索引 %d，崩溃之后，却把这个索引分配给了另一条命令。", x.node(c.server), index)
-	} else {
-		x.conclude(about{},
-			"So %v had applied index %d itself, and then gave that index to another command.",
-			"可见%v 自己应用过索引 %d，后来却把这个索引分配给了另一条命令。", x.node(c.server), index)
-	}
-	return true
-}
-
-// voterHadEntry draws a conclusion if a server voted for the winner although it had applied the
-// command, and the winner's log was older.
-func (x *explainer) voterHadEntry(c *campaign, took int) {
-	index, term := x.events[took].index, x.events[took].term
-	for _, v := range c.votes {
-		at := x.appliedBefore(v.voter, took, v.replied)
-		if at < 0 || !v.granted {
-			continue
-		}
-		x.addApply(at)
-		// The voter's last entry is of this term or a later one, unless it has lost entries.
-		lastIndex, ok1 := x.m.number(&x.events[v.asked], "LastLogIndex")
-		lastTerm, ok2 := x.m.number(&x.events[v.asked], "LastLogTerm")
-		older := ok1 && ok2 && (lastTerm < term || lastTerm == term && lastIndex < index && x.indexesStartAtOne())
-		crashed := x.addCrashes(v.voter, at, v.replied)
-		switch {
-		case !older:
-		case crashed:
-			x.conclude(about{advice: adviceLostLog},
-				"So %v had applied index %d, crashed, and then voted for %v, whose log was older.",
-				"可见%v 应用过索引 %d，崩溃之后，却投票给日志更旧的%v。", x.node(v.voter), index, x.node(c.server))
-		default:
-			x.conclude(about{method: x.events[v.asked].name},
-				"So %v voted for %v, whose log was older than its own.",
-				"可见%v 投票给了%v，而后者的日志比它自己的旧。", x.node(v.voter), x.node(c.server))
-		}
-	}
-}
-
-// indexesStartAtOne reports whether the servers number their entries as the lab does. The last
-// index of an empty log is then 0, as the first candidate's request shows, and no entry has a
-// higher index than the newest command. Logs in which each new leader adds an entry count
-// differently.
-func (x *explainer) indexesStartAtOne() bool {
-	i := slices.IndexFunc(x.events, func(e event) bool {
-		request := e.kind == sim.RecSend && e.msg == sim.MsgCall && isRequestVote(e.name)
-		return request || e.kind == sim.RecRespond && e.leads
-	})
-	if i < 0 || x.events[i].kind != sim.RecSend || x.dropped > 0 {
-		return false
-	}
-	index, ok := x.m.number(&x.events[i], "LastLogIndex")
-	if !ok || index != 0 {
-		return false
-	}
-	newest, sent := uint64(0), uint64(0)
-	for k := range x.events {
-		e := &x.events[k]
-		if e.kind == sim.RecRespond && e.leads {
-			newest = max(newest, e.index)
-		} else if _, last, ok := x.appended(e); ok {
-			sent = max(sent, last)
-		}
-	}
-	return newest == 0 || sent <= newest
-}
-
 // appliedWithoutMajority explains why a server applied an entry that no majority can have.
 func (x *explainer) appliedWithoutMajority() {
 	i := x.lastOf(sim.RecApply)
 	if i < 0 {
 		return
 	}
-	took := x.addAccepted(x.events[i].data, x.events[i].index, i)
-	m := x.addCause(i)
+	x.addAccepted(x.events[i].data, x.events[i].index, i)
+	x.addCause(i)
 	x.addApply(i)
-	if m == nil || took < 0 || m.msg != sim.MsgReply || x.events[took].node != x.v.Server {
-		return
-	}
-	// The server may send the command before Start returns.
-	began := last(x.events[:took], func(e *event) bool { return e.kind == sim.RecRequest && e.id == x.events[took].id })
-	if ask := x.position(m.call); ask >= 0 && ask < began {
-		x.conclude(about{},
-			"So %v applied the command on a reply to a request that it had sent before it had the command.",
-			"可见%v 是因为一个回复才应用这条命令的，而对应的请求在它得到这条命令之前就已发出。", x.node(x.v.Server))
-		return
-	}
-	have := map[int]bool{x.v.Server: true} // and who has answered a request since then
-	for _, e := range x.events[took:i] {
-		reply := x.sent(e.id)
-		if e.kind == sim.RecReceive && e.node == x.v.Server && reply != nil && x.position(reply.call) > began {
-			have[reply.node] = true
-		}
-	}
-	if size := x.clusterSize(); 2*len(have) == size {
-		x.conclude(about{},
-			"So half of the servers were enough for %v. A majority of %d servers is %d.",
-			"可见对%v 来说，一半的服务器就够了。而 %d 台服务器的多数是 %d 台。",
-			x.node(x.v.Server), size, size/2+1)
-	}
 }
 
 // lostTerm explains why a server restarted with an earlier term.
@@ -450,15 +340,12 @@ func (x *explainer) lostTerm() {
 		return
 	}
 	now := &x.events[i]
-	// Find the highest term before the crash, and the last event with a lower term.
-	knew, lower := -1, 0
+	// Find the highest term before the crash.
+	knew := -1
 	for k := range boot {
 		e := &x.events[k]
 		if e.node != now.node || e.kind != sim.RecObserve || knew >= 0 && e.term <= x.events[knew].term {
 			continue
-		}
-		if knew >= 0 {
-			lower = knew
 		}
 		knew = k
 	}
@@ -468,12 +355,6 @@ func (x *explainer) lostTerm() {
 	term := x.events[knew].term
 	x.addCause(knew)
 	x.addStep(knew, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), term)
-	saved := false
-	for k := lower; k < boot; k++ {
-		if e := &x.events[k]; e.node == now.node && (e.kind == sim.RecSave || e.kind == sim.RecWriteAhead) {
-			saved = true
-		}
-	}
 	sent := slices.IndexFunc(x.events[knew:boot], func(e event) bool {
 		return e.node == now.node && e.kind == sim.RecSend
 	})
@@ -482,15 +363,6 @@ func (x *explainer) lostTerm() {
 	}
 	x.addCrashes(now.node, knew, i)
 	x.addStep(i, "%v is in term %d", "%v 处于任期 %d", x.node(now.node), now.term)
-	if saved {
-		x.conclude(about{},
-			"So either %v did not save term %d, or it did not read it back.",
-			"可见%v 要么没有保存任期 %d，要么没有把它读回来。", x.node(now.node), term)
-	} else {
-		x.conclude(about{},
-			"So %v saved nothing after it had entered term %d.",
-			"可见%v 进入任期 %d 之后没有保存过任何内容。", x.node(now.node), term)
-	}
 }
 
 // termDecreased finds the message after which a server's term decreased.

@@ -80,18 +80,6 @@ func (m *Messages) field(e *event, name string) string {
 	return ""
 }
 
-// count returns the number of elements of a field, or -1 if there is no such list.
-func (m *Messages) count(e *event, name string) int {
-	if v := m.outline(e); v != nil {
-		for _, f := range v.Fields {
-			if strings.EqualFold(f.Name, name) && (f.Value.Kind == "slice" || f.Value.Omitted) {
-				return len(f.Value.Elems)
-			}
-		}
-	}
-	return -1
-}
-
 // empty reports whether a message has neither a list with elements nor bytes, so that it can't contain
 // entries or a snapshot.
 func (m *Messages) empty(e *event) bool {

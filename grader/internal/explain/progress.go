@@ -28,15 +28,8 @@ func (x *explainer) noProgress() {
 		x.slowOperations()
 	}
 	x.singlePeer()
-	if x.v.Property != check.LeaderElected { // before there is a log, messages may carry placeholders
-		x.idleApplier()
-	}
-	x.missingEntries()
 	if x.out.First.IsZero() {
 		x.unfinished()
-	}
-	if len(x.steps) > 0 {
-		return // they say more than counts
 	}
 	from := x.recent(window)
 	for n := range x.nodes {
@@ -298,5 +291,14 @@ func (x *explainer) busiestCallers() {
 		if byMethod[t.method] += t.calls; byMethod[t.method] > calls/2 {
 			x.out.Method, x.out.Caller = t.method, true
 		}
+	}
+	failed := 0
+	for _, e := range x.events[x.recent(period):] {
+		if e.kind == sim.RecCallFailed && e.node == x.v.Server {
+			failed++
+		}
+	}
+	if x.v.Server < x.servers && 2*failed > calls {
+		x.out.Advice = adviceRetries
 	}
 }

@@ -1,7 +1,6 @@
 package explain
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/sim"
@@ -29,9 +28,6 @@ type Timeline struct {
 
 	savedState, savedSnapshot bool // by any server
 }
-
-// clusterSize returns the number of servers that have a Raft together.
-func (tl *Timeline) clusterSize() int { return cmp.Or(tl.GroupSize, tl.servers) }
 
 // node is the current state of a server or client.
 type node struct {

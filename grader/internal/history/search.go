@@ -159,7 +159,7 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 		if ok {
 			continue
 		}
-		ops := minimize(byKey[k])
+		ops := withSources(minimize(byKey[k]), byKey[k])
 		if v != nil && len(v.History) <= len(ops) {
 			continue
 		}
@@ -179,6 +179,19 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 		}
 	}
 	return v, undecided
+}
+
+// withSources adds to a single read the last few writes whose values appear in its result. The read is wrong
+// by itself, but one of them has probably gone wrong.
+func withSources(shown, all []*Operation) []*Operation {
+	const few = 3
+	if len(shown) != 1 || shown[0].Op != "get" {
+		return shown
+	}
+	writes := slices.DeleteFunc(slices.Clone(all), func(o *Operation) bool {
+		return o.Value == "" || o.called > shown[0].end() || !strings.Contains(shown[0].Result, o.Value)
+	})
+	return append(writes[max(0, len(writes)-few):], shown...)
 }
 
 // minimize returns the operations that show why a history has no order. It leaves out an operation

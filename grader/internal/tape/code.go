@@ -25,17 +25,19 @@ type Code struct {
 	// Fields has the declarations of the fields of all structs, by names such as "Entry.Term".
 	Fields map[string]*ast.Field
 
-	fset   *token.FileSet
-	text   map[string][]string            // by path
-	byLine map[instrument.Line]*Statement // by path, and by the compiled name
-	blocks [][]*Statement
+	fset      *token.FileSet
+	text      map[string][]string            // by path
+	byLine    map[instrument.Line]*Statement // by path, and by the compiled name
+	oneLiners map[instrument.Line]*Statement // those in the first line of a function
+	blocks    [][]*Statement
 }
 
 // Parse reads the files. It skips those with errors.
 func Parse(files []File) *Code {
 	c := &Code{
 		Globals: map[string]*ast.ValueSpec{}, Fields: map[string]*ast.Field{},
-		fset: token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
+		oneLiners: map[instrument.Line]*Statement{},
+		fset:      token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
 	}
 	for _, f := range files {
 		file, err := parser.ParseFile(c.fset, f.Path, f.Data, parser.SkipObjectResolution)
@@ -92,6 +94,23 @@ func (c *Code) At(path string, line int) *Statement {
 	return c.byLine[instrument.Line{File: path, Line: line}]
 }
 
+// Breakpoint returns the line before which a debugger can stop for a statement, or 0. That is never a case, an
+// else, or in a function that only returns a value.
+func (c *Code) Breakpoint(s *Statement) int {
+	_, returns := s.Node.(*ast.ReturnStmt)
+	if returns && s.Parent == nil && len(s.Function.Body.List) == 1 {
+		return 0
+	}
+	if s.Parent != nil {
+		_, clause := s.Node.(*ast.CaseClause)
+		if outer, ok := s.Parent.Node.(*ast.IfStmt); clause || ok && outer.Else == s.Node {
+			return c.Breakpoint(s.Parent)
+		}
+	}
+	_, line := c.Position(s.Node.Pos())
+	return line
+}
+
 // A scope adds the statements at one place in a function to its Code.
 type scope struct {
 	*Code
@@ -102,7 +121,12 @@ type scope struct {
 
 // body adds the statements of a function, and an empty one for its closing brace.
 func (in scope) body(b *ast.BlockStmt) {
+	n := len(in.Statements)
 	in.list(append(slices.Clip(b.List), &ast.EmptyStmt{Semicolon: b.Rbrace}))
+	_, head := in.Position(b.Pos())
+	if _, line := in.Position(in.Statements[n].Node.Pos()); line == head {
+		in.oneLiners[instrument.Line{File: in.file.Compiled, Line: line}] = in.Statements[n]
+	}
 }
 
 func (in scope) list(list []ast.Stmt) {
@@ -152,17 +176,35 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 		function  int
 		statement *Statement
 	}
+	// The head of a function literal is in the line of another function's statement.
+	find := func(b instrument.Block, l instrument.Line) *Statement {
+		if l == b.Head {
+			return c.oneLiners[l]
+		}
+		return c.byLine[l]
+	}
 	listed := map[inFunction]bool{}
 	for _, b := range blocks {
 		for _, l := range b.Lines {
-			listed[inFunction{b.Function, c.byLine[l]}] = true
+			listed[inFunction{b.Function, find(b, l)}] = true
 		}
 	}
+	previous := map[*ast.FuncDecl]inFunction{}
 	c.blocks = make([][]*Statement, len(blocks))
 	for i, b := range blocks {
-		unlisted := func(s *Statement) bool { return s != nil && !s.branches && !listed[inFunction{b.Function, s}] }
+		unlisted := func(s *Statement) bool { return s != nil && !listed[inFunction{b.Function, s}] }
 		for _, l := range b.Lines {
-			for _, s := range c.byLine[l].withNeighbours(unlisted) {
+			s := find(b, l)
+			if s == nil {
+				continue
+			}
+			// A statement can take several blocks. Those before it run only once.
+			with := s.withNeighbours(unlisted)
+			if previous[s.Function] == (inFunction{b.Function, s}) {
+				with = with[slices.Index(with, s):]
+			}
+			previous[s.Function] = inFunction{b.Function, s}
+			for _, s := range with {
 				if !s.noise && !slices.Contains(c.blocks[i], s) {
 					c.blocks[i] = append(c.blocks[i], s)
 				}
@@ -172,19 +214,17 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 }
 
 // withNeighbours returns s with the unlisted statements that run with it: those right before it, and those
-// after it if nothing else follows. Go's table has no line for a plain assignment in the middle of a block.
+// after it unless they belong to the next one. Go's table has no line for a plain assignment in the middle of a
+// block, and can give a condition the line of its operand.
 func (s *Statement) withNeighbours(unlisted func(*Statement) bool) (list []*Statement) {
-	if s == nil {
-		return nil
-	}
 	first, last := s, s
-	for unlisted(first.before) {
+	for unlisted(first.before) && !first.before.branches {
 		first = first.before
 	}
-	for unlisted(last.after) {
+	for unlisted(last.after) && !last.branches {
 		last = last.after
 	}
-	if s.branches || last.after != nil && (last.after.Tests || !last.after.branches) {
+	if !last.branches && last.after != nil {
 		last = s
 	}
 	for ; first != last.after; first = first.after {

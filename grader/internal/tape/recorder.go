@@ -17,6 +17,7 @@ type Recorder struct {
 	until           sim.Time
 	limit           int
 	cost, otherCost int
+	seen            int // records
 	ended           bool
 
 	// A server finishes a step before the simulation carries out its effects, and a crash can come between
@@ -61,7 +62,7 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 
 // Watch implements sim.Watcher.
 func (r *Recorder) Watch(rec *sim.Record) {
-	if r.ended {
+	if r.seen++; r.ended {
 		return
 	}
 	t, mark := &r.tape, Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
@@ -71,14 +72,17 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		r.flush()
 		r.ended, t.violated = true, rec.Kind == sim.RecViolation
 		return
-	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind == sim.RecPrint || rec.Kind > sim.RecCrash:
+	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind > sim.RecCrash:
+		return
+	case rec.Kind == sim.RecPrint:
+		t.Prints = append(t.Prints, *rec)
 		return
 	case rec.Kind == sim.RecCrash && rec.Flag:
 		r.pending = nil
 	default:
 		mark.Goroutine = r.flush()
 	}
-	kept := record{*rec, len(t.Marks)}
+	kept := record{*rec, len(t.Marks), r.seen - 1}
 	if rec.Status != nil {
 		kept.Status = new(*rec.Status)
 	}

@@ -13,6 +13,7 @@ type Tape struct {
 	Servers   int
 	Marks     []Mark
 	Variables []Variable // in the order of their declarations
+	Prints    []sim.Record
 	End       sim.Time
 	Full      bool // the run went on after End
 
@@ -42,7 +43,8 @@ const (
 
 type record struct {
 	sim.Record
-	at int
+	at     int
+	number int // among all records of the run
 }
 
 // A Variable is the path to a number or a list of numbers in a server, such as "log[].Term". Strings and
@@ -135,6 +137,14 @@ func (t *Tape) Time(at int) sim.Time {
 // Since returns the first position at or after a time.
 func (t *Tape) Since(time sim.Time) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].T >= time }); n < len(t.records) {
+		return t.records[n].at
+	}
+	return len(t.Marks)
+}
+
+// Of returns the position of a record, by its number in the trace. If the tape lacks it, it takes the next one.
+func (t *Tape) Of(number int) int {
+	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].number >= number }); n < len(t.records) {
 		return t.records[n].at
 	}
 	return len(t.Marks)

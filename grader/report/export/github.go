@@ -69,6 +69,9 @@ func (s *Sheet) annotations(dir string) []annotation {
 			continue
 		}
 		a := annotation{level: "error", title: t.ID() + ": " + t.Property, message: t.Message}
+		if t.WrongStep != "" {
+			a.message += "\n" + t.WrongStep
+		}
 		if t.Again != "" {
 			a.message += "\n" + t.Again
 		}

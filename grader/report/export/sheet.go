@@ -121,6 +121,8 @@ type Test struct {
 	Story    string // in about a screen
 	File     string // the line of the submission that the evidence points to
 	Line     int
+	// WrongStep says what has gone wrong there. It may be empty.
+	WrongStep string
 }
 
 // ID returns the test's name within its lab.
@@ -213,7 +215,10 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	var b bytes.Buffer
 	report.New(&b, o).Brief(t)
 	x.Story = strings.TrimLeft(b.String(), "\n")
-	x.File, x.Line = place(f.Code)
+	x.File, x.Line = place(report.Place(f))
+	if c := f.Cause; c != nil && !c.What.IsZero() {
+		x.WrongStep = i18n.Sprintf("%v: %v", "%v：%v", c.Title, c.What).In(o.Lang)
+	}
 	return x
 }
 

@@ -29,6 +29,7 @@ const (
 // A Block is code that runs without a jump. A call ends it.
 type Block struct {
 	Function int
+	Head     Line // where the function begins
 	// Lines has those of its calls and of its last instruction. Go records hardly any others.
 	Lines []Line
 }
@@ -135,28 +136,37 @@ func (p *prober) atBlocks(src []byte, function int, lines []Line) (out []byte) {
 		linesOf[int(block)] = append(linesOf[int(block)], lines[address])
 	}
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
-		if r.skipBlock() && linesOf[block] != nil {
+		// A block that the compiler has added only moves variables, or has the line of the one before it.
+		// So has the first address after an inlined call.
+		own := slices.Compact(slices.Clone(linesOf[block]))
+		inherits := own != nil && slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
+		if inherits && len(own) > 1 {
+			own, inherits = own[1:], false
+		}
+		if jumps, computes := r.skipBlock(); own != nil && (jumps || computes && !inherits) {
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
-			p.blocks = append(p.blocks, Block{function, slices.Compact(linesOf[block])})
+			p.blocks = append(p.blocks, Block{function, lines[0], own})
 		}
 		out = append(out, src[start:r.pos]...)
 	}
 	return out
 }
 
-// skipBlock reads up to the end of a block. It reports whether the block does more than to move local
-// variables. If not, the compiler has added it, and its line means nothing.
-func (r *reader) skipBlock() (works bool) {
+// skipBlock reads up to the end of a block. It reports whether the block has a condition, a call or a return,
+// and whether it computes anything. A nop stands for an inlined call.
+func (r *reader) skipBlock() (jumps, computes bool) {
 	var in instruction
 	for depth := 0; depth >= 0 && r.left() > 0; {
 		switch r.instruction(&in); in.op {
 		case opBlock, opLoop, opIf:
-			depth, works = depth+1, true
+			depth, jumps = depth+1, true
 		case opEnd:
 			depth--
+		case opNop, opReturn, opCall, opCallInd:
+			jumps = true
 		default:
-			works = works || in.op == opNop || in.op == opReturn || in.op > opF64Const
+			computes = computes || in.op > opF64Const
 		}
 	}
-	return works
+	return jumps, computes
 }
