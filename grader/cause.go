@@ -16,14 +16,12 @@ import (
 // A Cause is the step at which a run went wrong, with up to three of the student's lines.
 type Cause = cause.Cause
 
-// Limits for the runs that FindCauses repeats, in the units of tape.Recorder. A million take about a second.
+// Limits for the runs that FindCauses repeats, in the units of tape.Recorder. A million take less than a second.
 // They count work and not time, so that a report is the same on every machine.
 const (
-	causesCost = 1_000_000 // no further run starts after that
-	tapeCost   = 500_000
-	sampleCost = 100_000
-	// minTapes is the number of runs from which the roles of variables are inferred, at least.
-	minTapes = 3
+	causesCost = 1_000_000 // for all failing runs
+	floodCost  = 400_000   // for one that has exceeded a budget, and so repeats itself
+	sampleCost = 80_000    // for each further run that confirms the roles of variables
 )
 
 // FindCauses repeats failing runs with probes, and adds the first wrong step and its lines to their failures.
@@ -89,18 +87,29 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 	for _, t := range failed {
 		test, err := p.lab.test(t.Part, t.Name)
 		i := slices.IndexFunc(t.Runs, func(r RunResult) bool { return r.Seed == t.Failure.Seed })
-		if err != nil || i < 0 || taper.cost > causesCost {
+		limit := causesCost - taper.cost
+		if err != nil || i < 0 || limit < sampleCost {
 			continue
 		}
-		if taped := taper.repeat(ctx, test, &t.Runs[i], t.Failure.Time, tapeCost); taped != nil {
+		if t.Failure.Kind == check.Budget {
+			limit = min(limit, floodCost)
+		}
+		if taped := taper.repeat(ctx, test, &t.Runs[i], t.Failure.Time, limit); taped != nil {
 			tapes, failures, sample = append(tapes, taped), append(failures, t.Failure), cmp.Or(sample, test)
 		}
 	}
-	for n := uint64(1); sample != nil && len(tapes) < minTapes; n++ {
-		taped, _ := taper.record(ctx, sample, failures[0].Seed+n, sim.Never, sampleCost)
-		tapes = append(tapes, taped)
+	if sample == nil {
+		return
 	}
+	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
 	roles := cause.InferRoles(tapes)
+	for i, test := range []*script.Test{sample, sample.Part.Tests[0], sample.Part.Tests[0], sample} {
+		if !roles.Complete() {
+			taped, _ := taper.record(ctx, test, failures[0].Seed+uint64(i)+1, sim.Never, sampleCost)
+			tapes = append(tapes, taped)
+			roles = cause.InferRoles(tapes)
+		}
+	}
 	for i, f := range failures {
 		if f.Property == string(check.NoDeadlock) {
 			f.setCause(cause.Deadlock(tapes[i], f.Stack, f.Server))

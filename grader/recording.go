@@ -145,7 +145,7 @@ func (r *Recording) FindLines(ctx context.Context) {
 		return
 	}
 	defer taper.close()
-	t := taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 10*tapeCost)
+	t := taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 5*causesCost)
 	if t == nil {
 		return
 	}

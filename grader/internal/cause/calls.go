@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/observer"
 	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -68,7 +69,8 @@ func (all *calls) watch(rec *sim.Record, at int) *call {
 // A start is a call of Start.
 type start struct {
 	server, called, returned int
-	command                  int64 // 0 unless it is an int
+	command                  int64 // see commandNumber
+	key                      payload.Command
 	index, term              int64
 	repeated                 bool // a leader had accepted the command before
 }
@@ -87,7 +89,7 @@ func newStarts() *starts {
 // watch returns the call whose command a record accepts, or nil.
 func (all *starts) watch(rec *sim.Record, at int) *start {
 	if rec.Kind == sim.RecRequest && rec.Name == "start" {
-		all.byID[rec.ID] = &start{server: rec.Node, called: at, command: intCommand(rec.Data)}
+		all.byID[rec.ID] = &start{server: rec.Node, called: at, command: commandNumber(rec.Data), key: observer.Command(rec.Data)}
 		all.all = append(all.all, all.byID[rec.ID])
 	}
 	s := all.byID[rec.ID]
@@ -97,14 +99,18 @@ func (all *starts) watch(rec *sim.Record, at int) *start {
 	if s.returned = at; !rec.Flag {
 		return nil
 	}
-	key := payload.IntCommand(s.command)
-	s.index, s.term, s.repeated = int64(rec.Index), int64(rec.Term), all.accepted[key] != nil
-	all.accepted[key] = s
+	s.index, s.term, s.repeated = int64(rec.Index), int64(rec.Term), all.accepted[s.key] != nil
+	all.accepted[s.key] = s
 	return s
 }
 
-func intCommand(data []byte) int64 {
-	v, _ := wire.ParseCommand(data)
-	n, _ := v.(int)
-	return int64(n)
+// commandNumber returns a command as a tape.Variable has it.
+func commandNumber(data []byte) int64 {
+	switch v, _ := wire.ParseCommand(data); v := v.(type) {
+	case int:
+		return int64(v)
+	case string:
+		return tape.Checksum([]byte(v))
+	}
+	return 0
 }

@@ -63,7 +63,7 @@ func (r *replay) checkRestart(s *server, old state) {
 	want := r.termAt(old.log, i)
 	needed := i > old.commit || !r.majority(nil, func(p *server) bool { return !p.log.lacks(i, want) }) || s.promised != nil && s.promised.request.End() >= i
 	switch {
-	case !old.log.known || !s.log.lacks(i, want) || !needed:
+	case !old.log.known || saved.at >= 0 && !saved.log.known || !s.log.lacks(i, want) || !needed:
 	case s.log.base < old.log.base && (saved.log.base > s.log.base || i == old.log.base):
 		lose(wrongSnapshot, r.layout.base, saved.log.base > s.log.base, i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", old.log.base)).healed = r.regains(s, i, want)
 	default:
@@ -79,7 +79,7 @@ func (r *replay) checkRestart(s *server, old state) {
 // unsaved shows a change of v that isn't on the disk at a position.
 func (r *replay) unsaved(s *server, v variable, at int) []Line {
 	w := r.writer(s.id, v, whole, at)
-	lines := slices.Concat(r.show(roleSets(nameOf(v)), r.outside(w), w), r.show(roleCaller, r.caller(r.outside(w))))
+	lines := slices.Concat(r.showWrite(v, r.outside(w), w), r.show(roleCaller, r.caller(r.outside(w))))
 	n, _ := slices.BinarySearch(s.saves, at)
 	if n > 0 && s.saves[n-1] > w {
 		return append(r.encoded(v, s.saves[n-1]), lines...)
@@ -107,9 +107,10 @@ func (r *replay) restored(s *server, v variable, at int) []Line {
 	}
 	end := r.latest(reads, at)
 	if w := r.Last(s.id, reads, end, setting(v)); w >= 0 {
-		return append(r.show(roleSets(nameOf(v)), w), r.show(roleReads, reads)...)
+		return append(r.showWrite(v, w), r.show(roleReads, reads)...)
 	}
-	return r.show(roleReads, r.Last(s.id, reads, end, in(r.Statement(reads).Function.Name.Name)), reads)
+	last := r.Last(s.id, reads, end, in(r.Statement(reads).Function.Name.Name))
+	return append(r.show(roleReads, reads), r.show(i18n.New("restoring ends here", "恢复到这里结束"), last)...)
 }
 
 // savedSnapshot shows why the save at a position has another snapshot than its log needs.
@@ -123,8 +124,12 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 	w := r.Last(s.id, r.bootOf(at), at, func(st *statement) bool {
 		return !in("Make")(st) && (setting(r.named.snapshot)(st) || setting(r.named.base)(st) && !r.named.base.IsList())
 	})
-	if moved := r.writer(s.id, r.named.base, whole, at); moved > w {
+	if moved := r.writer(s.id, r.named.base, whole, at); moved > w && !saves(r.Statement(moved)) {
 		w = moved
+	}
+	if read := r.Last(s.id, r.bootOf(at), at, calling("Decode")); read >= 0 && (w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
+		restored := r.restored(s, r.named.snapshot, at)
+		return restored[len(restored)-1:]
 	}
 	return r.show(i18n.New("takes over a snapshot", "采用快照"), r.outside(w))
 }

@@ -29,7 +29,8 @@ func places(code *tape.Code, stack string, role i18n.Text, server int, time sim.
 // of the student's lines.
 func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
-		if lines := places(code, goroutine, roleCaller, server, time); lines != nil {
+		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
+		if lines := places(code, callers, roleCaller, server, time); lines != nil {
 			lines[0].Role = i18n.New("stops here", "在这里停止")
 			c := &Cause{Rule: "stopped", Title: i18n.New("Where it stops", "停止之处"), Time: time, Server: server}
 			c.addLines(lines)
@@ -64,15 +65,14 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	}
 	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: t.Time(took), Server: server}
 	takes, last := r.show(i18n.New("takes the lock", "获得锁"), took), r.latest(took, end)
-	for at := took; at <= last; at++ {
-		if s := t.Statement(at); s != nil && t.Marks[at].Goroutine == t.Marks[took].Goroutine && s.Function == lock.Function && is[*ast.ReturnStmt](s) && len(s.Calls) == 0 {
-			c.Rule, c.Title = lockKept.name, lockKept.title()
-			c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.", "在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
-			c.addLines(append(r.show(roleReturns, at), takes...))
-			return c
-		}
+	if left := r.returnsWith(took, last); left >= 0 {
+		c.Rule, c.Title = lockKept.name, lockKept.title()
+		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
+			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
+		c.addLines(append(r.show(roleReturns, left), takes...))
+		return c
 	}
-	c.addLines(r.show(i18n.New("gets no further, and holds the lock", "持有锁，停在这里"), last))
+	c.addLines(r.show(i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行"), last))
 	c.addLines(takes)
 	if t.Statement(last).Function != lock.Function {
 		c.addLines(r.show(roleCaller, r.caller(last)))
@@ -80,7 +80,31 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	return c
 }
 
-var lowerCaseField = regexp.MustCompile(`lower-case field (\w+) of (\w+)`)
+// returnsWith returns the statement at which a goroutine leaves the function in which it has taken a lock.
+func (r *replay) returnsWith(took, last int) int {
+	lock, left := r.Statement(took), -1
+	for at := took + 1; at <= last; at++ {
+		s := r.Statement(at)
+		if s == nil || s.Function != lock.Function || r.Marks[at].Goroutine != r.Marks[took].Goroutine {
+			continue
+		}
+		switch {
+		case is[*ast.DeferStmt](s):
+			return -1
+		case is[*ast.ReturnStmt](s) && len(s.Calls) == 0:
+			left = at
+		case s.Node.Pos() > lock.Node.Pos(): // that was the return of a function literal
+			left = -1
+		}
+	}
+	if strings.Contains(strings.ToLower(lock.Function.Name.Name), "lock") {
+		return -1 // it is meant to
+	}
+	return left
+}
+
+// lowerCaseField matches labgob's warning about a field that Raft needs.
+var lowerCaseField = regexp.MustCompile(`lower-case field (\w*(?i:term|vote|grant|log|entr|comm|cmd|index|succ|candidate)\w*) of (\w+)`)
 
 // Unexported returns the field that labgob has warned about, or nil.
 func Unexported(code *tape.Code, warning string, server int, time sim.Time) *Cause {

@@ -36,7 +36,7 @@ func (r *replay) checkLog(s *server, old state) {
 		).healed = func() bool { return s.log.base > was.base }
 	}
 	i := max(l.base, was.base) + 1 // the first difference
-	for l.has(i) && l.term(i) == was.term(i) {
+	for l.has(i) && was.has(i) && l.term(i) == was.term(i) {
 		i++
 	}
 	o, p := r.offices[s.term], s.promised
@@ -46,7 +46,8 @@ func (r *replay) checkLog(s *server, old state) {
 			"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).healed = r.regains(s, i, was.term(i))
 	}
 	if want := r.committed[l.base]; l.base > was.base && was.has(l.base) && want > 0 && was.term(l.base) != want && i > l.base+1 {
-		r.note(wrongEntry, s, at, r.changedLog(s, old), "Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
+		r.note(wrongEntry, s, at, r.changedLog(s, old),
+			"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
 			"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", l.base)
 	}
 	for ; i <= l.last(); i++ {
@@ -90,7 +91,7 @@ func (r *replay) changedLog(s *server, old state) blame {
 	return func() []Line {
 		w := r.writer(s.id, r.named.log, whole, r.firstChange(s, old.at, at))
 		outer := r.outside(w)
-		lines := slices.Concat(r.show(roleSets(nameOf(r.named.log)), outer), r.show(roleCondition, r.guard(outer)))
+		lines := slices.Concat(r.showWrite(r.named.log, outer), r.show(roleCondition, r.guard(outer)))
 		if c != nil && c.request.Append && (c.answered == 0 || c.answered > w) {
 			index := c.request.Index.Name
 			lines = append(lines, r.show(roleUses(variable(index)), r.Last(s.id, c.arrived, w, func(st *statement) bool { return st.Uses(index) }))...)
@@ -119,24 +120,35 @@ func (r *replay) checkAppend(s *server, c *call) {
 		return
 	}
 	s.learn(c)
-	switch n := len(q.Entries); {
-	case c.reply.Qualified:
-	case term > 0 && index > 0 && r.stateAt(s.id, c.arrived).log.lacks(index, term) && (s.handled == c && s.promised == c && n > 0 && r.alone(c) || always(func(l log) bool { return l.lacks(index, term) })):
+	if c.reply.Qualified {
+		return
+	}
+	n, lacks := len(q.Entries), func(l log) bool { return term > 0 && index > 0 && l.lacks(index, term) }
+	if lacks(r.stateAt(s.id, c.arrived).log) && (r.alone(c) || always(lacks)) {
 		regains := r.regains(s, index, term)
 		r.note(noMatch, s, c.arrived, func() []Line {
-			return append(top(2, r.tests(s.id, c.arrived, c.answered, q.LogTerm.Name, q.Index.Name)), r.replied(c)...)
+			tests := func(f field) []Line { return top(1, r.tests(s.id, c.arrived, c.answered, f.Name)) }
+			return slices.Concat(tests(q.LogTerm), top(1, r.replied(c)), tests(q.Index), r.replied(c))
 		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.from, c.method, index, term,
 		).healed = func() bool { return n == 0 && (regains() || !r.reliedOn(c)) }
-	case n > 0 && always(func(l log) bool { return l.lacks(q.End(), q.Entries[n-1].Term) }):
+		return
+	}
+	after := r.stateAt(s.id, c.answered).log
+	for k, e := range q.Entries {
+		i := index + 1 + int64(k)
+		if !after.lacks(i, e.Term) || !always(func(l log) bool { return l.lacks(i, e.Term) }) {
+			continue
+		}
 		r.note(wrongEntry, s, r.now, func() []Line {
 			return append(r.show(roleDecides, r.missed(s.id, c.arrived, c.answered, setting(r.named.log))), r.replied(c)...)
 		}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
-			"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.from, q.End()).healed = r.regains(s, q.End(), q.Entries[n-1].Term)
+			"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.from, i).healed = r.regains(s, i, e.Term)
+		return
 	}
 }
 
-// alone reports whether the receiver of a call has handled no other request at the same time.
+// alone reports whether the receiver of a call has changed nothing in another goroutine meanwhile.
 func (r *replay) alone(c *call) bool {
 	for at := c.arrived; at < c.answered; at++ {
 		if m := r.Marks[at]; m.Kind == tape.Wrote && int(m.Server) == c.to && m.Goroutine != r.Marks[c.answered].Goroutine {

@@ -16,7 +16,7 @@ func (r *replay) officeOf(s *server, term int64) *office {
 
 // takeOffice notes the log and the commit index of a leader.
 func (r *replay) takeOffice(s *server, now state) {
-	if !now.leads || r.term == "" || !r.elected(s, now.term) && !r.unreadable {
+	if !now.leads || r.term == "" || !r.elected(s, now.term) && !r.unreadableVotes {
 		return
 	}
 	if r.offices[now.term] == nil {
@@ -36,7 +36,7 @@ func (r *replay) takeOffice(s *server, now state) {
 func (r *replay) checkRequest(s *server, c *call) {
 	r.takeOffice(s, r.stateAt(s.id, r.now))
 	q, o := c.request, r.officeOf(s, c.term())
-	if !r.elected(s, c.term()) && !r.unreadable {
+	if !r.elected(s, c.term()) && !r.unreadableVotes {
 		reply := s.links[c.to].returned
 		r.note(notLeader, s, r.now, func() []Line {
 			lines := top(1, r.requested(c, q.Term.Name))
@@ -132,13 +132,13 @@ func (r *replay) checkMatches(s *server, old state) {
 		case kept:
 			r.note(matchTooHigh, s, at, func() []Line {
 				w := r.writer(s.id, r.role, whole, at)
-				return append(r.show(roleSets(nameOf(r.named.next)), r.Last(s.id, old.at, r.StepEnd(at), func(st *statement) bool {
+				return append(r.showWrite(r.named.next, r.Last(s.id, old.at, r.StepEnd(at), func(st *statement) bool {
 					return w >= 0 && st.Function == r.Statement(w).Function && setting(r.named.next)(st)
 				})), r.changed(s.id, r.role, at)...)
 			}, "Server %d begins to lead term %d with %s still at %d for server %d, which lacks that entry.",
 				"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方并没有这个条目。", s.term, nameOf(r.match), i, peer.id,
 			).healed = func() bool { // another goroutine may reset it right away
-				return healed() || r.Version(s.id, r.match, r.Since(r.Time(at)+longestPause*1e6)).Element(peer.id) < i
+				return healed() || r.Version(s.id, r.match, r.afterPause(at)).Element(peer.id) < i
 			}
 		case c != nil && c.term() < s.term && !c.request.Vote && c.returned > o.since:
 			r.note(oldReply, s, now.At, func() []Line { return r.letThrough(c, now.At) },

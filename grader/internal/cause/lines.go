@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // The parts that a line can have in a cause.
@@ -21,7 +22,7 @@ var (
 	roleReads     = i18n.New("reads the saved state", "读取保存的状态")
 	roleApplies   = i18n.New("sends to the service", "发送给服务")
 	roleStarts    = i18n.New("starts the goroutine", "启动 goroutine")
-	roleWaits     = i18n.New("a goroutine gets no further than this", "一个 goroutine 停在这里")
+	roleLast      = i18n.New("the last line that a goroutine has reached", "某个 goroutine 最后到达的一行")
 	roleTimer     = i18n.New("sets a timer", "设置定时器")
 )
 
@@ -82,6 +83,18 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 		if s := r.Statement(at); s != nil {
 			lines = append(lines, r.showPart(role, at, s.Node.Pos()))
 		}
+	}
+	return lines
+}
+
+// showWrite is show for statements that change v, or that call a function which does.
+func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
+	for _, at := range positions {
+		role := i18n.Sprintf("leads to a change of %s", "导致 %s 改变", nameOf(v))
+		if at >= 0 && setting(v)(r.Statement(at)) {
+			role = roleSets(nameOf(v))
+		}
+		lines = append(lines, r.show(role, at)...)
 	}
 	return lines
 }
@@ -194,12 +207,22 @@ func (r *replay) outside(at int) int {
 	const smallHelper = 5 // statements
 	for range 2 {
 		s := r.Statement(at)
-		if s == nil || s.Parent != nil || len(s.Function.Body.List) > smallHelper || r.caller(at) < 0 {
+		if s == nil || s.Parent != nil || len(s.Function.Body.List) > smallHelper || hasLoop(s.Function) || r.caller(at) < 0 {
 			break
 		}
 		at = r.caller(at)
 	}
 	return at
+}
+
+func hasLoop(f *ast.FuncDecl) bool { return slices.ContainsFunc(f.Body.List, isLoop) }
+
+func isLoop(s ast.Stmt) bool {
+	switch s.(type) {
+	case *ast.ForStmt, *ast.RangeStmt:
+		return true
+	}
+	return false
 }
 
 // guard returns the innermost condition around a statement, or else the last one before it in its function
@@ -272,6 +295,6 @@ func (r *replay) sender(c *call) int { return r.outside(r.own(c.sent, calling("C
 // handling returns the position up to which a server has dealt with a reply. The simulation can pause it for a
 // few milliseconds.
 func (r *replay) handling(c *call) int {
-	const pauses = 10_000_000 // ns
+	const pauses = 10 * sim.Millisecond
 	return max(r.StepEnd(c.returned), r.latest(c.sent, r.Since(r.Time(c.returned)+pauses)-1))
 }

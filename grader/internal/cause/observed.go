@@ -36,6 +36,12 @@ func (r *replay) observed(step observer.WrongStep, index int64) {
 			return // checkCommit and checkRestart tell a wrong count from a missing save
 		}
 		f.lines = r.wrote(s, r.named.commit, whole)
+		for peer := range r.Servers {
+			o, counted := r.officeOf(s, term), r.Version(s.id, r.named.match, at).Element(peer)
+			if o != nil && peer != s.id && o.confirmed[peer] < index && index <= counted {
+				f.lines = r.wrote(s, r.named.match, peer)
+			}
+		}
 	case voteForgotten:
 		f.lines = func() []Line { return r.changed(s.id, r.named.vote, at) }
 		f.healed = func() bool { return !s.votedTwice(term) }

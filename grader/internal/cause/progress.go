@@ -3,6 +3,8 @@ package cause
 import (
 	"go/ast"
 	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // How many replies in a row make a stall.
@@ -73,13 +75,14 @@ func (r *replay) movedNext(c *call) []Line {
 	if lines == nil {
 		lines = append(r.decided(r.missed(c.from, c.returned, end, setting(next))), r.show(roleSends, r.sender(c))...)
 	}
+	var hints []Line // where the follower has said how to go on
 	for _, hint := range c.reply.Others {
-		if len(lines) > 0 && r.At(lines[0].File, lines[0].Line).Uses(hint.Name) {
-			w := r.Last(c.to, c.arrived, c.answered, filling(hint.Name))
-			return slices.Concat(top(2, lines), r.show(roleSets(hint.Name), w), lines)
+		w := r.Last(c.to, c.arrived, c.answered, filling(hint.Name))
+		if w >= 0 && (hints == nil || len(lines) > 0 && r.At(lines[0].File, lines[0].Line).Uses(hint.Name)) {
+			hints = r.show(roleSets(hint.Name), w)
 		}
 	}
-	return lines
+	return slices.Concat(top(2, lines), hints, lines)
 }
 
 // checkEnd looks for what a server has left undone at the end of the run.
@@ -98,7 +101,7 @@ func (r *replay) checkEnd(s *server) {
 	}
 	r.checkTimeout(s)
 	r.checkApplied(s)
-	r.checkCommitted(s)
+	r.checkCommitted(s, longestPause)
 }
 
 func (r *replay) noteNoReturn(s *server, function string, called int) {
@@ -109,28 +112,28 @@ func (r *replay) noteNoReturn(s *server, function string, called int) {
 		for holder >= 0 && r.latest(holder, r.now) != holder {
 			holder = r.before(holder, is[*ast.SendStmt])
 		}
-		return r.show(roleWaits, last, holder, r.latest(last, r.now))
+		return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last), r.show(roleLast, holder, r.latest(last, r.now))...)
 	}, "On server %d, %s has not returned after %d ms.", "在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).healed = never
 }
 
-// checkCommitted checks that a leader has committed what a majority has confirmed.
-func (r *replay) checkCommitted(s *server) {
+// checkCommitted checks that a leader has committed what a majority has confirmed some milliseconds ago.
+func (r *replay) checkCommitted(s *server, wait int) {
 	o := r.officeOf(s, s.term)
 	if o == nil || !s.leads || r.named.commit == "" {
 		return
 	}
-	commit := r.Number(s.id, r.named.commit, r.now)
+	now, commit := r.now, r.Number(s.id, r.named.commit, r.now)
 	for peer, i := range o.confirmed {
 		at := o.confirmedAt[peer]
-		if i <= max(commit, s.applied) || o.log[i] != s.term || r.age(at) < longestPause ||
+		if i <= max(commit, s.applied) || o.log[i] != s.term || r.age(at) < wait ||
 			!r.majority(s, func(p *server) bool { return o.confirmed[p.id] >= i && o.confirmedAt[p.id] <= at }) {
 			continue
 		}
 		r.note(notCommitted, s, at, func() []Line {
-			counts := r.decided(r.missed(s.id, at, r.now, setting(r.named.commit)))
+			counts := r.decided(r.missed(s.id, at, now, setting(r.named.commit)))
 			for _, p := range []int{peer, s.id} {
-				if r.Version(s.id, r.named.match, r.now).Element(p) < i {
-					return slices.Concat(top(2, counts), r.assigned(r.named.match, r.writer(s.id, r.named.match, p, r.now)))
+				if r.Version(s.id, r.named.match, now).Element(p) < i {
+					return slices.Concat(top(2, counts), r.assigned(r.named.match, r.writer(s.id, r.named.match, p, now)))
 				}
 			}
 			return counts

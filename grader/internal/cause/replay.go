@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"regexp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/observer"
@@ -30,8 +31,9 @@ type replay struct {
 	committed map[int64]int64   // terms by index, as the leaders see it
 	snapshots bool              // the run has some
 	renumbers bool              // the service gets other indexes than the log has
-	// unreadable means that some messages aren't the paper's. They may hold votes or confirmations.
-	unreadable bool
+	// unreadable means that some messages aren't the paper's. They may hold confirmations or, unless their
+	// names say otherwise, votes.
+	unreadable, unreadableVotes bool
 }
 
 // An office is what is known about the leader of a term.
@@ -86,6 +88,7 @@ type life struct {
 
 	unread    bool // its service has stopped reading
 	applied   int64
+	command   int64 // at that index
 	appliedAt int
 	known     []*call // from which it knows that more is committed, with growing indexes
 }
@@ -102,20 +105,23 @@ type link struct {
 func newReplay(t *tape.Tape, roles *Roles) *replay {
 	r := &replay{
 		Tape: t, Roles: roles, observer: observer.New(t.Servers), calls: newCalls(), starts: newStarts(),
-		offices: map[int64]*office{}, committed: map[int64]int64{},
+		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: hasSnapshots(t),
 	}
 	r.observer.OnWrongStep = r.observed
 	for id := range t.Servers {
 		r.servers = append(r.servers, &server{id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{}, led: map[int64]bool{}})
 	}
+	return r
+}
+
+// hasSnapshots reports whether a server of a run takes a snapshot.
+func hasSnapshots(t *tape.Tape) bool {
 	for at := range t.Marks {
-		if rec := t.Record(at); rec != nil && len(rec.More) > 0 {
-			r.snapshots = true
-		} else if s := t.Statement(at); s != nil && s.Function.Name.Name == "Snapshot" {
-			r.snapshots = true
+		if rec, s := t.Record(at), t.Statement(at); rec != nil && len(rec.More) > 0 || s != nil && s.Function.Name.Name == "Snapshot" {
+			return true
 		}
 	}
-	return r
+	return false
 }
 
 func (r *replay) play() {
@@ -196,11 +202,16 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 	case rec.Kind == sim.RecBoot:
 		s.life = life{running: true, boot: r.now, calm: r.now, links: make([]link, r.Servers), applied: s.snapshot, appliedAt: -1}
 	case rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault:
+		if s.made {
+			s.state = r.stateAt(s.id, r.now)
+		}
 		s.life, s.crashes = life{}, append(s.crashes, r.now)
 	case rec.Kind == sim.RecObserve:
 		r.checkStatus(s, rec.Status)
 	case rec.Kind == sim.RecRequest && (rec.Name == "pause" || rec.Name == "resume"):
 		s.unread = rec.Name == "pause"
+	case rec.Kind == sim.RecRequest:
+		r.checkCommitted(s, longWait)
 	case rec.Kind == sim.RecSave:
 		r.saved(s, rec)
 	case rec.Kind == sim.RecApply || rec.Kind == sim.RecApplySnapshot:
@@ -211,7 +222,7 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 	case r.now == c.arrived:
 		s.handled = c
 	case !c.readable():
-		r.unreadable, s.calm = true, r.now
+		r.skip(s, c)
 	case r.now == c.answered && c.arrived > s.boot:
 		r.answered(s, c)
 	case r.now == c.returned:
@@ -219,10 +230,18 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 	}
 }
 
+var replication = regexp.MustCompile(`(?i)append|snapshot|heartbeat`)
+
+// skip notes a call that can't be read.
+func (r *replay) skip(s *server, c *call) {
+	r.unreadable, s.calm = true, r.now
+	r.unreadableVotes = r.unreadableVotes || !replication.MatchString(c.method)
+}
+
 func (r *replay) sent(s *server, c *call) {
 	switch q := c.request; {
 	case !q.Known():
-		r.unreadable, s.calm = true, r.now
+		r.skip(s, c)
 	case q.Vote:
 		r.asked(s, c)
 	default:
@@ -290,6 +309,9 @@ func (r *replay) age(at int) int {
 	}
 	return int((now - r.Time(at)) / sim.Millisecond)
 }
+
+// afterPause returns the position by which a server has finished what it began at another one.
+func (r *replay) afterPause(at int) int { return r.Since(r.Time(at) + longestPause*sim.Millisecond) }
 
 // never is the healed of a finding that counts however old it is.
 func never() bool { return false }

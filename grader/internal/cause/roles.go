@@ -21,6 +21,7 @@ type Roles struct {
 	layout                          layout
 	// sameIndexes means that messages number the entries as Start does.
 	sameIndexes bool
+	complete    bool
 }
 
 // A fact is a number that a server has shown to the outside. index is its place in a list.
@@ -38,6 +39,7 @@ type facts struct {
 	terms, roles, votes, announced, applied, matches []fact
 	entries                                          []entryFact
 	sameIndexes, otherIndexes                        int
+	commands                                         bool // Start has accepted one
 }
 
 // agree reports whether at least a percentage of the facts hold, and whether those come from several runs.
@@ -107,8 +109,14 @@ func InferRoles(tapes []*tape.Tape) *Roles {
 	if n.log = r.layout.terms; n.log == "" {
 		n.log = all.like(true, `(log|entries).*term`).first()
 	}
+	_, followsSnapshots := r.layout.offsets[true]
+	logKnown := r.layout.terms != "" && (followsSnapshots || !slices.ContainsFunc(tapes, hasSnapshots))
+	r.complete = r.term != "" && r.role != "" && (!seen.commands || logKnown && r.commit != "" && r.match != "")
 	return r
 }
+
+// Complete reports whether further runs are unlikely to confirm more.
+func (r *Roles) Complete() bool { return r.complete }
 
 // inferRole finds the variable that has one value exactly when GetState says that the server leads.
 func (r *Roles) inferRole(candidates variables, roles []fact) {
@@ -143,7 +151,7 @@ func (s *facts) collect(t *tape.Tape) {
 			continue
 		}
 		now := func(value int64) fact { return fact{t, rec.Node, at, 0, value} }
-		starts.watch(rec, at)
+		s.commands = starts.watch(rec, at) != nil || s.commands
 		switch c := calls.watch(rec, at); {
 		case rec.Kind == sim.RecObserve:
 			add(&s.terms, now(int64(rec.Status.Term)))

@@ -18,6 +18,7 @@ const (
 	snapshots
 	applying
 	starting
+	committing
 	leaderless
 	unstable
 	stuck
@@ -34,12 +35,14 @@ func topicsOf(broken check.Property, led bool) []topic {
 		return []topic{terms}
 	case check.ElectionSafety:
 		return []topic{terms | votes}
-	case check.StateMachineSafety, check.LeaderCompleteness, check.CommitWithoutMajority, check.ApplyIntegrity, check.StartContract:
+	case check.StateMachineSafety, check.LeaderCompleteness, check.ApplyIntegrity, check.StartContract:
 		return []topic{forbidden, starting, applying}
+	case check.CommitWithoutMajority:
+		return []topic{forbidden, committing}
 	case check.ApplyOrder, check.SnapshotIntegrity:
 		return []topic{snapshots, applying, forbidden}
 	case check.LeaderElected:
-		return []topic{terms, leaderless, unstable, forbidden}
+		return []topic{terms, leaderless, unstable, forbidden, stuck}
 	case check.LeaderStability:
 		return []topic{terms | votes, unstable}
 	case check.Agreement, check.Recovery:
@@ -98,40 +101,42 @@ var (
 	oldSnapshot    = &rule{name: "old-snapshot", topics: snapshots, hint: hintOldSnapshot}
 	wrongSnapshot  = &rule{name: "wrong-snapshot", topics: snapshots, hint: hintSaveSnapshot}
 	applyOrder     = &rule{name: "apply-order", topics: applying, hint: hintApply}
+	uncommitted    = &rule{name: "uncommitted", topics: committing, hint: hintCommit}
 	wrongCommand   = &rule{name: "wrong-command", topics: applying, hint: hintCommand}
 	startResult    = &rule{name: "start-result", topics: starting, hint: hintCommand}
 
 	steps = []*rule{
 		termFalls, termLost, oldRequest, voteLost, notElected, notLeader, oldVote, oldReply, wrongRequest, noMatch,
 		wrongEntry, entryLost, matchTooHigh, leaderCommit, followerCommit, oldSnapshot, wrongSnapshot, applyOrder,
-		wrongCommand, startResult,
+		wrongCommand, uncommitted, startResult,
 	}
 )
 
 // Stalls. A correct server may do each of these for a while, so they explain only a lack of progress.
 var (
-	noReturn      = &rule{name: "no-return", topics: blocked | leaderless, hint: hintReturn}
-	termIgnored   = &rule{name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, times: 3}
-	votesIgnored  = &rule{name: "votes-ignored", topics: leaderless, hint: hintElected}
-	voteRefused   = &rule{name: "vote-refused", topics: leaderless, hint: hintGrant, times: 2}
-	notAsked      = &rule{name: "not-asked", topics: leaderless, hint: hintParallel, times: 2}
-	leaderRefused = &rule{name: "leader-refused", topics: stuck | unstable, hint: hintMatch, times: 3}
-	noElection    = &rule{name: "no-election", topics: leaderless, hint: hintTimer}
-	splitVotes    = &rule{name: "split-votes", topics: leaderless, hint: hintRandom, times: 3}
-	notApplied    = &rule{name: "not-applied", topics: stuck, hint: hintApplier}
-	notCommitted  = &rule{name: "not-committed", topics: stuck, hint: hintCommit}
-	sameRequest   = &rule{name: "same-request", topics: stuck, hint: hintBackUp}
-	notSent       = &rule{name: "not-sent", topics: stuck, hint: hintBackUp}
-	silentLeader  = &rule{name: "silent-leader", topics: unstable, hint: hintHeartbeats}
-	earlyElection = &rule{name: "early-election", topics: unstable, hint: hintTimer}
-	stepsDown     = &rule{name: "steps-down", topics: unstable, hint: hintTerms}
-	slowBackUp    = &rule{name: "slow-back-up", topics: wasteful, hint: hintSkip}
-	sentAgain     = &rule{name: "sent-again", topics: wasteful, hint: hintMatchIndex, times: 10}
+	noReturn       = &rule{name: "no-return", topics: blocked | leaderless, hint: hintReturn}
+	termIgnored    = &rule{name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, times: 3}
+	votesIgnored   = &rule{name: "votes-ignored", topics: leaderless, hint: hintElected}
+	voteRefused    = &rule{name: "vote-refused", topics: leaderless, hint: hintGrant, times: 2}
+	notAsked       = &rule{name: "not-asked", topics: leaderless, hint: hintParallel, times: 2}
+	leaderRefused  = &rule{name: "leader-refused", topics: stuck | unstable, hint: hintMatch, times: 3}
+	noElection     = &rule{name: "no-election", topics: leaderless, hint: hintTimer}
+	timerRestarted = &rule{name: "timer-restarted", topics: leaderless, hint: hintTimer, times: 10}
+	splitVotes     = &rule{name: "split-votes", topics: leaderless, hint: hintRandom, times: 3}
+	notApplied     = &rule{name: "not-applied", topics: stuck, hint: hintApplier}
+	notCommitted   = &rule{name: "not-committed", topics: stuck, hint: hintCommit}
+	sameRequest    = &rule{name: "same-request", topics: stuck, hint: hintBackUp}
+	notSent        = &rule{name: "not-sent", topics: stuck, hint: hintBackUp}
+	silentLeader   = &rule{name: "silent-leader", topics: unstable, hint: hintHeartbeats}
+	earlyElection  = &rule{name: "early-election", topics: unstable, hint: hintTimer}
+	stepsDown      = &rule{name: "steps-down", topics: unstable, hint: hintTerms}
+	slowBackUp     = &rule{name: "slow-back-up", topics: wasteful, hint: hintSkip}
+	sentAgain      = &rule{name: "sent-again", topics: wasteful, hint: hintMatchIndex, times: 10}
 
 	// Each of the stalls can lead to later ones.
 	stalls = []*rule{
-		noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, splitVotes, notApplied,
-		notCommitted, sameRequest, notSent, silentLeader, earlyElection, stepsDown, slowBackUp, sentAgain,
+		noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
+		notApplied, notCommitted, sameRequest, notSent, silentLeader, earlyElection, stepsDown, slowBackUp, sentAgain,
 	}
 )
 

@@ -21,7 +21,7 @@ func (r *replay) checkTerm(s *server, old state) {
 }
 
 func (r *replay) noteStepDown(s *server) {
-	at, c := s.at, s.handled
+	at, term, c := s.at, s.term, s.handled
 	if c != nil && c.from == s.id && r.age(c.arrived) == 0 {
 		r.note(stepsDown, s, at, func() []Line {
 			started := r.starter(c.sent)
@@ -32,8 +32,9 @@ func (r *replay) noteStepDown(s *server) {
 	}
 	r.note(stepsDown, s, at, func() []Line {
 		w := r.writer(s.id, r.role, whole, at)
-		return append(r.show(roleSets(nameOf(r.role)), w), r.decided(r.guard(w))...)
-	}, "Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再领导任期 %d，却仍处于该任期。", s.term)
+		return append(r.showWrite(r.role, w), r.decided(r.guard(w))...)
+	}, "Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再领导任期 %d，却仍处于该任期。", term,
+	).healed = func() bool { return r.Number(s.id, r.term, r.afterPause(at)) != term || r.End-r.Time(at) > lately }
 }
 
 // checkTerms compares the terms of a call with its receiver's. It reports whether they are equal in the end.
@@ -88,12 +89,12 @@ func (r *replay) checkStatus(s *server, status *sim.Status) {
 	case len(s.crashes) > 0 && r.age(s.boot) == 0 && r.Servers > 1:
 		r.note(notElected, s, at, r.wrote(s, r.named.role, whole), "Server %d restarts, and at once calls itself leader of term %d.",
 			"服务器 %d 重启后，立即自称任期 %d 的领导者。", term)
-	case r.elected(s, term) || r.unreadable:
+	case r.elected(s, term) || r.unreadableVotes:
 	case s.led[before] && 0 <= role && r.Number(s.id, r.term, role) <= before && before < term:
 		r.note(notElected, s, at, r.wrote(s, r.named.term, whole), "Server %d goes from term %d to term %d, and still calls itself leader.",
 			"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", before, term)
 	case old != nil && r.Number(s.id, r.term, old.returned) == term:
-		r.note(oldVote, s, old.returned, func() []Line { return r.letThrough(old, r.handling(old)) },
+		r.note(oldVote, s, old.returned, func() []Line { return r.letThrough(old, min(r.handling(old), max(role, old.returned))) },
 			"Server %d gets server %d's vote for term %d in term %d. It then leads that term without a majority.",
 			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.to, old.term(), term)
 	default:
@@ -106,7 +107,7 @@ func (r *replay) checkStatus(s *server, status *sim.Status) {
 // promoted shows why a server calls itself leader. vote is the last reply to its requests for votes, or nil.
 func (r *replay) promoted(s *server, vote *call, at int) []Line {
 	w := r.writer(s.id, r.named.role, whole, at)
-	sets := r.show(roleSets(nameOf(r.named.role)), w)
+	sets := r.showWrite(r.named.role, w)
 	if vote == nil || w < vote.returned {
 		answer := r.before(at, func(st *statement) bool { return in("GetState")(st) && st.Tests })
 		return slices.Concat(r.show(roleDecides, answer), sets, r.show(roleCondition, r.guard(w)))

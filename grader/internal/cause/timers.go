@@ -18,7 +18,7 @@ const (
 	longestTimeout  = 2500 // half of the time that the lab allows for an election
 )
 
-var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|update).*(time|deadline|elect)`)
+var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|update).*(time|deadline|elect|heard|beat)`)
 
 // setsTimer reports whether a statement restarts a timer, or notes the time in a field.
 func setsTimer(s *statement) bool {
@@ -86,7 +86,7 @@ func (r *replay) checkElection(s *server, c *call) {
 func (r *replay) waitsForReply(c *call) []Line {
 	inLoop := func(s *statement) bool {
 		for p := s.Parent; p != nil; p = p.Parent {
-			if is[*ast.RangeStmt](p) || is[*ast.ForStmt](p) {
+			if isLoop(p.Node) {
 				return true
 			}
 		}
@@ -101,6 +101,7 @@ func (r *replay) checkSilence(s *server, peer, limit int) {
 	if o == nil || !s.running || !s.leads || peer == s.id {
 		return
 	}
+	term := s.term
 	at, since, c := r.now, o.since, s.links[peer].sent
 	if c != nil {
 		since = max(since, c.sent)
@@ -109,18 +110,18 @@ func (r *replay) checkSilence(s *server, peer, limit int) {
 		return
 	}
 	r.note(silentLeader, s, at, func() []Line {
-		if since == o.since {
+		if c == nil || c.request.Vote || c.term() != term {
 			w := r.writer(s.id, r.role, whole, since)
-			return append(r.show(roleSets(nameOf(r.role)), w), r.show(roleWaits, r.latest(w, at))...)
+			return append(r.showWrite(r.role, w), r.show(roleLast, r.latest(w, at))...)
 		}
 		last := r.latest(c.sent, at)
 		if started := r.starter(c.sent); started >= 0 && r.own(c.sent, is[*ast.ForStmt]) < 0 {
 			last = r.latest(started, at)
 		}
 		if r.Statement(last).Call("Call") != nil {
-			return append(r.waitsForReply(c), r.show(roleWaits, last)...)
+			return append(r.waitsForReply(c), r.show(roleLast, last)...)
 		}
-		waits := r.show(roleWaits, last)
+		waits := r.show(roleLast, last)
 		return slices.Concat(waits, r.constants(waits), r.show(roleSends, r.sender(c)))
 	}, "Server %d leads term %d, but it has sent nothing to server %d for %d ms.",
 		"服务器 %d 是任期 %d 的领导者，却已有 %[4]d ms 没有向服务器 %[3]d 发送任何消息。", s.term, peer, r.age(since))
@@ -146,9 +147,9 @@ func (r *replay) checkTimeout(s *server) {
 		})
 		lines := append(r.show(roleDecides, decides), r.show(roleTimer, r.timerReset(s.id, s.boot, r.now))...)
 		if w := r.writer(s.id, r.role, whole, r.now); w >= 0 && r.stateAt(s.id, w).leads {
-			lines = append(r.show(roleSets(nameOf(r.role)), w), lines...)
+			lines = append(r.showWrite(r.role, w), lines...)
 		}
 		return append(lines, r.timeout(s.id, r.now)...)
-	}, "Server %d has not heard from a current leader for %d ms, but it starts no election in a new term.",
-		"服务器 %d 已有 %d ms 没有收到现任领导者的消息，却没有在新任期发起选举。", r.age(s.calm))
+	}, "Server %d has not heard from a current leader for %d ms, but it asks for no votes in a new term.",
+		"服务器 %d 已有 %d ms 没有收到现任领导者的消息，却没有在新任期请求投票。", r.age(s.calm))
 }

@@ -45,7 +45,7 @@ func (r *replay) assigned(v variable, w int) []Line {
 		return nil
 	}
 	sources, outer := r.sources(w, valueFor(r.Statement(w), v)), r.outside(w)
-	lines := append(top(1, sources), r.show(roleSets(nameOf(v)), w)...)
+	lines := append(top(1, sources), r.showWrite(v, w)...)
 	return slices.Concat(lines, r.show(roleCaller, outer), sources, r.show(roleCondition, r.guard(outer)), r.show(roleCaller, r.caller(outer)))
 }
 
@@ -58,7 +58,7 @@ func (r *replay) wrote(s *server, v variable, element int) blame {
 // changed shows the last change of a variable, and the call that has led to it.
 func (r *replay) changed(server int, v variable, at int) []Line {
 	w := r.writer(server, v, whole, at)
-	return append(r.show(roleSets(nameOf(v)), w), r.show(roleCaller, r.caller(w))...)
+	return append(r.showWrite(v, w), r.show(roleCaller, r.caller(w))...)
 }
 
 // sources follows a value back through local variables, parameters and results. The earliest line comes first.

@@ -63,11 +63,11 @@ func (r *replay) countVote(s *server, c *call) {
 	r.note(votesIgnored, s, r.now, func() []Line {
 		counts := r.Last(s.id, c.returned, r.handling(c), func(st *statement) bool { return st.Tests && !in("GetState")(st) })
 		waits := r.Last(s.id, r.Version(s.id, r.term, c.sent).At, r.handling(c), calling("Wait"))
-		return slices.Concat(r.show(roleDecides, counts), r.show(roleWaits, waits), r.show(roleSends, r.sender(c)))
+		return slices.Concat(r.show(roleDecides, counts), r.show(i18n.New("waits here", "在这里等待"), waits), r.show(roleSends, r.sender(c)))
 	}, "Server %d has the votes of %d of %d servers in term %d, but it doesn't become leader.",
 		"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。", s.voteCount(c.term()), r.Servers, c.term(),
 	).healed = func() bool {
-		later := r.Since(r.Time(c.returned) + 2*longestPause*1e6)
+		later := r.afterPause(c.returned)
 		return s.led[c.term()] || r.End-r.Time(c.returned) > lately || later == len(r.Marks) || r.Number(s.id, r.term, later) != c.term()
 	}
 }
@@ -94,10 +94,16 @@ func (r *replay) checkVote(s *server, c *call) {
 	case c.accepted() && older:
 		r.note(voteForOldLog, s, r.now, r.comparedLogs(c), "Server %d votes for server %d, whose log is older.%v",
 			"服务器 %d 投票给了日志更旧的服务器 %d。%v", c.from, ends).healed = r.lost(c)
-	case !c.accepted() && !older && before.term < c.term():
+	case !c.accepted() && older:
+		if reset := r.timerReset(s.id, c.arrived, c.answered); reset >= 0 && !before.leads {
+			r.note(timerRestarted, s, r.now, func() []Line { return append(r.show(roleTimer, reset), r.show(roleCaller, r.caller(reset))...) },
+				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
+				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.from).healed = never
+		}
+	case !c.accepted() && !older && before.term < c.term() && len(s.votes[c.term()]) == 0:
 		r.note(voteRefused, s, r.now, func() []Line { return r.refusedVote(c) },
-			"Server %d refuses server %d its vote in term %d, and gives it to nobody else.%v",
-			"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，也没有投给别人。%[4]v", c.from, c.term(), ends,
+			"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
+			"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它在该任期还没有投过票。%[4]v", c.from, c.term(), ends,
 		).healed = func() bool {
 			return len(s.votes[c.term()]) > 0 && after.term == c.term() || r.End-r.Time(c.answered) > lately
 		}

@@ -63,7 +63,7 @@ func (f *Fields) placeOf(n Field, reply bool) *Field {
 	switch {
 	case n.Bool && reply && (containsAny(name, "succ", "grant", "accept") || name == "ok"):
 		return &f.Yes
-	case slices.Contains(termNames, name):
+	case slices.Contains(termNames, name), !reply && !entry && strings.Contains(name, "term") && !containsAny(name, "log", "commit"):
 		return &f.Term
 	case n.Bool || reply:
 	case strings.Contains(name, "commit"):
@@ -75,3 +75,6 @@ func (f *Fields) placeOf(n Field, reply bool) *Field {
 	}
 	return nil
 }
+
+// Command returns the command of a record as Entries has it.
+func Command(data []byte) payload.Command { return commandOf(data) }

@@ -24,6 +24,8 @@ type Code struct {
 	Globals map[string]*ast.ValueSpec
 	// Fields has the declarations of the fields of all structs, by names such as "Entry.Term".
 	Fields map[string]*ast.Field
+	// Channels has the type of the elements of each field or parameter that is a channel, by name.
+	Channels map[string]string
 
 	fset      *token.FileSet
 	text      map[string][]string            // by path
@@ -35,7 +37,7 @@ type Code struct {
 // Parse reads the files. It skips those with errors.
 func Parse(files []File) *Code {
 	c := &Code{
-		Globals: map[string]*ast.ValueSpec{}, Fields: map[string]*ast.Field{},
+		Globals: map[string]*ast.ValueSpec{}, Fields: map[string]*ast.Field{}, Channels: map[string]string{},
 		oneLiners: map[instrument.Line]*Statement{},
 		fset:      token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
 	}
@@ -48,6 +50,7 @@ func Parse(files []File) *Code {
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
+				c.addChannels(n.Type.Params)
 				if n.Body != nil {
 					scope{Code: c, file: f, function: n}.body(n.Body)
 				}
@@ -67,9 +70,20 @@ func Parse(files []File) *Code {
 
 func (c *Code) addFields(t *ast.TypeSpec) {
 	if s, ok := t.Type.(*ast.StructType); ok {
+		c.addChannels(s.Fields)
 		for _, field := range s.Fields.List {
 			for _, name := range field.Names {
 				c.Fields[t.Name.Name+"."+name.Name] = field
+			}
+		}
+	}
+}
+
+func (c *Code) addChannels(fields *ast.FieldList) {
+	for _, field := range fields.List {
+		if t, ok := field.Type.(*ast.ChanType); ok {
+			for _, name := range field.Names {
+				c.Channels[name.Name] = strings.TrimPrefix(Name(t.Value), ".")
 			}
 		}
 	}
@@ -224,7 +238,7 @@ func (s *Statement) withNeighbours(unlisted func(*Statement) bool) (list []*Stat
 	for unlisted(last.after) && !last.branches {
 		last = last.after
 	}
-	if !last.branches && last.after != nil {
+	if _, mayWait := s.Node.(*ast.ExprStmt); !last.branches && last.after != nil || last.branches && mayWait {
 		last = s
 	}
 	for ; first != last.after; first = first.after {

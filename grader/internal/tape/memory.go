@@ -152,13 +152,26 @@ func (f *finder) walkFields(t uint64, c cell, depth int) {
 func (c *cell) read(m memory, from uint64) int64 {
 	switch at := m.follow(from, c.number); {
 	case c.kind == reflect.String:
-		return int64(crc32.ChecksumIEEE(m.at(m.word(at), min(32, m.word(at+wordSize)))))
+		return m.text(at)
 	case c.kind != reflect.Interface:
 		return m.integer(at, c.size)
 	case m.kind(m.word(at)) == reflect.Int:
 		return int64(m.word(m.word(at + wordSize)))
+	case m.kind(m.word(at)) == reflect.String:
+		return m.text(m.word(at + wordSize))
 	}
 	return 0
+}
+
+const checksummed = 32 // bytes
+
+// Checksum returns the number that stands for a text in a Variable.
+func Checksum(text []byte) int64 {
+	return int64(crc32.ChecksumIEEE(text[:min(checksummed, len(text))]))
+}
+
+func (m memory) text(at uint64) int64 {
+	return Checksum(m.at(m.word(at), min(checksummed, m.word(at+wordSize))))
 }
 
 // update reads the variable again. It reports whether it has changed, and how many numbers that has cost.

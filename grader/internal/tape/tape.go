@@ -48,7 +48,7 @@ type record struct {
 }
 
 // A Variable is the path to a number or a list of numbers in a server, such as "log[].Term". Strings and
-// bytes count as their checksums, and an interface as the int in it. Empty ones are 0.
+// bytes count as their checksums, and an interface as the int or string in it. Empty ones are 0.
 type Variable string
 
 // IsList reports whether v has a number for each element of a slice or map.
