@@ -60,7 +60,7 @@ func (g *grading) addFinding(ctx context.Context, f *grader.Failure) {
 	_, findings, _ := vetSource(ctx, &src)
 	for _, found := range findings {
 		if slices.Contains(checks, found.Check) && (f.Cause == nil || closeTo(f.Cause, found)) {
-			f.Evidence = slices.Insert(f.Evidence, 0, i18n.Sprintf("grade vet, %s:%d: %v", "grade vet，%s:%d：%v", found.File, found.Line, found.Message))
+			f.Evidence = slices.Insert(f.Evidence, 0, i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message))
 			return
 		}
 	}

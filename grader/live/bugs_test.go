@@ -105,6 +105,9 @@ func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 		if s.Sandbox.Failure == nil {
 			continue
 		}
+		if s.Sandbox.Failure.Cause, err = findCause(t.Context(), lab, src, r, build.Options{}); err != nil {
+			t.Fatal(err)
+		}
 		if err := s.compile(t.Context(), src, build.Options{}); err != nil {
 			t.Fatal(err)
 		}

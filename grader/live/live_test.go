@@ -114,7 +114,9 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 	}
 	for _, c := range []struct{ folder, bug, reason, in string }{
 		{"bugs", "short-log-panics", "exception", "AppendEntries"},
-		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"}, // they only wait
+		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // they only wait
+		{"bugs", "length-hint-too-high", "breakpoint", "backUp"},              // the wrong step
+		{"bugs-kv", "put-makes-key-of-any-version", "breakpoint", "KVServer"}, // the last request
 		{"bugs", "ticker-spins", "breakpoint", "ticker"},
 		{"bugs-kv", "duplicates-checked-on-arrival", "breakpoint", "Clerk"},
 	} {

@@ -35,6 +35,27 @@ export interface ClientOperation {
   result: string;
 }
 
+export interface CauseLine {
+  file: string;
+  line: number;
+  function?: string;
+  text: string;
+  role: Text;
+  server: number;
+  time: number;
+  breakpoint?: number;
+}
+
+export interface Cause {
+  rule: string;
+  title: Text;
+  time: number;
+  server: number;
+  what?: Text;
+  lines?: CauseLine[];
+  prints?: string[];
+}
+
 export interface TimelineEvent {
   time: number;
   server: number;
@@ -78,6 +99,7 @@ export interface Failure {
   history?: ClientOperation[];
   test?: string;
   source?: string;
+  cause?: Cause;
   code?: string;
   stack?: string;
   events?: TimelineEvent[];

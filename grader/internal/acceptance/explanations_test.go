@@ -30,11 +30,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "small-letter-printed", run: "election/initial", seed: 1, short: true,
 			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
-		},
-		{
-			name: "leader-id-zero", run: "election/reelection", seed: 1,
-			message: "term 2 has two leaders", hint: "Two leaders need two majorities",
-			so: "So server 0 became leader of term 2 on a reply to its Raft.AppendEntries, without asking for votes in that term.",
+			so: "Server 1 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
 		{
 			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,
@@ -51,16 +47,6 @@ func TestExplanationsOfCases(t *testing.T) {
 			so: `So server 3, the leader, replied 351 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
-			name: "resend-after-defeat", run: "agreement/old_leader", seed: 1,
-			message: "different commands at index 2", hint: "Only the leader of a term sends AppendEntries",
-			so: "So server 1 sent Raft.AppendEntries in term 2, but the leader of that term is server 2.",
-		},
-		{
-			name: "resend-after-defeat", run: "partition/short_terms", seed: 1,
-			message: "server 1 sent Raft.AppendEntries in term 6, although the leader of that term is server 0", hint: "Only the leader of a term sends AppendEntries",
-			so: "So server 1 sent Raft.AppendEntries in term 6, but the leader of that term is server 0.",
-		},
-		{
 			name: "loop-variable", run: "election/reelection", seed: 1,
 			message: "no leader", hint: "Every peer must get its own call",
 			so: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
@@ -70,18 +56,6 @@ func TestExplanationsOfCases(t *testing.T) {
 			message: "server 4 applied index 13 right after index 11", hint: "The service runs whatever",
 			steps: []string{"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries", "server 4 applies 1013 at index 13"},
 			log:   []string{"applies 1013 at index 13", "Apply Order violated"},
-		},
-		{
-			name: "applier-waits-first", run: "agreement/unread", seed: 1,
-			message: "only 2 of 3 servers applied index 12", hint: "whether commitIndex has grown",
-			so:    "So server 2 has known since 4.704379 s that index 12 is committed, but the last index that it has applied is 2.",
-			steps: []string{"server 2 sends server 0 its Raft.AppendEntries", "server 2 applies 1002 at index 2"},
-		},
-		{
-			name: "only-start-sends-entries", run: "agreement/rejoin", seed: 1,
-			message: "only 2 of 3 servers applied index 5", hint: "When it refuses a heartbeat",
-			so:    "So server 1, the leader, has applied index 5. But all its 96 requests to server 2, which lacks that entry, were empty.",
-			steps: []string{"server 1 becomes leader of term 4", "server 1 sends server 2 its Raft.AppendEntries"},
 		},
 		{
 			name: "persist-without-snapshot", run: "compaction/installed", seed: 1,

@@ -2,7 +2,6 @@ package acceptance
 
 import (
 	"fmt"
-	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -102,14 +101,6 @@ func (w *witness) number(i int) int {
 	return k
 }
 
-func (w *witness) time(i int) sim.Time {
-	s, err := strconv.ParseFloat(w.words[i], 64)
-	if err != nil {
-		panic(err)
-	}
-	return sim.Time(math.Round(s*1e6)) * sim.Microsecond
-}
-
 // any reports whether a record has this kind and node, and fits.
 func (w *witness) any(kind sim.RecordKind, node int, fits func(r *sim.Record) bool) bool {
 	return w.count(kind, node, fits) > 0
@@ -164,51 +155,14 @@ func leads(r *sim.Record, term int) bool {
 		r.Kind == sim.RecRespond && r.Flag && r.Term == uint64(term)
 }
 
-func (w *witness) led(server, term int) bool {
-	return slices.ContainsFunc(w.records, func(r sim.Record) bool { return r.Node == server && leads(&r, term) })
-}
-
 // vote reports whether a reply grants a vote in a term.
 func (w *witness) vote(r *sim.Record, term int) bool {
-	return isReply(r, "RequestVote") && w.is(r, "VoteGranted", true) && w.is(w.sent(r.Call), "Term", term)
-}
-
-// lastApplied returns the last index that a server has applied since its last restart.
-func (w *witness) lastApplied(server int) (index int) {
-	for _, r := range w.records {
-		if r.Node != server {
-			continue
-		}
-		switch r.Kind {
-		case sim.RecBoot:
-			index = 0
-		case sim.RecApply, sim.RecApplySnapshot:
-			index = int(r.Index)
-		}
-	}
-	return index
+	return isReply(r, "RequestVote") && (w.is(r, "VoteGranted", true) || w.is(r, "Granted", true)) && w.is(w.sent(r.Call), "Term", term)
 }
 
 func (w *witness) applied(server, index int) bool {
 	return w.any(sim.RecApply, server, func(r *sim.Record) bool { return int(r.Index) == index }) ||
 		w.any(sim.RecApplySnapshot, server, func(r *sim.Record) bool { return int(r.Index) >= index })
-}
-
-// savedSince reports whether a server saved anything between the arrival of a request and a reply.
-func (w *witness) savedSince(reply *sim.Record) bool {
-	saved := false
-	for i := range w.records {
-		switch r := &w.records[i]; {
-		case r == reply:
-			return saved
-		case r.Node != reply.Node:
-		case r.Kind == sim.RecReceive && r.ID == reply.Call:
-			saved = false
-		case r.Kind == sim.RecSave || r.Kind == sim.RecWriteAhead:
-			saved = true
-		}
-	}
-	return saved
 }
 
 // cut reports whether messages between two nodes are lost in one direction.
@@ -266,7 +220,7 @@ type statement struct {
 func say(pattern string, holds func(w *witness) bool) statement {
 	p := regexp.QuoteMeta(pattern)
 	for _, word := range [][2]string{
-		{`\bN\b`, `((?:server|client) \d+)`}, {`#`, `(\d+)`}, {`\bD\b`, `(\d+ m?s)`}, {`\bT s\b`, `([\d.]+) s`},
+		{`\bN\b`, `((?:server|client) \d+)`}, {`#`, `(\d+)`}, {`\bD\b`, `(\d+ m?s)`},
 		{`\bMETHOD\b`, `([\w.]+)`}, {`\bM\b`, `([\w.]+)( \(.*\))?`}, {`\bANY\b`, `(.*)`},
 	} {
 		p = regexp.MustCompile(word[0]).ReplaceAllLiteralString(p, word[1])
@@ -364,18 +318,11 @@ var statements = []statement{
 	}),
 
 	// Elections.
-	say("So N voted for both candidates in term #.", votedTwice),
-	say("So N voted for both candidates in term #. It crashed in between, and its first vote did not survive.", func(w *witness) bool {
-		return votedTwice(w) && w.any(sim.RecCrash, w.number(0), func(*sim.Record) bool { return true })
+	say("Server # votes twice in term #: for N and for N.", func(w *witness) bool {
+		return w.number(2) != w.number(3) && w.voted(w.number(0), w.number(2), w.number(1)) && w.voted(w.number(0), w.number(3), w.number(1))
 	}),
-	say("So N voted for N in term #, although it had voted for itself.", func(w *witness) bool {
-		return w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool { return r.Peer == w.number(1) && w.vote(r, w.number(2)) }) &&
-			w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool { return isCall(r, "RequestVote") && w.is(r, "Term", w.number(2)) })
-	}),
-	say("So N became leader of term # on a reply to its METHOD, without asking for votes in that term.", unasked),
-	say("So N became leader of term # without asking for votes in that term.", unasked),
-	say("So N became leader of term # with at most # of # votes.", tooFewVotes),
-	say("So N became leader of term # with at most # of # votes. It also got votes that it had asked for in an earlier term.", tooFewVotes),
+	say("Server # votes for N in term #, but it has not saved this vote.", votes),
+	say("Server # has voted for N in term #, but now it saves that term without the vote.", votes),
 	say("N became leader, although it could talk to only # of the # other servers", func(w *witness) bool {
 		n := 0
 		for peer := range w.servers {
@@ -386,54 +333,23 @@ var statements = []statement{
 		return n == w.number(1) && w.servers-1 == w.number(2) && 2*(n+1) <= w.servers
 	}),
 
-	// Messages that only a leader may send.
-	say("So N sent METHOD in term #, but the leader of that term is N.", func(w *witness) bool {
-		return w.led(w.number(3), w.number(2)) && sentWithoutLeading(w)
+	// Logs. The observer's tests check what it says about disks.
+	say("Server # has saved entry # of term #, but it votes for N, whose log is older.", func(w *witness) bool {
+		return savedEntry(w) && w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool { return r.Peer == w.number(3) && isReply(r, "Vote") })
 	}),
-	say("So N sent METHOD in term #, but it never led that term.", sentWithoutLeading),
-
-	// Logs.
-	say("So N voted for N, whose log was older than its own.", func(w *witness) bool {
-		return w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool {
-			return r.Peer == w.number(1) && isReply(r, "RequestVote") && w.is(r, "VoteGranted", true)
-		})
+	say("Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.", savedEntry),
+	say("Server # saves a state in which entry # is neither in the log nor in the snapshot.", savedEntry),
+	say("Server # confirms entry # to N, but its saved log doesn't have that entry.", func(w *witness) bool {
+		return w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool { return r.Peer == w.number(2) && isReply(r, "Append") })
 	}),
-	say("So N had applied index #, crashed, and then voted for N, whose log was older.", func(w *witness) bool {
-		return w.applied(w.number(0), w.number(1)) && w.any(sim.RecCrash, w.number(0), func(*sim.Record) bool { return true })
+	say("Server # applies entry #, but # of the # servers don't have it in their saved logs.", func(w *witness) bool {
+		return w.applied(w.number(0), w.number(1)) && w.number(3) == w.servers && 2*w.number(2) >= w.servers
 	}),
-	say("So N had applied index #, crashed, and then gave that index to another command.", func(w *witness) bool {
-		return reassigned(w) && w.any(sim.RecCrash, w.number(0), func(*sim.Record) bool { return true })
+	say("Server # encodes a ANY without its field ANY, because that name begins with a lower-case letter.", func(w *witness) bool {
+		return w.any(sim.RecPrint, w.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), w.words[2]+" of "+w.words[1]) })
 	}),
-	say("So N had applied index # itself, and then gave that index to another command.", reassigned),
-	say("So N applied the command on a reply to a request that it had sent before it had the command.", func(w *witness) bool {
-		return w.lastApplied(w.number(0)) > 0
-	}),
-	say("So half of the servers were enough for N. A majority of # servers is #.", func(w *witness) bool {
-		return w.servers%2 == 0 && w.servers == w.number(1) && w.number(2) == w.servers/2+1
-	}),
-	say("So either N did not save term #, or it did not read it back.", func(w *witness) bool { return wasInTerm(w) }),
-	say("So N saved nothing after it had entered term #.", func(w *witness) bool { return wasInTerm(w) }),
 
 	// Stalls.
-	say("So N has known since T s that index # is committed, but the last index that it has applied is #.", func(w *witness) bool {
-		told := w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool {
-			if r.T/sim.Microsecond != w.time(1)/sim.Microsecond {
-				return false
-			}
-			if isReply(r, "AppendEntries") {
-				r = w.sent(r.Call)
-			}
-			commit, _ := strconv.Atoi(w.field(r, "LeaderCommit").Text)
-			return commit >= w.number(2)
-		})
-		return told && w.lastApplied(w.number(0)) == w.number(3) && w.number(3) < w.number(2)
-	}),
-	say("So N, the leader, has applied index #. But all its # requests to N, which lacks that entry, were empty.", func(w *witness) bool {
-		empty := w.count(sim.RecSend, w.number(0), func(r *sim.Record) bool {
-			return r.Peer == w.number(3) && isCall(r, "AppendEntries") && len(w.field(r, "Entries").Elems) == 0
-		})
-		return w.lastApplied(w.number(0)) == w.number(1) && !w.applied(w.number(3), w.number(1)) && empty >= w.number(2)
-	}),
 	say("So N sent all its # calls of METHOD to N, and none to the others.", func(w *witness) bool {
 		calls := func(r *sim.Record) bool { return isCall(r, w.words[2]) }
 		return w.count(sim.RecSend, w.number(0), calls) == w.number(1) &&
@@ -444,18 +360,6 @@ var statements = []statement{
 	}),
 
 	// Evidence.
-	say("at T s N voted for N, and had not saved this vote", func(w *witness) bool {
-		return w.any(sim.RecSend, w.number(1), func(r *sim.Record) bool {
-			return r.T/sim.Microsecond == w.time(0)/sim.Microsecond && r.Peer == w.number(2) &&
-				isReply(r, "RequestVote") && w.is(r, "VoteGranted", true) && !w.savedSince(r)
-		})
-	}),
-	say("at T s N confirmed new entries to N, and had not saved them", func(w *witness) bool {
-		return w.any(sim.RecSend, w.number(1), func(r *sim.Record) bool {
-			return r.T/sim.Microsecond == w.time(0)/sim.Microsecond && r.Peer == w.number(2) && isReply(r, "AppendEntries") &&
-				len(w.field(w.sent(r.Call), "Entries").Elems) > 0 && !w.savedSince(r)
-		})
-	}),
 	say("N printed: ANY", func(w *witness) bool {
 		return w.any(sim.RecPrint, w.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), w.words[1]) })
 	}),
@@ -464,56 +368,22 @@ var statements = []statement{
 	}),
 }
 
-func votedTwice(w *witness) bool {
-	candidates := map[int]bool{}
-	w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool {
-		if w.vote(r, w.number(1)) {
-			candidates[r.Peer] = true
+// voted reports whether a server has voted for a candidate, which may be itself.
+func (w *witness) voted(voter, candidate, term int) bool {
+	return w.any(sim.RecSend, voter, func(r *sim.Record) bool {
+		if voter == candidate {
+			return isCall(r, "RequestVote") && w.is(r, "Term", term)
 		}
-		return false
-	})
-	return len(candidates) > 1
-}
-
-func unasked(w *witness) bool {
-	return w.led(w.number(0), w.number(1)) && !w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool {
-		return isCall(r, "RequestVote") && w.is(r, "Term", w.number(1))
+		return r.Peer == candidate && w.vote(r, term)
 	})
 }
 
-// tooFewVotes counts the votes that a leader got before GetState showed it as leader.
-func tooFewVotes(w *witness) bool {
-	voters := map[int]bool{w.number(0): true}
-	for i := range w.records {
-		r := &w.records[i]
-		if r.Node != w.number(0) {
-			continue
-		}
-		if leads(r, w.number(1)) {
-			break
-		}
-		if m := w.sent(r.ID); r.Kind == sim.RecReceive && w.vote(m, w.number(1)) {
-			voters[m.Node] = true
-		}
-	}
-	return len(voters) <= w.number(2) && 2*w.number(2) <= w.servers && w.number(3) == w.servers
-}
+func votes(w *witness) bool { return w.voted(w.number(0), w.number(1), w.number(2)) }
 
-func sentWithoutLeading(w *witness) bool {
-	return !w.led(w.number(0), w.number(2)) && w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool {
-		return isCall(r, w.words[1]) && w.is(r, "Term", w.number(2))
-	})
-}
-
-func reassigned(w *witness) bool {
-	return w.applied(w.number(0), w.number(1)) && w.any(sim.RecRespond, w.number(0), func(r *sim.Record) bool {
-		return r.Flag && r.Index == uint64(w.number(1))
-	})
-}
-
-func wasInTerm(w *witness) bool {
-	return w.any(sim.RecObserve, w.number(0), func(r *sim.Record) bool { return r.Status.Term == uint64(w.number(1)) }) &&
-		w.any(sim.RecCrash, w.number(0), func(*sim.Record) bool { return true })
+// savedEntry reports whether the server of word 0 has saved anything, and Start has returned the index of word 1.
+func savedEntry(w *witness) bool {
+	return w.any(sim.RecSave, w.number(0), func(*sim.Record) bool { return true }) &&
+		slices.ContainsFunc(w.records, func(r sim.Record) bool { return r.Kind == sim.RecRespond && int(r.Index) == w.number(1) })
 }
 
 // A wrong statement is noticed, and so is one that no rule covers.
@@ -532,8 +402,8 @@ func TestStatementsAreChecked(t *testing.T) {
 		t.Errorf("expected only true statements: %q", wrong)
 	}
 	f := failed.Failure
-	f.Steps[0].Time++
-	f.Conclusion.En = strings.Replace(f.Conclusion.En, "index 12", "index 13", 1)
+	f.Steps[0].What.En = "server 0 crashes"
+	f.Conclusion.En = "Server 0 votes twice in term 1: for server 1 and for server 2."
 	f.Evidence = append(f.Evidence, i18n.New("the moon is full", ""))
 	if wrong := checkStatements(t, p, failed); len(wrong) != 3 {
 		t.Errorf("expected three objections, found %q", wrong)

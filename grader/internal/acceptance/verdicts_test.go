@@ -44,7 +44,7 @@ func TestVerdicts(t *testing.T) {
 	if *update && !exact {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
-	shrunk := newShrinker(t)
+	shrunk, located := newShrinker(t), newLocator(t)
 	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }, quickFixtures...) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
@@ -66,6 +66,7 @@ func TestVerdicts(t *testing.T) {
 					found = f.search(t, p)
 				}
 				got = f.judgeBug(t, p, found)
+				got.Line = located.line(t, f, p, found)
 				shrunk.add(t, p, found)
 			}
 
@@ -122,6 +123,7 @@ func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 // for a part that it lacks.
 func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 	var points, advice, failures []string
+	var passed []grader.TestResult
 	written := true
 	for _, part := range mustGrade(t, p, grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}).Parts {
 		if part.Status == grader.Absent {
@@ -147,6 +149,9 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 			} else if len(x.Advice()) > 0 {
 				advice = append(advice, x.Part+"/"+x.Name)
 			}
+			if x.Failure == nil {
+				passed = append(passed, x)
+			}
 			for _, run := range x.Runs {
 				for _, step := range run.WrongSteps {
 					t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, run.Seed, step.Time, step.What)
@@ -157,6 +162,7 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 			}
 		}
 	}
+	f.checkNoCause(t, p, passed)
 	if len(failures) > 0 {
 		return verdicts.Row{Program: f.name, Result: verdicts.Fails, Detail: strings.Join(failures, ", ")}
 	}

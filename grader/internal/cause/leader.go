@@ -181,7 +181,7 @@ func (r *replay) checkCommit(s *server, old state) {
 	o := r.officeOf(s, s.term)
 	switch {
 	case !l.has(i) || r.committed[i] == term:
-	case !s.leads && !old.leads && o == nil:
+	case !s.leads && o == nil && (!old.leads || r.committed[i] != 0):
 		r.checkFollowerCommit(s, i, survives)
 		return
 	case o == nil:
@@ -207,10 +207,16 @@ func (r *replay) checkFollowerCommit(s *server, i int64, healed func() bool) {
 		}
 	}
 	var request i18n.Text
+	lines := r.wrote(s, r.commit, whole)
 	if c := s.handled; c != nil && c.request.Commit.Name != "" && c.located() {
 		request = i18n.Sprintf(" Its last request has %s %d, and reaches up to entry %d.",
 			"它最近收到的请求中 %s 为 %d，只涉及到条目 %d。", c.request.Commit.Name, c.request.Commit.Value, c.request.End())
+		if wrote, at := lines, s.at; c.request.Index.Value < i && i <= committedBy(c) { // it has brought the right entry
+			lines = func() []Line {
+				return append(top(2, wrote()), r.show(roleDecides, r.missed(s.id, c.arrived, at, setting(r.named.log)))...)
+			}
+		}
 	}
-	r.note(followerCommit, s, s.at, r.wrote(s, r.commit, whole), "Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
+	r.note(followerCommit, s, s.at, lines, "Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
 		"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request).healed = healed
 }

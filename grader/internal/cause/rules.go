@@ -35,7 +35,9 @@ func topicsOf(broken check.Property, led bool) []topic {
 		return []topic{terms}
 	case check.ElectionSafety:
 		return []topic{terms | votes}
-	case check.StateMachineSafety, check.LeaderCompleteness, check.ApplyIntegrity, check.StartContract:
+	case check.StateMachineSafety, check.LeaderCompleteness, check.ApplyIntegrity:
+		return []topic{forbidden, applying}
+	case check.StartContract:
 		return []topic{forbidden, starting, applying}
 	case check.CommitWithoutMajority:
 		return []topic{forbidden, committing}

@@ -35,10 +35,10 @@ func (r *replay) checkStart(s *server, c *start) {
 	case c.index < 1:
 		r.note(startResult, s, r.now, returns, "Server %d accepts a command, and Start returns index %d.",
 			"服务器 %d 接受了命令，Start 却返回索引 %d。", c.index)
-	case place >= 0 && !c.repeated && c.command != 0 && index != c.index:
+	case place >= 0 && !c.repeated && !slices.Contains(now.log.commands, 0) && now.log.base >= 0 && index != c.index:
 		r.note(startResult, s, r.now, returns, "Server %d puts a command at index %d of its log, but Start returns index %d.",
 			"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.index,
-		).healed = func() bool { return r.renumbers || !r.sameIndexes && r.age(c.returned) > 0 && s.applied != index }
+		).healed = func() bool { return r.renumbers }
 	}
 }
 

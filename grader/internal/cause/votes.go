@@ -150,15 +150,16 @@ func (r *replay) blameSecondVote(f *finding, s *server, c *call) {
 	if h := r.Versions(s.id, v, from); len(h) > 0 && h[len(h)-1].Element(0) == int64(first.from) {
 		i = len(h) - 1
 	}
+	cleared := r.vote != "" && 0 <= i && i+1 < len(history) && history[i+1].Element(0) < 0 && r.bootOf(history[i+1].At) < from
 	switch {
-	case r.bootOf(to) > from:
+	case r.bootOf(to) > from && !cleared:
 		f.what = f.what.Add(i18n.New(" It has restarted in between.", "两次投票之间它重启过。"))
 		f.lines = func() []Line { return r.unsaved(s, v, from) }
 	case i < 0 && first.from == s.id:
 		f.lines = func() []Line { return r.changed(s.id, r.named.term, from) }
 	case i < 0:
 		f.lines = func() []Line { return r.replied(first) }
-	case r.vote != "" && i+1 < len(history) && history[i+1].Element(0) < 0:
+	case cleared:
 		f.rule, f.at = voteForgotten, history[i+1].At
 		f.lines = func() []Line { return r.changed(s.id, v, f.at) }
 		f.what = i18n.Sprintf("Server %d forgets its vote for server %d in term %d. It then votes for server %d in the same term.",

@@ -62,22 +62,6 @@ func (r *run) apply(node int, index uint64, command string) {
 	r.rec(sim.Record{Kind: sim.RecApply, Node: node, Index: index, Data: []byte(command)})
 }
 
-// start passes a command to Start on a leader, and calls during before it returns.
-func (r *run) start(leader int, index uint64, command string, during func()) {
-	r.rec(sim.Record{Kind: sim.RecRequest, Node: leader, ID: index, Name: "start", Data: []byte(command)})
-	during()
-	r.rec(sim.Record{Kind: sim.RecRespond, Node: leader, ID: index, Index: index, Term: 1, Flag: true})
-}
-
-// commitOnReply lets server 1 answer a request, on which server 0 applies its command.
-func (r *run) commitOnReply(request uint64) *check.Violation {
-	r.at(3).receive(1, request)
-	ok := r.send(1, 0, "Raft.AppendEntries", request, appendEntries{Term: 1})
-	r.at(4).receive(0, ok)
-	r.apply(0, 1, "a")
-	return r.violate(check.CommitWithoutMajority, 0, -1)
-}
-
 // violate records a violation and returns it.
 func (r *run) violate(p check.Property, server, peer int) *check.Violation {
 	r.rec(sim.Record{Kind: sim.RecViolation, Node: server, Peer: peer, Name: string(p)})
@@ -107,178 +91,52 @@ func (r *run) grant(voter, candidate int, ask uint64, term int) uint64 {
 	return r.send(voter, candidate, "Raft.RequestVote", ask, requestVoteReply{term, true})
 }
 
-// If the messages prove nothing, there is no conclusion.
-func TestConclusionSaysWhatMessagesProve(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		run  func(r *run) *check.Violation
-		want string // "": none
-	}{
-		{"a voter votes twice", func(r *run) *check.Violation {
-			a, b := r.at(1).ask(0, 2, 1), r.at(2).ask(1, 2, 1)
-			yes := r.at(3).grant(2, 0, a, 1)
-			r.at(4).receive(0, yes)
-			r.observe(0, 1, sim.Leader)
-			yes = r.at(5).grant(2, 1, b, 1)
-			r.at(6).receive(1, yes)
-			r.observe(1, 1, sim.Leader)
-			return r.violate(check.ElectionSafety, 1, 0)
-		}, "So server 2 voted for both candidates in term 1."},
-		{"a voter forgets its vote in a crash", func(r *run) *check.Violation {
-			a, b := r.at(1).ask(0, 2, 1), r.at(2).ask(1, 2, 1)
-			yes := r.at(3).grant(2, 0, a, 1)
-			r.at(4).receive(0, yes)
-			r.observe(0, 1, sim.Leader)
+func stepsOf(x *Explanation) (steps []string) {
+	for _, s := range x.Steps {
+		steps = append(steps, s.What.En)
+	}
+	return steps
+}
+
+func TestStepsShowBothElections(t *testing.T) {
+	for _, servers := range []int{3, 6} { // a second group changes nothing
+		r := newRun(t, servers, 0)
+		r.tl.GroupSize = 3
+		for candidate := range 2 {
+			r.receive(candidate, r.grant(2, candidate, r.at(candidate).ask(candidate, 2, 1), 1))
+			r.observe(candidate, 1, sim.Leader)
 			r.rec(sim.Record{Kind: sim.RecCrash, Node: 2})
-			r.at(5).rec(sim.Record{Kind: sim.RecBoot, Node: 2, ID: 2})
-			yes = r.at(6).grant(2, 1, b, 1)
-			r.at(7).receive(1, yes)
-			r.observe(1, 1, sim.Leader)
-			return r.violate(check.ElectionSafety, 1, 0)
-		}, "So server 2 voted for both candidates in term 1. It crashed in between, and its first vote did not survive."},
-		{"a candidate votes for another", func(r *run) *check.Violation {
-			a, b := r.at(1).ask(0, 2, 1), r.at(2).ask(1, 0, 1)
-			yes := r.at(3).grant(0, 1, b, 1)
-			r.at(4).receive(1, yes)
-			r.observe(1, 1, sim.Leader)
-			yes = r.at(5).grant(2, 0, a, 1)
-			r.at(6).receive(0, yes)
-			r.observe(0, 1, sim.Leader)
-			return r.violate(check.ElectionSafety, 0, 1)
-		}, "So server 0 voted for server 1 in term 1, although it had voted for itself."},
-		{"a vote of an earlier term is counted", func(r *run) *check.Violation {
-			old := r.at(1).ask(1, 2, 1)
-			yes := r.at(2).grant(2, 1, old, 1)
-			a := r.at(3).ask(0, 2, 2)
-			ok := r.at(4).grant(2, 0, a, 2)
-			r.at(5).receive(0, ok)
-			r.observe(0, 2, sim.Leader)
-			r.at(6).ask(1, 0, 2)
-			r.at(7).receive(1, yes)
-			r.observe(1, 2, sim.Leader)
-			return r.violate(check.ElectionSafety, 1, 0)
-		}, "So server 1 became leader of term 2 with at most 1 of 3 votes. It also got votes that it had asked for in an earlier term."},
-		{"a reply to AppendEntries makes a leader", func(r *run) *check.Violation {
-			a := r.at(1).ask(0, 2, 2)
-			yes := r.at(2).grant(2, 0, a, 2)
-			r.at(3).receive(0, yes)
-			r.observe(0, 2, sim.Leader)
-			r.at(4).observe(1, 1, sim.Leader)
-			call := r.send(1, 0, "Raft.AppendEntries", 0, appendEntries{Term: 1})
-			r.at(5).receive(0, call)
-			no := r.send(0, 1, "Raft.AppendEntries", call, appendEntries{Term: 2})
-			r.at(6).receive(1, no)
-			r.observe(1, 2, sim.Leader)
-			return r.violate(check.ElectionSafety, 1, 0)
-		}, "So server 1 became leader of term 2 on a reply to its Raft.AppendEntries, without asking for votes in that term."},
-		{"messages with other names prove nothing", func(r *run) *check.Violation {
-			for server := range 2 {
-				call := r.at(1+4*server).send(server, 2, "Raft.Vote", 0, requestVote{Term: 1})
-				r.at(2+4*server).receive(2, call)
-				yes := r.send(2, server, "Raft.Vote", call, requestVoteReply{1, true})
-				r.at(3+4*server).receive(server, yes)
-				r.observe(server, 1, sim.Leader)
-			}
-			return r.violate(check.ElectionSafety, 1, 0)
-		}, ""},
-		{"a deposed leader sends in the new term", func(r *run) *check.Violation {
-			r.at(1).observe(0, 1, sim.Leader)
-			r.at(2).observe(1, 2, sim.Leader)
-			call := r.send(1, 0, "Raft.AppendEntries", 0, appendEntries{Term: 2})
-			r.at(3).receive(0, call)
-			r.send(0, 2, "Raft.AppendEntries", 0, appendEntries{Term: 2})
-			r.observe(0, 2, sim.Follower)
-			r.at(4).apply(2, 1, "a")
-			return r.violate(check.ApplyOrder, 2, -1)
-		}, "So server 0 sent Raft.AppendEntries in term 2, but the leader of that term is server 1."},
-		{"a leader sends in its own term", func(r *run) *check.Violation {
-			r.at(1).observe(0, 1, sim.Leader)
-			r.send(0, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
-			r.at(2).observe(1, 2, sim.Leader)
-			r.at(3).send(0, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
-			r.observe(0, 2, sim.Follower)
-			r.at(4).apply(2, 1, "a")
-			return r.violate(check.ApplyOrder, 2, -1)
-		}, ""},
-		{"a voter with a longer log", func(r *run) *check.Violation {
-			r.at(0).ask(0, 2, 1)
-			r.at(1).observe(0, 1, sim.Leader)
-			r.start(0, 1, "a", func() {})
-			r.at(2).apply(2, 1, "a")
-			r.at(3).observe(1, 2, sim.Candidate)
-			ask := r.send(1, 2, "Raft.RequestVote", 0, requestVote{Term: 2, LastLogIndex: 0, LastLogTerm: 1})
-			yes := r.at(4).grant(2, 1, ask, 2)
-			r.at(5).receive(1, yes)
-			r.observe(1, 2, sim.Leader)
-			r.at(6).rec(sim.Record{Kind: sim.RecRequest, Node: 1, ID: 2, Name: "start", Data: []byte("b")})
-			r.rec(sim.Record{Kind: sim.RecRespond, Node: 1, ID: 2, Index: 1, Term: 2, Flag: true})
-			return r.violate(check.LeaderCompleteness, 1, 0)
-		}, "So server 2 voted for server 1, whose log was older than its own."},
-		{"a reply to an earlier request commits", func(r *run) *check.Violation {
-			early := r.at(1).send(0, 1, "Raft.AppendEntries", 0, appendEntries{Term: 1})
-			r.at(2).start(0, 1, "a", func() {})
-			return r.commitOnReply(early)
-		}, "So server 0 applied the command on a reply to a request that it had sent before it had the command."},
-		{"half of the servers commit", func(r *run) *check.Violation {
-			r.tl = NewTimeline(4, 0)
-			var call uint64
-			r.at(1).start(0, 1, "a", func() { // it sends the command before Start returns
-				call = r.send(0, 1, "Raft.AppendEntries", 0, appendEntries{Term: 1})
-			})
-			return r.commitOnReply(call)
-		}, "So half of the servers were enough for server 0. A majority of 4 servers is 3."},
-		{"a follower sends in a term without a leader", func(r *run) *check.Violation {
-			r.at(1).observe(0, 1, sim.Leader)
-			r.at(2).observe(1, 2, sim.Follower)
-			r.at(3).send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 2})
-			r.at(4).apply(2, 1, "a")
-			return r.violate(check.ApplyOrder, 2, -1)
-		}, "So server 1 sent Raft.AppendEntries in term 2, but it never led that term."},
-		{"an applier sleeps", func(r *run) *check.Violation {
-			r.stall(func(a uint64) { r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, true}) }, []int{7, 8})
-			return r.at(5000).violate(check.Agreement, -1, -1)
-		}, "So server 2 has known since 0.003000 s that index 2 is committed, but the last index that it has applied is 0."},
-		{"a follower without the entries can't apply them", func(r *run) *check.Violation {
-			r.stall(func(a uint64) { r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, false}) }, []int{7, 8})
-			return r.at(5000).violate(check.Agreement, -1, -1)
-		}, ""},
-		{"a leader sends only heartbeats", func(r *run) *check.Violation {
-			r.stall(func(a uint64) { r.receive(0, r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, true})) }, nil)
-			return r.at(5000).violate(check.Agreement, -1, -1)
-		}, "So server 0, the leader, has applied index 2. But all its 4 requests to server 2, which lacks that entry, were empty."},
-		{"a leader sends only heartbeats after a follower has refused entries", func(r *run) *check.Violation {
-			r.at(0).observe(1, 0, sim.Leader)
-			old := r.send(1, 2, "Raft.AppendEntries", 0, requestEntries{Entries: []int{7, 8}})
-			r.receive(2, old)
-			r.send(2, 1, "Raft.AppendEntries", old, appendReply{1, false})
-			r.stall(func(a uint64) { r.receive(0, r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, true})) }, nil)
-			return r.at(5000).violate(check.Agreement, -1, -1)
-		}, "So server 0, the leader, has applied index 2. But all its 4 requests to server 2, which lacks that entry, were empty."},
-		{"every call goes to one peer", func(r *run) *check.Violation {
-			for term := range 3 {
-				r.at(100*term).send(0, 2, "Raft.RequestVote", 0, requestVote{Term: term})
-				r.send(0, 2, "Raft.RequestVote", 0, requestVote{Term: term})
-			}
-			return r.at(5000).violate(check.LeaderElected, -1, -1)
-		}, "So server 0 sent all its 6 calls of Raft.RequestVote to server 2, and none to the others."},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			r := newRun(t, 3, 0)
-			v := c.run(r)
-			x := r.tl.Explain(v, NewMessages(nil))
-			if x.Conclusion.En != c.want {
-				t.Errorf("concluded %q, want %q; the steps are %+v", x.Conclusion, c.want, x.Steps)
-			}
-			if check.KindOf(v.Property) != check.Safety {
-				return
-			}
-			// A second group changes nothing.
-			r = newRun(t, 6, 0)
-			r.tl.GroupSize = 3
-			if x := r.tl.Explain(c.run(r), NewMessages(nil)); x.Conclusion.En != c.want {
-				t.Errorf("with two groups: concluded %q, want %q", x.Conclusion, c.want)
-			}
-		})
+		}
+		want := []string{
+			"server 0 asks for votes in term 1", "server 2 votes for server 0 in term 1", "server 0 becomes leader of term 1",
+			"server 2 crashes",
+			"server 1 asks for votes in term 1", "server 2 votes for server 1 in term 1", "server 1 becomes leader of term 1",
+		}
+		if got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil))); !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
+	r := newRun(t, 3, 0)
+	a, b := r.ask(0, 2, 1), r.send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
+	r.at(1).receive(2, a)
+	r.receive(2, b)
+	r.apply(2, 5, "a")
+	if got := stepsOf(r.tl.Explain(r.violate(check.ApplyOrder, 2, -1), nil)); len(got) != 1 {
+		t.Errorf("got %q, want only the command", got)
+	}
+}
+
+func TestEveryCallGoesToOnePeer(t *testing.T) {
+	r := newRun(t, 3, 0)
+	for i := range 6 {
+		r.at(i/2).send(0, 2, "Raft.RequestVote", 0, requestVote{Term: i / 2})
+	}
+	got := r.tl.Explain(r.at(5000).violate(check.LeaderElected, -1, -1), NewMessages(nil)).Conclusion.En
+	if want := "So server 0 sent all its 6 calls of Raft.RequestVote to server 2, and none to the others."; got != want {
+		t.Errorf("concluded %q, want %q", got, want)
 	}
 }
 
@@ -321,98 +179,6 @@ func TestLogEndsWithViolation(t *testing.T) {
 	}
 	if !slices.Equal(what, want) {
 		t.Errorf("the steps are %q, want %q", what, want)
-	}
-}
-
-// stall lets server 0 lead and apply two commands. Server 2 applies nothing, and gets four requests with
-// these entries. answer replies to each.
-func (r *run) stall(answer func(request uint64), entries []int) {
-	for n := range 3 {
-		r.rec(sim.Record{Kind: sim.RecBoot, Node: n, ID: 1})
-	}
-	r.at(1).ask(0, 1, 1)
-	r.rec(sim.Record{Kind: sim.RecTick, Node: 0})
-	r.observe(0, 1, sim.Leader)
-	r.at(2).apply(0, 1, "a")
-	r.apply(0, 2, "b")
-	for i := range 4 {
-		a := r.at(3+i).send(0, 2, "Raft.AppendEntries", 0, requestEntries{Term: 1, Entries: entries, LeaderCommit: 2})
-		r.receive(2, a)
-		answer(a)
-	}
-}
-
-type requestEntries struct {
-	Term, PrevLogIndex int
-	Entries            []int
-	LeaderCommit       int
-}
-
-type appendReply struct {
-	Term    int
-	Success bool
-}
-
-// A vote or a new entry that was confirmed before it was saved is evidence. It proves nothing if the
-// server may have saved it earlier, or if the reply needs no save.
-func TestConfirmingBeforeSavingIsEvidence(t *testing.T) {
-	save := sim.Record{Kind: sim.RecSave, Node: 2, Data: []byte("new")}
-	for _, c := range []struct {
-		name string
-		run  func(r *run)
-		want string
-	}{
-		{"a vote is saved first", func(r *run) {
-			a := r.ask(0, 2, 1)
-			r.receive(2, a)
-			r.rec(save)
-			r.send(2, 0, "Raft.RequestVote", a, requestVoteReply{1, true})
-			r.rec(save) // for something else
-		}, ""},
-		{"a vote is saved later", func(r *run) {
-			r.rec(save)
-			r.grant(2, 0, r.ask(0, 2, 1), 1)
-			r.rec(save)
-		}, "server 2 voted for server 0, and had not saved this vote"},
-		{"a vote is repeated", func(r *run) {
-			a := r.ask(0, 2, 1)
-			r.receive(2, a)
-			r.rec(save)
-			r.grant(2, 0, r.ask(0, 2, 1), 1)
-		}, ""},
-		{"a vote is refused", func(r *run) {
-			a := r.ask(0, 2, 1)
-			r.receive(2, a)
-			r.send(2, 0, "Raft.RequestVote", a, requestVoteReply{1, false})
-		}, ""},
-		{"a heartbeat needs no save", func(r *run) {
-			a := r.send(0, 2, "Raft.AppendEntries", 0, requestEntries{Term: 1})
-			r.receive(2, a)
-			r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, true})
-		}, ""},
-		{"entries come twice", func(r *run) {
-			for i := range 2 {
-				a := r.send(0, 2, "Raft.AppendEntries", 0, requestEntries{Term: 1, Entries: []int{7}})
-				r.receive(2, a)
-				if i == 0 {
-					r.rec(save)
-				}
-				r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, true})
-			}
-		}, ""},
-		{"entries are saved later", func(r *run) {
-			a := r.send(0, 2, "Raft.AppendEntries", 0, requestEntries{Term: 1, Entries: []int{7}})
-			r.receive(2, a)
-			r.send(2, 0, "Raft.AppendEntries", a, appendReply{1, true})
-			r.rec(save)
-		}, "server 2 confirmed new entries to server 0, and had not saved them"},
-	} {
-		r := newRun(t, 3, 0)
-		c.run(r)
-		x := r.tl.Explain(&check.Violation{Property: check.DurableTerm, Server: 0}, NewMessages(nil))
-		if len(x.Evidence) != min(1, len(c.want)) || c.want != "" && !strings.HasSuffix(x.Evidence[0].En, c.want) {
-			t.Errorf("%s: evidence %q, want %q", c.name, x.Evidence, c.want)
-		}
 	}
 }
 

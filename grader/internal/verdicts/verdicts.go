@@ -28,12 +28,18 @@ type Row struct {
 	// Detail is "part/test seed property" for Fails and Advice. For Passes, it has the points of each
 	// part and the tests with advice.
 	Detail string
+	// Line is the line near the bug that the report names, "elsewhere" or "no line". It is "" unless the bug
+	// breaks the safety or liveness of Raft.
+	Line string
 	// Reason is written by hand. It says why the result isn't the one that the program deserves.
 	Reason string
 }
 
 func (r Row) String() string {
 	line := fmt.Sprintf("%-52s %-8s %s", r.Program, r.Result, r.Detail)
+	if r.Line != "" {
+		line += " @ " + r.Line
+	}
 	if r.Reason != "" {
 		line += "  # " + r.Reason
 	}
@@ -64,6 +70,7 @@ func Parse(text string) (*Table, error) {
 	t := &Table{rows: make(map[string]Row)}
 	for i, line := range strings.Split(text, "\n") {
 		row, reason, _ := strings.Cut(line, "#")
+		row, named, _ := strings.Cut(row, "@")
 		words := strings.Fields(row)
 		if len(words) == 0 {
 			if line = strings.TrimSpace(line); line != "" {
@@ -78,7 +85,7 @@ func Parse(text string) (*Table, error) {
 		if _, twice := t.rows[words[0]]; twice {
 			return nil, fmt.Errorf("line %d: %s has two rows. Remove one", i+1, words[0])
 		}
-		t.rows[words[0]] = Row{words[0], Result(words[1]), strings.Join(words[2:], " "), strings.TrimSpace(reason)}
+		t.rows[words[0]] = Row{words[0], Result(words[1]), strings.Join(words[2:], " "), strings.TrimSpace(named), strings.TrimSpace(reason)}
 	}
 	return t, nil
 }

@@ -1,0 +1,143 @@
+package acceptance
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
+	t.Helper()
+	if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestReportsNameTheWrongStep(t *testing.T) {
+	for i, c := range []struct {
+		program, tests string
+		what           string // a regular expression
+		line           string // the beginning of one of the lines
+	}{
+		{"ruler/loop/match-is-all", "agreement/basic", `records that server \d has entry 1, but .* confirmed nothing`, "rf.confirm(peer, rf.log.last())"},
+		{"bugs/append-below-snapshot-panics", "compaction/late_", `^$`, "if rf.entry(prev).Term"},
+		{"bugs/length-hint-too-high", "agreement/lossy_link", `PrevLogIndex \d+ again and again`, "reply.XLen = rf.lastIndex() + 2"},
+		{"small-letter-printed", "election/initial", `without its field voteGranted`, "voteGranted bool"},
+		{"restarts-as-leader", "persistence/(two_candidates|all_restart)", `restarts, and at once calls itself leader`, "rf.becomeLeader()"},
+		{"follower-commits-all", "agreement/(basic|no_majority)", `a follower, commits .* LeaderCommit \d`, "commit := prev + len(entries)"},
+		{"shorter-log-refused", "agreement/old_leader", `refuses server \d its vote .* log ends with entry`, "if !rf.upToDate("},
+		{"snapshot-not-read", "compaction/(own_snapshots|crash_points)", `sends empty data as the snapshot .* has restarted`, "rf.lastApplied = base"},
+		{"returns-with-lock", "compaction/(unread|outdated)", `Snapshot returns without releasing its lock`, "return"},
+		{"leader-id-zero", "election/reelection", `calls itself leader`, ""},
+		{"resend-after-defeat", "partition/short_terms", `sends AppendEntries with term \d+, although it has not won`, "Term:"},
+		{"applier-waits-first", "agreement/unread", `knows that entry \d+ is committed`, "rf.applyCond.Wait()"},
+		{"only-start-sends-entries", "agreement/rejoin", `again and again|without entries`, ""},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			if testing.Short() && i > 0 {
+				t.Skip("a build for each case")
+			}
+			t.Parallel()
+			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
+			findCauses(t, p, res.Parts[0].Tests...)
+			var shown bytes.Buffer
+			report.New(&shown, report.Options{Hints: 2}).Result(res)
+			failed := report.FixFirst(res)
+			if failed == nil || failed.Failure.Cause == nil {
+				t.Fatalf("the report has no cause:\n%s", &shown)
+			}
+			cause, found := failed.Failure.Cause, false
+			for _, l := range cause.Lines {
+				found = found || strings.HasPrefix(l.Text, c.line) && strings.Contains(shown.String(), l.Place())
+			}
+			if !found || !regexp.MustCompile(c.what).MatchString(cause.What.En) {
+				t.Errorf("want %q at %q, got %+v", c.what, c.line, cause)
+			}
+		})
+	}
+}
+
+// programNamed returns a fixture, or else a case.
+func programNamed(t *testing.T, name string) fs.FS {
+	all := fixtures(t)
+	if i := slices.IndexFunc(all, func(f fixture) bool { return f.name == name }); i >= 0 {
+		return all[i].files(t)
+	}
+	return os.DirFS(layCase(t, name))
+}
+
+// checkNoCause searches some runs of a correct Raft server as if they had broken a safety property. FindCauses
+// limits its work, so each program begins with other tests.
+func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.TestResult) {
+	if f.lab != "raft" || f.lacks != nil {
+		return
+	}
+	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed), reflect.Swapper(passed))
+	for i, x := range passed {
+		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
+	}
+	findCauses(t, p, passed...)
+	for _, x := range passed {
+		if c := x.Failure.Cause; c != nil {
+			t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, x.Failure.Seed, c.Time, c.What)
+		}
+	}
+}
+
+// A locator counts the safety and liveness bugs of the Raft lab whose reports name their line.
+type locator struct{ bugs, found atomic.Int64 }
+
+func newLocator(t *testing.T) *locator {
+	l := new(locator)
+	t.Cleanup(func() {
+		if found, all := l.found.Load(), l.bugs.Load(); all > 0 {
+			fmt.Printf("the report names the line, within %d, for %d of %d safety and liveness bugs (%d %%)\n",
+				verdicts.Nearby, found, all, 100*found/all)
+		}
+	})
+	return l
+}
+
+// line returns the Line for the row of a bug.
+func (l *locator) line(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
+	if f.lab != "raft" || failed == nil || failed.Failure == nil {
+		return ""
+	}
+	if kind := failed.Failure.Kind; kind != check.Safety && kind != check.Liveness {
+		return ""
+	}
+	l.bugs.Add(1)
+	findCauses(t, p, *failed)
+	cause := failed.Failure.Cause
+	if cause == nil || cause.Lines == nil {
+		return "no line"
+	}
+	for _, line := range cause.Lines {
+		correct, err1 := fs.ReadFile(f.base(t), line.File)
+		wrong, err2 := fs.ReadFile(f.files(t), line.File)
+		if err := errors.Join(err1, err2); err != nil {
+			t.Fatal(err)
+		}
+		if verdicts.Near(string(correct), string(wrong), line.Line) {
+			l.found.Add(1)
+			return line.Place()
+		}
+	}
+	return "elsewhere"
+}

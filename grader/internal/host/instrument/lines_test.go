@@ -1,0 +1,32 @@
+package instrument
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+func TestLineTableValues(t *testing.T) {
+	table := append(make(lineTable, 100), 22, 2, 5, 1, 0) // +11 for two addresses, -3 for one
+	if got, want := table.values(100, maxAddresses), []int{10, 10, 7}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// A program's own data can look like the table.
+func TestAnyLineTableCanBeRead(t *testing.T) {
+	for seed := range uint64(300) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		table := make(lineTable, rng.IntN(800))
+		for i := range table {
+			if i%4 == 0 || rng.IntN(9) == 0 {
+				table[i] = byte(rng.Uint32())
+			}
+		}
+		for _, f := range table.functions(20) {
+			if n := len(table.lines(f, 50)); n > 50 {
+				t.Fatalf("seed %d: got %d lines, want at most 50", seed, n)
+			}
+		}
+	}
+}
