@@ -51,7 +51,8 @@ func (p *Program) taper(ctx context.Context) *taper {
 func (t *taper) close() { t.probed.Close() }
 
 // record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
-func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape, *sim.Recorder) {
+func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape,
+	*sim.Recorder) {
 	rec, records := tape.NewRecorder(t.code, test.Servers, until, limit), sim.NewRecorder(false)
 	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
 	rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }

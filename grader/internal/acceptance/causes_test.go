@@ -34,17 +34,25 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 		what           string // a regular expression
 		line           string // the beginning of one of the lines
 	}{
-		{"ruler/loop/match-is-all", "agreement/basic", `records that server \d has entry 1, but .* confirmed nothing`, "rf.confirm(peer, rf.log.last())"},
+		{"ruler/loop/match-is-all",
+			"agreement/basic", `records that server \d has entry 1, but .* confirmed nothing`,
+			"rf.confirm(peer, rf.log.last())"},
 		{"bugs/append-below-snapshot-panics", "compaction/late_", `^$`, "if rf.entry(prev).Term"},
-		{"bugs/length-hint-too-high", "agreement/lossy_link", `PrevLogIndex \d+ again and again`, "reply.XLen = rf.lastIndex() + 2"},
+		{"bugs/length-hint-too-high",
+			"agreement/lossy_link", `PrevLogIndex \d+ again and again`, "reply.XLen = rf.lastIndex() + 2"},
 		{"small-letter-printed", "election/initial", `without its field voteGranted`, "voteGranted bool"},
-		{"restarts-as-leader", "persistence/(two_candidates|all_restart)", `restarts, and at once calls itself leader`, "rf.becomeLeader()"},
-		{"follower-commits-all", "agreement/(basic|no_majority)", `a follower, commits .* LeaderCommit \d`, "commit := prev + len(entries)"},
-		{"shorter-log-refused", "agreement/old_leader", `refuses server \d its vote .* log ends with entry`, "if !rf.upToDate("},
-		{"snapshot-not-read", "compaction/(own_snapshots|crash_points)", `sends empty data as the snapshot .* has restarted`, "rf.lastApplied = base"},
+		{"restarts-as-leader",
+			"persistence/(two_candidates|all_restart)", `restarts, and at once calls itself leader`, "rf.becomeLeader()"},
+		{"follower-commits-all",
+			"agreement/(basic|no_majority)", `a follower, commits .* LeaderCommit \d`, "commit := prev + len(entries)"},
+		{"shorter-log-refused",
+			"agreement/old_leader", `refuses server \d its vote .* log ends with entry`, "if !rf.upToDate("},
+		{"snapshot-not-read", "compaction/(own_snapshots|crash_points)",
+			`sends empty data as the snapshot .* has restarted`, "rf.lastApplied = base"},
 		{"returns-with-lock", "compaction/(unread|outdated)", `Snapshot returns without releasing its lock`, "return"},
 		{"leader-id-zero", "election/reelection", `calls itself leader`, ""},
-		{"resend-after-defeat", "partition/short_terms", `sends AppendEntries with term \d+, although it has not won`, "Term:"},
+		{"resend-after-defeat",
+			"partition/short_terms", `sends AppendEntries with term \d+, although it has not won`, "Term:"},
 		{"applier-waits-first", "agreement/unread", `knows that entry \d+ is committed`, "rf.applyCond.Wait()"},
 		{"only-start-sends-entries", "agreement/rejoin", `again and again|without entries`, ""},
 	} {
@@ -88,7 +96,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	if f.lab != "raft" || f.lacks != nil {
 		return
 	}
-	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed), reflect.Swapper(passed))
+	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
+		reflect.Swapper(passed))
 	for i, x := range passed {
 		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
 	}

@@ -101,9 +101,11 @@ func TestOneRunConfirmsNoRole(t *testing.T) {
 }
 
 func TestStoppedNamesTheCallers(t *testing.T) {
-	code := tape.Parse([]tape.File{{Path: "a.go", Data: []byte("package a\nfunc f() { panic(1) }\nfunc g() { f() }\nfunc h() { go g() }")}})
+	code := tape.Parse([]tape.File{{Path: "a.go",
+		Data: []byte("package a\nfunc f() { panic(1) }\nfunc g() { f() }\nfunc h() { go g() }")}})
 	var got []string
-	for _, l := range Stopped(code, "panic: 1\n\nx()\n\tkit.go:9\nf()\n\ta.go:2\ng()\n\ta.go:3\ncreated by h\n\ta.go:4", 0, 0).Lines {
+	for _, l := range Stopped(code,
+		"panic: 1\n\nx()\n\tkit.go:9\nf()\n\ta.go:2\ng()\n\ta.go:3\ncreated by h\n\ta.go:4", 0, 0).Lines {
 		got = append(got, l.Function+" "+l.Place())
 	}
 	if want := "f a.go:2, g a.go:3"; strings.Join(got, ", ") != want {

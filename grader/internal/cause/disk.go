@@ -2,6 +2,7 @@ package cause
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -19,8 +20,11 @@ func (r *replay) saved(s *server, rec *sim.Record) {
 	if now.term == s.term {
 		r.takeOffice(s, now)
 	}
-	if _, err := wire.ParseDigest(rec.More); r.sameIndexes && now.log.base > s.snapshot+1 && (err == nil || len(rec.More) == 0) {
-		r.note(logGap, s, at, func() []Line { return r.savedSnapshot(s, at) }, "Server %d saves a log that begins after index %d, with %v as its snapshot.",
+	if _, err := wire.ParseDigest(rec.More); r.sameIndexes && now.log.base > s.snapshot+min(1, s.snapshot) &&
+		(err == nil || len(rec.More) == 0) {
+		r.note(logGap, s, at, func() []Line {
+			return r.savedSnapshot(s, at)
+		}, "Server %d saves a log that begins after index %d, with %v as its snapshot.",
 			"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.base, snapshotText(rec.More),
 		).healed = func() bool { return !s.crashesUnsaved(at) }
 	}
@@ -36,13 +40,20 @@ func (r *replay) checkRestart(s *server, old state) {
 		saved = r.stateAt(s.id, s.saves[n-1])
 	}
 	lose := func(rule *rule, v variable, hadIt bool, what i18n.Text) *finding {
-		at := s.at
+		at, promised := s.at, s.promised
 		if hadIt {
-			return r.note(rule, s, at, func() []Line { return append(top(2, r.restored(s, v, at)), r.encoded(v, saved.at)...) },
+			return r.note(rule, s, at, func() []Line {
+				return append(top(2, r.restored(s, v, at)), r.encoded(v, saved.at)...)
+			},
 				"Server %d restarts without %v, which it had when it last saved its state.",
 				"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
 		}
-		return r.note(rule, s, max(0, r.Version(s.id, v, old.at).At), func() []Line { return r.unsaved(s, v, old.at) },
+		return r.note(rule, s, max(0, r.Version(s.id, v, old.at).At), func() []Line {
+			if rule == entryLost && promised != nil && promised.term() == old.term {
+				return append(top(2, r.unsaved(s, v, old.at)), r.replied(promised)...)
+			}
+			return r.unsaved(s, v, old.at)
+		},
 			"Server %d doesn't save %v, and loses it in a crash at %.3f s.",
 			"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, float64(r.Time(r.bootOf(at)))/1e9)
 	}
@@ -51,7 +62,9 @@ func (r *replay) checkRestart(s *server, old state) {
 		lose(termLost, r.term, saved.term >= s.told, i18n.Sprintf("term %d", "任期 %d", s.told))
 	} else if r.vote != "" && len(votes) > 0 && old.vote == int64(votes[0].from) && s.vote != old.vote && old.term == term {
 		what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", old.vote, term)
-		lose(voteLost, r.vote, saved.term == term && saved.vote == old.vote, what).healed = func() bool { return !s.votedTwice(term) }
+		lose(voteLost, r.vote, saved.term == term && saved.vote == old.vote, what).healed = func() bool {
+			return !s.votedTwice(term)
+		}
 	}
 	s.told = 0
 
@@ -61,17 +74,21 @@ func (r *replay) checkRestart(s *server, old state) {
 	}
 	i = min(i, old.log.last())
 	want := r.termAt(old.log, i)
-	needed := i > old.commit || !r.majority(nil, func(p *server) bool { return !p.log.lacks(i, want) }) || s.promised != nil && s.promised.request.End() >= i
+	needed := i > old.commit || !r.majority(nil, func(p *server) bool {
+		return !p.log.lacks(i, want)
+	}) || s.promised != nil && s.promised.request.End() >= i
 	switch {
 	case !old.log.known || saved.at >= 0 && !saved.log.known || !s.log.lacks(i, want) || !needed:
 	case s.log.base < old.log.base && (saved.log.base > s.log.base || i == old.log.base):
-		lose(wrongSnapshot, r.layout.base, saved.log.base > s.log.base, i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", old.log.base)).healed = r.regains(s, i, want)
+		lose(wrongSnapshot, r.layout.base, saved.log.base > s.log.base, i18n.Sprintf("its snapshot's index %d",
+			"快照的索引 %d", old.log.base)).healed = r.regains(s, i, want)
 	default:
 		hadIt := saved.log.known && !saved.log.lacks(i, want)
 		lose(entryLost, r.named.log, hadIt, i18n.Sprintf("entry %d", "条目 %d", i)).healed = r.regains(s, i, want)
 	}
 	if s.log.has(s.commit) && s.commit > max(old.commit, saved.commit) && r.committed[s.commit] != s.log.term(s.commit) {
-		r.note(followerCommit, s, s.at, r.wrote(s, r.commit, whole), "Server %d restarts with %s at %d, but no leader has committed that entry.",
+		r.note(followerCommit, s, s.at, r.wrote(s, r.commit, whole),
+			"Server %d restarts with %s at %d, but no leader has committed that entry.",
 			"服务器 %d 重启后 %s 为 %d，但没有领导者提交过该条目。", nameOf(r.commit), s.commit)
 	}
 }
@@ -122,12 +139,15 @@ func (r *replay) savedSnapshot(s *server, at int) []Line {
 // keptSnapshot shows where a server has last moved the start of its log, and so has had to keep a snapshot.
 func (r *replay) keptSnapshot(s *server, at int) []Line {
 	w := r.Last(s.id, r.bootOf(at), at, func(st *statement) bool {
-		return !in("Make")(st) && (setting(r.named.snapshot)(st) || setting(r.named.base)(st) && !r.named.base.IsList())
+		persister := strings.HasPrefix(st.Function.Name.Name, "Save")
+		return !in("Make")(st) && !persister &&
+			(setting(r.named.snapshot)(st) || setting(r.named.base)(st) && !r.named.base.IsList())
 	})
 	if moved := r.writer(s.id, r.named.base, whole, at); moved > w && !saves(r.Statement(moved)) {
 		w = moved
 	}
-	if read := r.Last(s.id, r.bootOf(at), at, calling("Decode")); read >= 0 && (w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
+	if read := r.Last(s.id, r.bootOf(at), at, calling("Decode")); read >= 0 &&
+		(w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
 		restored := r.restored(s, r.named.snapshot, at)
 		return restored[len(restored)-1:]
 	}
@@ -148,7 +168,8 @@ func (r *replay) checkSentSnapshot(s *server, c *call) {
 	q, data := c.request, slices.Concat(c.request.Blobs...)
 	digest, err := wire.ParseDigest(data)
 	chunked := slices.ContainsFunc(q.Others, func(f field) bool { return f.Bool })
-	if chunked || !r.sameIndexes || q.Index.Value <= 0 || len(data) > 0 && (err != nil || int64(digest.Index) == q.Index.Value) {
+	if chunked || !r.sameIndexes || q.Index.Value <= 0 ||
+		len(data) > 0 && (err != nil || int64(digest.Index) == q.Index.Value) {
 		return
 	}
 	var restarted i18n.Text
@@ -156,5 +177,6 @@ func (r *replay) checkSentSnapshot(s *server, c *call) {
 		restarted = i18n.Sprintf(" It has restarted at %.3f s.", "它在 %.3f s 重启过。", float64(r.Time(s.boot))/1e9)
 	}
 	r.note(wrongSnapshot, s, r.now, func() []Line { return append(r.keptSnapshot(s, c.sent), r.requested(c, "Data")...) },
-		"Server %d sends %v as the snapshot up to index %d.%v", "服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), q.Index.Value, restarted)
+		"Server %d sends %v as the snapshot up to index %d.%v",
+		"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), q.Index.Value, restarted)
 }

@@ -3,6 +3,7 @@ package cause
 import (
 	"go/ast"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -109,13 +110,18 @@ var lowerCaseField = regexp.MustCompile(`lower-case field (\w*(?i:term|vote|gran
 // Unexported returns the field that labgob has warned about, or nil.
 func Unexported(code *tape.Code, warning string, server int, time sim.Time) *Cause {
 	m := lowerCaseField.FindStringSubmatch(warning)
-	if m == nil || code.Fields[m[2]+"."+m[1]] == nil {
+	if m == nil {
+		return nil
+	}
+	fields := code.Structs[m[2]]
+	i := slices.IndexFunc(fields, func(name *ast.Ident) bool { return name.Name == m[1] })
+	if i < 0 {
 		return nil
 	}
 	return &Cause{
 		Rule: "lower-case-field", Title: lockKept.title(), Time: time, Server: server,
 		What: i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 			"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1]),
-		Lines: []Line{declared(code, m[1], code.Fields[m[2]+"."+m[1]].Pos())},
+		Lines: []Line{declared(code, m[1], fields[i].Pos())},
 	}
 }

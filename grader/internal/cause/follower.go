@@ -31,7 +31,8 @@ func (r *replay) checkLog(s *server, old state) {
 		return
 	}
 	if l.base < was.base && was.base > 0 {
-		r.note(oldSnapshot, s, at, r.wrote(s, r.layout.base, whole), "Server %d moves the start of its log back from index %d to %d.",
+		r.note(oldSnapshot, s, at, r.wrote(s, r.layout.base, whole),
+			"Server %d moves the start of its log back from index %d to %d.",
 			"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was.base+1, l.base+1,
 		).healed = func() bool { return s.log.base > was.base }
 	}
@@ -40,12 +41,14 @@ func (r *replay) checkLog(s *server, old state) {
 		i++
 	}
 	o, p := r.offices[s.term], s.promised
-	if was.has(i) && o != nil && o.log[i] == was.term(i) && (s.leads || i <= old.commit || p != nil && p.term() == s.term && p.request.End() >= i) {
+	if was.has(i) && o != nil && o.log[i] == was.term(i) &&
+		(s.leads || i <= old.commit || p != nil && p.term() == s.term && p.request.End() >= i) {
 		r.note(entryDropped, s, r.firstChange(s, old.at, at), r.changedLog(s, old),
 			"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
 			"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).healed = r.regains(s, i, was.term(i))
 	}
-	if want := r.committed[l.base]; l.base > was.base && was.has(l.base) && want > 0 && was.term(l.base) != want && i > l.base+1 {
+	if want := r.committed[l.base]; l.base > was.base && was.has(l.base) && want > 0 && was.term(l.base) != want &&
+		i > l.base+1 {
 		r.note(wrongEntry, s, at, r.changedLog(s, old),
 			"Server %d keeps the entries after index %d, although its entry there conflicts with the snapshot.",
 			"服务器 %d 保留了索引 %d 之后的条目，但它在该处的条目与快照冲突。", l.base)
@@ -65,10 +68,13 @@ func (r *replay) checkNewEntry(s *server, old state, i int64) bool {
 	case o != nil && o.leader == s.id && o.log[i] == 0 && old.leads && old.term == term:
 		o.log[i] = term // it has stepped down since
 	case s.leads && old.leads && old.term == s.term && term != s.term:
-		f = r.note(wrongEntry, s, s.at, r.changedLog(s, old), "Server %d leads term %d, but it gives its new entry %d term %d.",
+		f = r.note(wrongEntry, s, s.at, r.changedLog(s, old),
+			"Server %d leads term %d, but it gives its new entry %d term %d.",
 			"服务器 %d 是任期 %d 的领导者，却把新条目 %d 的任期设为 %d。", s.term, i, term)
-	case o != nil && len(o.log) > 0 && o.log[i] != term && r.servers[o.leader].log.known && (o.log[i] > 0 || r.committed[i] != term):
-		f = r.note(wrongEntry, s, s.at, r.changedLog(s, old), "Server %d puts an entry of term %d at index %d, where the leader of that term has no such entry.",
+	case o != nil && len(o.log) > 0 && o.log[i] != term && r.servers[o.leader].log.known &&
+		(o.log[i] > 0 || r.committed[i] != term):
+		f = r.note(wrongEntry, s, s.at, r.changedLog(s, old),
+			"Server %d puts an entry of term %d at index %d, where the leader of that term has no such entry.",
 			"服务器 %d 把任期 %d 的条目放在了索引 %d，但该任期的领导者在那里没有这样的条目。", term, i)
 	}
 	if f != nil {
@@ -94,7 +100,9 @@ func (r *replay) changedLog(s *server, old state) blame {
 		lines := slices.Concat(r.showWrite(r.named.log, outer), r.show(roleCondition, r.guard(outer)))
 		if c != nil && c.request.Append && (c.answered == 0 || c.answered > w) {
 			index := c.request.Index.Name
-			lines = append(lines, r.show(roleUses(variable(index)), r.Last(s.id, c.arrived, w, func(st *statement) bool { return st.Uses(index) }))...)
+			lines = append(lines, r.show(roleUses(variable(index)), r.Last(s.id, c.arrived, w, func(st *statement) bool {
+				return st.Uses(index)
+			}))...)
 		}
 		return append(lines, r.assigned(r.named.log, w)...)
 	}
@@ -114,7 +122,9 @@ func (r *replay) checkAppend(s *server, c *call) {
 		return !r.ever(s.id, c.arrived, c.answered, func(x state) bool { return !ok(x.log) })
 	}
 	if !c.accepted() {
-		if len(r.starts.accepted) == 0 && index <= 0 || always(func(l log) bool { return l.known && term > 0 && index >= l.base && r.termAt(l, index) == term }) {
+		if len(r.starts.accepted) == 0 && index <= 0 || always(func(l log) bool {
+			return l.known && term > 0 && index >= l.base && r.termAt(l, index) == term
+		}) {
 			r.noteRefusal(s, c)
 		}
 		return
@@ -161,7 +171,8 @@ func (r *replay) alone(c *call) bool {
 // reliedOn reports whether a heartbeat has made the follower commit, or the leader count the follower.
 func (r *replay) reliedOn(c *call) bool {
 	counted := func(v version) bool {
-		return v.At > c.answered && v.Element(c.to) >= c.request.End() && r.stateAt(c.to, v.At).log.lacks(c.request.End(), c.request.LogTerm.Value) &&
+		return v.At > c.answered && v.Element(c.to) >= c.request.End() &&
+			r.stateAt(c.to, v.At).log.lacks(c.request.End(), c.request.LogTerm.Value) &&
 			r.Number(c.from, r.term, v.At) == c.term()
 	}
 	after := r.stateAt(c.to, c.answered)

@@ -21,7 +21,8 @@ func (r *replay) takeOffice(s *server, now state) {
 	}
 	if r.offices[now.term] == nil {
 		r.offices[now.term] = &office{
-			leader: s.id, since: now.at, log: map[int64]int64{}, confirmed: make([]int64, r.Servers), confirmedAt: make([]int, r.Servers),
+			leader: s.id, since: now.at, log: map[int64]int64{}, confirmed: make([]int64,
+				r.Servers), confirmedAt: make([]int, r.Servers),
 		}
 	}
 	if o := r.officeOf(s, now.term); o != nil {
@@ -40,8 +41,10 @@ func (r *replay) checkRequest(s *server, c *call) {
 		reply := s.links[c.to].returned
 		r.note(notLeader, s, r.now, func() []Line {
 			lines := top(1, r.requested(c, q.Term.Name))
-			if built := r.leading(c.sent, filling(q.Term.Name)); reply != nil && built > reply.returned && built <= r.handling(reply) {
-				return slices.Concat(lines, r.show(roleCaller, r.caller(built)), top(1, r.tests(s.id, reply.returned, built, nameOf(r.named.term))))
+			if built := r.leading(c.sent, r.filling(q.Term.Name)); reply != nil && built > reply.returned &&
+				built <= r.handling(reply) {
+				return slices.Concat(lines, r.show(roleCaller, r.caller(built)),
+					top(1, r.tests(s.id, reply.returned, built, nameOf(r.named.term))))
 			}
 			checked := r.leading(c.sent, func(st *statement) bool { return st.Tests && st.Uses(nameOf(r.named.role)) })
 			return slices.Concat(lines, r.show(roleCondition, checked), r.show(roleSends, r.sender(c)))
@@ -56,16 +59,20 @@ func (r *replay) checkRequest(s *server, c *call) {
 	if q.Snapshot {
 		r.checkSentSnapshot(s, c)
 	}
-	if i := q.Commit.Value; r.sameIndexes && r.named.commit != "" && i > r.Number(s.id, r.named.commit, r.now) && r.minority(s, o, i) {
+	if i := q.Commit.Value; r.sameIndexes && r.named.commit != "" && i > r.Number(s.id, r.named.commit, r.now) &&
+		r.minority(s, o, i) {
 		r.note(wrongRequest, s, r.now, func() []Line { return r.requested(c, q.Commit.Name) },
-			"Server %d sends %s %d, although no majority has that entry.", "服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", q.Commit.Name, i)
+			"Server %d sends %s %d, although no majority has that entry.",
+			"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", q.Commit.Name, i)
 	}
 	if c.located() {
 		r.checkSentTerms(s, o, c)
 	}
-	if q.Index.Name != "" && len(q.Entries) > 0 && q.Index.Value < o.confirmed[c.to] && r.age(o.confirmedAt[c.to]) > longestPause {
+	if q.Index.Name != "" && len(q.Entries) > 0 && q.Index.Value < o.confirmed[c.to] &&
+		r.age(o.confirmedAt[c.to]) > longestPause {
 		r.note(sentAgain, s, r.now, func() []Line {
-			return append(top(2, r.filled(c.sent, q.Index.Name)), r.assigned(r.named.next, r.writer(s.id, r.named.next, c.to, c.sent))...)
+			return append(top(2, r.filled(c.sent, q.Index.Name)),
+				r.assigned(r.named.next, r.writer(s.id, r.named.next, c.to, c.sent))...)
 		}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
 			"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.to, q.Index.Value+1, o.confirmed[c.to])
 	}
@@ -79,10 +86,12 @@ func (r *replay) checkSentTerms(s *server, o *office, c *call) {
 		want = r.committed[i]
 	}
 	if i > 0 && want > 0 && want != q.LogTerm.Value {
-		r.note(wrongRequest, s, r.now, r.wrongTerm(c, i == s.log.base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
+		r.note(wrongRequest, s, r.now, r.wrongTerm(c, i == s.log.base),
+			"Server %d sends %s with %s %d, but its entry %d has term %d.",
 			"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.method, q.LogTerm.Name, q.LogTerm.Value, i, want,
 		).healed = func() bool {
-			return q.Append && (o.confirmed[c.to] > i || peer.applied > i || q.LogTerm.Value <= 0 && len(q.Entries) == 0 && peer.applied == i)
+			return q.Append && (o.confirmed[c.to] > i || peer.applied > i ||
+				q.LogTerm.Value <= 0 && len(q.Entries) == 0 && peer.applied == i)
 		}
 	}
 	for _, e := range q.Entries {
@@ -124,10 +133,12 @@ func (r *replay) checkMatches(s *server, old state) {
 	for _, peer := range r.servers {
 		i, c := now.Element(peer.id), s.links[peer.id].returned
 		term, kept := r.termAt(s.log, i), i == before.Element(peer.id)
-		if peer == s || i <= o.confirmed[peer.id] || kept && old.leads || !peer.log.lacks(i, term) || !old.leads && i <= s.commit {
+		beyond := s.log.lacks(i, 0) // not even the leader has it
+		if peer == s || i <= o.confirmed[peer.id] || kept && old.leads || !old.leads && i <= s.commit ||
+			!beyond && !peer.log.lacks(i, term) {
 			continue
 		}
-		healed := r.regains(peer, i, term)
+		healed := func() bool { return o.confirmed[peer.id] >= i || !beyond && r.regains(peer, i, term)() }
 		switch {
 		case kept:
 			r.note(matchTooHigh, s, at, func() []Line {
@@ -135,8 +146,8 @@ func (r *replay) checkMatches(s *server, old state) {
 				return append(r.showWrite(r.named.next, r.Last(s.id, old.at, r.StepEnd(at), func(st *statement) bool {
 					return w >= 0 && st.Function == r.Statement(w).Function && setting(r.named.next)(st)
 				})), r.changed(s.id, r.role, at)...)
-			}, "Server %d begins to lead term %d with %s still at %d for server %d, which lacks that entry.",
-				"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方并没有这个条目。", s.term, nameOf(r.match), i, peer.id,
+			}, "Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
+				"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。", s.term, nameOf(r.match), i, peer.id,
 			).healed = func() bool { // another goroutine may reset it right away
 				return healed() || r.Version(s.id, r.match, r.afterPause(at)).Element(peer.id) < i
 			}
@@ -145,7 +156,8 @@ func (r *replay) checkMatches(s *server, old state) {
 				"Server %d leads term %d. After a reply to a request of term %d, it records that server %d has entry %d.",
 				"服务器 %d 是任期 %d 的领导者。它收到任期 %d 的请求的回复后，就记下服务器 %d 已有条目 %d。", s.term, c.term(), peer.id, i).healed = healed
 		default:
-			r.note(matchTooHigh, s, now.At, r.counted(s, peer.id, c), "Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
+			r.note(matchTooHigh, s, now.At, r.counted(s, peer.id, c),
+				"Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
 				"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", peer.id, i, confirmedText(o.confirmed[peer.id])).healed = healed
 		}
 	}
@@ -176,7 +188,9 @@ func (r *replay) checkCommit(s *server, old state) {
 	term, at, wrote := l.term(i), r.Version(s.id, r.commit, s.at).At, r.wrote(s, r.commit, whole)
 	survives := func() bool {
 		return r.majority(nil, func(p *server) bool { return p.applied >= i && !p.log.lacks(i, term) }) &&
-			!slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.term(i) > term || p.applied >= i && p.log.lacks(i, term) })
+			!slices.ContainsFunc(r.servers, func(p *server) bool {
+				return p.log.term(i) > term || p.applied >= i && p.log.lacks(i, term)
+			})
 	}
 	o := r.officeOf(s, s.term)
 	switch {
@@ -188,9 +202,12 @@ func (r *replay) checkCommit(s *server, old state) {
 	case r.minority(s, o, i):
 		r.note(leaderCommit, s, at, wrote, "Server %d commits entry %d, although no majority has it.",
 			"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).healed = survives
-	case term != s.term && !r.unreadable && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.lacks(i, term) }) &&
+	case term != s.term && !r.unreadable && slices.ContainsFunc(r.servers, func(p *server) bool {
+		return p.log.lacks(i, term)
+	}) &&
 		!r.majority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term }):
-		r.note(leaderCommit, s, at, wrote, "Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
+		r.note(leaderCommit, s, at, wrote,
+			"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
 			"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term).healed = survives
 	}
 	for k := i; l.has(k) && r.committed[k] == 0; k-- {
@@ -217,6 +234,7 @@ func (r *replay) checkFollowerCommit(s *server, i int64, healed func() bool) {
 			}
 		}
 	}
-	r.note(followerCommit, s, s.at, lines, "Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
+	r.note(followerCommit, s, s.at, lines,
+		"Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
 		"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request).healed = healed
 }

@@ -170,7 +170,9 @@ func (r *replay) starter(at int) int {
 	if at < 0 {
 		return -1
 	}
-	first := slices.IndexFunc(r.Marks, func(m tape.Mark) bool { return m.Kind == tape.Ran && m.Goroutine == r.Marks[at].Goroutine })
+	first := slices.IndexFunc(r.Marks, func(m tape.Mark) bool {
+		return m.Kind == tape.Ran && m.Goroutine == r.Marks[at].Goroutine
+	})
 	s := r.Statement(first)
 	for found := first; found >= 0; {
 		found = r.before(found, func(g *statement) bool {

@@ -69,7 +69,8 @@ func inferLayout(all variables, sent []entryFact) (best layout) {
 				continue
 			}
 			for _, base := range bases {
-				if l := (layout{terms: terms, commands: commands, base: base}); l.fit(firsts) && len(l.offsets) > len(best.offsets) {
+				if l := (layout{terms: terms, commands: commands, base: base}); l.fit(firsts) &&
+					len(l.offsets) > len(best.offsets) {
 					best = l
 				}
 			}

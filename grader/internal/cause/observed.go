@@ -27,7 +27,7 @@ func (r *replay) observed(step observer.WrongStep, index int64) {
 	case logGap:
 		f.lines = func() []Line { return r.savedSnapshot(s, at) }
 	case entryUnsaved:
-		f.lines = func() []Line { return r.unsaved(s, r.named.log, at) }
+		f.lines = func() []Line { return append(top(2, r.unsaved(s, r.named.log, at)), r.replied(c)...) }
 	case voteUnsaved:
 		f.lines = func() []Line { return append(r.unsaved(s, r.named.vote, at), r.replied(c)...) }
 		f.healed = func() bool { return !s.crashesUnsaved(at) || !s.votedTwice(c.term()) }

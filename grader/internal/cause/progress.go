@@ -27,7 +27,8 @@ func (r *replay) checkProgress(s *server, o *office, c *call) {
 		*l = link{sent: l.sent, lowest: index}
 		return
 	}
-	if q.Index.Name == "" || q.Qualified || c.reply.Term.Value > c.term() || c.sent < before.returned && r.age(c.sent) > longestPause {
+	if q.Index.Name == "" || q.Qualified || c.reply.Term.Value > c.term() ||
+		c.sent < before.returned && r.age(c.sent) > longestPause {
 		return
 	}
 	healed := func() bool {
@@ -39,7 +40,9 @@ func (r *replay) checkProgress(s *server, o *office, c *call) {
 		if len(q.Entries) > 0 || !r.servers[c.to].log.lacks(s.log.last(), 0) {
 			l.empty = 0
 		} else if l.empty++; l.empty == 2*manyRepeats {
-			r.note(notSent, s, r.now, func() []Line { return append(top(1, r.filled(c.sent, "Entries")), r.requested(c, q.Index.Name)...) },
+			r.note(notSent, s, r.now, func() []Line {
+				return append(top(1, r.filled(c.sent, "Entries")), r.requested(c, q.Index.Name)...)
+			},
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
 				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.method, c.to, s.log.last()).healed = healed
 		}
@@ -48,7 +51,8 @@ func (r *replay) checkProgress(s *server, o *office, c *call) {
 			l.stepsBack++
 		}
 		if l.lowest, l.repeats = index, 0; l.stepsBack == manyStepsBack {
-			r.note(slowBackUp, s, r.now, moved, "Server %d has gone back by a single entry after each of %d refusals from server %d.",
+			r.note(slowBackUp, s, r.now, moved,
+				"Server %d has gone back by a single entry after each of %d refusals from server %d.",
 				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", l.stepsBack, c.to).healed = never
 		}
 	case index == l.lowest || index == before.request.Index.Value:
@@ -56,11 +60,13 @@ func (r *replay) checkProgress(s *server, o *office, c *call) {
 			break
 		}
 		if c.accepted() {
-			r.note(sameRequest, s, r.now, moved, "Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
+			r.note(sameRequest, s, r.now, moved,
+				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
 				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", index, c.to).healed = healed
 			break
 		}
-		r.note(sameRequest, s, r.now, moved, "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
+		r.note(sameRequest, s, r.now, moved,
+			"Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
 			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.method, q.Index.Name, index, c.to).healed = healed
 	}
 }
@@ -68,7 +74,7 @@ func (r *replay) checkProgress(s *server, o *office, c *call) {
 // movedNext shows how a leader has chosen the next entry to send after a reply.
 func (r *replay) movedNext(c *call) []Line {
 	next, end := r.named.next, r.handling(c)
-	if again := r.Last(c.from, c.returned, end, filling(c.request.Index.Name)); again >= 0 {
+	if again := r.Last(c.from, c.returned, end, r.filling(c.request.Index.Name)); again >= 0 {
 		end = again
 	}
 	lines := r.assigned(next, r.Last(c.from, c.returned, end, setting(next)))
@@ -77,7 +83,7 @@ func (r *replay) movedNext(c *call) []Line {
 	}
 	var hints []Line // where the follower has said how to go on
 	for _, hint := range c.reply.Others {
-		w := r.Last(c.to, c.arrived, c.answered, filling(hint.Name))
+		w := r.Last(c.to, c.arrived, c.answered, r.filling(hint.Name))
 		if w >= 0 && (hints == nil || len(lines) > 0 && r.At(lines[0].File, lines[0].Line).Uses(hint.Name)) {
 			hints = r.show(roleSets(hint.Name), w)
 		}
@@ -108,12 +114,16 @@ func (r *replay) noteNoReturn(s *server, function string, called int) {
 	r.note(noReturn, s, called, func() []Line {
 		last := r.Last(s.id, called, r.now, in(function))
 		// Another goroutine may be stuck with the lock, or be the loop that this one waits for.
-		holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return is[*ast.SendStmt](st) || st.Call("Call") != nil })
+		holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool {
+			return is[*ast.SendStmt](st) || st.Call("Call") != nil
+		})
 		for holder >= 0 && r.latest(holder, r.now) != holder {
 			holder = r.before(holder, is[*ast.SendStmt])
 		}
-		return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last), r.show(roleLast, holder, r.latest(last, r.now))...)
-	}, "On server %d, %s has not returned after %d ms.", "在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).healed = never
+		return append(r.show(i18n.Sprintf("%s gets this far",
+			"%s 执行到这里", function), last), r.show(roleLast, holder, r.latest(last, r.now))...)
+	}, "On server %d, %s has not returned after %d ms.",
+		"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).healed = never
 }
 
 // checkCommitted checks that a leader has committed what a majority has confirmed some milliseconds ago.

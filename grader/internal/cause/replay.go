@@ -77,7 +77,8 @@ type life struct {
 	calm    int // when it last had a reason not to start an election
 
 	writer  int32 // the goroutine that has changed variables since state; 0 if none has
-	holding bool  // the writer is in the middle of a critical section
+	holding bool  // the writer is in the middle of a critical section, or has ended with a save
+	heldAt  int
 
 	links     []link
 	handled   *call // the last request that it has got
@@ -109,15 +110,27 @@ func newReplay(t *tape.Tape, roles *Roles) *replay {
 	}
 	r.observer.OnWrongStep = r.observed
 	for id := range t.Servers {
-		r.servers = append(r.servers, &server{id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{}, led: map[int64]bool{}})
+		r.servers = append(r.servers, &server{id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{},
+			led: map[int64]bool{}})
 	}
 	return r
+}
+
+// ran follows the critical section of the goroutine that is changing a server's variables.
+func (r *replay) ran(s *server, st *statement, goroutine int32) {
+	if goroutine != s.writer {
+		return
+	}
+	if s.holding, s.heldAt = saves(st) || st.Call("Lock", "RLock") != nil, r.now; waits(st) {
+		r.settle(s, r.now)
+	}
 }
 
 // hasSnapshots reports whether a server of a run takes a snapshot.
 func hasSnapshots(t *tape.Tape) bool {
 	for at := range t.Marks {
-		if rec, s := t.Record(at), t.Statement(at); rec != nil && len(rec.More) > 0 || s != nil && s.Function.Name.Name == "Snapshot" {
+		if rec, s := t.Record(at), t.Statement(at); rec != nil && len(rec.More) > 0 ||
+			s != nil && s.Function.Name.Name == "Snapshot" {
 			return true
 		}
 	}
@@ -129,12 +142,7 @@ func (r *replay) play() {
 		s := r.servers[m.Server]
 		switch r.now = at; m.Kind {
 		case tape.Ran:
-			if m.Goroutine == s.writer {
-				st := r.Statement(at)
-				if s.holding = saves(st) || st.Call("Lock", "RLock") != nil; waits(st) {
-					r.settle(s, at)
-				}
-			}
+			r.ran(s, r.Statement(at), m.Goroutine)
 		case tape.Wrote:
 			if m.Goroutine != s.writer {
 				r.settle(s, at-1)
@@ -165,7 +173,9 @@ func (r *replay) stateAt(server, at int) state {
 // ever reports whether a server was in a state that ok accepts at any time between two positions.
 func (r *replay) ever(server, from, to int, ok func(state) bool) bool {
 	for at := from; at <= to; at++ {
-		if m := r.Marks[at]; (at == from || m.Kind == tape.Wrote && int(m.Server) == server) && ok(r.stateAt(server, at)) {
+		m := r.Marks[at]
+		changed := m.Kind == tape.Wrote && int(m.Server) == server && (at == to || r.Marks[at+1].Kind != tape.Wrote)
+		if (at == from || changed) && ok(r.stateAt(server, at)) {
 			return true
 		}
 	}
@@ -174,7 +184,7 @@ func (r *replay) ever(server, from, to int, ok func(state) bool) bool {
 
 // settle checks what a server has changed, unless it is in the middle of that.
 func (r *replay) settle(s *server, at int) {
-	if s.writer == 0 || s.holding {
+	if s.writer == 0 || s.holding && r.age(s.heldAt) < longestPause {
 		return
 	}
 	old := s.state
@@ -193,6 +203,7 @@ func (r *replay) settle(s *server, at int) {
 
 func (r *replay) watch(s *server, rec *sim.Record) {
 	if rec.Kind != sim.RecSave && rec.Kind != sim.RecNote {
+		s.holding = s.holding && r.Marks[r.now].Goroutine != s.writer
 		r.settle(s, r.now)
 	}
 	if start := r.starts.watch(rec, r.now); start != nil {
@@ -200,7 +211,8 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 	}
 	switch c := r.calls.watch(rec, r.now); {
 	case rec.Kind == sim.RecBoot:
-		s.life = life{running: true, boot: r.now, calm: r.now, links: make([]link, r.Servers), applied: s.snapshot, appliedAt: -1}
+		s.life = life{running: true, boot: r.now, calm: r.now, links: make([]link,
+			r.Servers), applied: s.snapshot, appliedAt: -1}
 	case rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault:
 		if s.made {
 			s.state = r.stateAt(s.id, r.now)

@@ -98,7 +98,8 @@ func InferRoles(tapes []*tape.Tape) *Roles {
 	// A variable can change again before the message leaves, and the program has a bug. So some facts may differ.
 	r.term, n.term = all.like(false, `(^|cur.*)term$`, `term|epoch`).confirm(95, seen.terms)
 	r.vote, n.vote = all.like(false, `voted?_?(for|to)`, `(^|\.)voted?$`).confirm(80, seen.votes)
-	r.commit, n.commit = all.like(false, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`).confirm(70, seen.announced, seen.applied)
+	r.commit, n.commit = all.like(false, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`).confirm(70, seen.announced,
+		seen.applied)
 	r.match, n.match = all.like(true, `match`).confirm(60, seen.matches)
 	r.inferRole(all.like(false, `role|state$|status$|isleader`, `ident|mode|type|stat`), seen.roles)
 	n.applied = all.like(false, `last_?appl`, `applied|handed|delivered`).first()
@@ -177,7 +178,8 @@ func (s *facts) addEntry(f fact, q *observer.Fields, starts *starts) {
 	}
 	item := q.Entries[len(q.Entries)-1]
 	start := starts.accepted[item.Command]
-	if n := len(s.entries); start == nil || start.repeated || n > 0 && s.entries[n-1].Tape == f.Tape && s.entries[n-1].value == f.value {
+	if n := len(s.entries); start == nil || start.repeated ||
+		n > 0 && s.entries[n-1].Tape == f.Tape && s.entries[n-1].value == f.value {
 		return
 	}
 	s.entries = append(s.entries, entryFact{f, start.command})

@@ -16,9 +16,9 @@ func (r *replay) checkStart(s *server, c *start) {
 	now := r.stateAt(s.id, r.now)
 	term, place := c.term, slices.Index(now.log.commands, c.command)
 	if place >= 0 && !c.repeated {
-		term = max(term, now.log.terms[place])
+		term = now.log.terms[place]
 	}
-	if !r.elected(s, term) && !r.unreadableVotes && !s.led[term] {
+	if term >= c.term && !r.elected(s, term) && !r.unreadableVotes && !s.led[term] {
 		r.note(notLeader, s, c.called, func() []Line {
 			return r.decided(r.before(c.returned, func(st *statement) bool { return in("Start")(st) && st.Tests }))
 		}, "Server %d accepts a command in term %d, although it has not won that election.",
@@ -32,13 +32,13 @@ func (r *replay) checkStart(s *server, c *start) {
 		return append(r.sources(w, r.Statement(w).Node.(*ast.ReturnStmt).Results[0]), r.show(roleReturns, w)...)
 	}
 	switch index := now.log.base + 1 + int64(place); {
-	case c.index < 1:
-		r.note(startResult, s, r.now, returns, "Server %d accepts a command, and Start returns index %d.",
-			"服务器 %d 接受了命令，Start 却返回索引 %d。", c.index)
 	case place >= 0 && !c.repeated && !slices.Contains(now.log.commands, 0) && now.log.base >= 0 && index != c.index:
 		r.note(startResult, s, r.now, returns, "Server %d puts a command at index %d of its log, but Start returns index %d.",
 			"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.index,
 		).healed = func() bool { return r.renumbers }
+	case r.Broke(r.now):
+		r.note(startResult, s, r.now, returns, "Server %d accepts a command, and Start returns index %d and term %d.",
+			"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.index, c.term)
 	}
 }
 
@@ -88,11 +88,14 @@ func (r *replay) checkApply(s *server, rec *sim.Record) {
 	digest, err := wire.ParseDigest(rec.Data)
 	switch {
 	case rec.Kind == sim.RecApplySnapshot && (err != nil || int64(digest.Index) != index):
-		r.note(wrongSnapshot, s, at, func() []Line { return append(top(1, r.filled(at, "Snapshot")), r.keptSnapshot(s, at)...) },
+		r.note(wrongSnapshot, s, at, func() []Line {
+			return append(top(1, r.filled(at, "Snapshot")), r.keptSnapshot(s, at)...)
+		},
 			"Server %d hands its service %v as the snapshot up to index %d.",
 			"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(rec.Data), index)
 	case rec.Kind == sim.RecApplySnapshot && index < before:
-		r.note(applyOrder, s, at, order, "Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
+		r.note(applyOrder, s, at, order,
+			"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 			"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", index, before)
 	case rec.Kind == sim.RecApplySnapshot:
 	case index != before+1 && !r.renumbers:
@@ -105,11 +108,14 @@ func (r *replay) checkApply(s *server, rec *sim.Record) {
 			"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", index)
 	case command != 0 && command == beforeCommand:
 		r.note(wrongCommand, s, at, func() []Line {
-			return slices.Concat(top(1, r.changed(s.id, r.named.log, at)), top(1, r.filled(at, "CommandIndex")), r.filled(at, "Command"))
+			return slices.Concat(top(1, r.changed(s.id, r.named.log, at)), top(1, r.filled(at,
+				"CommandIndex")), r.filled(at, "Command"))
 		}, "Server %d hands its service the same command for the indexes %d and %d.",
 			"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", before, index)
 	case len(r.starts.all) == 0:
-		r.note(wrongCommand, s, at, func() []Line { return append(top(1, r.filled(at, "Command")), r.changed(s.id, r.named.log, at)...) },
+		r.note(wrongCommand, s, at, func() []Line {
+			return append(top(1, r.filled(at, "Command")), r.changed(s.id, r.named.log, at)...)
+		},
 			"Server %d hands its service entry %d as a command, although nobody has called Start.",
 			"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", index)
 	}
@@ -120,7 +126,8 @@ func (r *replay) ordered(s *server, beforeAt, at int) []Line {
 	sends, v := r.before(at, r.applies), r.named.applied
 	// A second goroutine that was sending since the message before can overtake the first.
 	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.before(other, r.applies), n+1 {
-		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine && (other >= r.before(beforeAt, r.applies) || r.latest(other, at) == other) {
+		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
+			(other >= r.before(beforeAt, r.applies) || r.latest(other, at) == other) {
 			return append(r.applied(sends, other), r.show(roleStarts, max(r.starter(sends), r.starter(other)))...)
 		}
 	}
@@ -170,8 +177,13 @@ func (r *replay) checkApplied(s *server) {
 		if r.Number(s.id, r.named.applied, r.now) >= index {
 			return r.wrote(s, r.named.applied, whole)()
 		}
-		applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return st.Tests && st.Uses(nameOf(r.named.applied)) || r.applies(st) })
-		return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.show(roleLast, r.latest(applier, r.now)), r.show(roleUses(r.named.applied), r.before(r.latest(applier, r.now), func(st *statement) bool { return st.Uses(nameOf(r.named.applied)) })))
+		applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool {
+			return st.Tests && st.Uses(nameOf(r.named.applied)) || r.applies(st)
+		})
+		return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.show(roleLast, r.latest(applier, r.now)),
+			r.show(roleUses(r.named.applied), r.before(r.latest(applier, r.now), func(st *statement) bool {
+				return st.Uses(nameOf(r.named.applied))
+			})))
 	}, "Server %d knows that entry %d is committed, but its service gets no further than index %d.",
 		"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", index, s.applied).healed = never
 }

@@ -25,7 +25,8 @@ func (r *replay) noteStepDown(s *server) {
 	if c != nil && c.from == s.id && r.age(c.arrived) == 0 {
 		r.note(stepsDown, s, at, func() []Line {
 			started := r.starter(c.sent)
-			return slices.Concat(r.show(roleCaller, r.caller(started)), r.show(roleStarts, started), r.show(roleSends, r.sender(c)))
+			return slices.Concat(r.show(roleCaller, r.caller(started)), r.show(roleStarts, started),
+				r.show(roleSends, r.sender(c)))
 		}, "Server %d leads term %d, sends %s to itself, and steps down.",
 			"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", s.term, c.method)
 		return
@@ -46,7 +47,9 @@ func (r *replay) checkTerms(s *server, c *call) bool {
 	compared := func() []Line {
 		tests := r.tests(s.id, c.arrived, c.answered, c.request.Term.Name)
 		slices.Reverse(tests)
-		uses := r.Last(s.id, c.arrived, c.answered, func(st *statement) bool { return in(c.method)(st) && st.Uses(nameOf(r.term)) })
+		uses := r.Last(s.id, c.arrived, c.answered, func(st *statement) bool {
+			return in(c.method)(st) && st.Uses(nameOf(r.term))
+		})
 		return slices.Concat(top(1, tests), r.show(roleUses(r.term), uses), r.replied(c))
 	}
 	switch {
@@ -67,7 +70,8 @@ func (r *replay) checkTerms(s *server, c *call) bool {
 func (r *replay) checkReplyTerm(s *server, c *call) {
 	if c != nil && r.term != "" && c.reply.Term.Value > s.term && c.term() == s.term && r.age(c.returned) > longestPause {
 		r.note(termIgnored, s, c.returned, func() []Line {
-			return append(r.tests(s.id, c.returned, r.handling(c), c.reply.Term.Name, c.reply.Yes.Name), r.show(roleSends, r.sender(c))...)
+			return append(r.tests(s.id, c.returned, r.handling(c), c.reply.Term.Name, c.reply.Yes.Name),
+				r.show(roleSends, r.sender(c))...)
 		}, "Server %d gets a reply to %s with term %d, but it stays in term %d.",
 			"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.method, c.reply.Term.Value, s.term)
 	}
@@ -87,14 +91,18 @@ func (r *replay) checkStatus(s *server, status *sim.Status) {
 	role := r.Version(s.id, r.role, at).At
 	switch {
 	case len(s.crashes) > 0 && r.age(s.boot) == 0 && r.Servers > 1:
-		r.note(notElected, s, at, r.wrote(s, r.named.role, whole), "Server %d restarts, and at once calls itself leader of term %d.",
+		r.note(notElected, s, at, r.wrote(s, r.named.role, whole),
+			"Server %d restarts, and at once calls itself leader of term %d.",
 			"服务器 %d 重启后，立即自称任期 %d 的领导者。", term)
 	case r.elected(s, term) || r.unreadableVotes:
 	case s.led[before] && 0 <= role && r.Number(s.id, r.term, role) <= before && before < term:
-		r.note(notElected, s, at, r.wrote(s, r.named.term, whole), "Server %d goes from term %d to term %d, and still calls itself leader.",
+		r.note(notElected, s, at, r.wrote(s, r.named.term, whole),
+			"Server %d goes from term %d to term %d, and still calls itself leader.",
 			"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", before, term)
 	case old != nil && r.Number(s.id, r.term, old.returned) == term:
-		r.note(oldVote, s, old.returned, func() []Line { return r.letThrough(old, min(r.handling(old), max(role, old.returned))) },
+		r.note(oldVote, s, old.returned, func() []Line {
+			return r.letThrough(old, min(r.handling(old), max(role, old.returned)))
+		},
 			"Server %d gets server %d's vote for term %d in term %d. It then leads that term without a majority.",
 			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.to, old.term(), term)
 	default:
@@ -118,5 +126,6 @@ func (r *replay) promoted(s *server, vote *call, at int) []Line {
 // letThrough shows the conditions that a reply has passed up to a position.
 func (r *replay) letThrough(c *call, to int) []Line {
 	tests := func(field string) []Line { return top(1, r.tests(c.from, c.returned, to, field)) }
-	return slices.Concat(tests(nameOf(r.named.role)), tests(c.reply.Yes.Name), tests(c.request.Term.Name), r.show(roleSends, r.sender(c)))
+	return slices.Concat(tests(nameOf(r.named.role)), tests(c.reply.Yes.Name), tests(c.request.Term.Name),
+		r.show(roleSends, r.sender(c)))
 }

@@ -29,14 +29,19 @@ func setsTimer(s *statement) bool {
 
 // timerReset returns the last statement between two positions that sets a timer, outside of helpers for that.
 func (r *replay) timerReset(server, from, to int) int {
-	return r.Last(server, from, to, func(s *statement) bool { return setsTimer(s) && !timerFunction.MatchString(s.Function.Name.Name) })
+	return r.Last(server, from, to, func(s *statement) bool {
+		return setsTimer(s) && !timerFunction.MatchString(s.Function.Name.Name)
+	})
 }
 
 // timeout shows how a server has last computed a timeout, with its constants.
 func (r *replay) timeout(server, at int) []Line {
-	draws := calling("Intn", "Int63", "Int63n", "Int31", "Int31n", "Int", "IntN", "Int64N", "N", "Uint32", "Float32", "Float64")
+	draws := calling("Intn",
+		"Int63", "Int63n", "Int31", "Int31n", "Int", "IntN", "Int64N", "N", "Uint32", "Float32", "Float64")
 	lines := r.show(i18n.New("draws a random number", "抽取随机数"), r.Last(server, 0, at, draws))
-	if w := r.Last(server, 0, at, func(s *statement) bool { return setsTimer(s) && len(s.Calls[0].Args) > 0 }); lines == nil && w >= 0 {
+	if w := r.Last(server, 0, at, func(s *statement) bool {
+		return setsTimer(s) && len(s.Calls[0].Args) > 0
+	}); lines == nil && w >= 0 {
 		lines = append(r.sources(w, r.Statement(w).Calls[0].Args[0]), r.show(roleTimer, w)...)
 	}
 	seeds := r.show(i18n.New("seeds the random numbers", "设置随机数种子"), r.Last(server, 0, at, calling("Seed", "NewSource")))
@@ -51,9 +56,12 @@ func (r *replay) checkElection(s *server, c *call) {
 			if reset := r.timerReset(s.id, h.arrived, h.answered); reset >= 0 {
 				return append(top(2, r.timeout(s.id, c.sent)), r.show(roleTimer, reset)...)
 			}
-			handles := r.Last(s.id, h.arrived, h.answered, func(st *statement) bool { return in(h.method)(st) && st.Uses(nameOf(r.term)) })
+			handles := r.Last(s.id, h.arrived, h.answered, func(st *statement) bool {
+				return in(h.method)(st) && st.Uses(nameOf(r.term))
+			})
 			return slices.Concat(r.show(i18n.Sprintf("handles %s", "处理 %s", h.method), handles),
-				r.show(roleTimer, r.timerReset(s.id, 0, h.arrived)), r.show(roleDecides, r.guard(r.writer(s.id, r.term, whole, c.sent))))
+				r.show(roleTimer, r.timerReset(s.id, 0, h.arrived)), r.show(roleDecides,
+					r.guard(r.writer(s.id, r.term, whole, c.sent))))
 		}, "Server %d starts an election %d ms after it has answered its leader's %s.",
 			"服务器 %d 回复领导者的 %[3]s 之后仅 %[2]d ms 就发起了选举。", r.age(h.answered), h.method)
 	}
@@ -73,7 +81,8 @@ func (r *replay) checkElection(s *server, c *call) {
 		}
 	}
 	for _, rival := range r.servers {
-		if k := rival.candidacy(c.term()); rival != s && k != nil && rival.candidacy(before) != nil && r.age(k.sent) < sameMoment {
+		if k := rival.candidacy(c.term()); rival != s && k != nil && rival.candidacy(before) != nil &&
+			r.age(k.sent) < sameMoment {
 			r.note(splitVotes, s, r.now, func() []Line { return r.timeout(s.id, c.sent) },
 				"Servers %d and %d have both been candidates in term %d. They start the next election %d ms apart.",
 				"服务器 %d 和 %d 在任期 %d 都是候选人，它们发起下一次选举的时间只差 %d ms。", rival.id, before, r.age(k.sent))
@@ -92,7 +101,8 @@ func (r *replay) waitsForReply(c *call) []Line {
 		}
 		return false
 	}
-	return slices.Concat(r.show(roleCaller, r.own(r.sender(c), inLoop)), r.show(roleSends, r.sender(c)), r.show(roleStarts, r.starter(c.sent)))
+	return slices.Concat(r.show(roleCaller, r.own(r.sender(c), inLoop)), r.show(roleSends, r.sender(c)),
+		r.show(roleStarts, r.starter(c.sent)))
 }
 
 // checkSilence checks that a leader has sent something to a peer within some milliseconds.
@@ -134,7 +144,9 @@ func (r *replay) checkTimeout(s *server) {
 	}
 	if c := s.rejected; c != nil && c.arrived > s.calm {
 		if reset := r.timerReset(s.id, c.arrived, c.answered); reset >= 0 {
-			r.note(noElection, s, c.answered, func() []Line { return append(r.show(roleTimer, reset), r.show(roleCaller, r.caller(reset))...) },
+			r.note(noElection, s, c.answered, func() []Line {
+				return append(r.show(roleTimer, reset), r.show(roleCaller, r.caller(reset))...)
+			},
 				"Server %d refuses server %d's %s, but it restarts its timer. It starts no election for %d ms.",
 				"服务器 %d 拒绝了服务器 %d 的 %s，却重置了定时器。它在 %d ms 内没有发起选举。", c.from, c.method, r.age(s.calm))
 			return
@@ -143,7 +155,8 @@ func (r *replay) checkTimeout(s *server) {
 	r.note(noElection, s, r.now, func() []Line {
 		decides := r.missed(s.id, r.StepEnd(s.calm), r.now, func(st *statement) bool {
 			n, adds := st.Node.(*ast.AssignStmt)
-			return setting(r.named.term)(st) && (!adds || n.Tok == token.ADD_ASSIGN || slices.Contains(tape.Names(n.Rhs[0]), tape.Name(n.Lhs[0])))
+			return setting(r.named.term)(st) &&
+				(!adds || n.Tok == token.ADD_ASSIGN || slices.Contains(tape.Names(n.Rhs[0]), tape.Name(n.Lhs[0])))
 		})
 		lines := append(r.show(roleDecides, decides), r.show(roleTimer, r.timerReset(s.id, s.boot, r.now))...)
 		if w := r.writer(s.id, r.role, whole, r.now); w >= 0 && r.stateAt(s.id, w).leads {

@@ -46,7 +46,8 @@ func (r *replay) assigned(v variable, w int) []Line {
 	}
 	sources, outer := r.sources(w, valueFor(r.Statement(w), v)), r.outside(w)
 	lines := append(top(1, sources), r.showWrite(v, w)...)
-	return slices.Concat(lines, r.show(roleCaller, outer), sources, r.show(roleCondition, r.guard(outer)), r.show(roleCaller, r.caller(outer)))
+	return slices.Concat(lines, r.show(roleCaller, outer), sources, r.show(roleCondition, r.guard(outer)),
+		r.show(roleCaller, r.caller(outer)))
 }
 
 // wrote blames the last change of a variable up to now.
@@ -120,7 +121,8 @@ func (r *replay) definition(at int, name string) (int, ast.Expr) {
 func (r *replay) result(at int, c *ast.CallExpr) (int, ast.Expr) {
 	returns := func(s *statement) bool {
 		n, ok := s.Node.(*ast.ReturnStmt)
-		return ok && len(n.Results) > 0 && in(tape.Callee(c))(s) && s.Function.Recv != nil && (len(s.Function.Body.List) > 1 || s.Tests)
+		return ok && len(n.Results) > 0 && in(tape.Callee(c))(s) && s.Function.Recv != nil &&
+			(len(s.Function.Body.List) > 1 || s.Tests)
 	}
 	// The tape has a statement with a call before the callee, after it, or both.
 	s, end := r.Statement(at), at+1
@@ -183,31 +185,40 @@ func (r *replay) tests(server, from, to int, fields ...string) []Line {
 }
 
 // fieldValue returns the value that a statement gives to a field, in an assignment or a literal, or nil.
-func fieldValue(s *statement, field string) ast.Expr {
+func (r *replay) fieldValue(s *statement, field string) ast.Expr {
 	value := s.Assigns("." + field)
 	s.Inspect(func(n ast.Node) {
 		if pair, ok := n.(*ast.KeyValueExpr); ok && tape.Name(pair.Key) == field {
 			value = pair.Value
+		} else if literal, ok := n.(*ast.CompositeLit); ok {
+			i := slices.IndexFunc(r.Structs[tape.Name(literal.Type)], func(name *ast.Ident) bool {
+				return name.Name == field
+			})
+			if 0 <= i && i < len(literal.Elts) {
+				if _, named := literal.Elts[i].(*ast.KeyValueExpr); !named {
+					value = literal.Elts[i]
+				}
+			}
 		}
 	})
 	return value
 }
 
-func filling(field string) filter {
-	return func(s *statement) bool { return fieldValue(s, field) != nil }
+func (r *replay) filling(field string) filter {
+	return func(s *statement) bool { return r.fieldValue(s, field) != nil }
 }
 
 // filled shows where a field of a message has got its value before a position.
 func (r *replay) filled(at int, field string) []Line {
-	w := r.leading(at, filling(field))
+	w := r.leading(at, r.filling(field))
 	if w < 0 {
 		return nil
 	}
-	value := fieldValue(r.Statement(w), field)
+	value := r.fieldValue(r.Statement(w), field)
 	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.sources(w, value)...)
 }
 
-// requested is filled for a request. If its literal has no names, it shows the call.
+// requested is filled for a request, followed by the call.
 func (r *replay) requested(c *call, field string) []Line {
 	return append(r.filled(c.sent, field), r.show(roleSends, r.sender(c))...)
 }

@@ -63,12 +63,14 @@ func (r *replay) countVote(s *server, c *call) {
 	r.note(votesIgnored, s, r.now, func() []Line {
 		counts := r.Last(s.id, c.returned, r.handling(c), func(st *statement) bool { return st.Tests && !in("GetState")(st) })
 		waits := r.Last(s.id, r.Version(s.id, r.term, c.sent).At, r.handling(c), calling("Wait"))
-		return slices.Concat(r.show(roleDecides, counts), r.show(i18n.New("waits here", "在这里等待"), waits), r.show(roleSends, r.sender(c)))
+		return slices.Concat(r.show(roleDecides, counts), r.show(i18n.New("waits here",
+			"在这里等待"), waits), r.show(roleSends, r.sender(c)))
 	}, "Server %d has the votes of %d of %d servers in term %d, but it doesn't become leader.",
 		"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。", s.voteCount(c.term()), r.Servers, c.term(),
 	).healed = func() bool {
 		later := r.afterPause(c.returned)
-		return s.led[c.term()] || r.End-r.Time(c.returned) > lately || later == len(r.Marks) || r.Number(s.id, r.term, later) != c.term()
+		return s.led[c.term()] || r.End-r.Time(c.returned) > lately || later == len(r.Marks) ||
+			r.Number(s.id, r.term, later) != c.term()
 	}
 }
 
@@ -96,7 +98,9 @@ func (r *replay) checkVote(s *server, c *call) {
 			"服务器 %d 投票给了日志更旧的服务器 %d。%v", c.from, ends).healed = r.lost(c)
 	case !c.accepted() && older:
 		if reset := r.timerReset(s.id, c.arrived, c.answered); reset >= 0 && !before.leads {
-			r.note(timerRestarted, s, r.now, func() []Line { return append(r.show(roleTimer, reset), r.show(roleCaller, r.caller(reset))...) },
+			r.note(timerRestarted, s, r.now, func() []Line {
+				return append(r.show(roleTimer, reset), r.show(roleCaller, r.caller(reset))...)
+			},
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
 				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.from).healed = never
 		}
@@ -112,7 +116,8 @@ func (r *replay) checkVote(s *server, c *call) {
 
 func (r *replay) refusedVote(c *call) []Line {
 	lines := r.replied(c)
-	if len(lines) > 0 && r.At(lines[0].File, lines[0].Line).Uses(nameOf(r.named.vote)) && r.Number(c.to, r.named.vote, c.answered) >= 0 {
+	if len(lines) > 0 && r.At(lines[0].File, lines[0].Line).Uses(nameOf(r.named.vote)) &&
+		r.Number(c.to, r.named.vote, c.answered) >= 0 {
 		return append(top(1, r.changed(c.to, r.term, c.answered)), lines...)
 	}
 	return append(top(2, lines), r.comparedLogs(c)()...)

@@ -22,8 +22,8 @@ type Code struct {
 	Statements []*Statement
 	// Globals has the constants and variables of the packages, by name.
 	Globals map[string]*ast.ValueSpec
-	// Fields has the declarations of the fields of all structs, by names such as "Entry.Term".
-	Fields map[string]*ast.Field
+	// Structs has the fields of each struct type, by its name.
+	Structs map[string][]*ast.Ident
 	// Channels has the type of the elements of each field or parameter that is a channel, by name.
 	Channels map[string]string
 
@@ -37,7 +37,7 @@ type Code struct {
 // Parse reads the files. It skips those with errors.
 func Parse(files []File) *Code {
 	c := &Code{
-		Globals: map[string]*ast.ValueSpec{}, Fields: map[string]*ast.Field{}, Channels: map[string]string{},
+		Globals: map[string]*ast.ValueSpec{}, Structs: map[string][]*ast.Ident{}, Channels: map[string]string{},
 		oneLiners: map[instrument.Line]*Statement{},
 		fset:      token.NewFileSet(), text: map[string][]string{}, byLine: map[instrument.Line]*Statement{},
 	}
@@ -72,9 +72,7 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 	if s, ok := t.Type.(*ast.StructType); ok {
 		c.addChannels(s.Fields)
 		for _, field := range s.Fields.List {
-			for _, name := range field.Names {
-				c.Fields[t.Name.Name+"."+name.Name] = field
-			}
+			c.Structs[t.Name.Name] = append(c.Structs[t.Name.Name], field.Names...)
 		}
 	}
 }
