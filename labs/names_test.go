@@ -23,6 +23,7 @@ var otherMeanings = map[string]string{
 	"grader/build/selftest.go":           "package raft",
 	"grader/corpus/corpus.go":            "the planted bugs, which are for tests of these labs",
 	"grader/format1.go":                  "a key of an earlier release",
+	"grader/internal/cause/faults.go":    "a word in the names of functions",
 	"grader/internal/history/history.go": "models",
 	"grader/report/export/sheet.go":      "a column: on which Raft a service ran",
 	"grader/script/client.go":            "an argument of c.acquire",

@@ -30,7 +30,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "small-letter-printed", run: "election/initial", seed: 1, short: true,
 			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
-			so: "Server 1 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
+			so: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
 		{
 			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,

@@ -119,7 +119,8 @@ func Explains(broken check.Property, service bool) bool {
 func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {
 	for _, s := range steps {
 		rule := ruleNamed(string(s.Rule))
-		fits := slices.ContainsFunc(topicsOf(broken, true), func(t topic) bool { return t&rule.topics != 0 })
+		topics := topicsOf(broken, true)
+		fits := topics != nil && topics[0]&rule.topics != 0
 		if fits && check.KindOf(broken) == check.Safety && (restarted || !rule.onDisk) {
 			return &Cause{Rule: rule.name, Title: rule.title(), Time: s.Time, Server: s.Server, What: s.What}
 		}

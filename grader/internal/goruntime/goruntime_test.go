@@ -29,7 +29,7 @@ func TestReleaseFits(t *testing.T) {
 	}
 	std := os.DirFS(strings.TrimSpace(string(root)) + "/src")
 	source := ""
-	for _, file := range []string{"os_wasm.go", "proc.go", "runtime.go", "stack.go", "stubs.go"} {
+	for _, file := range []string{"os_wasip1.go", "os_wasm.go", "proc.go", "runtime.go", "stack.go", "stubs.go"} {
 		source += read(t, std, "runtime/"+file)
 	}
 	for name, declaration := range Symbols {
@@ -55,7 +55,7 @@ func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 		})
 	}
 	private := regexp.MustCompile(`\bruntime\\*\.(\(|[a-z_])\w*|go:linkname \w+`)
-	used := map[string]bool{Malg: true, Sigpanic: true, Morestack: true, GodebugDefault: true} // through their constants
+	used := map[string]bool{Goexit: true, PollOneoff: true, Malg: true, Sigpanic: true, Morestack: true, GodebugDefault: true} // through their constants
 	repository := os.DirFS("../../..")
 	err := fs.WalkDir(repository, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || name == "." {
