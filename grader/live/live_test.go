@@ -204,8 +204,8 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 	if !strings.HasSuffix(last, "runHasFailed") {
 		t.Errorf("the last stop was in %s, want one at the end of the run", last)
 	}
-	if len(handlers) != 2 || !strings.Contains(handlers[0], "S2") || !strings.Contains(handlers[1], "S2") {
-		t.Errorf("want two stops in RequestVote, both on server 2, got %q", handlers)
+	if len(handlers) != 3 || strings.Count(strings.Join(handlers, " "), "S2") != 3 {
+		t.Errorf("want stops at both votes and at the wrong step, all on server 2, got %q", handlers)
 	}
 	// In the sandbox, each look at the clock takes 1 ns.
 	if got, want := ending(out), ending(s.Sandbox); got != want || out.Run.Behavior != s.Sandbox.Run.Behavior {
