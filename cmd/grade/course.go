@@ -50,6 +50,7 @@ func (c *cli) follow(g *grading, course *batch.Course) error {
 	}
 	g.spec.Seed, g.spec.Seeds = cmp.Or(g.spec.Seed, spec.Seed), cmp.Or(g.spec.Seeds, spec.Seeds)
 	g.spec.Fuel = spec.Limits.Work
+	g.withoutLines = course.Feedback.HideLines
 	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
 	dir := filepath.Join(g.source.Dir, filepath.FromSlash(course.Folder))
 	if info, err := os.Stat(dir); course.Folder != "" && err == nil && info.IsDir() {

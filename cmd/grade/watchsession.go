@@ -94,7 +94,10 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	run := c.report(s.stdout, report.Options{}).Start(c.stderr, s.screen != nil || isTerminal(c.stderr))
 	program, res, err := g.grade(ctx, run)
 	if err == nil {
-		if err = explain(ctx, program, res, g.options(run), verbose); err != nil {
+		if err = g.findCauses(ctx, program, res, run); err == nil {
+			err = explain(ctx, program, res, g.options(run), verbose)
+		}
+		if err != nil {
 			program.Close()
 			program, res = nil, nil
 		}

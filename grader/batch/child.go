@@ -164,6 +164,9 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err != nil {
 		return nil, err
 	}
+	if err := grader.FindCauses(ctx, program, res); err != nil {
+		return nil, err
+	}
 	if err := reply.inspect(ctx, program, res, j.Player); err != nil || !j.Player {
 		return res, err
 	}

@@ -152,6 +152,8 @@ type FeedbackRules struct {
 	// HideSeeds hides seeds, and everything that reveals them, until the deadline. Without
 	// a deadline, they stay hidden.
 	HideSeeds bool `toml:"hide_seeds"`
+	// HideLines withholds the source lines of a failure's cause, also after the deadline.
+	HideLines bool `toml:"hide_lines"`
 }
 
 // Time is a point in time with its time zone.
@@ -293,7 +295,7 @@ func keysBeside(key []string) string {
 		"": "title, assignment, lab, parts, edition, raft, modules, given, folder, due, time_zone, attempts, groups, " +
 			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",
 		"safety": "part_cap, total_cap", "seeds": "first, first_env, count",
-		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days, free_days", "feedback": "lang, hints, hidden, hide_seeds",
+		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days, free_days", "feedback": "lang, hints, hidden, hide_seeds, hide_lines",
 		"tests": "drop, full_marks, enforce_advice", "students": "due, deadlines, attempt, points, adjust, reason",
 	}
 	if len(key) > 1 {

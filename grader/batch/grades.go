@@ -94,6 +94,9 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				if named(c.Tests.EnforceAdvice, t) {
 					res = lab.EnforceAdvice(res)
 				}
+				if c.Feedback.HideLines {
+					res = res.WithoutLines()
+				}
 				tg.Status, tg.result = res.Status, res
 				if res.Max > 0 {
 					tg.Points = points[i] * res.Points / res.Max
