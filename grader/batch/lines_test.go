@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/cause"
 )
 
 func TestCourseWithholdsLines(t *testing.T) {
@@ -14,9 +15,9 @@ func TestCourseWithholdsLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	part := lab.Parts[0]
-	cause := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []grader.CauseLine{{File: "raft.go", Line: 7}}}
+	found := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []cause.Line{{File: "raft.go", Line: 7}}}
 	res := &grader.Result{Parts: []grader.PartResult{{Name: part.Name, Tests: []grader.TestResult{
-		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{Cause: cause}},
+		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{Cause: found}},
 	}}}}
 	for file, want := range map[string]int{"": 1, "[feedback]\nhide_lines = true": 0} {
 		c, err := ParseCourse("course.toml", []byte(file))
@@ -24,11 +25,11 @@ func TestCourseWithholdsLines(t *testing.T) {
 			t.Fatal(err)
 		}
 		shown, _ := c.Apply(lab, res, time.Time{})
-		if got := shown.Parts[0].Tests[0].Failure.Cause; len(got.Lines) != want || got.What != cause.What {
+		if got := shown.Parts[0].Tests[0].Failure.Cause; len(got.Lines) != want || got.What != found.What {
 			t.Errorf("%q: the cause is %+v, want its step with %d lines", file, got, want)
 		}
 	}
-	if len(cause.Lines) != 1 {
+	if len(found.Lines) != 1 {
 		t.Error("the stored result lost its lines")
 	}
 }
