@@ -336,7 +336,7 @@ func TestActionGrades(t *testing.T) {
 		t.Errorf("commands: %q\n%s", commands, out)
 	}
 	for _, c := range commands[:max(0, len(commands)-1)] {
-		if !strings.HasPrefix(c, "::error title=persistence/") {
+		if !strings.HasPrefix(c, "::error file=election/raft/election.go,line=41,title=persistence/") {
 			t.Errorf("a command that is no finding of the grader's: %q\n%s", c, out)
 		}
 	}

@@ -59,9 +59,10 @@ func TestWatchKeysForFailure(t *testing.T) {
 	if err := errors.Join(os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug")), os.Symlink(dir, link)); err != nil {
 		t.Fatal(err)
 	}
-	press := inTerminal(t, "watch", "--hints", "0", "election/initial", "election/one_vote", link)
+	press := inTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
 	press("", "FAILED  tests: 1/2")
-	press(strings.Repeat("j", 60), "Your variables")
+	press("", "rf.votedFor = args.CandidateID")
+	press(strings.Repeat("j", 60), "--verbose")
 	press("h", "Hint 1")
 	press("b", "in your browser")
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
