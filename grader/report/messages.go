@@ -32,6 +32,13 @@ type messages struct {
 	moreLines                                                                  string // count
 	nothingPrinted                                                             string
 
+	// A cause.
+	causeAt    string // title, time
+	inFunction string // place, function, role
+	printedBy  string // server
+	moreCauses string // count
+	stageCause string // points, of
+
 	// Points.
 	part, tests, points, total    string
 	allPassed, someFailed, notSet string // points, of
@@ -111,6 +118,9 @@ var english = messages{
 	hint: "Hint %d", moreHints: "For another hint, add --hints %d", moreLines: "… lines left out: %d (--verbose shows them)",
 	nothingPrinted: "nothing",
 
+	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
+	moreCauses: "and %d more", stageCause: "FAILED  %s of %s points. Looking for the cause",
+
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:    "PASSED  %s of %s points",
 	someFailed:   "FAILED  %s of %s points",
@@ -119,7 +129,7 @@ var english = messages{
 	tookParts:    "build %s, compile %s, run %s",
 	known:        " (runs that passed before with the same code: %d)",
 	showAll:      "Run with --verbose to see every failure",
-	sameReason:   "%d tests fail for this reason: %s",
+	sameReason:   "%d tests fail in this way: %s",
 	andMore:      "%s and %d more",
 	closer:       "All details:",
 	others:       "Other failures",
@@ -199,6 +209,9 @@ var chinese = messages{
 	hint: "提示 %d", moreHints: "再看一条提示：--hints %d", moreLines: "…… 省略 %d 行（--verbose 可显示）",
 	nothingPrinted: "无",
 
+	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
+	moreCauses: "另有 %d 个", stageCause: "未通过  %s 分（满分 %s）。正在查找原因",
+
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:    "通过  %s 分（满分 %s）",
 	someFailed:   "未通过  %s 分（满分 %s）",
@@ -207,7 +220,7 @@ var chinese = messages{
 	tookParts:    "构建 %s，编译成机器码 %s，运行 %s",
 	known:        "（用同样的代码之前已通过的运行：%d 次）",
 	showAll:      "查看所有失败：加上 --verbose",
-	sameReason:   "%d 项测试因此失败：%s",
+	sameReason:   "%d 项测试以同样的方式失败：%s",
 	andMore:      "%s，另有 %d 项",
 	closer:       "查看详情：",
 	others:       "其他失败",

@@ -1,7 +1,7 @@
 package explain
 
 import (
-	"cmp"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -28,9 +28,6 @@ type Timeline struct {
 
 	savedState, savedSnapshot bool // by any server
 }
-
-// clusterSize returns the number of servers that have a Raft together.
-func (tl *Timeline) clusterSize() int { return cmp.Or(tl.GroupSize, tl.servers) }
 
 // node is the current state of a server or client.
 type node struct {
@@ -189,6 +186,11 @@ func (tl *Timeline) sent(id uint64) *event {
 		return &tl.events[at-tl.dropped]
 	}
 	return nil
+}
+
+// Restarted reports whether any node has restarted.
+func (tl *Timeline) Restarted() bool {
+	return slices.ContainsFunc(tl.nodes, func(n node) bool { return n.incarnation > 1 })
 }
 
 // Ended reports whether a server's program has ended since its last start.
