@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/editor"
+	"github.com/raftlab/raftlab/grader/internal/stage"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -52,6 +53,7 @@ func TestPageTypes(t *testing.T) {
 		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](),
 		reflect.TypeFor[submission.Problem](), reflect.TypeFor[vet.Finding](), reflect.TypeFor[editor.Item](),
 		reflect.TypeFor[editor.Hover](), reflect.TypeFor[editor.Place](), reflect.TypeFor[editor.Fix](),
+		reflect.TypeFor[stage.Story](), reflect.TypeFor[stage.Footage](), reflect.TypeFor[stage.Meaning](),
 	} {
 		w.typeOf(root)
 	}

@@ -60,6 +60,7 @@ var methods = map[string]method{
 	"crash_on":     (*runner).mCrashOn,
 	"wait_crash":   (*runner).mWaitCrash,
 	"disarm":       (*runner).mDisarm,
+	"intercept":    (*runner).mIntercept,
 	"up":           (*runner).mUp,
 	"hold":         (*runner).mHold,
 	"calm":         (*runner).mCalm,
@@ -153,7 +154,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	}
 	return starlark.NewBuiltin(name, func(st *starlark.Thread, b *starlark.Builtin, args starlark.Tuple,
 		kw []starlark.Tuple) (starlark.Value, error) {
-		if r.checker.Violation() != nil {
+		if r.violated() {
 			return nil, errEnded
 		}
 		r.setLine(st)
@@ -174,7 +175,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 			value, _ := n.Int64()
 			r.readings = append(r.readings, reading{r.cluster.Now(), r.callText(a), value})
 		}
-		if err == nil && r.checker.Violation() != nil {
+		if err == nil && r.violated() {
 			err = errEnded
 		}
 		return v, err

@@ -37,6 +37,9 @@ type RunConfig struct {
 	// Reference says that the servers are known to be correct. Then a test that doesn't end is a
 	// mistake in the lab. Otherwise, it fails.
 	Reference bool
+	// Live, if not nil, replaces the test's function. It returns one expression after another, such as
+	// "c.crash(1)", and false to cancel the run. Violations don't end such a run.
+	Live func() (string, bool)
 }
 
 // CallRecorder records a test's calls of the cluster's methods, as Starlark code for a scenario
@@ -135,6 +138,7 @@ type runner struct {
 	lastLeader  int          // the last server that accepted a command
 	lazyRepair  bool         // leaders repair logs only with new commands
 	reference   bool         // see RunConfig
+	live        bool         // see RunConfig
 	recorder    CallRecorder
 	// readings lists the costs that the test has read, in order.
 	readings      []reading
@@ -222,7 +226,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.allow(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
-	main := r.spawn(t.Name, t.fn, starlark.Tuple{&clusterValue{r}}, nil)
+	main := r.spawn(t.Name, r.body(o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
 	if l.MaxLog > 0 && r.checker.Violation() == nil && r.outcome.Err == nil {
 		r.emitLine(t.Pos)
@@ -240,7 +244,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 // loop alternates between the test's threads and the simulation until main or the run has ended.
 func (r *runner) loop(main *thread, cancelled func() bool) {
 	for n := 0; ; n++ {
-		if r.checker.Violation() != nil || r.outcome.Err != nil || main.done {
+		if r.violated() || r.outcome.Err != nil || main.done {
 			return
 		}
 		if cancelled != nil && n%1024 == 0 && cancelled() {

@@ -322,3 +322,51 @@ export interface Fix {
   title: Text;
   edits: Edit[];
 }
+
+export interface Gesture {
+  at: number;
+  line: string;
+}
+
+export interface Story {
+  setup: string;
+  gestures: Gesture[];
+  readFrom?: number;
+}
+
+export interface Span {
+  file: string;
+  from: number;
+  to: number;
+}
+
+export interface Assignment {
+  field: string;
+  before: string;
+  after: string;
+  lines?: Span[];
+}
+
+export interface ServerStep {
+  message?: number;
+  code?: Span[];
+  changes?: Assignment[];
+  saved?: Record<string, string>;
+}
+
+export interface Footage {
+  now: number;
+  ended: boolean;
+  servers: number;
+  clients: number;
+  groupSize: number;
+  steps: Record<string, ServerStep>;
+  lines: Record<string, string>;
+}
+
+export interface Meaning {
+  name: string;
+  chosen: string;
+  options: string[];
+  open: boolean;
+}

@@ -1,0 +1,169 @@
+package stage
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A picture is a server as the stage draws it.
+type picture struct {
+	status sim.Status
+	base   uint64 // log[0] has the index base+1
+	// log has the term 0 for entries that the variable's text leaves out.
+	log []sim.LogEntry
+}
+
+// maxEntries is the length of the longest log that is drawn.
+const maxEntries = 100_000
+
+func valueOf(fields []host.Field, name string) string {
+	for _, f := range fields {
+		if f.Name == name {
+			return f.Value
+		}
+	}
+	return ""
+}
+
+// draw reads a server's variables. The term and the leader are always those of GetState.
+func (l *legend) draw(s *seen, applied map[uint64]string) picture {
+	p := picture{status: s.status}
+	if s.fields == nil {
+		return p
+	}
+	st := &p.status
+	st.Full, st.Vote, st.Lead, st.Commit, st.Deadline = true, -1, -1, st.Applied, sim.Never
+	if st.Role != sim.Leader && l.role != "" {
+		st.Role = sim.Follower
+		if valueOf(s.fields, l.role) == l.candidate {
+			st.Role = sim.Candidate
+		}
+	}
+	if n, err := strconv.Atoi(valueOf(s.fields, l.vote)); err == nil {
+		st.Vote = max(n, -1)
+	}
+	if n, err := strconv.ParseUint(valueOf(s.fields, l.commit), 10, 64); err == nil {
+		st.Commit = n
+	}
+	if t, err := strconv.ParseFloat(strings.TrimSuffix(valueOf(s.fields, l.timer), " s"), 64); err == nil {
+		st.Deadline = sim.Time(t * float64(sim.Second))
+	}
+	if l.log != "" && l.term >= 0 {
+		p.base, p.log = l.drawLog(s, applied)
+	}
+	return p
+}
+
+// drawLog returns no entries unless it knows their indexes.
+func (l *legend) drawLog(s *seen, applied map[uint64]string) (base uint64, log []sim.LogEntry) {
+	entries := elements(valueOf(s.fields, l.log))
+	base, err := strconv.ParseUint(valueOf(s.fields, l.snapshot), 10, 64)
+	if len(entries) == 0 {
+		return base, nil
+	}
+
+	first := l.member(entries[0], l.command)
+	// Some programs drop the placeholder with their first snapshot.
+	placeholder := s.placeholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
+	if index, bad := strconv.ParseUint(l.member(entries[0], l.index), 10, 64); err != nil && s.snapshot {
+		if base = index; bad != nil || index == 0 {
+			return 0, nil
+		} else if !placeholder {
+			base--
+		}
+	}
+	if placeholder {
+		entries = entries[1:]
+	}
+
+	log = make([]sim.LogEntry, len(entries))
+	for i, e := range entries {
+		if e == "" {
+			continue
+		}
+		log[i].Term, _ = strconv.ParseUint(l.member(e, l.term), 10, 64)
+		command := l.member(e, l.command)
+		if text, err := strconv.Unquote(command); err == nil {
+			log[i].Data = []byte(text)
+		} else if command != "nil" {
+			log[i].Data = []byte(command)
+		}
+	}
+	return base, log
+}
+
+func (l *legend) hasEntries(fields []host.Field) bool {
+	return len(elements(valueOf(fields, l.log))) > 0
+}
+
+// member returns a field of an entry such as {3 "x"}, or "".
+func (l *legend) member(entry string, i int) string {
+	if members, whole := split(entry); whole && len(members) == l.fields && i >= 0 {
+		return members[i]
+	}
+	return ""
+}
+
+// shownLast is how many elements the kit shows at the end of a long list.
+const shownLast = 6
+
+// elements returns the elements of a list as the kit shows it, with "" for those that it leaves
+// out. The result is nil if the text is cut off before it tells the length.
+func elements(list string) []string {
+	items, whole := split(list)
+	for i, item := range items {
+		count, ok := strings.CutSuffix(strings.TrimPrefix(item, "..."), " more...")
+		if n, err := strconv.Atoi(count); ok && err == nil {
+			if n < 0 || n > maxEntries {
+				return nil
+			}
+			all := make([]string, i+n+shownLast)
+			copy(all, items[:i])
+			copy(all[i+n:], items[i+1:])
+			return all
+		}
+	}
+	if !whole {
+		return nil
+	}
+	return items
+}
+
+// split returns the complete values between a pair of brackets, and whether the pair is closed.
+func split(text string) (items []string, whole bool) {
+	depth, begin := 0, 1
+	add := func(end int) {
+		switch item := text[begin:end]; {
+		case len(items) > 0 && (item == "s" || item == "bytes" || item == "more..."):
+			items[len(items)-1] += " " + item
+		case item != "":
+			items = append(items, item)
+		}
+		begin = end + 1
+	}
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '[' || c == '{':
+			depth++
+		case depth == 0:
+			return nil, false
+		case c == '"':
+			quoted, err := strconv.QuotedPrefix(text[i:])
+			if err != nil {
+				return items, false
+			}
+			i += len(quoted) - 1
+		case c == ' ' && depth == 1:
+			add(i)
+		case c == ']' || c == '}':
+			if depth--; depth == 0 {
+				add(i)
+				return items, true
+			}
+		}
+	}
+	return items, false
+}

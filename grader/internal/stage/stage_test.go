@@ -1,0 +1,273 @@
+package stage_test
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/stage"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+const testdata = "../../testdata/"
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func always() bool { return true }
+
+// open builds a folder of the fixtures, or the correct server with the edits of a design.
+func open(t *testing.T, name string) (*grader.Program, *stage.Stage, fstest.MapFS) {
+	var edits []txtar.File
+	if strings.HasPrefix(name, "designs/") {
+		edits, name = must(txtar.ParseFile(testdata+name+".txtar")).Files, "correct"
+	}
+	files, dir := fstest.MapFS{}, os.DirFS(testdata+name)
+	for _, f := range append(must(fs.Glob(dir, "raft/*.go")), "go.mod") {
+		files[f] = &fstest.MapFile{Data: must(fs.ReadFile(dir, f))}
+	}
+	for e := range slices.Chunk(edits, 3) {
+		if len(e) == 1 { // a new file
+			files[e[0].Name] = &fstest.MapFile{Data: e[0].Data}
+			continue
+		}
+		f := files[strings.TrimSpace(string(e[0].Data))]
+		f.Data = []byte(strings.Replace(string(f.Data), string(e[1].Data), string(e[2].Data), 1))
+	}
+	p := must(grader.Build(t.Context(), must(grader.OpenLab("raft")), submission.Source{Dir: ".", Files: files}, build.Options{}))
+	s := p.Stage()
+	t.Cleanup(func() {
+		s.Close()
+		p.Close()
+	})
+	return p, s, files
+}
+
+const end = 9 * sim.Second
+
+// eventful returns a story with elections, repeated commands, conflicts, snapshots and restarts.
+func eventful(s *stage.Stage) stage.Story {
+	story := s.NewStory(3, 1)
+	story.Setup = strings.TrimSuffix(story.Setup, ")") + ", snapshot_every = 14)"
+	for i, fault := range []string{"healAll", "partition S0/S1,S2", "partition S1/S0,S2", "crash S2", "restart S2", "healAll", "healAll"} {
+		for _, line := range []string{fault, "propose S0 5 a", "propose S1 5 b", "propose S2 5 c"} {
+			story.Gestures = append(story.Gestures, stage.Gesture{At: sim.Time(i+2) * sim.Second, Line: line})
+		}
+	}
+	return story
+}
+
+func play(s *stage.Stage, story stage.Story, from, until sim.Time) stage.Footage {
+	check(s.Play(story, from))
+	check(s.Advance(until, always))
+	return s.Take()
+}
+
+// drawn is a server as the page draws it from the records.
+type drawn struct {
+	sim.Status
+	base uint64
+	log  []sim.LogEntry
+}
+
+func (d *drawn) apply(r sim.Record) {
+	switch r.Kind {
+	case sim.RecBoot:
+		*d = drawn{}
+	case sim.RecObserve:
+		d.Status = *r.Status
+	case sim.RecLogCompact:
+		d.base, d.log = r.Index, nil
+	case sim.RecLogWrite:
+		d.log = append(slices.Clip(d.log[:r.Index-d.base-1]), r.Entries...)
+	}
+}
+
+// logText returns the log as the kit shows it after the placeholder.
+func (d *drawn) logText() string {
+	var text string
+	for i, e := range d.log {
+		switch n := len(d.log); {
+		case n > 8 && i == 1:
+			text += fmt.Sprintf(" ...%d more...", n-7)
+		case n <= 8 || i == 0 || i >= n-6:
+			text += fmt.Sprintf(" {%d %q}", e.Term, e.Data)
+		}
+	}
+	return text + "]"
+}
+
+// The expected values come from grade debug's recording of the saved story.
+func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
+	t.Parallel()
+	for i, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
+		if i > 0 && testing.Short() {
+			break
+		}
+		t.Run(design, func(t *testing.T) {
+			t.Parallel()
+			p, s, _ := open(t, "designs/"+design)
+			term, vote, commit := "currentTerm", "votedFor", "commitIndex"
+			if design == "odd-names" {
+				term, vote, commit = "amt", "stimme", "fest"
+				for _, m := range s.Interpret(nil) {
+					if unclear := m.Name == "vote" || m.Name == "commit"; m.Open != unclear || (m.Chosen == "") != unclear {
+						t.Errorf("before any answer: %+v", m)
+					}
+				}
+				s.Interpret(map[string]string{"vote": vote, "commit": commit})
+			}
+			story := eventful(s)
+			records := play(s, story, 0, end).Trace.Records
+			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(story.Scenario(end)))))))
+			if f := rec.Outcome.Failure; f != nil {
+				t.Fatal(f.Message)
+			}
+
+			var servers [3]drawn
+			state := rec.State(0)
+			for i, step := range rec.Steps {
+				// A step's records are its cause and all that follows before the next one.
+				for causes := 0; !step.Down && len(records) > 0; records = records[1:] {
+					if r := records[0]; r.Kind <= sim.RecRequest {
+						if causes++; causes == 2 {
+							break
+						}
+					}
+					servers[records[0].Node].apply(records[0])
+				}
+				if state = rec.Apply(state, i); step.Down {
+					continue
+				}
+				v, d := map[string]string{}, servers[step.Server]
+				for _, f := range state[step.Server] {
+					v[f.Name] = f.Value
+				}
+				_, log, _ := strings.Cut(v["log"], "}")
+				role := slices.Index([]sim.Role{sim.Follower, sim.Candidate, sim.Leader}, d.Role)
+				got := fmt.Sprintln(role, d.Term, d.Vote, d.Commit, d.base, d.logText())
+				if want := fmt.Sprintln(v["role"], v[term], v[vote], v[commit], v["baseIndex"], log); got != want {
+					t.Fatalf("step %d: the stage has %sthe variables are %s", i, got, want)
+				}
+			}
+			if servers[0].base == 0 || servers[0].Term < 2 {
+				t.Errorf("the story had no snapshot or no second election: %+v", servers[0])
+			}
+		})
+	}
+}
+
+func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds four programs")
+	}
+	t.Parallel()
+	for _, name := range []string{"actor", "beginner", "polling", "seeded"} {
+		_, s, _ := open(t, "variants/"+name)
+		t.Log(name, s.Interpret(nil))
+		var servers [3]drawn
+		compared := 0
+		for _, r := range play(s, eventful(s), 0, end).Trace.Records {
+			d := &servers[r.Node]
+			d.apply(r)
+			if i := r.Index - d.base - 1; r.Kind == sim.RecApply && i < uint64(len(d.log)) && d.log[i].Term > 0 {
+				if compared++; strconv.Quote(string(d.log[i].Data)) != wire.CommandText(r.Data) {
+					t.Fatalf("%s applies %s at %d, but the stage has %s", name, r.Data, r.Index, d.log[i].Data)
+				}
+			}
+		}
+		if compared == 0 {
+			t.Errorf("%s: no entry was drawn", name)
+		}
+	}
+}
+
+// events returns what servers did from a time on.
+func events(records []sim.Record, from sim.Time) []sim.Record {
+	return slices.DeleteFunc(slices.Clone(records), func(r sim.Record) bool {
+		return r.T < from || r.Kind >= sim.RecLine || r.Node < 0
+	})
+}
+
+func TestStories(t *testing.T) {
+	t.Parallel()
+	p, s, files := open(t, "correct")
+	story := eventful(s)
+	whole := play(s, story, 0, end)
+
+	t.Run("going back changes nothing", func(t *testing.T) {
+		const from = 7*sim.Second + 5*sim.Millisecond
+		for _, followed := range []sim.Time{3 * sim.Second, 8 * sim.Second} {
+			s.Follow(followed, always)
+			if !reflect.DeepEqual(play(s, story, from, end).Trace.Records, events(whole.Trace.Records, from)) {
+				t.Errorf("the run differs after following up to %d", followed)
+			}
+		}
+	})
+
+	t.Run("a vote leads to its line", func(t *testing.T) {
+		line := func(at stage.Span) string { return strings.Split(string(files[at.File].Data), "\n")[at.From-1] }
+		step := whole.Steps[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool {
+			return r.Status != nil && r.Status.Vote >= 0 && r.Status.Vote != r.Node
+		})]
+		vote := step.Changes[slices.IndexFunc(step.Changes, func(a stage.Assignment) bool { return a.Field == "votedFor" })]
+		if !strings.Contains(line(step.Code[0]), ") RequestVote(") || vote.Before != "-1" ||
+			len(vote.Lines) != 1 || !strings.Contains(line(vote.Lines[0]), "rf.votedFor = args.CandidateID") {
+			t.Errorf("got %+v", step)
+		}
+	})
+
+	t.Run("a lost message stays lost, and bad gestures change nothing", func(t *testing.T) {
+		sent := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecSend })]
+		play(s, s.NewStory(3, 1), 0, sent.T)
+		for _, bad := range []string{"", "crash S3", "crash S0 never", "dropMessage 999", "propose S0 0 x", "client S0 get - x"} {
+			if _, err := s.Act(bad); err == nil {
+				t.Errorf("%q was accepted", bad)
+			}
+		}
+		must(s.Act(fmt.Sprint("dropMessage ", sent.ID)))
+		if got := play(s, s.Story(end), sent.T, sent.T).Trace.Records; got[len(got)-1].Kind != sim.RecDrop || got[len(got)-1].ID != sent.ID {
+			t.Errorf("the story ends with %+v", got[len(got)-1])
+		}
+	})
+
+	t.Run("a test continues as a story", func(t *testing.T) {
+		for i, r := range must(p.Runs(grader.Spec{Seeds: 1})) {
+			if testing.Short() && i%12 != 0 {
+				continue
+			}
+			until := min(must(p.Run(t.Context(), r)).Run.Virtual-1, 5*sim.Second)
+			check(s.Watch(r.Part, r.Test, r.Seed, end, until))
+			check(s.Advance(end, always))
+			want, taken := s.Take().Trace.Records, s.Story(until)
+			taken.ReadFrom = end
+			if !reflect.DeepEqual(sends(play(s, taken, 0, until).Trace.Records), sends(want)) {
+				t.Errorf("%v goes another way", r)
+			}
+		}
+	})
+}
+
+func sends(records []sim.Record) []sim.Record {
+	return slices.DeleteFunc(records, func(r sim.Record) bool { return r.Kind != sim.RecSend })
+}

@@ -1,0 +1,68 @@
+package script
+
+import (
+	"fmt"
+	"slices"
+
+	"go.starlark.net/starlark"
+	"go.starlark.net/syntax"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// body returns what the main thread of a run calls: the test's function, or the lines of
+// RunConfig.Live.
+func (r *runner) body(live func() (string, bool)) starlark.Callable {
+	if live == nil {
+		return r.test.fn
+	}
+	r.live = true
+	return starlark.NewBuiltin("live", func(
+		th *starlark.Thread, _ *starlark.Builtin, args starlark.Tuple, _ []starlark.Tuple,
+	) (starlark.Value, error) {
+		names := (&loader{lab: r.lab, scenario: true}).predeclared()
+		names["c"] = args[0]
+		for line, ok := live(); ok; line, ok = live() {
+			if _, err := starlark.EvalOptions(&syntax.FileOptions{}, th, "live", line, names); err != nil {
+				r.outcome.Err = &Error{line, err.Error()}
+				return nil, err
+			}
+		}
+		r.outcome.Err = ErrCancelled
+		return nil, errEnded
+	})
+}
+
+// violated reports whether a violation has ended the run.
+func (r *runner) violated() bool { return !r.live && r.checker.Violation() != nil }
+
+// mIntercept drops, delays or duplicates a message in flight, and reports whether there was one.
+func (r *runner) mIntercept(a call) (starlark.Value, error) {
+	var from, to, skip int
+	var what string
+	by := duration(50 * sim.Millisecond)
+	if err := a.unpack("source", &from, "target", &to, "what", &what, "skip?", &skip, "by?", &by); err != nil {
+		return nil, err
+	}
+	if _, _, err := r.linkEnds(call{a.name, starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}, nil}); err != nil {
+		return nil, err
+	}
+	do := map[string]func(uint64, sim.Time) bool{
+		"drop":      func(id uint64, _ sim.Time) bool { return r.cluster.DropMessage(id) },
+		"delay":     r.cluster.DelayMessage,
+		"duplicate": r.cluster.DuplicateMessage,
+	}[what]
+	if do == nil || skip < 0 {
+		return nil, fmt.Errorf(`intercept: expected "drop", "delay" or "duplicate", and skip >= 0, found %q and %d`, what, skip)
+	}
+
+	var ids []uint64
+	for _, f := range r.cluster.InFlight() {
+		if f.From == from && f.To == to {
+			ids = append(ids, f.Msg.ID)
+		}
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	return starlark.Bool(skip < len(ids) && do(ids[skip], sim.Time(by))), nil
+}
