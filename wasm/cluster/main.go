@@ -24,7 +24,6 @@ func main() {
 		"rewind":   call(rewind),
 		"act":      call(act),
 		"advance":  call(advance),
-		"step":     call(step),
 		"take":     call(take),
 		"flights":  call(flights),
 		"hash":     call(func([]js.Value) any { return live.Hash() }),
@@ -89,12 +88,6 @@ func act(args []js.Value) any {
 func advance(args []js.Value) any {
 	end := time.Now().Add(time.Duration(args[1].Float() * float64(time.Millisecond)))
 	live.Advance(sim.Time(args[0].Float()), func() bool { return time.Now().After(end) })
-	return float64(live.Now())
-}
-
-// step() runs to the end of the next instant at which something happens.
-func step([]js.Value) any {
-	live.Step()
 	return float64(live.Now())
 }
 

@@ -37,27 +37,31 @@ type app struct {
 	program *grader.Program  // nil until open
 	spec    grader.Spec
 	runs    []grader.Run
+
+	stage      func(stageCall) (any, error) // nil until the page uses it
+	closeStage func()
 }
 
 func main() {
 	a := &app{labs: make(map[string]*grader.Lab)}
 	js.Global().Call("raftlabReady", map[string]any{
-		"version":   grader.Version(),
-		"lab":       call(a.parts),
-		"library":   call(a.library),
-		"check":     call(a.check),
-		"vet":       call(a.vet),
-		"docs":      call(a.docs),
-		"ask":       call(a.ask),
-		"format":    call(formatted),
-		"plan":      call(a.plan),
-		"explain":   call(a.explain),
-		"open":      call(a.open),
-		"run":       call(a.run),
-		"result":    call(a.result),
-		"hunt":      call(a.hunt),
-		"decoded":   call(decoded),
-		"variables": call(a.variables),
+		"version": grader.Version(),
+		"lab":     call(a.parts),
+		"library": call(a.library),
+		"check":   call(a.check),
+		"vet":     call(a.vet),
+		"docs":    call(a.docs),
+		"ask":     call(a.ask),
+		"format":  call(formatted),
+		"plan":    call(a.plan),
+		"explain": call(a.explain),
+		"open":    call(a.open),
+		"run":     call(a.run),
+		"result":  call(a.result),
+		"hunt":    call(a.hunt),
+		"decoded": call(decoded),
+		"stage":   call(a.onStage),
+		"replay":  call(a.replay),
 	})
 	select {}
 }
@@ -307,6 +311,10 @@ func (a *app) open(args []js.Value) (any, error) {
 	if err := json.Unmarshal([]byte(args[0].String()), &o); err != nil {
 		return nil, fmt.Errorf("the order: %w", err)
 	}
+	if a.stage != nil {
+		a.closeStage()
+		a.stage, a.closeStage = nil, nil
+	}
 	if a.program != nil {
 		a.program.Close()
 		a.program = nil
@@ -423,33 +431,4 @@ func (a *app) hunt(args []js.Value) (any, error) {
 		return nil, err
 	}
 	return text(res), nil
-}
-
-// variables(trace) repeats the run of a trace and says what the student's variables held, and
-// which of them say most about the failure: null if the run is not one of the open module.
-func (a *app) variables(args []js.Value) (any, error) {
-	t, err := sim.DecodeTrace(bytesFrom(args[0]))
-	if err != nil {
-		return nil, err
-	}
-	if a.program == nil || a.program.ModuleHash() != t.Header.Module {
-		return "null", nil
-	}
-	for _, r := range a.runs {
-		if r.Part+"/"+r.Test == t.Header.Test && r.Seed == t.Header.Seed {
-			rec, err := a.program.Record(context.Background(), r, 0)
-			if err != nil {
-				return nil, err
-			}
-			v, err := rec.Variables()
-			if v == nil || err != nil {
-				return "null", err
-			}
-			return text(struct {
-				*grader.Variables
-				State []grader.StateRow `json:"state,omitempty"`
-			}{v, rec.FailureState(rec.Outcome.Failure)}), nil
-		}
-	}
-	return "null", nil
 }

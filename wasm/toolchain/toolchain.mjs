@@ -28,10 +28,12 @@ export class Toolchain {
     this.manifest = manifest;
     this.tool = tool;
     this.pack = pack;
-    /** What was made, by key: the newest last. */
-    this.made = new Map();
+    /** The kit's archives, by key. */
+    this.kit = new Map();
+    /** What the last two builds have made, by key: a module takes megabytes. */
+    this.made = [new Map(), new Map()];
     const kit = pack('kit');
-    for (const [key, { at, size }] of Object.entries(kit ? manifest.kit : {})) this.made.set(key, kit.subarray(at, at + size));
+    for (const [key, { at, size }] of Object.entries(kit ? manifest.kit : {})) this.kit.set(key, kit.subarray(at, at + size));
   }
 
   /** The packs that commands need: "more" is needed for rarer packages only. */
@@ -51,20 +53,15 @@ export class Toolchain {
    */
   build(commands, progress) {
     const own = new Map();
+    const made = new Map();
     let out;
     commands.forEach((c, i) => {
       progress?.(i, commands.length);
-      out = this.made.get(c.key);
-      this.made.delete(c.key);
-      out ??= this.run(c, own);
-      this.made.set(c.key, out);
+      out = this.kit.get(c.key) ?? this.made[0].get(c.key) ?? this.made[1].get(c.key) ?? this.run(c, own);
+      made.set(c.key, out);
       own.set(c.package, out);
     });
-    // Enough for the kit and a few versions of the student's packages.
-    for (const key of this.made.keys()) {
-      if (this.made.size <= 64) break;
-      this.made.delete(key);
-    }
+    if (!this.made[0].has(commands.at(-1).key)) this.made = [made, this.made[0]];
     return out;
   }
 

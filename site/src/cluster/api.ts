@@ -12,7 +12,6 @@ export type Call =
   | { op: 'rewind'; t: number; actions: number }
   | { op: 'act'; action: string }
   | { op: 'advance'; t: number; budget: number }
-  | { op: 'step' }
   | { op: 'hash' }
   | { op: 'election'; seed: number; min: number; max: number; limit: number };
 
@@ -56,7 +55,22 @@ const NO_FLIGHTS = new Float64Array(0);
 /** Real ms that one advance may take: less than a frame. */
 const BUDGET = 12;
 
-export class Cluster {
+/** What runs a live cluster: Cluster for the core, which describes the methods, or a learner's program. */
+export interface Engine {
+  /** It goes no further. */
+  readonly ended?: boolean;
+  /** Records before the time `from` may be left out. */
+  create(script: string, from: number): Promise<News>;
+  /** Its records aren't used. */
+  rewind(t: number, actions: number): Promise<News>;
+  act(action: string): Promise<{ line: string; news: News }>;
+  advance(t: number, budget?: number): Promise<News>;
+  /** Only runs that a link can repeat have one. */
+  hash?(): Promise<{ hash: string; script: string }>;
+  close(): void;
+}
+
+export class Cluster implements Engine {
   private readonly worker: Worker;
   private next = 0;
   private readonly waiting = new Map<number, { done: (a: Answer) => void; fail: (e: Error) => void }>();
@@ -117,11 +131,6 @@ export class Cluster {
   /** Runs up to time t, or as far as it gets in `budget` ms of real time. */
   async advance(t: number, budget = BUDGET): Promise<News> {
     return toNews(await this.call({ op: 'advance', t, budget }));
-  }
-
-  /** Runs through the next instant at which something happens. */
-  async step(): Promise<News> {
-    return toNews(await this.call({ op: 'step' }));
   }
 
   /** The run's identity, and the script that leads to the present. */

@@ -3,7 +3,7 @@
 // last action. Calls are done one after another.
 
 import { type MarkKind, Model } from '../player/model.ts';
-import { ActionError, Cluster, type News } from './api.ts';
+import { ActionError, Cluster, type Engine, type News } from './api.ts';
 
 export interface Done {
   at: number;
@@ -81,7 +81,7 @@ export class LiveSession {
   actions: readonly Done[];
   /** While it runs by `advance`, the cluster goes no further than this. */
   limit = Infinity;
-  private readonly cluster: Cluster;
+  private readonly cluster: Engine;
   private readonly watchers = new Set<(forked: boolean) => void>();
   private tail: Promise<unknown> = Promise.resolve();
   /** The script's lines before its actions. */
@@ -91,7 +91,8 @@ export class LiveSession {
   private sealed = 0;
   private future: History[] = [];
 
-  private constructor(cluster: Cluster, script: string, news: News) {
+  /** The engine has run the script, with these news. Without a model, it runs the core. */
+  constructor(cluster: Engine, script: string, news: News, model?: Model) {
     const head = readScript(script);
     this.cluster = cluster;
     this.head = head;
@@ -100,10 +101,11 @@ export class LiveSession {
       .filter((l) => l !== '' && !/^(at|until) /.test(l))
       .join('\n');
     this.actions = head.actions;
-    this.model = new Model(head.servers, head.clients);
-    this.model.explains = (kind, t) =>
-      (kind !== 'restart' || head.kind === 'raft') &&
-      !RELIES[kind]?.some((name) => this.settings(t).get(name)?.[0] === 'false');
+    this.model = model ?? new Model(head.servers, head.clients);
+    if (!model)
+      this.model.explains = (kind, t) =>
+        (kind !== 'restart' || head.kind === 'raft') &&
+        !RELIES[kind]?.some((name) => this.settings(t).get(name)?.[0] === 'false');
     this.take(news);
   }
 
@@ -119,9 +121,13 @@ export class LiveSession {
   }
 
   /** Ends it after what is under way. */
-  close(): void {
+  close(): Promise<void> {
     this.watchers.clear();
-    void this.queue(async () => this.cluster.close());
+    return this.queue(async () => this.cluster.close());
+  }
+
+  get ended(): boolean {
+    return this.cluster.ended === true;
   }
 
   /** Runs up to time t, or as far as it gets in a part of a frame. */
@@ -132,18 +138,14 @@ export class LiveSession {
   /** Runs up to time t however long that takes. */
   runTo(t: number): Promise<void> {
     return this.queue(async () => {
-      while (this.model.end < t) this.take(await this.cluster.advance(t, 200));
+      while (this.model.end < t && !this.ended) this.take(await this.cluster.advance(t, 200));
     });
-  }
-
-  step(): Promise<void> {
-    return this.queue(async () => this.take(await this.cluster.step()));
   }
 
   /**
    * Does an action at time t; if that is past, another history begins there, and
    * undo brings back the one that was. Throws an ActionError if the action cannot
-   * be done; then nothing changes.
+   * be done; then nothing changes. Several lines are one gesture.
    */
   act(line: string, t = Infinity): Promise<void> {
     return this.queue(async () => {
@@ -151,13 +153,16 @@ export class LiveSession {
       const fork = t < this.model.end;
       if (fork) await this.back(t, this.actions.length);
       try {
-        const { line: done, news } = await this.cluster.act(line);
-        this.actions = [...this.actions, { at: news.now, line: done }];
+        for (const one of line.split('\n')) {
+          const { line: done, news } = await this.cluster.act(one);
+          this.actions = [...this.actions, { at: news.now, line: done }];
+          this.take(news);
+        }
         this.past.push(before);
         this.future = [];
-        this.take(news);
+        this.tell(false);
       } catch (e) {
-        if (fork) await this.restore(before);
+        if (fork || this.actions !== before.actions) await this.restore(before);
         throw e;
       }
     });
@@ -235,19 +240,22 @@ export class LiveSession {
       `until ${to.end}`,
       '',
     ].join('\n');
-    const news = await this.cluster.create(script);
+    const from = parting <= this.model.start ? 0 : parting; // what both share may be forgotten
+    const news = await this.cluster.create(script, from);
     this.actions = to.actions;
-    if (parting <= this.model.start) this.model.clear(); // what both share may be forgotten
-    const keep = this.model.countAt(parting - 1);
-    this.model.cutTo(keep, Math.min(parting, to.end));
-    this.model.append(news.records.slice(keep), news.now);
+    if (from === 0) this.model.clear();
+    this.model.cutTo(this.model.countAt(from - 1), from);
+    this.model.append(
+      news.records.filter((r) => r.t >= from),
+      news.now,
+    );
     this.model.expect(news.flights);
     this.tell(true);
   }
 
   /** Identity of the run and the script that leads here. */
   identity(): Promise<{ hash: string; script: string }> {
-    return this.queue(() => this.cluster.hash());
+    return this.queue(() => this.cluster.hash!());
   }
 
   /** The settings in force at time t: name to words. */
@@ -265,9 +273,8 @@ export class LiveSession {
     const keep = this.model.countAt(t);
     const news = await this.cluster.rewind(t, actions);
     this.actions = this.actions.slice(0, actions).filter((a) => a.at <= t);
-    // The same run comes out again, so the records need not be taken anew; but
-    // of several actions at one instant, undo takes back only the last.
-    this.model.cutTo(Math.min(keep, news.records.length), news.now);
+    // The same run comes out again, so the records need not be taken anew.
+    this.model.cutTo(keep, news.now);
     this.model.expect(news.flights);
     this.tell(true);
   }

@@ -9,7 +9,7 @@ interface Engine {
   rewind(t: number, actions: number): number | { error: string };
   act(action: string): { line: string } | { error: string };
   advance(t: number, budget: number): number;
-  step(): number;
+
   take(): Uint8Array;
   flights(): Uint8Array;
   hash(): string;
@@ -61,9 +61,7 @@ function answer(e: Engine, c: Call): Answer {
     case 'advance':
       moved(e.advance(c.t, c.budget));
       break;
-    case 'step':
-      moved(e.step());
-      break;
+
     case 'act': {
       const r = e.act(c.action);
       if ('error' in r) out.error = r.error;

@@ -1,9 +1,11 @@
 <script lang="ts">
-  // The coding pages: a folder and its editor, next to the task and the result.
+  // The coding pages: a folder and its editor, next to the task, the result and the live cluster.
   import { onMount, tick } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
   import { ProgressStore } from '../lesson/progress.ts';
   import type { Lang } from '../player/messages.ts';
+  import { Director } from '../stage/director.svelte.ts';
+  import type { Spotlight } from '../stage/model.ts';
   import { type Edit, type Files, GraderError, type Lab } from './api.ts';
   import { Checker } from './checker.svelte.ts';
   import { applied, bytes } from './columns.ts';
@@ -13,7 +15,8 @@
   import FileTabs from './FileTabs.svelte';
   import { accept, download, FolderError, fromZip, toZip, validPath } from './folder.ts';
   import { Grading } from './grading.svelte.ts';
-  import { LABS, labsOf, MAIN, ON_RAFT } from './labs.ts';
+  import LiveCluster from './LiveCluster.svelte';
+  import { LABS, labsOf, MAIN, ON_RAFT, PARTS } from './labs.ts';
   import { mb, missing } from './load.ts';
   import { codeMessages } from './messages.ts';
   import Problems from './Problems.svelte';
@@ -59,9 +62,21 @@
   let editor: Editor | undefined;
   /** There is room for one pane at a time. */
   const narrow = new MediaQuery('max-width: 62rem');
-  let chosenPane = $state<'code' | 'task' | 'result'>('task');
+  let chosenPane = $state<'code' | 'task' | 'result' | 'cluster'>('task');
   /** What stands next to the editor; with little room, the editor is a pane, too. */
   const pane = $derived(chosenPane === 'code' && !narrow.current ? 'task' : chosenPane);
+  let director = $state.raw<Director>();
+  let cluster: LiveCluster;
+  let hidden = $state(false);
+  /** The cluster is below the task and the result, where there is room. Its own pane adds the details. */
+  const staged = $derived(
+    pane === 'cluster' ||
+      (narrow.current ? pane === 'result' && director?.show?.test !== undefined : !hidden),
+  );
+  /** A cluster that the learner has hidden follows neither edits nor tests. */
+  const off = $derived(hidden && !narrow.current && pane !== 'cluster');
+  /** What the stage points at in this version of the folder. */
+  let lit: { light: Spotlight | undefined; version: number } | undefined;
   let comparing = $state(false);
   let dropping = $state(false);
   let lacks = $state<string[]>([]);
@@ -106,6 +121,7 @@
     project.shown = name;
     editor?.show(name, project.files[name] ?? '');
     mark();
+    editor?.light(lit?.version === project.version ? lit.light : undefined);
     if (comparing) editor?.compare(begun(name));
   }
 
@@ -124,6 +140,24 @@
     if (narrow.current) chosenPane = 'code';
     await tick();
     editor!.go(line);
+  }
+
+  function point(light: Spotlight | undefined, asked: boolean): void {
+    lit = { light, version: project.version };
+    if (!light) editor?.light(undefined);
+    else if (asked) void goTo(light.main.file, light.main.from);
+    else {
+      show(light.main.file);
+      editor!.go(light.main.from, false);
+    }
+  }
+
+  /** Opens the page's own file, at the first thing that its part asks for. */
+  function showTodo(): void {
+    show(project.first());
+    const lines = (project.files[project.shown] ?? '').split('\n');
+    const own = lines.findIndex((l) => l.includes(`TODO part ${PARTS[home]!.indexOf(part) + 1}`));
+    editor!.go(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
   }
 
   /** Changes files; one undo takes back all of it. */
@@ -226,6 +260,13 @@
     if (!begins()) return;
     if (!(await grading.run(studio!, subject, choice(), project.version))) told = { text: m.cancelled };
     if (grading.verdict && 'files' in subject) downloads.compiler = true;
+    // A panic or an endless loop opens its line.
+    const [, file, line] =
+      /^(.+):(\d+)$/.exec(grading.verdict?.outcomes.find((o) => o.failure)?.failure?.code ?? '') ?? [];
+    if (file && file in project.files && grading.graded?.version === project.version) {
+      const main = { file, from: Number(line), to: Number(line) };
+      point({ spans: [main], notes: [], main }, false);
+    }
     if (grading.trouble?.problems.length) checker.show(grading.trouble.problems);
   }
 
@@ -287,7 +328,7 @@
   /** Adds the files of the page's lab that are not there. */
   function beginLab(): void {
     replaced(m.begun(LABS[home]![lang] ?? home), project.replace({ ...begin, ...project.files }));
-    show(project.first());
+    showTodo();
     void setLab(home);
   }
 
@@ -351,6 +392,7 @@
     void downloads.load(
       async (s) => {
         checker.studio = s;
+        director ??= new Director(s.worker(), lang);
         checker.soon(0);
         lab = await s.lab(labName);
       },
@@ -379,9 +421,11 @@
     });
     show(project.shown);
     void project.open().then(() => {
-      show(project.shown);
+      if (project.version === 0) showTodo();
       if (labs.includes(home))
         void setLab(home); // only what was kept may hold it
+      else if (MAIN['raft']! in project.files)
+        beginLab(); // other layouts may not fit its skeleton
       else checker.soon(0);
     });
     if (lacks.length === 0) load();
@@ -397,6 +441,7 @@
       theme.disconnect();
       project.close();
       studio?.close();
+      director?.close();
       editor?.close();
     };
   });
@@ -505,12 +550,22 @@
   </div>
   <div class="reader">
     <div class="panes" role="tablist" aria-label={m.panes}>
-      {#each [...(narrow.current ? (['code'] as const) : []), 'task', 'result'] as const as id (id)}
+      {#each [
+        ...(narrow.current ? (['code'] as const) : []),
+        'task',
+        'result',
+        'cluster',
+      ] as const as id (id)}
         <button role="tab" aria-selected={pane === id} onclick={() => (chosenPane = id)}>
           {m.pane[id]}
         </button>
       {/each}
     </div>
+    {#if !narrow.current && pane !== 'cluster'}
+      <button class="fold" onclick={() => (hidden = !hidden)}>
+        {hidden ? m.showCluster : m.hideCluster}
+      </button>
+    {/if}
     <div class="reading">
       <div class="task" class:away={pane !== 'task'} bind:this={task}></div>
       <div class="result" class:away={pane !== 'result'}>
@@ -518,7 +573,8 @@
           {m}
           {lang}
           {grading}
-          {studio}
+          director={off ? undefined : director}
+          onmoment={(record) => cluster.go(record)}
           {lab}
           {home}
           {part}
@@ -526,6 +582,22 @@
           findings={checker.findings}
           ongo={(file, line) => void goTo(file, line)}
           onrun={runTest}
+        />
+        {#if downloads.compiler && studio && !grading.stage && !grading.verdict}
+          <p class="fetch">{m.goRelease(studio.go)} <a href={licences}>{m.licences}</a></p>
+        {/if}
+      </div>
+      <div class="cluster" class:away={!staged}>
+        <LiveCluster
+          bind:this={cluster}
+          {lang}
+          {director}
+          {downloads}
+          {checker}
+          files={project.files}
+          waits={off || grading.stage !== '' || project.saving === 'opening'}
+          details={pane === 'cluster'}
+          onlight={point}
         />
       </div>
       {#if downloads.fetching}
@@ -536,8 +608,6 @@
         </p>
       {:else if downloads.warming && !grading.stage}
         <p class="fetch">{m.warming}</p>
-      {:else if downloads.compiler && studio && !grading.stage && !grading.verdict}
-        <p class="fetch">{m.goRelease(studio.go)} <a href={licences}>{m.licences}</a></p>
       {/if}
       {#if downloads.sizes && !downloads.compiler}
         <p class="fetch"><small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small></p>
@@ -552,7 +622,7 @@
 <style>
   .coding {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) min(41.5rem, 50%);
+    grid-template-columns: minmax(0, 1fr) min(39rem, 50%);
     block-size: 100%;
     min-block-size: 0;
   }
@@ -573,7 +643,26 @@
   .editing > :global(*) {
     margin: 0;
   }
+  .cluster {
+    flex: 0 0 57%;
+    min-block-size: 0;
+    border-block-start: 1px solid var(--line);
+  }
+  [data-pane="cluster"] .cluster {
+    flex: 1;
+  }
+  .fold {
+    position: absolute;
+    inset: 0.6rem 0.75rem auto auto;
+    color: var(--quiet);
+    background: none;
+    border: 0;
+    font-size: var(--s1);
+    text-decoration: underline;
+    cursor: pointer;
+  }
   .reader {
+    position: relative;
     border-inline-start: 1px solid var(--line);
   }
   .task,
@@ -581,6 +670,14 @@
     flex: 1;
     overflow: auto;
     padding: 1rem 1.25rem;
+  }
+  .result {
+    padding-block: 0.5rem;
+    font-size: var(--s2);
+    line-height: 1.45;
+  }
+  .result :global(.failure h2) {
+    font-size: var(--s3);
   }
   .away {
     display: none;

@@ -1,13 +1,13 @@
 <script lang="ts">
-  // A failure on a coding page: with the run, the student's variables, and what to do next.
+  // A failure on a coding page. Its steps lead to their moments on the stage.
   import Why from '../player/Failure.svelte';
-  import type { Lang } from '../player/messages.ts';
-  import type { Decoded } from '../player/run.ts';
-  import type { Failure, Inspected } from './api.ts';
+  import { type Lang, messages } from '../player/messages.ts';
+  import Steps from '../player/Steps.svelte';
+  import Witness from '../player/Witness.svelte';
+  import type { Director } from '../stage/director.svelte.ts';
+  import type { Failure } from './api.ts';
   import { codeMessages } from './messages.ts';
-  import RunPlayer from './RunPlayer.svelte';
   import ShareRun from './ShareRun.svelte';
-  import State from './State.svelte';
 
   interface Props {
     lang: Lang;
@@ -19,28 +19,25 @@
     trace: Uint8Array | undefined;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
-    decode: (trace: Uint8Array) => Promise<Decoded>;
-    inspect: (trace: Uint8Array) => Promise<Inspected | null>;
+    director: Director | undefined;
+    /** Shows the moment after a record of this run. */
+    onmoment: (record: number) => void;
+    /** Puts this run on the stage again. */
+    onwatch: () => void;
   }
-  let { lang, name, seeded, failure, trace, ongo, onrun, decode, inspect }: Props = $props();
+  let { lang, name, seeded, failure, trace, ongo, onrun, director, onmoment, onwatch }: Props = $props();
 
   const m = $derived(codeMessages(lang));
-  /** The student's variables during the run, once it has been repeated. */
-  let inspected = $state.raw<Inspected>();
-  $effect(() => {
-    const of = trace;
-    inspected = undefined;
-    if (!of) return;
-    inspect(of).then(
-      (v) => {
-        if (of === trace && v) inspected = v;
-      },
-      () => undefined, // cancelled, or the next grading has begun: the rest is still shown
-    );
+  const model = $derived(director?.show?.test?.outcome.failure === failure ? director.show.model : undefined);
+  /** The line that the last hint names. */
+  const line = $derived(/[\w./-]+\.go:\d+$/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
+  const last = $derived.by(() => {
+    const main = model?.spotlight(model.lastChange(failure.server))?.main;
+    return main && `${main.file}:${main.from}`;
   });
 </script>
 
-<Why {lang} {failure} {ongo} run={trace && run} {more} />
+<Why {lang} {failure} {ongo} {line} {last} run={model && run} {more} />
 {#if failure.replay}
   <p>
     <small>{m.replay}: <code>{failure.replay}</code></small>
@@ -48,18 +45,27 @@
 {/if}
 
 {#snippet run()}
-  <RunPlayer trace={trace!} {lang} label={m.showRun} {failure} {decode} variables={inspected} />
+  <Steps
+    {lang}
+    steps={failure.steps ?? []}
+    time={director!.time}
+    ongo={(s) => onmoment(model!.momentOf(s.time, s.server))}
+  />
+  {#if failure.history}
+    <Witness m={messages(lang)} history={failure.history} model={model!} ongo={onmoment} />
+  {/if}
 {/snippet}
 
 {#snippet more()}
   <p class="actions">
+    {#if director && !model && trace}
+      <button type="button" onclick={onwatch}>{m.watchTest}</button>
+    {/if}
     <button type="button" onclick={() => onrun(name, failure.seed)}>
       {seeded ? `${m.run}: ${name}, ${m.seedNo(failure.seed)}` : m.runAgain}
     </button>
   </p>
-  {#if inspected?.state?.length}
-    <State {m} rows={inspected.state} ended={failure.ended ? failure.server : undefined} />
-  {/if}
+
   {#if trace}
     <ShareRun {trace} {lang} name={`${name}-${failure.seed}`} />
   {/if}

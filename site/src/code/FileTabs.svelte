@@ -2,7 +2,7 @@
   // The folder's files as tabs above the editor.
   import type { Problem } from './api.ts';
   import type { CodeMessages } from './messages.ts';
-  import type { Project } from './project.svelte.ts';
+  import { isGiven, type Project } from './project.svelte.ts';
 
   interface Props {
     m: CodeMessages;
@@ -15,10 +15,11 @@
   let { m, project, problems, onshow, onremove, onadd }: Props = $props();
 
   const problemsIn = (name: string): number => problems.filter((p) => p.file === name).length;
+  const away = $derived(project.names().filter((n) => isGiven(n) && n !== project.shown && !problemsIn(n)));
 </script>
 
 <div class="files" role="group" aria-label={m.files}>
-  {#each project.names() as name (name)}
+  {#each project.names().filter((n) => !away.includes(n)) as name (name)}
     {@const shown = name === project.shown}
     <span class="tab" class:on={shown}>
       <button aria-current={shown ? 'true' : undefined} onclick={() => onshow(name)}>
@@ -39,6 +40,21 @@
     </span>
   {/each}
   <button onclick={onadd} title={m.newFile} aria-label={m.newFile}>+</button>
+  {#if away.length > 0}
+    <select
+      aria-label={m.otherFiles}
+      value=""
+      onchange={(e) => {
+        onshow(e.currentTarget.value);
+        e.currentTarget.value = '';
+      }}
+    >
+      <option value="" disabled>{m.otherFiles}</option>
+      {#each away as name (name)}
+        <option value={name}>{name}</option>
+      {/each}
+    </select>
+  {/if}
 </div>
 
 <style>
@@ -47,6 +63,16 @@
     flex: none;
     align-items: center;
     overflow-x: auto;
+  }
+  select {
+    flex: none;
+    inline-size: 6.5rem;
+    min-block-size: 32px;
+    margin-inline: auto 0.5rem;
+    color: var(--quiet);
+    background: var(--page);
+    border: 0;
+    font-size: var(--s1);
   }
   .tab {
     display: inline-flex;

@@ -1,9 +1,10 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   // What a grading has come to so far: the verdict, a cell for each test, and the failure
   // that is looked at.
   import type { Lang } from '../player/messages.ts';
-  import type { Decoded } from '../player/run.ts';
-  import type { Inspected, Outcome, Run, TestResult, Text } from './api.ts';
+  import type { Director } from '../stage/director.svelte.ts';
+  import type { Outcome, Run, TestResult, Text } from './api.ts';
   import Failure from './Failure.svelte';
   import { codeMessages } from './messages.ts';
   import type { Verdict } from './studio.ts';
@@ -19,10 +20,10 @@
     titles: Map<string, Text>;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
-    decode: (trace: Uint8Array) => Promise<Decoded>;
-    inspect: (trace: Uint8Array) => Promise<Inspected | null>;
+    director: Director | undefined;
+    onmoment: (record: number) => void;
   }
-  let { lang, runs, outcomes, traces, verdict, warnings, titles, ongo, onrun, decode, inspect }: Props =
+  let { lang, runs, outcomes, traces, verdict, warnings, titles, ongo, onrun, director, onmoment }: Props =
     $props();
   const m = $derived(codeMessages(lang));
 
@@ -31,6 +32,7 @@
     title: string;
     total: number;
     done: number;
+    first: number; // index of its first run
     failed: number; // index of the first failing run, or -1
     result: TestResult | undefined;
   }
@@ -44,7 +46,15 @@
         const result = verdict?.result.parts
           .find((p) => p.name === r.part)
           ?.tests.find((t) => t.name === r.test);
-        row = { name, title: titles.get(name)?.[lang] ?? '', total: 0, done: 0, failed: -1, result };
+        row = {
+          name,
+          title: titles.get(name)?.[lang] ?? '',
+          total: 0,
+          done: 0,
+          first: i,
+          failed: -1,
+          result,
+        };
         byName.set(name, row);
         list.push(row);
       }
@@ -58,11 +68,25 @@
   const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
     r.failed >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
   const passed = $derived(rows.filter((r) => statusOf(r) === 'passed').length);
-  /** The test whose failure is shown: the one chosen, or the first that failed. Others still run then. */
+  /** The test that is shown: the one chosen, or the first that failed, because labs begin with simple tests. */
   let chosen = $state('');
-  const shown = $derived(rows.find((r) => r.name === chosen && r.failed >= 0));
+  const shown = $derived(
+    rows.find((r) => r.name === chosen) ??
+      rows.find((r) => r.failed >= 0) ??
+      (rows.length === 1 ? rows[0] : undefined),
+  );
+  let listed = $state(false);
+
+  function watch(): void {
+    if (!verdict) return;
+    listed = !failure;
+    const index = shown && (shown.failed < 0 ? shown.first : shown.failed);
+    if (index === undefined) void director?.leaveTest();
+    else void director?.watch(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
+  }
   $effect(() => {
-    if (!shown) chosen = rows.find((r) => r.failed >= 0)?.name ?? '';
+    void director;
+    if (verdict) untrack(watch);
   });
   const failure = $derived(shown && outcomes[shown.failed]?.failure);
   /** Waste that passing tests have measured, with the highest value of each kind. */
@@ -109,9 +133,9 @@
     {/each}
   </div>
 {/if}
-<details open={verdict && !shown}>
+<details bind:open={listed}>
   <summary>
-    <span class="cells" aria-hidden="true">
+    <span class="cells" class:many={rows.length > 20} aria-hidden="true">
       {#each rows as row (row.name)}
         <span class={statusOf(row)} class:shown={row === shown}>{SIGNS[statusOf(row)]}</span>
       {/each}
@@ -129,11 +153,13 @@
               ? m.testPassed
               : `${row.done}/${row.total}`}
         </span>
-        {#if status === 'failed'}
+        {#if status !== 'running'}
           <button
+            title={m.watchTest}
             aria-pressed={row === shown}
             onclick={() => {
               chosen = row.name;
+              watch();
             }}
           >
             {row.name}
@@ -159,15 +185,16 @@
       trace={verdict && traces.get(shown.failed)}
       {ongo}
       {onrun}
-      {decode}
-      {inspect}
+      {director}
+      {onmoment}
+      onwatch={watch}
     />
   {/key}
 {/if}
 
 <style>
   .verdict {
-    margin: 0 0 0.4rem;
+    margin: 0;
   }
   .verdict strong {
     font-size: var(--s3);
@@ -205,6 +232,11 @@
     line-height: 14px;
     text-align: center;
   }
+  .many span {
+    inline-size: 4px;
+    margin-inline-end: 1px;
+    font-size: 0;
+  }
   .cells .running {
     background: none;
     border-color: var(--edge);
@@ -215,7 +247,7 @@
     border-color: var(--broken);
   }
   .cells .shown {
-    outline: 2px solid var(--broken);
+    outline: 2px solid var(--ink);
     outline-offset: 1px;
   }
   ul {

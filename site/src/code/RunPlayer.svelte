@@ -4,12 +4,12 @@
   // servers sent and saved once that is decoded.
   import { type Lang, messages } from '../player/messages.ts';
   import { Model } from '../player/model.ts';
-  import { type Decoded, type Failure, historyIn, Run } from '../player/run.ts';
+  import { type Decoded, historyIn, Run } from '../player/run.ts';
   import { runTexts } from '../player/runTexts.ts';
-  import Steps from '../player/Steps.svelte';
+
   import StudentPlayer from '../player/StudentPlayer.svelte';
   import { decodeTrace, Kind } from '../player/trace.ts';
-  import { Variables, type VariablesInfo } from '../player/variables.ts';
+
   import type { View } from '../player/view.ts';
   import Witness from '../player/Witness.svelte';
   import { Cancelled } from './remote.ts';
@@ -18,18 +18,15 @@
     trace: Uint8Array;
     lang: Lang;
     label: string;
-    /** Why it failed; if it is left out, what the trace says of that. */
-    failure?: Failure | undefined;
+
     /** Reads what a student's servers sent and saved. */
     decode?: ((trace: Uint8Array) => Promise<Decoded>) | undefined;
-    /** What the student's variables held. */
-    variables?: VariablesInfo | undefined;
   }
-  let { trace, lang, label, failure, decode, variables }: Props = $props();
+  let { trace, lang, label, decode }: Props = $props();
 
   const w = $derived(runTexts(lang));
   const read = $derived(decodeTrace(trace));
-  const history = $derived(failure ? (failure.history ?? []) : historyIn(read.header));
+  const history = $derived(historyIn(read.header));
   let decoded = $state.raw<Decoded>();
   let failed = $state('');
   $effect(() => {
@@ -47,7 +44,6 @@
     );
   });
 
-  const held = $derived(variables && new Variables(variables));
   const shown = $derived.by(() => {
     const { header, records } = read;
     const run = decoded && new Run(decoded, records);
@@ -74,12 +70,11 @@
     bind:this={player}
     model={shown.model}
     run={shown.run}
-    variables={held}
+    variables={undefined}
     {lang}
     bind:time
     bind:at
     bind:view
-    story={failure?.steps?.length ? story : undefined}
   />
   {#if history.length > 0}
     <Witness m={messages(lang)} {history} model={shown.model} ongo={(record) => player?.go(record)} />
@@ -91,15 +86,6 @@
     <p class="test" role="status">{w.notDecoded(failed)}</p>
   {/if}
 </section>
-
-{#snippet story()}
-  <Steps
-    {lang}
-    steps={failure!.steps!}
-    {time}
-    ongo={(s) => player?.go(shown.model.momentOf(s.time, s.server))}
-  />
-{/snippet}
 
 <style>
   .run {

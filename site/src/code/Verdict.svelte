@@ -1,6 +1,7 @@
 <script lang="ts">
   // The result's pane: how far a grading is, what it found, and what to do with it.
   import type { Lang } from '../player/messages.ts';
+  import type { Director } from '../stage/director.svelte.ts';
   import type { Finding, Lab, Text } from './api.ts';
   import { download } from './folder.ts';
   import type { Grading } from './grading.svelte.ts';
@@ -8,14 +9,15 @@
   import type { CodeMessages } from './messages.ts';
   import Problems from './Problems.svelte';
   import Results from './Results.svelte';
-  import type { Studio } from './studio.ts';
   import { submission } from './submission.ts';
 
   interface Props {
     m: CodeMessages;
     lang: Lang;
     grading: Grading;
-    studio: Studio | undefined;
+    director: Director | undefined;
+    /** Shows the moment after a record of the test on the stage. */
+    onmoment: (record: number) => void;
     lab: Lab | undefined;
     /** The page's lab and part. */
     home: string;
@@ -27,7 +29,8 @@
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
   }
-  let { m, lang, grading, studio, lab, home, part, version, findings, ongo, onrun }: Props = $props();
+  let { m, lang, grading, director, onmoment, lab, home, part, version, findings, ongo, onrun }: Props =
+    $props();
 
   const { stage, done, total, runs, verdict, graded, trouble, hunted } = $derived(grading);
   const titles = $derived(
@@ -97,8 +100,8 @@
       {titles}
       {ongo}
       {onrun}
-      decode={(trace) => studio!.decode(trace)}
-      inspect={(trace) => studio!.inspect(trace)}
+      {director}
+      {onmoment}
     />
     <Problems {lang} problems={[]} findings={warnings} fixes={[]} onfix={() => undefined} {ongo} />
     {#if hunted}

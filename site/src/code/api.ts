@@ -1,6 +1,6 @@
 // What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
 
-import type { CodePlace, Edit, Hover, Item, Problem, StateRow, Text, VariablesInfo } from '../go.d.ts';
+import type { CodePlace, Edit, Hover, Item, Problem, Text } from '../go.d.ts';
 
 export type * from '../go.d.ts';
 
@@ -48,11 +48,6 @@ export interface Failed {
   cause: 'usage' | 'build' | 'internal' | 'interrupt';
   kind?: string;
   problems?: Problem[];
-}
-
-/** The student's variables during a failing run, and when it failed. */
-export interface Inspected extends VariablesInfo {
-  state?: StateRow[];
 }
 
 /** What grader.open is told besides the module. */

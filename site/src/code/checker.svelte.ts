@@ -23,6 +23,8 @@ export class Checker {
   fixes = $state.raw<Fix[]>([]);
   /** What the lab's checks suspect. Only code that compiles has findings. */
   findings = $state.raw<Finding[]>([]);
+  /** The last folder in which the check has found no problem. */
+  clean = $state.raw<Checked>();
   studio: Studio | undefined;
   private readonly source: () => Checked;
   private readonly changed: () => void;
@@ -62,11 +64,13 @@ export class Checker {
     try {
       do {
         this.stale = false;
-        const { files, lab, raft } = this.source();
+        const source = this.source();
+        const { files, lab, raft } = source;
         const problems = await this.studio.check(files, lab, raft);
         const fixes = problems.length ? await this.studio.fixes(files) : [];
         if (this.stale) continue;
         this.fixes = fixes;
+        if (problems.length === 0) this.clean = source;
         this.show(problems);
         clearTimeout(this.vetTimer);
         if (problems.length === 0) this.vetTimer = setTimeout(() => void this.vet(), LONG_PAUSE);

@@ -37,10 +37,19 @@ export class Downloads {
       if (!matchMedia('(pointer: coarse) and (max-width: 45rem)').matches)
         await this.loadCompiler(this.studio, files, lang);
     } catch (e) {
-      this.fetching = undefined;
-      if (e instanceof LoadError) this.error = this.m().loadFailed(e.file);
-      else if (!(e instanceof Cancelled)) this.error = String(e instanceof Error ? e.message : e);
+      this.fail(e);
     }
+  }
+
+  /** Fetches the compiler where load has left it out. */
+  fetchCompiler(files: () => Files, lang: string): Promise<void> {
+    return this.loadCompiler(this.studio!, files, lang).catch((e: unknown) => this.fail(e));
+  }
+
+  private fail(e: unknown): void {
+    this.fetching = undefined;
+    if (e instanceof LoadError) this.error = this.m().loadFailed(e.file);
+    else if (!(e instanceof Cancelled)) this.error = String(e instanceof Error ? e.message : e);
   }
 
   private async measure(): Promise<void> {

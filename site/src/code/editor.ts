@@ -26,9 +26,11 @@ import {
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { Lang } from '../player/messages.ts';
+import type { Spotlight } from '../stage/model.ts';
 import type { Edit, Files, Finding, Fix, Problem } from './api.ts';
 import { changes, units } from './columns.ts';
 import { type Help, help } from './help.ts';
+import { shine, spotlight } from './spotlight.ts';
 
 const dark = HighlightStyle.define(
   [
@@ -45,7 +47,7 @@ const dark = HighlightStyle.define(
 const look = EditorView.theme({
   '&': {
     height: '100%',
-    fontSize: '0.85rem',
+    fontSize: '0.8rem',
     backgroundColor: 'var(--sl-color-bg)',
     color: 'var(--sl-color-text)',
   },
@@ -106,6 +108,8 @@ export class Editor {
   private extensions(path: string): Extension[] {
     return [
       lineNumbers(),
+      EditorView.lineWrapping,
+      spotlight,
       highlightActiveLineGutter(),
       lintGutter(),
       history(),
@@ -269,14 +273,19 @@ export class Editor {
     this.view.dispatch(setDiagnostics(this.view.state, marks));
   }
 
-  go(line: number): void {
+  /** Lights up lines of the file shown, or none. */
+  light(light: Spotlight | undefined): void {
+    this.view.dispatch({ effects: shine(light, this.path, this.view.state.doc) });
+  }
+
+  go(line: number, focus = true): void {
     const { doc } = this.view.state;
     const at = doc.line(Math.min(Math.max(line, 1), doc.lines));
     this.view.dispatch({
       selection: { anchor: at.from },
       effects: EditorView.scrollIntoView(at.from, { y: 'center' }),
     });
-    this.view.focus();
+    if (focus) this.view.focus();
   }
 
   close(): void {

@@ -20,6 +20,20 @@ export const PARTS: Record<string, readonly string[]> = {
   lock: ['lock', 'leases'],
 };
 
+/** What a learner achieves in each part. */
+export const GOALS: Record<string, Text> = {
+  election: { en: 'Elect a leader', zh: '选出领导者' },
+  agreement: { en: 'Replicate the log', zh: '复制日志' },
+  persistence: { en: 'Survive crashes', zh: '崩溃后恢复' },
+  partition: { en: 'Survive a split network', zh: '应对网络分区' },
+  compaction: { en: 'Keep the log short', zh: '让日志保持简短' },
+  service: { en: 'Store keys and values', zh: '存储键和值' },
+  faults: { en: 'Apply each request once', zh: '每个请求只执行一次' },
+  snapshots: { en: 'Snapshot the store', zh: '为存储生成快照' },
+  lock: { en: 'Let one client in at a time', zh: '一次只让一个客户端持有' },
+  leases: { en: 'Replace a silent holder', zh: '接替失联的持有者' },
+};
+
 /** The file that a lab begins with. */
 export const MAIN: Record<string, string> = {
   raft: 'raft/raft.go',

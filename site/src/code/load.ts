@@ -159,6 +159,7 @@ export function loadStock(progress: Progress): Promise<Stock> {
       graderModule(s, meter),
       bytes(s, ['go/export.pack'], meter.of('go/export.pack')),
     ]);
+    void keep(s, ['sizes.json', 'grader.wasm', 'go/manifest.json', 'go/docs.json', 'go/export.pack']);
     return { manifest, sizes: s, loader: goLoader(), grader, export: exported };
   })().catch((e: unknown) => {
     stock = undefined; // another try may do better
@@ -182,19 +183,22 @@ export async function loadTools(s: Stock, progress: Progress): Promise<Tools> {
     bytes(s.sizes, parts('objects'), tell('objects')),
     bytes(s.sizes, parts('kit'), tell('kit')),
   ]);
-  // A full disk costs the next visit, not this one.
-  void keep(s.sizes, ['grader.wasm', ...parts('compile'), ...parts('link')]).catch(() => undefined);
+  void keep(s.sizes, names.flatMap(parts));
   return { tools: { compile, link }, packs: { export: s.export, objects, kit } };
 }
 
-/** Puts copies of modules where the service worker finds them without a network. */
+/** Puts copies of files where the service worker finds them without a network. */
 async function keep(s: Sizes, names: string[]): Promise<void> {
-  if (!navigator.serviceWorker?.controller) return; // on the next visit, then
-  const cache = await caches.open(`raftlab-big-${s.key}`);
-  for (const url of names.map((name) => address(s, name))) {
-    if (await cache.match(url)) continue;
-    const r = await fetch(`${url}?net`); // from the browser's own cache
-    if (r.ok) await cache.put(url, r);
+  try {
+    await navigator.serviceWorker.ready; // on a first visit, it hasn't seen these files
+    const cache = await caches.open(`raftlab-big-${s.key}`);
+    for (const url of names.map((name) => address(s, name))) {
+      if (await cache.match(url)) continue;
+      const r = await fetch(url.endsWith('.wasm') ? `${url}?net` : url); // from the browser's own cache
+      if (r.ok) await cache.put(url, r);
+    }
+  } catch {
+    // A full disk, or no service worker, costs the next visit, not this one.
   }
 }
 

@@ -8,6 +8,12 @@ import { ConflictError, isNewer, leave, load, save } from './store.ts';
 /** Real ms after a change before it is saved. */
 const PAUSE = 400;
 
+/** Whether a file is one that nobody edits: the lab's framework, tests and texts. */
+export const isGiven = (name: string): boolean =>
+  /(^|\/)(labrpc|labgob|raftapi|kvapi|tester1?|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
+    name,
+  );
+
 export class Project {
   readonly skeleton: Files;
   /** The file that is shown first. */
@@ -72,10 +78,7 @@ export class Project {
   /** Names: the main file first, or where there is none raft.go; then the server's own files. */
   names(): string[] {
     const main = (n: string): number => (n.endsWith(this.main) ? 2 : n.endsWith('raft.go') ? 1 : 0);
-    const rank = (n: string): number =>
-      /(^|\/)(labrpc|labgob|raftapi|kvapi|tester1?)\//.test(n) || n.endsWith('_test.go') || n.endsWith('.md')
-        ? 1
-        : 0;
+    const rank = (n: string): number => Number(isGiven(n));
     return Object.keys(this.files).sort((a, b) => rank(a) - rank(b) || main(b) - main(a) || (a < b ? -1 : 1));
   }
 

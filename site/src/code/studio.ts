@@ -1,6 +1,5 @@
 // Checks, compiles and grades: the workers behind the coding pages.
 
-import type { Decoded } from '../player/run.ts';
 import {
   type Answers,
   type Command,
@@ -9,7 +8,6 @@ import {
   type Finding,
   type Fix,
   GraderError,
-  type Inspected,
   type Lab,
   type Order,
   type Outcome,
@@ -29,11 +27,18 @@ export interface Watch {
   outcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
 }
 
-export interface Verdict {
+const quiet = { stage: () => undefined, progress: () => undefined };
+
+/** A compiled program, and what a worker needs to open it. */
+export interface Built {
+  wasm: Uint8Array;
+  order: Order;
+}
+
+export interface Verdict extends Built {
   result: Result;
   outcomes: Outcome[];
-  /** What was graded. */
-  wasm: Uint8Array;
+
   /** Wall ms of the stages. */
   time: { compile: number; prepare: number; run: number; total: number };
 }
@@ -135,14 +140,17 @@ export class Studio {
       .findings;
   }
 
-  /** What a run's messages, disks and commands hold. */
-  decode(trace: Uint8Array): Promise<Decoded> {
-    return this.editor.json<Decoded>('decoded', trace);
+  /** A new worker, which the caller has to end. */
+  worker(): GraderWorker {
+    return new GraderWorker(this.stock, this.stock);
   }
 
-  /** What the student's variables held during a run; null if other code was graded since. */
-  async inspect(trace: Uint8Array): Promise<Inspected | null> {
-    return (await this.graders[0]?.json<Inspected | null>('variables', trace)) ?? null;
+  /** Compiles a folder for the stage; see compile. */
+  async build(files: Files, lab: string, raft: string, lang: string): Promise<Built> {
+    return {
+      wasm: await this.compile(files, lab, raft, quiet),
+      order: { go: this.go, files, lab, raft, lang },
+    };
   }
 
   /** gofmt; throws a GraderError with the place if the text does not parse. */
@@ -335,6 +343,7 @@ export class Studio {
       result,
       outcomes,
       wasm: opened.wasm,
+      order: opened.order,
       time: {
         compile: compiled - begin,
         prepare: prepared - compiled,
@@ -345,7 +354,7 @@ export class Studio {
   }
 
   private grader(n: number): GraderWorker {
-    return (this.graders[n] ??= new GraderWorker(this.stock, this.stock));
+    return (this.graders[n] ??= this.worker());
   }
 
   /**
@@ -353,7 +362,6 @@ export class Studio {
    * the time somebody waits for it.
    */
   async warm(files: Files, lang: string): Promise<void> {
-    const quiet = { stage: () => undefined, progress: () => undefined };
     try {
       const wasm = await this.compile(files, '', '', quiet);
       if (!this.running)
@@ -366,7 +374,6 @@ export class Studio {
   /** Compiles what will probably be run next, unless the compiler is busy or not here. */
   async ahead(files: Files, lab: string, raft: string): Promise<void> {
     if (!this.compiler || this.running) return;
-    const quiet = { stage: () => undefined, progress: () => undefined };
     await this.compile(files, lab, raft, quiet).catch(() => undefined); // Run tells what is wrong
   }
 

@@ -86,7 +86,7 @@
     return m.short[kind]?.(node >= 0 ? nodeName(model, node) : '') ?? m.marks[k.kind];
   }
 
-  /** Reigns: from an election to the next one, or to the leader's crash. Groups have a leader each: there, configurations. */
+  /** Reigns: from an election to the next one, or until the leader stops leading. Groups have a leader each: there, configurations. */
   const reigns = $derived.by(() => {
     const list: { from: number; to: number; term: number; name: string }[] = [];
     for (const [i, k] of beats.entries()) {
@@ -106,7 +106,7 @@
       if (
         open &&
         open.to < 0 &&
-        (k.kind === 'elected' || (k.kind === 'crash' && nodeName(model, k.node) === open.name))
+        (k.kind === 'elected' || (model.reigns.get(beats[open.from]!.at) ?? Infinity) <= k.at)
       ) {
         open.to = i;
       }
@@ -187,6 +187,7 @@
               <circle
                 class="mark {k.kind}"
                 class:ahead={i >= happened}
+                class:differs={k.differs}
                 cx={x(i)}
                 cy="34"
                 r={step > 12 ? 4.5 : 2.5}
@@ -342,6 +343,11 @@
   .mark.ahead {
     fill: var(--page);
     stroke: var(--edge);
+  }
+  .mark.differs {
+    fill: var(--now);
+    stroke: var(--ink);
+    r: 7px;
   }
   .mark.broken {
     fill: var(--broken);

@@ -34,6 +34,8 @@
     Kind.Apply,
     Kind.ApplySnapshot,
     Kind.Respond,
+    Kind.Print,
+    Kind.Note,
   ]);
   let list: HTMLOListElement | undefined = $state();
 

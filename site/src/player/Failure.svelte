@@ -16,23 +16,47 @@
     more?: Snippet | undefined;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
+    /** The line to look at, if the failure names none: "raft/raft.go:12". */
+    line?: string | undefined;
+    /** The line that has last changed a variable, if there is no better one. */
+    last?: string | undefined;
   }
-  let { lang, failure: f, run, more, ongo }: Props = $props();
+  let { lang, failure: f, run, more, ongo, line, last }: Props = $props();
 
   const w = $derived(runTexts(lang));
   const m = $derived(messages(lang));
   const hints = $derived(f.hints ?? []);
-  let hinted = $state(0);
+  // svelte-ignore state_referenced_locally
+  let hinted = $state(f.unfinished ? 1 : 0); // what to write next gives nothing away
 
   const seconds = (ns: number): string => (ns / 1e9).toFixed(3);
   /** The short name of a server or a client. */
   const nodeOf = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
   /** The line of the student's code that was running: "raft/raft.go:12". */
-  const at = $derived(/^(.+):(\d+)$/.exec(f.code ?? ''));
+  const code = $derived(f.code || line || last);
+  const at = $derived(/^(.+):(\d+)$/.exec(code ?? ''));
 </script>
 
 <div class="failure">
   <h2>{f.message[lang]}</h2>
+  {#each hints.slice(0, hinted) as h, i (i)}
+    <p class="hint"><strong>{w.hint(i + 1)}.</strong> {h[lang]}</p>
+  {/each}
+  <p class="actions">
+    {#if code}
+      <span>
+        {f.code || line ? w.code : w.lastRan}:
+        {#if at && ongo}
+          <button type="button" class="link" onclick={() => ongo(at[1]!, Number(at[2]))}>{code}</button>
+        {:else}
+          <code>{code}</code>
+        {/if}
+      </span>
+    {/if}
+    {#if hinted < hints.length}
+      <button type="button" onclick={() => hinted++}>{w.nextHint}</button>
+    {/if}
+  </p>
   {#if f.conclusion}
     <p>{f.conclusion[lang]}</p>
   {/if}
@@ -55,12 +79,7 @@
       <p>{w.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
     {/if}
   {/if}
-  {#each hints.slice(0, hinted) as h, i (i)}
-    <p class="hint"><strong>{w.hint(i + 1)}.</strong> {h[lang]}</p>
-  {/each}
-  {#if hinted < hints.length}
-    <p class="actions"><button type="button" onclick={() => hinted++}>{w.nextHint}</button></p>
-  {/if}
+
   {@render more?.()}
   {#if f.expected || f.found}
     <dl>
@@ -74,16 +93,7 @@
       {/if}
     </dl>
   {/if}
-  {#if f.code}
-    <p>
-      {w.code}:
-      {#if at && ongo}
-        <button type="button" class="link" onclick={() => ongo(at[1]!, Number(at[2]))}>{f.code}</button>
-      {:else}
-        <code>{f.code}</code>
-      {/if}
-    </p>
-  {/if}
+
   {#each f.evidence ?? [] as e, i (i)}
     <p>{w.evidence}: {e[lang]}</p>
   {/each}
@@ -116,6 +126,12 @@
   p {
     margin: 0.35rem 0;
     overflow-wrap: anywhere;
+  }
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 0.8rem;
+    align-items: center;
   }
   .kind {
     color: var(--quiet);

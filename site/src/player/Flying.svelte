@@ -5,24 +5,25 @@
   import { messageLetter, termTone } from './format.ts';
   import type { Flight } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
+  import type { Gist } from './run.ts';
   import { MsgKind } from './trace.ts';
 
   interface Props {
     flight: Flight;
     /** A client sends or gets it. */
     client: boolean;
-    /** The term that a report knows, or 0. */
-    term: number;
+    /** What a student's message says. */
+    gist: Gist | undefined;
     /** Where it came from, relative to where it is. */
     trail: { x: number; y: number };
     /** The distances to the left and right edge of the stage, which words don't cross. */
     room: [number, number];
   }
-  let { flight: f, client, term: known, trail, room }: Props = $props();
+  let { flight: f, client, gist, trail, room }: Props = $props();
 
-  const body = $derived(decodeRaftMessage(f.method, f.body));
+  const body = $derived(gist ? null : decodeRaftMessage(f.method, f.body));
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
-  const term = $derived(body?.term ?? known);
+  const term = $derived(body?.term ?? gist?.term ?? 0);
   const words = $derived.by(() => {
     if (body || (!client && f.body.length > 12)) return '';
     // What a student's servers send is binary.
@@ -31,7 +32,12 @@
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
   });
   const sign = $derived.by(() => {
-    if (client || (words && known === 0)) return 'word';
+    if (client || (words && !gist)) return 'word';
+    if (gist?.entryTerms) return gist.entryTerms.length > 0 ? 'entry' : 'heartbeat';
+    if (gist && reply) {
+      if (gist.yes === undefined) return 'letter';
+      return gist.yes ? (/vote/i.test(f.method) ? 'vote' : 'written') : 'refusal';
+    }
     if (body?.reject) return 'refusal';
     if (/vote/i.test(f.method)) return reply ? 'vote' : 'ballot';
     if (!body) return 'letter';
@@ -49,7 +55,7 @@
     <text {x} y="4.5">{words || '✓'}</text>
   {:else if sign === 'entry'}
     <rect class="open" x="-8.5" y="-10" width="17" height="20" rx="3" />
-    <text y="4.5">{body!.entryTerms.at(-1)}</text>
+    <text y="4.5">{(body ?? gist)?.entryTerms?.at(-1) || ''}</text>
   {:else if sign === 'vote'}
     <circle class="full" r="7" />
   {:else if sign === 'written'}

@@ -76,7 +76,9 @@
               {#each indexes as index (index)}
                 {@const e = n.log[index - n.base - 1]}
                 <td>
-                  {#if e}
+                  {#if e?.term === 0}
+                    <span class="gone" title={m.unread}>?</span>
+                  {:else if e}
                     {@const committed = index <= n.commit}
                     {@const applied = index <= n.applied}
                     {@const followed = follow?.index === index && follow.term === e.term}

@@ -60,6 +60,7 @@
   const hasShards = $derived((model.run?.shards.length ?? 0) > 0);
   const views = $derived([
     ['logs', panel?.label ?? m.logs],
+    ...(model.drawn ? [['entries', m.logs] as const] : []),
     ['spacetime', m.spaceTime],
     ['events', m.events],
     ...(model.clients > 0 ? [['clients', m.history] as const] : []),
@@ -148,7 +149,7 @@
   <div class="panel {view}" role="tabpanel" id="{uid}-panel" aria-labelledby="{uid}-tab-{view}">
     {#if view === 'logs' && panel}
       {@render panel.body(cluster, at)}
-    {:else if view === 'logs'}
+    {:else if view === 'logs' || view === 'entries'}
       <LogTable
         {m}
         {model}
@@ -172,7 +173,7 @@
   <Legend
     {m}
     graded={model.graded}
-    raft={!model.graded && greatestTerm > 0}
+    raft={(model.drawn || !model.graded) && greatestTerm > 0}
     witness={model.witness.size > 0}
     groups={model.groupSize > 0}
   />

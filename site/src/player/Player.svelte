@@ -11,7 +11,7 @@
   import Panel from './Panel.svelte';
   import Stage from './Stage.svelte';
   import { Role } from './trace.ts';
-  import type { View } from './view.ts';
+  import type { Picked, View } from './view.ts';
   import './tokens.css';
   import './player.css';
 
@@ -19,6 +19,8 @@
   export interface Live {
     /** Runs the cluster up to virtual time t, or as far as it gets in a frame. */
     advance(t: number): Promise<void>;
+    /** It goes no further. */
+    readonly ended: boolean;
   }
 
   interface Props {
@@ -42,6 +44,7 @@
     selectedMessage?: number;
     ondrag?: ((from: number, to: number) => void) | undefined;
     onslice?: ((groups: [number[], number[]]) => void) | undefined;
+    onpick?: ((picked: Picked) => void) | undefined;
     /** What can be done to what is selected. */
     actions?: Snippet | undefined;
     /** Shown over the stage, at its top. */
@@ -74,6 +77,7 @@
     selectedMessage = $bindable(0),
     ondrag,
     onslice,
+    onpick,
     actions,
     tools,
     news,
@@ -102,6 +106,11 @@
   // svelte-ignore state_referenced_locally
   let reached = $state(model.end);
   const pacer = new Pacer();
+  /** It has stopped by itself, after so many rounds in which nothing happened. */
+  let rested = false;
+  let rounds = 0;
+  /** More records can come. */
+  const grows = (): boolean => live !== undefined && !live.ended;
 
   const rewritten = $derived.by(() => {
     void version;
@@ -123,8 +132,8 @@
     void rewritten;
     return untrack(() => beats).slice(0, shown); // what is ahead of them may change
   });
-  /** The moment of a failure, unless the story below tells it. */
-  const broken = $derived(story ? undefined : seen.find((k) => k.kind === 'broken'));
+  /** The moment of a failure, unless the page tells it. */
+  const broken = $derived(story || model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
 
   $effect(() => {
     if (time > reached) reached = time;
@@ -134,6 +143,7 @@
   });
 
   export function seek(t: number): void {
+    onpick?.({ message: 0 });
     time = Math.min(Math.max(t, model.start), Math.max(model.end, 0));
     at = model.countAt(time);
     said = '';
@@ -149,6 +159,8 @@
     time = r.t;
     said = model.markAt(i) ? '' : describe(m, model, r, i);
     pacer.reset();
+    rested = false;
+    onpick?.({ record: i });
   }
 
   /** Shows the present of a model that was changed from outside. */
@@ -161,6 +173,12 @@
     pacer.reset();
   }
 
+  /** Plays on, unless the viewer has paused. */
+  export function wake(): void {
+    if (rested) playing = true;
+    rounds = 0;
+  }
+
   /** Goes to the next beat, also to one of a kind; a live cluster runs there. */
   async function jump(step: 1 | -1, wanted: (k: Mark) => boolean = () => true): Promise<void> {
     playing = false;
@@ -169,9 +187,9 @@
       const i = beatAfter(all, at);
       return step > 0 ? all.slice(i).find(wanted) : all.slice(0, Math.max(0, i - 1)).findLast(wanted);
     };
-    const limit = time + 30e9;
+    const limit = time + (model.drawn ? 5e9 : 30e9); // a student's servers take much longer
     let mark = find();
-    while (!mark && step > 0 && live && model.end < limit) {
+    while (!mark && step > 0 && live && grows() && model.end < limit) {
       await live.advance(model.end + 2e8);
       mark = find();
     }
@@ -183,7 +201,7 @@
 
   /** One record on or back, for those who want to see everything. */
   async function record(step: 1 | -1): Promise<void> {
-    while (step > 0 && at >= model.count && live && model.end < time + 10e9)
+    while (step > 0 && at >= model.count && live && grows() && model.end < time + 10e9)
       await live.advance(model.end + 1e7);
     version = model.version;
     go(step > 0 ? at : Math.max(model.first, at - 2));
@@ -197,6 +215,7 @@
   /** A message is acted on while it is under way, so time stops. */
   function selectMessage(id: number): void {
     selectedMessage = id;
+    onpick?.({ message: id });
     if (id === 0) return;
     selected = -1;
     playing = false;
@@ -213,8 +232,9 @@
   }
 
   function play(): void {
-    if (!playing && !live && at >= model.count) seek(model.start);
+    if (!playing && !grows() && at >= model.count) seek(model.start);
     playing = !playing;
+    rested = false;
     if (playing) said = '';
   }
 
@@ -257,12 +277,12 @@
       if (due > model.end) ahead(due + 5e7 * scale);
       time = Math.min(due, model.end);
       at = Math.max(at, model.countAt(time));
-      if (!live && time >= model.end) playing = false;
+      if (!grows() && time >= model.end) playing = false;
       return;
     }
     pacer.pace = { slow: 0.5, fast: 4 }[pace] ?? 1;
-    if (!pacer.ready(model, beats, at, time, live !== undefined)) {
-      if (live) ahead(model.end + 1e8);
+    if (!pacer.ready(model, beats, at, time, grows())) {
+      if (grows()) ahead(model.end + 1e8);
       else playing = false;
       return;
     }
@@ -271,8 +291,12 @@
       // A deposed leader may not know it yet.
       const terms = cluster.nodes.map((n) => (n.up && n.full && n.role === Role.Leader ? n.term : 0));
       const newest = Math.max(...terms);
-      said = newest === 0 ? '' : m.idle(nodeName(model, terms.indexOf(newest)));
-    } else said = '';
+      const leader = nodeName(model, terms.indexOf(newest));
+      said = newest === 0 ? '' : model.graded ? m.leads(leader, newest) : m.idle(leader);
+    } else {
+      said = '';
+      rounds = 0;
+    }
     const before = at;
     const next = pacer.move(model, at, time, ms);
     if (next.time > stop) {
@@ -284,7 +308,11 @@
     ({ at, time } = next);
     const beat = beats[beatAfter(beats, at) - 1];
     if (at > before && beat && beat.at >= before) pacer.read(caption(m, model, beat).what.length);
-    if (rests && idle && !pacer.idle) playing = false;
+    // Without a leader, a long timeout may still run out.
+    if (rests && idle && !pacer.idle && (said !== '' || ++rounds > 1)) {
+      playing = false;
+      rested = true;
+    }
   }
 
   function key(e: KeyboardEvent): void {

@@ -23,6 +23,8 @@
   let { m, node: n, name, radius: r, timer, tally, note, follow }: Props = $props();
 
   const LAST = 6;
+  /** ns. A timer that runs longer is as good as none. */
+  const HOUR = 3.6e12;
   /** A command that has room in its cell. Others are called by their terms. */
   const NAME = /^\p{L}$/u;
   const CROWN =
@@ -32,7 +34,7 @@
   const small = $derived(r < 25);
   const leads = $derived(n.up && n.role === Role.Leader);
   const stands = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
-  const cell = $derived(small ? { w: 9, h: 12, step: 11 } : { w: 17, h: 20, step: 19 });
+  const cell = $derived(small ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 });
   const tail = $derived.by(() => {
     const from = Math.max(0, n.log.length - LAST);
     return n.log.slice(from).map((e, i) => {
@@ -40,7 +42,7 @@
       return {
         index,
         term: e.term,
-        name: NAME.test(showEntry(e.data)) ? showEntry(e.data) : e.term,
+        name: NAME.test(showEntry(e.data)) ? showEntry(e.data) : e.term || '?',
         open: index > n.commit,
         followed: follow !== null && follow.index === index && follow.term === e.term,
       };
@@ -58,7 +60,7 @@
 </script>
 
 <circle class="halo" r={r + 13} />
-{#if n.up && !leads && !stands && n.deadline !== Infinity}
+{#if n.up && !leads && !stands && n.deadline - n.armedAt < HOUR}
   <circle class="track" r={r + 7} />
   {#if timer > 0}
     <path class="timer" d={arc(timer)} />
@@ -106,12 +108,13 @@
       transform="translate({(k - (tail.length - 1) / 2) * cell.step} {below})"
     >
       <rect x={-cell.w / 2} width={cell.w} height={cell.h} rx="3" />
-      {#if !small}
-        <text y="14.5">{e.name}</text>
-      {/if}
+      <text y={small ? 10.5 : 14.5} class:small>{e.name}</text>
     </g>
   {/each}
 </g>
+{#if n.fault}
+  <text class="say fault" y={-r - 6}>✸ {n.fault}</text>
+{/if}
 {#if note || value || n.crashPoint}
   <text class="say" y={below + (tail.length > 0 ? cell.h + 15 : 12)}>
     {n.crashPoint ? m.waitsToCrash : note || value}
@@ -151,7 +154,11 @@
   .token .name {
     font-weight: 750;
   }
-  .none .body,
+  /* Only a server that is down is hollow. */
+  .none .body {
+    fill: var(--line);
+    stroke: var(--edge);
+  }
   .pre {
     fill: var(--plate);
     stroke: var(--t);
@@ -195,6 +202,9 @@
     font-size: 11.5px;
     font-weight: 650;
   }
+  .entry .small {
+    font-size: 9.5px;
+  }
   .entry.open rect {
     fill: var(--plate);
   }
@@ -207,5 +217,9 @@
   }
   .say {
     font-size: 13px;
+  }
+  .fault {
+    fill: var(--broken);
+    font-weight: 700;
   }
 </style>

@@ -22,13 +22,13 @@
     selectedMessage: number;
     variables: Variables | undefined;
     /** Shows the moment after a record. */
-    ongo: (record: number) => void;
+    ongo: (record: number, field?: string) => void;
   }
   let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
   const w = $derived(runTexts(lang));
 
   function sentBy(id: number): number {
-    for (let i = at - 1; i >= 0; i--) {
+    for (let i = at - 1; i >= model.first; i--) {
       const r = model.record(i)!;
       if (r.kind === Kind.Send && r.id === id) return i;
     }

@@ -7,11 +7,11 @@
   import Group from './Group.svelte';
   import { groupName, groupNumber } from './groups.ts';
   import Later from './Later.svelte';
-  import { layout, NARROW, type Place, panelAt, way } from './layout.ts';
+  import { LOW, layout, NARROW, type Place, panelAt, way } from './layout.ts';
   import type { Messages } from './messages.ts';
   import type { ClusterState, Flight, Model, NodeState } from './model.ts';
   import Server from './Server.svelte';
-  import { Kind, Role } from './trace.ts';
+  import { Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
     m: Messages;
@@ -74,7 +74,7 @@
       cluster.cut,
       width,
       height,
-      inset > 0 && width < NARROW ? inset + 24 : inset,
+      inset > 0 && (width < NARROW || height < LOW) ? inset + (width < NARROW ? 24 : 12) : inset,
       model.groupSize,
     );
   });
@@ -108,6 +108,13 @@
     return list;
   });
 
+  /** A bridge goes around the servers in between, which would look connected otherwise. */
+  function bridge(from: number, to: number): string {
+    const path = way(l, from, to, servers);
+    const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
+    return [l.places[from]!, ...between, l.places[to]!].map((p) => `${p.x},${p.y}`).join(' ');
+  }
+
   function timerLeft(n: NodeState): number {
     if (!n.up || n.deadline === Infinity) return 0;
     const left = Math.max(0, Math.min(1, (n.deadline - t) / Math.max(1, n.deadline - n.armedAt)));
@@ -117,12 +124,13 @@
   /** Votes that have reached a candidate, or copies of a leader's newest open entry. */
   function tally(i: number): { yes: number; of: number } | null {
     const n = cluster.nodes[i]!;
-    if (!n.up || !n.full || servers < 2) return null;
+    if (!n.up || !n.full || servers < 2 || model.groupSize > 0) return null;
     const others = cluster.nodes.slice(0, servers);
     const answering = new Set<number>();
     for (const f of cluster.flights.values())
-      if (f.to === i && f.method.endsWith('Reply')) answering.add(f.from);
+      if (f.to === i && (f.kind === MsgKind.Reply || f.method.endsWith('Reply'))) answering.add(f.from);
     if (n.role === Role.Candidate) {
+      if (n.vote < 0) return null; // votes are unknown
       const yes = others.filter(
         (o, j) => o.vote === i && o.term === n.term && (j === i || !answering.has(j)),
       );
@@ -130,7 +138,8 @@
     }
     const last = n.base + n.log.length;
     if (n.role !== Role.Leader || last <= n.commit) return null;
-    const term = n.log.at(-1)!.term;
+    const term = n.log.at(-1)?.term;
+    if (!term) return null;
     const yes = others.filter(
       (o, j) => o.log[last - o.base - 1]?.term === term && (j === i || !answering.has(j)),
     );
@@ -144,7 +153,7 @@
       n.life === 0
         ? m.notStarted
         : n.up
-          ? noteText(m, model, n) || (m.roles[n.role] ?? '') || m.running
+          ? (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running
           : m.down;
     const parts = [`${name}: ${role}`];
     if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));
@@ -181,11 +190,16 @@
     l.places.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < l.radius + 8);
   /** What was under the pointer when it went down: it may move on before the pointer is up again. */
   let pressed: (() => void) | null = null;
+  /** A press on the ground closes the actions. */
+  function release(): void {
+    if (selectedMessage > 0) onmessage(selectedMessage);
+    else if (selected >= 0) onserver(selected);
+  }
   function down(e: PointerEvent): void {
     if (e.button !== 0) return;
     const { node, message } =
       (e.target as Element).closest<SVGElement>('[data-node], [data-message]')?.dataset ?? {};
-    pressed = node ? () => onserver(Number(node)) : message ? () => onmessage(Number(message)) : null;
+    pressed = node ? () => onserver(Number(node)) : message ? () => onmessage(Number(message)) : release;
     const p = point(e);
     const from = nodeAt(p);
     if (from < 0 && e.pointerType === 'touch') return; // leave scrolling alone
@@ -298,13 +312,7 @@
             {/each}
             {#each ['pier', 'bridge'] as kind (kind)}
               {#each l.bridges as [i, j] (`${i}-${j}`)}
-                <line
-                  class={kind}
-                  x1={l.places[i]!.x}
-                  y1={l.places[i]!.y}
-                  x2={l.places[j]!.x}
-                  y2={l.places[j]!.y}
-                />
+                <polyline class={kind} points={bridge(i, j)} />
               {/each}
             {/each}
           </g>
@@ -394,7 +402,7 @@
               <Flying
                 flight={f}
                 client={f.from >= servers || f.to >= servers}
-                term={model.run?.termOf(f.record) ?? 0}
+                gist={model.run?.gist(f.record)}
                 trail={p.trail}
                 room={[p.at.x, width - p.at.x]}
               />
@@ -457,10 +465,12 @@
     transform: translateY(6px);
   }
   .pier {
+    fill: none;
     stroke: var(--lip);
     stroke-width: 18px;
   }
   .bridge {
+    fill: none;
     stroke: var(--plate);
     stroke-width: 14px;
   }
@@ -504,8 +514,12 @@
     font-size: 13px;
   }
   .node:is(.selected, :focus-visible) :global(.halo) {
+    fill: var(--now-soft);
+  }
+  .node:focus-visible :global(.halo) {
     stroke: var(--ink);
-    stroke-width: 2.5;
+    stroke-width: 2;
+    stroke-dasharray: 2 5;
   }
   .client:is(.selected, :focus-visible) .body {
     stroke-width: 4;

@@ -13,12 +13,16 @@
     /** How many records have happened. */
     at: number;
     /** Shows the moment after a record. */
-    ongo: (record: number) => void;
+    ongo: (record: number, field?: string) => void;
   }
   let { model, variables, lang, at, ongo }: Props = $props();
 
   const w = $derived(runTexts(lang));
   const now = $derived(model.record(at - 1)?.t);
+  const order = $derived.by(() => {
+    void at; // a live run gets more fields
+    return variables.order;
+  });
   const servers = $derived(Array.from({ length: model.servers }, (_, i) => i));
 </script>
 
@@ -36,7 +40,7 @@
       </tr>
     </thead>
     <tbody>
-      {#each variables.order as field (field)}
+      {#each order as field (field)}
         <tr>
           <th scope="row">{variables.fields[field]}</th>
           {#each servers as s (s)}
@@ -47,7 +51,13 @@
                 {#if changed && cell.old}
                   <s>{cell.old}</s>
                 {/if}
-                <button type="button" title={w.whoSet} onclick={() => ongo(cell.record)}>{cell.value}</button>
+                <button
+                  type="button"
+                  title={w.whoSet}
+                  onclick={() => ongo(cell.record, variables.fields[field])}
+                >
+                  {cell.value}
+                </button>
               {:else if !cell.disk}
                 –
               {/if}
@@ -87,7 +97,7 @@
     font-weight: 400;
   }
   td {
-    min-inline-size: 4rem;
+    min-inline-size: 5.4rem;
     max-inline-size: 14rem;
     overflow-wrap: anywhere;
   }

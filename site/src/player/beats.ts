@@ -54,7 +54,8 @@ export function caption(m: Messages, model: Model, beat: Mark): { what: string; 
   if (beat.kind === 'committed') {
     const n = model.stateAfter(beat.at + 1).nodes[r.node]!;
     const entry = n.log[n.commit - n.base - 1];
-    if (entry) return { what: m.say.safe(showEntry(entry.data)), why };
+    if (entry && (entry.data.length > 0 || !model.graded))
+      return { what: m.say.safe(showEntry(entry.data)), why };
   }
   return { what: describe(m, model, r, beat.at), why };
 }

@@ -8,6 +8,8 @@ import { Kind, MsgKind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 const LONGEST = 40;
+/** So much of a print has room below its server. */
+const PRINT = 22;
 /** What a client asks and is told is shown at more length: the values are what matters. */
 export const OPERATION = 160;
 
@@ -35,8 +37,13 @@ export function nodeName(model: Pick<Model, 'servers' | 'graded'>, node: number)
   return node < model.servers ? `S${node + first}` : `C${node - model.servers + first}`;
 }
 
-/** What a server without a role says about itself. */
+/** What a server has last printed, or what one without a role says about itself. */
 export function noteText(m: Messages, model: Pick<Model, 'graded'>, n: NodeState): string {
+  if (n.up && n.printed.length > 0) {
+    const line = new TextDecoder().decode(n.printed).trim().split('\n').at(-1)!;
+    const text = line.replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''); // package log's prefix
+    return text.length > PRINT ? `${text.slice(0, PRINT - 1)}…` : text;
+  }
   if (!n.up || !n.note || n.role !== Role.Unknown) return '';
   return m.notes[n.note]?.(show(n.noteData)) ?? (model.graded ? '' : n.note);
 }
@@ -183,6 +190,8 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
       return say.print(n, show(r.data));
     case Kind.Note:
       return say.note(n, m.notes[r.name]?.(show(r.data)) ?? `${r.name} ${show(r.data)}`);
+    case Kind.Busy:
+      return say.busy(n);
     case Kind.Fault:
       return say.fault(n, r.name);
     case Kind.Crash:

@@ -42,6 +42,8 @@ type Way = (part: number) => Place;
 
 /** Below this width, px, everything is smaller. */
 export const NARROW = 480;
+/** So it is below this height. */
+export const LOW = 380;
 /** Room above a server for its crown, and below it for its log and value; for small ones, too. */
 const ABOVE = { large: 26, small: 8 };
 const BELOW = { large: 56, small: 42 };
@@ -92,7 +94,7 @@ export function layout(
   /** The servers are in groups of this size; 0: one group. */
   groupSize = 0,
 ): Layout {
-  const narrow = width < NARROW;
+  const narrow = width < NARROW || height < LOW;
   const radius = narrow || servers > 7 ? 21 : servers > 5 ? 27 : 33;
   const pad = narrow ? 8 : GAP;
   const plate = { x: pad, y: pad + inset, width: width - 2 * pad, height: height - inset - 2 * pad - 6 };

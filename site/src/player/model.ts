@@ -14,7 +14,7 @@ export type NodeState = Readonly<{
   up: boolean;
   /** Booted for the n-th time; 0 before the first boot. */
   life: number;
-  /** Kind of fault that ended the last life, or ''. */
+  /** Kind of fault that ended the last life, 'loop' for a busy loop, or ''. */
   fault: string;
   /** Something was observed of this life. */
   seen: boolean;
@@ -36,6 +36,8 @@ export type NodeState = Readonly<{
   /** The server's last Note: its name and what it says. */
   note: string;
   noteData: Uint8Array;
+  /** What it has last printed. */
+  printed: Uint8Array;
   /** Crash point that waits for its effect, or ''. */
   crashPoint: string;
 }>;
@@ -107,7 +109,8 @@ export type MarkKind =
   | 'campaign'
   | 'vote'
   | 'note'
-  | 'configuration';
+  | 'configuration'
+  | 'difference';
 
 export interface Mark {
   /** Number of the record. */
@@ -115,6 +118,8 @@ export interface Mark {
   t: number;
   kind: MarkKind;
   node: number;
+  /** From here on, the run differs from the one before an edit. */
+  differs?: boolean;
 }
 
 const KEYFRAME = 512;
@@ -143,6 +148,7 @@ export function newNode(): NodeState {
     baseTerm: 0,
     note: '',
     noteData: NOTHING,
+    printed: NOTHING,
     crashPoint: '',
   };
 }
@@ -205,8 +211,12 @@ export function apply(s: ClusterState, r: TraceRecord): void {
         fault: r.kind === Kind.Fault ? r.name : '',
       });
       break;
+    case Kind.Busy:
+      change(s, r.node, { fault: 'loop' });
+      break;
     case Kind.Tick:
-      change(s, r.node, { deadline: Infinity });
+      // The flag marks one of the many timers of a student's server.
+      if (!r.flag) change(s, r.node, { deadline: Infinity });
       break;
     case Kind.Observe:
       if (n && r.status) {
@@ -237,6 +247,9 @@ export function apply(s: ClusterState, r: TraceRecord): void {
       break;
     case Kind.Note:
       change(s, r.node, { note: r.name, noteData: r.data });
+      break;
+    case Kind.Print:
+      change(s, r.node, { printed: r.data });
       break;
     case Kind.Arm:
       change(s, r.node, { crashPoint: r.name });
@@ -317,6 +330,8 @@ export class Model {
   rewritten = 0;
   records: TraceRecord[] = [];
   marks: Mark[] = [];
+  /** For the record of each election, the record with which that leader stopped leading. */
+  readonly reigns = new Map<number, number>();
   /** The clients' operations, in the order of their invocation. */
   history: PastOperation[] = [];
   /** The requests, by ID, that are calls of Start: only those can be refused. */
@@ -329,6 +344,8 @@ export class Model {
   readonly run: Run | undefined;
   /** A test's run of a student's servers: they are numbered from 0, as the program's `me` is. */
   readonly graded: boolean;
+  /** The records have the roles, votes and logs of a student's servers, as those of the core do. */
+  drawn = false;
   /** Why a graded run failed, in the reader's language. */
   message = '';
   /**
@@ -402,8 +419,13 @@ export class Model {
       this.noteMark(r);
       this.noteFate(r);
       this.noteOperation(r);
+      const led = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
       apply(this.head, r);
+      if (led && this.head.nodes[r.node]!.role !== Role.Leader) {
+        const election = this.marks.findLast((k) => k.kind === 'elected' && k.node === r.node);
+        if (election) this.reigns.set(election.at, this.count - 1);
+      }
       if (this.head.at % KEYFRAME === 0) this.frames.push(copyState(this.head));
     }
     this.end = Math.max(this.end, end, this.head.t);
@@ -425,6 +447,7 @@ export class Model {
     this.first = 0;
     this.records = [];
     this.marks = [];
+    this.reigns.clear();
     this.history = [];
     this.head = newState(this.nodes);
     this.cursor = copyState(this.head);
@@ -449,6 +472,7 @@ export class Model {
     this.records.length = keep - this.first;
     this.frames = this.frames.filter((f) => f.at <= keep);
     this.marks = this.marks.filter((m) => m.at < keep);
+    for (const [from, to] of this.reigns) if (to >= keep) this.reigns.delete(from);
     this.history = this.history.filter((o) => o.from < keep);
     for (const o of this.history)
       if (o.to >= keep) Object.assign(o, { to: Infinity, result: null, returned: Infinity });
@@ -551,8 +575,10 @@ export class Model {
         if (news && st.role === Role.Leader) this.mark('elected', r);
         else if (news && st.role === Role.Candidate) this.mark('campaign', r);
         else if (
+          (before.full || !this.drawn) &&
           st.full &&
           st.vote >= 0 &&
+          st.vote < this.servers &&
           st.vote !== r.node &&
           (before.vote !== st.vote || before.term < st.term)
         ) {
@@ -589,6 +615,7 @@ export class Model {
       case Kind.Return:
         this.mark((this.witness.get(r.id)?.return ?? -1) >= 0 ? 'witness' : 'client', r);
         break;
+      case Kind.Busy:
       case Kind.Fault:
         this.mark('fault', r);
         break;
@@ -598,7 +625,7 @@ export class Model {
       // A lesson's toy servers note each step that they take.
       case Kind.Print:
       case Kind.Note:
-        if (this.run) this.mark('note', r);
+        if (this.run && !this.drawn) this.mark('note', r);
         break;
     }
   }

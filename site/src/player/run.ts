@@ -68,78 +68,111 @@ export function before(list: readonly number[], at: number): number {
 
 const utf8 = new TextDecoder();
 
+/** What the stage draws of a student's message. */
+export interface Gist {
+  term: number;
+  /** Whether a reply agrees. */
+  yes: boolean | undefined;
+  entryTerms: number[] | undefined;
+}
+
+const fieldOf = (v: Plain | undefined, name: RegExp): Plain | undefined =>
+  typeof v === 'object' && 'f' in v ? v.f.find(([field]) => name.test(field))?.[1] : undefined;
+
 export class Run {
-  private decoded: Decoded;
   readonly asked: Asked[] = [];
-  private records: readonly TraceRecord[];
+  private records: TraceRecord[] = [];
+  /** By record. */
+  private decoded: Plain[][] = [];
+  private requests = new Map<number, Asked>();
+  private commands = new Map<string, Asked>();
   private saves = new Map<number, number[]>();
   private prints = new Map<number, number[]>();
   private lines: number[] = [];
   /** Where the shards are, step by step; empty for a run without shards. */
-  readonly shards: readonly ShardStep[];
-  private shardRecords: number[];
+  shards: readonly ShardStep[] = [];
+  private shardRecords: number[] = [];
 
   constructor(decoded: Decoded, records: readonly TraceRecord[]) {
-    this.decoded = decoded;
-    this.records = records;
-    this.shards = decoded.shards ?? [];
-    this.shardRecords = this.shards.map((s) => s.at);
-    const requests = new Map<number, Asked>();
-    const commands = new Map<string, Asked>();
+    this.setShards(decoded.shards ?? []);
+    for (const [at, r] of records.entries())
+      this.take(
+        r,
+        (decoded.at[at] ?? []).map((i) => decoded.values[i]!),
+      );
+  }
+
+  setShards(shards: readonly ShardStep[]): void {
+    this.shards = shards;
+    this.shardRecords = shards.map((s) => s.at);
+  }
+
+  /** Forgets every record from number `keep` on. */
+  cutTo(keep: number): void {
+    const records = this.records.splice(0).slice(0, keep);
+    const decoded = this.decoded.splice(0);
+    this.asked.length = this.lines.length = 0;
+    for (const map of [this.saves, this.prints, this.requests, this.commands]) map.clear();
+    this.setShards(this.shards.filter((s) => s.at < keep));
+    for (const [at, r] of records.entries()) this.take(r, decoded[at]!);
+  }
+
+  /** Adds the next record, and what it carries. */
+  take(r: TraceRecord, values: Plain[]): void {
+    const { records, requests, commands } = this;
+    const at = records.push(r) - 1;
+    this.decoded.push(values);
     const push = (map: Map<number, number[]>, node: number, at: number): void => {
       const list = map.get(node);
       if (list) list.push(at);
       else map.set(node, [at]);
     };
-    records.forEach((r, at) => {
-      switch (r.kind) {
-        case Kind.Save:
-          push(this.saves, r.node, at);
-          break;
-        case Kind.Print:
-        case Kind.Note:
-          push(this.prints, r.node, at);
-          break;
-        case Kind.Line:
-          this.lines.push(at);
-          break;
-        case Kind.Request: {
-          if (r.name !== 'start') break;
-          const command = utf8.decode(r.data);
-          const a: Asked = {
-            record: at,
-            t: r.t,
-            node: r.node,
-            command: this.brief(at) || command,
-            answer: null,
-            refused: false,
-            applied: [],
-          };
-          requests.set(r.id, a);
-          this.asked.push(a);
-          break;
-        }
-        case Kind.Respond: {
-          const a = requests.get(r.id);
-          if (!a) break;
-          if (r.flag) {
-            a.answer = { t: r.t, index: r.index, term: r.term };
-            commands.set(utf8.decode(records[a.record]!.data), a);
-          } else a.refused = true;
-          break;
-        }
-        case Kind.Apply:
-          commands
-            .get(utf8.decode(r.data))
-            ?.applied.push({ node: r.node, t: r.t, record: at, index: r.index });
-          break;
+
+    switch (r.kind) {
+      case Kind.Save:
+        push(this.saves, r.node, at);
+        break;
+      case Kind.Print:
+      case Kind.Note:
+        push(this.prints, r.node, at);
+        break;
+      case Kind.Line:
+        this.lines.push(at);
+        break;
+      case Kind.Request: {
+        if (r.name !== 'start') break;
+        const command = utf8.decode(r.data);
+        const a: Asked = {
+          record: at,
+          t: r.t,
+          node: r.node,
+          command: this.brief(at) || command,
+          answer: null,
+          refused: false,
+          applied: [],
+        };
+        requests.set(r.id, a);
+        this.asked.push(a);
+        break;
       }
-    });
+      case Kind.Respond: {
+        const a = requests.get(r.id);
+        if (!a) break;
+        if (r.flag) {
+          a.answer = { t: r.t, index: r.index, term: r.term };
+          commands.set(utf8.decode(records[a.record]!.data), a);
+        } else a.refused = true;
+        break;
+      }
+      case Kind.Apply:
+        commands.get(utf8.decode(r.data))?.applied.push({ node: r.node, t: r.t, record: at, index: r.index });
+        break;
+    }
   }
 
   /** What a record carries, decoded. */
   values(at: number): Plain[] {
-    return (this.decoded.at[at] ?? []).map((i) => this.decoded.values[i]!);
+    return this.decoded[at] ?? [];
   }
 
   brief(at: number): string {
@@ -149,10 +182,20 @@ export class Run {
 
   /** The field called Term of a message, or 0: it only chooses a colour. */
   termOf(at: number): number {
+    return Number(fieldOf(this.values(at)[0], /^term$/i)) || 0;
+  }
+
+  /** What a message says, as far as its fields have the paper's names. */
+  gist(at: number): Gist {
     const v = this.values(at)[0];
-    if (!v || typeof v === 'string' || !('f' in v)) return 0;
-    const term = v.f.find(([name]) => name.toLowerCase() === 'term')?.[1];
-    return typeof term === 'string' ? Number(term) || 0 : 0;
+    const yes = fieldOf(v, /^((vote)?granted|success)$/i);
+    const list = fieldOf(v, /^entries$/i);
+    const entries = typeof list === 'object' && 'e' in list ? list.e : undefined;
+    return {
+      term: this.termOf(at),
+      yes: yes === undefined ? undefined : yes === 'true',
+      entryTerms: entries?.map((e) => Number(fieldOf(e, /^term$/i)) || 0),
+    };
   }
 
   /** The number of the last Save of a server before record `at`, or -1. */

@@ -22,6 +22,7 @@ export const Kind = {
   Print: 25,
   Note: 26,
   Fault: 27,
+  Busy: 28,
   Crash: 32,
   Cut: 33,
   Heal: 34,
@@ -135,6 +136,12 @@ const F = {
   entries: 2048,
   end: 4096,
 } as const;
+
+/** A record with no more than a time and a kind. */
+export function newRecord(t: number, kind: number): TraceRecord {
+  const numbers = { node: -1, peer: -1, id: 0, call: 0, index: 0, term: 0 };
+  return { t, kind, flag: false, ...numbers, name: '', data: NONE, more: NONE, status: null, entries: null };
+}
 
 /** Thrown inside the reader when the available bytes end in mid-record. */
 const needMore = Symbol('need more bytes');

@@ -20,42 +20,64 @@ interface Track {
   values: string[];
 }
 
-export class Variables {
-  readonly fields: readonly string[];
-  /** Numbers of the fields: those that change come first. */
-  readonly order: readonly number[];
-  private memory: Track[];
-  private disk: Track[];
+function add(tracks: Track[][], server: number, field: number, value: string, at: number): Track {
+  const track = ((tracks[server] ??= [])[field] ??= { records: [], values: [] });
+  track.records.push(at);
+  track.values.push(value);
+  return track;
+}
 
-  constructor(info: VariablesInfo) {
-    this.fields = info.fields;
-    this.memory = this.tracks(info, info.memory);
-    this.disk = this.tracks(info, info.disk);
-    const changing = new Set<number>();
-    this.memory.forEach((t, key) => {
-      if (new Set(t.values.filter(Boolean)).size > 1) changing.add(key % info.fields.length);
-    });
-    const all = info.fields.map((_, i) => i);
-    this.order = [...all.filter((i) => changing.has(i)), ...all.filter((i) => !changing.has(i))];
+export class Variables {
+  readonly fields: string[];
+  /** By server and field. */
+  private readonly memory: Track[][] = [];
+  private readonly disk: Track[][] = [];
+  private readonly changing = new Set<number>();
+
+  constructor({ fields, values, memory, disk }: VariablesInfo) {
+    this.fields = [...fields];
+    for (const [at, server, field, value] of memory)
+      this.set(server, fields[field]!, values[value] ?? '', at);
+    for (const [at, server, field, value] of disk) this.save(server, fields[field]!, values[value] ?? '', at);
   }
 
-  private tracks(info: VariablesInfo, changes: VariablesInfo['memory']): Track[] {
-    const tracks: Track[] = [];
-    for (const [record, server, field, value] of changes) {
-      const track = (tracks[server * info.fields.length + field] ??= { records: [], values: [] });
-      track.records.push(record);
-      track.values.push(info.values[value] ?? '');
-    }
-    return tracks;
+  /** Numbers of the fields: those that change come first. */
+  get order(): number[] {
+    return this.fields
+      .map((_, i) => i)
+      .sort((a, b) => Number(this.changing.has(b)) - Number(this.changing.has(a)));
+  }
+
+  /** Notes a value that holds after record `at`. */
+  set(server: number, name: string, value: string, at: number): void {
+    if (!this.fields.includes(name)) this.fields.push(name);
+    const field = this.fields.indexOf(name);
+    const { values } = add(this.memory, server, field, value, at);
+    if (value && value !== values.find(Boolean)) this.changing.add(field);
+  }
+
+  /** Notes a value on the disk. */
+  save(server: number, name: string, value: string, at: number): void {
+    if (this.fields.includes(name)) add(this.disk, server, this.fields.indexOf(name), value, at);
+  }
+
+  /** Notes that a server has lost its memory. */
+  stop(server: number, at: number): void {
+    for (const name of this.fields) this.set(server, name, '', at);
+  }
+
+  /** Forgets every record from number `keep` on. */
+  cutTo(keep: number): void {
+    for (const t of [this.memory, this.disk].flat(2))
+      t.values.length = t.records.length = before(t.records, keep) + 1;
   }
 
   /** A variable after the first `at` records. */
   cell(server: number, field: number, at: number): Cell {
-    const key = server * this.fields.length + field;
-    const memory = this.memory[key];
+    const memory = this.memory[server]?.[field];
     const i = memory ? before(memory.records, at) : -1;
     const value = memory?.values[i] ?? '';
-    const disk = this.disk[key];
+    const disk = this.disk[server]?.[field];
     const saved = disk?.values[before(disk.records, at)] ?? '';
     return {
       value,

@@ -76,6 +76,8 @@
   const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
 
   const operations = $derived.by(() => {
+    if (kind === 'program')
+      return /lock/.test(settings.get('lab')![0]!) ? ['acquire', 'release'] : ['append', 'get', 'put'];
     if (kind === 'lock') return ['lock', 'unlock'];
     if (kind !== 'raft') {
       return [
@@ -102,7 +104,7 @@
 
   function operate(op: string): void {
     const words =
-      op === 'put' || op === 'add'
+      op === 'put' || op === 'add' || op === 'append'
         ? `${key} ${content}`
         : op === 'write'
           ? content
@@ -113,8 +115,7 @@
   }
 
   async function links(verb: 'cut' | 'heal'): Promise<void> {
-    await act(`${verb} ${me} all`);
-    await act(`${verb} all ${me}`);
+    await act(`${verb} ${me} all\n${verb} all ${me}`);
   }
 </script>
 
@@ -148,7 +149,7 @@
     {#if flight}
       <b
         >{m.message(
-          `${name(flight.from)} → ${name(flight.to)} ${messageText(flight.method, flight.body)}`,
+          `${name(flight.from)} → ${name(flight.to)} ${model.graded ? flight.method : messageText(flight.method, flight.body)}`,
         )}</b
       >
       <button type="button" onclick={() => act(`dropMessage ${selectedMessage}`)}>{m.drop}</button>
@@ -167,15 +168,17 @@
         <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
       {/each}
     {/if}
-    {#if kind === 'raft' || operations.includes('read')}
+    {#if operations.includes('get') || operations.includes('read')}
       {@render opener()}
       {#if more}
         {#each operations.slice(offered.length === 0 ? 2 : 0) as op (op)}
           <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
         {/each}
         <label>{m.key} <input class="short" bind:value={key}></label>
-        {#if kind === 'raft'}
+        {#if operations.includes('put')}
           <label>{m.value} <input class="short" bind:value={content}></label>
+        {/if}
+        {#if kind === 'raft'}
           <label>
             {m.askFirst}
             <select bind:value={ask}>
@@ -218,8 +221,8 @@
     {@render own()}
     {@render opener()}
     {#if more}
-      {#if kind === 'raft' && node?.up}
-        {#if !offered.includes(`timeOut ${me}`)}
+      {#if (kind === 'raft' || (kind === 'program' && model.clients === 0)) && node?.up}
+        {#if kind === 'raft' && !offered.includes(`timeOut ${me}`)}
           <button type="button" onclick={() => act(`timeOut ${me}`)}>{m.timeOut}</button>
         {/if}
         <span class="group">

@@ -1,12 +1,13 @@
 <script lang="ts">
   // A live cluster in the player, with everything that can be done to it. The home
   // page, the lessons and the playground share it; it knows none of them.
-  import { onMount, type Snippet, untrack } from 'svelte';
+  import { type ComponentProps, onMount, type Snippet, untrack } from 'svelte';
   import { ActionError } from '../cluster/api.ts';
   import type { Done, LiveSession } from '../cluster/live.ts';
   import { nodeName } from '../player/describe.ts';
   import { type Lang, messages } from '../player/messages.ts';
   import Player from '../player/Player.svelte';
+  import type { Picked, View } from '../player/view.ts';
   import Actions from './Actions.svelte';
   import Menu from './Menu.svelte';
   import { actionText, benchMessages } from './messages.ts';
@@ -25,6 +26,18 @@
      * plays until nothing more happens.
      */
     bare?: boolean;
+    /** It stops once nothing more happens, until the next action. */
+    rests?: boolean;
+    /** Nothing can be done to the cluster. Of the tools, only `before` is shown. */
+    locked?: boolean;
+    /** See Player for these. */
+    panel?: ComponentProps<typeof Player>['panel'];
+    view?: View;
+    selected?: number;
+    selectedMessage?: number;
+    onpick?: ((picked: Picked) => void) | undefined;
+    /** The learner has done an action. */
+    onact?: (() => void) | undefined;
     /** It plays up to this moment, ns. */
     until?: number;
     /** On the way there, it doesn't stop at each event. */
@@ -49,6 +62,14 @@
     begin,
     details = true,
     bare = false,
+    rests = false,
+    locked = false,
+    panel,
+    view = 'logs',
+    selected = $bindable(-1),
+    selectedMessage = $bindable(0),
+    onpick,
+    onact,
     until = Infinity,
     hurries = false,
     next = '',
@@ -69,8 +90,7 @@
   // svelte-ignore state_referenced_locally
   let at = $state(begin === undefined ? session.model.count : session.model.countAt(begin));
   let present = $state(true);
-  let selected = $state(-1);
-  let selectedMessage = $state(0);
+
   let said = $state('');
   /** The rarer actions are shown, too. */
   let rarer = $state(false);
@@ -116,18 +136,32 @@
     if (target >= 0 && selected < 0 && selectedMessage === 0) selected = target;
   });
 
+  /** Shows the moment after a record. */
+  export function go(record: number): void {
+    player?.go(record);
+  }
+
+  /** The last input came from a finger or a mouse. */
+  let pointed = false;
   /** The action under way: pressed twice, it is done once. */
   let underWay = '';
   /** Does an action at the moment shown. What the cluster has run ahead is forgotten. */
   async function act(line: string): Promise<void> {
-    if (line === underWay) return;
+    if (locked || line === underWay) return;
     underWay = line;
     try {
       await session.act(line, time < model.end ? time : Infinity);
       time = session.actions.at(-1)?.at ?? time;
       at = model.countAt(time);
-      said = m.done(actionText(m, session.actions.at(-1)?.line ?? line));
+      said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
       if (bare) playing = true;
+      player?.wake();
+      // The actions would hide what follows. The keyboard keeps its place in them.
+      if (pointed) {
+        selected = -1;
+        selectedMessage = 0;
+      }
+      onact?.();
       onshow?.(at, time); // an action need not change the moment shown
     } catch (e) {
       if (!(e instanceof ActionError)) throw e;
@@ -138,7 +172,7 @@
     player?.refresh();
   }
 
-  async function undo(): Promise<void> {
+  export async function undo(): Promise<void> {
     showMoment(await session.undo(), m.undone);
   }
 
@@ -161,6 +195,7 @@
   }
 
   function keys(e: KeyboardEvent): void {
+    pointed = false;
     const key = e.key.toLowerCase();
     const typing = (e.target as HTMLElement).closest('input:not([type=range], [type=checkbox]), select');
     if (!(e.ctrlKey || e.metaKey) || !'zy'.includes(key) || typing) return;
@@ -184,6 +219,10 @@
     bind:more={rarer}
     {act}
   />
+{/snippet}
+
+{#snippet own()}
+  <div class="tools">{@render before?.()}</div>
 {/snippet}
 
 {#snippet tools()}
@@ -230,7 +269,7 @@
 {/snippet}
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
-<div class="bench" onkeydown={keys}>
+<div class="bench" onkeydown={keys} onpointerdown={() => (pointed = true)}>
   <Player
     bind:this={player}
     {model}
@@ -238,7 +277,10 @@
     live={session}
     fill
     {details}
-    rests={bare}
+    rests={bare || rests}
+    {panel}
+    {view}
+    {onpick}
     {until}
     {hurries}
     bind:playing
@@ -252,9 +294,9 @@
       void act(`${cut ? 'heal' : 'cut'} ${name(a)} ${name(b)}`);
     }}
     onslice={divide}
-    {actions}
+    actions={locked ? undefined : actions}
     {news}
-    tools={bare ? undefined : tools}
+    tools={bare ? undefined : locked ? own : tools}
   />
 </div>
 

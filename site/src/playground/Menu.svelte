@@ -65,10 +65,12 @@
   {#if open}
     <div class="sheet">
       {@render more?.()}
-      <details>
-        <summary>{m.settings}</summary>
-        <Settings {m} {kind} clients={model.clients} {settings} onset={act} />
-      </details>
+      {#if kind !== 'program'}
+        <details>
+          <summary>{m.settings}</summary>
+          <Settings {m} {kind} clients={model.clients} {settings} onset={act} />
+        </details>
+      {/if}
       <details>
         <summary>{m.network}</summary>
         <fieldset class="row">

@@ -80,7 +80,7 @@
       <input
         type="range"
         min="1"
-        max={Math.max(2, num('electionMs') - 1)}
+        max={Math.min(5000, Math.max(2, num('electionMs') - 1))}
         value={num('heartbeatMs')}
         aria-valuetext="{num('heartbeatMs')} {m.ms}"
         onchange={(e) => onset(`set heartbeatMs ${e.currentTarget.value}`)}

@@ -309,6 +309,7 @@ export function benchMessages(lang: Lang): BenchMessages {
 
 /** An action's line in the reader's language. */
 export function actionText(m: BenchMessages, line: string): string {
+  if (line.startsWith('c.')) return line; // a line of a test
   const text = words(m, line);
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
@@ -336,6 +337,8 @@ export function plainAction(m: BenchMessages, line: string): string {
 }
 
 function words(m: BenchMessages, line: string): string {
+  const [, both, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
+  if (both) return `${both === 'cut' ? m.isolate : m.healOne} ${node}`;
   const [verb = '', ...rest] = line.split(' ');
   const word = (w: string): string => m.words[w] ?? w;
   switch (verb) {

@@ -89,19 +89,19 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   const crash = failure.locator('.chain button', { hasText: /server \d crashes/ });
   await crash.click();
   assert.equal(await crash.getAttribute('aria-current'), 'step');
-  await failure.locator('.caption', { hasText: 'crashes' }).waitFor();
-  await failure.locator('.raftlab-player .node').first().waitFor();
-  assert.match(await failure.locator('.run .test').innerText(), /election\.star:\d+/);
+  const stage = page.locator('.live');
+  await stage.locator('.caption', { hasText: 'crashes' }).waitFor();
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  assert.match(await stage.locator('.test').innerText(), /c\.\w+\(/);
   // What the servers sent and saved is shown field by field.
-  await failure.getByRole('tab', { name: 'Servers' }).click();
-  await failure.locator('.servers').getByText('On its disk').first().waitFor();
-  await failure.locator('.servers').getByText('disk: -1').first().waitFor();
-  await failure.getByRole('tab', { name: 'Events' }).click();
-  await failure
+  await stage.locator('.servers').getByText('On its disk').first().waitFor();
+  await stage.locator('.servers tr', { hasText: 'votedFor' }).getByText('disk: -1').first().waitFor();
+  await stage.getByRole('tab', { name: 'Events' }).click();
+  await stage
     .getByText(/RequestVote.*\{Term: \d+/)
     .first()
     .waitFor();
-  await failure.locator('.state .relevant', { hasText: 'votedFor' }).waitFor();
+  await page.getByRole('tab', { name: 'Result' }).click();
   await button('Show a hint').click();
   await failure.locator('.hint').waitFor();
 
@@ -164,12 +164,14 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
   const failure = page.locator('.failure').first();
   assert.match(await failure.innerText(), /Linearizability/);
   const operations = (where: string): Promise<(string | undefined)[]> =>
-    failure.locator(where).evaluateAll((l) => l.map((e) => (e as HTMLElement).dataset['operation']).sort());
-  await failure.locator('[role=tabpanel] li.witness').first().waitFor();
+    page.locator(where).evaluateAll((l) => l.map((e) => (e as HTMLElement).dataset['operation']).sort());
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.locator('[role=tabpanel] li.witness').first().waitFor();
   const listed = await operations('section.witness li');
   assert.ok(listed.length >= 2);
   assert.deepEqual(await operations('[role=tabpanel] li.witness'), listed);
-  assert.ok((await failure.locator('[role=tabpanel] li.quiet').count()) > 0);
+  assert.ok((await page.locator('[role=tabpanel] li.quiet').count()) > 0);
+  await page.getByRole('tab', { name: 'Result' }).click();
 
   const file = await saved(page, () => button('Share this run').click());
   assert.match(file.name, /^service-concurrent-\d+\.trace$/);

@@ -135,3 +135,48 @@ export function planted(
   }
   return { files, part };
 }
+
+/** A beginner's raft.go with everything that part 1 asks for, and nothing else. */
+export const PART_1 = readFileSync(`${root}site/tests/fixtures/part-1.go.txt`, 'utf8');
+
+/** Does something and waits until the stage has a new show. */
+export async function restaged(page: Page, act: () => Promise<unknown>): Promise<void> {
+  const before = await page.locator('.live').getAttribute('data-shows');
+  await act();
+  await page
+    .locator(`.live[data-busy=false]:not([data-shows="${before}"]) .node`)
+    .first()
+    .waitFor({ state: 'attached' });
+}
+
+/** Replaces the text in the editor, and waits until the cluster runs it. */
+export function paste(page: Page, text: string): Promise<void> {
+  return restaged(page, () =>
+    page
+      .locator('.cm-content')
+      .press('Control+a')
+      .then(() =>
+        page.locator('.cm-content').evaluate((editor, given) => {
+          const clipboardData = new DataTransfer();
+          clipboardData.setData('text/plain', given);
+          editor.dispatchEvent(
+            new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }),
+          );
+        }, text),
+      ),
+  );
+}
+
+/** Steps from event to event until the caption says something. */
+export async function stepTo(page: Page, caption: RegExp, key = 'ArrowRight'): Promise<void> {
+  const slider = page.locator('.live .dock input');
+  for (let n = 0; !caption.test(await page.locator('.live .caption').innerText()); n++) {
+    if (n === 60) throw new Error(`no event says ${caption}`);
+    const was = await slider.inputValue();
+    await page.locator('.live .raftlab-player').press(key);
+    await page.waitForFunction(
+      (v) => document.querySelector<HTMLInputElement>('.live .dock input')!.value !== v,
+      was,
+    );
+  }
+}

@@ -149,9 +149,8 @@ test('a service begins with its skeleton, next to the other files', async () => 
   const { page } = await openCoding(site, 'code/service/', {
     'raft/raft.go': 'package raft\n\n// nothing yet\n',
   });
-  await page.locator('.told', { hasText: 'holds nothing of this lab yet' }).waitFor();
-  await page.getByRole('button', { name: 'Begin with its skeleton' }).click();
-  await page.getByText('package kv', { exact: true }).waitFor();
+  await page.locator('.tab.on', { hasText: 'kv/server.go' }).waitFor();
+  await page.locator('.cm-activeLine', { hasText: 'TODO' }).waitFor();
   assert.equal(await page.locator('.runbar select.lab').inputValue(), 'kv');
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'part');
   await page.getByRole('button', { name: 'raft/raft.go', exact: true }).click();

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { openSite, type Site, saved } from '../browser/browser.ts';
+import { openSite, type Site, saved, serveSite } from '../browser/browser.ts';
 import { drop, folder, openCoding, planted, ready, root, run, use } from '../browser/coding.ts';
 import { Cli } from '../unit/studio.ts';
 
@@ -44,18 +44,30 @@ test('a run opens in which a message was doubled, and lost twice', async () => {
   cli.build(dir);
   await choose('election/bad_network');
   assert.match(await drop(page, `${dir}/server.wasm`), /FAILED/);
-  await page.locator('.failure .raftlab-player .node').first().waitFor();
+  await page.locator('[data-test="election/bad_network"] .node').first().waitFor();
   assert.deepEqual(
     errors.filter((e) => /each_key/.test(e)),
     [],
   );
 });
 
-test('after a panic, the variables are those before the last step', async () => {
+test('after a panic, the editor is at its line, and the step before it has the variables', async () => {
   await use(page, planted(correct, 'short-log-panics').files);
   await choose('agreement/backup');
   assert.match(await run(page), /FAILED/);
-  await page.locator('.failure .state').getByText('before its last step').first().waitFor();
+  const line = (await page.locator('.failure .link').innerText()).split(':')[1];
+  await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
+  const server = Number(
+    await page.locator('[data-test="agreement/backup"] .node:has(.fault)').getAttribute('data-node'),
+  );
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  for (let n = 0; n < 2; n++) await page.locator('.raftlab-player').press('Shift+ArrowLeft');
+  await page
+    .locator('.servers tr', { hasText: 'commitIndex' })
+    .locator('td')
+    .nth(server)
+    .getByRole('button')
+    .waitFor();
 });
 
 test('closing in the midst of a compilation loses nothing', async () => {
@@ -73,7 +85,7 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
     const { page: p, errors: wrong } = await openCoding(own, 'code/service/', {
       'raft/raft.go': 'package raft\n\n// nothing yet\n',
     });
-    await p.getByRole('button', { name: 'Begin with its skeleton' }).click();
+
     // On the learner's Raft it does not compile.
     await p.locator('.runbar select.raft').selectOption('reference');
     await p.locator('.problems', { hasText: 'No errors' }).waitFor();
@@ -92,18 +104,22 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
 });
 
 test('after the first visit it works offline', async () => {
-  const kept = await openSite();
+  const server = await serveSite({ quick: true });
+  const kept = await openSite({}, server.url);
   try {
     const { page: p } = await openCoding(kept, 'code/election/', correct);
-    await p.evaluate(() => navigator.serviceWorker.ready);
-    await p.reload();
+
     await ready(p);
     // The worker keeps the big files in its own time.
-    await p.waitForFunction(async () => {
-      for (const name of await caches.keys())
-        if (/big/.test(name) && (await (await caches.open(name)).keys()).length >= 8) return true;
-      return false;
-    });
+    while (
+      !(await p.evaluate(async () =>
+        (
+          await Promise.all(['kit', 'export'].map((pack) => caches.match(`/toolchain/go/${pack}.pack`)))
+        ).every(Boolean),
+      ))
+    )
+      await p.waitForTimeout(200);
+    server.close();
     await kept.context.setOffline(true);
     await p.reload();
     await ready(p);
@@ -111,5 +127,6 @@ test('after the first visit it works offline', async () => {
     assert.match(await run(p), /PASSED/);
   } finally {
     await kept.close();
+    server.close();
   }
 });

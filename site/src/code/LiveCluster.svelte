@@ -1,0 +1,145 @@
+<script lang="ts">
+  // The learner's folder as a live cluster: compiles it after each edit, and hands it to the stage.
+  import { untrack } from 'svelte';
+  import type { Lang } from '../player/messages.ts';
+  import type { Director } from '../stage/director.svelte.ts';
+  import { stageMessages } from '../stage/messages.ts';
+  import type { Spotlight } from '../stage/model.ts';
+  import ProgramStage from '../stage/ProgramStage.svelte';
+  import { type Files, GraderError } from './api.ts';
+  import type { Checked, Checker } from './checker.svelte.ts';
+  import type { Downloads } from './downloads.svelte.ts';
+  import { codeMessages } from './messages.ts';
+  import { Cancelled } from './remote.ts';
+
+  /** Real ms without an edit before the code is compiled. */
+  const PAUSE = 300;
+
+  interface Props {
+    lang: Lang;
+    director: Director | undefined;
+    downloads: Downloads;
+    checker: Checker;
+    /** What is in the editor. */
+    files: Files;
+    /** Nothing is compiled meanwhile. */
+    waits: boolean;
+    details: boolean;
+    /** See ProgramStage. It isn't called for lines of a file that was edited since. */
+    onlight: (light: Spotlight | undefined, asked: boolean) => void;
+  }
+  let { lang, director, downloads, checker, files, waits, details, onlight }: Props = $props();
+
+  const m = $derived(codeMessages(lang));
+  const show = $derived(director?.show);
+  let stage: ProgramStage | undefined = $state();
+  let compiled = $state.raw<Checked>();
+  let compiling = $state(false);
+
+  const due = $derived.by(() => {
+    const { clean } = checker;
+    const known =
+      clean?.files === compiled?.files && clean?.lab === compiled?.lab && clean?.raft === compiled?.raft;
+    return clean?.files === files && !known ? clean : undefined;
+  });
+  $effect(() => {
+    const source = due;
+    if (!source || !director || !downloads.compiler || downloads.warming || waits || compiling) return;
+    const timer = setTimeout(() => void compile(source), untrack(() => compiled) ? PAUSE : 0);
+    return () => clearTimeout(timer);
+  });
+
+  /** The compiler and the tests need the processor. */
+  const yields = $derived(compiling || waits);
+  $effect(() => {
+    if (yields) untrack(() => stage?.pause());
+  });
+
+  async function compile(source: Checked): Promise<void> {
+    compiling = true;
+    try {
+      const built = await downloads.studio!.build(source.files, source.lab, source.raft, lang);
+      if (source.files !== files) return;
+      compiled = source;
+      await director!.load(built);
+    } catch (e) {
+      if (e instanceof Cancelled || source.files !== files) return;
+      compiled = source;
+      if (e instanceof GraderError && e.failed.problems) checker.show(e.failed.problems);
+      else director!.error = e instanceof Error ? e.message : String(e);
+    } finally {
+      compiling = false;
+    }
+  }
+
+  const status = $derived.by(() => {
+    if (director?.error) return stageMessages(lang).failed(director.error);
+    if (director?.busy) return stageMessages(lang).loading;
+
+    if (compiling) return `${m.stageCompile}…`;
+    return checker.problems.length > 0 ? m.clusterWaits : '';
+  });
+
+  function light(all: Spotlight | undefined, asked: boolean): void {
+    const same = ({ file }: { file: string }): boolean => show?.built.order.files?.[file] === files[file];
+    onlight(
+      all && same(all.main)
+        ? { ...all, spans: all.spans.filter(same), notes: all.notes.filter(same) }
+        : undefined,
+      asked,
+    );
+  }
+
+  /** Shows the moment after a record. */
+  export function go(record: number): void {
+    stage?.go(record);
+  }
+</script>
+
+<div class="live" data-shows={director?.shows ?? 0} data-busy={Boolean(due || compiling || director?.busy)}>
+  {#if director && show}
+    {#key show}
+      <ProgramStage bind:this={stage} {director} {show} {lang} {details} onlight={light} />
+    {/key}
+  {:else}
+    <p class="empty actions">
+      {m.clusterSoon}
+      {#if downloads.studio && !downloads.compiler && !downloads.fetching}
+        <button type="button" onclick={() => downloads.fetchCompiler(() => files, lang)}>
+          {m.startCluster}
+        </button>
+      {/if}
+    </p>
+  {/if}
+  {#if status}
+    <p class="status">{status}</p>
+  {/if}
+</div>
+
+<style>
+  .live {
+    position: relative;
+    block-size: 100%;
+    background: var(--water);
+  }
+  .empty {
+    display: grid;
+    gap: 0.5rem;
+    place-content: center;
+    block-size: 100%;
+    margin: 0;
+    padding: 1rem;
+  }
+  .status {
+    position: absolute;
+    inset: auto 0.6rem 6rem auto;
+    max-inline-size: 90%;
+    margin: 0;
+    padding: 0.1rem 0.6rem;
+    color: var(--on-ink);
+    background: var(--ink);
+    border-radius: 8px;
+    font-size: var(--s1);
+    pointer-events: none;
+  }
+</style>

@@ -1,0 +1,34 @@
+<script lang="ts">
+  // Asks which of the learner's variables has a meaning.
+  import type { Meaning } from '../code/api.ts';
+  import type { StageMessages } from './messages.ts';
+
+  interface Props {
+    m: StageMessages;
+    meaning: Meaning;
+    onanswer: (option: string) => void;
+  }
+  let { m, meaning, onanswer }: Props = $props();
+</script>
+
+<label>
+  {m.questions[meaning.name]}
+  <select value={meaning.open ? '?' : meaning.chosen} onchange={(e) => onanswer(e.currentTarget.value)}>
+    {#if meaning.open}
+      <option value="?" disabled>{m.choose}</option>
+    {/if}
+    {#each meaning.options as option (option)}
+      <option value={option}>{option}</option>
+    {/each}
+    <option value="">{m.none}</option>
+  </select>
+</label>
+
+<style>
+  label {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.2rem 0.6rem;
+    align-items: center;
+  }
+</style>

@@ -1,0 +1,180 @@
+// The learner's own code as a live cluster, on a laptop's screen. The tests tell one story.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { after, before, test } from 'node:test';
+import type { Locator, Page } from 'playwright-core';
+import { GRADE } from '../tools.ts';
+import { Cli } from '../unit/studio.ts';
+import { openSite, type Site, saved } from './browser.ts';
+import { folder, PART_1, paste, restaged, root, run, stepTo, txtar, use } from './coding.ts';
+
+let site: Site;
+let page: Page;
+let errors: string[];
+const cli = new Cli();
+before(async () => {
+  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+  ({ page, errors } = await site.open('code/election/'));
+  await page.locator('.live .node').first().waitFor();
+});
+after(async () => {
+  await site?.close();
+  cli.close();
+});
+
+const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const leader = () => page.locator('.node.leader');
+const activeLine = () => page.locator('.cm-activeLine').innerText();
+const VOTE = 'rf.votedFor = args.Candidate';
+
+/** Asserts that something can be seen without scrolling. */
+async function inView(what: Locator): Promise<void> {
+  const share = await what.evaluate(
+    (e) =>
+      new Promise<number>((done) =>
+        new IntersectionObserver(([seen]) => done(seen!.intersectionRatio)).observe(e),
+      ),
+  );
+  assert.ok(share > 0.95, `${share} of ${what} is in view`);
+}
+
+test('the editor opens at the first TODO, next to the skeleton’s five servers', async () => {
+  assert.match(await activeLine(), /TODO part 1/);
+  assert.equal(await page.locator('.files .tab').count(), 1);
+  await page.getByText('they send no messages').waitFor();
+  assert.equal(await page.locator('.node:not(.down)').count(), 5);
+});
+
+test('a correct part 1 elects a leader, and another one after a crash', async () => {
+  await paste(page, PART_1);
+  await page.locator('.node.candidate', { hasText: 'I stand in term 1' }).waitFor();
+  await stepTo(page, /leader/);
+  const first = await leader().getAttribute('data-node');
+  await leader().click();
+  await button('Crash').click();
+  await page.locator(`[data-node="${first}"].down`).waitFor();
+  await button(/Undo/).click();
+  await page.locator(`[data-node="${first}"].leader`).waitFor();
+  await button('Redo').click();
+  await page.locator(`[data-node="${first}"].down`).waitFor();
+  await stepTo(page, /leader/);
+  assert.notEqual(await leader().getAttribute('data-node'), first);
+});
+
+test('a message leads to its handler, and a variable to its last change', async () => {
+  await stepTo(page, /votes for .* 1/, 'ArrowLeft');
+  await page.locator('.raftlab-player').press('ArrowLeft');
+  await page.locator('.message:has(.ballot)').first().dispatchEvent('click');
+  await page.locator('.cm-lit', { hasText: ') RequestVote(' }).waitFor();
+  assert.match(await activeLine(), /args\.Candidate\s*votedFor: -1 → \d/);
+
+  await page.locator('.raftlab-player').press('Escape');
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page
+    .locator('.servers tr', { hasText: 'role' })
+    .getByRole('button', { name: 'candidate' })
+    .first()
+    .click();
+  assert.match(await activeLine(), /rf\.role = "candidate"\s*role: "follower" → "candidate"/);
+});
+
+test('after an edit the story plays again, and one click leads from its difference to the code', async () => {
+  await page.getByRole('tab', { name: 'Task' }).click();
+  await paste(page, `${PART_1}\n// A harmless edit.\n`);
+  await page.locator('.notes .same').waitFor();
+  await page.locator('.node.down').waitFor();
+
+  await paste(page, PART_1.replace(VOTE, 'rf.votedFor = rf.me').replace('Granted = true', 'Granted = false'));
+  assert.match(await page.locator('.notes .difference').innerText(), /No longer: S\d votes for S\d/);
+  await page.locator('.notes .difference button').click();
+  assert.match(await activeLine(), /rf\.votedFor = rf\.me\s*votedFor: -1 → \d/);
+  await page.locator('.mark.differs').waitFor();
+  await page.locator('.raftlab-player').press('End');
+  assert.equal(await leader().count(), 0);
+});
+
+for (const [fault, says] of [
+  ['for {}', /busy loop/],
+  ['panic("no")', /server 2 panic/],
+] as const) {
+  test(`${fault} stops one server and shows its line; grade replay agrees`, async () => {
+    const code = PART_1.replace(VOTE, `if rf.me == 2 { ${fault} }\n${VOTE}`);
+    await paste(page, code);
+    await page.locator('.raftlab-player').press('Home');
+    await stepTo(page, /^S2 (fails|is stuck)/);
+    await stepTo(page, /leader/); // the others go on
+    assert.equal(await page.locator('.node:has(.fault)').getAttribute('data-node'), '2');
+    const trouble = page.locator('.trouble', { hasText: says });
+    await trouble.getByRole('button').click();
+    assert.ok((await activeLine()).includes(fault));
+
+    await page.locator('.tools .menu > summary').click();
+    const story = (await saved(page, () => button('Save as a test').click())).bytes.toString();
+    const dir = cli.folder({
+      ...txtar(`${root}labs/raft/skeleton.txtar`),
+      'raft/raft.go': code,
+      'story.star': story,
+    });
+    const { status, stdout } = spawnSync(GRADE, ['replay', '--json', `${dir}/story.star`, dir], {
+      encoding: 'utf8',
+    });
+    assert.equal(status, 1);
+    assert.match(stdout, says);
+    assert.ok(stdout.includes(`"${await trouble.getByRole('button').innerText()}"`), 'the same line');
+  });
+}
+
+test('the simplest failure fits on the screen, at the moment that its text describes', async () => {
+  await paste(page, PART_1.replace('go rf.lead(rf.term)', ''));
+  await restaged(page, () => run(page));
+  assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
+  for (const what of ['.failure h2', '.failure .link', '.live .stage']) await inView(page.locator(what));
+  await inView(button('Show a hint'));
+  const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
+  assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
+});
+
+test('a test that passes opens too, and the learner takes over', async () => {
+  const odd = Object.fromEntries(
+    Object.entries(folder(`${root}grader/testdata/correct`)).map(([name, text]) => [
+      name,
+      text.replace(/(rf\.|\t)log\b(?!\.)/g, '$1buch'),
+    ]),
+  );
+  await restaged(page, () => use(page, odd));
+  await page.locator('.runbar select.what').selectOption('agreement/basic');
+  await restaged(page, async () => assert.match(await run(page), /PASSED/));
+  await stepTo(page, /commit/);
+  await restaged(page, () => button('Take over from here').click());
+  assert.equal(await page.locator('.notes .difference').count(), 0);
+
+  // No field is called log, so the stage asks instead of guessing.
+  assert.equal(await page.locator('.node .entry').count(), 0);
+  await restaged(page, () => page.getByLabel('Which field is the log?').selectOption('buch'));
+  await leader().click();
+  await button('Propose a').click();
+  await leader().locator('.entry:not(.open)', { hasText: 'a' }).waitFor();
+  await button('raft/raft.go').click();
+  await paste(page, `${odd['raft/raft.go']}\n`);
+  await leader().locator('.entry', { hasText: 'a' }).waitFor();
+  assert.equal(await page.locator('.question').count(), 0, 'it asks only once');
+});
+
+test('the clients of a service take operations', async () => {
+  await use(page, {
+    ...folder(`${root}grader/testdata/correct`),
+    ...folder(`${root}grader/testdata/correct-kv`),
+  });
+  for (const [lab, operation, answer] of [
+    ['kv', 'append', /→ OK/],
+    ['lock', 'acquire', /→ .*\d/],
+  ] as const) {
+    await restaged(page, () => page.locator('.runbar select.lab').selectOption(lab));
+    await stepTo(page, /leader/);
+    await page.locator('.node.client').first().click();
+    await button(operation).click();
+    await stepTo(page, /^C0 gets/);
+    await page.locator('.live [hidden] span', { hasText: answer }).waitFor({ state: 'attached' });
+  }
+  assert.deepEqual(errors, []);
+});
