@@ -19,6 +19,7 @@
   const m = $derived(lessonMessages(lang));
   const bm = $derived(benchMessages(lang));
   let View = $state.raw<typeof Bench | null>(null);
+  let bench: Bench | undefined = $state();
   let ready = $state(false);
   let closed = $state('');
   /** The panel with logs and events is open. */
@@ -26,6 +27,10 @@
 
   onMount(() => {
     page.open(name, lesson);
+    page.goBack = () => {
+      page.plays = false;
+      void bench?.undo();
+    };
     ready = true;
     details = lesson.scenario.logs === true && innerWidth >= 1200;
     void import('../playground/Bench.svelte').then((module) => (View = module.default));
@@ -41,6 +46,13 @@
     after?.scrollIntoView({ behavior: calm ? 'auto' : 'smooth', block: 'start' });
   }
 
+  /** Where the lesson's tasks let servers time out, so do its other pages. */
+  const timeOuts = $derived(
+    lesson.tasks
+      .flatMap(offersOf)
+      .filter((line) => line === 'timeOut *')
+      .slice(0, 1),
+  );
   const won = $derived(ready && page.won && page.task && page.task.id !== closed ? page.task : null);
   $effect(() => {
     if (!page.won) closed = '';
@@ -75,14 +87,16 @@
   {:else if ready && page.session && View}
     {#key page.session}
       <View
+        bind:this={bench}
         session={page.session}
+        onact={() => page.start()}
         {lang}
         {details}
         {before}
         next={page.next}
-        until={page.until}
-        hurries={page.helping}
-        offers={offersOf(page.task)}
+        until={Math.min(page.until, page.waiting?.end ?? Infinity)}
+        hurries={page.helping || page.waiting !== null}
+        offers={page.task ? offersOf(page.task) : timeOuts}
         news={won && !page.past ? success : undefined}
         bind:playing={page.plays}
         onshow={(at, time) => page.see(at, time)}

@@ -33,8 +33,29 @@
     for (const [k, s] of sections.entries()) s.classList.toggle('open', k === i);
     if (scroll) sections[i]?.parentElement?.scrollTo(0, 0);
     const tasks = scenes[i]!.tasks;
-    void page.scene(tasks.find((t) => !page.isDone(lesson, t.id)) ?? null);
+    const task = tasks.find((t) => !page.isDone(lesson, t.id)) ?? null;
+
+    // The summary is about no task, and no page shows the solution of a challenge.
+    const earlier = i === scenes.length - 1 ? [] : scenes.slice(0, i).flatMap((s) => s.tasks);
+    void page.scene({ number: i + 1, task, first: tasks[0], after: earlier.findLast((t) => !t.challenge) });
   }
+
+  /** The task under way, while the text above it pushes it out of view. */
+  let below = $state<Element>();
+  $effect(() => {
+    below = undefined;
+    const task = ready && !page.won && document.querySelector(`[data-task="${page.task?.id}"]`);
+    if (!task) return;
+    const watch = new IntersectionObserver(
+      (all) => {
+        const { boundingClientRect: whole, rootBounds } = all.at(-1)!;
+        below = whole.bottom > rootBounds!.bottom + 40 && whole.top > rootBounds!.top + 40 ? task : undefined;
+      },
+      { root: task.closest('.text'), threshold: Array.from({ length: 21 }, (_, n) => n / 20) },
+    );
+    watch.observe(task);
+    return () => watch.disconnect();
+  });
 
   function go(i: number): void {
     history.replaceState(null, '', `#scene-${i + 1}`);
@@ -138,6 +159,11 @@
   <p class="lecture">
     <button type="button" disabled={!ready} title={m.presentTitle} onclick={present}>{m.present}</button>
     <button type="button" disabled={!ready} onclick={() => print()}>{m.print}</button>
+    {#if below}
+      <button type="button" class="below" onclick={() => below?.scrollIntoView({ block: 'start' })}>
+        {m.toTask} ↓
+      </button>
+    {/if}
   </p>
   <NotKept {lang} />
 </nav>

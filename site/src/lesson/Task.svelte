@@ -1,12 +1,13 @@
 <script lang="ts">
   // One task: the learner first says what will happen, then finds out step by step. A challenge
   // has only its goal. What comes after the task in the text appears once it is solved or watched.
-  import { onMount } from 'svelte';
+  import { onMount, tick } from 'svelte';
   import type { Lang } from '../player/messages.ts';
   import { benchMessages, plainAction } from '../playground/messages.ts';
-  import { solutionOf, type Task } from './format.ts';
+  import type { Task } from './format.ts';
   import { inline } from './inline.ts';
   import { lessonMessages } from './messages.ts';
+  import { ourSolution } from './score.ts';
   import { shuffled } from './shuffle.ts';
   import { page } from './state.svelte.ts';
 
@@ -36,10 +37,22 @@
   const helped = $derived(ready && page.helped.has(task.id));
   /** The learner's actions, and ours. */
   const own = $derived(ready ? page.solved.get(task.id) : undefined);
-  const ours = $derived(solutionOf(task).map((a) => a.line));
+  const ours = $derived(ourSolution(task));
+  const count = $derived(m.counts[task.counts ?? 'action']);
+  /** Its cluster is on the stage, and still waits. */
+  const fresh = $derived(mine && !page.started && !page.plays);
+
+  let box: HTMLElement;
+  /** The steps take more room than the choices. */
+  async function choose(choice: number): Promise<void> {
+    page.expect(task, choice);
+    await tick();
+    box.scrollIntoView({ block: 'nearest' });
+  }
 </script>
 
 <section
+  bind:this={box}
   class="task not-content"
   class:done
   class:mine
@@ -56,7 +69,7 @@
     <fieldset>
       <legend>{@html inline(task.expect.prompt[lang])}</legend>
       {#each choices as i (i)}
-        <button type="button" class="choice" disabled={!ready} onclick={() => page.expect(task, i)}>
+        <button type="button" class="choice" disabled={!ready} onclick={() => choose(i)}>
           {@html inline(task.expect.choices[i]!.text[lang])}
         </button>
       {/each}
@@ -102,15 +115,28 @@
     {#if mine && page.stuck}
       <p class="again" role="status">{m.stuck}</p>
     {/if}
-    {#if mine && page.again}
-      <p class="again" role="status">{m.startedOver}</p>
+    {#if mine && page.waiting}
+      {@const { done: waited, all } = page.waiting}
+      <p class="waiting">
+        <label
+          ><progress max={all} value={waited}></progress>
+          {m.waited((waited / 1e9).toFixed(1), all / 1e9)}</label
+        >
+      </p>
+    {/if}
+    {#if mine && !page.showing && (page.miss || page.again)}
+      {@const { miss } = page}
+      <p class="again" role="status">
+        {!miss ? m.startedOver : 'say' in miss ? miss.say[lang] : m.otherResult(miss.got, miss.wanted)}
+        <button type="button" onclick={() => page.goBack()}>{m.goBack}</button>
+      </p>
     {/if}
   {/if}
   {#if task.challenge && own}
     <div class="solutions">
       {#each [
-        [m.yourSolution(own.length), own],
-        [m.ourSolution(ours.length), ours],
+        [m.yourSolution(count(own.score)), own.lines],
+        [m.ourSolution(count(ours.score)), ours.lines],
       ] as const as [head, lines] (head)}
         <div>
           <h4>{head}</h4>
@@ -125,8 +151,13 @@
   {/if}
   <div class="row">
     {#if begun}
-      <button type="button" class="main" disabled={!ready} onclick={() => page.begin(task, false)}>
-        {over || (mine && (expected !== undefined || page.plays)) ? m.again : m.start}
+      <button
+        type="button"
+        class="main"
+        disabled={!ready}
+        onclick={() => (fresh && page.session ? page.start() : page.begin(task, false))}
+      >
+        {over || (mine && !fresh) ? m.again : m.start}
       </button>
     {/if}
     <details>

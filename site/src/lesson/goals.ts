@@ -3,7 +3,7 @@
 import type { Head } from '../cluster/live.ts';
 import { leadersOf } from '../player/model.ts';
 import { type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
-import type { Predicate, Step } from './schema.ts';
+import type { Predicate, Step, Text } from './schema.ts';
 import { type Fact, Tracker } from './tracker.ts';
 
 const MS = 1e6;
@@ -21,6 +21,8 @@ export class Goal {
   private last = -1;
   /** When the last step matched, or null. */
   solvedAt: number | null = null;
+  /** Since the last step, something nearly matched: the step's own `miss`, or an answer with another result. */
+  miss: { say: Text } | { got: string; wanted: string } | null = null;
 
   constructor(steps: readonly Step[], cluster: Head) {
     this.steps = steps;
@@ -34,6 +36,12 @@ export class Goal {
   /** How many steps have matched. */
   get progress(): number {
     return this.step;
+  }
+
+  /** The times between which the present state has to last, once it holds. */
+  get holding(): { from: number; to: number } | null {
+    const ms = this.steps[this.step]?.forMs;
+    return this.held && ms ? { from: this.held.t, to: this.held.t + ms * MS } : null;
   }
 
   /** Takes records in, in order. */
@@ -66,6 +74,15 @@ export class Goal {
     ) {
       this.startOver();
       return;
+    }
+    for (const f of facts) {
+      if (s.miss && matches(s.miss.when, f, this.world.n)) this.miss = s.miss;
+      else if (
+        s.result !== undefined &&
+        s.result !== f.result &&
+        matches({ ...s, result: f.result }, f, this.world.n)
+      )
+        this.miss = { got: f.result!, wanted: s.result };
     }
     if (s.event === undefined || !held) return;
     this.count += facts.filter((f) => matches(s, f, this.world.n)).length;
@@ -108,6 +125,7 @@ export class Goal {
 
   private match(t: number): void {
     this.step++;
+    this.miss = null;
     this.since = t;
     this.count = 0;
     this.held = null;
@@ -115,6 +133,7 @@ export class Goal {
   }
 
   private startOver(): void {
+    this.miss = null;
     this.step = 0;
     this.since = 0;
     this.count = 0;

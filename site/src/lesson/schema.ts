@@ -114,6 +114,10 @@ const step = predicate
     count: z.int().min(1).optional(),
     forMs: ms.optional(),
     withinMs: ms.optional(),
+    /** An event that shows that the learner has nearly done the step, and what to tell them. */
+    miss: z
+      .strictObject({ when: condition.refine((p) => p.event, 'expected an event'), say: text })
+      .optional(),
     without: z.array(condition).optional(),
     while: z.array(condition.refine((p) => p.state, 'expected a state')).optional(),
   })
@@ -144,6 +148,10 @@ const task = z
     hint: text,
     /** Only its goal is told. It needs no prediction, and isn't part of the progress. */
     challenge: yes.optional(),
+    /** What a challenge counts, instead of all actions. */
+    counts: z.enum(['crash', 'cut']).optional(),
+    /** It goes on with the run in which the learner has solved the task before it. */
+    continues: yes.optional(),
     expect: z.strictObject({ prompt: text, choices: choices(choice) }).optional(),
     won: z.strictObject({ title: text, text }),
     scenario: scenario.partial().optional(),
@@ -159,7 +167,13 @@ export type Question = z.infer<typeof question>;
 export const lesson = z.preprocess(
   modern,
   z
-    .strictObject({ scenario, tasks: z.array(task), questions: z.array(question).min(2).max(4) })
+    .strictObject({
+      scenario,
+      /** The actions with which pages without a task open, by their numbers. */
+      pages: z.record(z.string().regex(/^[1-9]\d*$/), z.array(word)).optional(),
+      tasks: z.array(task),
+      questions: z.array(question).min(2).max(4),
+    })
     .refine(({ tasks, questions }) => {
       const ids = [...tasks, ...questions].map((x) => x.id);
       return new Set(ids).size === ids.length;

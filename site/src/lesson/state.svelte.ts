@@ -5,22 +5,30 @@
 import { ActionError, NoWasmError } from '../cluster/api.ts';
 import { type Actor, actorOf, LiveSession, runActions } from '../cluster/live.ts';
 import { persist } from '../persist.ts';
-import { followed } from '../playground/next.ts';
-import { type Lesson, scenarioOf, scriptOf, solutionOf, type Task, timed } from './format.ts';
+import { followed, subjectOf } from '../playground/next.ts';
+import { type Lesson, scriptOf, solutionOf, type Task, timed } from './format.ts';
 import { Goal } from './goals.ts';
+import { pageOpening, taskOpening } from './opening.ts';
 import { type Kept, nothing, type Progress, ProgressStore } from './progress.ts';
-
-/** Virtual ms before its first action at which it begins. */
-const LEAD = 300;
+import { ownSolution, type Solution } from './score.ts';
 
 /** Virtual ns after its last action in which a solution reaches its goal. */
 const PATIENCE = 15e9;
 
-/** Virtual ns after which every server has booted. */
-const BOOTED = 100e6;
+/** Virtual ns. A longer wait has a counter, and doesn't stop at each event. */
+const LONG_WAIT = 1e9;
 
-/** Real ms without an action or a step after which a learner is helped. */
-const PAUSE = 60_000;
+/** A page of the lesson. */
+export interface Scene {
+  /** From 1. */
+  number: number;
+  /** The task that is open there. */
+  task: Task | null;
+  /** The page's first task, also if it is done. */
+  first: Task | undefined;
+  /** The last task of the pages before it. */
+  after: Task | undefined;
+}
 
 /** Thrown inside a played solution when it is not to go on. */
 const over = Symbol('the solution is not played any more');
@@ -38,6 +46,14 @@ class LessonState {
   /** The moment shown: so many records have happened. */
   private at = 0;
   private time = 0;
+  /** The learner has set this cluster going. */
+  started = $state(false);
+  /** A long wait that is under way: virtual ns so far and in all, and when it ends. */
+  waiting = $state.raw<{ done: number; all: number; end: number } | null>(null);
+  /** See Goal. */
+  miss = $state.raw<Goal['miss']>(null);
+  /** Undoes the last action on the stage, and pauses there. */
+  goBack = (): void => undefined;
   /** The steps had to begin again. */
   again = $state(false);
   /** The task was solved just now, or its solution has ended. */
@@ -52,12 +68,12 @@ class LessonState {
   until = $state(Infinity);
   /** Each action of the solution was done, but it has led nowhere. */
   stuck = $state(false);
-  /** The learner has asked for the next action, or has paused for long. */
+  /** The learner has asked for the next action. */
   helping = $state(false);
   /** Tasks in which the learner was helped. */
   helped = $state.raw<ReadonlySet<string>>(new Set());
   /** What the learner did to solve a task, by task. */
-  solved = $state.raw<ReadonlyMap<string, string[]>>(new Map());
+  solved = $state.raw<ReadonlyMap<string, Solution>>(new Map());
   /** The moment shown is before the one at which the task was solved. */
   past = $state(false);
   /** The cluster plays as soon as it is there. */
@@ -73,12 +89,12 @@ class LessonState {
   private goal: Goal | null = null;
   private fed = 0;
   private turn = 0;
-  /** The task of the scene that is open; undefined: none is open yet. */
-  private wanted: Task | null | undefined;
+  /** The scene that is open. */
+  private wanted: Scene | undefined;
   /** Actions that belong to the cluster as it was given. */
   private given = 0;
-  /** The learner's actions and the goal's steps when they last got on, and the real ms of that moment. */
-  private got = { acted: 0, steps: 0, at: 0 };
+  /** How many actions the learner had done when we last looked. */
+  private acted = 0;
   /** Time was stopped until the next action. */
   private stands = false;
   /** So many records had happened when the task was solved. */
@@ -91,18 +107,58 @@ class LessonState {
     if (this.wanted !== undefined) void this.scene(this.wanted);
   }
 
-  /** A scene has opened: the cluster is its task's, or the lesson's. */
-  async scene(task: Task | null): Promise<void> {
-    this.wanted = task;
+  /** A scene has opened. The learner's run stays if the text goes on from it. */
+  async scene(scene: Scene): Promise<void> {
+    this.wanted = scene;
     if (!this.lesson) return;
-    const known = this.turn > 0 && this.task?.id === task?.id;
-    if (!known) await this.begin(task, false, false);
+    const { task, first, after, number } = scene;
+    if (task && this.task?.id === task.id) return;
+    const follows = this.won && this.task?.id === after?.id;
+    if (follows && !first && !this.lesson.pages?.[number]) return;
+    if (follows && task?.continues && this.carryOn(task)) return;
+    await this.begin(task, false, false);
+  }
+
+  /** Gives the present run to the next task, unless the learner has taken it somewhere else. */
+  private carryOn(task: Task): boolean {
+    const session = this.session!;
+    const { model } = session;
+    const goal = new Goal(task.goal.steps, session.head);
+    goal.feed(model.records);
+    if (this.past || this.showing || goal.progress > 0) return false;
+    if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model.servers) < 0) return false;
+    this.reset(task, false);
+    this.plays = false;
+    this.hand(session);
+    return true;
+  }
+
+  private reset(task: Task | null, show: boolean): void {
+    this.task = task;
+    this.showing = show;
+    this.steps = this.acted = 0;
+    this.failure = this.trouble = this.next = '';
+    this.again = this.won = this.past = this.helping = this.stands = this.stuck = this.started = false;
+    this.until = Infinity;
+    this.goal = this.waiting = this.miss = null;
+  }
+
+  /** Hands a cluster to the learner: what was done so far isn't theirs. */
+  private hand(session: LiveSession): void {
+    session.seal();
+    this.given = session.actions.length;
+    if (this.task) this.judge(session, this.task, true);
+  }
+
+  /** Lets time run, unless it has run before: then a pause is the learner's choice. */
+  start(): void {
+    if (!this.started) this.plays = this.started = true;
   }
 
   /** Notes what the learner expects of a task, and lets it begin. */
   expect(task: Task, choice: number): void {
     this.expected = new Map([...this.expected, [task.id, choice]]);
-    if (this.task?.id === task.id && this.session) this.plays = true;
+    if (this.task?.id === task.id && this.session) this.start();
     else void this.begin(task, false);
   }
 
@@ -114,45 +170,32 @@ class LessonState {
     const lesson = this.lesson;
     if (!lesson) return;
     const turn = ++this.turn;
-    const scenario = task ? scenarioOf(lesson, task) : lesson.scenario;
-    this.session?.close();
+    const about = task ?? this.wanted!.first;
+    const scenario = about
+      ? taskOpening(lesson, about)
+      : pageOpening(lesson, this.wanted!.number, this.wanted!.after);
+    void this.session?.close();
     this.session = null;
-    this.task = task;
-    this.showing = show;
-    this.steps = 0;
-    this.failure = this.trouble = '';
-    this.again = this.won = this.past = this.helping = this.stands = this.stuck = false;
-    this.until = Infinity;
-    this.next = '';
-    this.goal = null;
+    this.reset(task, show);
     let session: LiveSession;
     try {
       session = await LiveSession.create(scriptOf(scenario));
       if (turn !== this.turn) return session.close();
       await runActions(actorOf(session), (scenario.actions ?? []).map(timed));
-      // Servers boot at slightly different times: what can be done to them begins then.
-      while (session.model.end < BOOTED && !allUp(session)) await session.runTo(session.model.end + 1e6);
     } catch (e) {
       if (turn === this.turn)
         this.failure = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
       return;
     }
     if (turn !== this.turn) return session.close();
-    session.seal();
-    this.given = session.actions.length;
-    this.got = { acted: 0, steps: 0, at: performance.now() };
-    // A played solution begins shortly before its first action.
-    if (show && task) await session.runTo((timed(task.solution[0]!).at - LEAD) * 1e6);
-    if (turn !== this.turn) return session.close();
+
     this.at = session.model.count;
     this.time = session.model.end;
-    if (task) {
-      this.judge(session, task, true);
-      session.watch((forked) => {
-        if (forked) this.judge(session, task, true);
-      });
-    }
-    this.plays = show || (plays && this.begun(task));
+    this.hand(session);
+    session.watch((forked) => {
+      if (forked && this.task) this.judge(session, this.task, true);
+    });
+    this.plays = this.started = show || (plays && this.begun(task));
     this.session = session;
     if (show && task) await this.show(session, task);
   }
@@ -175,7 +218,7 @@ class LessonState {
 
   /** Helps with the next action: time runs until it is due. */
   help(): void {
-    this.helping = true;
+    this.helping = this.started = true;
     this.stands = false;
     this.see(this.at, this.time);
     if (!this.stands) this.plays = true;
@@ -184,19 +227,14 @@ class LessonState {
   /** The solution's next action, if the learner has asked for it and its time has come. There, time stands. */
   private invite(session: LiveSession, task: Task): string {
     const done = session.actions.slice(this.given);
-    if (done.length !== this.got.acted || this.steps !== this.got.steps) {
-      if (done.length !== this.got.acted) {
-        if (this.stands) this.plays = true;
-        this.helping = this.stands = false;
-      }
-      this.got = { acted: done.length, steps: this.steps, at: performance.now() };
+    if (done.length !== this.acted) {
+      if (this.stands) this.plays = true;
+      this.helping = this.stands = false;
+      this.acted = done.length;
     }
     this.until = Infinity;
     this.stuck = false;
-    if (!this.helping && performance.now() - this.got.at > PAUSE) {
-      this.helping = true;
-      this.stands = false;
-    }
+
     if (!this.helping && !this.helped.has(task.id)) return '';
     const actions = solutionOf(task);
     const n = followed(actions, done, session.model);
@@ -236,6 +274,10 @@ class LessonState {
     const steps = this.goal.progress;
     if (steps !== this.steps) this.again = steps < this.steps && !anew;
     this.steps = steps;
+    this.miss = this.goal.miss;
+    const { from = 0, to: end = 0 } = this.goal.holding ?? {};
+    this.waiting =
+      end - from >= LONG_WAIT ? { done: Math.max(0, this.time - from), all: end - from, end } : null;
     if (!this.goal.solved || this.won) return;
     this.won = true;
     this.wonAt = this.at;
@@ -244,7 +286,8 @@ class LessonState {
       this.watched = new Set([...this.watched, task.id]);
       return;
     }
-    this.solved = new Map([...this.solved, [task.id, session.actions.slice(this.given).map((d) => d.line)]]);
+    const lines = session.actions.slice(this.given).map((d) => d.line);
+    this.solved = new Map([...this.solved, [task.id, ownSolution(task, lines, model, to)]]);
     // A challenge has no prediction to review.
     if (task.challenge) this.learn({ done: new Set([`${this.name}/${task.id}`]) });
     else this.finish(this.name, task.id);
@@ -345,13 +388,6 @@ class LessonState {
     persist();
     return n;
   }
-}
-
-function allUp({ model }: LiveSession): boolean {
-  return model
-    .stateAfter(model.count)
-    .nodes.slice(0, model.servers)
-    .every((n) => n.up);
 }
 
 export const page = new LessonState();

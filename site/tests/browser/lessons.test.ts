@@ -60,6 +60,56 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   await page.close();
 });
 
+test('the next page goes on with the learner’s run, and a challenge counts what it asks for', async () => {
+  const { page, errors } = await openEmpty(site);
+  await page.evaluate(() => localStorage.clear());
+  await page.goto(`${site.url}lessons/00-crash-the-leader/`);
+  const act = async (node: Locator, name: string): Promise<void> => {
+    await node.click();
+    await page.getByRole('button', { name, exact: true }).click();
+    await page.locator('.pop').waitFor({ state: 'detached' });
+  };
+  await act(page.locator('.node.leader'), 'Crash'); // the first action starts the task
+  await setPace(page, 'fast');
+  await page.waitForSelector('.won');
+  const moment = await page.innerText('.clock');
+  await page.locator('.scenes .next').click();
+  await page.waitForSelector('[data-of=old-leader-returns][data-cluster=on]');
+  assert.equal(await page.innerText('.clock'), moment);
+
+  await page.locator('.scenes .next').click();
+  await page.waitForSelector('[data-of=challenge][data-cluster=on]');
+  for (const n of [0, 1]) await act(page.locator('.node:not(.leader, .client)').nth(n), 'Cut off');
+  await act(page.locator('.node.leader'), 'Crash');
+  await page.getByText(/[\d.]+ of 5 s/).waitFor();
+  await page.getByText('Your solution: 1 crash').waitFor();
+  assert.equal(await page.locator('.solutions ol').first().locator('li').count(), 3);
+  assert.doesNotMatch(await page.innerText('#task-challenge'), /help/);
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('a near miss is explained, and the learner goes back', async () => {
+  const { page, errors } = await site.open('lessons/06-terms-and-elections/#task-two-candidates');
+  await page.waitForSelector('[data-of=two-candidates][data-cluster=on]');
+  await page.locator('[data-task=two-candidates] .choice').first().click();
+  const timeOut = async (node: number): Promise<void> => {
+    await page.locator(`[data-node="${node}"]`).click();
+    await page.getByRole('button', { name: 'Time out', exact: true }).click();
+    await page.locator('.pop').waitFor({ state: 'detached' });
+  };
+  await setPace(page, '1');
+  await timeOut(0);
+  await page.locator('.again', { hasText: 'before the other one timed out' }).getByRole('button').click();
+  await page.locator('.node.leader').waitFor({ state: 'detached' });
+  await timeOut(0);
+  await timeOut(1);
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await over(page, 'two-candidates');
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
 test('a learner solves a task with the keyboard alone', async () => {
   const { page, errors } = await site.open('lessons/06-terms-and-elections/');
   const id = 'king-maker';

@@ -1,8 +1,9 @@
 // The lessons, and their clusters without a page.
 import { readFileSync } from 'node:fs';
 import { runActions } from '../../src/cluster/live.ts';
-import { type Lesson, scenarioOf, scriptOf, type Task, timed } from '../../src/lesson/format.ts';
+import { type Lesson, scriptOf, type Task, timed } from '../../src/lesson/format.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
+import { taskOpening } from '../../src/lesson/opening.ts';
 import { lesson } from '../../src/lesson/schema.ts';
 import { type Engine, root } from './engine.ts';
 
@@ -19,7 +20,7 @@ export const TASKS = (lessonNames() as string[]).flatMap((name) => {
 
 /** Starts a task's cluster, as learners get it. */
 export async function begin(engine: Engine, all: Lesson, task: Task): Promise<void> {
-  const scenario = scenarioOf(all, task);
+  const scenario = taskOpening(all, task);
   engine.now = 0;
   engine.create(scriptOf(scenario));
   await runActions(engine, (scenario.actions ?? []).map(timed));

@@ -4,37 +4,72 @@ import { test } from 'node:test';
 import { readScript, runActions } from '../../src/cluster/live.ts';
 import { scenarioOf, scriptOf, timed } from '../../src/lesson/format.ts';
 import { Goal } from '../../src/lesson/goals.ts';
-import { begin, TASKS } from './course.ts';
+import { pageOpening } from '../../src/lesson/opening.ts';
+import { leadersOf, Model } from '../../src/player/model.ts';
+import { begin, lessonOf, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 
 const engine = await Engine.load();
 
-/** Virtual ns. */
-const LONG = 30e9;
+/** Virtual ms. */
+const MINUTE = 60_000;
 
 for (const { name, lesson, task } of TASKS) {
-  const start = async (): Promise<Goal> => {
-    const goal = new Goal(task.goal.steps, readScript(scriptOf(scenarioOf(lesson, task))));
+  const head = readScript(scriptOf(scenarioOf(lesson, task)));
+  const start = async (model?: Model): Promise<Goal> => {
+    const goal = new Goal(task.goal.steps, head);
     engine.onrecords = (records, now) => {
       goal.feed(records);
+      model?.append(records);
       goal.settle(now);
     };
     await begin(engine, lesson, task);
     return goal;
   };
-  test(`${name} isn’t solved by waiting`, async () => {
-    const goal = await start();
-    await engine.runTo(engine.now + LONG);
-    assert.equal(goal.solved, false);
-  });
-  test(name, async () => {
-    const goal = await start();
-    await runActions(engine, task.solution.map(timed));
+  const solve = async (goal: Goal, late: number): Promise<void> => {
+    await runActions(
+      engine,
+      task.solution.map(timed).map((a) => ({ ...a, at: a.at + late })),
+    );
     const end = engine.now + 15e9;
     while (!goal.solved && engine.now < end) await engine.runTo(engine.now + 1e8);
     assert.ok(
       goal.solved,
       `stuck at step ${goal.progress + 1} of ${task.goal.steps.length}: ${JSON.stringify(task.goal.steps[goal.progress])}`,
     );
+  };
+  test(name, async () => solve(await start(), 0));
+  test(`${name}, by a reader who first waits a minute`, async () => {
+    const model = new Model(head.servers, head.clients);
+    const goal = await start(model);
+    const opened = model.count;
+    await engine.runTo(engine.now + MINUTE * 1e6);
+    assert.equal(goal.solved, false, 'waiting has solved it');
+    // Only a lesson about lost heartbeats says that leaders change by themselves.
+    if (!Number(head.set.get('loss')?.[0]))
+      assert.deepEqual(
+        model.marks.filter((k) => k.at >= opened && k.kind === 'campaign'),
+        [],
+      );
+    await solve(goal, MINUTE);
   });
 }
+
+test('pages without a task open on the logs that they describe', async () => {
+  for (const [name, page, want] of [
+    ['03-majority', 5, ['down a', 'down a', 'a', '', '']],
+    ['10-divergence', 4, ['down ab', 'ab', 'a']],
+  ] as const) {
+    const scenario = pageOpening(lessonOf(name), page, undefined);
+    const model = new Model(want.length, 0);
+    engine.onrecords = (records) => model.append(records);
+    engine.create(scriptOf(scenario));
+    await runActions(engine, scenario.actions!.map(timed));
+    const state = model.stateAfter(model.count);
+    assert.deepEqual(
+      state.nodes.map((n) => (n.up ? '' : 'down ') + n.log.map((e) => Buffer.from(e.data)).join('')),
+      want,
+    );
+    assert.deepEqual(leadersOf(state, want.length), []);
+  }
+});
