@@ -140,6 +140,7 @@ test-wazero: ## wazero's own tests on our copy, and the hostile servers on the o
 .PHONY: test-page-long
 test-page-long: edge ## the page, or SHARE=2/4 of it: both languages, planted bugs, hostile requests, Firefox
 	sh .ci/chromium
+	sh .ci/firefox
 	cd site && SHARE=$(SHARE) npm run test:long
 
 .PHONY: edge-hostile
@@ -251,7 +252,7 @@ player: site/node_modules ## rebuild the player in the command's HTML report
 	cd site && npm run player
 
 .PHONY: pictures
-pictures: build site/node_modules ## take the pictures of docs/students/debugging.md again
+pictures: build site ## take the pictures of the README and docs/students/debugging.md again
 	sh .ci/chromium
 	cd site && npm run --silent pictures
 
@@ -290,7 +291,7 @@ bench-core: ## the core compared with etcd/raft and hashicorp/raft, and simulati
 	cd raft/bench && $(GO) run .
 
 .PHONY: bench-page
-bench-page: site ## the coding pages: downloads, seconds to a verdict and to a type error
+bench-page: site ## the coding pages: downloads, seconds to a verdict and to a type error, the live cluster
 	sh .ci/chromium
 	cd site && npm run --silent bench:page
 

@@ -1,11 +1,12 @@
 // The pictures in docs/students/debugging.md: planted bugs as grade view shows them, in
-// docs/students/pictures/*.png. `make pictures` builds the command and runs this.
+// docs/students/pictures/*.png. Also docs/live-cluster.png for the README. `make pictures` runs this.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
-import { EXECUTABLE, FLAGS } from './browser/browser.ts';
+import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
+import { folder, openCoding, stepTo } from './browser/coding.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const out = `${root}docs/students/pictures`;
@@ -104,4 +105,32 @@ try {
 } finally {
   await browser.close();
   rmSync(dir, { recursive: true, force: true });
+}
+
+// The learner's code next to its cluster: the leader has crashed, and a vote for the next one is selected.
+const site = await openSite({
+  serviceWorkers: 'block',
+  viewport: { width: 1366, height: 768 },
+  reducedMotion: 'reduce',
+});
+try {
+  const { page } = await openCoding(site, 'code/election/', folder(`${root}grader/testdata/correct`));
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await stepTo(page, /elected/);
+  for (const [name, caption] of [
+    ['Propose a', /“a” is committed/],
+    ['Propose b', /“b” is committed/],
+    ['Crash', /candidate/],
+  ] as const) {
+    await page.locator('.node.leader').click();
+    await page.getByRole('button', { name, exact: true }).click();
+    await page.locator('.pop').waitFor({ state: 'detached' });
+    await stepTo(page, caption);
+  }
+  await stepTo(page, /votes/);
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.waitForTimeout(500);
+  await page.screenshot({ path: `${root}docs/live-cluster.png` });
+} finally {
+  await site.close();
 }

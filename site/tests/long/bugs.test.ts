@@ -2,6 +2,7 @@
 // planted bugs of all parts and of the services on top: compiled and graded in Chromium, with nothing of
 // Go's but what the page brings.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/code/api.ts';
@@ -60,6 +61,7 @@ before(async () => {
   ({ page } = await site.open('code/election/'));
   page.setDefaultTimeout(300_000); // a whole suite
   await ready(page);
+  await page.getByRole('button', { name: 'Hide the cluster' }).click();
 });
 after(async () => {
   await site?.close();
@@ -67,11 +69,19 @@ after(async () => {
 });
 
 /** Grades in the page; the Result comes out of the submission. */
-async function inPage(files: Record<string, string>, what: string, lab = 'raft'): Promise<Result> {
+async function inPage(
+  files: Record<string, string>,
+  what: string,
+  lab = 'raft',
+  seed = '1',
+): Promise<Result> {
   await use(page, files);
   if ((await page.locator('.runbar select.lab').count()) > 0)
     await page.locator('.runbar select.lab').selectOption(lab);
   await page.locator('.runbar select.what').selectOption(what);
+  await page.locator('.runbar summary').click();
+  await page.getByLabel('First seed').fill(seed);
+  await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2'); // for a single run, the command looks deeper
   await run(page);
   const file = await saved(page, () => page.getByRole('button', { name: 'Save the submission' }).click());
   return JSON.parse(file.bytes.toString()) as Result;
@@ -83,16 +93,31 @@ test('the correct server, the whole suite', async () => {
   assert.deepEqual(verdict(mine), verdict(cli.json(cli.folder(correct))));
 });
 
-for (const bug of BUGS) {
-  test(bug, async () => {
-    const { files, part } = planted(correct, bug);
-    await page.goto(`${site.url}code/${part}/`);
-    await page.locator('.coding[data-ready=yes]').waitFor();
-    const mine = await inPage(files, 'part');
-    assert.deepEqual(verdict(mine), verdict(cli.json(cli.folder(files), part)));
-    console.log(`${bug}: ${mine.status}, ${mine.points}/${mine.max}, ${mine.hash.slice(0, 12)}`);
-  });
+const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
+
+/** Runs the test that finds a bug according to the table of verdicts, from the seed that the table names. */
+async function findsBug(base: Record<string, string>, from: string, bug: string, lab: string): Promise<void> {
+  const [, name, seed, property] =
+    new RegExp(`^${from}/${bug} +fails +(\\S+) (\\d+) (.+)$`, 'm').exec(table) ?? [];
+  assert.ok(name && seed, `the table has no failing test for ${bug}`);
+  const { files } = planted(base, bug, from);
+  const mine = await inPage(files, name, lab, seed);
+  assert.equal(mine.parts.flatMap((p) => p.tests).find((t) => t.failure)?.failure?.property, property);
+  const theirs = cli.json(
+    cli.folder(files),
+    '--lab',
+    lab,
+    '--run',
+    `^${name}$`,
+    '--seed',
+    seed,
+    '--seeds',
+    '2',
+  );
+  assert.deepEqual(verdict(mine), verdict(theirs));
 }
+
+for (const bug of BUGS) test(bug, () => findsBug(correct, 'bugs', bug, 'raft'));
 
 for (const lab of ['kv', 'lock']) {
   test(`the correct service, the whole suite of ${lab}`, async () => {
@@ -103,12 +128,4 @@ for (const lab of ['kv', 'lock']) {
   });
 }
 
-for (const [lab, bug] of SERVICE_BUGS) {
-  test(`${lab}: ${bug}`, async () => {
-    const { files } = planted(service, bug, 'bugs-kv');
-    const mine = await inPage(files, 'all', lab);
-    assert.equal(mine.status, 'failed');
-    assert.deepEqual(verdict(mine), verdict(cli.json(cli.folder(files), '--lab', lab)));
-    console.log(`${bug}: ${mine.status}, ${mine.points}/${mine.max}, ${mine.hash.slice(0, 12)}`);
-  });
-}
+for (const [lab, bug] of SERVICE_BUGS) test(`${lab}: ${bug}`, () => findsBug(service, 'bugs-kv', bug, lab));

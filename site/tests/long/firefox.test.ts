@@ -1,8 +1,8 @@
 // One test graded in Firefox, driven by WebDriver BiDi: the same hash as the
-// command's. Skipped where there is no Firefox.
+// command's. .ci/firefox installs Firefox.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -44,6 +44,14 @@ class Firefox {
 
   static async start(): Promise<Firefox> {
     const profile = mkdtempSync(`${tmpdir()}/raftlab-firefox-`);
+    // The test needs only this machine, so Firefox stays offline.
+    const prefs = { 'network.dns.disabled': true, 'network.proxy.type': 0 };
+    writeFileSync(
+      `${profile}/user.js`,
+      Object.entries(prefs)
+        .map(([name, value]) => `user_pref("${name}", ${value});\n`)
+        .join(''),
+    );
     const process = spawn(
       firefox!,
       ['--headless', '--no-remote', '--profile', profile, '--remote-debugging-port', '0'],
@@ -105,7 +113,8 @@ class Firefox {
   }
 }
 
-test('Firefox grades as the command does', { skip: firefox ? false : 'there is no Firefox' }, async () => {
+test('Firefox runs the live cluster, and grades as the command does', async () => {
+  assert.ok(firefox, 'Firefox is missing: run `sh .ci/firefox`, or set FIREFOX to its path');
   const correct = folder(`${root}grader/testdata/correct`);
   const cli = new Cli();
   const server = await serve(fileURLToPath(new URL('../../dist', import.meta.url)));
@@ -125,7 +134,7 @@ test('Firefox grades as the command does', { skip: firefox ? false : 'there is n
     await browser.go(`${server.url}code/election/`);
     const until = (condition: string): string =>
       `new Promise((done) => { const look = () => (${condition}) ? done('') : setTimeout(look, 50); look(); })`;
-    await browser.text(until(`document.querySelector('.coding[data-tools=yes]')`));
+    await browser.text(until(`document.querySelector('.live .node.leader')`));
     // What would be saved as a file is kept for this test to read.
     const text = await browser.text(`(async () => {
       let blob; const make = URL.createObjectURL; URL.createObjectURL = (b) => { blob = b; return make.call(URL, b); };
@@ -136,7 +145,7 @@ test('Firefox grades as the command does', { skip: firefox ? false : 'there is n
       await ${until(`document.querySelector('.verdict, .told.failed')`)};
       const seconds = (performance.now() - begin) / 1000;
       if (!document.querySelector('.verdict')) throw new Error(document.querySelector('.told.bad').innerText);
-      document.querySelector('.results .actions button').click();
+      document.querySelector('.result .actions button').click();
       return JSON.stringify({ seconds, agent: navigator.userAgent, saved: await blob.text() });
     })()`);
     const { seconds, agent, saved } = JSON.parse(text) as { seconds: number; agent: string; saved: string };
