@@ -28,6 +28,11 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+	if len(os.Args) > 1 && os.Args[1] == "run-one-command" { // see kill
+		fmt.Println()
+		command(os.Args[2], os.Args[3:]...)
+		os.Exit(0)
+	}
 	os.Exit(m.Run())
 }
 
@@ -135,7 +140,7 @@ func TestBatch(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	want := map[string]Verdict{
-		"ann": Graded, "bob": Graded, "cy": Refused, "di": NoBuild, "ed": Graded, "flo": Nothing, "gus": Unreadable, "hal": Nothing, "ida": Nothing,
+		"ann": Graded, "bob": Graded, "cy": Refused, "di": NoBuild, "ed": Graded, "flo": Nothing, "gus": Unreadable, "hal": Nothing, "ida": Ungraded,
 	}
 	book, err := Report(o.Store, o.Course, o.Lab, time.Now(), export.Formats())
 	if err != nil {
@@ -281,7 +286,7 @@ func TestStoreSweepsOldLeftovers(t *testing.T) {
 
 func FuzzParseRecord(f *testing.F) {
 	s := Spec{Grader: "v1", Limits: DefaultLimits()}
-	f.Add(newRecord(&s, "x").reject(&Rejection{TooBig, i18n.Verbatim("large"), i18n.Text{}}).JSON())
+	f.Add(newRecord(&s, "x").reject(&Rejection{Verdict: TooBig, Reason: i18n.Verbatim("large")}).JSON())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r, err := ParseRecord(b)
 		if err == nil && r.Key != r.Spec.Key(r.Submission) {

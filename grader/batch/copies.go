@@ -1,0 +1,143 @@
+package batch
+
+import (
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// givenCode reads the code that students started from.
+func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
+	var given fs.FS
+	if c.given != nil {
+		given = c.given.FS()
+	} else if c.Given != "" {
+		given = os.DirFS(c.Given)
+	} else if skeleton, err := labs.Skeleton(lab.Starter()); err == nil {
+		given = skeleton
+	} else {
+		return nil, nil // the lab has none
+	}
+	var files []submission.SourceFile
+	err := fs.WalkDir(given, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || path.Ext(name) != ".go" {
+			return err
+		}
+		data, err := fs.ReadFile(given, name)
+		files = append(files, submission.SourceFile{Path: name, Data: data})
+		return err
+	})
+	if err != nil {
+		return nil, i18n.Errorf("cannot read given = %q: %v", "无法读取 given = %q：%v", c.Given, intake.Cause(err))
+	}
+	return files, nil
+}
+
+// jplag writes the students' code as JPlag expects it: a folder for each student in
+// jplag/submissions, and the given code in jplag/base. Tests and the course's framework are left
+// out, because they are the same for everyone.
+func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
+	dir := filepath.Join(s.dir, "jplag")
+	if err := os.RemoveAll(dir); err != nil {
+		return err
+	}
+	write := func(name string, data []byte) error {
+		name = filepath.Join(dir, filepath.FromSlash(name))
+		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+			return err
+		}
+		return os.WriteFile(name, data, 0o666)
+	}
+	for _, f := range given {
+		if err := write("base/"+f.Path, f.Data); err != nil {
+			return err
+		}
+	}
+	for _, g := range onePerTeam(grades) {
+		if len(g.record.Functions) == 0 {
+			continue // it did not compile, or there is nothing to compare
+		}
+		code, err := s.Submission(g.Submission)
+		if err != nil {
+			return err
+		}
+		root := intake.Locate(code, g.record.Spec.Folder)
+		for _, name := range intake.Names(code) {
+			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return path.Join(root, f.File) == name }) {
+				if err := write("submissions/"+g.ID+"/"+name, intake.Contents(code, name)); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// similar looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
+// without the folder with the given code.
+func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
+	if len(b.Students) < 2 {
+		return nil
+	}
+	given, err := c.givenCode(lab)
+	if err != nil {
+		return err
+	}
+	b.similar = findCopies(b.Students, similar.FunctionsOf(given))
+	if err := disk.Create(filepath.Join(s.dir, "similar.json"), b.writeSimilar); err != nil {
+		return err
+	}
+	b.wrote("similar.json")
+	b.wrote("jplag/")
+	return s.jplag(b.Students, given)
+}
+
+// onePerTeam leaves out all but one member of each team, so that no submission is compared with itself.
+func onePerTeam(grades []*Grade) (all []*Grade) {
+	type work struct {
+		team       *roll.Student // its first member
+		submission string
+	}
+	seen := make(map[work]bool)
+	for _, g := range grades {
+		if g.Group == "" {
+			all = append(all, g)
+		} else if w := (work{g.student.Mates[0], g.Submission}); !seen[w] {
+			all, seen[w] = append(all, g), true
+		}
+	}
+	return all
+}
+
+func findCopies(grades []*Grade, given []Function) []Similar {
+	var all []similar.Work
+	for _, g := range onePerTeam(grades) {
+		all = append(all, similar.Work{Student: g.ID, Functions: g.record.Functions, Result: g.record.Result})
+	}
+	return similar.Find(all, given)
+}
+
+// writeSimilar writes the file that lists the groups.
+func (b *GradeBook) writeSimilar(w io.Writer) error {
+	type group struct {
+		Students []string `json:"students"`
+		Pairs    []any    `json:"pairs"`
+	}
+	groups, pairs := []group{}, []SimilarPair{}
+	for _, g := range b.similar {
+		groups, pairs = append(groups, group{g.Students, make([]any, len(g.Pairs))}), append(pairs, g.Pairs...)
+	}
+	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
+}

@@ -1,0 +1,339 @@
+package intake
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// ArchiveKind returns "zip", "tar" or "tar.gz" for the name of an archive, and otherwise "".
+func ArchiveKind(name string) string {
+	name = strings.ToLower(name)
+	switch {
+	case strings.HasSuffix(name, ".zip"):
+		return "zip"
+	case strings.HasSuffix(name, ".tar.gz"), strings.HasSuffix(name, ".tgz"):
+		return "tar.gz"
+	case strings.HasSuffix(name, ".tar"):
+		return "tar"
+	}
+	return ""
+}
+
+// ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links, writes
+// nothing, and respects the limits. Errors of type *verdict.Rejection are about the submission, all others
+// about the machine.
+func ReadSubmission(name string) (*Files, error) {
+	info, err := os.Stat(name)
+	if err != nil {
+		return nil, err
+	}
+	if info.IsDir() {
+		return takeFolder(name)
+	}
+	kind := ArchiveKind(name)
+	switch {
+	case !info.Mode().IsRegular():
+		return nil, unreadable(handIn, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
+	case kind == "":
+		return nil, unreadable(handIn, i18n.New(
+			"it is neither a folder nor a zip, tar or tar.gz",
+			"它既不是文件夹，也不是 zip、tar 或 tar.gz"))
+	case info.Size() > MaxArchive:
+		return nil, archiveTooBig(info.Size())
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	b, err := io.ReadAll(io.LimitReader(f, MaxArchive))
+	if err != nil {
+		return nil, err
+	}
+	return Unpack(kind, b)
+}
+
+// Unpack reads an archive of the kind "zip", "tar" or "tar.gz". Its errors are of type *verdict.Rejection.
+func Unpack(kind string, b []byte) (*Files, error) {
+	t := newImporter()
+	if err := t.unpack(kind, b); err != nil {
+		return nil, err
+	}
+	return t.done()
+}
+
+// unpack adds the files in an archive.
+func (t *importer) unpack(kind string, b []byte) (err error) {
+	// If untrusted bytes make an archive library panic, the other submissions must
+	// continue.
+	defer func() {
+		if r := recover(); r != nil {
+			err = unreadable(handIn, i18n.Sprintf("it can't be unpacked: %v", "无法解压：%v", r))
+		}
+	}()
+	if kind == "zip" {
+		return t.zip(b)
+	}
+	var r io.Reader = bytes.NewReader(b)
+	if kind == "tar.gz" {
+		z, err := gzip.NewReader(r)
+		if err != nil {
+			return unreadable(handIn, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
+		}
+		r = z
+	}
+	return t.tar(r)
+}
+
+func takeFolder(name string) (*Files, error) {
+	root, err := os.OpenRoot(name)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	t := newImporter()
+	if err := t.folder(root.FS(), "."); err != nil {
+		return nil, err
+	}
+	return t.done()
+}
+
+// folder adds the files in a folder.
+func (t *importer) folder(fsys fs.FS, dir string) error {
+	return fs.WalkDir(fsys, dir, func(p string, e fs.DirEntry, err error) error {
+		rel := "."
+		if p != dir {
+			rel = strings.TrimPrefix(p, dir+"/")
+		}
+		if err != nil {
+			if p == dir {
+				return err
+			}
+			return cannotRead(rel, err)
+		}
+		clean, wanted, err := t.name(rel)
+		switch {
+		case err != nil:
+			return err
+		case !wanted && e.IsDir() && p != dir:
+			return fs.SkipDir
+		case !wanted || e.IsDir():
+			return nil
+		case e.Type()&fs.ModeSymlink != 0:
+			target, _ := fs.ReadLink(fsys, p)
+			return t.add(clean, entry{mode: fs.ModeSymlink, data: []byte(target)})
+		case !e.Type().IsRegular():
+			return t.add(clean, entry{mode: fs.ModeNamedPipe})
+		case !t.read(clean):
+			return t.add(clean, entry{})
+		}
+		f, err := fsys.Open(p)
+		if err != nil {
+			return cannotRead(rel, err)
+		}
+		defer f.Close()
+		return t.regular(clean, f)
+	})
+}
+
+// cannotRead returns the error for a file that can't be read. A missing permission is the
+// machine's fault and costs no points.
+func cannotRead(name string, err error) error {
+	if errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	return unreadable(handIn, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", shown(name), Cause(err)))
+}
+
+// ReadFiles reads a student's files in a download of the class, which is a folder or a zip.
+func ReadFiles(name string, files []lms.File) (*Files, error) {
+	fsys, closer, err := openDownload(name)
+	if err != nil {
+		return nil, err
+	}
+	defer closer.Close()
+	t := newImporter()
+	for _, f := range files {
+		if t.prefix = f.Name; f.Name == "." {
+			t.prefix = ""
+		}
+		info, err := fs.Stat(fsys, f.Path)
+		switch {
+		case err != nil:
+			return nil, cannotRead(f.Path, err)
+		case info.IsDir():
+			err = t.folder(fsys, f.Path)
+		default:
+			t.prefix = ""
+			err = t.single(fsys, f)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	t.prefix = ""
+	return t.done()
+}
+
+// single adds one file.
+func (t *importer) single(fsys fs.FS, f lms.File) error {
+	name, wanted, err := t.name(path.Base(f.Name))
+	if err != nil || !wanted {
+		return err
+	}
+	r, err := fsys.Open(f.Path)
+	if err != nil {
+		return cannotRead(f.Name, err)
+	}
+	defer r.Close()
+	return t.regular(name, r)
+}
+
+// openDownload opens a folder or a zip.
+func openDownload(name string) (fs.FS, io.Closer, error) {
+	info, err := os.Stat(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !info.IsDir() {
+		z, err := zip.OpenReader(name)
+		return z, z, err
+	}
+	root, err := os.OpenRoot(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	return root.FS(), root, nil
+}
+
+// Cause removes the operation and the path that package os adds to an error.
+func Cause(err error) error {
+	var pe *fs.PathError
+	if errors.As(err, &pe) {
+		return pe.Err
+	}
+	return err
+}
+
+// zip adds the files in a zip archive.
+func (t *importer) zip(b []byte) error {
+	// The reader builds a list of all entries before we can reject any.
+	if bytes.Count(b, []byte("PK\x01\x02")) > 4*MaxEntries {
+		return tooBig(onlyServer, i18n.Sprintf(
+			"it contains more than %d files and folders, the limit",
+			"文件和文件夹超过 %d 个的上限", MaxEntries))
+	}
+	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
+	if err != nil {
+		return unreadable(handIn, i18n.Sprintf("it is not a zip: %v", "它不是 zip：%v", err))
+	}
+	for _, f := range z.File {
+		name, wanted, err := t.name(f.Name)
+		if err != nil {
+			return err
+		}
+		mode := f.Mode()
+		if !wanted || mode.IsDir() || strings.HasSuffix(f.Name, "/") {
+			continue
+		}
+		switch {
+		case mode&fs.ModeSymlink == 0 && !mode.IsRegular():
+			err = t.add(name, entry{mode: fs.ModeNamedPipe})
+		case mode.IsRegular() && !t.read(name):
+			err = t.add(name, entry{}) // not unpacked at all
+		default:
+			var r io.ReadCloser
+			if r, err = f.Open(); err != nil {
+				return unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
+			}
+			if mode.IsRegular() {
+				err = t.regular(name, r)
+			} else {
+				var target []byte
+				target, _ = io.ReadAll(io.LimitReader(r, maxName))
+				err = t.add(name, entry{mode: fs.ModeSymlink, data: target})
+			}
+			r.Close()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// bounded fails when more than the limit is read, because a small archive can unpack to any
+// size.
+type bounded struct {
+	r    io.Reader
+	left int64
+}
+
+var errUnpacked = errors.New("unpacks to too much")
+
+func (b *bounded) Read(p []byte) (int, error) {
+	if b.left <= 0 {
+		return 0, errUnpacked
+	}
+	n, err := b.r.Read(p[:min(int64(len(p)), b.left)])
+	b.left -= int64(n)
+	return n, err
+}
+
+// tar adds the files in a tar archive.
+func (t *importer) tar(r io.Reader) error {
+	limit := &bounded{r, t.left}
+	defer func() { t.left = limit.left }()
+	in := tar.NewReader(limit)
+	for {
+		h, err := in.Next()
+		switch {
+		case err == io.EOF:
+			return nil
+		case errors.Is(err, errUnpacked):
+			return tooBig(onlyServer, i18n.Sprintf(
+				"the archive unpacks to more than %d bytes, the limit",
+				"压缩包解压后超过 %d 字节的上限", int64(MaxUnpacked)))
+		case err != nil:
+			return unreadable(handIn, i18n.Sprintf(
+				"it is not a tar archive, or it is incomplete: %v",
+				"它不是 tar 归档，或不完整：%v", err))
+		case h.Typeflag == tar.TypeXGlobalHeader: // git archive writes one
+			continue
+		}
+		name, wanted, err := t.name(h.Name)
+		if err != nil {
+			return err
+		}
+		if !wanted || h.Typeflag == tar.TypeDir {
+			continue
+		}
+		switch h.Typeflag {
+		case tar.TypeReg:
+			err = t.regular(name, in)
+		case tar.TypeSymlink, tar.TypeLink:
+			err = t.add(name, entry{mode: fs.ModeSymlink, data: []byte(h.Linkname[:min(len(h.Linkname), maxName)])})
+		default:
+			err = t.add(name, entry{mode: fs.ModeNamedPipe})
+		}
+		if err != nil {
+			var u *verdict.Rejection
+			if !errors.As(err, &u) {
+				err = unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
+			}
+			return err
+		}
+	}
+}

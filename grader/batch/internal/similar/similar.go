@@ -1,0 +1,252 @@
+// Package similar finds programs with a common origin, by their structure and their behavior. It must not
+// know who was allowed to work together.
+package similar
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Similar is a group of students whose programs are too similar to be independent.
+type Similar struct {
+	Students []string `json:"students"`
+	// Pairs are enough pairs to connect all students, the most similar ones first.
+	Pairs []SimilarPair `json:"pairs"`
+}
+
+// SimilarPair says what the programs of two students have in common.
+type SimilarPair struct {
+	Students [2]string `json:"students"`
+	// Code is the size of the functions with the same shape, and CodeOf that of the smaller
+	// program.
+	Code   int `json:"code"`
+	CodeOf int `json:"codeOf"`
+	// Functions are those with the same shape.
+	Functions [][2]Function `json:"functions"`
+	// Runs is the number of runs in which both programs behaved the same, and RunsOf the number
+	// of runs that were compared.
+	Runs   int `json:"runs"`
+	RunsOf int `json:"runsOf"`
+}
+
+// These limits were chosen with public solutions, see docs/measurements.md.
+const (
+	minFunction = 40   // smaller functions look the same in everyone's code
+	minCode     = 400  // size of the functions with the same shape
+	minShare    = 0.25 // their share of the smaller program
+	minRuns     = 5    // runs with the same behavior
+	minMessages = 100  // in a run; a shorter one says little
+)
+
+// program is what is compared of a student's program.
+type program struct {
+	student   string
+	functions []Function
+	size      int
+	shape     string            // of all functions, in any order
+	runs      map[string]string // behavior by test and seed
+}
+
+// Work is what a student submitted.
+type Work struct {
+	Student   string
+	Functions []Function
+	Result    *grader.Result // nil if the code didn't run
+}
+
+// Find finds the groups. Functions in given, the code that everyone got, don't count.
+func Find(all []Work, given []Function) []Similar {
+	programs := make([]*program, len(all))
+	for i, w := range all {
+		programs[i] = programOf(w, given)
+	}
+	var pairs []SimilarPair
+	for _, c := range candidates(programs) {
+		if p := programs[c[0]].compare(programs[c[1]]); p.suspicious() {
+			pairs = append(pairs, p)
+		}
+	}
+	slices.SortStableFunc(pairs, func(a, b SimilarPair) int { return cmp.Compare(b.share(), a.share()) })
+
+	// A pair joins two groups, or it says nothing new.
+	joined := make(map[string]string)
+	first := func(student string) string {
+		for joined[student] != "" {
+			student = joined[student]
+		}
+		return student
+	}
+	pairs = slices.DeleteFunc(pairs, func(p SimilarPair) bool {
+		a, b := first(p.Students[0]), first(p.Students[1])
+		if a != b {
+			joined[b] = a
+		}
+		return a == b
+	})
+	groups := []Similar{}
+	for _, p := range pairs {
+		i := slices.IndexFunc(groups, func(g Similar) bool { return first(g.Students[0]) == first(p.Students[0]) })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, Similar{})
+		}
+		p.Functions = common(programs, p.Students)
+		g := &groups[i]
+		g.Pairs = append(g.Pairs, p)
+		g.Students = append(g.Students, p.Students[:]...)
+	}
+	for i := range groups {
+		slices.Sort(groups[i].Students)
+		groups[i].Students = slices.Compact(groups[i].Students)
+	}
+	return groups
+}
+
+func programOf(w Work, given []Function) *program {
+	p := &program{student: w.Student, runs: make(map[string]string)}
+	var shapes []string
+	for _, f := range w.Functions {
+		if !slices.ContainsFunc(given, func(x Function) bool { return x.Shape == f.Shape }) {
+			p.functions = append(p.functions, f)
+			p.size += f.Size
+			shapes = append(shapes, f.Shape)
+		}
+	}
+	slices.Sort(shapes)
+	p.shape = strings.Join(shapes, " ")
+	if w.Result != nil {
+		for _, part := range w.Result.Parts {
+			for _, t := range part.Tests {
+				for _, r := range t.Runs {
+					if r.RPCs >= minMessages {
+						p.runs[fmt.Sprintf("%s/%s %d", t.Part, t.Name, r.Seed)] = r.Behavior
+					}
+				}
+			}
+		}
+	}
+	return p
+}
+
+// candidates returns the pairs of programs that have anything in common. If several programs have
+// the same functions, one of them stands for all, so that a class of copies gives few pairs.
+func candidates(programs []*program) [][2]int {
+	with := make(map[string][]int)
+	for i, p := range programs {
+		has := map[string]bool{p.shape: true}
+		for _, f := range p.functions {
+			has[f.Shape] = true
+		}
+		for run, behavior := range p.runs {
+			has[run+" "+behavior] = true
+		}
+		for x := range has {
+			with[x] = append(with[x], i)
+		}
+	}
+	seen := make(map[[2]int]bool)
+	for x, list := range with {
+		if x == "" {
+			continue // no functions
+		}
+		stands := make(map[string]bool)
+		var some []int
+		for _, i := range list {
+			if shape := programs[i].shape; x == shape {
+				seen[[2]int{list[0], i}] = true
+			} else if shape == "" || !stands[shape] {
+				stands[shape] = true
+				some = append(some, i)
+			}
+		}
+		for i, a := range some {
+			for _, b := range some[i+1:] {
+				seen[[2]int{a, b}] = true
+			}
+		}
+	}
+	pairs := make([][2]int, 0, len(seen))
+	for p := range seen {
+		if p[0] != p[1] {
+			pairs = append(pairs, p)
+		}
+	}
+	slices.SortFunc(pairs, func(a, b [2]int) int { return cmp.Or(a[0]-b[0], a[1]-b[1]) })
+	return pairs
+}
+
+// compare compares two programs, except for the list of functions.
+func (p *program) compare(q *program) SimilarPair {
+	pair := SimilarPair{Students: [2]string{p.student, q.student}, CodeOf: min(p.size, q.size)}
+	left := make(map[string]int)
+	for _, f := range p.functions {
+		left[f.Shape]++
+	}
+	for _, f := range q.functions {
+		if left[f.Shape] > 0 {
+			left[f.Shape]--
+			pair.Code += f.Size
+		}
+	}
+	for run, behavior := range p.runs {
+		if other, ok := q.runs[run]; ok {
+			pair.RunsOf++
+			if other == behavior {
+				pair.Runs++
+			}
+		}
+	}
+	return pair
+}
+
+// common lists the functions that two students' programs have in common, the largest first.
+func common(programs []*program, students [2]string) [][2]Function {
+	var two [2][]Function
+	for _, p := range programs {
+		if i := slices.Index(students[:], p.student); i >= 0 {
+			two[i] = slices.Clone(p.functions)
+		}
+	}
+	list := [][2]Function{}
+	for _, f := range two[0] {
+		if i := slices.IndexFunc(two[1], func(g Function) bool { return f.Shape == g.Shape }); i >= 0 {
+			list = append(list, [2]Function{f, two[1][i]})
+			two[1] = slices.Delete(two[1], i, i+1)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b [2]Function) int { return b[0].Size - a[0].Size })
+	return list
+}
+
+func (p *SimilarPair) suspicious() bool {
+	return p.Code >= minCode && float64(p.Code) >= minShare*float64(p.CodeOf) || p.Runs >= minRuns
+}
+
+// share returns how similar the programs are, to sort pairs.
+func (p *SimilarPair) share() float64 {
+	return max(float64(p.Code)/float64(max(p.CodeOf, 1)), float64(p.Runs)/float64(max(p.RunsOf, 1)))
+}
+
+// Evidence says what the two programs have in common.
+func (p *SimilarPair) Evidence() i18n.Text {
+	text := i18n.Verbatim(p.Students[0] + ", " + p.Students[1] + ": ")
+	if p.Code > 0 {
+		text = text.Add(i18n.Sprintf("%d functions with the same structure (%d%% of the code)",
+			"%d 个函数结构相同（占代码的 %d%%）", len(p.Functions), p.Code*100/max(p.CodeOf, 1)))
+		f := p.Functions[0]
+		text = text.Add(i18n.Sprintf(", such as %s in %s:%d and %s in %s:%d", "，例如 %s（%s:%d）和 %s（%s:%d）",
+			f[0].Name, f[0].File, f[0].Line, f[1].Name, f[1].File, f[1].Line))
+	}
+	if p.Runs > 0 {
+		if p.Code > 0 {
+			text = text.Add(i18n.New("; ", "；"))
+		}
+		text = text.Add(i18n.Sprintf("the same behavior in %d of %d runs", "%[2]d 次运行中有 %[1]d 次行为相同", p.Runs, p.RunsOf))
+	}
+	return text
+}
