@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
+	"github.com/raftlab/raftlab/labs/steps"
 )
 
 // A Lab is a set of tests for one kind of server, with hints for students.
@@ -25,6 +26,9 @@ type Lab struct {
 
 // OpenLab opens a lab that comes with the grader. labs.Names lists them.
 func OpenLab(name string) (*Lab, error) {
+	if name == steps.LabName {
+		return ReadLab(steps.Checks())
+	}
 	files, ok := labs.Named(name)
 	if !ok {
 		return nil, fmt.Errorf("no lab is named %q; choose one of %s", name, strings.Join(labs.Names, ", "))

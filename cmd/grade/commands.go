@@ -20,7 +20,7 @@ import (
 )
 
 func (c *cli) initCommand() *cobra.Command {
-	service := ""
+	service, step := "", 0
 	cmd := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: c.tr("Create a skeleton to start from", "生成实验的代码骨架"),
@@ -33,16 +33,21 @@ go vet 不联网也不会报错。
 
 文件夹必须为空，但可以有以点开头的文件。`),
 		Args: c.args(0, 1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := append(args, ".")[0]
 			if service != "" {
 				return c.initCI(dir, service)
+			}
+			if cmd.Flags().Changed("step") {
+				return c.initStep(dir, step)
 			}
 			return c.init(dir)
 		},
 	}
 	cmd.Flags().StringVar(&service, "ci", "", c.tr("only write the file that grades every push on `SERVICE`: github or gitlab",
 		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
+	cmd.Flags().IntVar(&step, "step", 0, c.tr("build Raft in small steps, starting at step `N`", "从第 `N` 步开始，分步实现 Raft"))
+	cmd.MarkFlagsMutuallyExclusive("ci", "step")
 	c.choice(cmd, "ci", "github", "gitlab")
 	return cmd
 }

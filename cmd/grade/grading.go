@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
+	"github.com/raftlab/raftlab/labs/steps"
 )
 
 // A grading is what a command line asks for.
@@ -39,7 +40,7 @@ func (c *cli) openLab(name string) (lab *grader.Lab, err error) {
 	if name == "" {
 		name = labs.Names[0]
 	}
-	if _, ok := labs.Named(name); ok {
+	if _, ok := labs.Named(name); ok || name == steps.LabName {
 		lab, err = grader.OpenLab(name)
 	} else if _, results := batch.ReadStore(name).Manifest(); results == nil {
 		lab, err = batch.OpenLab(name)

@@ -108,6 +108,7 @@ func readLearner(data []byte) (l learner, ok bool) {
 		switch section, name, _ := strings.Cut(id, "/"); {
 		case section == "code":
 			l.Labs++
+		case section == "steps": // neither a lesson nor a part
 		case section != "clinic":
 			l.Lessons++
 		case !strings.HasSuffix(name, "-property") && !strings.HasSuffix(name, "-moment"):

@@ -73,6 +73,9 @@ func (c *cli) watch(ctx context.Context, g *grading, args []string, f *gradeFlag
 	defer quit()
 	s := &watchSession{c: c, g: g, f: f, stdout: c.stdout}
 	defer s.close()
+	if err := s.findStep(); err != nil {
+		return err
+	}
 	if !c.json && isTerminal(c.stdout) && isTerminal(os.Stdin) {
 		s.takeTerminal(ctx, quit)
 	}

@@ -79,3 +79,24 @@ func TestWatchGoesOnToNextPart(t *testing.T) {
 	press("n", "n next part: persistence")
 	press("\x03", "Next part: grade watch persistence")
 }
+
+func TestWatchLeadsThroughSteps(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	inTerminal(t, "init", "--step", "27", dir)("", "from 1 to 26")
+	inTerminal(t, "init", "--step", "1", dir)("", "grade watch")
+	inTerminal(t, "init", "--step", "2", dir)("", "is not empty")
+	press := inTerminal(t, "watch", dir)
+	press("", "Step 1 fails (raft/election.go:7)")
+	press("nh", "Hint: `rf` is")
+	press("h", "raise the term")
+	press("h", "rf.currentTerm++")
+	file := filepath.Join(dir, "raft", "election.go")
+	code, _ := os.ReadFile(file)
+	write(t, file, strings.Replace(string(code), "// END 1\n", "rf.currentTerm += 1; rf.role, rf.votedFor, rf.votes = candidate, rf.me, 1\n", 1))
+	press("", "n next step")
+	press("n", "Step 2 fails")
+	if n, err := readStep(dir); n != 2 {
+		t.Errorf("the folder is at step %d: %v", n, err)
+	}
+}

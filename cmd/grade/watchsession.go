@@ -32,6 +32,8 @@ type watchSession struct {
 	g    *grading
 	f    *gradeFlags
 	last watchResult
+	step int // the folder's step, or 0
+	help int // how often the learner has asked for help with it
 }
 
 // watchResult is the outcome of a grading. Its zero value means that there was none yet.
@@ -147,6 +149,10 @@ func (s *watchSession) options() report.Options {
 
 // text returns the report of the last result. Retried tests get no points, which would look like the grade.
 func (s *watchSession) text() string {
+	if s.step > 0 {
+		p := s.stepPage()
+		return p.Head + "\n" + p.Body
+	}
 	var b bytes.Buffer
 	r := report.New(&b, s.options())
 	switch t := s.last.failed(); {
@@ -217,6 +223,9 @@ func (s *watchSession) hasHint() bool {
 
 // page returns the last result with the keys that apply to it.
 func (s *watchSession) page() screen.Page {
+	if s.step > 0 {
+		return s.stepPage()
+	}
 	c, next := s.c, s.nextPart()
 	var keys []string
 	add := func(applies bool, text string) {
@@ -240,6 +249,11 @@ func (s *watchSession) press(ctx context.Context, key rune) {
 	switch t := s.last.failed(); {
 	case key == screen.Resized:
 		s.screen.Show(s.page(), screen.Stay)
+	case key == 'h' && s.step > 0:
+		s.help++
+		s.screen.Show(s.page(), screen.Change)
+	case key == 'n' && s.step > 0:
+		err = s.nextStep()
 	case key == 'h' && s.hasHint():
 		s.last.hints++
 		s.screen.Show(s.page(), screen.Change)

@@ -1,0 +1,191 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// stepFile holds the number of the step that a folder is at. The page's zip has it too.
+const stepFile = "raft-step.txt"
+
+func writeStep(dir string, n int) error {
+	return os.WriteFile(filepath.Join(dir, stepFile), fmt.Appendln(nil, n), 0o666)
+}
+
+// readStep returns the folder's step, or 0 for an ordinary folder.
+func readStep(dir string) (int, error) {
+	file := filepath.Join(dir, stepFile)
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return 0, nil
+	}
+	// Editors add byte order marks, and some save UTF-16.
+	n, _ := strconv.Atoi(strings.Trim(strings.ReplaceAll(string(b), "\x00", ""), " \t\r\n\ufeff\ufffd"))
+	return n, checkStep(file, n)
+}
+
+func checkStep(where string, n int) error {
+	if last := len(steps.All()); n < 1 || n > last {
+		return i18n.Errorf("%s needs a number from 1 to %d", "%s 需要一个 1 到 %d 之间的数字", where, last)
+	}
+	return nil
+}
+
+// initStep writes a folder in which the steps before n are solved.
+func (c *cli) initStep(dir string, n int) error {
+	if c.lab != "" && c.lab != "raft" {
+		return i18n.Errorf("only the Raft lab has steps: leave out --lab", "只有 Raft 实验有步骤，请去掉 --lab")
+	}
+	if err := cmp.Or(checkStep("--step", n), c.mustBeEmpty(dir)); err != nil {
+		return err
+	}
+	if err := cmp.Or(os.CopyFS(dir, steps.Folder(n-1, c.lang)), writeStep(dir, n)); err != nil {
+		return errNoSkeleton(err)
+	}
+	if c.json {
+		return writeJSON(c.stdout, map[string]string{"dir": dir})
+	}
+	c.print("This command shows step %d, and checks it after every save:\n\n    grade watch %s\n",
+		"这个命令会显示第 %d 步，并在每次保存后检查：\n\n    grade watch %s\n", n, quote(dir))
+	return nil
+}
+
+// findStep makes the session follow the folder's steps, unless the command line chooses tests.
+func (s *watchSession) findStep() (err error) {
+	g := s.g
+	if len(g.spec.Parts) > 0 || g.spec.Match != nil || g.lab.Name != "raft" {
+		return nil
+	}
+	if s.step, err = readStep(g.source.Dir); err != nil || s.step == 0 {
+		return err
+	}
+	g.labName, g.spec.Match = steps.LabName, only(steps.TestsUpTo(s.step))
+	g.lab, err = grader.OpenLab(steps.LabName)
+	return err
+}
+
+// stepResult returns a failed test of a step, and whether all its tests ran and passed.
+func (s *watchSession) stepResult(step steps.Step) (failed *grader.TestResult, passed bool) {
+	if s.last.res == nil {
+		return nil, false
+	}
+	n := 0
+	for _, p := range s.last.res.Parts {
+		for i, t := range p.Tests {
+			if slices.Contains(step.Tests, p.Name+"/"+t.Name) {
+				if n++; t.Failure != nil {
+					return &p.Tests[i], false
+				}
+			}
+		}
+	}
+	return nil, n == len(step.Tests)
+}
+
+func (s *watchSession) stepPassed() bool {
+	_, passed := s.stepResult(steps.All()[s.step-1])
+	return passed && !s.last.retried && s.last.res.Status == grader.Passed
+}
+
+// stepHelp returns how much help is shown: 1 the hint, 2 also pseudocode, 3 also the solution.
+func (s *watchSession) stepHelp() int {
+	if s.screen == nil {
+		return min(3, s.f.show.Hints)
+	}
+	return min(3, s.help)
+}
+
+// stepPage returns the step with its help and its result.
+func (s *watchSession) stepPage() screen.Page {
+	c, all, folder := s.c, steps.All(), os.DirFS(s.g.source.Dir)
+	step := all[s.step-1]
+	var b strings.Builder
+	say := func(text string) { c.paragraph(&b, text) }
+	head := c.tr("Step %d of %d: %s", "第 %d/%d 步：%s", s.step, len(all), step.Title.In(c.lang))
+	keys := c.tr("q quit", "q 退出")
+	if s.stepPassed() {
+		say(c.tr("PASSED. %s", "通过。%s", step.Rule.In(c.lang)))
+		if step.Exam != nil {
+			say(c.tr("This chapter's exam: grade %s %s", "本章测验：grade %s %s", strings.Join(step.Exam, " "), quote(s.g.source.Dir)))
+		}
+		switch {
+		case s.step == len(all):
+			say(c.tr("Your Raft is complete. Now run all tests: grade %s", "你的 Raft 完成了。现在运行全部测试：grade %s", quote(s.g.source.Dir)))
+		case s.screen == nil:
+			say(c.tr("To go on, write %d into %s, and start grade watch again.", "要继续，请把 %d 写入 %s，再重新运行 grade watch。", s.step+1, stepFile))
+		default:
+			keys = c.tr("n next step   ", "n 下一步   ") + keys
+		}
+		return screen.Page{Head: head, Body: b.String(), Keys: keys}
+	}
+
+	say(step.Task.In(c.lang))
+	say(c.tr("Write it at %s.", "请写在 %s。", step.Place(folder)))
+	help := s.stepHelp()
+	if help > 0 {
+		say(c.tr("Hint: %s", "提示：%s", step.Hint.In(c.lang)))
+		for _, code := range []string{step.Pseudocode.In(c.lang) + "\n", step.Solution}[:help-1] {
+			b.WriteString("\n" + code)
+		}
+	}
+	for _, earlier := range all[:s.step] {
+		if t, _ := s.stepResult(earlier); t != nil {
+			say(c.tr("Step %d fails (%s). %s", "第 %d 步未通过（%s）。%s", earlier.Number, earlier.Place(folder), earlier.Rule.In(c.lang)))
+		}
+	}
+	r := report.New(&b, s.options())
+	if s.last.err != nil {
+		b.WriteString("\n")
+		r.Error(s.last.err)
+	} else if t := s.last.failed(); t != nil {
+		keys = c.tr("d details   b browser   ", "d 细节   b 浏览器   ") + keys
+		if s.f.show.Verbose {
+			r.Failure(t)
+		} else {
+			say(strings.TrimSpace(c.tr("What happened: %s  %s", "发生了什么：%s  %s", printable(t.Failure.Message.In(c.lang)), printable(t.Failure.Code))))
+		}
+	}
+	keys = []string{c.tr("h hint   ", "h 提示   "), c.tr("h pseudocode   ", "h 伪代码   "), c.tr("h solution   ", "h 答案   "), ""}[help] + keys
+	return screen.Page{Head: head, Body: b.String(), Keys: keys, More: c.tr("Space more", "空格 更多")}
+}
+
+// paragraph writes a text after an empty line. The terminal may break Chinese anywhere.
+func (c *cli) paragraph(w io.Writer, text string) {
+	column := 0
+	for _, word := range strings.Fields(text) {
+		space := " "
+		if column == 0 || c.lang != "zh" && column+len(word) > 78 {
+			space, column = "\n", 0
+		}
+		fmt.Fprint(w, space, word)
+		column += len(word) + 1
+	}
+	fmt.Fprintln(w)
+}
+
+// nextStep goes on if the step has passed.
+func (s *watchSession) nextStep() error {
+	if !s.stepPassed() || s.step == len(steps.All()) {
+		return nil
+	}
+	if err := writeStep(s.g.source.Dir, s.step+1); err != nil {
+		return err
+	}
+	s.step, s.help = s.step+1, 0
+	s.g.spec.Match = only(steps.TestsUpTo(s.step))
+	s.moves.Add(1)
+	s.screen.Show(s.page(), screen.Top)
+	return nil
+}

@@ -1,0 +1,33 @@
+// Package steps contains the data of a path that builds a Raft in small steps.
+//
+//   - order.txt has a line for each step: its name, its lesson, and its tests.
+//     A whole part of the Raft lab is the exam after that step.
+//   - en.md and zh.md have a section for each step.
+//   - program is the finished Raft. A step's solution stands between "//gap NAME" and "//end".
+//     There, lines that start with "//-" are the code that the learner finds instead.
+//   - checks adds tests for unfinished servers to those of the Raft lab.
+package steps
+
+import (
+	"embed"
+	"io/fs"
+)
+
+// Files holds the texts and the program.
+//
+//go:embed order.txt en.md zh.md program
+var Files embed.FS
+
+// The checks are separate, so that the page's grader contains no solutions.
+//
+//go:embed checks
+var checks embed.FS
+
+// LabName is the name of the checks for --lab.
+const LabName = "raft-steps"
+
+// Checks returns the tests as the files of a lab.
+func Checks() fs.FS {
+	sub, _ := fs.Sub(checks, "checks") // the name is valid
+	return sub
+}
