@@ -132,7 +132,7 @@ func (s *watchSession) stepPage() screen.Page {
 	}
 
 	say(step.Task.In(c.lang))
-	say(c.tr("Write it at %s.", "请写在 %s。", step.Place(folder)))
+	say(c.tr("Your code replaces all between STEP and END at %s.", "用你的代码替换 %s 处 STEP 和 END 之间的内容。", step.Place(folder)))
 	help := s.stepHelp()
 	if help > 0 {
 		say(c.tr("Hint: %s", "提示：%s", step.Hint.In(c.lang)))

@@ -1,0 +1,83 @@
+// The learner's folders for the steps. Other code always becomes a new draft, so nothing is overwritten.
+import type { Files } from '../code/api.ts';
+
+const KEY = 'raftlab-steps';
+
+export class Drafts {
+  all = $state.raw<Files[]>([]);
+  at = $state(0);
+  version = $state(0);
+  /** The browser refuses to store. */
+  unsaved = $state(false);
+  private readonly start: Files;
+
+  constructor(start: Files) {
+    this.start = start;
+    this.read();
+    this.attempt(() => {
+      const at = Number(localStorage.getItem(KEY));
+      if (this.all[at]) this.at = at;
+    });
+  }
+
+  get files(): Files {
+    return this.all[this.at] ?? this.start;
+  }
+
+  static concerns(key: string | null): boolean {
+    return key?.startsWith(`${KEY}/`) ?? false;
+  }
+
+  /** Reads what this tab or another one has stored. */
+  read(): void {
+    if (this.unsaved) return;
+    this.attempt(() => {
+      const all: Files[] = [];
+      for (let text: string | null; (text = localStorage.getItem(`${KEY}/${all.length}`)) !== null; )
+        all.push(this.parse(text));
+      this.all = all;
+      this.version++;
+    });
+  }
+
+  /** A damaged draft stays readable as a text file. */
+  private parse(text: string): Files {
+    try {
+      const files: unknown = JSON.parse(text);
+      if (files instanceof Object && Object.values(files).every((t) => typeof t === 'string'))
+        return files as Files;
+    } catch {
+      // See below.
+    }
+    return { ...this.start, 'damaged.txt': text };
+  }
+
+  write(file: string, text: string): void {
+    if (this.files[file] !== text) this.put({ ...this.files, [file]: text });
+  }
+
+  add(files: Files): void {
+    this.choose(this.all.length);
+    this.put(files);
+  }
+
+  choose(at: number): void {
+    this.at = at;
+    this.version++;
+    this.attempt(() => localStorage.setItem(KEY, String(at)));
+  }
+
+  private put(files: Files): void {
+    this.all = Object.assign([...this.all], { [this.at]: files });
+    this.version++;
+    this.attempt(() => localStorage.setItem(`${KEY}/${this.at}`, JSON.stringify(files)));
+  }
+
+  private attempt(work: () => void): void {
+    try {
+      work();
+    } catch {
+      this.unsaved = true;
+    }
+  }
+}

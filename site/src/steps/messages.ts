@@ -1,0 +1,51 @@
+import type { Lang } from '../player/messages.ts';
+
+const en = {
+  title: 'Raft in steps',
+  description: 'Write a whole Raft in Go, a few lines at a time.',
+  need: 'The editor needs JavaScript and WebAssembly.',
+  step: 'Step',
+  file: 'File',
+  draft: 'Draft',
+  check: 'Check',
+  where: (n: number) => `Your code replaces all between STEP ${n} and END ${n}:`,
+  lesson: (name: string) => `Lesson ${Number(name.slice(0, 2))}`,
+  help: ['Hint', 'Pseudocode', 'Solution'],
+  fresh: 'Start here from working code',
+  added: 'This is a new draft. Your earlier code is in the menu “Draft”.',
+  passed: 'This step works.',
+  complete: 'Your Raft is complete.',
+  next: 'Next: see what still breaks',
+  exam: 'Take this chapter’s exam',
+  rules: 'Rules so far',
+  fails: 'Check fails:',
+  paper: 'The Raft paper has all rules in Figure 2.',
+  save: 'Save as zip',
+  open: 'Open a zip',
+};
+
+const zh: typeof en = {
+  title: '分步实现 Raft',
+  description: '每次几行，用 Go 写出完整的 Raft。',
+  need: '编辑器需要 JavaScript 和 WebAssembly。',
+  step: '步骤',
+  file: '文件',
+  draft: '草稿',
+  check: '检查',
+  where: (n) => `用你的代码替换 STEP ${n} 和 END ${n} 之间的内容：`,
+  lesson: (name) => `第 ${Number(name.slice(0, 2))} 课`,
+  help: ['提示', '伪代码', '答案'],
+  fresh: '用现成的代码从这里开始',
+  added: '这是一份新草稿。之前的代码在“草稿”菜单里。',
+  passed: '这一步完成了。',
+  complete: '你的 Raft 完成了。',
+  next: '下一步：看看哪里还会出错',
+  exam: '参加本章测验',
+  rules: '目前的规则',
+  fails: '检查未通过：',
+  paper: '全部规则见 Raft 论文的图 2。',
+  save: '存为 zip',
+  open: '打开 zip',
+};
+
+export const stepMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
