@@ -45,7 +45,11 @@ func checkStep(where string, n int) error {
 
 // initStep writes a folder in which the steps before n are solved.
 func (c *cli) initStep(dir string, n int) error {
-	if c.lab != "" && c.lab != "raft" {
+	checks, err := grader.OpenLab(steps.LabName)
+	if err != nil {
+		return err
+	}
+	if c.lab != "" && !slices.Contains(checks.Extends, c.lab) {
 		return i18n.Errorf("only the Raft lab has steps: leave out --lab", "只有 Raft 实验有步骤，请去掉 --lab")
 	}
 	if err := cmp.Or(checkStep("--step", n), c.mustBeEmpty(dir)); err != nil {
@@ -63,17 +67,17 @@ func (c *cli) initStep(dir string, n int) error {
 }
 
 // findStep makes the session follow the folder's steps, unless the command line chooses tests.
-func (s *watchSession) findStep() (err error) {
+func (s *watchSession) findStep() error {
 	g := s.g
-	if len(g.spec.Parts) > 0 || g.spec.Match != nil || g.lab.Name != "raft" {
-		return nil
+	checks, err := grader.OpenLab(steps.LabName)
+	if err != nil || len(g.spec.Parts) > 0 || g.spec.Match != nil || !slices.Contains(checks.Extends, g.lab.Name) {
+		return err
 	}
 	if s.step, err = readStep(g.source.Dir); err != nil || s.step == 0 {
 		return err
 	}
-	g.labName, g.spec.Match = steps.LabName, only(steps.TestsUpTo(s.step))
-	g.lab, err = grader.OpenLab(steps.LabName)
-	return err
+	g.lab, g.labName, g.spec.Match = checks, steps.LabName, only(steps.TestsUpTo(s.step))
+	return nil
 }
 
 // stepResult returns a failed test of a step, and whether all its tests ran and passed.
