@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/editor"
 	"github.com/raftlab/raftlab/grader/internal/cause"
+	"github.com/raftlab/raftlab/grader/internal/stage"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -54,6 +55,7 @@ func TestPageTypes(t *testing.T) {
 		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](),
 		reflect.TypeFor[submission.Problem](), reflect.TypeFor[vet.Finding](), reflect.TypeFor[editor.Item](),
 		reflect.TypeFor[editor.Hover](), reflect.TypeFor[editor.Place](), reflect.TypeFor[editor.Fix](),
+		reflect.TypeFor[stage.Story](), reflect.TypeFor[stage.Footage](), reflect.TypeFor[stage.Meaning](),
 	} {
 		w.typeOf(root)
 	}
