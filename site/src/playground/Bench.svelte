@@ -156,8 +156,8 @@
       said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
       if (bare) playing = true;
       player?.wake();
-      // The actions would hide what follows. The keyboard keeps its place in them.
-      if (pointed) {
+      // The actions would hide what follows. They stay for the keyboard, and with their forms open.
+      if (pointed && !rarer) {
         selected = -1;
         selectedMessage = 0;
       }

@@ -248,7 +248,7 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
   const line = page.locator('.cm-line', { hasText: 'rf.persister' });
   await line.waitFor();
 
-  await line.getByText('rf.persister').hover({ position: { x: 60, y: 5 } });
+  await line.getByText('rf.persister').hover({ position: { x: 90, y: 8 } });
   await page.locator('.cm-meaning', { hasText: 'field persister *tester.Persister' }).waitFor();
   await button('Remove the import').click();
   await page.locator('.cm-line', { hasText: 'import' }).waitFor({ state: 'detached' });

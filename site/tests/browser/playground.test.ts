@@ -66,8 +66,8 @@ test('everything that can be done to a server', async () => {
     ['Cut outgoing', 'cut'],
     ['Heal its links', 'heal'],
     ['Cut incoming', 'cut all'],
-    ['Heal its links', 'heal all'],
-    ['Cut off', 'cut all'],
+    ['Heal its links', 'heal S'],
+    ['Cut off', 'cut off'],
     ['Crash', 'crash'],
     ['Heal all links', 'heal all links'],
   ] as const) {
