@@ -21,7 +21,8 @@ type edition struct {
 	number  string // of the Raft lab in that year: "2" for the parts 2A to 2D; "" for our own lab
 	classic bool   // package raft declares ApplyMsg and Persister itself
 	// noSnapshots: the Raft lab ends with persistence. Snapshots were part of the
-	// key/value lab, and every student had a different interface for them.
+	// key/value lab, and every student had a different interface for them. The course's
+	// tester never calls Raft while it reads applyCh.
 	noSnapshots bool
 	// redelivers: commands in a snapshot may be applied again.
 	redelivers bool

@@ -347,6 +347,9 @@ func (c *adapted) classicGlue(g edition) []byte {
 		service = append(service, "env.CondInstall = func(rf raftlabguest.Raft, term, index int, b []byte) bool {",
 			"return rf.(*raftlabServer).rf.CondInstallSnapshot(term, index, b)", "}")
 	}
+	if g.noSnapshots {
+		service = append(service, "env.AlwaysReads = true")
+	}
 	if g.redelivers {
 		service = append(service, "env.Redelivers = true")
 	}

@@ -33,8 +33,9 @@ func TestDescendantsOfMIT(t *testing.T) {
 		{
 			"no disk", "raft", folder("other-course").with(
 				`"github.com/cmu440/rpc"`, `rpc "labrpc"`, "NewPeer", "Make", "PutCommand", "Start", "ApplyCommand", "ApplyMsg",
-				`GetState\(\) \(int, `, "GetState() (", "return rf.me, ", "return "),
-			"/basic$|^partition/|^persistence/", "no-disk", "persistence partition compaction",
+				`GetState\(\) \(int, `, "GetState() (", "return rf.me, ", "return ",
+				`rf.applyCh <- .*`, "rf.mu.Lock(); rf.applyCh <- ApplyMsg{rf.applied, e.Command}; rf.mu.Unlock()"),
+			"/basic$|/unread$|^partition/|^persistence/", "no-disk", "persistence partition compaction",
 		},
 		{
 			"raftkv with gob", "kvraft", raftkv.with(`\w+\.CommandValid`, "true").with(asIn2016...),

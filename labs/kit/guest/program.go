@@ -60,6 +60,9 @@ type Env struct {
 	// can come again, and the service skips them.
 	CondInstall func(rf Raft, term, index int, snapshot []byte) bool
 	Redelivers  bool
+	// AlwaysReads keeps the service reading when a test pauses it. It is for courses whose
+	// service never waits for Raft, so that a server may hold its lock while it sends.
+	AlwaysReads bool
 }
 
 // Msg is a message from the apply channel.

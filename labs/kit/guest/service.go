@@ -31,7 +31,7 @@ func (v *service) pause(p bool) {
 // server that holds its lock while it sends to the channel gets stuck.
 func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 	for {
-		for v.paused {
+		for v.paused && !v.env.AlwaysReads {
 			<-v.wake
 		}
 		m, got := recv(v.wake)
