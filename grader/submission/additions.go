@@ -45,6 +45,36 @@ func (c *checker) findAdditions() []*file {
 	return found
 }
 
+// addedToTester returns the names in the student's own files in package tester, such as one with
+// DPrintf. Those files import only what a server may import of the standard library. The course's
+// files need more, or the kit has their names.
+func (c *checker) addedToTester(importPath string) map[string]bool {
+	if c.ownTester != nil {
+		return c.ownTester
+	}
+	c.ownTester = make(map[string]bool)
+	d := c.f.list(c.ownDir(importPath))
+	if d == nil {
+		return nil
+	}
+	kit := c.kitNames("tester")
+	needsMore := func(spec *ast.ImportSpec) bool {
+		ok, _, _ := Allowed(unquoted(spec.Path.Value))
+		return !ok || unquoted(spec.Path.Value) == "testing"
+	}
+	for _, s := range d.sources {
+		f, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, 0)
+		if err != nil || slices.ContainsFunc(f.Imports, needsMore) {
+			continue
+		}
+		for name := range f.Scope.Objects {
+			_, replaced := kit[name]
+			c.ownTester[name] = !replaced
+		}
+	}
+	return c.ownTester
+}
+
 // addedTo returns the declarations in a framework package that the server uses and that
 // the kit's package, which declares the names in kit, doesn't have.
 func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {

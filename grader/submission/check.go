@@ -55,6 +55,9 @@ type checker struct {
 	pkgs    []*pkg            // the main package first
 	kit     map[string]string // package of the kit -> its import path in the module
 	dropped map[string]string // name -> the skipped file that declares it
+	// whyDropped has the reason for each of those files.
+	whyDropped map[string]i18n.Text
+	ownTester  map[string]bool // see addedToTester
 	// harnessFiles are the skipped files of the course's test harness.
 	harnessFiles []*file
 	kvtest, rpc  string // import paths of the course's packages, "" if they are not imported
@@ -76,7 +79,7 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		f: f, l: l, others: others,
 		broken: problems{max: f.lim.Problems}, refused: problems{max: f.lim.Problems}, machine: problems{max: f.lim.Problems},
 		leftOut: make(map[string]i18n.Text), places: make(map[string]place),
-		kit: make(map[string]string), dropped: make(map[string]string),
+		kit: make(map[string]string), dropped: make(map[string]string), whyDropped: make(map[string]i18n.Text),
 		importers: make(map[string]map[*file]string),
 	}
 	var queue []*pkg

@@ -142,9 +142,10 @@ func (t *Tree) advise(p Problem) Problem {
 	if m := notFound.FindStringSubmatch(said); m != nil {
 		if from := t.code.dropped[m[1]]; from != "" {
 			p.Advice = i18n.Sprintf(
-				"%s is declared in %s, which isn't compiled because it looks like the course's test framework. "+
-					"Move it to one of your own files.",
-				"%s 在 %s 里声明，但这个文件看起来属于课程的测试框架，因此没有编译。请把它移到你自己的文件里。", m[1], from)
+				"%s is declared in %s, which isn't compiled because it looks like the course's test framework: %v. "+
+					"Your server's code can't depend on that framework.",
+				"%s 在 %s 里声明，但这个文件看起来属于课程的测试框架，因此没有编译：%v。服务器的代码不能依赖测试框架。",
+				m[1], from, t.code.whyDropped[from])
 		}
 	}
 	var leftOut i18n.Text

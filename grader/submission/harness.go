@@ -30,8 +30,8 @@ func (c *checker) dropHarness(p *pkg, part *labPackage) {
 			if !reason[f].IsZero() || part != nil && part.holdsPart(f.ast) {
 				continue
 			}
-			if why := c.harness(f); !why.IsZero() {
-				reason[f], changed = why, true
+			if why := c.whyHarness(f); !why.IsZero() {
+				reason[f], c.whyDropped[f.shown], changed = why, why, true
 				for name := range f.ast.Scope.Objects {
 					c.dropped[name] = f.shown
 				}
@@ -95,15 +95,29 @@ func (c *checker) compiledElsewhere(p *pkg) []*file {
 	return files
 }
 
-func (c *checker) harness(f *file) i18n.Text {
-	tester := ""
+// whyHarness says why a file belongs to the harness. The text is zero if it doesn't.
+func (c *checker) whyHarness(f *file) i18n.Text {
+	if why := c.usesFramework(f); !why.IsZero() {
+		return why
+	}
+	for _, id := range f.ast.Unresolved {
+		if from := c.dropped[id.Name]; from != "" && from != f.shown {
+			return i18n.Sprintf("it uses %s of %s", "它用了 %[2]s 的 %[1]s", id.Name, from)
+		}
+	}
+	return i18n.Text{}
+}
+
+// usesFramework says what a file uses of the packages testing and tester that servers don't need.
+func (c *checker) usesFramework(f *file) i18n.Text {
+	var tester, testerPath string
 	for _, spec := range f.ast.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
 		if imp == "testing" {
 			return i18n.New("it imports testing", "它导入了 testing")
 		}
 		if framework[path.Base(imp)] == "tester" {
-			tester = "tester"
+			tester, testerPath = "tester", imp
 			if spec.Name != nil {
 				tester = spec.Name.Name
 			}
@@ -113,19 +127,12 @@ func (c *checker) harness(f *file) i18n.Text {
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok && tester != "" && why.IsZero() {
 			id, ok := sel.X.(*ast.Ident)
-			if ok && id.Name == tester && !c.forServers(sel.Sel.Name) {
+			if ok && id.Name == tester && !c.forServers(sel.Sel.Name) && !c.addedToTester(testerPath)[sel.Sel.Name] {
 				why = i18n.Sprintf("it uses tester.%s", "它用了 tester.%s", sel.Sel.Name)
 			}
 		}
 		return why.IsZero()
 	})
-	if why.IsZero() {
-		for _, id := range f.ast.Unresolved {
-			if from := c.dropped[id.Name]; from != "" && from != f.shown {
-				return i18n.Sprintf("it uses %s of %s", "它用了 %[2]s 的 %[1]s", id.Name, from)
-			}
-		}
-	}
 	return why
 }
 
@@ -274,13 +281,13 @@ func (c *checker) closure(
 		if g, is := h.decl.(*ast.GenDecl); is && g.Tok == token.TYPE {
 			for _, n := range h.names {
 				for _, m := range methods[n] {
-					if (&checker{l: c.l}).harness(m.f.with(m.decl)).IsZero() { // the type can do without others
+					if c.usesFramework(m.f.with(m.decl)).IsZero() { // the type can do without others
 						need(m)
 					}
 				}
 			}
 		}
-		if why := (&checker{l: c.l}).harness(h.f.with(h.decl)); !why.IsZero() {
+		if why := c.usesFramework(h.f.with(h.decl)); !why.IsZero() {
 			return nil, false
 		}
 		for name := range h.f.uses(h.decl) {

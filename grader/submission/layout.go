@@ -68,7 +68,7 @@ func recognise(f *folder, src *Source) (*layout, error) {
 	if err := f.findCheckoutRoot(l.lab, src.Confine); err != nil {
 		return nil, err
 	}
-	if err := f.narrow(src.Folder, l.main.name); err != nil {
+	if err := f.narrow(src.Folder, l.lab.Packages); err != nil {
 		return nil, err
 	}
 	l.anyYear = l.lab.ownInterface() != nil

@@ -152,8 +152,8 @@ func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 	return found, true
 }
 
-// narrow limits the search for the package main to Source.Folder.
-func (f *folder) narrow(folder, main string) error {
+// narrow limits the search for the lab's packages to Source.Folder.
+func (f *folder) narrow(folder string, packages []string) error {
 	folder = path.Clean("/" + strings.ReplaceAll(folder, `\`, "/"))
 	if folder == "/" {
 		return nil
@@ -163,8 +163,10 @@ func (f *folder) narrow(folder, main string) error {
 		hasCode = hasCode || len(d.sources) > 0
 		return strings.HasSuffix(strings.ToLower("/"+d.path), strings.ToLower(folder))
 	})
-	isContent := slices.ContainsFunc(append(places(main), "."), func(p string) bool {
-		return hasPackage(f.list(path.Join(f.within(), p)), main)
+	isContent := slices.ContainsFunc(packages, func(name string) bool {
+		return slices.ContainsFunc(append(places(name), "."), func(p string) bool {
+			return hasPackage(f.list(path.Join(f.within(), p)), name)
+		})
 	})
 	switch {
 	case len(found) == 1 || len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/"):
@@ -284,4 +286,10 @@ func declaresFunc(d *dir, name string) bool {
 		}
 	}
 	return false
+}
+
+// lacksFunc reports whether all files of a folder could be read, and none declares a function.
+func lacksFunc(d *dir, name string) bool {
+	unread := len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.bad != "" })
+	return !unread && !declaresFunc(d, name)
 }

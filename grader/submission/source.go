@@ -87,7 +87,7 @@ func Prepare(src Source) (*Tree, error) {
 	t, err := l.prepare(f, &src)
 	if e, ok := err.(*Error); ok {
 		e.Edition = &l.edition
-		e.Unrecognized = l.ownRaft() && !declaresFunc(f.list(l.main.dir), l.lab.constructor())
+		e.Unrecognized = e.Unrecognized || l.ownRaft() && lacksFunc(f.list(l.main.dir), l.lab.constructor())
 	}
 	return t, err
 }
