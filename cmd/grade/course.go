@@ -3,9 +3,12 @@ package main
 import (
 	"cmp"
 	"os"
+	"path"
 	"path/filepath"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -52,13 +55,25 @@ func (c *cli) follow(g *grading, course *batch.Course) error {
 	g.spec.Fuel = spec.Limits.Work
 	g.withoutLines = course.Feedback.HideLines
 	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
-	dir := filepath.Join(g.source.Dir, filepath.FromSlash(course.Folder))
-	if info, err := os.Stat(dir); course.Folder != "" && err == nil && info.IsDir() {
-		if c.code != nil {
-			c.code.Close()
-		}
-		g.dir, g.source.Dir = dir, dir
-		c.code, _ = os.OpenRoot(dir) // without it, reports quote no code
+	if g.source.Folder = course.Folder; course.Folder != "" {
+		g.inCourse = g.courseFolder()
 	}
 	return nil
+}
+
+// courseFolder returns the path of the folder that the course names, or "" if there is none. The commands
+// that a report suggests need it, because they have no course file.
+func (g *grading) courseFolder() string {
+	src := g.source
+	src.Lab = g.lab.Submission()
+	tree, err := submission.Prepare(src)
+	if err != nil {
+		return "" // the build reports it
+	}
+	for dir := tree.Edition.Dir; dir != path.Dir(dir); dir = path.Dir(dir) {
+		if strings.HasSuffix(strings.ToLower("/"+dir), strings.ToLower("/"+src.Folder)) {
+			return filepath.Join(src.Dir, filepath.FromSlash(dir))
+		}
+	}
+	return ""
 }

@@ -30,11 +30,12 @@ type grading struct {
 	withoutLines bool
 
 	// The rest comes from the arguments. See readArgs.
-	lab     *grader.Lab
-	labName string // as --lab takes it
-	dir     string // the folder in the arguments, or ""
-	source  submission.Source
-	spec    grader.Spec
+	lab      *grader.Lab
+	labName  string // as --lab takes it
+	dir      string // the folder in the arguments, or ""
+	inCourse string // see courseFolder
+	source   submission.Source
+	spec     grader.Spec
 }
 
 // openLab opens a built-in lab by its name, or the lab in a folder. "" is the Raft lab.
@@ -143,8 +144,8 @@ func (g *grading) withFlags(command string) string {
 		command += " --edition " + g.edition
 	}
 	command += grader.Raft(g.raft).Flag()
-	if g.dir != "" {
-		command += " " + quote(g.dir)
+	if dir := cmp.Or(g.inCourse, g.dir); dir != "" {
+		command += " " + quote(dir)
 	}
 	return command
 }

@@ -99,11 +99,12 @@ func semesterCommands(t *testing.T) map[string]func(*testscript.TestScript, bool
 }
 
 // smallServer returns the zip of a server that only elects leaders. "50" never replaces a leader, "unsafe"
-// does so in the same term, "broken" doesn't compile, and "100" is correct.
+// does so in the same term, "locked" keeps its lock, "broken" doesn't compile, and "100" is correct.
 func smallServer(t *testing.T, kind string) *fstest.MapFile {
 	code := strings.NewReplacer(map[string][]string{
 		"50":     {"patient = false", "patient = true"},
 		"unsafe": {"r.term+1", "1", "r.vote < 0", "(r.vote < 0 || r.heard)"},
+		"locked": {"defer r.Unlock()\n\tr.see(a.Term)", "if a.Term > 0 { return }; r.Unlock()"},
 		"broken": {"func Make", "fun Make"},
 	}[kind]...).Replace(repositoryFile(t, "cmd/grade/testdata/semester/server/raft/raft.go"))
 	return &fstest.MapFile{Data: zipOf(t, fstest.MapFS{

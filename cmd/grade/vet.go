@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
+	"github.com/raftlab/raftlab/internal/finding"
 )
 
 func (c *cli) vetCommand() *cobra.Command {
@@ -71,7 +72,7 @@ func (c *cli) vet(ctx context.Context, raft string, args []string) error {
 		return err
 	}
 	src := submission.Source{Dir: dir, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()}
-	tree, found, err := vetSource(ctx, &src)
+	tree, found, err := finding.Vet(ctx, &src)
 	if err != nil {
 		return noVerdict{err}
 	}

@@ -17,13 +17,13 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
-	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/finding"
 )
 
 // Job is one grading for a separate process, on this machine or another.
@@ -151,10 +151,12 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err := spec.Check(lab); err != nil {
 		return nil, err
 	}
-	program, err := grader.Build(ctx, lab, submission.Source{
-		Dir: intake.Locate(files, j.Spec.Folder), Files: files.FS(), Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
+	src := submission.Source{
+		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all
-	}, build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)})
+	}
+	program, err := grader.Build(ctx, lab, src,
+		build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)})
 	if err != nil {
 		return nil, err
 	}
@@ -167,6 +169,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err := grader.FindCauses(ctx, program, res); err != nil {
 		return nil, err
 	}
+	finding.Add(ctx, lab, src, res)
 	if err := reply.inspect(ctx, program, res, j.Player); err != nil || !j.Player {
 		return res, err
 	}
@@ -264,7 +267,7 @@ func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
 			}
 		}
 	}
-	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.String(), lim)
+	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.buf.String(), lim)
 	r := failed(j, v, reason)
 	r.Usage = usage
 	return r, nil
@@ -296,20 +299,20 @@ func failed(j *Job, v Verdict, reason i18n.Text) *Reply {
 // head keeps the beginning of what is written to it, because a program that dies first says
 // why.
 type head struct {
-	bytes.Buffer
+	buf bytes.Buffer // not embedded, because io.Copy would call its ReadFrom instead of Write
 	max int
 }
 
 func (t *head) Write(p []byte) (int, error) {
-	if room := t.max - t.Len(); room > 0 {
-		t.Buffer.Write(p[:min(room, len(p))])
+	if room := t.max - t.buf.Len(); room > 0 {
+		t.buf.Write(p[:min(room, len(p))])
 	}
 	return len(p), nil
 }
 
 // limitedBuffer rejects more than left bytes.
 type limitedBuffer struct {
-	*bytes.Buffer
+	buf  *bytes.Buffer
 	left int
 }
 
@@ -317,7 +320,7 @@ func (l *limitedBuffer) Write(p []byte) (int, error) {
 	if l.left -= len(p); l.left < 0 {
 		return 0, errors.New("too much output")
 	}
-	return l.Buffer.Write(p)
+	return l.buf.Write(p)
 }
 
 // lab reads the lab that came with the job. Without one, it is the Raft lab.

@@ -73,9 +73,8 @@ func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
 		if err != nil {
 			return err
 		}
-		root := intake.Locate(code, g.record.Spec.Folder)
 		for _, name := range intake.Names(code) {
-			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return path.Join(root, f.File) == name }) {
+			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, func(f Function) bool { return f.File == name }) {
 				if err := write("submissions/"+g.ID+"/"+name, intake.Contents(code, name)); err != nil {
 					return err
 				}

@@ -445,7 +445,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 				return true
 			}
 			for _, t := range p.Tests {
-				if slices.Contains(t.Names(), n) {
+				if slices.Contains(t.Names(), n) || slices.Contains(t.Replaces, n) {
 					return true
 				}
 			}

@@ -9,8 +9,8 @@
 //	report.go                writes the files
 //
 // Its internal packages read untrusted archives (intake), limit processes (confine), store facts (ledger),
-// decide who is who (roll), count late days (policy) and find copies (similar). None of them may know how
-// a verdict is reached (package grader).
+// decide who is who (roll), count late days (policy) and find copies (similar). None of them builds or runs
+// a submission.
 //
 // Start with [Run] and [Report]. [Serve] runs in the process that grades.
 package batch

@@ -76,14 +76,14 @@ func (c *Course) readExceptions() error {
 }
 
 // named reports whether one of the patterns names a test or its part. A test that has moved keeps its
-// earlier name, but doesn't belong to the earlier part.
+// earlier name, but doesn't belong to the earlier part. Only the full name of a replaced test names its successor.
 func named(patterns []string, t *script.Test) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		names := t.Names()
 		if strings.HasSuffix(pattern, "/*") {
 			names = names[:1]
 		}
-		return slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
+		return slices.Contains(t.Replaces, pattern) || slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
 			ok, _ := path.Match(pattern, name)
 			return ok
 		})

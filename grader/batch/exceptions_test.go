@@ -90,3 +90,25 @@ func TestExceptions(t *testing.T) {
 		}
 	}
 }
+
+func TestCourseKnowsReplacedTests(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := ParseCourse("grade.toml", []byte(`tests.drop = ["election/restarts", "election/term_survives"]
+points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Validate("grade.toml", lab); err != nil {
+		t.Fatal(err)
+	}
+	points := make(map[string]float64)
+	for _, x := range c.score(lab, Entry{}, &Record{}).Tests {
+		points[x.Name] = x.Max
+	}
+	if points["two_of_three"] != 0 || points["copies"] != 0 || points["votes_of_old_terms"] != 7 {
+		t.Errorf("the tests have the points %v", points)
+	}
+}

@@ -45,7 +45,7 @@ func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
 func (s *Store) returnFeedback(b *GradeBook, v view) error {
 	for _, system := range lms.FeedbackSystems {
 		all := slices.DeleteFunc(slices.Clone(b.Students), func(g *Grade) bool {
-			return g.System != system || g.Path == "" || g.Verdict == Ungraded
+			return g.System != system || g.Path == "" || g.Verdict == Ungraded && !g.record.Unrecognized
 		})
 		name := "feedback-" + strings.ToLower(string(system)) + ".zip"
 		if len(all) == 0 {
@@ -155,12 +155,12 @@ func (g *Grade) why(v view) []byte {
 	var b bytes.Buffer
 	if len(g.record.Problems) > 0 {
 		kind, problems := submission.Compile, g.record.Problems
-		switch g.Verdict {
-		case Refused:
+		switch {
+		case g.Verdict == Refused:
 			kind = submission.Refused
-		case SlowBuild:
+		case g.Verdict == SlowBuild:
 			kind = submission.TooSlow
-		case Nothing:
+		case g.Verdict == Nothing, g.record.Unrecognized:
 			kind, problems = submission.Usage, slices.Clone(problems)
 			for i := range problems { // the record's advice is for someone who runs grade
 				problems[i].Advice = i18n.New(

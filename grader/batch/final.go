@@ -36,6 +36,11 @@ func (f *folder) stages(s *roll.Student, g *Grade) (all []stage) {
 // The steps are: caps for safety, the late penalty, the choice of attempts, and personal exceptions.
 func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	c, last := f.course, attempts[len(attempts)-1]
+	// An unknown layout stays unknown, so it must not hold back a later attempt or the instructor's points.
+	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
+	if r := f.rules[s]; last.record.Unrecognized && r != nil && r.Points != nil {
+		last.Verdict = Nothing
+	}
 	stages := f.stages(s, last)
 	var dues []time.Time
 	for _, st := range stages {

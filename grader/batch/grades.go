@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/finding"
 )
 
 // Grade is a student's record with the course's points and late policy. When those change,
@@ -95,7 +96,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 					res = lab.EnforceAdvice(res)
 				}
 				if c.Feedback.HideLines {
-					res = res.WithoutLines()
+					res = finding.Without(res.WithoutLines())
 				}
 				tg.Status, tg.result = res.Status, res
 				if res.Max > 0 {
@@ -152,7 +153,8 @@ func (c *Course) pointsKey(p *script.Part) string {
 	return ""
 }
 
-// weight returns a test's points before they are scaled to those of its part.
+// weight returns a test's points before they are scaled to those of its part. Unless the course names
+// the test itself, it gets the course's points for the tests that it replaces.
 func (c *Course) weight(t *script.Test) float64 {
 	if named(c.Tests.Drop, t) {
 		return 0
@@ -161,6 +163,14 @@ func (c *Course) weight(t *script.Test) float64 {
 		if n, ok := c.Points[name]; ok {
 			return n
 		}
+	}
+	sum, set := 0.0, false
+	for _, old := range t.Replaces {
+		n, ok := c.Points[old]
+		sum, set = sum+n, set || ok
+	}
+	if set {
+		return sum
 	}
 	return t.Points
 }

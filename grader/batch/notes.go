@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -46,6 +47,17 @@ func (b *GradeBook) noteAttempts() {
 		func(g *Grade) bool { return g.student.Draft })
 	b.noteWho(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"),
 		func(g *Grade) bool { return g.student.Outdated })
+	b.noteWho(i18n.New(
+		"Not graded, because the layout is unknown. Ask for another submission, set the student's points, or set folder and add --regrade",
+		"无法识别目录结构，所以没有评分。请让学生重新提交，或为其设置 points，或设置 folder 并加上 --regrade"),
+		func(g *Grade) bool { return g.Verdict == Ungraded && g.record.Unrecognized })
+	b.noteWho(i18n.New("Graded without an attempt whose layout is unknown", "有一次提交的目录结构无法识别，没有计入"),
+		func(g *Grade) bool {
+			return !g.record.Unrecognized && slices.ContainsFunc(b.folder.candidates(g.student), func(a *roll.Attempt) bool {
+				_, r := b.folder.entry(g.student, a)
+				return r != nil && r.Unrecognized
+			})
+		})
 	releases := make(map[string]bool)
 	for _, g := range b.Students {
 		if g.Verdict == Graded {

@@ -33,6 +33,9 @@ type Record struct {
 	Problems   []submission.Problem `json:"problems,omitempty"`
 	More       int                  `json:"more,omitempty"` // problems beyond those
 	Result     *grader.Result       `json:"result,omitempty"`
+	// Unrecognized says that the verdict is Ungraded because of the submission's layout. Another try
+	// with the same grader and Spec can't help.
+	Unrecognized bool `json:"unrecognized,omitempty"`
 	// Functions are those of the student's code, to find copies.
 	Functions []Function `json:"functions,omitempty"`
 }
@@ -110,8 +113,8 @@ func (r *Record) conclude(res *grader.Result, err error) *Record {
 		r.Verdict = map[submission.Kind]Verdict{
 			submission.Usage: Nothing, submission.Refused: Refused, submission.Compile: NoBuild, submission.TooSlow: SlowBuild,
 		}[be.Kind]
-		if r.Verdict == "" {
-			r.Verdict = Ungraded
+		if r.Verdict == "" || be.Unrecognized {
+			r.Verdict, r.Unrecognized = Ungraded, be.Unrecognized
 		}
 		r.Problems, r.More = be.Problems, be.More
 		r.Reason, r.Advice = be.Problems[0].Reason, be.Problems[0].Advice

@@ -348,7 +348,7 @@ func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 		if err != nil {
 			return nil, err
 		}
-		if rec.Verdict != Crashed && rec.Verdict != Ungraded || try == 2 {
+		if rec.Verdict != Crashed && rec.Verdict != Ungraded || rec.Unrecognized || try == 2 {
 			return r, nil
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -293,4 +294,16 @@ func FuzzParseRecord(f *testing.F) {
 			t.Fatal("a record with another key was taken")
 		}
 	})
+}
+
+// Package exec copies a process's output with io.Copy, which prefers ReadFrom to Write.
+func TestOutputOfChildIsLimited(t *testing.T) {
+	output := func() io.Reader { return io.LimitReader(bytes.NewReader(make([]byte, 100)), 100) }
+	errs := &head{max: 10}
+	if io.Copy(errs, output()); errs.buf.Len() != 10 {
+		t.Errorf("kept %d bytes, expected 10", errs.buf.Len())
+	}
+	if _, err := io.Copy(&limitedBuffer{new(bytes.Buffer), 10}, output()); err == nil {
+		t.Error("too much output was accepted")
+	}
 }

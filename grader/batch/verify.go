@@ -59,7 +59,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	if err != nil {
 		return nil, err
 	}
-	if again.Verdict == Ungraded {
+	if again.Verdict == Ungraded && !again.Unrecognized {
 		return nil, fmt.Errorf("%w: %s", grader.ErrEngine, again.Reason.En)
 	}
 	v.compare(r, again)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
 )
 
 var (
@@ -28,7 +29,7 @@ var (
 type Contents struct {
 	Command string // the file of the command, for linux/amd64
 	Course  string // the course file; "" for none
-	Lab     string // the folder of a lab of the course's own; "" for the built-in one
+	Lab     string // a built-in lab's name, or a lab's folder; "" is the Raft lab
 	Go      string // the Go release that compiles: "go1.26.0"
 	GoSum   string // the SHA-256 of its archive for linux-amd64; "" is not checked
 	// Getenv looks up the secret seed, if the course file names a variable for it.
@@ -91,11 +92,15 @@ func Pack(w io.Writer, c *Contents) error {
 		}
 	}
 	if c.Lab != "" {
-		err := fs.WalkDir(os.DirFS(c.Lab), ".", func(p string, e fs.DirEntry, err error) error {
+		lab, ok := labs.Named(c.Lab)
+		if !ok {
+			lab = os.DirFS(c.Lab)
+		}
+		err := fs.WalkDir(lab, ".", func(p string, e fs.DirEntry, err error) error {
 			if err != nil || !e.Type().IsRegular() {
 				return err
 			}
-			b, err := fs.ReadFile(os.DirFS(c.Lab), p)
+			b, err := fs.ReadFile(lab, p)
 			if err != nil {
 				return err
 			}

@@ -29,8 +29,8 @@ type Options struct {
 	Root    string   // /autograder
 	Command []string // the process that does a grading (batch.Options.Command)
 	Now     time.Time
-	// Check grades the lab's skeleton and writes no result. It fails if this machine can't
-	// grade.
+	// Check checks the course file, grades the Raft lab's skeleton, and writes no result. It fails
+	// if this machine can't grade.
 	Check bool
 }
 
@@ -147,8 +147,15 @@ func Run(ctx context.Context, o Options) error {
 	defer os.RemoveAll(tmp)
 	students := meta.students(filepath.Join(o.Root, "submission"))
 	if o.Check {
-		students = students[:1]
-		if students[0], err = skeleton(tmp, labDir); err != nil {
+		if err := course.Validate(file, lab); err != nil {
+			return err
+		}
+		// Other labs and editions have no skeleton, or one that doesn't build by itself.
+		course = &batch.Course{Seeds: course.Seeds, Limits: course.Limits}
+		if lab, err = batch.OpenLab(""); err != nil {
+			return err
+		}
+		if students, err = skeleton(tmp); err != nil {
 			return err
 		}
 	}
@@ -236,18 +243,12 @@ func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *met
 	return json.MarshalIndent(fields, "", "  ")
 }
 
-// skeleton writes what students begin with: the lab's, or the built-in lab's.
-func skeleton(tmp, labDir string) (batch.Student, error) {
-	var files fs.FS
-	err := error(fs.ErrNotExist)
-	if labDir != "" {
-		files, err = labs.Skeleton(os.DirFS(labDir))
-	}
+// skeleton writes the skeleton of the Raft lab as the only submission.
+func skeleton(tmp string) ([]batch.Student, error) {
+	files, err := labs.Skeleton(labs.Raft())
 	if err != nil {
-		if files, err = labs.Skeleton(labs.Raft()); err != nil {
-			return batch.Student{}, err
-		}
+		return nil, err
 	}
 	dir := filepath.Join(tmp, "skeleton")
-	return batch.Student{ID: "skeleton", Path: dir}, os.CopyFS(dir, files)
+	return []batch.Student{{ID: "skeleton", Path: dir}}, os.CopyFS(dir, files)
 }

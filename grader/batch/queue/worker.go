@@ -263,13 +263,14 @@ func (k *working) handle(ctx context.Context, m jetstream.Msg) (ok bool, err err
 		return false, err
 	}
 	k.did.Add(1)
-	if !rec.Verdict.Final() && tries < MaxTries {
+	settled := rec.Verdict.Final() || rec.Unrecognized
+	if !settled && tries < MaxTries {
 		// This machine failed, not the submission. Another one may succeed.
 		k.tell(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
 		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(2 * time.Second) })
 	}
 	k.tell(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict)})
-	return rec.Verdict.Final(), k.conclude(ctx, m, o, r)
+	return settled, k.conclude(ctx, m, o, r)
 }
 
 // signal tells the server that a grading is still running.

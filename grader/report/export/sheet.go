@@ -241,7 +241,7 @@ func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 	var be *submission.Error
 	if errors.As(err, &be) {
 		s.Where = Places(be.Problems, o.Lang)
-		if report.CauseOf(err) == report.Build {
+		if report.CauseOf(err) == report.Build && !be.Unrecognized {
 			s.State, s.Verdict = Rejected, m.notBuilt
 		}
 	}

@@ -303,17 +303,3 @@ func Names(f *Files) []string { return f.names() }
 
 // Contents returns what was kept of a file. It follows no links.
 func Contents(f *Files, name string) []byte { return f.entries[name].data }
-
-// Locate returns the shallowest folder whose path ends with dir, because archives often add a folder around
-// everything. Without one, the student may have submitted only its contents, so the result is ".".
-func Locate(f *Files, dir string) string {
-	found := "."
-	for _, name := range f.names() {
-		if i := strings.Index("/"+name, "/"+dir+"/"); i >= 0 {
-			if p := name[:i] + dir; found == "." || strings.Count(p, "/") < strings.Count(found, "/") {
-				found = p
-			}
-		}
-	}
-	return found
-}

@@ -8,7 +8,7 @@ type Verdict string
 
 const (
 	Graded     Verdict = "graded"           // the record has a Result
-	Nothing    Verdict = "nothing to grade" // no folder or archive, or no Raft in it
+	Nothing    Verdict = "nothing to grade" // no folder or archive, or no Go code in it
 	Unreadable Verdict = "unreadable"       // a damaged archive, or one with forbidden names
 	TooBig     Verdict = "too big"          // more files or bytes than a submission may have
 	Refused    Verdict = "refused"          // the code breaks a rule for submitted code
@@ -17,8 +17,8 @@ const (
 	TooSlow    Verdict = "too slow"         // the grading took too long
 	OutOfSpace Verdict = "out of memory"    // the grading needed too much memory
 	Crashed    Verdict = "crashed"          // the grading process died more than once
-	// Ungraded means that the grader or the machine failed. The next batch tries again, and
-	// no points are lost.
+	// Ungraded means that the grader or the machine failed, or that the layout is unknown. The
+	// next batch tries again, and no points are lost.
 	Ungraded Verdict = "not graded"
 )
 
