@@ -66,8 +66,8 @@ func TestReusedInstanceIsReset(t *testing.T) {
 }
 
 // Compiled code behaves the same with wazero and with the faster version in package fastwazero: like
-// the interpreter. The second module takes its functions from the cache of the first one, if this
-// version can do that.
+// the interpreter. The second module takes its functions from the cache of another program, with other
+// addresses and indexes, if this version can do that.
 func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	run := func(m *Module) sim.Hash {
 		defer m.Close()
@@ -83,14 +83,15 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		return rec.Hash()
 	}
 	wasm, dir := buildGuest(t, "raft"), t.TempDir()
-	compiled := func(pages uint32) *Module {
-		m, err := Compile(t.Context(), wasm, Options{CacheDir: dir, MemoryPages: pages})
+	compiled := func(wasm []byte, dir string) *Module {
+		m, err := Compile(t.Context(), wasm, Options{CacheDir: dir})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return m
 	}
-	first, second := compiled(512), compiled(511)
+	compiled(buildGuest(t, "probe"), dir).Close()
+	first, second := compiled(wasm, ""), compiled(wasm, dir)
 	want := run(first)
 	if got := run(second); got != want {
 		t.Errorf("the second module's run has the hash %v, the first one's %v", got, want)

@@ -29,6 +29,7 @@ const module = "github.com/tetratelabs/wazero"
 //   - Check that environment in functions.go covers every field of a module that the compiler reads.
 //   - Check that moveTraps in traps.go still fits the code that the backend emits for a trap.
 //   - Check that only the entry preamble uses contextReg of context.go, and not after its call.
+//   - Check that no caller of ConstantVal can use the value of a placeholder of holes.go.
 //   - Run .ci/wazero.
 const checked = "v1.12.0"
 
@@ -49,7 +50,7 @@ var edits = []edit{{
 	"func (m *machine) Encode(ctx context.Context) (err error) {\n",
 	"func (m *machine) Encode(ctx context.Context) (err error) {\n\tm.moveTraps()\n",
 }, {
-	// See context.go for the next five edits.
+	// See context.go for the next seven edits.
 	amd64 + "abi.go",
 	"r10, r11, r12, r13, r14, r15,\n",
 	"r10, r11, r12, r13, r15,\n",
@@ -94,12 +95,19 @@ var edits = []edit{{
 		"\tcm, err := e.compileModule(ctx, module, listeners, ensureTermination)\n" +
 		"\tkeep()\n",
 }, {
+	// The next two edits wrap the compilation of a function.
 	"internal/engine/wazevo/engine.go",
-	"\tcodeSeg := &module.CodeSection[localFunctionIndex]\n",
-	"\tcodeSeg := &module.CodeSection[localFunctionIndex]\n" +
-		"\tkept, ok := functionsIn(ctx).find(module, localFunctionIndex)\n" +
-		"\tif ok {\n\t\treturn kept.body, kept.rels, nil\n\t}\n" +
-		"\tdefer func() { kept.set(body, rels) }()\n",
+	"\tfe.Init(localFunctionIndex, typIndex, typ, codeSeg.LocalTypes, codeSeg.Body,",
+	"\treturn functionsIn(ctx).get(module, localFunctionIndex, func(body []byte) ([]byte, []backend.RelocationInfo, error) {\n" +
+		"\tfe.Init(localFunctionIndex, typIndex, typ, codeSeg.LocalTypes, body,",
+}, {
+	"internal/engine/wazevo/engine.go",
+	"\treturn slices.Clone(original), rels, nil\n",
+	"\treturn slices.Clone(original), rels, nil\n\t})\n",
+}, {
+	amd64 + "instr_encoding.go",
+	"\t\tcon := i.u1\n\t\tif i.b1 {",
+	"\t\tcon := i.u1\n\t\tif hole, ok := backend.Hole(con); ok {\n\t\t\tencodeHole(c, dst, hole)\n\t\t} else if i.b1 {",
 }}
 
 func main() {

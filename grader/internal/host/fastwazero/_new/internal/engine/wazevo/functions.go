@@ -2,21 +2,22 @@ package wazevo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"io"
-	"slices"
 	"sync"
 
 	"github.com/tetratelabs/wazero/internal/engine/wazevo/backend"
+	"github.com/tetratelabs/wazero/internal/engine/wazevo/ssa"
 	"github.com/tetratelabs/wazero/internal/engine/wazevo/wazevoapi"
 	"github.com/tetratelabs/wazero/internal/wasm"
 )
 
 // functions are the compiled functions of one module. A file in the cache keeps them for the next
-// module, which shares most of them if it is the same program after an edit.
+// module, which shares most of them if the same Go release has compiled it.
 type functions struct {
 	env   [sha256.Size]byte // the hash of what all functions depend on
 	known map[functionKey]*function
@@ -29,6 +30,7 @@ type functions struct {
 
 type functionKey [sha256.Size]byte
 
+// A function is the machine code of a template.
 type function struct {
 	body []byte
 	rels []backend.RelocationInfo
@@ -53,16 +55,20 @@ func functionsFile() [sha256.Size]byte {
 // are new.
 func (e *engine) withFunctions(ctx context.Context, m *wasm.Module, listeners, ensureTermination bool) (_ context.Context, keep func()) {
 	onlyFunctions := int(m.ImportFunctionCount) == len(m.ImportSection) && len(m.TagSection) == 0
-	if e.fileCache == nil || m.IsHostModule || m.DWARFLines != nil || listeners || ensureTermination || !onlyFunctions {
+	if m.IsHostModule || m.DWARFLines != nil || listeners || ensureTermination || !onlyFunctions {
 		return ctx, func() {}
 	}
 	f := &functions{env: environment(m), used: make(map[functionKey]*function)}
+	ctx = context.WithValue(ctx, functionsKey{}, f)
+	if e.fileCache == nil {
+		return ctx, func() {}
+	}
 	if r, ok, err := e.fileCache.Get(functionsFile()); ok && err == nil {
 		b, _ := io.ReadAll(r)
 		r.Close()
 		f.known = parseFunctions(b)
 	}
-	return context.WithValue(ctx, functionsKey{}, f), func() {
+	return ctx, func() {
 		if f.compiled > f.size/16 {
 			e.fileCache.Add(functionsFile(), bytes.NewReader(f.marshal())) // only saves time
 		}
@@ -89,53 +95,50 @@ func environment(m *wasm.Module) [sha256.Size]byte {
 		add(m.GlobalSection[i].Type)
 	}
 	add(m.MemorySection != nil && m.MemorySection.IsShared)
-	// The types of the functions that are called. Those at the end may have any number: a
-	// function that calls the last one says in its code that it exists.
-	last := len(m.FunctionSection)
-	for last > 1 && m.FunctionSection[last-1] == m.FunctionSection[last-2] {
-		last--
-	}
-	add(m.FunctionSection[:last])
 	return sha256.Sum256(b)
 }
 
-// find returns a function of the module, and whether it is already compiled. If not, the caller
-// must call set.
-func (f *functions) find(m *wasm.Module, i wasm.Index) (*function, bool) {
-	if f == nil {
-		return &function{}, false
-	}
+// compileFunc compiles a function with the given body.
+type compileFunc func(body []byte) ([]byte, []backend.RelocationInfo, error)
+
+// get returns the machine code of a function. It calls compile unless the function's template is known.
+func (f *functions) get(m *wasm.Module, i wasm.Index, compile compileFunc) (_ []byte, _ []backend.RelocationInfo, err error) {
 	code := &m.CodeSection[i]
+	t := newTemplate(m, code.Body)
+	if f == nil || t == nil {
+		return compile(code.Body)
+	}
 	h := sha256.New()
 	h.Write(f.env[:])
 	fmt.Fprintln(h, m.FunctionSection[i], code.LocalTypes)
-	h.Write(code.Body)
-	var key functionKey
-	h.Sum(key[:0])
-	known := f.known[key]
+	h.Write(t.text)
+	key := functionKey(h.Sum(nil))
 
 	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.size += len(code.Body)
-	if known != nil {
-		f.used[key] = known
-		return known, true
+	x := cmp.Or(f.known[key], f.used[key])
+	if f.size += len(code.Body); x == nil {
+		f.compiled += len(code.Body)
 	}
-	f.compiled += len(code.Body)
-	made := &function{}
-	f.used[key] = made
-	return made, false
-}
-
-func (f *function) set(body []byte, rels []backend.RelocationInfo) {
-	f.body, f.rels = body, slices.Clone(rels)
+	f.mu.Unlock()
+	if x == nil {
+		if x, err = t.compile(code.Body, compile); err != nil {
+			return nil, nil, err
+		}
+	}
+	f.mu.Lock()
+	f.used[key] = x
+	f.mu.Unlock()
+	body, calls := t.fill(x)
+	return body, calls, nil
 }
 
 func (f *functions) marshal() []byte {
 	var b []byte
 	for key, x := range f.used {
 		b, _ = binary.Append(b, binary.LittleEndian, functionHeader{key, uint32(len(x.rels)), uint32(len(x.body))})
-		b, _ = binary.Append(b, binary.LittleEndian, x.rels)
+		for _, r := range x.rels { // templates have no tail calls
+			b = binary.LittleEndian.AppendUint64(b, uint64(r.Offset)<<32|uint64(r.FuncRef))
+		}
 		b = append(b, x.body...)
 	}
 	sum := sha256.Sum256(b)
@@ -152,13 +155,13 @@ func parseFunctions(b []byte) map[functionKey]*function {
 	for b = b[:end]; len(b) > 0; {
 		var h functionHeader
 		n, err := binary.Decode(b, binary.LittleEndian, &h)
-		if err != nil {
+		if b = b[n:]; err != nil || len(b) < 8*int(h.Rels)+int(h.Body) {
 			return nil
 		}
 		x := &function{rels: make([]backend.RelocationInfo, h.Rels)}
-		m, err := binary.Decode(b[n:], binary.LittleEndian, x.rels)
-		if b = b[n+m:]; err != nil || len(b) < int(h.Body) {
-			return nil
+		for i := range x.rels {
+			r := binary.LittleEndian.Uint64(b)
+			x.rels[i], b = backend.RelocationInfo{Offset: int64(r >> 32), FuncRef: ssa.FuncRef(r)}, b[8:]
 		}
 		x.body, b = b[:h.Body:h.Body], b[h.Body:]
 		known[h.Key] = x

@@ -1,0 +1,41 @@
+//go:build !js
+
+package host
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/tetratelabs/wazero"
+)
+
+// These modules differ only in an address, so fastwazero compiles their function once.
+func TestReusedCodeChecksBounds(t *testing.T) {
+	const size = 2 * wasmPage
+	dir := t.TempDir()
+	for _, at := range []uint32{wasmPage, size - 8, size - 7, size, 1<<31 - 1, 1 << 31, 1<<32 - 1, wasmPage + 1} {
+		address := []byte{0x42, byte(at) | 0x80, byte(at>>7) | 0x80, byte(at>>14) | 0x80, byte(at>>21) | 0x80, byte(at >> 28)}
+		body := slices.Concat([]byte{0}, address, []byte{0xa7}, address, []byte{0x37, 0, 0, 0x0b}) // stores at in at
+		wasm := slices.Concat([]byte("\x00asm\x01\x00\x00\x00"),
+			[]byte{1, 4, 1, 0x60, 0, 0}, []byte{3, 2, 1, 0}, // one function
+			[]byte{5, 3, 1, 0, size / wasmPage}, // the memory
+			[]byte{7, 5, 1, 1, 'f', 0, 0},       // the export
+			[]byte{10, byte(len(body) + 2), 1, byte(len(body))}, body)
+		e, err := newEngine(t.Context(), [32]byte{}, func() ([]byte, error) { return wasm, nil }, &Options{CacheDir: dir, MemoryPages: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := e.(*wazeroEngine)
+		mod, err := w.rt.InstantiateModule(t.Context(), w.code, wazero.NewModuleConfig())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = mod.ExportedFunction("f").Call(t.Context())
+		trapped := err != nil && strings.Contains(err.Error(), "out of bounds memory access")
+		if got, inside := mod.Memory().ReadUint64Le(at); inside == trapped || inside && got != uint64(at) {
+			t.Errorf("address %#x has %#x, and the error is %v", at, got, err)
+		}
+		e.close()
+	}
+}
