@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Labs and scenario files of release 2a099c0 keep working. docs/compatibility.md has the rules.
+// Labs and scenario files of release 2a099c0 keep working. docs/architecture.md has the rules.
 
 // renamedServices are the values that the argument service of a scenario file could have.
 var renamedServices = map[string]Service{
