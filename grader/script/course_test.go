@@ -10,13 +10,13 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// The table in docs/students/mit-labs.md lists the corresponding test of the course for each test.
+// The table in docs/students/mit-tests.md lists the corresponding test of the course for each test.
 func TestCourseTableIsComplete(t *testing.T) {
 	lab, err := script.Load(labs.Raft(), labs.Named)
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../docs/students/mit-labs.md")
+	page, err := os.ReadFile("../../docs/students/mit-tests.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,9 +28,9 @@ func TestCourseTableIsComplete(t *testing.T) {
 				continue
 			}
 			like++
-			want := "| `" + x.CourseTest[:n] + "` + `2" + x.CourseTest[n:] + "` or `3" + x.CourseTest[n:] + "` | `" + x.Names()[0] + "` |"
+			want := "| `" + x.CourseTest[:n] + "` | `" + x.Names()[0] + "` |"
 			if strings.Count(string(page), want) != 1 {
-				t.Errorf("docs/students/mit-labs.md: expected one row with %q", want)
+				t.Errorf("docs/students/mit-tests.md: expected one row with %q", want)
 			}
 		}
 	}
@@ -39,9 +39,9 @@ func TestCourseTableIsComplete(t *testing.T) {
 	}
 }
 
-// The tests of the course's other labs have a row each, with the names of the course's tests.
+// In the other labs, each test that mirrors tests of the course has a row with their names.
 func TestCourseTablesOfServicesAreComplete(t *testing.T) {
-	page, err := os.ReadFile("../../docs/students/mit-labs.md")
+	page, err := os.ReadFile("../../docs/students/mit-tests.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,14 +53,17 @@ func TestCourseTablesOfServicesAreComplete(t *testing.T) {
 		}
 		for _, p := range lab.Parts {
 			for _, x := range p.Tests {
-				row := regexp.MustCompile(`(?m)^\| ` + p.Name + ` \| ` + "`" + x.Name + "`" + ` \|(.*)\| .* \|$`).FindStringSubmatch(string(page))
+				if x.CourseTest == "" {
+					continue
+				}
+				row := regexp.MustCompile(`(?m)^\|(.*)\| ` + "`" + p.Name + "/" + x.Name + "`" + ` \|$`).FindStringSubmatch(string(page))
 				if row == nil {
-					t.Errorf("docs/students/mit-labs.md: expected a row with %s and %s of the lab %s", p.Name, x.Name, name)
+					t.Errorf("docs/students/mit-tests.md: expected a row with %s and %s of the lab %s", p.Name, x.Name, name)
 					continue
 				}
 				for like := range strings.FieldsSeq(x.CourseTest) {
-					if !strings.Contains(row[1], "`"+like) {
-						t.Errorf("docs/students/mit-labs.md: %s/%s of the lab %s is like %s, but its row says %s", p.Name, x.Name, name, like, row[1])
+					if !strings.Contains(row[1], "`"+like+"`") {
+						t.Errorf("docs/students/mit-tests.md: %s/%s of the lab %s is like %s, but its row says %s", p.Name, x.Name, name, like, row[1])
 					}
 				}
 			}
