@@ -271,16 +271,23 @@ func anchors(text string) (all []string) {
 }
 
 // TestDocsLinkToFiles checks the links between the project's documents, including their anchors.
+// The index must list every document.
 func TestDocsLinkToFiles(t *testing.T) {
 	link := regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]*))?\)`)
 	files, err := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
+	files = append(files, filepath.Join(repository, "CHANGELOG.md"))
+	index := repositoryFile(t, "docs/README.md")
 	for _, file := range append(append(guides(t), files...), filepath.Join(repository, "CONTRIBUTING.md")) {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if name, ok := strings.CutPrefix(filepath.ToSlash(file), repository+"/docs/"); ok && name != "README.md" &&
+			!strings.Contains(index, "]("+name+")") {
+			t.Errorf("docs/README.md doesn't list %s", name)
 		}
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
 			from, target := strings.TrimPrefix(file, repository), file

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Scripts use the names of every release, so an old name keeps its meaning. docs/compatibility.md
+// Scripts use the names of every release, so an old name keeps its meaning. docs/architecture.md
 // has the rules.
 
 // renamedFlags leads from the old names of flags to the new ones.

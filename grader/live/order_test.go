@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A native run does the same as the sandbox only with what the sandbox recorded. docs/rationale.md says why.
+// A native run does the same as the sandbox only with what the sandbox recorded. docs/sandbox.md says why.
 func TestNativeRunsNeedTheRecording(t *testing.T) {
 	if !*soakFlag {
 		t.Skip("needs -soak: it repeats every test of the Raft lab three times")
