@@ -1,0 +1,47 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// readmeShell makes the README's commands cheap. The clone links to this repository. make and go only
+// check that they could do the work in the current folder. grade really runs, and its tests may fail.
+const readmeShell = `set -x; exec 2>&1
+git() { [ "$1" = clone ] && mkdir "${2##*/}" && ln -s "$RAFTLAB"/{Makefile,go.mod,go.sum,cmd,grader,site} "${2##*/}"; }
+make() { MAKEFLAGS= command make --dry-run "$@" >/dev/null; }
+go() { [ "$1" = install ] && [ "$(GOWORK=off command go list -buildvcs=false -find -f '{{.Name}}' "$2")" = main ]; }
+grade() { command grade "$@" || [ $? = 1 ]; }
+`
+
+// TestREADMECommandsWorkInOrder types the README's commands into one shell. TestGuides checks the output that it shows.
+func TestREADMECommandsWorkInOrder(t *testing.T) {
+	t.Parallel()
+	commands := commandsIn(repositoryFile(t, "README.md"))
+	if len(commands) == 0 || !strings.HasPrefix(commands[0], "git clone ") {
+		t.Fatalf("expected commands that start with git clone, found %q", commands)
+	}
+	if d := cmp.Diff(commands, commandsIn(repositoryFile(t, "README.zh.md"))); d != "" {
+		t.Errorf("the commands differ (- English, + Chinese):\n%s", d)
+	}
+	if said, err := newGuide(t).shell(readmeShell + strings.Join(commands, " || exit\n")); err != nil {
+		t.Errorf("%v\n%s", err, said)
+	}
+}
+
+// commandsIn returns the commands in the sh and console blocks of a Markdown text, without their comments.
+func commandsIn(text string) (commands []string) {
+	for _, block := range regexp.MustCompile("(?ms)^```(sh|console)\n(.*?)^```").FindAllStringSubmatch(text, -1) {
+		for line := range strings.Lines(block[2]) {
+			line, _, _ = strings.Cut(line, "#")
+			line, prompt := strings.CutPrefix(line, "$ ")
+			if line = strings.TrimSpace(line); line != "" && (prompt || block[1] == "sh") {
+				commands = append(commands, line)
+			}
+		}
+	}
+	return commands
+}
