@@ -1,7 +1,7 @@
 // Package grader runs a lab's tests against a student's server and returns the verdict.
 //
-// A Program and a Spec determine a Result. The same code, lab, seeds and version of the
-// grader give the same Result on every machine, down to the hash of every run.
+// A Program and a Spec determine a Result. The same code, lab, seeds, Go release and version
+// of the grader give the same Result on every machine, down to the hash of every run.
 //
 //	lab, err := grader.OpenLab("raft")
 //	program, err := grader.Build(ctx, lab, submission.Source{Dir: "."}, build.Options{})

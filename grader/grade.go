@@ -79,7 +79,7 @@ func Grade(ctx context.Context, p *Program, s Spec, o Options) (*Result, error) 
 	if err != nil {
 		return nil, err
 	}
-	passed.keep(file, pl, outcomes)
+	passed.save(file, pl, outcomes)
 	res.Timing.Run, res.Timing.Known = time.Since(begin), known
 	res.Timing.Total += res.Timing.Run
 	return res, nil

@@ -51,8 +51,8 @@ func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	return outcomes, known
 }
 
-// keep writes the known runs and those of the outcomes that passed.
-func (runs passedRuns) keep(file string, pl *plan, outcomes []*Outcome) {
+// save writes the known runs and those of the outcomes that passed.
+func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	known := len(runs)
 	for i, o := range outcomes {
 		if o != nil && o.Run.Status == Passed {

@@ -278,7 +278,7 @@ func courseError(name string, err error) error {
 	case errors.As(err, &missing) && len(missing.Errors) > 0:
 		e := missing.Errors[0]
 		line, _ := e.Position()
-		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf("unknown setting %s; expected one of %s", "没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), keysBeside(e.Key()))}
+		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf("unknown setting %s; expected one of %s", "没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
 		if quotedNumber.MatchString(decode.Error()) {
@@ -289,8 +289,8 @@ func courseError(name string, err error) error {
 	return &CourseError{File: name, Msg: i18n.Verbatim(strings.TrimPrefix(err.Error(), "toml: "))}
 }
 
-// keysBeside returns the settings that exist in the same table as key.
-func keysBeside(key []string) string {
+// siblingKeys returns the settings that exist in the same table as key.
+func siblingKeys(key []string) string {
 	tables := map[string]string{
 		"": "title, assignment, lab, parts, edition, raft, modules, given, folder, due, time_zone, attempts, groups, " +
 			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",

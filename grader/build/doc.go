@@ -10,8 +10,8 @@
 //
 // # Go releases
 //
-// Any Go from 1.24 on will do; its name is in the Module. Before the first build
-// with one, Options.SelfTest tries what it makes of a small server.
+// It needs Go 1.24 or newer, and the Module names the release. Before the first build with a
+// release, Options.SelfTest checks a small server.
 //
 // # Reproducibility
 //

@@ -7,16 +7,21 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // Parts are the parts of the Raft lab, in order.
 var Parts = []string{"election", "agreement", "persistence", "partition", "compaction"}
 
 // PartsOf lists the parts of the labs that have a corpus, in order.
+//
+// Deprecated: Read the parts from the lab.
 var PartsOf = map[string][]string{
 	"raft": Parts,
 	"kv":   {"service", "faults", "snapshots"},
@@ -26,12 +31,31 @@ var PartsOf = map[string][]string{
 	"shardkv": {"controller", "shards", "recovery", "fencing", "challenges"},
 }
 
+// labParts has a function for each built-in lab that returns the names of its parts.
+var labParts = func() map[string]func() ([]string, error) {
+	all := make(map[string]func() ([]string, error))
+	for _, name := range labs.Names {
+		all[name] = sync.OnceValues(func() (parts []string, err error) {
+			files, _ := labs.Named(name)
+			lab, err := script.Load(files, labs.Named)
+			if err != nil {
+				return nil, err
+			}
+			for _, p := range lab.Parts {
+				parts = append(parts, p.Name)
+			}
+			return parts, nil
+		})
+	}
+	return all
+}()
+
 // A Bug is one mistake, as edits to the correct solution.
 type Bug struct {
 	Name   string // of its file, without the ending
 	Title  string // what the code does
 	Breaks string // what goes wrong because of it, in a sentence
-	Lab    string // "raft", "kv", "lock", "kvlock" or "shardkv": whose tests are to find it
+	Lab    string // the one of labs.Names whose tests must find it
 	Part   string // the first part of the lab whose tests should fail
 	Area   string // "election", "replication", "commit", ...
 	Source string // "own", or the kind's number in docs/bugs.md
@@ -134,9 +158,12 @@ func Parse(name string, data []byte) (Bug, error) {
 	for key := range fields {
 		return fail("there is no key %q", key)
 	}
-	parts := PartsOf[b.Lab]
-	if parts == nil {
-		return fail("expected lab to be one of raft, kv, lock, kvlock, shardkv, found %q", b.Lab)
+	if labParts[b.Lab] == nil {
+		return fail("expected lab to be one of %s, found %q", strings.Join(labs.Names, ", "), b.Lab)
+	}
+	parts, err := labParts[b.Lab]()
+	if err != nil {
+		return fail("%v", err)
 	}
 	if !slices.Contains(parts, b.Part) {
 		return fail("expected part to be one of %s, found %q", strings.Join(parts, ", "), b.Part)

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -78,8 +79,13 @@ func TestEveryBugOfAServiceCompiles(t *testing.T) {
 		})
 	}
 	for _, lab := range []string{"kv", "lock"} {
-		for _, part := range corpus.PartsOf[lab] {
-			if count[lab+"/"+part] < 4 {
+		files, _ := labs.Named(lab)
+		tests, err := script.Load(files, labs.Named)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range tests.Parts {
+			if part := p.Name; count[lab+"/"+part] < 4 {
 				t.Errorf("%d bugs in part %s of the lab %s, expected 4 or more", count[lab+"/"+part], part, lab)
 			}
 		}

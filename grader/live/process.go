@@ -59,7 +59,7 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	p.cmd.Dir = dir
 	p.cmd.Stdout, p.cmd.Stderr = p.output, p.output
 	p.cmd.WaitDelay = time.Second
-	tie(p.cmd)
+	dieWithParent(p.cmd)
 	if err := p.cmd.Start(); err != nil {
 		p.socket.Close()
 		os.RemoveAll(dir)

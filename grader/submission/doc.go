@@ -5,13 +5,13 @@
 // It knows the labs' layouts and the rules for submitted code. It runs nothing,
 // and it never writes into the student's folder.
 //
-// Start with [Prepare], which has five steps, each in a file of its name or nearly so:
+// Start with [Prepare], which has five steps. Their files are:
 //
-//	read       folder.go           files and folders, without following links
-//	recognise  layout, editions    where the packages are, and which year's lab it is
-//	check      check, rules        every file against the rules
-//	adapt      adapt.go            what the kit must call, keep and replace
-//	lay out    tree, kit           the module to compile
+//	read       folder, given
+//	recognise  layout, search, editions, gomod, workspace, packages, adapter
+//	check      check, rules, imports, syntax, modules, harness
+//	adapt      adapt, shape, persister, tester, additions, raftapi, core, loops
+//	lay out    tree, kit
 //
 // Whatever goes wrong is an [*Error], whose problems name file, line, reason and
 // what to do.
@@ -25,13 +25,16 @@
 // whose module the Raft package imports from; with Source.Confine none does.
 // Without a go.mod the module's path follows from the imports.
 //
+// Source.Folder narrows the search. A lab's own adapter may name another function than Make, and a
+// lab without a Raft starts from its first package.
+//
 // # What is compiled
 //
 // The Raft package and the packages of the same module that it imports,
 // directly or not: regular .go files that go itself would take for
 // GOOS=wasip1 GOARCH=wasm, no tests. Files of the course's test harness in the
 // Raft package are left out. Packages whose import path ends in labrpc,
-// labgob, raftapi, tester or tester1 are replaced by the kit's, to which the
+// labgob, raftapi, kvapi, tester or tester1 are replaced by the kit's, to which the
 // student's additions are added; a raftapi that declares more is compiled itself.
 // The import of "sync" becomes one of the kit's sync, which behaves alike but
 // yields when the run's seed says so; that of "math/rand", in a file that calls

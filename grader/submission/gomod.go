@@ -22,7 +22,8 @@ type goMod struct {
 }
 
 // parseGoMod reads a go.mod or a go.work, which has no module line. It skips directives that
-// don't affect a graded build.
+// don't affect a graded build. Package modfile is less tolerant: it rejects a byte order mark, Parse
+// rejects the directives of later Go releases, and ParseLax skips replace.
 func parseGoMod(src []byte) (m goMod, bad *Problem) {
 	m.requires, m.replaced = make(map[string]string), make(map[string]string)
 	block := ""

@@ -273,7 +273,7 @@ func (in *wazeroInstance) close() {
 	if e := in.engine; !in.unusable && in.mod.Memory().Size() <= memoryReserve {
 		e.mu.Lock()
 		defer e.mu.Unlock()
-		if len(e.free) < maxKept {
+		if len(e.free) < maxPooled {
 			in.ctx = nil
 			e.free = append(e.free, in)
 			return

@@ -15,9 +15,9 @@ const (
 	// memoryReserve is the initial capacity of a memory. Most servers never need more, so
 	// their memory is never copied.
 	memoryReserve = 12 << 20
-	// maxKept limits the number of unused memories and instances. It is enough for large
+	// maxPooled limits the number of unused memories and instances. It is enough for large
 	// clusters on a few workers.
-	maxKept = 24
+	maxPooled = 24
 )
 
 // allocate returns an empty memory that can grow to most bytes.
@@ -64,7 +64,7 @@ func (m *pooledMemory) Free() {
 	clear(m.buf)
 	m.pool.mu.Lock()
 	defer m.pool.mu.Unlock()
-	if len(m.pool.free) < maxKept {
+	if len(m.pool.free) < maxPooled {
 		m.pool.free = append(m.pool.free, m.buf[:0])
 	}
 	m.buf = nil
