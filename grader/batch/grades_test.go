@@ -13,6 +13,8 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	agreement := lab.Parts[1] // old_logs counts there, like each of its other tests
+	oldLogs := agreement.Points / float64(len(agreement.Tests))
 	for course, want := range map[string]float64{
 		`parts = ["3A"]`:                                     20,
 		`parts = ["3C"]`:                                     35,
@@ -21,8 +23,8 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 		"parts = ['3C']\npoints = {3C = 30, partition = 10}": 40,
 		"points = {3A = 1, 3B = 1, 3C = 1, 3D = 1}":          4,
 		"tests.drop = ['election/*']":                        80,
-		"tests.drop = ['election/old_logs']":                 98.8095,
-		"points = {'election/old_logs' = 10}":                108.8095,
+		"tests.drop = ['election/old_logs']":                 round(100 - oldLogs),
+		"points = {'election/old_logs' = 10}":                round(110 - oldLogs),
 	} {
 		c, err := ParseCourse("grade.toml", []byte(course))
 		if err != nil {

@@ -57,6 +57,9 @@ func TestFolders(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if !bytes.Contains(archive.Comment, []byte(".env ")) {
+				t.Parallel()
+			}
 			got := tell(t, archive)
 			if *update {
 				archive.Files = slices.DeleteFunc(archive.Files, func(f txtar.File) bool { return f.Name == "want" })
