@@ -43,8 +43,10 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	}
 
 	var extended time.Time
-	for _, g := range b.Students {
-		extended = later(extended, g.Extension)
+	for _, student := range enrolled(f.Roll) { // also those without a grade
+		for _, p := range lab.Parts {
+			extended = later(extended, f.dueFor(student, p))
+		}
 	}
 	v := c.viewOf(now, extended)
 	b.noteInput()

@@ -62,7 +62,8 @@ func Died(err error, timeout bool, state *os.ProcessState, said string, lim Limi
 func Environment(tmp string, lim Limits) []string {
 	env := []string{"TMPDIR=" + tmp, "TMP=" + tmp, "TEMP=" + tmp, "GOMAXPROCS=1", "GOTRACEBACK=single",
 		fmt.Sprintf("GOMEMLIMIT=%d", lim.Memory*3/4)}
-	for _, name := range []string{"PATH", "HOME", "GOROOT", "GOCACHE", "GOPATH", "GOMODCACHE", "XDG_CACHE_HOME", "LocalAppData", "USERPROFILE", "SystemRoot", "windir", "ComSpec", "PATHEXT"} {
+	for _, name := range []string{"PATH", "HOME", "GOROOT", "GOTOOLCHAIN", "GOCACHE", "GOPATH", "GOMODCACHE", "XDG_CACHE_HOME",
+		"LocalAppData", "USERPROFILE", "SystemRoot", "windir", "ComSpec", "PATHEXT"} {
 		if v, ok := os.LookupEnv(name); ok {
 			env = append(env, name+"="+v)
 		}
