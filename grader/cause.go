@@ -58,7 +58,7 @@ func (p *Program) needsTape(t *TestResult) bool {
 // explained reports whether the first run has already said what there is to say.
 func (f *Failure) explained() bool {
 	if f.Cause != nil {
-		return f.Cause.Lines != nil
+		return f.Cause.Lines != nil && f.Property != string(check.NoDeadlock) // a tape knows when the lock was taken
 	}
 	return f.Unfinished || !f.Conclusion.IsZero()
 }

@@ -59,10 +59,13 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 // evidentCause returns the cause of a failure if that takes no second run, or nil.
 func (p *Program) evidentCause(f *Failure, out *script.Outcome, timeline *explain.Timeline) *Cause {
 	broken := out.Violation.Property
-	if f.Kind == check.Fault && broken != check.NoDeadlock {
+	if broken == check.NoDeadlock {
+		return cause.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
+	}
+	if f.Kind == check.Fault {
 		return cause.Stopped(p.code(), f.Stack, f.Server, f.Time)
 	}
-	if f.Unfinished || f.Kind == check.Fault || f.Kind == check.Budget {
+	if f.Unfinished || f.Kind == check.Budget {
 		return nil
 	}
 	for _, w := range timeline.Warnings(f.Time) {

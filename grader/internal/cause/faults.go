@@ -41,6 +41,38 @@ func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
 	return nil
 }
 
+var lockHolder = regexp.MustCompile(` held since \d+ us by (\S+) at `)
+
+var (
+	roleLock   = i18n.New("takes the lock", "获得锁")
+	roleHolder = i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行")
+)
+
+// SendsWithLock is like Deadlock, but needs no tape. It returns nil unless the function that has taken the lock
+// waits to send on a channel, in exactly one goroutine.
+func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cause {
+	locks, goroutines, _ := strings.Cut(dump, "\n\n")
+	holder, held := lockHolder.FindStringSubmatch(locks), places(code, locks, roleLock, server, time)
+	if holder == nil || len(held) != 1 {
+		return nil
+	}
+	var senders [][]Line
+	for g := range strings.SplitSeq(goroutines, "\n\n") {
+		callers, _, _ := strings.Cut(g, "\ncreated by ")
+		if strings.Contains(callers, " [chan send") && strings.Contains(callers, "\n"+holder[1]+"(") {
+			senders = append(senders, places(code, callers, roleCaller, server, time))
+		}
+	}
+	if len(senders) != 1 || senders[0] == nil {
+		return nil
+	}
+	lines := senders[0]
+	lines[0].Role = roleHolder
+	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: time, Server: server}
+	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
+	return c
+}
+
 // Deadlock returns what the goroutine that holds a lock has done last, or nil. dump begins with the locks that
 // the server holds.
 func Deadlock(t *tape.Tape, dump string, server int) *Cause {
@@ -65,7 +97,7 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 		return nil
 	}
 	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: t.Time(took), Server: server}
-	takes, last := r.show(i18n.New("takes the lock", "获得锁"), took), r.latest(took, end)
+	takes, last := r.show(roleLock, took), r.latest(took, end)
 	if left := r.returnsWith(took, last); left >= 0 {
 		c.Rule, c.Title = lockKept.name, lockKept.title()
 		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
@@ -73,7 +105,7 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 		c.addLines(append(r.show(roleReturns, left), takes...))
 		return c
 	}
-	c.addLines(r.show(i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行"), last))
+	c.addLines(r.show(roleHolder, last))
 	c.addLines(takes)
 	if t.Statement(last).Function != lock.Function {
 		c.addLines(r.show(roleCaller, r.caller(last)))

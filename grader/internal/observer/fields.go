@@ -42,7 +42,7 @@ func ReadFields(method string, body []byte, reply bool) *Fields {
 		Entries: flat.Items, Blobs: flat.Blobs, Qualified: parse(method, body, reply).rpc == unknownRPC,
 	}
 	for _, n := range flat.Numbers {
-		if place := f.placeOf(n, reply); place != nil && place.Name == "" {
+		if place := f.placeOf(n, flat, reply); place != nil && place.Name == "" {
 			*place = n
 		} else {
 			f.Others = append(f.Others, n)
@@ -57,11 +57,11 @@ func ReadFields(method string, body []byte, reply bool) *Fields {
 }
 
 // placeOf returns the field of f that has the meaning of n, or nil.
-func (f *Fields) placeOf(n Field, reply bool) *Field {
+func (f *Fields) placeOf(n Field, message *payload.Flat, reply bool) *Field {
 	name := strings.ToLower(n.Name)
 	entry := containsAny(name, "pre", "last", "snap", "includ")
 	switch {
-	case n.Bool && reply && (containsAny(name, "succ", "grant", "accept") || name == "ok"):
+	case n.Bool && reply && (containsAny(name, "succ", "grant", "accept") || meansYes(name, message)):
 		return &f.Yes
 	case slices.Contains(termNames, name), !reply && !entry && strings.Contains(name, "term") && !containsAny(name, "log", "commit"):
 		return &f.Term

@@ -61,6 +61,17 @@ func rpcNamed(method string) rpc {
 
 var termNames = strings.Fields("term currentterm currterm curterm leaderterm candidateterm followerterm replyterm")
 
+// meansYes reports whether a bool with this lower-case name grants or confirms the request.
+func meansYes(name string, reply *payload.Flat) bool {
+	switch name {
+	case "votegranted", "granted", "ok":
+		return true
+	case "vote", "voted", "grant", "agree", "accept", "accepted": // next to another bool, it may mean something else
+		return !slices.ContainsFunc(reply.Numbers, func(n payload.Number) bool { return n.Bool && !strings.EqualFold(n.Name, name) })
+	}
+	return strings.HasPrefix(name, "succ")
+}
+
 // parse reads a message. If its meaning is in doubt, the result's rpc is unknownRPC.
 func parse(method string, body []byte, reply bool) *content {
 	c := &content{rpc: rpcNamed(method), term: absent, index: absent, logTerm: absent}
@@ -77,7 +88,7 @@ func parse(method string, body []byte, reply bool) *content {
 	for _, n := range f.Numbers {
 		name := strings.ToLower(n.Name)
 		switch {
-		case n.Bool && reply && (strings.HasPrefix(name, "succ") || slices.Contains([]string{"votegranted", "granted", "ok"}, name)):
+		case n.Bool && reply && meansYes(name, f):
 			c.yes = n.Value != 0
 		case n.Bool:
 			doubt = doubt || n.Value != 0 && (reply || c.rpc == requestVote)

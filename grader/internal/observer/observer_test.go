@@ -179,3 +179,19 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 		t.Error("there was no risk")
 	}
 }
+
+func TestVagueNameMeansYesOnlyAlone(t *testing.T) {
+	type alone struct {
+		Term  int
+		Voted bool
+	}
+	type both struct {
+		Term               int
+		Voted, VoteGranted bool
+	}
+	for reply, want := range map[any]bool{alone{1, true}: true, alone{1, false}: false, both{1, true, false}: false} {
+		if got := parse("Raft.RequestVote", encoded(reply), true).yes; got != want {
+			t.Errorf("%+v: got %v, want %v", reply, got, want)
+		}
+	}
+}

@@ -38,6 +38,7 @@ func (s *server) state() []string {
 		if i < len(all)-1 {
 			prefix = v.Type().Name() + "."
 		}
+		d.root = v.Type()
 		d.fields(v, prefix, 0)
 	}
 	return d.out
@@ -45,6 +46,7 @@ func (s *server) state() []string {
 
 // A describer turns values into text.
 type describer struct {
+	root    reflect.Type // of the server: its logger, for example, may point back to it
 	out     []string
 	visited int
 	start   int64 // virtual time at which the process's monotonic clock was 0
@@ -60,7 +62,9 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 			continue
 		}
 		if f.Kind() == reflect.Ptr && !f.IsNil() {
-			f = f.Elem()
+			if f = f.Elem(); f.Type() == d.root {
+				continue
+			}
 		}
 		if f.Kind() == reflect.Struct && depth < 2 && !opaque(f.Type()) && f.NumField() > 0 {
 			if t.Anonymous {
