@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
@@ -27,6 +28,9 @@ type wazeroEngine struct {
 	mu      sync.Mutex
 	initial *initialState     // nil before the first instance
 	free    []*wazeroInstance // stopped instances that can be reused
+	// large is the copy of the last checkpoint whose memory is too large for free. Without it, each
+	// look at such a server's variables would allocate its memory again.
+	large atomic.Pointer[wazeroInstance]
 }
 
 // initialState is the state of an instance that has not run any code yet. An instance
@@ -129,6 +133,7 @@ func (e *wazeroEngine) close() error {
 		e.cache.Close(context.Background())
 	}
 	e.rt, e.cache, e.code, e.initial, e.free, e.mem.free = nil, nil, nil, nil, nil, nil
+	e.large.Store(nil)
 	return err
 }
 
@@ -297,7 +302,13 @@ func (in *wazeroInstance) step(n int32, now int64) error {
 
 // checkpoint continues with a copy, because a second copy to get back would take as long.
 func (in *wazeroInstance) checkpoint() (undo func()) {
-	copied := in.engine.takeFree()
+	var copied *wazeroInstance
+	large := in.mod.Memory().Size() > memoryReserve
+	if large {
+		copied = in.engine.large.Swap(nil)
+	} else {
+		copied = in.engine.takeFree()
+	}
 	if copied == nil {
 		other, err := in.engine.instantiate(in.ctx.Value(processKey{}).(*process))
 		if err != nil {
@@ -313,7 +324,9 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 	*in = *copied
 	return func() {
 		*copied, *in = *in, original
-		copied.close()
+		if !large || copied.unusable || !in.engine.large.CompareAndSwap(nil, copied) {
+			copied.close()
+		}
 	}
 }
 

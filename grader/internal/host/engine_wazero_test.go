@@ -5,6 +5,7 @@ package host
 import (
 	"bytes"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/tetratelabs/wazero"
@@ -66,7 +67,7 @@ func TestReusedInstanceIsReset(t *testing.T) {
 }
 
 // Compiled code behaves the same with wazero and with the faster version in package fastwazero: like
-// the interpreter. The second module takes its functions from the cache of another program, with other
+// the interpreter. The second module takes its functions from the cache of another build, with other
 // addresses and indexes, if this version can do that.
 func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	run := func(m *Module) sim.Hash {
@@ -90,7 +91,7 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		}
 		return m
 	}
-	compiled(buildGuest(t, "probe"), dir).Close()
+	compiled(buildGuest(t, "raft", "-gcflags=-l"), dir).Close()
 	first, second := compiled(wasm, ""), compiled(wasm, dir)
 	want := run(first)
 	if got := run(second); got != want {
@@ -135,4 +136,21 @@ func TestCloseFreesMemory(t *testing.T) {
 		t.Errorf("the module holds %d MiB, and %d MiB after Close", open>>20, closed>>20)
 	}
 	runtime.KeepAlive(m)
+}
+
+func TestLargeServerIsInspectedInOneCopy(t *testing.T) {
+	m := compileGuest(t, "raft", Options{})
+	s := m.Factory(t.Context())(0, 1, 9).(*server)
+	defer s.Close()
+	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
+	want, in := s.State(), s.instance.(*wazeroInstance)
+	in.mod.Memory().Grow(memoryReserve / wasmPage)
+	s.State()
+	first := in.engine.large.Load()
+	if got := s.State(); len(got) == 0 || !slices.Equal(got, want) {
+		t.Errorf("the variables are %v, expected %v", got, want)
+	}
+	if first == nil || in.engine.large.Load() != first {
+		t.Error("the copy is not reused")
+	}
 }

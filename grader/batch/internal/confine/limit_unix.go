@@ -45,13 +45,15 @@ func KillTree(c *exec.Cmd) {
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 }
 
+// overCPU reports whether the limit on CPU time has ended a process. The kernel counts ticks for that
+// limit, so on a busy machine it may count more than was used.
 func overCPU(state *os.ProcessState, lim Limits) bool {
 	if state == nil {
 		return false
 	}
 	ws, ok := state.Sys().(syscall.WaitStatus)
 	return ok && ws.Signaled() && (ws.Signal() == syscall.SIGXCPU ||
-		ws.Signal() == syscall.SIGKILL && state.UserTime()+state.SystemTime() >= time.Duration(lim.CPU)*time.Second)
+		ws.Signal() == syscall.SIGKILL && state.UserTime()+state.SystemTime() >= time.Duration(lim.CPU)*time.Second*3/4)
 }
 
 func signalled(state *os.ProcessState) bool {
