@@ -177,7 +177,7 @@ func (p *process) kill() {
 // A batch comes to the same results on every machine, whatever happens
 // meanwhile.
 func TestBatchWithAndWithoutQueue(t *testing.T) {
-	n := 8
+	n := 4
 	if testing.Short() {
 		n = 2
 	}

@@ -131,8 +131,10 @@ func (g *Grade) text(v view) []byte {
 			"%d tests are hidden until the deadline. Their points are already included.",
 			"有 %d 项测试在截止时间之后才显示，分数已计入。", hidden).In(v.lang) + "\n")
 	}
-	b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
-		"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
+	if shown.Status != grader.Failed || o.HideSeeds { // otherwise the report has said it
+		b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
+			"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
+	}
 	return b.Bytes()
 }
 
