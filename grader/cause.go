@@ -48,7 +48,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 func (p *Program) needsTape(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
-	if err != nil || f == nil || p.lab.Lab.Hints == 0 || f.explained() {
+	if err != nil || f == nil || !p.lab.findsCauses() || f.explained() {
 		return false
 	}
 	broken := check.Property(f.Property)

@@ -40,6 +40,8 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 
 	if p.lab.Lab.Hints != 0 {
 		p.explain(f, timeline.Explain(v, messages))
+	}
+	if p.lab.findsCauses() {
 		f.setCause(p.evidentCause(f, out, timeline))
 	}
 	if f.Kind == check.Liveness {

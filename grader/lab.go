@@ -143,6 +143,9 @@ func (l *Lab) test(part, name string) (*script.Test, error) {
 // Hints holds a lab's hints for each property, by its name.
 type Hints map[string]Hint
 
+// findsCauses reports whether failures get a cause. The steps want causes, although they bring their own hints.
+func (l *Lab) findsCauses() bool { return l.Lab.Hints != 0 || l.Name == steps.LabName }
+
 // limitHints returns as many of a failure's hints as the lab gives away.
 func (l *Lab) limitHints(hints []i18n.Text) []i18n.Text {
 	if l.Lab.Hints < 0 {

@@ -55,7 +55,7 @@ func (c *cli) initStep(dir string, n int) error {
 	if err := cmp.Or(checkStep("--step", n), c.mustBeEmpty(dir)); err != nil {
 		return err
 	}
-	if err := cmp.Or(os.CopyFS(dir, steps.Folder(n-1, c.lang)), writeStep(dir, n)); err != nil {
+	if err := cmp.Or(steps.Folder(n-1, c.lang).Write(dir), writeStep(dir, n)); err != nil {
 		return errNoSkeleton(err)
 	}
 	if c.json {
@@ -77,30 +77,20 @@ func (s *watchSession) findStep() error {
 		return err
 	}
 	g.lab, g.labName, g.spec.Match = checks, steps.LabName, only(steps.TestsUpTo(s.step))
-	return nil
+	return steps.Grow(g.source.Dir, s.step, s.c.lang)
 }
 
-// stepResult returns a failed test of a step, and whether all its tests ran and passed.
-func (s *watchSession) stepResult(step steps.Step) (failed *grader.TestResult, passed bool) {
-	if s.last.res == nil {
-		return nil, false
-	}
-	n := 0
-	for _, p := range s.last.res.Parts {
-		for i, t := range p.Tests {
-			if slices.Contains(step.Tests, p.Name+"/"+t.Name) {
-				if n++; t.Failure != nil {
-					return &p.Tests[i], false
-				}
-			}
-		}
-	}
-	return nil, n == len(step.Tests)
-}
-
+// stepPassed reports whether the last grading ran the tests of all steps so far, and passed.
 func (s *watchSession) stepPassed() bool {
-	_, passed := s.stepResult(steps.All()[s.step-1])
-	return passed && !s.last.retried && s.last.res.Status == grader.Passed
+	res := s.last.res
+	if res == nil || s.last.retried || res.Status != grader.Passed {
+		return false
+	}
+	ran := 0
+	for _, p := range res.Parts {
+		ran += len(p.Tests)
+	}
+	return ran == len(steps.TestsUpTo(s.step))
 }
 
 // stepHelp returns how much help is shown: 1 the hint, 2 also pseudocode, 3 also the solution.
@@ -113,7 +103,8 @@ func (s *watchSession) stepHelp() int {
 
 // stepPage returns the step with its help and its result.
 func (s *watchSession) stepPage() screen.Page {
-	c, all, folder := s.c, steps.All(), os.DirFS(s.g.source.Dir)
+	c, all := s.c, steps.All()
+	files, _ := steps.Read(s.g.source.Dir) // the grading reports a file that it can't read
 	step := all[s.step-1]
 	var b strings.Builder
 	say := func(text string) { c.paragraph(&b, text) }
@@ -121,6 +112,7 @@ func (s *watchSession) stepPage() screen.Page {
 	keys := c.tr("q quit", "q 退出")
 	if s.stepPassed() {
 		say(c.tr("PASSED. %s", "通过。%s", step.Rule.In(c.lang)))
+		s.unusedNames(&b, files)
 		if step.Exam != nil {
 			say(c.tr("This chapter's exam: grade %s %s", "本章测验：grade %s %s", strings.Join(step.Exam, " "), quote(s.g.source.Dir)))
 		}
@@ -136,7 +128,8 @@ func (s *watchSession) stepPage() screen.Page {
 	}
 
 	say(step.Task.In(c.lang))
-	say(c.tr("Your code replaces all between STEP and END at %s.", "用你的代码替换 %s 处 STEP 和 END 之间的内容。", step.Place(folder)))
+	say(c.tr("Edit the lines between STEP and END at %s. Each step adds code, so reload the file if it is open.",
+		"请修改 %s 处 STEP 和 END 之间的代码。每一步都会添加代码，文件已打开的话请重新加载。", files.Place(step)))
 	help := s.stepHelp()
 	if help > 0 {
 		say(c.tr("Hint: %s", "提示：%s", step.Hint.In(c.lang)))
@@ -144,25 +137,48 @@ func (s *watchSession) stepPage() screen.Page {
 			b.WriteString("\n" + code)
 		}
 	}
-	for _, earlier := range all[:s.step] {
-		if t, _ := s.stepResult(earlier); t != nil {
-			say(c.tr("Step %d fails (%s). %s", "第 %d 步未通过（%s）。%s", earlier.Number, earlier.Place(folder), earlier.Rule.In(c.lang)))
-		}
-	}
-	r := report.New(&b, s.options())
 	if s.last.err != nil {
 		b.WriteString("\n")
-		r.Error(s.last.err)
-	} else if t := s.last.failed(); t != nil {
+		report.New(&b, s.options()).Error(s.last.err)
+	} else if s.last.failed() != nil {
 		keys = c.tr("d details   b browser   ", "d 细节   b 浏览器   ") + keys
-		if s.f.show.Verbose {
-			r.Failure(t)
-		} else {
-			say(strings.TrimSpace(c.tr("What happened: %s  %s", "发生了什么：%s  %s", printable(t.Failure.Message.In(c.lang)), printable(t.Failure.Code))))
-		}
+		s.stepFailure(&b, files)
 	}
 	keys = []string{c.tr("h hint   ", "h 提示   "), c.tr("h pseudocode   ", "h 伪代码   "), c.tr("h solution   ", "h 答案   "), ""}[help] + keys
 	return screen.Page{Head: head, Body: b.String(), Keys: keys, More: c.tr("Space more", "空格 更多")}
+}
+
+// stepFailure writes the rule that is broken, what happened, and the learner's lines that led to it.
+func (s *watchSession) stepFailure(w io.Writer, files steps.Files) {
+	c := s.c
+	step, t := files.Blame(s.step, s.last.res)
+	if t == nil {
+		return
+	}
+	c.paragraph(w, c.tr("Step %d fails (%s). The rule: %s", "第 %d 步未通过（%s）。规则：%s",
+		step.Number, files.Place(step), step.Rule.In(c.lang)))
+	s.unusedNames(w, files)
+	if s.f.show.Verbose {
+		report.New(w, s.options()).Failure(t)
+		return
+	}
+	c.paragraph(w, c.tr("What happened: %s", "发生了什么：%s", printable(t.Failure.Message.In(c.lang))))
+	if cause := files.OwnCause(t.Failure.Cause, step, s.step); cause != nil {
+		c.paragraph(w, c.tr("%s: %s", "%s：%s", cause.Title.In(c.lang), printable(cause.What.In(c.lang))))
+		for _, l := range cause.Lines {
+			fmt.Fprint(w, c.tr("  %s (step %d)  %s\n", "  %s（第 %d 步）  %s\n", l.Place(), files.StepAt(l.File, l.Line), printable(l.Text)))
+		}
+	}
+}
+
+// unusedNames writes what the learner may have forgotten in the steps so far.
+func (s *watchSession) unusedNames(w io.Writer, files steps.Files) {
+	for _, step := range steps.All()[:s.step] {
+		if names := files.Unused(step); names != nil {
+			s.c.paragraph(w, s.c.tr("Is a line missing? Step %d (%s) doesn't use %s.", "是不是漏了一行？第 %d 步（%s）没有用到 %s。",
+				step.Number, files.Place(step), strings.Join(names, ", ")))
+		}
+	}
 }
 
 // paragraph writes a text after an empty line. The terminal may break Chinese anywhere.
@@ -183,6 +199,9 @@ func (c *cli) paragraph(w io.Writer, text string) {
 func (s *watchSession) nextStep() error {
 	if !s.stepPassed() || s.step == len(steps.All()) {
 		return nil
+	}
+	if err := steps.Grow(s.g.source.Dir, s.step+1, s.c.lang); err != nil {
+		return err
 	}
 	if err := writeStep(s.g.source.Dir, s.step+1); err != nil {
 		return err

@@ -5,6 +5,8 @@
 //   - en.md and zh.md have a section for each step.
 //   - program is the finished Raft. A step's solution stands between "//gap NAME" and "//end".
 //     There, lines that start with "//-" are the code that the learner finds instead.
+//     The code after "//from NAME" joins the learner's file at that step. With "//from NAME EARLIER",
+//     other code calls it from step EARLIER on, so it waits in the learner's later.go.
 //   - checks adds tests for unfinished servers to those of the Raft lab.
 package steps
 

@@ -107,6 +107,7 @@ def heartbeat(c):
     before = c.rpcs(0)
     c.sleep(1 * s)
     sent = c.rpcs(0) - before
+    c.no_busy_loop()
     c.expect(sent >= 12 and sent <= 50, "Leader Stability", text("The leader sent %d requests in a second. Two followers need about 20", "领导者一秒内发送了 %d 个请求，两个跟随者大约需要 20 个", sent))
 
 def start(c):

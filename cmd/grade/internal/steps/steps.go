@@ -2,17 +2,12 @@
 package steps
 
 import (
-	"fmt"
-	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/labs"
 	data "github.com/raftlab/raftlab/labs/steps"
 )
 
@@ -106,42 +101,4 @@ func TestsUpTo(n int) (tests []string) {
 	}
 	slices.Sort(tests)
 	return slices.Compact(tests)
-}
-
-func (s Step) mark() string { return fmt.Sprintf("// STEP %d: ", s.Number) }
-
-// Place returns the file and line of the step's gap, or only the file if the learner has removed the mark.
-func (s Step) Place(folder fs.FS) string {
-	code, _ := fs.ReadFile(folder, s.File)
-	if before, _, ok := strings.Cut(string(code), s.mark()); ok {
-		return fmt.Sprintf("%s:%d", s.File, strings.Count(before, "\n")+1)
-	}
-	return s.File
-}
-
-// Folder returns a learner's folder, in which the first steps are solved.
-func Folder(solved int, lang string) fs.FS {
-	return folder(lang, func(s Step) string {
-		if s.Number <= solved {
-			return s.Solution
-		}
-		return s.Given
-	})
-}
-
-func folder(lang string, fill func(Step) string) fs.FS {
-	skeleton := txtar.Parse(must(fs.ReadFile(labs.Raft(), "skeleton.txtar")))
-	files := program()
-	skeleton.Files = slices.DeleteFunc(skeleton.Files, func(f txtar.File) bool {
-		return files[f.Name] != "" || strings.HasPrefix(f.Name, "README")
-	})
-	for name, code := range files {
-		code = gap.ReplaceAllStringFunc(code, func(text string) string {
-			m := gap.FindStringSubmatch(text)
-			s := *named(All(), m[2])
-			return fmt.Sprintf("%s%s%s\n%s%[1]s// END %[5]d\n", m[1], s.mark(), s.Title.In(lang), fill(s), s.Number)
-		})
-		skeleton.Files = append(skeleton.Files, txtar.File{Name: name, Data: []byte(code)})
-	}
-	return must(txtar.FS(skeleton))
 }

@@ -1,34 +1,45 @@
 package steps
 
 import (
+	"cmp"
 	"flag"
+	"go/format"
 	"io/fs"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"golang.org/x/tools/txtar"
 )
 
 var seeds = flag.Int("seeds", 0, "run each check with this many seeds")
 
-func write(t *testing.T, files fs.FS) string {
+func write(t *testing.T, files Files) string {
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, files); err != nil {
+	if err := files.Write(dir); err != nil {
 		t.Fatal(err)
 	}
 	return dir
 }
 
-func compile(t *testing.T, files fs.FS) *grader.Program {
-	p, err := grader.Build(t.Context(), must(grader.OpenLab(LabName)), submission.Source{Dir: write(t, files)}, build.Options{})
+// modules lets the builds share the machine code of Go's library, which would take most of their time.
+var modules string
+
+func TestMain(m *testing.M) {
+	modules = must(os.MkdirTemp("", "steps"))
+	defer os.RemoveAll(modules)
+	m.Run()
+}
+
+func compile(t *testing.T, lab string, files Files) *grader.Program {
+	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: modules})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,13 +58,13 @@ func failures(res *grader.Result) (failed []string, ran int) {
 	return failed, ran
 }
 
-func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string {
+func grade(t *testing.T, p *grader.Program, tests []string, seeds int) *grader.Result {
 	spec := grader.Spec{Match: regexp.MustCompile("^(" + strings.Join(tests, "|") + ")$"), Seeds: seeds}
-	res, err := grader.Grade(t.Context(), p, spec, grader.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	failed, ran := failures(res)
+	return must(grader.Grade(t.Context(), p, spec, grader.Options{}))
+}
+
+func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string {
+	failed, ran := failures(grade(t, p, tests, seeds))
 	if ran != len(tests) {
 		t.Fatalf("%d tests ran of %v", ran, tests)
 	}
@@ -68,7 +79,7 @@ func TestEachStepIsNeeded(t *testing.T) {
 		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			p := compile(t, Folder(solved, "en"))
+			p := compile(t, LabName, Folder(solved, "en"))
 			if solved > 0 {
 				for _, f := range check(t, p, TestsUpTo(solved), *seeds) {
 					t.Error("an earlier step fails:", f)
@@ -89,14 +100,10 @@ func TestChaptersPassTheirExams(t *testing.T) {
 		t.Skip("a whole grading")
 	}
 	for _, s := range All() {
-		if s.Exam == nil {
+		if s.Exam == nil || s.Number == len(All()) { // the finished program takes the whole lab
 			continue
 		}
-		p, err := grader.Build(t.Context(), must(grader.OpenLab("raft")), submission.Source{Dir: write(t, Folder(s.Number, "en"))}, build.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(p.Close)
+		p := compile(t, "raft", Folder(s.Number, "en"))
 		if failed, _ := failures(must(grader.Grade(t.Context(), p, grader.Spec{Parts: s.Exam}, grader.Options{}))); failed != nil {
 			t.Errorf("after %s: %q", s.Name, failed)
 		}
@@ -114,6 +121,15 @@ func TestFinishedProgramPassesTheLab(t *testing.T) {
 	if failed, _ := failures(res); res.Points != 100 {
 		t.Errorf("%v points: %q", res.Points, failed)
 	}
+	for _, part := range res.Parts {
+		for _, test := range part.Tests {
+			for _, run := range test.Runs {
+				for _, wrong := range run.WrongSteps {
+					t.Errorf("%s: %s", test.Name, wrong.What.En)
+				}
+			}
+		}
+	}
 }
 
 func TestStepsAreSmallAndComplete(t *testing.T) {
@@ -121,7 +137,7 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 	for _, s := range All() {
 		lines := strings.Count(s.Solution, "\n")
 		total += lines
-		if lines == 0 || lines > 15 || s.Number == 1 && lines > 5 || s.Name == "count" && total > 40 {
+		if lines < 2 || lines > 15 || s.Number == 1 && lines > 5 || s.Name == "count" && total > 40 {
 			t.Errorf("%s has %d lines, and %d with all earlier steps", s.Name, lines, total)
 		}
 		for i, text := range []i18n.Text{s.Title, s.Task, s.Rule, s.Hint, s.Pseudocode} {
@@ -132,34 +148,52 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 		if _, err := os.Stat("../../../../labs/lessons/" + s.Lesson); err != nil {
 			t.Error(err)
 		}
-		if s.Place(Folder(0, "zh")) == s.File {
+		if from, _ := Folder(s.Number-1, "zh").span(s); from == 0 {
 			t.Errorf("%s has no mark", s.Name)
 		}
 	}
 }
 
-// A mistake fails its own step, so the learner sees this step's rule and gap.
-// Each line of the file has a step, a piece of its solution, and a replacement.
-func TestMistakesFailTheirStep(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a build for each mistake")
-	}
+// Each line of the file has a step, a piece of its solution, a replacement, and how closely the report finds it:
+// its "line", "near" it in the same gap, the "name" that is missing, or only the "gap".
+func TestMistakesGetTheirRuleAndLine(t *testing.T) {
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
-		step := named(All(), f[0])
+		f := strings.Split(strings.TrimSpace(line), "|")
+		step, right, wrong, want := *named(All(), f[0]), f[1], f[2], f[3]
+		if testing.Short() && step.Name != "count" {
+			continue
+		}
 		t.Run(step.Name, func(t *testing.T) {
 			t.Parallel()
-			p := compile(t, folder("en", func(s Step) string {
-				switch {
-				case s.Number < step.Number:
-					return s.Solution
-				case s.Number > step.Number:
-					return s.Given
+			before, after, ok := strings.Cut(step.Solution, right)
+			if !ok {
+				t.Fatalf("the solution has no %q", right)
+			}
+			files := Folder(step.Number-1, "en")
+			files.fill(step, before+wrong+after)
+			p := compile(t, LabName, files)
+			blamed, test := files.Blame(step.Number, grade(t, p, TestsUpTo(step.Number), 0))
+			if blamed.Name != step.Name {
+				t.Fatalf("%q gets the rule of %q", line, blamed.Name)
+			}
+			if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{*test}}}}); err != nil {
+				t.Fatal(err)
+			}
+			got := "gap"
+			mark, _ := files.lines(step)
+			for _, l := range cmp.Or(files.OwnCause(test.Failure.Cause, step, step.Number), new(grader.Cause)).Lines {
+				if files.StepAt(l.File, l.Line) != step.Number {
+					t.Log("also shown:", l.Text)
+				} else if got = "near"; l.Line == mark+1+strings.Count(before, "\n") {
+					got = "line"
+					break
 				}
-				return strings.Replace(s.Solution, f[1], f[2], 1)
-			}))
-			if check(t, p, step.Tests, 0) == nil {
-				t.Error("this mistake passes:", line)
+			}
+			if names := files.Unused(step); len(names) == 1 && strings.Contains(right, names[0]) {
+				got = "name"
+			}
+			if got != want {
+				t.Errorf("%s: got %s", strings.TrimSpace(line), got)
 			}
 		})
 	}
@@ -170,18 +204,57 @@ func TestSecondSolutionPasses(t *testing.T) {
 		t.Skip("a build for each step")
 	}
 	second := must(txtar.FS(must(txtar.ParseFile("testdata/second.txtar"))))
+	carried := Folder(0, "en")
 	for _, step := range All() {
+		carried.grow(step.Number, "en")
+		carried.fill(step, string(must(fs.ReadFile(second, step.Name))))
+		files := maps.Clone(carried)
 		t.Run(step.Name, func(t *testing.T) {
 			t.Parallel()
-			p := compile(t, folder("en", func(s Step) string {
-				if s.Number > step.Number {
-					return s.Given
-				}
-				return string(must(fs.ReadFile(second, s.Name)))
-			}))
-			for _, f := range check(t, p, TestsUpTo(step.Number), *seeds) {
+			for _, f := range check(t, compile(t, LabName, files), TestsUpTo(step.Number), *seeds) {
 				t.Error(f)
 			}
+			if names := files.Unused(step); names != nil {
+				t.Error("false advice about", names)
+			}
 		})
+	}
+}
+
+func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
+	const file, helper = "raft/election.go", "\r\nfunc mine() {} // no newline"
+	start := Folder(0, "en")
+	if n := strings.Count(start[file], "\n"); n > 15 {
+		t.Errorf("the first file has %d lines", n)
+	}
+	start[file] = strings.ReplaceAll(start[file], "\n", "\r\n") + helper
+	dir := write(t, start)
+	for _, n := range []int{1, 2, 2, 9, 3, 25, 26, 1} {
+		old := must(Read(dir))
+		if err := Grow(dir, n, "en"); err != nil {
+			t.Fatal(err)
+		}
+		files := must(Read(dir))
+		if !strings.HasPrefix(files[file], start[file]) || !files.untouched(All()[n-1]) {
+			t.Errorf("step %d:\n%s", n, files[file])
+		}
+		if old.untouched(All()[n-1]) && !maps.Equal(old, files) {
+			t.Errorf("going back to step %d changes the folder", n)
+		}
+		if _, err := format.Source([]byte(files[file])); err != nil {
+			t.Errorf("step %d: %v", n, err)
+		}
+	}
+	if _, ok := must(Read(dir))[laterFile]; ok {
+		t.Error("the last step keeps", laterFile)
+	}
+}
+
+func TestSkippedStepIsBlamed(t *testing.T) {
+	files := Folder(3, "en")
+	files.fill(All()[1], All()[1].Given)
+	tests := []grader.TestResult{{Name: "timer", Failure: new(grader.Failure)}, {Name: "ask", Failure: new(grader.Failure)}}
+	if s, _ := files.Blame(3, &grader.Result{Parts: []grader.PartResult{{Name: "steps", Tests: tests}}}); s.Name != "timer" {
+		t.Errorf("got %q", s.Name)
 	}
 }

@@ -1,0 +1,184 @@
+package steps
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/labs"
+)
+
+// Files are the texts of a learner's folder, by their names.
+type Files map[string]string
+
+// laterFile has the parts of later steps that the program needs to compile. The last step removes it.
+const (
+	laterFile = "raft/later.go"
+	laterHead = "// Code generated for the steps after %d. DO NOT EDIT.\n\npackage raft\n"
+)
+
+// A piece is some declarations that join the learner's file together.
+type piece struct {
+	file, head   string // head is the top of the file
+	code         string
+	from, needed int // the steps at which it joins the file, and at which other code calls it
+}
+
+var declaration = regexp.MustCompile(`(?m)^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)`)
+
+func declared(code string) (names []string) {
+	for _, m := range declaration.FindAllStringSubmatch(code, -1) {
+		names = append(names, m[1])
+	}
+	return names
+}
+
+func pieces(lang string) (all []piece) {
+	files := program()
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		parts := strings.Split(gap.ReplaceAllStringFunc(files[file], func(text string) string {
+			m := gap.FindStringSubmatch(text)
+			s := named(All(), m[2])
+			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n", m[1], s.Number, s.Title.In(lang), s.Given)
+		}), "\n//from ")
+		for _, part := range parts[1:] {
+			line, code, _ := strings.Cut(part, "\n")
+			from, needed, _ := strings.Cut(line, " ")
+			all = append(all, piece{file, parts[0], code, named(All(), from).Number, named(All(), cmp.Or(needed, from)).Number})
+		}
+	}
+	return all
+}
+
+// grow adds the code that the first n steps bring. Except in laterFile, it only appends.
+func (files Files) grow(n int, lang string) {
+	old, ok := files[laterFile]
+	if !ok {
+		return
+	}
+	reached := 0
+	fmt.Sscanf(old, laterHead, &reached) // it stays 0 in a new folder
+	n = max(n, reached)
+	delete(files, laterFile)
+	var names []string
+	for name, code := range files {
+		if ok, _ := path.Match("raft/*.go", name); ok {
+			names = append(names, declared(code)...)
+		}
+	}
+	var imports, later string
+	for _, p := range pieces(lang) {
+		switch {
+		case slices.ContainsFunc(declared(p.code), func(name string) bool { return slices.Contains(names, name) }):
+		case p.from <= n:
+			files[p.file] = cmp.Or(files[p.file], p.head) + p.code
+		case p.needed <= n:
+			later += p.code
+		}
+	}
+	for _, pkg := range []string{"time", "raftlab.example/lab/raftapi"} {
+		if regexp.MustCompile(path.Base(pkg) + `\.[A-Z]`).MatchString(later) {
+			imports += fmt.Sprintf("\nimport %q\n", pkg)
+		}
+	}
+	if n < len(All()) {
+		files[laterFile] = fmt.Sprintf(laterHead, n) + imports + later
+	}
+}
+
+// Read returns the Go files of the Raft in a folder.
+func Read(dir string) (Files, error) {
+	files, folder := Files{}, os.DirFS(dir)
+	for _, name := range must(fs.Glob(folder, "raft/*.go")) {
+		if strings.HasPrefix(name, "raft/.") {
+			continue // an editor's lock
+		}
+		code, err := fs.ReadFile(folder, name)
+		if err != nil {
+			return nil, err
+		}
+		files[name] = string(code)
+	}
+	return files, nil
+}
+
+// Grow adds the code that the first n steps bring to a folder. It keeps all that the learner has written.
+func Grow(dir string, n int, lang string) error {
+	old, err := Read(dir)
+	if err != nil {
+		return err
+	}
+	files := maps.Clone(old)
+	files.grow(n, lang)
+	for name, code := range files {
+		if name != laterFile && code != old[name] {
+			if err := appendTo(filepath.Join(dir, name), code[len(old[name]):]); err != nil {
+				return err
+			}
+		}
+	}
+	switch later := filepath.Join(dir, laterFile); files[laterFile] {
+	case old[laterFile]:
+		return nil
+	case "":
+		return os.Remove(later)
+	default:
+		return os.WriteFile(later, []byte(files[laterFile]), 0o666)
+	}
+}
+
+func appendTo(file, text string) error {
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(text)
+	return cmp.Or(err, f.Close())
+}
+
+// Folder returns a learner's folder, in which the first steps are solved and the next one is open.
+func Folder(solved int, lang string) Files {
+	files := Files{laterFile: ""}
+	for _, f := range txtar.Parse(must(fs.ReadFile(labs.Raft(), "skeleton.txtar"))).Files {
+		if f.Name != "raft/raft.go" && !strings.HasPrefix(f.Name, "README") {
+			files[f.Name] = string(f.Data)
+		}
+	}
+	files.grow(solved+1, lang)
+	for _, s := range All()[:solved] {
+		files.fill(s, s.Solution)
+	}
+	return files
+}
+
+// span returns the offsets of the code between a step's marks. Both are 0 if the learner has removed a mark.
+func (files Files) span(s Step) (from, to int) {
+	marks := regexp.MustCompile(fmt.Sprintf(`(?s)// STEP %d:.*?\n(.*?)[ \t]*// END %[1]d\b`, s.Number))
+	if m := marks.FindStringSubmatchIndex(files[s.File]); m != nil {
+		return m[2], m[3]
+	}
+	return 0, 0
+}
+
+func (files Files) fill(s Step, code string) {
+	from, to := files.span(s)
+	files[s.File] = files[s.File][:from] + code + files[s.File][to:]
+}
+
+// Write creates the files in a folder. It overwrites nothing.
+func (files Files) Write(dir string) error {
+	var a txtar.Archive
+	for name, code := range files {
+		a.Files = append(a.Files, txtar.File{Name: name, Data: []byte(code)})
+	}
+	return os.CopyFS(dir, must(txtar.FS(&a)))
+}
