@@ -58,6 +58,7 @@ func main() {
 		"open":    call(a.open),
 		"run":     call(a.run),
 		"result":  call(a.result),
+		"cause":   call(a.cause),
 		"hunt":    call(a.hunt),
 		"decoded": call(decoded),
 		"stage":   call(a.onStage),
@@ -375,16 +376,24 @@ func (a *app) open(args []js.Value) (any, error) {
 
 var errNotOpen = errors.New("no module is open")
 
+// runAt returns one of the runs that open has listed.
+func (a *app) runAt(i int) (grader.Run, error) {
+	if a.program == nil {
+		return grader.Run{}, errNotOpen
+	}
+	if i < 0 || i >= len(a.runs) {
+		return grader.Run{}, fmt.Errorf("want a run from 0 to %d, got %d", len(a.runs)-1, i)
+	}
+	return a.runs[i], nil
+}
+
 // run(i) does a run; it returns {outcome, trace}, a trace only if it failed.
 func (a *app) run(args []js.Value) (any, error) {
-	if a.program == nil {
-		return nil, errNotOpen
+	r, err := a.runAt(args[0].Int())
+	if err != nil {
+		return nil, err
 	}
-	i := args[0].Int()
-	if i < 0 || i >= len(a.runs) {
-		return nil, fmt.Errorf("want a run from 0 to %d, got %d", len(a.runs)-1, i)
-	}
-	out, err := a.program.Run(context.Background(), a.runs[i])
+	out, err := a.program.Run(context.Background(), r)
 	if err != nil {
 		return nil, err
 	}
@@ -397,6 +406,22 @@ func (a *app) run(args []js.Value) (any, error) {
 		v["trace"] = bytesOf(trace)
 	}
 	return v, nil
+}
+
+// cause(i, outcome) returns the failure of a run, with its first wrong step and lines if they can be found.
+func (a *app) cause(args []js.Value) (any, error) {
+	r, err := a.runAt(args[0].Int())
+	if err != nil {
+		return nil, err
+	}
+	var out grader.Outcome
+	if err := json.Unmarshal([]byte(args[1].String()), &out); err != nil {
+		return nil, fmt.Errorf("the outcome: %w", err)
+	}
+	if err := grader.FindCause(context.Background(), a.program, r, &out); err != nil {
+		return nil, err
+	}
+	return text(out.Failure), nil
 }
 
 // result(outcomes) is the verdict.

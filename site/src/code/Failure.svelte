@@ -16,6 +16,8 @@
     /** It is a test of the lab: it has seeds. */
     seeded: boolean;
     failure: Failure;
+    /** The same failure, once its cause has been looked for. */
+    withCause: Promise<Failure | undefined> | undefined;
     trace: Uint8Array | undefined;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
@@ -25,10 +27,15 @@
     /** Puts this run on the stage again. */
     onwatch: () => void;
   }
-  let { lang, name, seeded, failure, trace, ongo, onrun, director, onmoment, onwatch }: Props = $props();
+  let { lang, name, seeded, failure, withCause, trace, ongo, onrun, director, onmoment, onwatch }: Props =
+    $props();
 
   const m = $derived(codeMessages(lang));
   const model = $derived(director?.show?.test?.outcome.failure === failure ? director.show.model : undefined);
+  let explained = $state.raw<Failure>();
+  $effect(() => {
+    void withCause?.then((f) => (explained = f ?? failure));
+  });
   /** The line that the last hint names. */
   const line = $derived(/[\w./-]+\.go:\d+$/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
   const last = $derived.by(() => {
@@ -37,7 +44,17 @@
   });
 </script>
 
-<Why {lang} {failure} {ongo} {line} {last} run={model && run} {more} />
+<Why
+  {lang}
+  failure={explained ?? failure}
+  searching={!explained}
+  {ongo}
+  onmoment={model && ((t, server) => onmoment(model.momentOf(t, server)))}
+  line={explained && line}
+  last={explained && last}
+  run={model && run}
+  {more}
+/>
 {#if failure.replay}
   <p>
     <small>{m.replay}: <code>{failure.replay}</code></small>

@@ -90,15 +90,28 @@
   });
   const failure = $derived(shown && outcomes[shown.failed]?.failure);
   /** Waste that passing tests have measured, with the highest value of each kind. */
-  const advice = $derived(
+  const waste = $derived(
     rows.flatMap(({ name, result }) => {
-      const waste = (result?.status === 'passed' ? result.runs : [])
+      const over = (result?.status === 'passed' ? result.runs : [])
         .flatMap((run) => run.budgets ?? [])
         .filter((b) => b.advice && b.used > b.limit)
         .sort((a, b) => a.used - b.used);
-      return [...new Map(waste.map((b) => [b.name.en, { test: name, ...b }])).values()];
+      return [...new Map(over.map((b) => [b.name.en, b])).values()].map((b) => ({
+        test: name,
+        text: m.adviceLine(b.name[lang], number(b.used), b.unit[lang], number(b.limit)),
+      }));
     }),
   );
+  /** The first wrong step of each kind. While a test fails, its failure matters more. */
+  const wrongSteps = $derived(
+    (verdict?.result.status === 'passed' ? rows : [])
+      .flatMap(({ name, result }) =>
+        (result?.runs ?? []).flatMap((run) => run.wrongSteps ?? []).map((step) => ({ test: name, ...step })),
+      )
+      .filter((step, i, all) => all.findIndex((s) => s.rule === step.rule) === i)
+      .map(({ test, what, time }) => ({ test, text: m.harmlessStep(what[lang], (time / 1e9).toFixed(3)) })),
+  );
+  const advice = $derived([...wrongSteps, ...waste]);
 
   const SIGNS = { passed: '✓', failed: '✕', running: '' };
   const number = (n: number): string => String(Math.round(n * 100) / 100);
@@ -128,7 +141,7 @@
     {#each advice as a (a)}
       <p>
         <code>{a.test}</code>
-        {m.adviceLine(a.name[lang] ?? a.name.en, number(a.used), a.unit[lang] ?? a.unit.en, number(a.limit))}
+        {a.text}
       </p>
     {/each}
   </div>
@@ -182,6 +195,7 @@
       name={shown.name}
       seeded={titles.has(shown.name)}
       {failure}
+      withCause={verdict?.withCause(shown.failed)}
       trace={verdict && traces.get(shown.failed)}
       {ongo}
       {onrun}

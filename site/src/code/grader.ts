@@ -17,6 +17,8 @@ interface Ready {
 /** A grader in its own worker; with a library it can check and plan. */
 export class GraderWorker {
   readonly remote: Remote;
+  /** What it was last told to open. */
+  order: Order | undefined;
   private readonly ready: Promise<unknown>;
   constructor(grader: Grader, library?: Pick<Stock, 'manifest' | 'export'>) {
     this.remote = new Remote(
@@ -51,6 +53,7 @@ export class GraderWorker {
     wasm: Uint8Array,
     compiled?: { hash: string; module: WebAssembly.Module },
   ): Promise<Ready & { compiled: WebAssembly.Module }> {
+    this.order = order;
     await this.ready;
     const a = await this.remote.call<{ opened: string; compiled: WebAssembly.Module }>({
       op: 'open',

@@ -4,6 +4,7 @@ import {
   type Answers,
   type Command,
   type Counterexample,
+  type Failure,
   type Files,
   type Finding,
   type Fix,
@@ -38,7 +39,8 @@ export interface Built {
 export interface Verdict extends Built {
   result: Result;
   outcomes: Outcome[];
-
+  /** The failure of a run with its cause, which takes further runs. Never rejects. */
+  withCause(run: number): Promise<Failure | undefined>;
   /** Wall ms of the stages. */
   time: { compile: number; prepare: number; run: number; total: number };
 }
@@ -339,9 +341,14 @@ export class Studio {
     await Promise.all(Array.from({ length: width }, (_, n) => work(n)));
     const result = await this.grader(0).json<Result>('result', `[${texts.join()}]`);
     const end = performance.now();
+    const first = this.grader(0);
+    const causes: Promise<Failure | undefined>[] = [];
+    const find = async (i: number): Promise<Failure | undefined> =>
+      first.order === opened.order ? first.json<Failure>('cause', i, texts[i]) : undefined;
     return {
       result,
       outcomes,
+      withCause: (i) => (causes[i] ??= find(i).catch(() => undefined)),
       wasm: opened.wasm,
       order: opened.order,
       time: {

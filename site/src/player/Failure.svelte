@@ -16,12 +16,16 @@
     more?: Snippet | undefined;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
+    /** Shows what a server does at a time. */
+    onmoment?: ((time: number, server: number) => void) | undefined;
+    /** The cause may still come. */
+    searching?: boolean;
     /** The line to look at, if the failure names none: "raft/raft.go:12". */
     line?: string | undefined;
     /** The line that has last changed a variable, if there is no better one. */
     last?: string | undefined;
   }
-  let { lang, failure: f, run, more, ongo, line, last }: Props = $props();
+  let { lang, failure: f, run, more, ongo, onmoment, searching = false, line, last }: Props = $props();
 
   const w = $derived(runTexts(lang));
   const m = $derived(messages(lang));
@@ -33,31 +37,51 @@
   /** The short name of a server or a client. */
   const nodeOf = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
   /** The line of the student's code that was running: "raft/raft.go:12". */
-  const code = $derived(f.code || line || last);
+  const code = $derived(f.cause?.lines ? undefined : f.code || line || last);
   const at = $derived(/^(.+):(\d+)$/.exec(code ?? ''));
 </script>
 
-<div class="failure">
+<div class="failure" aria-busy={searching}>
   <h2>{f.message[lang]}</h2>
+  <!-- The search may replace a cause that has no lines yet. -->
+  {#if f.cause && (f.cause.lines || !searching)}
+    {@const { title, time, server, what, lines = [] } = f.cause}
+    <div class="cause">
+      <p>
+        <strong>{title[lang]}</strong>
+        {#if onmoment}
+          <button type="button" class="link" title={w.showMoment} onclick={() => onmoment(time, server)}>
+            {seconds(time)} s
+          </button>
+        {:else}
+          <code>{seconds(time)} s</code>
+        {/if}
+        {what?.[lang]}
+      </p>
+      {#each lines as l (l)}
+        <p class="line" title="{l.text} // {l.role[lang]}">
+          {@render place(l.file, l.line)}
+          <code>{l.text}</code>
+          <span class="quiet">{l.role[lang]}</span>
+        </p>
+      {/each}
+    </div>
+  {/if}
   {#each hints.slice(0, hinted) as h, i (i)}
     <p class="hint"><strong>{w.hint(i + 1)}.</strong> {h[lang]}</p>
   {/each}
   <p class="actions">
-    {#if code}
-      <span>
-        {f.code || line ? w.code : w.lastRan}:
-        {#if at && ongo}
-          <button type="button" class="link" onclick={() => ongo(at[1]!, Number(at[2]))}>{code}</button>
-        {:else}
-          <code>{code}</code>
-        {/if}
-      </span>
+    {#if at}
+      <span> {f.code || line ? w.code : w.lastRan}: {@render place(at[1]!, Number(at[2]))} </span>
     {/if}
     {#if hinted < hints.length}
       <button type="button" onclick={() => hinted++}>{w.nextHint}</button>
     {/if}
+    {#if searching}
+      <small class="quiet">{w.searching}</small>
+    {/if}
   </p>
-  {#if f.conclusion}
+  {#if f.conclusion && !f.cause?.what}
     <p>{f.conclusion[lang]}</p>
   {/if}
   <p class="kind">
@@ -97,6 +121,12 @@
   {#each f.evidence ?? [] as e, i (i)}
     <p>{w.evidence}: {e[lang]}</p>
   {/each}
+  {#if f.cause?.prints}
+    <details>
+      <summary>{w.printedBy(nodeOf(f.cause.server))}</summary>
+      <pre>{f.cause.prints.join('\n')}</pre>
+    </details>
+  {/if}
   {#if f.stack}
     <details>
       <summary>{w.stack}</summary>
@@ -110,6 +140,14 @@
     </details>
   {/if}
 </div>
+
+{#snippet place(file: string, n: number)}
+  {#if ongo}
+    <button type="button" class="link place" onclick={() => ongo(file, n)}>{file}:{n}</button>
+  {:else}
+    <code class="place">{file}:{n}</code>
+  {/if}
+{/snippet}
 
 <style>
   h2 {
@@ -132,6 +170,19 @@
     flex-wrap: wrap;
     gap: 0.3rem 0.8rem;
     align-items: center;
+  }
+  .cause {
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px solid var(--broken);
+  }
+  .cause p {
+    margin: 0.1rem 0;
+  }
+  .line {
+    font-size: var(--s1);
+  }
+  .line > * {
+    margin-inline-end: 0.4rem;
   }
   .kind {
     color: var(--quiet);

@@ -120,7 +120,13 @@
   {/if}
 
   {#if failure}
-    <Failure {lang} {failure} run={play} {more} />
+    <Failure
+      {lang}
+      {failure}
+      run={play}
+      {more}
+      onmoment={(t, server) => player?.go(model.momentOf(t, server))}
+    />
   {:else}
     {@render play()}
   {/if}
