@@ -33,8 +33,8 @@ export const FLAGS = [
  * off in short runs. Optimizing none makes the Go compiler too slow.
  */
 const QUICK = '--js-flags=--wasm-tiering-budget=1000000000';
-/** ms. Generous: even on a busy machine, only a hang takes this long. */
-const HANGS = 240_000;
+/** ms. Generous: even on a busy machine, only a hang takes this long. HANGS=20000 fails sooner. */
+const HANGS = Number(process.env['HANGS'] ?? 240_000);
 /** The variable in which tests/setup.ts hands on the addresses of what it started. */
 export const SHARED = 'SHARED_SERVERS';
 const dist = fileURLToPath(new URL('../../dist', import.meta.url));

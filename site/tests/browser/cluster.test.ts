@@ -128,7 +128,8 @@ test('the simplest failure fits on the screen, at the moment that its text descr
   await paste(page, PART_1.replace('go rf.lead(rf.term)', ''));
   await restaged(page, () => run(page));
   assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
-  for (const what of ['.failure h2', '.failure .link', '.live .stage']) await inView(page.locator(what));
+  for (const what of ['.failure h2', '.failure .place', '.live .stage'])
+    await inView(page.locator(what).first());
   await inView(button('Show a hint'));
   const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);

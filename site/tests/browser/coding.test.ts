@@ -13,7 +13,7 @@ import { decodeTrace } from '../../src/player/trace.ts';
 import { Cli, verdict } from '../unit/studio.ts';
 import { openSite, type Site, saved } from './browser.ts';
 import { caseOf } from './clinic.ts';
-import { folder, kept, openCoding, planted, ready, root, run, use } from './coding.ts';
+import { explainsAs, folder, kept, openCoding, planted, ready, root, run, use } from './coding.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 
@@ -74,16 +74,21 @@ test('a wasteful server passes with advice', async () => {
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
   const { files } = planted(correct, 'vote-not-saved');
   await use(page, files);
+  await choose('election/initial');
+  assert.match(await run(page), /PASSED/);
+  assert.match(await page.locator('.advice').innerText(), /vote.*did no harm in this run/);
   await choose('persistence/two_candidates');
   assert.match(await run(page), /FAILED/);
   // The module, the runs and every word are those of the command.
   const mine = await submission();
-  assert.deepEqual(
-    verdict(mine),
-    verdict(cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2')),
-  );
+  const theirs = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
+  assert.deepEqual(verdict(mine), verdict(theirs));
 
-  const failure = page.locator('.failure').first();
+  // The cause follows the verdict, and its lines lead into the editor.
+  await explainsAs(page, theirs);
+  const failure = page.locator('.failure');
+  await failure.locator('.cause .place').first().click();
+  await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.match(await failure.innerText(), /Election Safety/);
   // Each step that led there moves the run to its moment.
   const crash = failure.locator('.chain button', { hasText: /server \d crashes/ });
@@ -102,8 +107,6 @@ test('a failing test shows the run at the failing moment, and a link carries tha
     .first()
     .waitFor();
   await page.getByRole('tab', { name: 'Result' }).click();
-  await button('Show a hint').click();
-  await failure.locator('.hint').waitFor();
 
   await button('Share this run').click();
   const link = (await page.getAttribute('a.short', 'href'))!;
@@ -248,7 +251,13 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
   const line = page.locator('.cm-line', { hasText: 'rf.persister' });
   await line.waitFor();
 
-  await line.getByText('rf.persister').hover({ position: { x: 90, y: 8 } });
+  await page.locator('.list', { hasText: /rf\.persister.*is not used/ }).waitFor();
+  const end = await line.evaluate((e) => {
+    const text = new Range();
+    text.selectNodeContents(e);
+    return text.getBoundingClientRect().right - e.getBoundingClientRect().left;
+  });
+  await line.hover({ position: { x: end - 20, y: 8 } });
   await page.locator('.cm-meaning', { hasText: 'field persister *tester.Persister' }).waitFor();
   await button('Remove the import').click();
   await page.locator('.cm-line', { hasText: 'import' }).waitFor({ state: 'detached' });

@@ -1,8 +1,10 @@
 // What the tests and the benchmark of the coding pages share.
+import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
+import type { Result } from '../../src/code/api.ts';
 import { toZip } from '../../src/code/folder.ts';
 import { openEmpty, type Site } from './browser.ts';
 
@@ -102,6 +104,26 @@ export async function drop(page: Page, file: string): Promise<string> {
 export async function run(page: Page): Promise<string> {
   await counted(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
   return page.locator('.verdict, .told.failed').first().innerText();
+}
+
+/** Asserts that the page shows the cause, lines and hints that the command has found for a single test. */
+export async function explainsAs(page: Page, command: Result): Promise<void> {
+  const {
+    cause,
+    conclusion,
+    hints = [],
+  } = command.parts.flatMap((p) => p.tests).find((t) => t.failure)!.failure!;
+  const shown = page.locator('.failure[aria-busy=false]');
+  await shown.waitFor();
+  const next = shown.getByRole('button', { name: 'Show a hint' });
+  while ((await next.count()) > 0) await next.click();
+  const text = (await shown.textContent())!;
+  for (const want of [cause?.title, conclusion, ...hints])
+    if (want) assert.ok(text.includes(want.en), `${want.en} in ${text}`);
+  assert.deepEqual(
+    await shown.locator('.cause .place').allInnerTexts(),
+    (cause?.lines ?? []).map((l) => `${l.file}:${l.line}`),
+  );
 }
 
 /** The files of an archive in txtar's form. */

@@ -69,7 +69,7 @@ test('each sentence of what happened leads to its moment', async () => {
     sentences.some((s) => /server \d crashes/.test(s)),
     sentences.join('\n'),
   );
-  assert.match(await page.innerText('.failure'), /So server \d voted for both candidates in term \d/);
+  assert.match(await page.innerText('.cause'), /^First wrong step [\d.]+ s .*vote.*\s+raft\/\w+\.go:\d+/);
   const crash = page.locator('.chain li', { hasText: /server \d crashes/ });
   const server = /server (\d)/.exec(await crash.innerText())![1];
   await crash.getByRole('button').click();

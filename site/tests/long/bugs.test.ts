@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/code/api.ts';
 import { openSite, type Site, saved } from '../browser/browser.ts';
-import { folder, planted, ready, root, run, use } from '../browser/coding.ts';
+import { explainsAs, folder, planted, ready, root, run, use } from '../browser/coding.ts';
 import { Cli, verdict } from '../unit/studio.ts';
 
 const BUGS = [
@@ -115,6 +115,7 @@ async function findsBug(base: Record<string, string>, from: string, bug: string,
     '2',
   );
   assert.deepEqual(verdict(mine), verdict(theirs));
+  await explainsAs(page, theirs);
 }
 
 for (const bug of BUGS) test(bug, () => findsBug(correct, 'bugs', bug, 'raft'));

@@ -55,7 +55,7 @@ test('after a panic, the editor is at its line, and the step before it has the v
   await use(page, planted(correct, 'short-log-panics').files);
   await choose('agreement/backup');
   assert.match(await run(page), /FAILED/);
-  const line = (await page.locator('.failure .link').innerText()).split(':')[1];
+  const line = (await page.locator('.failure .place').first().innerText()).split(':')[1];
   await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
   const server = Number(
     await page.locator('[data-test="agreement/backup"] .node:has(.fault)').getAttribute('data-node'),

@@ -139,7 +139,7 @@ export class Cli {
   }
 }
 
-/** What of a Result must be the same everywhere. */
+/** What of a Result must be the same everywhere. The page adds causes after its verdict: see explainsAs. */
 export function verdict(r: Result): unknown {
   return {
     status: r.status,
@@ -156,7 +156,15 @@ export function verdict(r: Result): unknown {
         status: t.status,
         points: t.points,
         runs: t.runs.map((x) => [x.seed, x.status, x.hash]),
-        failure: t.failure && { ...t.failure, events: undefined, state: undefined },
+        failure: t.failure && {
+          ...t.failure,
+          events: undefined,
+          state: undefined,
+          cause: undefined,
+          conclusion: undefined,
+          hints: undefined,
+          evidence: (t.failure.evidence ?? []).filter((e) => !e.en.startsWith('grade vet')),
+        },
       })),
     ),
   };
