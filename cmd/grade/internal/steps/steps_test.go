@@ -19,7 +19,10 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-var seeds = flag.Int("seeds", 0, "run each check with this many seeds")
+var (
+	seeds = flag.Int("seeds", 0, "run each check with this many seeds")
+	soak  = flag.Bool("soak", false, "build the second solution at each step, and look for the cause of each mistake")
+)
 
 func write(t *testing.T, files Files) string {
 	dir := t.TempDir()
@@ -30,6 +33,7 @@ func write(t *testing.T, files Files) string {
 }
 
 // modules lets the builds share the machine code of Go's library, which would take most of their time.
+// Only the previous build counts, so the tests run in order.
 var modules string
 
 func TestMain(m *testing.M) {
@@ -78,7 +82,6 @@ func TestEachStepIsNeeded(t *testing.T) {
 			continue
 		}
 		t.Run(s.Name, func(t *testing.T) {
-			t.Parallel()
 			p := compile(t, LabName, Folder(solved, "en"))
 			if solved > 0 {
 				for _, f := range check(t, p, TestsUpTo(solved), *seeds) {
@@ -160,11 +163,10 @@ func TestMistakesGetTheirRuleAndLine(t *testing.T) {
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSpace(line), "|")
 		step, right, wrong, want := *named(All(), f[0]), f[1], f[2], f[3]
-		if testing.Short() && step.Name != "count" {
+		if testing.Short() && wrong != "votes >=" {
 			continue
 		}
 		t.Run(step.Name, func(t *testing.T) {
-			t.Parallel()
 			before, after, ok := strings.Cut(step.Solution, right)
 			if !ok {
 				t.Fatalf("the solution has no %q", right)
@@ -172,12 +174,19 @@ func TestMistakesGetTheirRuleAndLine(t *testing.T) {
 			files := Folder(step.Number-1, "en")
 			files.fill(step, before+wrong+after)
 			p := compile(t, LabName, files)
-			blamed, test := files.Blame(step.Number, grade(t, p, TestsUpTo(step.Number), 0))
+			tests, search := step.Tests, *soak || want == "line" || want == "near"
+			if search {
+				tests = TestsUpTo(step.Number)
+			}
+			blamed, test := files.Blame(step.Number, grade(t, p, tests, 0))
 			if blamed.Name != step.Name {
 				t.Fatalf("%q gets the rule of %q", line, blamed.Name)
 			}
-			if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{*test}}}}); err != nil {
-				t.Fatal(err)
+			if search {
+				first := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{*test}}}}
+				if err := grader.FindCauses(t.Context(), p, first); err != nil {
+					t.Fatal(err)
+				}
 			}
 			got := "gap"
 			mark, _ := files.lines(step)
@@ -201,21 +210,22 @@ func TestMistakesGetTheirRuleAndLine(t *testing.T) {
 
 func TestSecondSolutionPasses(t *testing.T) {
 	if testing.Short() {
-		t.Skip("a build for each step")
+		t.Skip("a build for each chapter")
 	}
 	second := must(txtar.FS(must(txtar.ParseFile("testdata/second.txtar"))))
-	carried := Folder(0, "en")
+	files := Folder(0, "en")
 	for _, step := range All() {
-		carried.grow(step.Number, "en")
-		carried.fill(step, string(must(fs.ReadFile(second, step.Name))))
-		files := maps.Clone(carried)
+		files.grow(step.Number, "en")
+		files.fill(step, string(must(fs.ReadFile(second, step.Name))))
+		if names := files.Unused(step); names != nil {
+			t.Errorf("%s gets false advice about %v", step.Name, names)
+		}
+		if step.Exam == nil && !*soak {
+			continue
+		}
 		t.Run(step.Name, func(t *testing.T) {
-			t.Parallel()
 			for _, f := range check(t, compile(t, LabName, files), TestsUpTo(step.Number), *seeds) {
 				t.Error(f)
-			}
-			if names := files.Unused(step); names != nil {
-				t.Error("false advice about", names)
 			}
 		})
 	}
