@@ -1,26 +1,25 @@
 <script lang="ts">
-  // The way on: the first lesson, or the one at which the learner stopped.
+  // The way on: the first lesson, or the lesson, step or exam at which the learner stopped.
   import { onMount } from 'svelte';
   import { page } from '../lesson/state.svelte.ts';
   import type { Lang } from '../player/messages.ts';
-  import { nextOf } from './next.ts';
-  import type { Stop } from './Path.svelte';
+  import { nextOf, type Stop } from './next.ts';
 
-  let { lang, lessons }: { lang: Lang; lessons: Stop[] } = $props();
+  let { lang, route, end }: { lang: Lang; route: Stop[]; end: string } = $props();
 
   const text = $derived(
     {
       en: {
         start: 'Crash your first leader',
-        go: (n: number) => `Continue lesson ${n}`,
-        left: (n: number, of: number) => `${n} of ${of} tasks and questions to go`,
-        code: 'Write your own Raft',
+        go: (label: string) => `Continue: ${label}`,
+        left: (n: number, of: number) => `, ${n} of ${of} tasks and questions to go`,
+        end: 'Continue with the labs',
       },
       zh: {
         start: '让你的第一个领导者崩溃',
-        go: (n: number) => `继续第 ${n} 课`,
-        left: (n: number, of: number) => `还有 ${n} / ${of} 个任务和问题`,
-        code: '写你自己的 Raft',
+        go: (label: string) => `继续：${label}`,
+        left: (n: number, of: number) => `，还有 ${n} / ${of} 个任务和问题`,
+        end: '继续做实验',
       },
     }[lang],
   );
@@ -29,14 +28,24 @@
     ready = true;
     return page.recall();
   });
-  const open = (s: Stop): number => s.ids.filter((id) => !page.done.has(id)).length;
-  const begun = $derived(ready && lessons.some((s) => open(s) < s.ids.length));
-  const lesson = $derived((begun && nextOf(lessons, page.done)) || lessons[0]!);
+  const begun = $derived(ready && route.some((s) => s.ids.some((id) => page.done.has(id))));
+  const stop = $derived(begun ? nextOf(route, page.done) : route[0]);
 </script>
 
 <div class="go">
-  <a href={lesson.href}>{begun ? text.go(lessons.indexOf(lesson)) : text.start} →</a>
-  <small>{begun ? `${lesson.title}, ${text.left(open(lesson), lesson.ids.length)}` : lesson.note}</small>
+  {#if !stop}
+    <a href={end}>{text.end} →</a>
+  {:else if begun}
+    <a href={stop.href}>{text.go(stop.label)} →</a>
+    <small>
+      {stop.title}{stop.kind === 'lesson'
+        ? text.left(stop.ids.filter((id) => !page.done.has(id)).length, stop.ids.length)
+        : ''}
+    </small>
+  {:else}
+    <a href={stop.href}>{text.start} →</a>
+    <small>{stop.note}</small>
+  {/if}
 </div>
 
 <style>

@@ -1,24 +1,17 @@
 <script lang="ts">
-  // The lessons and coding parts as a log: what is done is filled, and the next one is yellow.
+  // The lessons, steps and coding parts as a log: what is done is filled, and the next one is yellow.
   import { onMount } from 'svelte';
   import { page } from '../lesson/state.svelte.ts';
   import type { Lang } from '../player/messages.ts';
-  import { nextOf } from './next.ts';
+  import { nextOf, type Stop } from './next.ts';
 
-  export interface Stop {
-    title: string;
-    href: string;
-    note: string;
-    /** Everything that must be done, as in the stored progress. */
-    ids: string[];
-  }
   interface Props {
     lang: Lang;
     chapters: { title: string; stops: Stop[] }[];
-    /** They have numbers, from 0. */
-    numbered?: boolean;
+    /** The same stops with single steps, if the next one is to be marked. */
+    route?: Stop[];
   }
-  let { lang, chapters, numbered = false }: Props = $props();
+  let { lang, chapters, route = [] }: Props = $props();
 
   const text = $derived(
     { en: { here: 'You are here', done: 'done' }, zh: { here: '你在这里', done: '已完成' } }[lang],
@@ -28,10 +21,9 @@
     ready = true;
     return page.recall();
   });
-  const all = $derived(chapters.flatMap((c) => c.stops));
   const isDone = (s: Stop): boolean => ready && s.ids.every((id) => page.done.has(id));
   const next = $derived(
-    ready && all.some((s) => s.ids.some((id) => page.done.has(id))) ? nextOf(all, page.done) : undefined,
+    ready && route.some((s) => s.ids.some((id) => page.done.has(id))) ? nextOf(route, page.done) : undefined,
   );
 </script>
 
@@ -40,13 +32,14 @@
     <section class="t{i + 1}" style:--stops={c.stops.length}>
       <ol>
         {#each c.stops as s (s.href)}
-          <li>
-            {#if numbered}
-              <span class="index">{all.indexOf(s)}</span>
+          {@const here = next && s.ids.includes(next.ids[0]!) ? next : undefined}
+          <li class={s.kind}>
+            {#if s.label}
+              <span class="index">{s.label}</span>
             {/if}
-            <a href={s.href} class:done={isDone(s)} class:next={s === next}>
-              <b>{s.title}</b>
-              <small>{isDone(s) ? `✓ ${text.done}` : s === next ? text.here : s.note}</small>
+            <a href={(here ?? s).href} class:done={isDone(s)} class:next={here}>
+              <b>{(here ?? s).title}</b>
+              <small>{isDone(s) ? `✓ ${text.done}` : here ? text.here : s.note}</small>
             </a>
           </li>
         {/each}
@@ -64,7 +57,7 @@
   }
   section {
     flex: var(--stops);
-    min-inline-size: min(100%, var(--stops) * 4.6rem);
+    min-inline-size: min(100%, var(--stops) * 5.2rem);
   }
   ol {
     display: flex;
@@ -101,6 +94,12 @@
     text-align: start;
     text-decoration: none;
   }
+  .step a {
+    border-style: dashed;
+  }
+  .exam a {
+    border: 4px double var(--t);
+  }
   a:hover {
     background: var(--sunk);
   }
@@ -136,7 +135,8 @@
       align-items: center;
     }
     .index {
-      inline-size: 1.3rem;
+      inline-size: 5.2rem;
+      text-align: start;
     }
     a {
       flex: 1;

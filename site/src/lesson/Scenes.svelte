@@ -16,8 +16,10 @@
     /** The pages before and after this lesson. */
     before: string;
     after: string;
+    /** The text of the link to the page after it. */
+    onward: string;
   }
-  let { lang, lesson, scenes, before, after }: Props = $props();
+  let { lang, lesson, scenes, before, after, onward }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
@@ -154,7 +156,7 @@
       go(open + 1);
     }}
   >
-    <span>{open < scenes.length - 1 ? m.next : m.nextLesson}</span> →
+    <span>{open < scenes.length - 1 ? m.next : onward}</span> →
   </a>
   <p class="lecture">
     <button type="button" disabled={!ready} title={m.presentTitle} onclick={present}>{m.present}</button>

@@ -5,7 +5,7 @@ import type { Answered, Kept } from '../lesson/progress.ts';
 const DAYS = [1, 3, 7, 21];
 
 /** Whether something that was done is asked again: not code, and only the repair of a clinic's case. */
-const isCard = (id: string): boolean => !/^code\/|^clinic\/.*-(property|moment)$/.test(id);
+const isCard = (id: string): boolean => !/^(code|steps)\/|^clinic\/.*-(property|moment)$/.test(id);
 
 /** The questions that are due on a day, those that have waited longest first. */
 export function due({ done, answered }: Kept, today: string): string[] {

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The steps: an editor, next to one task, the rules so far, and the live cluster.
   import { onMount } from 'svelte';
-  import type { Files } from '../code/api.ts';
+  import type { Failure, Files } from '../code/api.ts';
   import { Checker } from '../code/checker.svelte.ts';
   import { bytes } from '../code/columns.ts';
   import { Downloads } from '../code/downloads.svelte.ts';
@@ -9,28 +9,32 @@
   import { download, FolderError, fromZip, toZip } from '../code/folder.ts';
   import { Grading } from '../code/grading.svelte.ts';
   import LiveCluster from '../code/LiveCluster.svelte';
+  import { GOALS } from '../code/labs.ts';
   import { mb, missing } from '../code/load.ts';
   import { codeMessages } from '../code/messages.ts';
   import Problems from '../code/Problems.svelte';
   import { isGiven } from '../code/project.svelte.ts';
   import Results from '../code/Results.svelte';
-  import type { Choice } from '../code/studio.ts';
+  import type { Choice, Verdict } from '../code/studio.ts';
+  import { nextOf, type Stop } from '../home/next.ts';
   import { inline } from '../lesson/inline.ts';
   import { ProgressStore } from '../lesson/progress.ts';
   import { persist } from '../persist.ts';
   import type { Lang } from '../player/messages.ts';
   import { Director } from '../stage/director.svelte.ts';
   import type { Spotlight } from '../stage/model.ts';
+  import { blame, hasLine, untouched, unused, withOwnCause } from './blame.ts';
   import { Drafts } from './drafts.svelte.ts';
+  import { gapOf, grown, LATER, solvedFolder } from './folder.ts';
   import { stepMessages } from './messages.ts';
-  import { LAB, lineOf, type Path, STEP_FILE, type Step, solvedFolder } from './steps.ts';
+  import { LAB, type Path, STEP_FILE, type Step } from './steps.ts';
 
-  let { lang, path }: { lang: Lang; path: Path } = $props();
+  let { lang, path, route }: { lang: Lang; path: Path; route: Stop[] } = $props();
   const m = $derived(codeMessages(lang));
   const t = $derived(stepMessages(lang));
 
   // svelte-ignore state_referenced_locally
-  const drafts = new Drafts({ ...path.start });
+  const drafts = new Drafts(solvedFolder(path, 0));
   const progress = new ProgressStore(() => localStorage);
   const downloads = new Downloads(() => m);
   const grading = new Grading(() => m);
@@ -50,24 +54,53 @@
   let shown = $state('');
   let told = $state('');
   let done = $state.raw(progress.all.done);
-  let number = $state(1);
+  // svelte-ignore state_referenced_locally
+  const stops = route.filter((s) => s.step);
+  let stop = $state.raw(stops[0]!);
   let help = $state(0);
-  /** What the last grading was for. */
-  let ran = $state.raw<{ number: number; kind: 'step' | 'exam' | 'test'; lab: string }>();
+  /** What the last grading was for. It isn't whole if it repeats a single test. */
+  let ran = $state.raw<{ stop: Stop; whole: boolean; files: Files }>();
+  /** The failure that is shown, once its cause is known. */
+  let explained = $state.raw<Failure>();
 
+  const number = $derived(stop.step!);
+  const exam = $derived(stop.kind === 'exam');
   const step = $derived(path.steps[number - 1]!);
   const soFar = $derived(path.steps.slice(0, number));
-  const verdict = $derived(ran?.number === number ? grading.verdict : undefined);
+  const solved = $derived(exam ? number : number - 1);
+  const skipped = $derived(soFar.slice(0, solved).find((s) => untouched(s, drafts.files)));
+  const verdict = $derived(
+    ran?.stop === stop && grading.verdict ? withOwnCauses(grading.verdict) : undefined,
+  );
   const fresh = $derived(grading.graded?.version === drafts.version);
-  const passed = $derived(fresh && ran?.kind !== 'test' && verdict?.result.status === 'passed');
-  const failed = $derived(
+  const passed = $derived(fresh && ran?.whole && verdict?.result.status === 'passed');
+  const failed: string[] = $derived(
     verdict?.result.parts.flatMap((p) =>
       p.tests.filter((x) => x.status === 'failed').map((x) => `${p.name}/${x.name}`),
     ) ?? [],
   );
-  const broken = $derived(soFar.filter((s) => s.tests.some((x) => failed.includes(x))));
+  const lines = $derived((verdict && explained?.cause?.lines) ?? []);
+  /** The step whose rule is broken. In an exam, only a cause can tell. */
+  const broken: Step | undefined = $derived(
+    exam
+      ? lines.flatMap((l) => soFar.filter((s) => hasLine(s, ran!.files, l)))[0]
+      : ran && blame(soFar, failed, ran.files),
+  );
 
-  const id = (s: Step): string => `steps/${s.name}`;
+  function withOwnCauses(graded: Verdict): Verdict {
+    const withCause = async (i: number): Promise<Failure | undefined> => {
+      const failure = await graded.withCause(i);
+      if (graded !== grading.verdict) return failure;
+      explained = failure && broken && !exam ? withOwnCause(failure, broken, soFar, ran!.files) : failure;
+      return explained;
+    };
+    return { ...graded, withCause };
+  }
+
+  /** The line of the cause in a step's gap, or else the gap's first line. */
+  const lineOf = (s: Step): number =>
+    lines.find((l) => fresh && hasLine(s, drafts.files, l))?.line ?? gapOf(s, drafts.files)?.first ?? 1;
+  const isDone = (s: Stop): boolean => s.ids.every((id) => done.has(id));
   const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
 
   // The lab's warnings are for finished servers, so only errors are marked.
@@ -96,13 +129,18 @@
     editor.light(asked ? light : undefined);
   }
 
-  function open(n: number): void {
-    if (n !== number) help = 0;
-    number = n;
-    told = '';
-    history.replaceState(null, '', `#${step.name}`);
+  function readDraft(): void {
+    drafts.open((files) => grown(path, files, number));
     editor.keep(drafts.files);
-    show(step.file, lineOf(step, drafts.files), false);
+  }
+
+  function open(to: Stop): void {
+    if (to !== stop) help = 0;
+    stop = to;
+    told = '';
+    history.replaceState(null, '', `#${stop.name}`);
+    readDraft();
+    show(step.file, lineOf(step), false);
     reader.scrollTop = 0;
     // On a phone, the editor scrolls the task out of view in its next frame.
     requestAnimationFrame(() => requestAnimationFrame(() => reader.parentElement?.scrollTo(0, 0)));
@@ -111,13 +149,12 @@
 
   /** Opens the step in the address, or the one after the last that is done. */
   function resume(): void {
-    const named = path.steps.find((s) => `#${s.name}` === location.hash);
-    open(named?.number ?? Math.min(path.steps.findLastIndex((s) => done.has(id(s))) + 2, path.steps.length));
+    open(stops.find((s) => `#${s.name}` === location.hash) ?? nextOf(stops, done) ?? stops.at(-1)!);
   }
 
-  function add(files: Files, n: number): void {
+  function add(files: Files, to: Stop): void {
     drafts.add(files);
-    open(n);
+    open(to);
     if (drafts.at > 0) told = t.added;
   }
 
@@ -127,17 +164,19 @@
     try {
       if (file.size > 64 << 20) throw new FolderError('too-large');
       const { [STEP_FILE]: at, ...files } = fromZip(new Uint8Array(await file.arrayBuffer()));
-      add(files, path.steps[Number(at) - 1]?.number ?? number);
+      add(files, stops.find((s) => s.step === Number(at)) ?? stop);
     } catch (e) {
       told = e instanceof FolderError ? m.trouble[e.trouble] : String(e);
     }
     picker.value = '';
   }
 
-  async function run(kind: 'step' | 'exam' | 'test', lab: string, what: Partial<Choice>): Promise<void> {
+  async function run(whole: boolean, what: Partial<Choice>): Promise<void> {
     if (!studio || grading.stage) return;
-    const earned = kind === 'step' ? [id(step)] : [];
-    ran = { number, kind, lab };
+    const earned = whole ? stop.ids : [];
+    const lab = exam ? 'raft' : LAB;
+    ran = { stop, whole, files: drafts.files };
+    explained = undefined;
     told = '';
     await grading.run(
       studio,
@@ -153,7 +192,11 @@
     persist();
   }
 
-  const check = (): void => void run('step', LAB, { run: `^(${soFar.flatMap((s) => s.tests).join('|')})$` });
+  const check = (): void =>
+    void run(
+      true,
+      exam ? { parts: [...step.exam] } : { run: `^(${soFar.flatMap((s) => s.tests).join('|')})$` },
+    );
 
   function load(): void {
     void downloads.load(
@@ -170,7 +213,11 @@
   onMount(() => {
     editor = new Editor(place, m.editor, {
       changed: (file, text) => {
-        drafts.write(file, text);
+        if (file !== LATER) drafts.write(file, text);
+        else if (text !== drafts.files[file]) {
+          told = t.later;
+          queueMicrotask(() => show(file));
+        }
         checker.soon();
       },
       run: check,
@@ -208,14 +255,14 @@
   onstorage={(e) => {
     if (!Drafts.concerns(e.key)) return;
     drafts.read();
-    editor.keep(drafts.files);
+    readDraft();
     show(shown);
     checker.soon();
   }}
 />
 
 {#snippet links(s: Step)}
-  {@const line = lineOf(s, drafts.files)}
+  {@const line = lineOf(s)}
   <button class="link" onclick={() => goTo(s.file, line)}>{s.file}:{line}</button>
   · <a href="../lessons/{s.lesson}/">{t.lesson(s.lesson)}</a>
 {/snippet}
@@ -225,17 +272,31 @@
     <select
       class="title"
       aria-label={t.step}
-      value={number}
-      onchange={(e) => open(Number(e.currentTarget.value))}
+      value={stop.name}
+      onchange={(e) => open(stops[e.currentTarget.selectedIndex]!)}
     >
-      {#each path.steps as s (s.name)}
-        <option value={s.number}>
-          {s.number}/{path.steps.length} {s.title}{done.has(id(s)) ? ' ✓' : ''}
+      {#each stops as s (s.name)}
+        <option value={s.name}>
+          {s.kind === 'exam' ? `${s.label} ·` : `${s.step}/${path.steps.length}`} {s.title}{isDone(s)
+            ? ' ✓'
+            : ''}
         </option>
       {/each}
     </select>
-    <p>{@html inline(step.task)}</p>
-    <p>{t.where(number)} {@render links(step)}</p>
+    {#if skipped}
+      <p class="bad">{t.skipped} <a href="#{skipped.name}">{skipped.number}. {skipped.title}</a></p>
+    {/if}
+    {#if exam}
+      <p>{t.examTask}</p>
+      <p class="actions">
+        {#each step.exam as part (part)}
+          <a href="../code/{part}/">{GOALS[part]![lang]}</a>
+        {/each}
+      </p>
+    {:else}
+      <p>{@html inline(step.task)}</p>
+      <p>{t.where(number)} {@render links(step)}</p>
+    {/if}
     {#if help > 0}
       <p>{@html inline(step.hint)}</p>
       {#each [step.pseudocode, step.solution].slice(0, help - 1) as code (code)}
@@ -243,11 +304,11 @@
       {/each}
     {/if}
     <p class="actions">
-      {#if help < (step.solution ? 3 : 2)}
+      {#if !exam && help < (step.solution ? 3 : 2)}
         <button onclick={() => help++}>{t.help[help]}</button>
       {/if}
-      {#if step.solution}
-        <button onclick={() => add(solvedFolder(path, number - 1), number)}>{t.fresh}</button>
+      {#if step.solution && solved > 0}
+        <button onclick={() => add(solvedFolder(path, solved), stop)}>{t.fresh}</button>
       {/if}
     </p>
     <details class="rules">
@@ -255,7 +316,7 @@
       <ol>
         {#each soFar as s (s.name)}
           <li>
-            {#if broken.includes(s)}
+            {#if s === broken}
               <strong class="bad">{t.fails}</strong>
             {/if}
             {s.rule} {@render links(s)}
@@ -265,7 +326,7 @@
       <a href="https://raft.github.io/raft.pdf">{t.paper}</a>
     </details>
     {#if verdict}
-      <div class:pointless={ran?.lab === LAB}>
+      <div class:pointless={!exam}>
         <Results
           {lang}
           runs={grading.runs}
@@ -275,7 +336,7 @@
           warnings={0}
           titles={new Map()}
           ongo={goTo}
-          onrun={(test, seed) => void run('test', ran!.lab, { run: `^${test}$`, seed, seeds: 1 })}
+          onrun={(test, seed) => void run(false, { run: `^${test}$`, seed, seeds: 1 })}
           {director}
           onmoment={(record) => cluster.go(record)}
         />
@@ -290,7 +351,9 @@
         <button class="main" onclick={check} disabled={!studio}>{t.check}</button>
       {/if}
       <select aria-label={t.file} value={shown} onchange={(e) => show(e.currentTarget.value)}>
-        {#each Object.keys(drafts.files).filter((f) => !isGiven(f)) as file (file)}
+        {#each Object.keys(drafts.files).filter(
+          (f) => f === shown || (!isGiven(f) && f !== LATER),
+        ) as file (file)}
           <option>{file}</option>
         {/each}
       </select>
@@ -300,7 +363,7 @@
           value={drafts.at}
           onchange={(e) => {
             drafts.choose(Number(e.currentTarget.value));
-            open(number);
+            open(stop);
           }}
         >
           {#each drafts.all as _, i (i)}
@@ -333,36 +396,42 @@
       {:else if grading.trouble && fresh}
         <p class="bad">{grading.trouble.head} {grading.trouble.text}</p>
       {:else if passed}
+        {@const next = route[route.findIndex((s) => s.name === stop.name) + 1]}
+        {@const here = stops[stops.indexOf(stop) + 1]}
+        {@const lesson = next?.kind === 'lesson' && !(here && isDone(next))}
         <p class="actions">
-          <strong
-            >✓ {ran?.kind === 'exam' ? m.passed : number < path.steps.length ? t.passed : t.complete}</strong
-          >
-          {#if number < path.steps.length}
+          <strong>✓ {!here ? t.complete : exam ? m.passed : t.passed}</strong>
+          {#if lesson}
+            <a class="main" href={next.href}>{t.nextStop(next.label)}</a>
+          {/if}
+          {#if here}
             <button
-              class="main"
+              class:main={!lesson}
               onclick={() => {
-                open(number + 1);
+                open(here);
                 check();
               }}
             >
-              {t.next}
+              {lesson ? t.skipLesson : here.kind === 'exam' ? t.nextStop(here.label) : t.next}
             </button>
-          {/if}
-          {#if step.exam.length && ran?.kind === 'step'}
-            <button onclick={() => void run('exam', 'raft', { parts: [...step.exam] })}>{t.exam}</button>
           {/if}
         </p>
       {:else if failed.length}
-        {@const s = broken.findLast((b) => b.number === number && done.has(id(broken[0]!))) ?? broken[0]}
         <p>
           <strong class="bad">{t.fails}</strong>
-          {#if s}
-            {s.rule} {@render links(s)}
+          {#if broken}
+            {broken.rule} {@render links(broken)}
           {:else}
-            {failed.join(', ')}
+            {failed[0]}
           {/if}
         </p>
       {/if}
+      {#each verdict ? soFar : [] as s (s.name)}
+        {@const names = unused(s, ran!.files)}
+        {#if names.length}
+          <p>{t.unused(s.number, names.join(', '))} {@render links(s)}</p>
+        {/if}
+      {/each}
     </div>
     <div class="editor" bind:this={place}></div>
     <Problems
@@ -448,6 +517,7 @@
     padding-inline: 1rem;
   }
   select,
+  a.main,
   .stepper :global(.actions button) {
     max-inline-size: 100%;
     min-block-size: 32px;
@@ -463,6 +533,8 @@
     color: var(--on-ink);
     background: var(--ink);
     font-weight: 650;
+    text-decoration: none;
+    align-content: center;
   }
   .stepper .actions .main:disabled {
     opacity: 0.5;
@@ -487,7 +559,7 @@
   .reader :global(.failure h2) {
     font-size: var(--s3);
   }
-  .pointless :global(:is(.verdict, .title + span)) {
+  .pointless :global(:is(.verdict, .advice, .title + span)) {
     display: none;
   }
   @media (max-width: 62rem) {

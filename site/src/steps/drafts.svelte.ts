@@ -6,6 +6,8 @@ const KEY = 'raftlab-steps';
 export class Drafts {
   all = $state.raw<Files[]>([]);
   at = $state(0);
+  /** The open draft. What a step adds is stored only with the next edit, so looking ahead changes nothing. */
+  files = $state.raw<Files>({});
   version = $state(0);
   /** The browser refuses to store. */
   unsaved = $state(false);
@@ -20,8 +22,9 @@ export class Drafts {
     });
   }
 
-  get files(): Files {
-    return this.all[this.at] ?? this.start;
+  open(grow: (files: Files) => Files): void {
+    this.files = grow(this.all[this.at] ?? this.start);
+    this.version++;
   }
 
   static concerns(key: string | null): boolean {
@@ -68,6 +71,7 @@ export class Drafts {
   }
 
   private put(files: Files): void {
+    this.files = files;
     this.all = Object.assign([...this.all], { [this.at]: files });
     this.version++;
     this.attempt(() => localStorage.setItem(`${KEY}/${this.at}`, JSON.stringify(files)));

@@ -14,22 +14,39 @@ export interface Step {
   hint: string;
   pseudocode: string;
   file: string;
+  /** The gap before the step. */
+  given: string;
+  /** What the task asks to set or call. */
+  uses: string[];
   /** '' if the site is built without solutions. */
   solution: string;
 }
 
+/** Declarations that join the learner's file together, at step `from`. Other code calls them from step `needed` on. */
+interface Piece {
+  file: string;
+  /** The top of the file. */
+  head: string;
+  code: string;
+  from: number;
+  needed: number;
+}
+
 export interface Path {
   steps: Step[];
-  /** The folder before the first step. */
-  start: Files;
+  pieces: Piece[];
+  /** The folder without the program. */
+  skeleton: Files;
 }
 
 export const LAB = 'raft-steps';
 export const STEP_FILE = 'raft-step.txt';
 
-const mark = (step: Step): string => `// STEP ${step.number}: `;
+const GAP = /^(\t+)\/\/gap (\w+)\n(.*?)^\t+\/\/end\n/gms;
+const GIVEN = /^\t+\/\/-.*\n/gm;
+const EFFECT = /^\t+(?:go |defer )?((?:rf|args|reply)\.[\w.]+)/gm;
 
-/** Reads the files of labs/steps, and adds the program to the Raft lab's skeleton. */
+/** Reads the files of labs/steps. The skeleton is the Raft lab's. */
 export function readPath(data: Files, skeleton: Files, lang: string, solutions: boolean): Path {
   const lines = data['order.txt']!.trim().split('\n');
   const steps = lines.map((line, i): Step => {
@@ -50,39 +67,38 @@ export function readPath(data: Files, skeleton: Files, lang: string, solutions: 
       hint,
       pseudocode,
       file: '',
+      given: '',
+      uses: [],
       solution: '',
     };
   });
-  const start = Object.fromEntries(Object.entries(skeleton).filter(([name]) => !name.startsWith('README')));
-  for (const [path, code] of Object.entries(data)) {
+  const named = (name: string): Step => steps.find((s) => s.name === name)!;
+  const pieces: Piece[] = [];
+  for (const path of Object.keys(data).sort()) {
     if (!path.startsWith('program/')) continue;
     const file = path.replace(/^program(.*)\.txt$/, 'raft$1');
-    start[file] = code.replace(
-      /^(\t+)\/\/gap (\w+)\n(.*?)^\t+\/\/end\n/gms,
-      (_, indent: string, name: string, gap: string) => {
-        const step = steps.find((s) => s.name === name)!;
-        const given = /^\t+\/\/-.*\n/gm;
-        step.file = file;
-        if (solutions) step.solution = gap.replace(given, '');
-        const body = (gap.match(given) ?? []).join('').replaceAll('//-', '');
-        return `${indent}${mark(step)}${step.title}\n${body}${indent}// END ${step.number}\n`;
-      },
-    );
+    const [head = '', ...parts] = data[path]!.replace(GAP, (_, indent: string, name: string, gap: string) => {
+      const step = named(name);
+      step.file = file;
+      step.given = (gap.match(GIVEN) ?? []).join('').replaceAll('//-', '');
+      step.uses = [...new Set([...gap.matchAll(EFFECT)].map((m) => m[1]!))];
+      if (solutions) step.solution = gap.replace(GIVEN, '');
+      return `${indent}// STEP ${step.number}: ${step.title}\n${step.given}${indent}// END ${step.number}\n`;
+    }).split('\n//from ');
+    for (const part of parts) {
+      const end = part.indexOf('\n');
+      const [from = '', needed = from] = part.slice(0, end).split(' ');
+      pieces.push({
+        file,
+        head,
+        code: part.slice(end + 1),
+        from: named(from).number,
+        needed: named(needed).number,
+      });
+    }
   }
-  return { steps, start };
-}
-
-/** A folder in which the first steps are solved. */
-export function solvedFolder({ steps, start }: Path, solved: number): Files {
-  const files = { ...start };
-  for (const s of steps.slice(0, solved)) {
-    const gap = new RegExp(`(${mark(s)}.*?\n).*?(\t+// END ${s.number}\n)`, 's');
-    files[s.file] = files[s.file]!.replace(gap, (_, from: string, to: string) => from + s.solution + to);
-  }
-  return files;
-}
-
-/** The line of a step's gap, or 1 if the learner has removed its mark. */
-export function lineOf(step: Step, files: Files): number {
-  return (files[step.file] ?? '').split('\n').findIndex((l) => l.includes(mark(step))) + 1 || 1;
+  const kept = Object.entries(skeleton).filter(
+    ([name]) => name !== 'raft/raft.go' && !name.startsWith('README'),
+  );
+  return { steps, pieces, skeleton: Object.fromEntries(kept) };
 }

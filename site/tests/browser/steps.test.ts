@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fromZip, toZip } from '../../src/code/folder.ts';
+import { nextOf } from '../../src/home/next.ts';
+import { grown, solvedFolder } from '../../src/steps/folder.ts';
 import { readPath } from '../../src/steps/steps.ts';
 import { GRADE } from '../tools.ts';
 import { openSite, saved } from './browser.ts';
@@ -18,26 +20,65 @@ test('a build without solutions contains none', () => {
     assert.ok(!without.includes(JSON.stringify(solution).slice(1, -1)), name);
 });
 
+test('the page and the terminal have the same code at each step', (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'steps-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const path = readPath(folder(`${root}labs/steps`), {}, 'zh', true);
+  for (const { number, name } of path.steps) {
+    execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
+    const terminal = folder(join(dir, name));
+    assert.deepEqual({ ...terminal, ...solvedFolder(path, number - 1) }, terminal);
+    assert.deepEqual(grown(path, terminal, 1), terminal);
+  }
+});
+
+test('Continue leads to no step that lacks the code before it', () => {
+  const kinds = { l: 'lesson', s: 'step', e: 'exam' } as const;
+  const route = 'l1 s1 l2 s2 e1 s3 l3'.split(' ').map((id) => ({ kind: kinds[id[0] as 'l'], ids: [id] }));
+  for (const [done, next] of [
+    ['l1', 's1'],
+    ['l1 s1', 'l2'],
+    ['l1 l2', 's1'],
+    ['l1 l2 l3', 's1'],
+    ['l1 e1', 's1'],
+    ['s2', 'e1'],
+    ['s2 e1', 's3'],
+    ['l1 s1 l2 s2 e1 s3 l3', undefined],
+  ])
+    assert.equal(nextOf(route, new Set(done!.split(' ')))?.ids[0], next, done!);
+});
+
 test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
   const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
   const dir = mkdtempSync(join(tmpdir(), 'steps-'));
   t.after(() => rmSync(dir, { recursive: true }));
   t.after(() => site.close());
-  const { page, errors } = await site.open('steps/');
-  const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const { page, errors } = await site.open('lessons/06-terms-and-elections/');
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click();
+  const follow = (name: string) => page.getByRole('link', { name }).click();
   const zip = async () => fromZip((await saved(page, () => press('Save as zip'))).bytes);
-  const own = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
+  const own = 'rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
 
-  await press('raft/election.go:7');
+  await page.waitForSelector('[data-cluster=on]');
+  await page.locator('ol:has([aria-current=step]) a').last().click();
+  await follow('Write it in Go');
+  await press('raft/election.go:10');
   await page.keyboard.press('End');
-  await page.keyboard.insertText(`\n${own}`);
+  await page.keyboard.insertText('\nrf.currentTerm += 1\nrf.role = leader');
   await press('Check');
-  await press('Next: see what still breaks');
+  await page.getByText('Step 1 doesn’t use rf.votedFor, rf.votes').waitFor();
+  await page.locator('.news').getByRole('button', { name: 'raft/election.go:12' }).first().click();
+  await page.keyboard.press('Shift+End');
+  await page.keyboard.insertText(own);
+  await press('Check');
+  await page.getByRole('link', { name: 'Next: Lesson 7' }).waitFor();
+  await press('Skip to the next step');
   await page.locator('.news', { hasText: 'Check fails: Each timeout is random' }).waitFor();
   for (const help of ['Hint', 'Pseudocode', 'Solution']) await press(help);
   await page.locator('.reader pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
 
-  await page.getByLabel('Step', { exact: true }).selectOption('20');
+  await page.getByLabel('Step', { exact: true }).selectOption('restrict');
+  await page.getByText('haven’t written yet: 2. Wait').waitFor();
   await press('Start here from working code');
   execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
   const terminal = fromZip(toZip(folder(dir)));
@@ -48,8 +89,12 @@ test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
     .locator('input[type=file]')
     .setInputFiles({ name: 'raft.zip', mimeType: 'application/zip', buffer });
   await page.waitForURL(/#follow$/);
+  await press('Check');
+  await press('Next: Exam');
+  await page.getByRole('button', { name: 'Next: see what still breaks' }).waitFor({ timeout: 120_000 });
   assert.deepEqual(errors, []);
-  await page.reload();
+  await follow('raftlab, home');
+  await follow('Continue: Step 10');
   await page.getByLabel('Draft').selectOption('0');
   assert.ok((await zip())['raft/election.go']!.includes(own));
 });

@@ -27,6 +27,11 @@ test('after a mistake it starts over', () => {
 });
 
 test('code and the steps of a clinic’s case do not come back', () => {
-  const done = new Set(['code/election', 'clinic/04-forgotten-vote-moment', 'clinic/04-forgotten-vote']);
+  const done = new Set([
+    'code/election',
+    'steps/vote',
+    'clinic/04-forgotten-vote-moment',
+    'clinic/04-forgotten-vote',
+  ]);
   assert.deepEqual(due({ ...nothing(), done }, '2026-12-01'), ['clinic/04-forgotten-vote']);
 });

@@ -1,0 +1,36 @@
+// Leads from a failure to a step and its lines. cmd/grade/internal/steps/blame.go has the same rules, with their reasons.
+import type { Failure, Files } from '../code/api.ts';
+import { gapOf } from './folder.ts';
+import type { Step } from './steps.ts';
+
+export const untouched = (step: Step, files: Files): boolean =>
+  gapOf(step, files)?.code.trim() === step.given.trim();
+
+/** What the task asks to set or call, but the learner's gap doesn't mention. */
+export function unused(step: Step, files: Files): string[] {
+  const gap = gapOf(step, files);
+  return !gap || untouched(step, files) ? [] : step.uses.filter((name) => !gap.code.includes(name));
+}
+
+/** The step to fix, given the names of the tests that have failed. */
+export function blame(soFar: Step[], failed: string[], files: Files): Step | undefined {
+  const broken = soFar.filter((s) => s.tests.some((name) => failed.includes(name)));
+  const last = broken.at(-1);
+  return last === soFar.at(-1) && !broken.some((s) => untouched(s, files)) ? last : broken[0];
+}
+
+export function hasLine(step: Step, files: Files, { file, line }: { file: string; line: number }): boolean {
+  const gap = gapOf(step, files);
+  return file === step.file && gap !== undefined && gap.first < line && line < gap.last;
+}
+
+/** Keeps only a cause's lines in the step's gap or, if there are none, in the gaps so far. */
+export function withOwnCause(failure: Failure, step: Step, soFar: Step[], files: Files): Failure {
+  const { cause, conclusion: _, hints: __, ...plain } = failure;
+  if (!cause?.lines || untouched(step, files)) return plain;
+  for (const steps of [[step], soFar]) {
+    const lines = cause.lines.filter((l) => steps.some((s) => hasLine(s, files, l)));
+    if (lines.length > 0) return { ...plain, cause: { ...cause, lines } };
+  }
+  return plain;
+}

@@ -1,0 +1,50 @@
+// A learner's folder grows with the steps. cmd/grade/internal/steps/folder.go does the same in the terminal.
+import type { Files } from '../code/api.ts';
+import type { Path, Step } from './steps.ts';
+
+/** Has the parts of later steps that the program needs to compile. The last step removes it. */
+export const LATER = 'raft/later.go';
+
+const declared = (code: string): string[] =>
+  [...code.matchAll(/^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
+
+/** Adds the code that the steps up to a number bring. Except in LATER, it only appends. */
+export function grown(path: Path, old: Files, number: number): Files {
+  const { [LATER]: before, ...files } = old;
+  if (before === undefined) return old;
+  const n = Math.max(number, Number(/^.* steps after (\d+)/.exec(before)?.[1] ?? 0));
+  const names = Object.keys(files).flatMap((f) => (/^raft\/[^/]+\.go$/.test(f) ? declared(files[f]!) : []));
+  let later = '';
+  for (const p of path.pieces) {
+    if (declared(p.code).some((name) => names.includes(name))) continue;
+    if (p.from <= n) files[p.file] = (files[p.file] || p.head) + p.code;
+    else if (p.needed <= n) later += p.code;
+  }
+  const imports = ['time', 'raftlab.example/lab/raftapi']
+    .filter((pkg) => new RegExp(`${pkg.split('/').at(-1)}\\.[A-Z]`).test(later))
+    .map((pkg) => `\nimport "${pkg}"\n`)
+    .join('');
+  if (n < path.steps.length)
+    files[LATER] =
+      `// Code generated for the steps after ${n}. DO NOT EDIT.\n\npackage raft\n${imports}${later}`;
+  return files;
+}
+
+const marks = ({ number }: Step): RegExp =>
+  new RegExp(`(// STEP ${number}:.*?\n)(.*?)(?=[ \t]*// END ${number}\\b)`, 's');
+
+/** A folder in which the first steps are solved, and the next one is open. */
+export function solvedFolder(path: Path, solved: number): Files {
+  const files = grown(path, { ...path.skeleton, [LATER]: '' }, solved + 1);
+  for (const s of path.steps.slice(0, solved))
+    files[s.file] = files[s.file]!.replace(marks(s), (_, mark: string) => mark + s.solution);
+  return files;
+}
+
+/** The code in a step's gap, and the lines of its marks, unless the learner has removed one. */
+export function gapOf(step: Step, files: Files): { code: string; first: number; last: number } | undefined {
+  const m = marks(step).exec(files[step.file] ?? '');
+  if (!m) return undefined;
+  const first = m.input.slice(0, m.index).split('\n').length;
+  return { code: m[2]!, first, last: first + m[2]!.split('\n').length };
+}
