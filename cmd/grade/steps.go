@@ -128,8 +128,9 @@ func (s *watchSession) stepPage() screen.Page {
 	}
 
 	say(step.Task.In(c.lang))
-	say(c.tr("Edit the lines between STEP and END at %s. Each step adds code, so reload the file if it is open.",
-		"请修改 %s 处 STEP 和 END 之间的代码。每一步都会添加代码，文件已打开的话请重新加载。", files.Place(step)))
+	say(c.tr("Your code goes between STEP and END at %s, and replaces what is there. "+
+		"Each step adds code, so reload the file if it is open.",
+		"你的代码写在 %s 处的 STEP 和 END 之间，替换原有内容。每一步都会添加代码，文件已打开的话请重新加载。", files.Place(step)))
 	help := s.stepHelp()
 	if help > 0 {
 		say(c.tr("Hint: %s", "提示：%s", step.Hint.In(c.lang)))

@@ -121,7 +121,10 @@
   }
   @media (max-width: 860px) {
     section {
+      display: flex;
       flex: 0 0 100%;
+      flex-direction: column-reverse;
+      gap: 0.4rem;
     }
     ol {
       flex-direction: column;

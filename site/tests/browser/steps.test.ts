@@ -61,7 +61,7 @@ test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
 
   await page.waitForSelector('[data-cluster=on]');
   await page.locator('ol:has([aria-current=step]) a').last().click();
-  await follow('Write it in Go');
+  await follow('Code it');
   await press('raft/election.go:10');
   await page.keyboard.press('End');
   await page.keyboard.insertText('\nrf.currentTerm += 1\nrf.role = leader');
@@ -79,6 +79,10 @@ test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
 
   await page.getByLabel('Step', { exact: true }).selectOption('restrict');
   await page.getByText('haven’t written yet: 2. Wait').waitFor();
+  await page.waitForFunction(() => {
+    const line = document.querySelector('.cm-activeLine');
+    return line?.textContent.includes('STEP 20') && line.getBoundingClientRect().bottom < innerHeight;
+  });
   await press('Start here from working code');
   execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
   const terminal = fromZip(toZip(folder(dir)));
