@@ -6,6 +6,7 @@ import (
 	"go/format"
 	"io/fs"
 	"maps"
+	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -121,7 +122,7 @@ func TestFinishedProgramPassesTheLab(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if failed, _ := failures(res); res.Points != 100 {
+	if failed, _ := failures(res); failed != nil || math.Abs(res.Points-100) > 1e-9 {
 		t.Errorf("%v points: %q", res.Points, failed)
 	}
 	for _, part := range res.Parts {
