@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"sync"
@@ -240,6 +241,9 @@ func (p *Program) head() *Result {
 	return res
 }
 
+// rounded removes the error from a sum of fractions, so that a part's shares add up to its points.
+func rounded(points float64) float64 { return math.Round(points*1e9) / 1e9 }
+
 // sum adds up points and hashes.
 func (r *Result) sum() {
 	h := sha256.New()
@@ -260,8 +264,8 @@ func (r *Result) sum() {
 				fmt.Fprintln(h, run.Hash)
 			}
 		}
-		r.Points += p.Points
-		r.Max += p.Max
+		p.Points, p.Max = rounded(p.Points), rounded(p.Max)
+		r.Points, r.Max = rounded(r.Points+p.Points), rounded(r.Max+p.Max)
 	}
 	r.Hash = hex.EncodeToString(h.Sum(nil))
 }
