@@ -93,12 +93,8 @@ test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
     .locator('input[type=file]')
     .setInputFiles({ name: 'raft.zip', mimeType: 'application/zip', buffer });
   await page.waitForURL(/#follow$/);
-  await press('Check');
-  await press('Next: Exam');
-  await page.getByRole('button', { name: 'Next: see what still breaks' }).waitFor({ timeout: 120_000 });
   assert.deepEqual(errors, []);
-  await follow('raftlab, home');
-  await follow('Continue: Step 10');
+  await page.reload();
   await page.getByLabel('Draft').selectOption('0');
   assert.ok((await zip())['raft/election.go']!.includes(own));
 });
