@@ -138,6 +138,8 @@ func (s *watchSession) stepPage() screen.Page {
 			b.WriteString("\n" + code)
 		}
 	}
+	task := b.String()
+	b.Reset()
 	if s.last.err != nil {
 		b.WriteString("\n")
 		report.New(&b, s.options()).Error(s.last.err)
@@ -145,8 +147,13 @@ func (s *watchSession) stepPage() screen.Page {
 		keys = c.tr("d details   b browser   ", "d 细节   b 浏览器   ") + keys
 		s.stepFailure(&b, files)
 	}
+	// Both may not fit on the screen. After an attempt, its result matters more than the task.
+	body := b.String() + task
+	if files.Untouched(step) {
+		body = task + b.String()
+	}
 	keys = []string{c.tr("h hint   ", "h 提示   "), c.tr("h pseudocode   ", "h 伪代码   "), c.tr("h solution   ", "h 答案   "), ""}[help] + keys
-	return screen.Page{Head: head, Body: b.String(), Keys: keys, More: c.tr("Space more", "空格 更多")}
+	return screen.Page{Head: head, Body: body, Keys: keys, More: c.tr("Space more", "空格 更多")}
 }
 
 // stepFailure writes the rule that is broken, what happened, and the learner's lines that led to it.

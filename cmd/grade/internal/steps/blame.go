@@ -34,7 +34,8 @@ func (files Files) StepAt(file string, line int) int {
 	})
 }
 
-func (files Files) untouched(s Step) bool {
+// Untouched reports whether a step's gap is still as the learner has found it.
+func (files Files) Untouched(s Step) bool {
 	from, to := files.span(s)
 	return from > 0 && strings.TrimSpace(files[s.File][from:to]) == strings.TrimSpace(s.Given)
 }
@@ -46,7 +47,7 @@ var effect = regexp.MustCompile(`(?m)^\t+(?:go |defer )?((?:rf|args|reply)\.[\w.
 // at a forgotten line, and some do harm only many steps later. It is advice, because a helper may do the work.
 func (files Files) Unused(s Step) (names []string) {
 	from, to := files.span(s)
-	if from == 0 || files.untouched(s) {
+	if from == 0 || files.Untouched(s) {
 		return nil
 	}
 	for _, m := range effect.FindAllStringSubmatch(s.Solution, -1) {
@@ -75,7 +76,7 @@ func (files Files) Blame(n int, res *grader.Result) (Step, *grader.TestResult) {
 	if len(broken) == 0 {
 		return Step{}, nil
 	}
-	if last := broken[len(broken)-1]; last.Number == n && !slices.ContainsFunc(broken, files.untouched) {
+	if last := broken[len(broken)-1]; last.Number == n && !slices.ContainsFunc(broken, files.Untouched) {
 		return last, first
 	}
 	return broken[0], first
@@ -84,7 +85,7 @@ func (files Files) Blame(n int, res *grader.Result) (Step, *grader.TestResult) {
 // OwnCause returns a cause with only its lines in the gap of step s or, if there are none, in the first n gaps.
 // It returns nil if no line is left: an unfinished Raft also breaks the rules of later steps.
 func (files Files) OwnCause(c *grader.Cause, s Step, n int) *grader.Cause {
-	if c == nil || files.untouched(s) {
+	if c == nil || files.Untouched(s) {
 		return nil
 	}
 	own := *c

@@ -246,10 +246,10 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 			t.Fatal(err)
 		}
 		files := must(Read(dir))
-		if !strings.HasPrefix(files[file], start[file]) || !files.untouched(All()[n-1]) {
+		if !strings.HasPrefix(files[file], start[file]) || !files.Untouched(All()[n-1]) {
 			t.Errorf("step %d:\n%s", n, files[file])
 		}
-		if old.untouched(All()[n-1]) && !maps.Equal(old, files) {
+		if old.Untouched(All()[n-1]) && !maps.Equal(old, files) {
 			t.Errorf("going back to step %d changes the folder", n)
 		}
 		if _, err := format.Source([]byte(files[file])); err != nil {
