@@ -29,6 +29,7 @@ func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
 }
 
 func TestReportsNameTheWrongStep(t *testing.T) {
+	t.Parallel()
 	for i, c := range []struct {
 		program, tests string
 		what           string // a regular expression

@@ -52,6 +52,7 @@ func failsWith(t *testing.T, s setup, message string) {
 }
 
 func TestUnusualServicesPass(t *testing.T) {
+	t.Parallel()
 	for _, x := range []struct{ name, lab, quick, all string }{
 		{"lock-counter", "kvlock", "", ""},
 		{"shards-on-kvraft", "shardkv", "^shards/shared$", ""},
@@ -69,6 +70,7 @@ func TestUnusualServicesPass(t *testing.T) {
 
 // A clerk of kvraft that knows one server can't find a leader, but it works with kvsrv.
 func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
+	t.Parallel()
 	files := withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
 		"for i := range 3 {\n\t\tnames = append(names, tester.ServerName(tester.GRP0, i))\n\t}",
 		"names = append(names, tester.ServerName(tester.GRP0, 0))")
@@ -78,6 +80,7 @@ func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 }
 
 func TestLeasesNumberedByCounter(t *testing.T) {
+	t.Parallel()
 	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
 		"next()}\n}\n\nvar handles, _ = 0, rand.Int\n\nfunc next() string { handles++; return fmt.Sprint(handles) }")
 	allPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
@@ -104,6 +107,7 @@ func TestWriteAppliedTwiceFails(t *testing.T) {
 }
 
 func TestSlowClerkIsNoLabError(t *testing.T) {
+	t.Parallel()
 	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
 	after := func(wait string) setup {
 		return setup{
@@ -124,6 +128,7 @@ func TestSavedAppliedIndexFails(t *testing.T) {
 }
 
 func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
+	t.Parallel()
 	shards, lock := labNamed(t, "shardkv").Files(), labNamed(t, "kvlock").Files()
 	for name, x := range map[string]struct {
 		setup

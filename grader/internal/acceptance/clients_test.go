@@ -20,6 +20,7 @@ func clientLab(body string) fstest.MapFS {
 // A client that is asked without being waited for does one thing after the other,
 // in the order in which it was asked, and what is waited for comes after them.
 func TestAClientDoesOneThingAfterTheOther(t *testing.T) {
+	t.Parallel()
 	files := correctKV(t)
 	for name, x := range map[string]struct{ body, property, message string }{
 		"in order": {`
@@ -64,6 +65,7 @@ c.sleep(9 * s)`, "Client Progress", `client 0's Append("a", "y") has not returne
 
 // What a client is asked before it is up is the test's mistake, not the server's.
 func TestAClientThatIsNotUpIsAMistakeOfTheTest(t *testing.T) {
+	t.Parallel()
 	files := correctKV(t)
 	for _, body := range []string{
 		"c.append(0, \"a\", \"x\", wait = False)\nc.get(0, \"a\", within = 1)",

@@ -18,6 +18,7 @@ import (
 // Each case of the bug clinic fails in the way it describes. With -update, this test
 // records the runs that the page shows.
 func TestClinicRuns(t *testing.T) {
+	t.Parallel()
 	for _, c := range clinicCases(t) {
 		t.Run(c.Name, func(t *testing.T) {
 			code, err := c.Code()
@@ -52,6 +53,7 @@ func TestClinicRuns(t *testing.T) {
 
 // None of a case's wrong fixes helps. The correct one does.
 func TestClinicFixes(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("three builds for each case")
 	}

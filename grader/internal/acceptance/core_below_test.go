@@ -23,6 +23,7 @@ func without(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 
 // Services pass on the reference Raft, also in a folder that has no Raft.
 func TestCorrectServicePassesOnTheCore(t *testing.T) {
+	t.Parallel()
 	own := without(t, correctKV(t), "raft")
 	for lab, files := range map[string]fs.FS{"kv": own, "lock": own, "kvraft": checkout("kvraft2025")(t)} {
 		r := grade(t, setup{
@@ -38,6 +39,7 @@ func TestCorrectServicePassesOnTheCore(t *testing.T) {
 
 // Whatever Raft the folder holds, the module is the same, and so is each run.
 func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("TestCorrectServicePassesOnTheCore is enough")
 	}
@@ -78,6 +80,7 @@ func edited(t *testing.T, old, new string) fs.FS {
 // be saved ends the server with the line that gave it to Raft, and a lock that is
 // kept is shown with who keeps it.
 func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
+	t.Parallel()
 	for _, x := range []struct {
 		old, new string
 		kind     check.Kind

@@ -18,6 +18,7 @@ var otherCourse = os.DirFS("../docs/instructors/other-course")
 
 // Courses that descend from MIT's need no configuration.
 func TestDescendantsOfMIT(t *testing.T) {
+	t.Parallel()
 	asIn2016 := []string{
 		`CommandValid: +true,`, "", `CommandValid bool`, "UseSnapshot bool", `CommandIndex`, "Index",
 		`"[^"]*/labgob"`, `labgob "encoding/gob"`,

@@ -15,6 +15,7 @@ import (
 // A failure's explanation names what the run shows, its hints fit that, and the event
 // log ends with the event that broke the property.
 func TestExplanationsOfCases(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, lab, run string
 		seed           uint64
@@ -121,6 +122,7 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 }
 
 func TestPointOfNoReturn(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("up to 60 runs")
 	}
@@ -142,6 +144,7 @@ func TestPointOfNoReturn(t *testing.T) {
 
 // A lock is not held for ever if the server only waits for a test that doesn't read applyCh.
 func TestReportNamesUnreadChannel(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds a server with a planted bug")
 	}

@@ -42,6 +42,7 @@ func allPass(t *testing.T, r *grader.Result) {
 }
 
 func TestCorePassesEveryTest(t *testing.T) {
+	t.Parallel()
 	first, seeds := seedsOf(0)
 	r := grade(t, setup{Seed: first, Seeds: seeds})
 	allPass(t, r)
@@ -53,6 +54,7 @@ func TestCorePassesEveryTest(t *testing.T) {
 // No two servers share a clock, so a server that seeds math/rand from time.Now
 // elects a leader, and so does one that polls every 10 ms.
 func TestEveryClockElects(t *testing.T) {
+	t.Parallel()
 	first, seeds := seedsOf(250)
 	for _, d := range []string{"seeded", "polling"} {
 		t.Run(d, func(t *testing.T) {
@@ -78,6 +80,7 @@ var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module`
 // The verdict depends on code and seeds alone: not on the process, the number
 // of workers, or how busy the machine is.
 func TestSameHashAnywhere(t *testing.T) {
+	t.Parallel()
 	if mode := *hashFlag; mode != "" {
 		fmt.Println("hash:", grade(t, setup{Dir: hashedServers[mode], Match: regexp.MustCompile(sliceOfTests), Seeds: 1, Workers: 1}).Hash)
 		return
@@ -121,6 +124,7 @@ func spin(stop chan struct{}) {
 
 // An index below zero, which only a mistake can give, is told as the server gave it.
 func TestIndexBelowZeroIsTold(t *testing.T) {
+	t.Parallel()
 	bug := corpus.Bug{Name: "index-below-zero", Edits: []corpus.Edit{{
 		File: "raft/apply.go", Old: "\t\t\t\t\tCommandIndex: rf.lastApplied,\n", New: "\t\t\t\t\tCommandIndex: rf.lastApplied - 2,\n",
 	}}}
@@ -150,6 +154,7 @@ func TestIndexBelowZeroIsTold(t *testing.T) {
 }
 
 func TestPartsAndRun(t *testing.T) {
+	t.Parallel()
 	r := grade(t, setup{Parts: []string{"3b"}, Match: regexp.MustCompile("^3B/basic$")})
 	if len(r.Parts) != 1 || len(r.Parts[0].Tests) != 1 || r.Parts[0].Tests[0].Name != "basic" {
 		t.Errorf("asked for 3B/basic, got %+v", r.Parts)
@@ -163,6 +168,7 @@ func TestPartsAndRun(t *testing.T) {
 
 // A lab of one's own whose test fails: the core must be told apart from the lab.
 func TestOwnLab(t *testing.T) {
+	t.Parallel()
 	lab := func(body string) fstest.MapFS {
 		return fstest.MapFS{
 			"lab.star":  {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
@@ -186,6 +192,7 @@ func TestOwnLab(t *testing.T) {
 // With FirstFailure a test has the verdict that all its runs give, and nothing
 // tells which of the runs after the first failure were done.
 func TestFirstFailureEndsATest(t *testing.T) {
+	t.Parallel()
 	lab := fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
 		"p.star":   {Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    if c.chance(0.25):\n        c.fail(\"Agreement\", \"as drawn\")\ndef u(c):\n    c.sleep(1*s)\ntest(t)\ntest(u)\n")},
@@ -213,6 +220,7 @@ func TestFirstFailureEndsATest(t *testing.T) {
 }
 
 func TestCancelled(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithCancel(context.Background())
 	o := grader.Options{Progress: func(p grader.Progress) {
 		if p.Done > 5 {

@@ -40,6 +40,7 @@ var (
 
 // The handouts list the limits that the tests apply to a correct program. make golden writes the tables.
 func TestHandoutsStateEveryLimit(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		lab   string
 		files source // nil: the reference

@@ -135,6 +135,7 @@ var scenariosFlag = flag.Int("scenarios", 100, "try `N` random scenarios on each
 
 // A hunt finds nothing in correct servers.
 func TestHuntIsSilent(t *testing.T) {
+	t.Parallel()
 	type server struct {
 		what   string
 		dir    string
@@ -170,6 +171,7 @@ func TestHuntIsSilent(t *testing.T) {
 // What breaks in the very moment in which a message arrives can be told as a
 // short script too: the failures of the bundled example bug.
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
+	t.Parallel()
 	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)
 	seeds := []uint64{1, 11}
 	if testing.Short() {

@@ -13,6 +13,7 @@ import (
 // An interview has questions with answers about moments in the run. Another number chooses other
 // ones.
 func TestInterview(t *testing.T) {
+	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1}
 	all := interview(t, p, run)
@@ -37,6 +38,7 @@ func TestInterview(t *testing.T) {
 
 // Wrong servers can be asked too.
 func TestInterviewsOfWrongServers(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("TestInterview asks a correct one")
 	}

@@ -49,6 +49,7 @@ func layers(t *testing.T, folders ...fs.FS) fstest.MapFS {
 // A skeleton gets no point, and each failure tells a beginner what is missing:
 // at first a Raft, then the service, then the lock.
 func TestSkeletonsOfServices(t *testing.T) {
+	t.Parallel()
 	raft, kv := os.DirFS("testdata/correct"), fstest.MapFS{}
 	for _, name := range []string{"kv/server.go", "kv/client.go"} {
 		data, err := os.ReadFile("testdata/correct-kv/" + name)
@@ -167,6 +168,7 @@ func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 
 // What has been written in the layout of the skeletons passes.
 func TestLabsOfCourseInOwnLayout(t *testing.T) {
+	t.Parallel()
 	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
 	for _, x := range []struct {
 		lab, match string
@@ -191,6 +193,7 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 // What goes wrong without a fencing token is seen in the store that the lock
 // guards: a client that slept longer than its lease writes over its successor.
 func TestALockWithoutFencingLosesAWrite(t *testing.T) {
+	t.Parallel()
 	bugs := bugsIn(t, "bugs-kv")
 	i := slices.IndexFunc(bugs, func(b corpus.Bug) bool { return b.Name == "lock-without-fencing" })
 	if i < 0 {

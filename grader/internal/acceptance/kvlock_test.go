@@ -31,6 +31,7 @@ func correctLock(t *testing.T) fs.FS {
 
 // Only a lab with a Raft needs the checkout's own raftapi.
 func TestLabWithoutRaftIgnoresRaftAPI(t *testing.T) {
+	t.Parallel()
 	src, err := fs.ReadFile(kit.FS, "raftapi/raftapi.go")
 	if err != nil {
 		t.Fatal(err)

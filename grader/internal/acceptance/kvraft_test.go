@@ -61,6 +61,7 @@ func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid,
 // Correct services of the course's years pass, and their parts go by that year's
 // names.
 func TestCourseServicePasses(t *testing.T) {
+	t.Parallel()
 	for year, parts := range map[string]map[string]string{
 		"2022": {"service": "3A", "snapshots": "3B"},
 		"2024": {"service": "4A", "snapshots": "4B"},
@@ -160,6 +161,7 @@ var courseBugs = []courseBug{
 // Who has not begun to write gets nothing, and is told what was expected, in both
 // languages.
 func TestFreshCourseServiceGetsNothing(t *testing.T) {
+	t.Parallel()
 	for year, says := range map[string][]string{
 		"2024": {"a Put had returned, but a later Get doesn't show it", `is missing from "all", but its Append had returned`},
 		"2025": {`client 0's Get("a") returned the error ""`, "no Submit returned OK within 10000 ms"},
@@ -202,6 +204,7 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 
 // A call that begins at the moment at which another returned comes after it.
 func TestStaleReadRightAfterWrite(t *testing.T) {
+	t.Parallel()
 	adapter, err := fs.Sub(labNamed(t, "kvraft").Files(), "adapter")
 	if err != nil {
 		t.Fatal(err)
@@ -244,6 +247,7 @@ test(at_once, clients = 2)
 
 // A long history is shown as the two operations that contradict each other.
 func TestHistoryIsShort(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("TestStaleReadAfterManyAppends checks this without a build")
 	}

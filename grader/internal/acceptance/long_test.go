@@ -12,6 +12,7 @@ import (
 // runs were left out; asked for by their number, all are done. A run that fails
 // soon ends nothing. The verdict is the same.
 func TestARunThatWaitsInVainEndsItsTest(t *testing.T) {
+	t.Parallel()
 	hung := [2]string{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n"}
 	wrong := [2]string{"*reply = <-w.ch", "*reply = <-w.ch\n\treply.Version++"}
 	workers := []int{1, 2}

@@ -40,12 +40,14 @@ func addModuleFiles(files fstest.MapFS, packages, n int) {
 }
 
 func TestModulesArePorted(t *testing.T) {
+	t.Parallel()
 	files := withModules(t)
 	addModuleFiles(files, 2, 150)
 	allPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
 }
 
 func TestModuleProblemNamesTheImport(t *testing.T) {
+	t.Parallel()
 	const note = "vendor/example.com/note/"
 	set := func(name, text string) func(fstest.MapFS) {
 		return func(f fstest.MapFS) { f[note+name] = &fstest.MapFile{Data: []byte(text)} }

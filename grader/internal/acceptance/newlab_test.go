@@ -11,6 +11,7 @@ import (
 
 // A new lab for a new kind of server is a folder: nothing in Go knows it.
 func TestNewLabIsOnlyAFolder(t *testing.T) {
+	t.Parallel()
 	archive, err := txtar.ParseFile("testdata/newlab.txtar")
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 // TestPassedRunsAreNotRepeated tests that a second grading of the same code runs only what failed,
 // and gives the same result; that other code and more seeds run; and that damaged files are ignored.
 func TestPassedRunsAreNotRepeated(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	grade := func(p *grader.Program, seeds, known int) []byte {
 		t.Helper()

@@ -10,6 +10,7 @@ import (
 
 // Looking at the variables changes neither a correct server's run nor a wrong one's.
 func TestRecordingChangesNoRun(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("TestStateTableHasTheTellingField records one run")
 	}
@@ -53,6 +54,7 @@ func TestRecordingChangesNoRun(t *testing.T) {
 
 // The player can show that a server holds a vote in memory but not on its disk.
 func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
+	t.Parallel()
 	files, err := bugNamed(t, "vote-not-saved").Apply(os.DirFS("testdata/correct"))
 	if err != nil {
 		t.Fatal(err)

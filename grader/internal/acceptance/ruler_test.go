@@ -15,6 +15,7 @@ const heldOutFound = 18
 // TestRulerScore counts the mistakes of the unseen half that a default run finds. They have no rows in the
 // table of verdicts, and this test doesn't name them, so that nobody tunes the lab for them.
 func TestRulerScore(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("grades 20 servers")
 	}

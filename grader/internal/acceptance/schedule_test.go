@@ -10,6 +10,7 @@ import (
 // of go statements, on a next command that wakes what missed its wake-up, and on
 // no message that arrives while a new goroutine has not run yet.
 func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ name, test, property string }{
 		{"apply-without-order", "agreement/concurrent", "Apply Order"},
 		{"cond-without-loop", "agreement/unread", "Recovery"},
@@ -65,6 +66,7 @@ func (kv *KVServer) put(r rpc.PutArgs) rpc.PutReply {
 // Clerks may be numbered by a package variable: the course makes all of them in one
 // process.
 func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
+	t.Parallel()
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		t.Run(year, func(t *testing.T) {
 			if testing.Short() && year != "2024" {

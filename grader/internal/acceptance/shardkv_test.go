@@ -39,6 +39,7 @@ func correctShards2025(t *testing.T) fs.FS {
 // Some servers ask the controller while they start. The course lets a group join only when its servers have
 // started, and so do the tests.
 func TestGroupsStartBeforeTheyJoin(t *testing.T) {
+	t.Parallel()
 	y := withService(t, "2024", "../shardkv/2024")
 	const file, begin = "src/shardkv/server.go", "	kv.restore(persister.ReadSnapshot())\n"
 	code := strings.Replace(string(y.files[file]), begin, `
@@ -59,6 +60,7 @@ func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 // A verdict on several groups, or on a lock, does not depend on the number of workers, or on how busy the
 // machine is.
 func TestSameHashOfServices(t *testing.T) {
+	t.Parallel()
 	for _, x := range []struct {
 		lab, match string
 		files      fs.FS

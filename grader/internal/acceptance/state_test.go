@@ -36,6 +36,7 @@ var tellingFields = map[string]string{
 // The short table of variables in a report has the one that gives the bug away. Recording
 // the variables doesn't change the run.
 func TestStateTableHasTheTellingField(t *testing.T) {
+	t.Parallel()
 	bugs := bugsIn(t, "bugs")
 	found := 0
 	for _, b := range bugs {

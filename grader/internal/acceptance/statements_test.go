@@ -388,6 +388,7 @@ func savedEntry(w *witness) bool {
 
 // A wrong statement is noticed, and so is one that no rule covers.
 func TestStatementsAreChecked(t *testing.T) {
+	t.Parallel()
 	o := setup{Dir: layCase(t, "applier-waits-first"), Match: regexp.MustCompile("^agreement/unread$"), Seeds: 1}
 	p := o.mustBuild(t)
 	r, err := grader.Grade(t.Context(), p, o.spec(), grader.Options{})

@@ -18,6 +18,7 @@ import (
 // A submission that compiles with the course's own tests is graded, even if its
 // signatures or its framework packages differ from the course's.
 func TestWhatTheCourseCompilesIsGraded(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, test string
 		service    bool
@@ -38,6 +39,7 @@ func TestWhatTheCourseCompilesIsGraded(t *testing.T) {
 
 // So is one that imports a module from its folder vendor.
 func TestVendoredModule(t *testing.T) {
+	t.Parallel()
 	files, err := corpus.Solution(os.DirFS("testdata/correct"), os.DirFS("testdata/vendored"))
 	if err != nil {
 		t.Fatal(err)

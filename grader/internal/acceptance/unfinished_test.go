@@ -11,6 +11,7 @@ import (
 
 // A beginner's server lacks whole parts of Raft. The first hint says which one to write next.
 func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ test, file, old, new, hint string }{
 		{"election/initial", "election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n", "No server starts an election yet."},
 		{"election/initial", "election.go", "	if args.Term < rf.currentTerm {\n		return\n	}\n", "	return\n", "nobody votes yet."},

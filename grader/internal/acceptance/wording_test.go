@@ -13,6 +13,7 @@ import (
 // servers here break the rules in ways that the checks, the tests, the kit and the host
 // have messages for.
 func TestRewordingChangesNoHash(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name string
 		o    setup

@@ -17,6 +17,7 @@ import (
 // A run that needs too much work fails, and names the line that was running. Other tests have the
 // same result as alone, with any number of workers.
 func TestWorkIsLimited(t *testing.T) {
+	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
 	run := func(tests string, fuel int64, workers int) []grader.TestResult {
 		spec := grader.Spec{Match: regexp.MustCompile("^agreement/(" + tests + ")$"), Seeds: 1, Fuel: fuel}
@@ -69,6 +70,7 @@ func (rf *Raft) loop() {
 
 // A program that does far too much work ends each test after one run.
 func TestExpensiveServersEndSoon(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("TestWorkIsLimited is enough")
 	}
@@ -110,6 +112,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 // A busy loop fails only the test that looks for one. Everything else is judged as without it, and
 // the runs name the line.
 func TestBusyLoopFailsOneTest(t *testing.T) {
+	t.Parallel()
 	o := setup{Dir: layCase(t, "looks-without-a-pause")}
 	if testing.Short() {
 		o.Match, o.Seeds = regexp.MustCompile("^(election/heartbeats|agreement/(basic|rejoin))$"), 1
@@ -141,6 +144,7 @@ func TestBusyLoopFailsOneTest(t *testing.T) {
 
 // A server that looks for work every millisecond passes all tests.
 func TestPollingServerPasses(t *testing.T) {
+	t.Parallel()
 	o := setup{Dir: layCase(t, "looks-every-millisecond")}
 	if testing.Short() {
 		o.Match, o.Seeds = regexp.MustCompile("^compaction/basic$"), 1

@@ -135,6 +135,7 @@ func (y *year) write(t *testing.T) string {
 // recognised. With -short, two years run the tests in which the years differ:
 // restarts, crashes between two saves, and snapshots.
 func TestEveryYear(t *testing.T) {
+	t.Parallel()
 	files, err := filepath.Glob("testdata/years/*.txtar")
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
@@ -175,6 +176,7 @@ func TestEveryYear(t *testing.T) {
 // Who has written nothing yet gets nothing, and is told where to begin, in both
 // languages.
 func TestFreshSkeletonGetsNothing(t *testing.T) {
+	t.Parallel()
 	for name, profile := range map[string]string{"2025": "6.5840-2025", "2021": "6.824-2021"} {
 		t.Run(name, func(t *testing.T) {
 			archive, err := txtar.ParseFile("testdata/fresh/" + name + ".txtar")
@@ -292,6 +294,7 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 // A constant seed is no lockstep: in the course all servers share one stream of
 // random numbers.
 func TestConstantSeedIsNoLockstep(t *testing.T) {
+	t.Parallel()
 	y := readYear(t, "2025") // go 1.22, which still obeys Seed
 	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()", "rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)
@@ -300,6 +303,7 @@ func TestConstantSeedIsNoLockstep(t *testing.T) {
 
 // Noise is contained, and what ends a server is told with the student's line.
 func TestNoiseOfACheckout(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("the scripts of cmd/grade have the same faults")
 	}
