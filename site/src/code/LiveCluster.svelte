@@ -12,8 +12,8 @@
   import { codeMessages } from './messages.ts';
   import { Cancelled } from './remote.ts';
 
-  /** Real ms without an edit before the code is compiled. */
-  const PAUSE = 300;
+  /** Real ms between a check that finds no error and the compiler's start. */
+  const PAUSE = 150;
 
   interface Props {
     lang: Lang;

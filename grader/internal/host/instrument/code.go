@@ -2,6 +2,7 @@ package instrument
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 )
 
@@ -83,7 +84,11 @@ func (m *module) rewriteCode(s section) ([]byte, error) {
 
 		code = m.appendFuelCheck(code[:0], i)
 		body = m.insert(body[:0], src, sc, code, i)
-		final = frame.rewrite(m, i, final[:0], body)
+		if runtime.GOOS == "js" { // browsers check bounds for free
+			final = body
+		} else {
+			final = frame.rewrite(m, i, final[:0], body)
+		}
 		out = appendU(out, uint64(len(final)))
 		out = append(out, final...)
 	}
