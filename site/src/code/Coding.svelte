@@ -16,7 +16,7 @@
   import { accept, download, FolderError, fromZip, toZip, validPath } from './folder.ts';
   import { Grading } from './grading.svelte.ts';
   import LiveCluster from './LiveCluster.svelte';
-  import { LABS, labsOf, MAIN, ON_RAFT, PARTS } from './labs.ts';
+  import { LABS, labsOf, MAIN, PARTS, type Packages } from './labs.ts';
   import { mb, missing } from './load.ts';
   import { codeMessages } from './messages.ts';
   import Problems from './Problems.svelte';
@@ -38,9 +38,10 @@
     skeleton: Files;
     /** What a lab on top of Raft adds to that. */
     begin: Files;
+    packages: Packages;
     licences: string;
   }
-  let { lang, home, part, title, skeleton, begin, licences }: Props = $props();
+  let { lang, home, part, title, skeleton, begin, packages, licences }: Props = $props();
   const m = $derived(codeMessages(lang));
 
   // svelte-ignore state_referenced_locally
@@ -87,11 +88,11 @@
   /** What the folder is graded as; it can be more than Raft when it holds more. */
   // svelte-ignore state_referenced_locally
   let chosen = $state(home);
-  const labs = $derived(labsOf(project.files));
+  const labs = $derived(labsOf(project.files, packages));
   const labName = $derived(labs.includes(chosen) ? chosen : 'raft');
   /** What a service stands on: "submitted", the folder's Raft, or "reference". */
   let raft = $state(savedRaft());
-  const below = $derived(ON_RAFT.has(labName) ? raft : '');
+  const below = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
   // svelte-ignore state_referenced_locally
   let what = $state(labName === home ? 'part' : 'all');
@@ -478,7 +479,7 @@
         {lab}
         {labs}
         {labName}
-        {raft}
+        raft={below}
         bind:what
         bind:seed
         bind:seeds

@@ -2,7 +2,7 @@
   // What to run, and the button that runs it.
   import type { Lang } from '../player/messages.ts';
   import type { Lab } from './api.ts';
-  import { LABS, ON_RAFT } from './labs.ts';
+  import { LABS } from './labs.ts';
   import type { CodeMessages } from './messages.ts';
 
   interface Props {
@@ -13,6 +13,7 @@
     lab: Lab | undefined;
     labs: string[];
     labName: string;
+    /** What the lab's service stands on; '' if that is no Raft. */
     raft: string;
     what: string;
     seed: number;
@@ -93,7 +94,7 @@
       </select>
     </label>
   {/if}
-  {#if ON_RAFT.has(labName)}
+  {#if raft}
     <label title={m.raftTitle}>
       {m.raft}
       <select class="raft" value={raft} onchange={(e) => onraft(e.currentTarget.value)}>

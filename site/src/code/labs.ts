@@ -41,21 +41,20 @@ export const MAIN: Record<string, string> = {
   lock: 'lock/lock.go',
 };
 
-/** The labs whose service runs on a Raft: the learner's or the grader's. */
-export const ON_RAFT: ReadonlySet<string> = new Set(['kv', 'lock', 'kvraft', 'shardkv']);
+/** The packages that students write, by lab. The first one is the lab's own. */
+export type Packages = Record<string, string[]>;
 
-/** The labs of a folder, by name, in the order in which they are done. */
-export function labsOf(files: Files): string[] {
-  const has = (folder: string): boolean =>
-    Object.keys(files).some(
-      (n) => new RegExp(`(^|/)${folder}/[^/]+\\.go$`).test(n) && !n.endsWith('_test.go'),
-    );
-  const labs = ['raft'];
-  if (has('kv')) labs.push('kv');
-  if (has('kv') && has('lock')) labs.push('lock');
-  if (has('kvraft1?')) labs.push('kvraft');
-  if (has('kvsrv1?')) labs.push('kvsrv');
-  if (has('kvsrv1?/lock')) labs.push('kvlock');
-  if (has('shardkv1?')) labs.push('shardkv');
-  return labs;
+/** Reads them from each lab.star while the site is built, because a page needs them before it has the grader. */
+export function readPackages(labFile: (lab: string) => string): Packages {
+  const of = (lab: string) => JSON.parse(/^ +packages = (\[.*\]),$/m.exec(labFile(lab))![1]!) as string[];
+  return Object.fromEntries(Object.keys(LABS).map((lab) => [lab, of(lab)]));
+}
+
+/** The labs to offer for a folder: it has their own package, and those of the labs below them. The grader checks the rest. */
+export function labsOf(files: Files, packages: Packages): string[] {
+  const folders = Object.keys(files).map((n) => /([^/]+?)1?\/[^/]+(?<!_test)\.go$/.exec(n)?.[1]);
+  const missing = Object.values(packages)
+    .map(([own]) => own)
+    .filter((own) => own !== 'raft' && !folders.includes(own));
+  return Object.keys(packages).filter((lab) => !packages[lab]!.some((p) => missing.includes(p)));
 }

@@ -1,11 +1,12 @@
 // What the coding pages do without compiling: check, format, run modules, and keep folders.
 // tests/browser and tests/long also compile, and compare that with the command.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import type { Failed } from '../../src/code/api.ts';
 import { units } from '../../src/code/columns.ts';
 import { accept, FolderError, fromZip, toZip, validPath } from '../../src/code/folder.ts';
-import { labsOf } from '../../src/code/labs.ts';
+import { labsOf, readPackages } from '../../src/code/labs.ts';
 import { folder, planted } from '../browser/coding.ts';
 import { root } from './engine.ts';
 import { Cli, StudioInNode, verdict } from './studio.ts';
@@ -113,14 +114,21 @@ func init() {
 });
 
 it('a folder is graded as what it holds', () => {
-  assert.deepEqual(labsOf(correct), ['raft']);
-  assert.deepEqual(labsOf({ ...correct, 'kv/kv_test.go': '', 'lock/lock.go': '' }), ['raft']);
-  assert.deepEqual(labsOf({ ...correct, ...folder(`${root}grader/testdata/correct-kv`) }), [
+  const packages = readPackages((lab) => readFileSync(`${root}labs/${lab}/lab.star`, 'utf8'));
+  const offered = (files: Record<string, string>) => labsOf(files, packages);
+  assert.deepEqual(offered({ 'kvsrv1/server.go': '', 'kvsrv1/lock/lock.go': '' }), [
+    'raft',
+    'kvsrv',
+    'kvlock',
+  ]);
+  assert.deepEqual(offered(correct), ['raft']);
+  assert.deepEqual(offered({ ...correct, 'kv/kv_test.go': '', 'lock/lock.go': '' }), ['raft']);
+  assert.deepEqual(offered({ ...correct, ...folder(`${root}grader/testdata/correct-kv`) }), [
     'raft',
     'kv',
     'lock',
   ]);
-  assert.deepEqual(labsOf({ 'src/raft1/raft.go': '', 'src/kvraft1/server.go': '' }), ['raft', 'kvraft']);
+  assert.deepEqual(offered({ 'src/raft1/raft.go': '', 'src/kvraft1/server.go': '' }), ['raft', 'kvraft']);
 });
 
 describe('folders', () => {
