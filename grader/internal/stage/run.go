@@ -97,12 +97,12 @@ func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 		if g.At > t {
 			break
 		}
-		lines, err := translate(g.Line, r.test)
+		lines, err := nextLines(r.done, g, r.test)
 		if err != nil {
 			return err
 		}
 		r.done = append(r.done, g)
-		if err := r.execute(append([]string{untilLine(g.At)}, lines...)...); err != nil {
+		if err := r.execute(lines...); err != nil {
 			return err
 		}
 	}

@@ -57,15 +57,15 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 	}
 	var b strings.Builder
 	b.WriteString("# A story from the page. Run it with: grade replay story.star FOLDER\n\ndef run(c):\n")
-	for _, g := range s.Gestures {
+	for i, g := range s.Gestures {
 		if g.At > until {
 			break
 		}
-		lines, err := translate(g.Line, t)
+		lines, err := nextLines(s.Gestures[:i], g, t)
 		if err != nil {
 			return "", err
 		}
-		for _, line := range append([]string{untilLine(g.At)}, lines...) {
+		for _, line := range lines {
 			fmt.Fprintf(&b, "    %s\n", line)
 		}
 	}
@@ -74,6 +74,20 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 }
 
 func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) + ")" }
+
+// nextLines returns the lines of a test that wait for a gesture's time and make it, after earlier gestures.
+func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
+	lines, err := translate(g.Line, t)
+	for _, e := range slices.Backward(earlier) {
+		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
+			break
+		}
+		if strings.HasPrefix(e.Line, "c.gather(") { // waiting would end it
+			return lines, err
+		}
+	}
+	return append([]string{untilLine(g.At)}, lines...), err
+}
 
 // translate returns the lines of a test that make a gesture.
 func translate(gesture string, t *script.Test) ([]string, error) {
@@ -238,7 +252,8 @@ type callLog struct{ gestures []Gesture }
 
 // faults are the methods of a cluster that change it without waiting.
 var faults = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
-	"rejoin", "partition", "network", "reach", "pause_apply", "resume_apply", "snapshot", "goroutines"}
+	"rejoin", "partition", "network", "reach", "pause_apply", "resume_apply", "snapshot", "goroutines",
+	"block", "unblock", "deliver", "repeat", "gather"}
 
 func (l *callLog) Begin(sim.Time, string) {}
 func (l *callLog) End(sim.Time)           {}
