@@ -3,16 +3,27 @@ package grader
 import (
 	"context"
 
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/internal/stage"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Stage returns the program as a live cluster for the page. The result's methods are internal, and
-// may change with any release. Close it before the program.
-func (p *Program) Stage() *stage.Stage {
+// LoadStage is like Load, but also returns the program as a live cluster for the page. The stage's methods
+// are internal, and may change with any release. Close it before the program.
+func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *stage.Stage, error) {
+	wasm, code, err := withProbes(m)
+	if err != nil { // then the stage shows no lines
+		wasm, code = m.Wasm, tape.Parse(nil)
+	}
+	p, err := load(ctx, lab, m, wasm, host.Options{Probed: err == nil})
+	if err != nil {
+		return nil, nil, err
+	}
 	saved, messages := p.savedFields(), p.messages()
-	host := stage.Host{
-		Lab: p.lab.Lab, Types: p.describeTypes(), Place: p.firstLine,
+	return p, stage.New(stage.Host{
+		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstLine,
 		Saved: func(state []byte) map[string]string {
 			values := map[string]string{}
 			for _, f := range saved.named(messages.Values(state)) {
@@ -24,11 +35,7 @@ func (p *Program) Stage() *stage.Stage {
 			_, err := p.runOnce(ctx, t, seed, runOptions{adjust: adjust})
 			return err
 		},
-	}
-	if p.module != nil {
-		host.Sources = p.module.Sources
-	}
-	return stage.New(host)
+	}), nil
 }
 
 func (o runOptions) adjusted(c script.RunConfig) script.RunConfig {

@@ -3,20 +3,35 @@ package grader
 import (
 	"context"
 
+	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/internal/host/instrument"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // code parses the student's files.
-func (p *Program) code() *tape.Code {
+func (p *Program) code() *tape.Code { return parseSources(p.Sources()) }
+
+func parseSources(sources []submission.SourceFile) *tape.Code {
 	var files []tape.File
-	for _, f := range p.Sources() {
+	for _, f := range sources {
 		files = append(files, tape.File{Path: f.Path, Compiled: f.Module, Data: f.Data})
 	}
 	return tape.Parse(files)
+}
+
+// withProbes returns a module's code with probes, and the statements that they stand for.
+func withProbes(m *build.Module) ([]byte, *tape.Code, error) {
+	wasm, blocks, err := instrument.Probes(m.Wasm, func(file string) bool { return m.SourceMap[file] != "" })
+	if err != nil {
+		return nil, nil, err
+	}
+	code := parseSources(m.Sources)
+	code.SetBlocks(blocks)
+	return wasm, code, nil
 }
 
 // A taper repeats runs of a program with probes.
@@ -35,7 +50,7 @@ func (p *Program) taper(ctx context.Context) *taper {
 	if len(p.Sources()) == 0 {
 		return nil
 	}
-	wasm, blocks, err := instrument.Probes(p.module.Wasm, func(file string) bool { return p.sources()[file] != "" })
+	wasm, code, err := withProbes(p.module)
 	if err != nil {
 		return nil
 	}
@@ -43,9 +58,7 @@ func (p *Program) taper(ctx context.Context) *taper {
 	if err != nil {
 		return nil
 	}
-	t := &taper{program: p, probed: probed, code: p.code()}
-	t.code.SetBlocks(blocks)
-	return t
+	return &taper{program: p, probed: probed, code: code}
 }
 
 func (t *taper) close() { t.probed.Close() }

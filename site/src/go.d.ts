@@ -374,12 +374,13 @@ export interface Assignment {
   field: string;
   before: string;
   after: string;
-  lines?: Span[];
+  line?: Span;
 }
 
 export interface ServerStep {
   message?: number;
-  code?: Span[];
+  handler?: Span;
+  ran?: Record<string, number[]>;
   changes?: Assignment[];
   saved?: Record<string, string>;
 }

@@ -38,7 +38,7 @@ type app struct {
 	spec    grader.Spec
 	runs    []grader.Run
 
-	stage      func(stageCall) (any, error) // nil until the page uses it
+	stage      func(stageCall) (any, error) // nil unless the order asks for it
 	closeStage func()
 }
 
@@ -303,6 +303,7 @@ type order struct {
 	Seeds int               `json:"seeds"`
 	// Scenario is a file that a hunt has written. It replaces the lab's tests.
 	Scenario string `json:"scenario"`
+	Stage    bool   `json:"stage"` // it runs as a live cluster
 }
 
 // open(order, module) makes a module ready to be graded and lists the runs, and in which order to
@@ -354,7 +355,12 @@ func (a *app) open(args []js.Value) (any, error) {
 	if err := a.spec.Check(lab); err != nil {
 		return nil, err
 	}
-	program, err := grader.Load(context.Background(), lab, m, "")
+	var program *grader.Program
+	if o.Stage {
+		program, err = a.openStage(lab, m)
+	} else {
+		program, err = grader.Load(context.Background(), lab, m, "")
+	}
 	if err != nil {
 		return nil, err
 	}

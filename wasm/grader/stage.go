@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -33,18 +34,19 @@ func (a *app) onStage(args []js.Value) (any, error) {
 	if err := json.Unmarshal([]byte(args[0].String()), &c); err != nil {
 		return nil, fmt.Errorf("the call: %w", err)
 	}
-	if a.program == nil {
+	if a.program == nil || a.stage == nil {
 		return nil, errNotOpen
-	}
-	if a.stage == nil {
-		a.openStage()
 	}
 	return a.stage(c)
 }
 
-// openStage sets a.stage and a.closeStage. They are functions because the stage's type is internal.
-func (a *app) openStage() {
-	s := a.program.Stage()
+// openStage loads a module, and sets a.stage and a.closeStage. They are functions because the stage's type
+// is internal.
+func (a *app) openStage(lab *grader.Lab, m *build.Module) (*grader.Program, error) {
+	program, s, err := grader.LoadStage(context.Background(), lab, m)
+	if err != nil {
+		return nil, err
+	}
 	a.closeStage = s.Close
 	a.stage = func(c stageCall) (_ any, err error) {
 		begin := time.Now()
@@ -90,6 +92,7 @@ func (a *app) openStage() {
 			"footage": text(f), "decoded": text(report.Decode(&f.Trace)), "records": bytesOf(records.Kept()), "line": c.Line,
 		}, nil
 	}
+	return program, nil
 }
 
 // replay(scenario) returns the failure that grade replay finds with the open module, or null.

@@ -30,6 +30,8 @@ type Options struct {
 	// RunFuel limits the work of all servers in a simulation, including restarts; default
 	// RunFuel.
 	RunFuel int64
+	// Probed lets a module with probes run without a Probe.
+	Probed bool
 }
 
 // RunFuel is the default of Options.RunFuel. The most wasteful solution that we know needs 40 million.

@@ -21,10 +21,14 @@ type server struct {
 }
 
 func newServer(ctx context.Context, m *Module, seed uint64, all *int64) *server {
-	return &server{
+	s := &server{
 		ctx: ctx, module: m, runFuel: all,
 		process: process{seed: seed, random: newRandom(seed)},
 	}
+	if m.options.Probed {
+		s.SetProbe(func(Memory, int, uint32, uint32) {})
+	}
+	return s
 }
 
 // Close implements sim.Server.

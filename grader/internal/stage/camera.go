@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -12,9 +13,11 @@ import (
 // A ServerStep is what a server did after one event.
 type ServerStep struct {
 	Message uint64 `json:"message,omitempty"` // the ID of the message that it handled
-	// Code handles the event. For a fault or a busy loop, it is the line where that happened.
-	Code    []Span       `json:"code,omitempty"`
-	Changes []Assignment `json:"changes,omitempty"`
+	// Handler is the code that got the event. For a fault or a busy loop, it is the line where that happened.
+	Handler *Span `json:"handler,omitempty"`
+	// Ran has the lines that ran, by file.
+	Ran     map[string][]int `json:"ran,omitempty"`
+	Changes []Assignment     `json:"changes,omitempty"`
 	// Saved has the values that a Save has put on the disk, by variable.
 	Saved map[string]string `json:"saved,omitempty"`
 }
@@ -24,20 +27,20 @@ type Assignment struct {
 	Field  string `json:"field"`
 	Before string `json:"before"`
 	After  string `json:"after"`
-	// Lines may have made it, judging by the source.
-	Lines []Span `json:"lines,omitempty"`
+	// Line has made it. It is nil if no statement of the step names the variable.
+	Line *Span `json:"line,omitempty"`
 }
 
 // A camera follows a run. While it is on, it keeps the records and reads the variables after every
 // step. What it shows doesn't depend on when it was turned on.
 type camera struct {
-	stage   *Stage
-	on      bool
-	from    sim.Time // variables aren't read before this time
-	servers []seen
-	flights []flight          // oldest first
-	applied map[uint64]string // commands by index, as variables show them
-	dumps   map[uint64]bool   // requests for stacks, which are no part of the story
+	stage    *Stage
+	on       bool
+	from     sim.Time // variables aren't read before this time
+	servers  []seen
+	flights  []flight // oldest first
+	commands commands
+	dumps    map[uint64]bool // requests for stacks, which are no part of the story
 
 	records []sim.Record
 	steps   map[int]*ServerStep
@@ -46,7 +49,8 @@ type camera struct {
 // seen is what is known about a server.
 type seen struct {
 	program  host.Inspector // nil while it is down
-	status   sim.Status     // what GetState says, and what it has applied
+	live     *tape.Live
+	status   sim.Status // what GetState says, and what it has applied
 	fields   []host.Field
 	picture  picture
 	stepped  sim.Time // when it last took a step
@@ -64,7 +68,8 @@ type flight struct {
 func newCamera(s *Stage, servers int) *camera {
 	return &camera{
 		stage: s, servers: make([]seen, servers),
-		applied: map[uint64]string{}, dumps: map[uint64]bool{}, steps: map[int]*ServerStep{},
+		commands: commands{map[uint64]string{}, map[int64][]byte{}},
+		dumps:    map[uint64]bool{}, steps: map[int]*ServerStep{},
 	}
 }
 
@@ -76,7 +81,7 @@ func (c *camera) turnOn() {
 			if s.stepped >= c.from {
 				s.fields = s.program.State()
 			}
-			s.picture = c.stage.legend.draw(s, c.applied)
+			s.picture = c.stage.legend.draw(s, c.commands)
 		}
 	}
 }
@@ -127,7 +132,7 @@ func (c *camera) Watch(r *sim.Record) {
 	}
 	switch r.Kind {
 	case sim.RecFault, sim.RecBusy:
-		c.steps[len(c.records)] = &ServerStep{Code: spanAt(c.stage.host.Place(string(r.Data)))}
+		c.steps[len(c.records)] = &ServerStep{Handler: spanAt(c.stage.host.Place(string(r.Data)))}
 	case sim.RecSave:
 		if r.T >= c.from {
 			c.steps[len(c.records)] = &ServerStep{Saved: c.stage.host.Saved(r.Data)}
@@ -145,26 +150,28 @@ func (c *camera) wrap(factory sim.Factory) sim.Factory {
 		if node >= len(c.servers) {
 			return s
 		}
-		return &filmed{s, c, node, incarnation}
+		return &filmed{c.stage.host.Code.Live(s, tape.Variable(c.stage.legend.log)), c, node, incarnation}
 	}
 }
 
 // filmed is a server whose steps a camera sees.
 type filmed struct {
-	sim.Server
+	*tape.Live
 	camera            *camera
 	node, incarnation int
 }
 
 func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	c, before := f.camera, len(fx)
-	fx, next := f.Server.Step(now, ev, fx)
+	fx, next := f.Live.Step(now, ev, fx)
 	s := &c.servers[f.node]
 	if ev.Kind == sim.Boot {
-		*s = seen{placeholder: s.placeholder, snapshot: s.snapshot}
+		*s = seen{live: f.Live, placeholder: s.placeholder, snapshot: s.snapshot}
 		s.program, _ = f.Server.(host.Inspector)
 	}
-	s.stepped = now
+	if s.stepped = now; ev.Kind == sim.RequestOp && ev.Req.Op == "start" {
+		c.commands.start(ev.Req.Data)
+	}
 	if f.incarnation == 1 && s.program != nil && !s.examined {
 		fields := s.program.State() // nil until Make has returned
 		s.placeholder, s.examined = c.stage.legend.hasEntries(fields), fields != nil
@@ -174,7 +181,7 @@ func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		case sim.Observe:
 			s.status.Term, s.status.Role = e.Status.Term, e.Status.Role
 		case sim.Apply:
-			s.status.Applied, c.applied[e.Index] = e.Index, wire.CommandText(e.Data)
+			s.status.Applied, c.commands.applied[e.Index] = e.Index, wire.CommandText(e.Data)
 		case sim.ApplySnapshot:
 			s.status.Applied = e.Index
 		case sim.Save:
@@ -198,23 +205,17 @@ func (c *camera) film(now sim.Time, node int, ev *sim.Event) {
 			s.fields = fields
 		}
 	}
-	s.picture = legend.draw(s, c.applied)
+	s.picture = legend.draw(s, c.commands)
 	for _, r := range s.picture.since(before.picture) {
 		r.T, r.Node, r.Peer = now, node, -1
 		c.records = append(c.records, r)
 	}
 
-	path := c.stage.source.pathOf(ev)
-	step := &ServerStep{Code: path.code}
-	if ev.Kind == sim.Receive {
-		step.Message = ev.Msg.ID
-	}
+	step := c.stage.stepOf(ev, s.live.Ran)
 	for _, f := range s.fields {
 		if old := valueOf(before.fields, f.Name); old != f.Value {
 			a := Assignment{Field: f.Name, Before: legend.text(f.Name, old), After: legend.text(f.Name, f.Value)}
-			if old != "" || ev.Kind == sim.Boot {
-				a.Lines = c.stage.source.linesOf(path, f.Name, old, f.Value)
-			}
+			a.Line = c.stage.lineOf(s.live.Setter(tape.Variable(f.Name)))
 			step.Changes = append(step.Changes, a)
 		}
 	}

@@ -26,6 +26,7 @@ type legend struct {
 	roles                              map[string]string // names of constants, by value
 	// An entry has so many fields. The others are positions among them, or -1.
 	fields, term, index, command int
+	termField, commandField      string
 }
 
 // usualNames matches the options that leave no doubt about a meaning.
@@ -119,11 +120,12 @@ func (l *legend) readEntry(entry *types.Struct, answers map[string]string) {
 		case isInteger(f.Type()):
 			numbers = append(numbers, f.Name())
 		case types.IsInterface(f.Type()):
-			l.command = len(names)
+			l.command, l.commandField = len(names), f.Name()
 		}
 		names = append(names, f.Name())
 	}
-	l.term = slices.Index(names, l.choose("entryTerm", numbers, answers, numbers...))
+	l.termField = l.choose("entryTerm", numbers, answers, numbers...)
+	l.term = slices.Index(names, l.termField)
 }
 
 // text returns a value as the code spells it.

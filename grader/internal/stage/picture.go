@@ -5,15 +5,35 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // A picture is a server as the stage draws it.
 type picture struct {
 	status sim.Status
 	base   uint64 // log[0] has the index base+1
-	// log has the term 0 for entries that the variable's text leaves out.
+	// log has the term 0 for entries that can't be read.
 	log []sim.LogEntry
+}
+
+// commands are those that a run has seen.
+type commands struct {
+	applied map[uint64]string // by index, as variables show them
+	started map[int64][]byte  // by their number in a tape.Variable, as a picture shows them
+}
+
+func (c commands) start(command []byte) {
+	switch v, _ := wire.ParseCommand(command); v := v.(type) {
+	case int:
+		c.started[int64(v)] = []byte(strconv.Itoa(v))
+	case string:
+		// Long texts can differ behind the part that the checksum covers.
+		if sum := tape.Checksum([]byte(v)); sum != tape.Checksum([]byte(v+".")) {
+			c.started[sum] = []byte(v)
+		}
+	}
 }
 
 // maxEntries is the length of the longest log that is drawn.
@@ -29,7 +49,7 @@ func valueOf(fields []host.Field, name string) string {
 }
 
 // draw reads a server's variables. The term and the leader are always those of GetState.
-func (l *legend) draw(s *seen, applied map[uint64]string) picture {
+func (l *legend) draw(s *seen, known commands) picture {
 	p := picture{status: s.status}
 	if s.fields == nil {
 		return p
@@ -52,20 +72,20 @@ func (l *legend) draw(s *seen, applied map[uint64]string) picture {
 		st.Deadline = sim.Time(t * float64(sim.Second))
 	}
 	if l.log != "" && l.term >= 0 {
-		p.base, p.log = l.drawLog(s, applied)
+		p.base, p.log = l.drawLog(s, known)
 	}
 	return p
 }
 
 // drawLog returns no entries unless it knows their indexes.
-func (l *legend) drawLog(s *seen, applied map[uint64]string) (base uint64, log []sim.LogEntry) {
+func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEntry) {
 	entries := elements(valueOf(s.fields, l.log))
 	base, err := strconv.ParseUint(valueOf(s.fields, l.snapshot), 10, 64)
 	if len(entries) == 0 {
 		return base, nil
 	}
 
-	first := l.member(entries[0], l.command)
+	first, applied := l.member(entries[0], l.command), known.applied
 	// Some programs drop the placeholder with their first snapshot.
 	placeholder := s.placeholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
 	if index, bad := strconv.ParseUint(l.member(entries[0], l.index), 10, 64); err != nil && s.snapshot {
@@ -75,13 +95,18 @@ func (l *legend) drawLog(s *seen, applied map[uint64]string) (base uint64, log [
 			base--
 		}
 	}
-	if placeholder {
-		entries = entries[1:]
-	}
 
+	// The text leaves out the middle of a long log. The probes have read it.
+	terms, numbers := s.live.Elements(l.termField), s.live.Elements(l.commandField)
 	log = make([]sim.LogEntry, len(entries))
 	for i, e := range entries {
 		if e == "" {
+			if len(terms) == len(log) {
+				log[i].Term = uint64(max(0, terms[i]))
+			}
+			if len(numbers) == len(log) {
+				log[i].Data = known.started[numbers[i]]
+			}
 			continue
 		}
 		log[i].Term, _ = strconv.ParseUint(l.member(e, l.term), 10, 64)
@@ -91,6 +116,9 @@ func (l *legend) drawLog(s *seen, applied map[uint64]string) (base uint64, log [
 		} else if command != "nil" {
 			log[i].Data = []byte(command)
 		}
+	}
+	if placeholder {
+		log = log[1:]
 	}
 	return base, log
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -19,6 +20,7 @@ import (
 type Host struct {
 	Lab     *script.Lab
 	Sources []submission.SourceFile
+	Code    *tape.Code      // with the blocks of the probes in the program
 	Types   json.RawMessage // see sim.Header
 	// Run runs a test once, as a grading does, after adjust has changed its configuration.
 	Run func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error

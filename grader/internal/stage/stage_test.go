@@ -36,8 +36,9 @@ func check(err error) {
 
 func always() bool { return true }
 
-// open builds a folder of the fixtures, or the correct server with the edits of a design.
-func open(t *testing.T, name string) (*grader.Program, *stage.Stage, fstest.MapFS) {
+// open builds a folder of the fixtures, or the correct server with the edits of a design. replace has pairs of
+// old and new text.
+func open(t *testing.T, name string, replace ...string) (*grader.Program, *stage.Stage, fstest.MapFS) {
 	var edits []txtar.File
 	if strings.HasPrefix(name, "designs/") {
 		edits, name = must(txtar.ParseFile(testdata+name+".txtar")).Files, "correct"
@@ -54,8 +55,15 @@ func open(t *testing.T, name string) (*grader.Program, *stage.Stage, fstest.MapF
 		f := files[strings.TrimSpace(string(e[0].Data))]
 		f.Data = []byte(strings.Replace(string(f.Data), string(e[1].Data), string(e[2].Data), 1))
 	}
-	p := must(grader.Build(t.Context(), must(grader.OpenLab("raft")), submission.Source{Dir: ".", Files: files}, build.Options{}))
-	s := p.Stage()
+	for edit := range slices.Chunk(replace, 2) {
+		for _, f := range files {
+			f.Data = []byte(strings.Replace(string(f.Data), edit[0], edit[1], 1))
+		}
+	}
+	lab := must(grader.OpenLab("raft"))
+	m := must(build.Build(t.Context(), submission.Source{Dir: ".", Files: files, Lab: lab.Submission()}, build.Options{}))
+	p, s, err := grader.LoadStage(t.Context(), lab, m)
+	check(err)
 	t.Cleanup(func() {
 		s.Close()
 		p.Close()
@@ -185,20 +193,58 @@ func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
 	for _, name := range []string{"actor", "beginner", "polling", "seeded"} {
 		_, s, _ := open(t, "variants/"+name)
 		t.Log(name, s.Interpret(nil))
-		var servers [3]drawn
-		compared := 0
-		for _, r := range play(s, eventful(s), 0, end).Trace.Records {
-			d := &servers[r.Node]
-			d.apply(r)
-			if i := r.Index - d.base - 1; r.Kind == sim.RecApply && i < uint64(len(d.log)) && d.log[i].Term > 0 {
-				if compared++; strconv.Quote(string(d.log[i].Data)) != wire.CommandText(r.Data) {
-					t.Fatalf("%s applies %s at %d, but the stage has %s", name, r.Data, r.Index, d.log[i].Data)
-				}
+		checkEntries(t, play(s, eventful(s), 0, end))
+	}
+}
+
+// checkEntries checks that each entry on the stage has a term, and the command that is applied at its index.
+func checkEntries(t *testing.T, f stage.Footage) {
+	var servers [3]drawn
+	longest := 0
+	for _, r := range f.Trace.Records {
+		d := &servers[r.Node]
+		d.apply(r)
+		if slices.ContainsFunc(d.log, func(e sim.LogEntry) bool { return e.Term == 0 }) {
+			t.Fatalf("an entry has no term: %v", d.log)
+		}
+		if i := r.Index - d.base - 1; r.Kind == sim.RecApply && i < uint64(len(d.log)) {
+			if longest = max(longest, len(d.log)); strconv.Quote(string(d.log[i].Data)) != wire.CommandText(r.Data) {
+				t.Fatalf("%s is applied at %d, but the stage has %s", r.Data, r.Index, d.log[i].Data)
 			}
 		}
-		if compared == 0 {
-			t.Errorf("%s: no entry was drawn", name)
+	}
+	if longest < 10 {
+		t.Errorf("the longest log had only %d entries", longest)
+	}
+}
+
+func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs loops until their fuel is used up")
+	}
+	t.Parallel()
+	const vote = "rf.votedFor = args.CandidateID"
+	loops := []string{"for {}", "for i := 0; i >= 0; i++ {}", "for rf.me == 2 { rf.mu.Unlock(); rf.mu.Lock() }"}
+	var code string
+	for n, loop := range loops {
+		code += fmt.Sprintf("if rf.me == %d { %s }\n", n, loop)
+	}
+	_, s, files := open(t, "correct", vote, code+vote)
+	story := s.NewStory(7, 1)
+	story.ReadFrom = sim.Never
+	f := play(s, story, 0, 5*sim.Second)
+	var stopped []int
+	for i, r := range f.Trace.Records {
+		if r.Kind == sim.RecFault || r.Kind == sim.RecBusy {
+			at := f.Steps[i].Handler
+			if line := strings.Split(string(files[at.File].Data), "\n")[at.From-1]; !strings.Contains(line, loops[r.Node]) {
+				t.Errorf("server %d stops at %s", r.Node, line)
+			}
+			stopped = append(stopped, r.Node)
 		}
+	}
+	if slices.Sort(stopped); !slices.Equal(stopped, []int{0, 1, 2}) || len(sends(events(f.Trace.Records, 4*sim.Second))) == 0 {
+		t.Errorf("servers %v have stopped; want 0 to 2, and the others to go on", stopped)
 	}
 }
 
@@ -226,16 +272,36 @@ func TestStories(t *testing.T) {
 	})
 
 	t.Run("a vote leads to its line", func(t *testing.T) {
-		line := func(at stage.Span) string { return strings.Split(string(files[at.File].Data), "\n")[at.From-1] }
+		line := func(at *stage.Span) string { return strings.Split(string(files[at.File].Data), "\n")[at.From-1] }
 		step := whole.Steps[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool {
 			return r.Status != nil && r.Status.Vote >= 0 && r.Status.Vote != r.Node
 		})]
 		vote := step.Changes[slices.IndexFunc(step.Changes, func(a stage.Assignment) bool { return a.Field == "votedFor" })]
-		if !strings.Contains(line(step.Code[0]), ") RequestVote(") || vote.Before != "-1" ||
-			len(vote.Lines) != 1 || !strings.Contains(line(vote.Lines[0]), "rf.votedFor = args.CandidateID") {
+		if !strings.Contains(line(step.Handler), ") RequestVote(") || vote.Before != "-1" ||
+			!strings.Contains(line(vote.Line), "rf.votedFor = args.CandidateID") {
 			t.Errorf("got %+v", step)
 		}
+		for file, lines := range step.Ran {
+			for _, n := range lines {
+				if text := line(&stage.Span{File: file, From: n}); strings.TrimSpace(text) == "return" && file == step.Handler.File ||
+					strings.Contains(text, "return rf.currentTerm") {
+					t.Errorf("%s:%d is no part of a vote: %s", file, n, text)
+				}
+			}
+		}
 	})
+
+	t.Run("each change has its line", func(t *testing.T) {
+		for _, step := range whole.Steps {
+			for _, c := range step.Changes {
+				if c.Before != "" && !strings.HasPrefix(c.Before, "holds") && c.Line == nil {
+					t.Errorf("no line for %+v among %v", c, step.Ran)
+				}
+			}
+		}
+	})
+
+	t.Run("long logs have every entry", func(t *testing.T) { checkEntries(t, whole) })
 
 	t.Run("a lost message stays lost, and bad gestures change nothing", func(t *testing.T) {
 		sent := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecSend })]
@@ -253,16 +319,23 @@ func TestStories(t *testing.T) {
 
 	t.Run("a test continues as a story", func(t *testing.T) {
 		for i, r := range must(p.Runs(grader.Spec{Seeds: 1})) {
-			if testing.Short() && i%12 != 0 {
+			if testing.Short() && i%24 != 0 && r.Test != "duels" {
 				continue
 			}
-			until := min(must(p.Run(t.Context(), r)).Run.Virtual-1, 5*sim.Second)
-			check(s.Watch(r.Part, r.Test, r.Seed, end, until))
-			check(s.Advance(end, always))
-			want, taken := s.Take().Trace.Records, s.Story(until)
-			taken.ReadFrom = end
-			if !reflect.DeepEqual(sends(play(s, taken, 0, until).Trace.Records), sends(want)) {
-				t.Errorf("%v goes another way", r)
+			check(s.Watch(r.Part, r.Test, r.Seed, sim.Never, 500*sim.Second))
+			check(s.Advance(500*sim.Second, always))
+			want := s.Take().Trace.Records
+			until := want[len(want)-1].T - 1
+			want = slices.DeleteFunc(want, func(r sim.Record) bool { return r.T > until })
+			taken := s.Story(until)
+			taken.ReadFrom = sim.Never
+			got := sends(play(s, taken, 0, until).Trace.Records)
+			if want = sends(want); !reflect.DeepEqual(got, want) {
+				for len(got) > 1 && len(want) > 1 && reflect.DeepEqual(got[0], want[0]) {
+					got, want = got[1:], want[1:]
+				}
+				before := s.Story(min(got[0].T, want[0].T)).Gestures
+				t.Errorf("%v goes another way at %d, after %v", r, want[0].T, before[max(0, len(before)-6):])
 			}
 		}
 	})

@@ -95,6 +95,13 @@ type finder struct {
 	cells              []*cell
 }
 
+// cellsOf returns the address and the variables of the server in the interface at an address.
+func (m memory) cellsOf(at uint64) (server uint64, cells []*cell) {
+	f := finder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
+	f.walk(f.serverType, cell{number: route{0}}, 0)
+	return f.server, f.cells
+}
+
 // foreign matches the packages whose structs have nothing of the student's.
 var foreign = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|logrus|os|context|time)$`)
 

@@ -178,9 +178,7 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 
 // findCells finds the variables of the server in the interface at an address.
 func (s *server) findCells(m memory, at uint64) {
-	f := finder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
-	f.walk(f.serverType, cell{number: route{0}}, 0)
-	s.address, s.cells = f.server, f.cells
+	s.address, s.cells = m.cellsOf(at)
 	for _, c := range s.cells {
 		if t := &s.r.tape; !slices.Contains(t.Variables, c.name) {
 			t.Variables = append(t.Variables, c.name)

@@ -64,6 +64,8 @@ export interface Order {
   seeds?: number;
   /** A hunt's scenario; it replaces the lab's tests. */
   scenario?: string;
+  /** It runs as a live cluster. */
+  stage?: boolean;
   lang: string;
 }
 

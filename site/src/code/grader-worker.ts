@@ -53,8 +53,8 @@ self.onmessage = async (e: MessageEvent<Call>) => {
         if (c.compiled) eng.modules.set(c.compiled.hash, c.compiled.module);
         const opened = api['open']!(c.order, c.wasm) as string;
         const { module: hash } = JSON.parse(opened) as { module?: string };
-        // Only the current module is kept.
-        for (const key of eng.modules.keys()) if (key !== hash) eng.modules.delete(key);
+        // Only the current module is kept, and the newest, which may be its copy with probes.
+        for (const key of [...eng.modules.keys()].slice(0, -1)) if (key !== hash) eng.modules.delete(key);
         answer = { opened, compiled: hash ? eng.modules.get(hash) : undefined };
         break;
       }

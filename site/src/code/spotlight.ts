@@ -47,9 +47,7 @@ export function shine(light: Spotlight | undefined, file: string, doc: Text): St
   const marks: Range<Decoration>[] = [...lines].map((n) =>
     Decoration.line({ class: 'cm-lit' }).range(doc.line(n).from),
   );
-  for (const { line, text, sure } of notes)
-    marks.push(
-      Decoration.widget({ widget: new Note(sure ? text : `${text} ?`), side: 1 }).range(doc.line(line).to),
-    );
+  for (const { line, text } of notes)
+    marks.push(Decoration.widget({ widget: new Note(text), side: 1 }).range(doc.line(line).to));
   return set.of(Decoration.set(marks, true));
 }

@@ -4,6 +4,7 @@
   import type { Lang } from './messages.ts';
   import type { Model } from './model.ts';
   import { runTexts } from './runTexts.ts';
+  import { Kind, type TraceRecord } from './trace.ts';
   import type { Variables } from './variables.ts';
 
   interface Props {
@@ -19,6 +20,14 @@
 
   const w = $derived(runTexts(lang));
   const now = $derived(model.record(at - 1)?.t);
+  /** A step changes its variables at once, but its Save is a later record. That is in time if no message leaves first. */
+  const settled = $derived.by(() => {
+    const within = (r: TraceRecord | undefined): boolean =>
+      r !== undefined && r.t === now && r.kind > Kind.Send && r.kind < Kind.Fault;
+    let end = at;
+    if (model.record(at - 1)?.kind !== Kind.Send) while (within(model.record(end))) end++;
+    return end;
+  });
   const order = $derived.by(() => {
     void at; // a live run gets more fields
     return variables.order;
@@ -61,7 +70,7 @@
               {:else if !cell.disk}
                 –
               {/if}
-              {#if cell.disk}
+              {#if cell.disk && variables.cell(s, field, settled).disk}
                 <em>{w.onDisk(cell.disk)}</em>
               {/if}
             </td>

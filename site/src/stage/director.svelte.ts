@@ -234,7 +234,7 @@ export class Director {
     await this.show?.session.close();
     if (this.opened !== built) {
       this.opened = undefined;
-      await this.worker.open(built.order, built.wasm);
+      await this.worker.open({ ...built.order, stage: true }, built.wasm);
       this.opened = built;
     }
     this.meanings = await ask<Meaning[]>(this.worker, { op: 'interpret', answers: this.answers });

@@ -17,8 +17,8 @@ export interface ProgramRecord extends TraceRecord {
 /** What to light up in the editor. */
 export interface Spotlight {
   spans: Span[];
-  /** For the margin. A change that several lines may have made stands at each, and isn't sure. */
-  notes: { file: string; line: number; text: string; sure: boolean }[];
+  /** For the margin. */
+  notes: { file: string; line: number; text: string }[];
   /** The line that matters most. */
   main: Span;
 }
@@ -74,7 +74,7 @@ export class ProgramModel extends Model {
   /** The record of the last step in which a line has changed a variable, or -1. Server -1 is any. */
   lastChange(server: number): number {
     const found = this.records.findLastIndex(
-      (r: ProgramRecord) => (server < 0 || r.node === server) && r.step?.changes?.some((c) => c.lines),
+      (r: ProgramRecord) => (server < 0 || r.node === server) && r.step?.changes?.some((c) => c.line),
     );
     return found < 0 ? -1 : this.first + found;
   }
@@ -90,20 +90,21 @@ export class ProgramModel extends Model {
 
   /** The code of the step at a record; with a field, the line that has changed it matters most. */
   spotlight(at: number, field = ''): Spotlight | undefined {
-    const { code: spans = [], changes = [] } = this.record(at)?.step ?? {};
-    const inside = (l: Span): boolean =>
-      spans.some((s) => s.file === l.file && s.from <= l.from && l.from <= s.to);
-    const lines = changes.flatMap((c) => c.lines ?? []);
-    const main =
-      changes.find((c) => c.field === field)?.lines?.[0] ?? lines.find(inside) ?? spans[0] ?? lines[0];
+    const { handler, ran = {}, changes = [] } = this.record(at)?.step ?? {};
+    const inside = (l: Span | undefined): boolean =>
+      l !== undefined && l.file === handler?.file && handler.from <= l.from && l.from <= handler.to;
+    const head = handler && { ...handler, to: handler.from };
+    const lines = changes.flatMap((c) => c.line ?? []);
+    const main = changes.find((c) => c.field === field)?.line ?? lines.find(inside) ?? head ?? lines[0];
     if (!main) return undefined;
 
-    const notes = changes.flatMap(({ field: name, before, after, lines: own = [] }) => {
+    const spans = Object.entries(ran).flatMap(([file, all]) => all.map((n) => ({ file, from: n, to: n })));
+    if (head) spans.push(head);
+    const notes = changes.flatMap(({ field: name, before, after, line }) => {
       const text = `${name}: ${before ? `${tail(before)} → ` : ''}${tail(after)}`;
-      const note = (l: Span, sure: boolean) => ({ file: l.file, line: l.from, text, sure });
       // What other functions have changed also stands at the head of the handler.
-      const head = before && !own.some(inside) ? spans.slice(0, 1) : [];
-      return [...own.map((l) => note(l, own.length === 1)), ...head.map((s) => note(s, true))];
+      const places = before && !inside(line) ? [line, head] : [line];
+      return places.flatMap((l) => (l ? { file: l.file, line: l.from, text } : []));
     });
     return { spans, notes, main };
   }

@@ -67,6 +67,7 @@ test('a message leads to its handler, and a variable to its last change', async 
   await page.locator('.message:has(.ballot)').first().dispatchEvent('click');
   await page.locator('.cm-lit', { hasText: ') RequestVote(' }).waitFor();
   assert.match(await activeLine(), /args\.Candidate\s*votedFor: -1 → \d/);
+  await page.locator('.cm-lit', { hasText: 'Granted = true' }).waitFor();
 
   await page.locator('.raftlab-player').press('Escape');
   await page.getByRole('tab', { name: 'Cluster' }).click();
@@ -145,6 +146,11 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await restaged(page, () => use(page, odd));
   await page.locator('.runbar select.what').selectOption('agreement/basic');
   await restaged(page, async () => assert.match(await run(page), /PASSED/));
+  // A vote that is saved in its own step doesn't count as missing from the disk.
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.locator('.raftlab-player').press('Home');
+  await stepTo(page, /votes for/);
+  assert.doesNotMatch(await page.locator('.servers table').first().innerText(), /disk:/);
   await stepTo(page, /commit/);
   await restaged(page, () => button('Take over from here').click());
   assert.equal(await page.locator('.notes .difference').count(), 0);
