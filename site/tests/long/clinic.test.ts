@@ -1,19 +1,56 @@
-// Every case of the bug clinic, solved in both languages.
+// Every case of the bug clinic in both languages. Each page would have to start the compiler anew, so one
+// compiler in node tests all repairs.
+import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, test } from 'node:test';
+import { split, withImports } from '../../src/clinic/server.ts';
 import { openSite, type Site } from '../browser/browser.ts';
-import { solve } from '../browser/clinic.ts';
+import { caseOf, diagnose, solve } from '../browser/clinic.ts';
+import { root, TOOLCHAIN, txtar, withhold } from '../browser/coding.ts';
+import { StudioInNode } from '../unit/studio.ts';
 
 let site: Site;
+let studio: StudioInNode;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
+  await withhold(site, TOOLCHAIN);
+  studio = await StudioInNode.load();
 });
 after(async () => {
   await site?.close();
 });
 
-const cases = readdirSync(new URL('../../../labs/clinic/cases', import.meta.url))
+const correct = txtar(`${root}labs/clinic/server/server.txtar`);
+const cases = readdirSync(`${root}labs/clinic/cases`)
   .filter((f) => /^\d/.test(f))
   .map((f) => f.replace('.json', ''));
-for (const lang of ['en', 'zh'] as const)
-  for (const name of cases) test(`${lang} ${name}`, () => solve(site, lang, name));
+
+for (const name of cases) {
+  test(`${name}: the diagnosis leads to a repair that passes`, async () => {
+    const c = caseOf(name);
+    const { server, code } = split(c, correct);
+    const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
+    for (const lang of ['en', 'zh'] as const) {
+      const { page, errors } = await diagnose(site, lang, name);
+      // The editor draws only the lines in view, but it copies all of them.
+      await page.locator('.repair .cm-content').press('Control+a');
+      const shown = await page.locator('.repair .cm-content').evaluate((editor) => {
+        const clipboardData = new DataTransfer();
+        editor.dispatchEvent(new ClipboardEvent('copy', { clipboardData, bubbles: true, cancelable: true }));
+        return clipboardData.getData('text/plain');
+      });
+      assert.equal(shown, fixed);
+      assert.deepEqual(errors, []);
+      await page.close();
+    }
+    const files = { ...server, [`raft/${name}.go`]: withImports(server, fixed) };
+    const order = { go: studio.manifest.go, files, lang: 'en', run: `^${c.test}$` };
+    assert.equal(studio.grade(studio.compile(files), order).status, 'passed');
+  });
+}
+
+test('the page tests a repair, and then tells the rule', async (t) => {
+  const whole = await openSite({ serviceWorkers: 'block' });
+  t.after(() => whole.close());
+  await solve(whole, 'zh', cases[0]!);
+});

@@ -57,33 +57,20 @@ describe('the page against the command', () => {
     same('correct', studio.grade(wasm, order), cli.json(cli.folder(correct), 'election'));
   });
 
-  // One of each way to fail: safety, liveness, budget, death, endless loop.
-  for (const [bug, run] of [
-    ['vote-not-saved', ''],
-    ['short-log-panics', ''],
-    ['ticker-spins', '^election/heartbeats$'],
-    ['heartbeats-too-often', '^election/(initial|heartbeats)$'],
-    ['start-locks-twice', '^agreement/basic$'],
-  ] as const) {
-    it(`${bug}: the same verdict, and the same words`, () => {
-      const { files, part } = planted(correct, bug);
-      const select = run ? { run } : { parts: [part] };
-      const mine = studio.grade(studio.compile(files), {
-        go: studio.manifest.go,
-        files,
-        lang,
-        seeds: 2,
-        ...select,
-      });
-      const theirs = cli.json(cli.folder(files), '--seeds', '2', ...(run ? ['--run', run] : [part]));
-      assert.equal(mine.status, 'failed');
-      same(bug, mine, theirs);
+  // bugs.test.ts compares the other ways to fail, and the services on the learner's Raft.
+  it('a panic: the same verdict, and the same words', () => {
+    const { files, part } = planted(correct, 'short-log-panics');
+    const mine = studio.grade(studio.compile(files), {
+      go: studio.manifest.go,
+      files,
+      lang,
+      seeds: 2,
+      parts: [part],
     });
-  }
+    assert.equal(mine.status, 'failed');
+    same('a panic', mine, cli.json(cli.folder(files), '--seeds', '2', part));
+  });
 
-  // The services on Raft: the module, the histories of the clients, and what cannot
-  // be put in order.
-  const service = { ...correct, ...folder(`${root}grader/testdata/correct-kv`) };
   const course = {
     ...folder(`${root}grader/testdata/mit2025/src`),
     ...Object.fromEntries(
@@ -93,46 +80,20 @@ describe('the page against the command', () => {
       ]),
     ),
   };
-  for (const [lab, name, files, run, status] of [
-    [
-      'kv',
-      'the correct service',
-      service,
-      '^(service/concurrent|faults/old_leader|snapshots/restarts)$',
-      'passed',
-    ],
-    [
-      'kv',
-      'a service that answers reads on its own',
-      planted(service, 'read-from-leaders-map', 'bugs-kv').files,
-      '^faults/',
-      'failed',
-    ],
-    [
-      'kv',
-      'a service that forgets what it has done',
-      planted(service, 'no-duplicate-detection', 'bugs-kv').files,
-      '^faults/',
-      'failed',
-    ],
-    ['lock', 'the correct lock', service, '(one|many|silent_holder)$', 'passed'],
-    ['kvraft', "the course's service of 2025", course, '^(rsm/basic|service/old_leader)$', 'passed'],
-  ] as const) {
-    it(`${lab}: ${name}: the same verdict, and the same words`, () => {
-      const mine = studio.grade(studio.compile(files, lab), {
-        go: studio.manifest.go,
-        lab,
-        files,
-        lang,
-        seeds: 1,
-        run,
-      });
-      const theirs = cli.json(cli.folder(files), '--lab', lab, '--seeds', '1', '--run', run);
-      assert.equal(mine.status, status);
-      assert.ok(mine.parts.some((p) => p.tests.length > 0));
-      same(`${lab}: ${name}`, mine, theirs);
+  it("the course's service of 2025: the same verdict", () => {
+    const [lab, run] = ['kvraft', '^(rsm/basic|service/old_leader)$'];
+    const mine = studio.grade(studio.compile(course, lab), {
+      go: studio.manifest.go,
+      lab,
+      files: course,
+      lang,
+      seeds: 1,
+      run,
     });
-  }
+    assert.equal(mine.status, 'passed');
+    assert.ok(mine.parts.some((p) => p.tests.length > 0));
+    same(lab, mine, cli.json(cli.folder(course), '--lab', lab, '--seeds', '1', '--run', run));
+  });
 
   // A folder that has no Raft: the service stands on the grader's own.
   const without = folder(`${root}grader/testdata/correct-kv`);
