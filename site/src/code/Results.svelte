@@ -135,16 +135,8 @@
     <small>{m.took(seconds(time.total), seconds(time.compile), seconds(time.run + time.prepare))}</small>
   </p>
 {/if}
-{#if advice.length}
-  <div class="advice">
-    <strong>{m.advice}</strong>
-    {#each advice as a (a)}
-      <p>
-        <code>{a.test}</code>
-        {a.text}
-      </p>
-    {/each}
-  </div>
+{#if !failure}
+  {@render advised()}
 {/if}
 <details bind:open={listed}>
   <summary>
@@ -204,7 +196,22 @@
       onwatch={watch}
     />
   {/key}
+  {@render advised()}
 {/if}
+
+{#snippet advised()}
+  {#if advice.length}
+    <div class="advice">
+      <strong>{m.advice}</strong>
+      {#each advice as a (a)}
+        <p>
+          <code>{a.test}</code>
+          {a.text}
+        </p>
+      {/each}
+    </div>
+  {/if}
+{/snippet}
 
 <style>
   .verdict {

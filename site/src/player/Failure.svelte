@@ -59,7 +59,7 @@
         {what?.[lang]}
       </p>
       {#each lines as l (l)}
-        <p class="line" title="{l.text} // {l.role[lang]}">
+        <p class="line" class:short={ongo} title="{l.text} // {l.role[lang]}">
           {@render place(l.file, l.line)}
           <code>{l.text}</code>
           <span class="quiet">{l.role[lang]}</span>
@@ -180,6 +180,12 @@
   }
   .line {
     font-size: var(--s1);
+  }
+  /* Next to the editor, the hint needs the room. */
+  .short {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
   }
   .line > * {
     margin-inline-end: 0.4rem;
