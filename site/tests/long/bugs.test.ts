@@ -98,7 +98,7 @@ const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 /** Runs the test that finds a bug according to the table of verdicts, from the seed that the table names. */
 async function findsBug(base: Record<string, string>, from: string, bug: string, lab: string): Promise<void> {
   const [, name, seed, property] =
-    new RegExp(`^${from}/${bug} +fails +(\\S+) (\\d+) (.+)$`, 'm').exec(table) ?? [];
+    new RegExp(`^${from}/${bug} +fails +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
   assert.ok(name && seed, `the table has no failing test for ${bug}`);
   const { files } = planted(base, bug, from);
   const mine = await inPage(files, name, lab, seed);
