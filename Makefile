@@ -14,7 +14,7 @@ export GOROOT := $(shell $(GO) env GOROOT)
 
 # These targets run students' code, and use a wazero that compiles it to faster machine code.
 FAST = build install release test-go test-go-all test-grader test-batch test-verdicts verdicts seeds power rates hunts mutants \
-	hostile golden soak
+	combinations hostile golden soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
@@ -181,6 +181,10 @@ ALL_BUGS = bugs,ruler/
 rates: ## how many of ten default gradings find each planted safety bug; takes FIRST, BUGS and SHARE
 	$(ACCEPTANCE) -v -run '^TestRates$$' -soak -bugs '$(BUGS)' -first $(FIRST) -share $(SHARE)
 
+.PHONY: combinations
+combinations: ## every test in each course year with the race detector, and with recorded variables for each bug
+	$(ACCEPTANCE) -v -run '^Test(RaceCheckOfCourses|RecordingChangesNoRun)$$' -soak
+
 .PHONY: hunts
 hunts: ## grade hunt finds planted bugs, and nothing in correct servers
 	$(ACCEPTANCE) -v -run '^TestHunt' -soak -scenarios 1000
@@ -241,7 +245,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 .PHONY: golden
 golden: ## rewrite the expected outputs in testdata
 	$(GO) test -timeout 0 ./raft ./grader/submission ./grader/report ./cmd/grade -update
-	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|Handouts|Situations)' -update
+	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
 
 .PHONY: verdicts
 verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words

@@ -131,7 +131,7 @@ func TestHuntInSteps(t *testing.T) {
 	}
 }
 
-var scenariosFlag = flag.Int("scenarios", 100, "try `N` random scenarios on each correct server")
+var scenariosFlag = flag.Int("scenarios", 20, "try `N` random scenarios on each correct server")
 
 // A hunt finds nothing in correct servers.
 func TestHuntIsSilent(t *testing.T) {

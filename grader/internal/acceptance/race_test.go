@@ -2,6 +2,8 @@ package acceptance
 
 import (
 	"errors"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -10,14 +12,25 @@ import (
 )
 
 // Correct checkouts of the MIT course's years run natively, and have no race: a
-// run there has the timers and the go line of its year.
+// run there has the timers and the go line of its year. The years share the lab's tests. With -soak, each runs all.
 func TestRaceCheckOfCourses(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("package race checks one server")
 	}
-	check := func(name string, s setup) {
+	check := func(name string, s setup, share, shares int) {
 		t.Run(name, func(t *testing.T) {
-			r, err := race.Run(t.Context(), s.lab(t), submission.Source{Dir: s.Dir}, grader.Spec{}, grader.Options{})
+			lab := s.lab(t)
+			var tests []string
+			for _, part := range lab.Parts {
+				for i, x := range part.Tests {
+					if *soakFlag || i%shares == share {
+						tests = append(tests, x.Names()[0])
+					}
+				}
+			}
+			spec := grader.Spec{Match: regexp.MustCompile("^(" + strings.Join(tests, "|") + ")$")}
+			r, err := race.Run(t.Context(), lab, submission.Source{Dir: s.Dir}, spec, grader.Options{})
 			var be *submission.Error
 			switch {
 			case errors.As(err, &be) && be.Kind == submission.Detector:
@@ -27,17 +40,19 @@ func TestRaceCheckOfCourses(t *testing.T) {
 			}
 			t.Logf("%d runs of %d tests: %d races, %d runs failed", r.Runs, r.Tests, len(r.Races), len(r.Failed))
 			for _, x := range r.Races {
-				t.Errorf("a race that is none: %s", x.Report)
+				t.Errorf("a false race: %s", x.Report)
 			}
 			if r.Runs == 0 || len(r.Failed) > 0 {
 				t.Errorf("of %d runs these failed natively: %v", r.Runs, r.Failed)
 			}
 		})
 	}
-	for _, name := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
-		check("raft "+name, setup{Dir: readYear(t, name).lay(t)})
+	years := []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"}
+	for i, name := range years {
+		check("raft "+name, setup{Dir: readYear(t, name).lay(t)}, i, len(years))
 	}
-	for _, name := range []string{"2022", "2024", "2025", "2026"} {
-		check("kvraft "+name, setup{Dir: kvraftYear(t, name).lay(t), Lab: labNamed(t, "kvraft").Files()})
+	years = []string{"2022", "2024", "2025", "2026"}
+	for i, name := range years {
+		check("kvraft "+name, setup{Dir: kvraftYear(t, name).lay(t), Lab: labNamed(t, "kvraft").Files()}, i, len(years))
 	}
 }

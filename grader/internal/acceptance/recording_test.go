@@ -2,13 +2,16 @@ package acceptance
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
 )
 
-// Looking at the variables changes neither a correct server's run nor a wrong one's.
+// Looking at the variables changes neither a correct server's run nor a wrong one's. Of a wrong server, it records
+// the test that finds the bug. With -soak, it records the whole part up to the failure.
 func TestRecordingChangesNoRun(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -43,12 +46,17 @@ func TestRecordingChangesNoRun(t *testing.T) {
 		})
 	}
 	compare("correct", setup{Dir: "testdata/correct"})
+	table := verdicts.Open(t, verdictsFile, false)
 	for _, b := range bugs[:50] {
 		files, err := b.Apply(os.DirFS("testdata/correct"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		compare(b.Name, setup{Dir: ".", Files: files, Parts: []string{b.Part}})
+		s := setup{Dir: ".", Files: files, Parts: []string{b.Part}}
+		if part, test, seed, ok := table.Row("bugs/" + b.Name).Run(); ok && !*soakFlag {
+			s.Match, s.Seed = regexp.MustCompile("^"+part+"/"+test+"$"), seed
+		}
+		compare(b.Name, s)
 	}
 }
 
