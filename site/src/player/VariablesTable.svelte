@@ -71,7 +71,7 @@
                 –
               {/if}
               {#if cell.disk && variables.cell(s, field, settled).disk}
-                <em>{w.onDisk(cell.disk)}</em>
+                <em class:unsaved={cell.value}>{w.onDisk(cell.disk)}</em>
               {/if}
             </td>
           {/each}
@@ -135,8 +135,10 @@
   }
   em {
     display: block;
-    color: var(--rl-bad);
     font-style: normal;
     font-size: 0.8rem;
+  }
+  .unsaved {
+    color: var(--rl-bad);
   }
 </style>
