@@ -165,6 +165,9 @@ func (s *watchSession) stepFailure(w io.Writer, files steps.Files) {
 	}
 	c.paragraph(w, c.tr("Step %d fails (%s). The rule: %s", "第 %d 步未通过（%s）。规则：%s",
 		step.Number, files.Place(step), step.Rule.In(c.lang)))
+	if line := files.OddLine(step); line > 0 {
+		c.paragraph(w, c.tr("Check %s:%d. The step's other lines are right.", "请检查 %s:%d。这一步的其他行都是对的。", step.File, line))
+	}
 	s.unusedNames(w, files)
 	if s.f.show.Verbose {
 		report.New(w, s.options()).Failure(t)

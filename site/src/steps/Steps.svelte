@@ -23,7 +23,7 @@
   import type { Lang } from '../player/messages.ts';
   import { Director } from '../stage/director.svelte.ts';
   import type { Spotlight } from '../stage/model.ts';
-  import { blame, hasLine, untouched, unused, withOwnCause } from './blame.ts';
+  import { blame, hasLine, oddLine, untouched, unused, withOwnCause } from './blame.ts';
   import { Drafts } from './drafts.svelte.ts';
   import { gapOf, grown, LATER, solvedFolder } from './folder.ts';
   import { stepMessages } from './messages.ts';
@@ -420,7 +420,9 @@
         <p>
           <strong class="bad">{t.fails}</strong>
           {#if broken}
+            {@const line = oddLine(broken, ran!.files)}
             {broken.rule} {@render links(broken)}
+            {#if line}{t.oddLine(`${broken.file}:${line}`)}{/if}
           {:else}
             {failed[0]}
           {/if}

@@ -12,6 +12,17 @@ export function unused(step: Step, files: Files): string[] {
   return !gap || untouched(step, files) ? [] : step.uses.filter((name) => !gap.code.includes(name));
 }
 
+/** The only line in which a gap differs from the step's solution. A site without solutions knows none. */
+export function oddLine(step: Step, files: Files): number | undefined {
+  const gap = gapOf(step, files);
+  if (!gap || untouched(step, files)) return undefined;
+  const lines = (code: string) =>
+    [...code.replace(/\/\/.*|[ \t\r]+/g, '').split('\n').entries()].filter(([, text]) => text);
+  const [got, want] = [lines(gap.code), lines(step.solution)];
+  const odd = got.filter(([, text], i) => text !== want[i]?.[1]);
+  return got.length === want.length && odd.length === 1 ? gap.first + 1 + odd[0]![0] : undefined;
+}
+
 /** The step to fix, given the names of the tests that have failed. */
 export function blame(soFar: Step[], failed: string[], files: Files): Step | undefined {
   const broken = soFar.filter((s) => s.tests.some((name) => failed.includes(name)));

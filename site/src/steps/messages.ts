@@ -27,6 +27,7 @@ const en = {
   examTask:
     'There is nothing new to write. Press “Check” to run the lab’s own tests on your code. They are harder than the checks so far, and may find a mistake in any step. The lab describes them here:',
   skipped: 'This needs code that you haven’t written yet:',
+  oddLine: (place: string) => `Check ${place}. The step’s other lines are right.`,
   unused: (n: number, names: string) => `Is a line missing? Step ${n} doesn’t use ${names}.`,
   later: 'You can’t edit later.go. Its code moves to your files in later steps.',
   rules: 'Rules so far',
@@ -63,6 +64,7 @@ const zh: typeof en = {
   examTask:
     '这里不用写新代码。点击“检查”，用实验本身的测试检验你的代码。它们比之前的检查更严格，可能发现任何一步里的错误。测试的说明见：',
   skipped: '这里要用到你还没写的代码：',
+  oddLine: (place) => `请检查 ${place}。这一步的其他行都是对的。`,
   unused: (n, names) => `是不是漏了一行？第 ${n} 步没有用到 ${names}。`,
   later: 'later.go 不能编辑，其中的代码会在后面的步骤里移入你的文件。',
   rules: '目前的规则',

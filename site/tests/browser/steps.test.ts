@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fromZip, toZip } from '../../src/code/folder.ts';
 import { nextOf } from '../../src/home/next.ts';
+import { oddLine } from '../../src/steps/blame.ts';
 import { grown, solvedFolder } from '../../src/steps/folder.ts';
 import { readPath } from '../../src/steps/steps.ts';
 import { GRADE } from '../tools.ts';
@@ -30,6 +31,17 @@ test('the page and the terminal have the same code at each step', (t) => {
     assert.deepEqual({ ...terminal, ...solvedFolder(path, number - 1) }, terminal);
     assert.deepEqual(grown(path, terminal, 1), terminal);
   }
+});
+
+test('only a single line that differs from the solution is named', () => {
+  const path = readPath(folder(`${root}labs/steps`), {}, 'en', true);
+  const step = path.steps[0]!;
+  const odd = (code: string) => code.split('\n')[(oddLine(step, { [step.file]: code }) ?? 0) - 1]?.trim();
+  const right = solvedFolder(path, 1)[step.file]!;
+  const wrong = right.replace('rf.currentTerm++', '\n// new term\nrf.currentTerm = 1');
+  assert.equal(odd(right), undefined);
+  assert.equal(odd(wrong), 'rf.currentTerm = 1');
+  assert.equal(odd(wrong.replace('= candidate', '= leader')), undefined);
 });
 
 test('Continue leads to no step that lacks the code before it', () => {

@@ -58,6 +58,34 @@ func (files Files) Unused(s Step) (names []string) {
 	return names
 }
 
+var spaceOrComment = regexp.MustCompile(`//.*|[ \t\r]+`)
+
+// OddLine returns the number of the only line in which a gap differs from the step's solution, or 0. Code
+// that is written in another way differs in more places.
+func (files Files) OddLine(s Step) (odd int) {
+	from, to := files.span(s)
+	if from == 0 || files.Untouched(s) {
+		return 0
+	}
+	mark, _ := files.lines(s)
+	want := strings.Fields(spaceOrComment.ReplaceAllString(s.Solution, ""))
+	for i, line := range strings.Split(spaceOrComment.ReplaceAllString(files[s.File][from:to], ""), "\n") {
+		switch {
+		case line == "":
+			continue
+		case len(want) == 0, line != want[0] && odd > 0:
+			return 0
+		case line != want[0]:
+			odd = mark + 1 + i
+		}
+		want = want[1:]
+	}
+	if len(want) > 0 {
+		return 0
+	}
+	return odd
+}
+
 // Blame returns the step to fix, and the first test that has failed. That is nil if none has.
 // New code often breaks earlier checks, so the present step n is the suspect, unless a gap is still untouched.
 func (files Files) Blame(n int, res *grader.Result) (Step, *grader.TestResult) {

@@ -159,7 +159,8 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 }
 
 // Each line of the file has a step, a piece of its solution, a replacement, and how closely the report finds it:
-// its "line", "near" it in the same gap, the "name" that is missing, or only the "gap".
+// the cause has its "line" or one "near" it in the same gap, the line is found when "compared" with the solution,
+// a "name" is missing, or only the "gap" is known.
 func TestMistakesGetTheirRuleAndLine(t *testing.T) {
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSpace(line), "|")
@@ -198,6 +199,12 @@ func TestMistakesGetTheirRuleAndLine(t *testing.T) {
 					got = "line"
 					break
 				}
+			}
+			switch odd := files.OddLine(step); {
+			case odd > 0 && odd != mark+1+strings.Count(before, "\n"):
+				t.Errorf("%s: line %d is correct", strings.TrimSpace(line), odd)
+			case odd > 0 && got != "line":
+				got = "compared"
 			}
 			if names := files.Unused(step); len(names) == 1 && strings.Contains(right, names[0]) {
 				got = "name"
