@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/code/api.ts';
 import { openSite, type Site, saved } from '../browser/browser.ts';
-import { folder, planted, ready, root, run, use } from '../browser/coding.ts';
+import { explainsAs, folder, planted, ready, root, run, use } from '../browser/coding.ts';
 import { Cli, verdict } from '../unit/studio.ts';
 
 const BUGS = [
@@ -98,7 +98,7 @@ const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 /** Runs the test that finds a bug according to the table of verdicts, from the seed that the table names. */
 async function findsBug(base: Record<string, string>, from: string, bug: string, lab: string): Promise<void> {
   const [, name, seed, property] =
-    new RegExp(`^${from}/${bug} +fails +(\\S+) (\\d+) (.+)$`, 'm').exec(table) ?? [];
+    new RegExp(`^${from}/${bug} +fails +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
   assert.ok(name && seed, `the table has no failing test for ${bug}`);
   const { files } = planted(base, bug, from);
   const mine = await inPage(files, name, lab, seed);
@@ -115,6 +115,7 @@ async function findsBug(base: Record<string, string>, from: string, bug: string,
     '2',
   );
   assert.deepEqual(verdict(mine), verdict(theirs));
+  await explainsAs(page, theirs);
 }
 
 for (const bug of BUGS) test(bug, () => findsBug(correct, 'bugs', bug, 'raft'));
