@@ -20,7 +20,7 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 		{"agreement/basic", "replication.go", "		Entries:      slices.Clone(rf.log[prev+1-rf.baseIndex:]),\n",
 			"		Entries: slices.Clone(rf.log[:0]),\n", "sends committed entries to applyCh"},
 		// This server already replicates entries, so it must not be told to write that.
-		{"agreement/basic", "apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n", "whether commitIndex has grown"},
+		{"agreement/basic", "apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n", "wake the goroutine that applies"},
 		{"persistence/all_restart", "persist.go", "	rf.persister.Save(w.Bytes(), rf.snapshot)\n", "", "No server has saved anything yet."},
 		{"compaction/basic", "snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n", "No server has saved a snapshot yet."},
 	} {
@@ -32,12 +32,16 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 			}
 			p := setup{Dir: ".", Files: files}.mustBuild(t)
 			part, test, _ := strings.Cut(c.test, "/")
-			out, err := p.Run(t.Context(), grader.Run{Part: part, Test: test, Seed: 1})
+			run := grader.Run{Part: part, Test: test, Seed: 1}
+			out, err := p.Run(t.Context(), run)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if out.Failure == nil {
 				t.Fatal("the test passes")
+			}
+			if err := grader.FindCause(t.Context(), p, run, out); err != nil {
+				t.Fatal(err)
 			}
 			if hint := out.Failure.Hints[0].En; !strings.Contains(hint, c.hint) {
 				t.Errorf("%s: %s\nThe first hint is %q, expected %q", out.Failure.Property, out.Failure.Message.En, hint, c.hint)
