@@ -209,6 +209,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		settings.Pause = sim.Microsecond
 	}
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
+		r.observer.Stop()
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
 	})
 	cfg := sim.Config{

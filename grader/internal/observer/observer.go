@@ -51,6 +51,7 @@ type Observer struct {
 
 	steps    []WrongStep
 	suspects []suspect
+	stopped  bool
 }
 
 type server struct {
@@ -116,9 +117,12 @@ func (o *Observer) wrong(rule Rule, n int, e *entry, what i18n.Text) {
 	}
 }
 
+// Stop ignores all further records. A step after a violation can't have caused it.
+func (o *Observer) Stop() { o.stopped = true }
+
 // Watch implements sim.Watcher.
 func (o *Observer) Watch(r *sim.Record) {
-	if r.Node < 0 || r.Node >= len(o.servers) || r.Peer >= len(o.servers) || len(o.messages) >= maxMessages {
+	if o.stopped || r.Node < 0 || r.Node >= len(o.servers) || r.Peer >= len(o.servers) || len(o.messages) >= maxMessages {
 		return
 	}
 	o.now = r.T
