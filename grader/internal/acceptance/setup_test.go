@@ -67,7 +67,11 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnCore},
 		build.Options{ModuleDir: filepath.Join(cacheDir(t), "modules")})
 	if err == nil {
-		t.Cleanup(p.Close)
+		open := p
+		t.Cleanup(func() {
+			open.Close()
+			open = nil // package testing keeps this function, and so the module, until all parallel subtests have ended
+		})
 	}
 	return p, err
 }
