@@ -20,6 +20,7 @@ const minRate, firstSeeds = 9, 10
 // rateExceptions says why some bugs stay below minRate.
 var rateExceptions = map[string]string{
 	"bugs-in/plain/same-candidate-unchecked+prevote": "the pre-vote compares the logs first",
+	"bugs-beginner/install-not-saved":                "the leader sends the lost snapshot again",
 }
 
 // TestRates prints how often a default grading finds each planted safety bug, and which tests do.
