@@ -422,7 +422,9 @@
           {#if broken}
             {@const line = oddLine(broken, ran!.files)}
             {broken.rule} {@render links(broken)}
-            {#if line}{t.oddLine(`${broken.file}:${line}`)}{/if}
+            {#if line}
+              {t.oddLine(`${broken.file}:${line}`)}
+            {/if}
           {:else}
             {failed[0]}
           {/if}

@@ -17,7 +17,12 @@ export function oddLine(step: Step, files: Files): number | undefined {
   const gap = gapOf(step, files);
   if (!gap || untouched(step, files)) return undefined;
   const lines = (code: string) =>
-    [...code.replace(/\/\/.*|[ \t\r]+/g, '').split('\n').entries()].filter(([, text]) => text);
+    [
+      ...code
+        .replace(/\/\/.*|[ \t\r]+/g, '')
+        .split('\n')
+        .entries(),
+    ].filter(([, text]) => text);
   const [got, want] = [lines(gap.code), lines(step.solution)];
   const odd = got.filter(([, text], i) => text !== want[i]?.[1]);
   return got.length === want.length && odd.length === 1 ? gap.first + 1 + odd[0]![0] : undefined;
