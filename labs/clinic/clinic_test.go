@@ -176,7 +176,7 @@ var rightSteps = map[string][]int{
 	"13-first-check-then-commit":   {3},
 	"14-longer-is-not-newer":       {3},
 	"15-counted-too-early":         {1},
-	"16-saved-a-little-later":      {4},
+	"16-saved-a-little-later":      {3},
 	"17-the-old-leader-talks-on":   {1},
 	"18-between-two-saves":         {0},
 	"19-the-second-time-as-leader": {1},
