@@ -97,7 +97,12 @@ export function layout(
   const narrow = width < NARROW || height < LOW;
   const radius = narrow || servers > 7 ? 21 : servers > 5 ? 27 : 33;
   const pad = narrow ? 8 : GAP;
-  const plate = { x: pad, y: pad + inset, width: width - 2 * pad, height: height - inset - 2 * pad - 6 };
+  const plate = {
+    x: pad,
+    y: pad + inset,
+    width: Math.max(1, width - 2 * pad),
+    height: Math.max(1, height - inset - 2 * pad - 6),
+  };
   const grouped = groupSize > 0;
   const rows = clientRows(plate, clients, grouped ? CLOSE_CLIENTS : CLIENT_GAP);
   const places = settle(plate, radius, grouped ? 0 : servers, clients, rows);
