@@ -40,7 +40,7 @@ export function hasLine(step: Step, files: Files, { file, line }: { file: string
   return file === step.file && gap !== undefined && gap.first < line && line < gap.last;
 }
 
-/** Keeps only a cause's lines in the step's gap or, if there are none, in the gaps so far. */
+/** Keeps only a cause's lines in the step's gap. Falls back to those in all gaps so far. */
 export function withOwnCause(failure: Failure, step: Step, soFar: Step[], files: Files): Failure {
   const { cause, conclusion: _, hints: __, ...plain } = failure;
   if (!cause?.lines || untouched(step, files)) return plain;

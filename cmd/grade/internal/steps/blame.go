@@ -110,7 +110,7 @@ func (files Files) Blame(n int, res *grader.Result) (Step, *grader.TestResult) {
 	return broken[0], first
 }
 
-// OwnCause returns a cause with only its lines in the gap of step s or, if there are none, in the first n gaps.
+// OwnCause keeps only the cause's lines in the gap of step s. It falls back to those in the first n gaps.
 // It returns nil if no line is left: an unfinished Raft also breaks the rules of later steps.
 func (files Files) OwnCause(c *grader.Cause, s Step, n int) *grader.Cause {
 	if c == nil || files.Untouched(s) {
