@@ -11,9 +11,8 @@ import (
 
 // Messages are no part of a run: with other words, every run has the same hash. The
 // servers here break the rules in ways that the checks, the tests, the kit and the host
-// have messages for.
+// have messages for. Reword affects the whole process, so this test isn't parallel.
 func TestRewordingChangesNoHash(t *testing.T) {
-	t.Parallel()
 	for _, c := range []struct {
 		name string
 		o    setup
