@@ -42,7 +42,7 @@ func TestSkeletonPassesVetOffline(t *testing.T) {
 		for _, args := range [][]string{{"vet", "./..."}, {"test", "-run", "^$", "./..."}} {
 			cmd := exec.Command("go", args...)
 			cmd.Dir = dir
-			cmd.Env = append(os.Environ(), "GOPROXY=off", "GOWORK=off", "GOFLAGS=", "GOTOOLCHAIN=local")
+			cmd.Env = append(os.Environ(), "GOPROXY=off", "GOWORK=off", "GOFLAGS=-trimpath", "GOTOOLCHAIN=local")
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%s: go %s: %v\n%s", name, strings.Join(args, " "), err, out)
 			}

@@ -72,7 +72,7 @@ func prepare(t *testing.T, dir string, r grader.Run, goCmd string) *Session {
 func delve(t *testing.T) string {
 	t.Helper()
 	cmd := exec.Command("go", "tool", "-n", "dlv")
-	cmd.Dir, cmd.Env = "delve", append(os.Environ(), "GOFLAGS=", "GOWORK=off")
+	cmd.Dir, cmd.Env = "delve", append(os.Environ(), "GOFLAGS=-trimpath", "GOWORK=off")
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -64,7 +64,7 @@ func main() {}
 				c := exec.Command("go", args...)
 				c.Dir = dir
 				c.Env = append(os.Environ(),
-					"GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "GOWORK=off", "GOTOOLCHAIN=local")
+					"GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=-trimpath", "GOWORK=off", "GOTOOLCHAIN=local")
 				if out, err := c.CombinedOutput(); err != nil {
 					t.Errorf("go %s: %v\n%s", strings.Join(args, " "), err, out)
 				}

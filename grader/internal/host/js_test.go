@@ -29,7 +29,7 @@ func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
 	}
 	tests := filepath.Join(dir, "host.test")
 	c := exec.Command("go", "test", "-c", "-o", tests, ".")
-	c.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOFLAGS=", "GOWORK=off")
+	c.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOFLAGS=-trimpath", "GOWORK=off")
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
