@@ -97,7 +97,7 @@
                       title={m.entry(index, e.term, showEntry(e.data))}
                       onclick={() => onfollow(followed ? null : { index, term: e.term })}
                     >
-                      <b>{e.term}</b><span>{showEntry(e.data) || '∅'}</span>
+                      <b>{e.term}</b> <span>{showEntry(e.data) || '∅'}</span>
                     </button>
                   {:else if index <= n.base}
                     <span class="gone" title={m.compacted(n.base)}>≡</span>
