@@ -12,9 +12,9 @@ export GOTOOLCHAIN = local
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
-# These targets run students' code, and use a wazero that compiles it to faster machine code.
-FAST = build install release test-go test-go-all test-grader test-batch test-verdicts verdicts seeds power rates hunts mutants \
-	combinations hostile golden soak
+# These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
+FAST = build install release lint test-go test-site test-browser test-edge test-page-long test-go-all test-grader test-batch \
+	test-verdicts verdicts seeds power rates hunts mutants combinations hostile golden soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
@@ -54,14 +54,9 @@ grade: build ## grade the two bundled servers, a correct one and one with a bug
 
 ## Quick tests: every feature once, in minutes. CI runs them for every change.
 
-# The Go tests run during everything else. Their output follows.
 .PHONY: test
-test: ## lint, and all quick tests
-	@mkdir -p bin; \
-	$(MAKE) --no-print-directory test-go >bin/test-go.log 2>&1 & go=$$!; \
-	$(MAKE) --no-print-directory lint test-site; site=$$?; \
-	wait $$go; code=$$?; cat bin/test-go.log; \
-	[ $$site -eq 0 ] && [ $$code -eq 0 ]
+test: bin/wazero/go.work ## lint, and all quick tests
+	@sh .ci/lanes 'lint test-site' test-go
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -92,13 +87,13 @@ test-go: ## the Go packages
 test-site test-browser test-edge test-page-long: export QUALITY ?= 1
 
 .PHONY: test-site
-test-site: edge ## the page: types, and tests in Node.js, Chromium and workerd
+test-site: edge ## the website: types, and tests in Node.js, Chromium and workerd
 	sh .ci/chromium
 	sh .ci/nginx
 	cd site && npm test
 
 .PHONY: test-browser
-test-browser: site ## only the page's tests in Chromium
+test-browser: site ## only the website's tests in Chromium
 	sh .ci/chromium
 	sh .ci/nginx
 	cd site && npm run test:browser
@@ -115,7 +110,8 @@ timings: ## where the time of the quick tests goes: steps, packages, slowest tes
 ## Thorough tests: every deterministic case once. CI runs a share of them for every change.
 
 .PHONY: test-all
-test-all: test-grader test-go-all test-batch test-page-long test-verdicts test-wazero cross ## every deterministic case once
+test-all: bin/wazero/go.work ## every deterministic case once
+	@sh .ci/lanes 'test-site test-page-long test-wazero cross' 'test-verdicts test-grader test-go-all test-batch'
 
 .PHONY: test-verdicts
 test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them
@@ -138,7 +134,7 @@ test-wazero: ## wazero's own tests on our copy, and the hostile servers on the o
 	sh .ci/wazero
 
 .PHONY: test-page-long
-test-page-long: edge ## the page, or SHARE=2/4 of it: both languages, planted bugs, hostile requests, Firefox
+test-page-long: edge ## the website, or SHARE=2/4 of it: both languages, planted bugs, hostile requests, Firefox
 	sh .ci/chromium
 	sh .ci/firefox
 	cd site && SHARE=$(SHARE) npm run test:long
@@ -204,13 +200,13 @@ fuzz: ## run every fuzz target for FUZZTIME (20s)
 			echo "== $$p $$f"; $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $${FUZZTIME:-20s} -fuzzminimizetime 20x $$p || exit 1; \
 		done; done
 
-## The page
+## The website
 
 # Not npm ci: the lock file names packages for other systems that a registry
 # may not have, and npm ci then refuses to begin.
 site/node_modules: site/package-lock.json
 	@node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' && npm --version >/dev/null || \
-		{ echo 'The page and the tests need Node 20 or newer, with npm: https://nodejs.org'; exit 1; }
+		{ echo 'The website and the tests need Node 20 or newer, with npm: https://nodejs.org'; exit 1; }
 	cd site && npm install --no-save --no-audit --no-fund --prefer-offline
 	@touch $@
 
@@ -219,11 +215,11 @@ site: site/node_modules ## build site/dist
 	@sh .ci/rebuild site/dist 'npm run wasm && npm run toolchain && npm run build'
 
 .PHONY: serve
-serve: site ## build the page and serve it on this machine
+serve: site ## build the website and serve it on this machine
 	cd site && npm run serve
 
 .PHONY: edge
-edge: site ## build the Worker and the page for Cloudflare: bin/edge
+edge: site ## build the Worker and the website for Cloudflare: bin/edge
 	@sh .ci/rebuild bin/edge 'npm run edge'
 
 .PHONY: screenshots
@@ -233,7 +229,7 @@ screenshots: site ## take pictures of the pages, on desktop and phone, light and
 	cd site && npm run --silent screenshots
 
 .PHONY: edge-dev
-edge-dev: edge ## run the Worker and the page in workerd on this machine
+edge-dev: edge ## run the Worker and the website in workerd on this machine
 	cd site && npm run edge:dev
 
 .PHONY: edge-dry-run
@@ -309,7 +305,7 @@ bench-edge: edge ## the Worker's routes compared with a hello-world Worker, and 
 	cd site && npm run --silent bench:edge
 
 .PHONY: measure-page
-measure-page: site ## the page's size, frames per second, and simulation speed
+measure-page: site ## the website's size, frames per second, and simulation speed
 	sh .ci/chromium
 	$(GO) build -o bin/ ./wasm/cluster/replay
 	cd site && npm run measure
