@@ -14,7 +14,7 @@ export GOROOT := $(shell $(GO) env GOROOT)
 
 # These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
 FAST = build install release lint test-go test-site test-browser test-edge test-page-long test-go-all test-grader test-batch \
-	test-verdicts verdicts seeds power rates hunts mutants combinations hostile golden soak
+	test-verdicts verdicts seeds power rates hunts mutants combinations hostile golden soak timings
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
