@@ -73,11 +73,20 @@ func TestNightlyWorkflowRunsAllTests(t *testing.T) {
 	}
 }
 
-// The shares that CI takes in turns add up to make test-all.
+// make test and the shares that CI takes in turns add up to make test-all.
 func TestSharesCoverAllTests(t *testing.T) {
 	_, shares, _ := strings.Cut(repositoryFile(t, ".ci/run"), "shares=(")
-	all := regexp.MustCompile(`(?m)^test-all: (.*) ##`).FindStringSubmatch(repositoryFile(t, "Makefile"))[1]
-	for target := range strings.FieldsSeq(all) {
+	parts := func(target string) []string {
+		lanes := regexp.MustCompile(`(?m)^` + target + `: .*\n\t@sh .ci/lanes (.*)`).FindStringSubmatch(repositoryFile(t, "Makefile"))
+		if lanes == nil {
+			t.Fatalf("expected make %s to run .ci/lanes", target)
+		}
+		return strings.Fields(strings.ReplaceAll(lanes[1], "'", ""))
+	}
+	for _, target := range parts("test-all") {
+		if slices.Contains(parts("test"), target) {
+			continue
+		}
 		found := regexp.MustCompile(target+`(?: SHARE=(\d+/\d+))?`).FindAllStringSubmatch(shares, -1)
 		if len(found) == 0 {
 			t.Errorf(".ci/run never runs %s", target)
