@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -131,5 +132,7 @@ func TestMain(m *testing.M) {
 			log.Fatal(err)
 		}
 	}
+	// As in the command, so that the memories of closed programs don't pile up.
+	debug.SetMemoryLimit(1 << 30)
 	m.Run()
 }
