@@ -54,6 +54,7 @@ grade: build ## grade the two bundled servers, a correct one and one with a bug
 
 ## Quick tests: every feature once, in minutes. CI runs them for every change.
 
+# Both lanes need the patched wazero, so it is written before they start.
 .PHONY: test
 test: bin/wazero/go.work ## lint, and all quick tests
 	@sh .ci/lanes 'lint test-site' test-go
