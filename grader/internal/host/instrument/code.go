@@ -40,15 +40,19 @@ const (
 	opI64Const    = 0x42
 	opF32Const    = 0x43
 	opF64Const    = 0x44
+	opI32Eqz      = 0x45
 	opI32Eq       = 0x46
 	opI32GtU      = 0x4b
 	opI32LeU      = 0x4d
+	opI64Eqz      = 0x50
 	opI64LtS      = 0x53
 	opI32Add      = 0x6a
 	opI32Sub      = 0x6b
+	opI32And      = 0x71
 	opI32ShrU     = 0x76
 	opI64Add      = 0x7c
 	opI64Sub      = 0x7d
+	opI64And      = 0x83
 	opI32Wrap     = 0xa7
 	opI64ExtendU  = 0xad
 	opPrefix      = 0xfc
@@ -189,7 +193,7 @@ type sites struct {
 // site is a range of code that is replaced.
 type site struct {
 	from, to int
-	op       byte // opLoop, opBlock, opBr, opBrIf, opDrop, opMemorySize, opMemoryGrow or opPrefix (bulk copies)
+	op       byte // opLoop, opBlock, opBr, opBrIf, opDrop, opMemorySize, opMemoryGrow, an and, or opPrefix (bulk copies)
 	label    int  // for opBr, opBrIf and opDrop
 }
 
@@ -226,6 +230,10 @@ func (m *module) insert(out, src []byte, sc sites, code []byte, i int) []byte {
 			out = appendU(append(out, opDrop, opBr), uint64(s.label))
 		case opPrefix:
 			out = append(m.appendLengthCharge(out), src[s.from:s.to]...)
+		case opI32And:
+			out = append(out, opI32And, opI32Const, 0, opI32Add)
+		case opI64And:
+			out = append(out, opI64And, opI64Const, 0, opI64Add)
 		case opMemorySize:
 			out = appendU(append(out, opGlobalGet), m.pagesGlobal())
 		case opMemoryGrow:
@@ -301,6 +309,8 @@ func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 			s.list = append(s.list, at)
 		case in.op == opLoop, in.op == opMemorySize, in.op == opMemoryGrow, in.op == opPrefix && in.arg >= opMemoryCopy:
 			s.list = append(s.list, at)
+		case mustHideAnd(in.op, f[in.end:]):
+			s.list = append(s.list, at)
 		}
 		s.list = j.next(&in, f, s.list)
 	}
@@ -312,4 +322,18 @@ func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 		s.loops = s.loops || p.op == opLoop
 	}
 	return s, r.err
+}
+
+// mustHideAnd reports whether op is an and whose result may be compared with zero by order. The
+// rest of the function follows op.
+//
+// wazero 1.12 merges such a comparison and the and into one instruction, and then reads the wrong
+// flags: 0 < a&b branches like a&b < 0, and on arm64 the unsigned comparisons are wrong too. Adding
+// 0 to the result prevents the merge. The result can reach a comparison through locals, so only an
+// and that is tested for equality with zero at once stays as it is.
+func mustHideAnd(op byte, rest []byte) bool {
+	if op != opI32And && op != opI64And {
+		return false
+	}
+	return len(rest) > 0 && rest[0] != opI32Eqz && rest[0] != opI64Eqz
 }

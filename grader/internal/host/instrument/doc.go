@@ -4,7 +4,8 @@
 //   - uses fuel in every loop, call chain and bulk copy,
 //   - limits the memory and counts its pages itself,
 //   - reports calls of os.Exit,
-//   - lets the kit choose which goroutine runs next.
+//   - lets the kit choose which goroutine runs next,
+//   - keeps wazero from compiling comparisons such as a&b > 0 wrongly.
 //
 // It also makes programs twice as fast: forward jumps no longer go through the head of a loop,
 // the engine checks an access to the stack once per function, the panic for a nil pointer always
