@@ -267,16 +267,17 @@ figure16: ## the Raft paper's Figure 16 in virtual time: tables, and bin/figure1
 	$(GO) run ./raft/figure16 -o bin/figure16.svg
 
 .PHONY: release
-release: ## the command for each system, packed, in bin/release
+SYSTEMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
+release: ## the command for each of SYSTEMS, packed, in bin/release
 	@rm -rf bin/release; mkdir -p bin/release
-	@for t in linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64; do \
+	@for t in $(SYSTEMS); do \
 		os=$${t%/*} arch=$${t#*/} name=grade; [ $$os = windows ] && name=grade.exe; \
 		dir=bin/release/grade-$$os-$$arch; mkdir $$dir && cp LICENSE $$dir && cp docs/students/install.md $$dir/README.md; \
 		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch $(GO) build -buildvcs=true -trimpath -ldflags='-s -w' -o $$dir/$$name ./cmd/grade || exit 1; \
 		if [ $$os = windows ]; then git archive -o $$dir.zip --prefix=grade-$$os-$$arch/ $$(printf -- '--add-file=%s ' $$dir/*) $$(git mktree </dev/null) || exit 1; fi; \
 		tar -C bin/release -czf $$dir.tar.gz grade-$$os-$$arch && rm -r $$dir; \
 	done
-	@cd bin/release && sha256sum *.tar.gz *.zip >SHA256SUMS && cat SHA256SUMS
+	@cd bin/release && sha256sum grade-* >SHA256SUMS && cat SHA256SUMS
 
 .PHONY: clean
 clean: ## remove everything that was built

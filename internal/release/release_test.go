@@ -1,0 +1,142 @@
+package release
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"golang.org/x/mod/zip"
+)
+
+const (
+	root   = "../.."
+	module = "github.com/raftlab/raftlab"
+)
+
+// A file is a file of the repository, named by its path from the root.
+type file string
+
+func (f file) Path() string                 { return string(f) }
+func (f file) Lstat() (fs.FileInfo, error)  { return os.Lstat(filepath.Join(root, string(f))) }
+func (f file) Open() (io.ReadCloser, error) { return os.Open(filepath.Join(root, string(f))) }
+
+// files returns the files that git add --all would commit.
+func files(t *testing.T) (list []zip.File) {
+	t.Helper()
+	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
+		t.Skip("needs a Git repository")
+	}
+	names := run(t, root, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
+		// Go's test cache doesn't see what git reads. With this call, it notices a new file.
+		os.Stat(filepath.Join(root, filepath.Dir(name)))
+		if _, err := file(name).Lstat(); !errors.Is(err, fs.ErrNotExist) {
+			list = append(list, file(name))
+		}
+	}
+	return list
+}
+
+// run runs a command in dir with more variables in its environment, and returns its standard output.
+func run(t *testing.T, dir string, env []string, name string, args ...string) string {
+	t.Helper()
+	var stderr strings.Builder
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Dir, cmd.Env, cmd.Stderr = dir, append(os.Environ(), env...), &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// Go refuses a whole module for one bad file, such as nul.txt, whose name Windows reserves.
+func TestGoAcceptsEveryFile(t *testing.T) {
+	checked, err := zip.CheckFiles(files(t))
+	if err != nil {
+		t.Errorf("go install %s/cmd/grade@REVISION would fail:\n%v", module, err)
+	}
+	if len(checked.Valid) == 0 {
+		t.Error("the module has no files")
+	}
+}
+
+// commit copies the files into a new repository, and returns its folder and its only revision.
+func commit(t *testing.T) (dir, revision string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("builds the command")
+	}
+	dir = t.TempDir()
+	for _, f := range files(t) {
+		to := filepath.Join(dir, f.Path())
+		data, err := os.ReadFile(filepath.Join(root, f.Path()))
+		if err := errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o777), os.WriteFile(to, data, 0o666)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	env := []string{"GIT_CONFIG_GLOBAL=" + os.DevNull}
+	run(t, dir, env, "git", "init", "--quiet")
+	run(t, dir, env, "git", "add", "--all", "--force")
+	run(t, dir, env, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--quiet", "--message=Test")
+	return dir, run(t, dir, env, "git", "rev-parse", "HEAD")
+}
+
+func TestGoInstall(t *testing.T) {
+	repository, revision := commit(t)
+	bin := t.TempDir()
+	run(t, root, []string{"GOWORK=off"}, "go", "mod", "download")
+	downloads := filepath.Join(run(t, root, nil, "go", "env", "GOMODCACHE"), "cache", "download")
+
+	// Git finds the module in the local repository, and Go finds the others among its downloads.
+	run(t, t.TempDir(), []string{
+		"GIT_ALLOW_PROTOCOL=file", "GIT_CONFIG_COUNT=1",
+		"GIT_CONFIG_KEY_0=url.file://" + repository + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module,
+		"GONOPROXY=" + module, "GOPROXY=file://" + downloads, "GOSUMDB=off",
+		"GOMODCACHE=" + t.TempDir(), "GOFLAGS=-modcacherw -trimpath", "GOWORK=off", "GOBIN=" + bin,
+	}, "go", "install", module+"/cmd/grade@"+revision)
+	checkGrades(t, filepath.Join(bin, "grade"), revision)
+}
+
+func TestReleaseArchive(t *testing.T) {
+	repository, revision := commit(t)
+	run(t, repository, []string{"MAKEFLAGS=", "GOFLAGS=", "GOWORK="}, "make", "release", "SYSTEMS="+runtime.GOOS+"/"+runtime.GOARCH)
+
+	dir, name := t.TempDir(), "grade-"+runtime.GOOS+"-"+runtime.GOARCH
+	run(t, dir, nil, "tar", "-xzf", filepath.Join(repository, "bin", "release", name+".tar.gz"))
+	if err := os.RemoveAll(repository); err != nil {
+		t.Fatal(err)
+	}
+	checkGrades(t, filepath.Join(dir, name, "grade"), revision)
+}
+
+// checkGrades checks that an installed command knows its revision, and that it tells a correct
+// server from a skeleton in a folder outside the checkout.
+func checkGrades(t *testing.T, grade, revision string) {
+	t.Helper()
+	dir := t.TempDir()
+	env := []string{"GOFLAGS=", "GOWORK=", "LC_ALL=en_US.UTF-8"}
+	if version := run(t, dir, env, grade, "version"); !strings.Contains(version, revision[:12]) {
+		t.Errorf("grade version prints %q, expected the revision %s", version, revision)
+	}
+
+	if err := os.CopyFS(filepath.Join(dir, "correct"), os.DirFS(filepath.Join(root, "grader/testdata/correct"))); err != nil {
+		t.Fatal(err)
+	}
+	if report := run(t, dir, env, grade, "correct"); !strings.Contains(report, "PASSED") {
+		t.Errorf("the correct server doesn't pass:\n%s", report)
+	}
+
+	run(t, dir, env, grade, "init", "mylab")
+	cmd := exec.CommandContext(t.Context(), grade, "election", "mylab")
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
+	if report, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 1 {
+		t.Errorf("the skeleton ends with %v, expected exit code 1:\n%s", cmd.ProcessState, report)
+	}
+}
