@@ -1,8 +1,14 @@
 package gradescope
 
 import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
 	"encoding/json"
+	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -11,31 +17,58 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// An autograder has no storage, but Gradescope passes it the results of earlier submissions. So if the
-// course compares attempts, each result carries its own outcome in extra_data, which students don't see.
+// An autograder has no storage. Gradescope lists the earlier submissions, but passes the results of only
+// the latest one. So if the course compares attempts, each result carries its own outcome and all earlier
+// ones in extra_data, which students don't see. A submission without a result breaks this chain.
 
-// previous is an earlier submission in the metadata.
+// previous is an entry of previous_submissions in the metadata.
 type previous struct {
 	Time    when            `json:"submission_time"`
 	Results json.RawMessage `json:"results"`
 }
+
+// carried is what a result passes on in extra_data.
+type carried struct {
+	Attempt *outcome `json:"attempt"`
+	// Earlier is a history as compressed JSON. It has every attempt, because an extension or a change of
+	// the points can make any of them count. Release 47a1d1d5 didn't write it.
+	Earlier []byte `json:"earlier"`
+}
+
+// An attempt is an earlier submission.
+type attempt struct {
+	Time    time.Time `json:"time"`
+	Outcome *outcome  `json:"outcome"` // nil if it is unknown
+}
+
+// A history is the submissions before the current one, oldest first.
+type history []attempt
 
 // outcome is as much of a record as a grade needs.
 type outcome struct {
 	Verdict batch.Verdict       `json:"verdict"`
 	Reason  i18n.Text           `json:"reason,omitzero"`
 	Parts   []grader.PartResult `json:"parts,omitempty"`
+	// Unrecognized means that the layout is unknown. As in a results folder, the attempt never counts.
+	Unrecognized bool `json:"unrecognized,omitempty"`
+	// Tests identifies the tests that the autograder had. Release 47a1d1d5 didn't write it.
+	Tests string `json:"tests,omitempty"`
 }
 
 // outcomeOf shortens a record. Seeds become relative to the first one, which may be secret.
 func outcomeOf(r *batch.Record) *outcome {
-	o := &outcome{Verdict: r.Verdict, Reason: r.Reason}
+	o := &outcome{Verdict: r.Verdict, Unrecognized: r.Unrecognized, Tests: testsOf(r.Spec)}
+	if r.Verdict != batch.Ungraded { // an error of the grader may name a seed
+		o.Reason = r.Reason
+	}
 	if r.Result != nil {
 		o.Parts = r.Result.Parts
 		o.shorten(-r.Spec.Seed)
 	}
 	return o
 }
+
+func testsOf(s batch.Spec) string { return strings.Join(append([]string{s.Hash}, s.Parts...), " ") }
 
 // shorten drops the details of runs and failures, and adds a number to each seed.
 func (o *outcome) shorten(shift uint64) {
@@ -52,21 +85,90 @@ func (o *outcome) shorten(shift uint64) {
 	}
 }
 
-// addPrevious adds earlier submissions to a results folder that has had one batch.
-func addPrevious(store *batch.Store, spec batch.Spec, all []previous) error {
-	dir := filepath.Join(store.Dir(), "facts")
+// lacks reports whether a test was not among those that the attempt was graded with.
+func (o *outcome) lacks(t batch.TestGrade) bool {
+	return !slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
+		return p.Name == t.Part && (p.Status == grader.Absent ||
+			slices.ContainsFunc(p.Tests, func(r grader.TestResult) bool { return r.Name == t.Name }))
+	})
+}
+
+// history returns the earlier submissions that Gradescope lists, with the outcomes that their results
+// carry. Gradescope documents neither the order of the list, nor whether a rerun also finds the submission
+// itself and later ones in it.
+func (m *metadata) history() history {
+	var known history
+	for _, p := range m.Previous {
+		var results struct {
+			Extra carried `json:"extra_data"`
+		}
+		if json.Unmarshal(p.Results, &results) != nil {
+			continue
+		}
+		if o := results.Extra.Attempt; o != nil { // it comes first, because a copy may predate a rerun
+			known = slices.Insert(known, 0, attempt{p.Time.Time, o})
+		}
+		known = append(known, unpackHistory(results.Extra.Earlier)...)
+	}
+
+	var h history
+	for _, p := range m.Previous {
+		if !m.Created.IsZero() && !p.Time.Before(m.Created.Time) {
+			continue
+		}
+		a := attempt{Time: p.Time.Time}
+		i := slices.IndexFunc(known, func(k attempt) bool { return k.Outcome != nil && k.Time.Equal(a.Time) })
+		if i >= 0 && !a.Time.IsZero() {
+			a.Outcome = known[i].Outcome
+		}
+		h = append(h, a)
+	}
+	slices.SortFunc(h, func(a, b attempt) int { return a.Time.Compare(b.Time) })
+	return h
+}
+
+// pack returns the history for carried.Earlier.
+func (h history) pack() ([]byte, error) {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	err := cmp.Or(json.NewEncoder(z).Encode(h), z.Close())
+	return b.Bytes(), err
+}
+
+// unpackHistory reverses pack. It returns nil for missing or corrupted data, which leaves the attempts unknown.
+func unpackHistory(b []byte) (h history) {
+	z, err := gzip.NewReader(bytes.NewReader(b))
+	if err != nil || json.NewDecoder(z).Decode(&h) != nil {
+		return nil
+	}
+	return h
+}
+
+// graded reports whether tests ran for any of the attempts.
+func (h history) graded() bool {
+	return slices.ContainsFunc(h, func(a attempt) bool { return a.Outcome != nil && a.Outcome.Verdict == batch.Graded })
+}
+
+// addTo adds the known attempts to a results folder that has only the current submission, whose record is
+// own. If that was not graded, they replace it. addTo changes the seeds in the outcomes.
+func (h history) addTo(store *batch.Store, own *batch.Record) error {
+	dir, spec := filepath.Join(store.Dir(), "facts"), own.Spec
 	log, err := ledger.Read(dir)
 	if err != nil {
 		return err
 	}
-	for _, p := range all {
-		var results struct {
-			Extra struct{ Attempt *outcome } `json:"extra_data"`
+	current := log[0]
+	if own.Verdict == batch.Ungraded {
+		log = nil
+		if err := os.RemoveAll(dir); err != nil {
+			return err
 		}
-		if json.Unmarshal(p.Results, &results) != nil || results.Extra.Attempt == nil || p.Time.IsZero() {
-			continue // the autograder failed, or didn't compare attempts then
+	}
+	for _, a := range h {
+		o, hash := a.Outcome, ledger.Hash([]byte(a.Time.UTC().String()))
+		if o == nil || o.Verdict == batch.Ungraded {
+			continue
 		}
-		o, hash := results.Extra.Attempt, ledger.Hash([]byte(p.Time.UTC().String()))
 		r := &batch.Record{Format: batch.RecordFormat, Key: spec.Key(hash), Submission: hash, Spec: spec, Verdict: o.Verdict, Reason: o.Reason}
 		if o.shorten(spec.Seed); o.Verdict == batch.Graded {
 			r.Result = &grader.Result{Lab: spec.Lab, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}
@@ -75,12 +177,59 @@ func addPrevious(store *batch.Store, spec batch.Spec, all []previous) error {
 			return err
 		}
 		in := &ledger.Input{}
-		for _, a := range log[0].Input.Attempts {
-			a.Submission, a.Submitted = hash, ledger.Stamp{Time: p.Time.Time}
-			in.Attempts = append(in.Attempts, a)
+		for _, member := range current.Input.Attempts {
+			member.Submission, member.Submitted = hash, ledger.Stamp{Time: a.Time}
+			in.Attempts = append(in.Attempts, member)
 		}
 		keys := map[string]string{hash: r.Key}
-		log = log.Add(ledger.Fact{Input: in, Results: &ledger.Results{Spec: log[0].Results.Spec, Keys: keys}}, time.Time{})
+		log = log.Add(ledger.Fact{Input: in, Results: &ledger.Results{Spec: current.Results.Spec, Keys: keys}}, time.Time{})
 	}
 	return log.Save(dir)
+}
+
+// warning returns the lines that say what a score leaves out. tests are the tests that count. The text
+// doesn't depend on whether an attempt would have changed the score, because that would reveal hidden tests.
+func (h history) warning(own *batch.Record, tests []batch.TestGrade) (all []i18n.Text) {
+	switch {
+	case own.Unrecognized:
+		all = append(all, i18n.New(
+			"This submission was not graded, because the autograder can't find your lab's code in it. Submit only the folder with that code.",
+			"自动评分器找不到实验代码，这次提交没有评分。请只提交装有实验代码的文件夹。"))
+	case own.Verdict == batch.Ungraded:
+		all = append(all, i18n.New(
+			"This submission was not graded, because the autograder failed. Ask your instructor to rerun it.",
+			"自动评分器出错，这次提交没有评分。请联系老师重新运行。"))
+	}
+	if len(all) > 0 {
+		all = append(all, i18n.New("The score and the tests come from your earlier submissions.", "分数和测试结果来自你之前的提交。"))
+	}
+
+	var lines []i18n.Text
+	for _, a := range h {
+		var why i18n.Text
+		switch o := a.Outcome; {
+		case o == nil:
+			why = i18n.New("its result is not available", "无法取得它的结果")
+		case o.Verdict == batch.Ungraded && !o.Unrecognized:
+			why = i18n.New("the autograder failed", "自动评分器出错")
+		case o.Verdict == batch.Graded && o.Tests != testsOf(own.Spec) && slices.ContainsFunc(tests, o.lacks):
+			why = i18n.New("it has no points for tests that were added since", "之后新增的测试没有给它计分")
+		default:
+			continue
+		}
+		at := i18n.Verbatim(a.Time.Format("2006-01-02 15:04:05 -07:00"))
+		if a.Time.IsZero() {
+			at = i18n.New("unknown time", "时间未知")
+		}
+		lines = append(lines, i18n.Sprintf("  %s: %s", "  %s：%s", at, why))
+	}
+	if len(lines) == 0 {
+		return all
+	}
+	all = append(all, i18n.New(
+		"Warning: this score may be wrong, because it doesn't fully count these earlier submissions:",
+		"警告：以下较早的提交没有完整计入，分数可能有误："))
+	return append(append(all, lines...), i18n.New(
+		"Ask your instructor to rerun the autograder on your submissions, oldest first.",
+		"请联系老师，按从早到晚的顺序对你的提交重新运行自动评分器。"))
 }

@@ -204,43 +204,69 @@ func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *met
 		return nil, err
 	}
 	r := store.Record(m.Entries[0].Key)
+	compares, earlier := course.Attempts == "best" || len(course.Deadlines) > 0, meta.history()
 	if r.Verdict == batch.Ungraded || o.Check && r.Verdict != batch.Graded {
-		return nil, &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
-	}
-	var own *outcome
-	if course.Attempts == "best" || len(course.Deadlines) > 0 {
-		own = outcomeOf(r)
-		if err := addPrevious(store, m.Spec, meta.Previous); err != nil {
+		err := &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
+		if !compares || !earlier.graded() {
 			return nil, err
 		}
+		// Without a result, the next submission would lose the earlier attempts.
+		fmt.Fprintln(os.Stderr, err) // only instructors see this
 	}
-	book, err := batch.MakeGradeBook(store, course, lab)
+	if !compares {
+		b, _, err := report(store, course, lab, o.Now)
+		return b, err
+	}
+
+	packed, err := earlier.pack()
 	if err != nil {
 		return nil, err
 	}
-	split := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != book.Students[0].Final })
+	if err := earlier.addTo(store, r); err != nil {
+		return nil, err
+	}
+	b, grade, err := report(store, course, lab, o.Now)
+	if err != nil {
+		return nil, err
+	}
+	var fields map[string]any
+	if err := json.Unmarshal(b, &fields); err != nil {
+		return nil, err
+	}
+	warning := ""
+	for _, line := range earlier.warning(r, grade.Tests) {
+		warning += line.In(course.Feedback.Lang) + "\n"
+	}
+	if warning != "" {
+		fields["output"] = warning + "\n" + fields["output"].(string)
+	}
+	extra := fields["extra_data"].(map[string]any)
+	extra["attempt"], extra["earlier"] = outcomeOf(r), packed
+	return json.MarshalIndent(fields, "", "  ")
+}
+
+// report returns the grade for the attempts in a results folder, also in the format of results.json.
+func report(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time) ([]byte, *batch.Grade, error) {
+	book, err := batch.MakeGradeBook(store, course, lab)
+	if err != nil {
+		return nil, nil, err
+	}
+	grade := book.Students[0]
+	split := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
 	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
 	for _, s := range course.Students {
 		if extended = extended || s.When != nil; split { // a team has one score
 			s.Points, s.Adjust = nil, 0
 		}
 	}
-	if _, err := batch.Report(store, course, lab, o.Now, []export.Format{export.Gradescope}); err != nil {
-		return nil, err
+	if _, err := batch.Report(store, course, lab, now, []export.Format{export.Gradescope}); err != nil {
+		return nil, nil, err
 	}
-	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", m.Entries[0].ID+".json"))
+	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", grade.ID+".json"))
 	if extended { // Gradescope doesn't know when the last deadline of the course file is over
 		b = bytes.ReplaceAll(b, []byte(`"visibility": "after_due_date"`), []byte(`"visibility": "after_published"`))
 	}
-	if err != nil || own == nil {
-		return b, err
-	}
-	var fields map[string]any
-	if err := json.Unmarshal(b, &fields); err != nil {
-		return nil, err
-	}
-	fields["extra_data"].(map[string]any)["attempt"] = own
-	return json.MarshalIndent(fields, "", "  ")
+	return b, grade, err
 }
 
 // skeleton writes the skeleton of the Raft lab as the only submission.

@@ -1,0 +1,336 @@
+package gradescope
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+var partNames = []string{"one", "two", "three", "four"}
+
+// fourParts returns a lab whose parts have one test of 25 points.
+func fourParts(t *testing.T) *grader.Lab {
+	files := fstest.MapFS{"lab.star": {Data: []byte(
+		`lab(name = "raft", title = "Raft", parts = ["one.star", "two.star", "three.star", "four.star"])`)}}
+	for _, name := range partNames {
+		files[name+".star"] = &fstest.MapFile{Data: fmt.Appendf(nil, `part(%q, title = "A part", points = 25)
+def leader(c):
+    """A leader is elected."""
+    c.wait_leader()
+test(leader, title = "a leader", servers = 3, seeds = 1)
+`, name)}
+	}
+	lab, err := grader.ReadLab(files)
+	must(t, err)
+	return lab
+}
+
+const fourDeadlines = `late.per_day = 20
+deadlines = {one = 2026-10-01T12:00:00Z, two = 2026-10-15T12:00:00Z, three = 2026-10-29T12:00:00Z, four = 2026-11-12T12:00:00Z}
+`
+
+// warnedAbout returns the indexes of the submissions that the output of s names.
+func (g *mock) warnedAbout(s *submission) (all []int) {
+	for i, p := range g.submissions {
+		if strings.Contains(s.output, p.at.Add(-7*time.Hour).Format(time.DateTime)+" -07:00") {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// expect checks the score of the last submission, and the earlier ones that it warns about.
+func (g *mock) expect(score float64, warned ...int) {
+	g.t.Helper()
+	s := g.submissions[len(g.submissions)-1]
+	if s.results == nil || s.score != score || !slices.Equal(g.warnedAbout(s), warned) ||
+		strings.Contains(s.output, "may be wrong") != (len(warned) > 0) {
+		g.t.Errorf("score %g, expected %g and a warning about %v. Output:\n%s", s.score, score, warned, s.output)
+	}
+}
+
+func TestPunctualSubmissionsKeepEarlierParts(t *testing.T) {
+	g := newMock(t, fourParts(t), fourDeadlines)
+	for i := range partNames {
+		g.submit(october(1+14*i), strings.Join(partNames[:i+1], " "))
+		g.expect(float64(25 * (i + 1)))
+	}
+}
+
+func TestBestAttemptCanBeAnyEarlierOne(t *testing.T) {
+	g := newMock(t, fourParts(t), "attempts = 'best'")
+	for i, code := range []string{"one two three", "one", "two", "one two"} {
+		g.submit(october(1+i), code)
+		g.expect(75)
+	}
+}
+
+func TestSubmissionThatIsNotTestedPassesEarlierOnesOn(t *testing.T) {
+	for code, says := range map[string]string{
+		noBuild:       "could not be tested",
+		refused:       "could not be tested",
+		unknownLayout: "can't find your lab's code",
+		graderError:   "not graded, because the autograder failed",
+	} {
+		t.Run(code, func(t *testing.T) {
+			g := newMock(t, fourParts(t), fourDeadlines)
+			g.submit(october(1), "one")
+			if s := g.submit(october(14), code); !strings.Contains(s.output, says) {
+				t.Errorf("the output doesn't say %q:\n%s", says, s.output)
+			}
+			g.expect(25)
+			if g.submit(october(15), "one two"); code == graderError {
+				g.expect(50, 1)
+			} else {
+				g.expect(50)
+			}
+		})
+	}
+}
+
+func TestUngradedSubmissionGetsNoZero(t *testing.T) {
+	for _, c := range []struct{ course, before string }{{fourDeadlines, noBuild}, {"attempts = 'last'", "one"}} {
+		g := newMock(t, fourParts(t), c.course)
+		for i, code := range []string{unknownLayout, c.before, graderError} {
+			if s := g.submit(october(1+i), code); s.failed != (code != c.before) {
+				t.Errorf("%s: a submission that %s has the results %q", c.course, code, s.results)
+			}
+		}
+	}
+}
+
+func TestLostAttemptsAreNamedUntilARerun(t *testing.T) {
+	for _, code := range []string{crashes, timesOut, stillRunning} {
+		t.Run(code, func(t *testing.T) {
+			g := newMock(t, fourParts(t), fourDeadlines)
+			g.submit(october(1), "one")
+			lost := g.submit(october(14), code)
+			g.submit(october(15), "one two")
+			g.expect(25, 0, 1)
+			g.submit(october(29), "one two three")
+			g.expect(50, 0, 1)
+
+			lost.code = "one"
+			g.rerunAll()
+			g.expect(75)
+		})
+	}
+}
+
+func TestResultsOfOtherAutograders(t *testing.T) {
+	// Release 47a1d1d5 wrote this for a second submission that passes two parts.
+	released, err := os.ReadFile("testdata/results-47a1d1d5.json")
+	must(t, err)
+	corrupted := strings.Replace(string(released), `"attempt":`, `"earlier": "AAAA", "attempt":`, 1)
+	for _, c := range []struct {
+		name, results string
+		score         float64
+		warned        []int
+	}{
+		{"47a1d1d5", string(released), 50, []int{0}},
+		{"earlier releases", `{"score": 50, "extra_data": {"grader": "b0086f2"}, "tests": []}`, 25, []int{0, 1}},
+		{"corrupted history", corrupted, 50, []int{0}},
+		{"other extra_data", `{"score": 50, "extra_data": {"attempt": 2}}`, 25, []int{0, 1}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			g := newMock(t, fourParts(t), fourDeadlines)
+			g.submissions = []*submission{
+				{at: october(1), code: "one", score: 25},
+				{at: october(15), code: "one two", score: 50, results: []byte(c.results)},
+			}
+			g.submit(october(29), "one two three")
+			g.expect(c.score, c.warned...)
+			g.rerunAll()
+			g.expect(75)
+		})
+	}
+}
+
+func TestAttemptWithoutNewTestsIsNamed(t *testing.T) {
+	g := newMock(t, fourParts(t), "attempts = 'best'\nparts = ['one', 'two']")
+	g.submit(october(1), "one two three")
+	g.course = "attempts = 'best'\nparts = ['one']"
+	g.submit(october(2), noBuild)
+	g.expect(25)
+	g.course = "attempts = 'best'"
+	g.submit(october(3), "one")
+	g.expect(50, 0)
+	g.rerunAll()
+	g.expect(75)
+}
+
+func TestLaterExtensionAppliesToEarlierAttempt(t *testing.T) {
+	g := newMock(t, fourParts(t), fourDeadlines)
+	g.submit(october(8), "one")
+	g.submit(october(15), "two")
+	last := g.submit(october(29), "three")
+	g.expect(50)
+	g.course += "students.'Ana Arden' = {deadlines.one = 2026-10-09T12:00:00Z, reason = 'ill'}"
+	g.run(last)
+	g.expect(75)
+}
+
+func TestOnlyListedSubmissionsCount(t *testing.T) {
+	g := newMock(t, fourParts(t), "attempts = 'best'")
+	g.submit(october(1), "one two three")
+	g.submit(october(2), "one")
+	g.submissions = g.submissions[1:]
+	g.submit(october(3), "one two")
+	g.expect(50)
+}
+
+func TestWarningIsInTheCourseLanguage(t *testing.T) {
+	g := newMock(t, fourParts(t), fourDeadlines+"feedback.lang = 'zh'")
+	g.submit(october(1), crashes)
+	if s := g.submit(october(2), "one"); !strings.HasPrefix(s.output, "警告") || len(g.warnedAbout(s)) != 1 {
+		t.Errorf("output:\n%s", s.output)
+	}
+}
+
+func TestSubmissionWithoutTimeIsUnknown(t *testing.T) {
+	var m metadata
+	must(t, json.Unmarshal([]byte(`{"created_at": "2026-10-02T10:00:00Z",
+		"previous_submissions": [{"results": {"extra_data": {"attempt": {"verdict": "graded"}}}}]}`), &m))
+	if h := m.history(); len(h) != 1 || h[0].Outcome != nil {
+		t.Errorf("history %v, expected one unknown attempt", h)
+	}
+}
+
+// rules are a course's policy for fourParts. They compute grades without package batch.
+type rules struct {
+	best                  bool
+	due                   []time.Time // for each part
+	perDay, maxDays, free int
+}
+
+func randomRules(r *rand.Rand) (c rules, file string) {
+	c = rules{best: r.IntN(2) == 0, perDay: 10 * r.IntN(4), maxDays: 2 * r.IntN(3), free: r.IntN(3)}
+	file = fmt.Sprintf("late = {per_day = %d, max_days = %d, free_days = %d}\n", c.perDay, c.maxDays, c.free)
+	if c.best {
+		file += "attempts = 'best'\n"
+	}
+	gap := 3 * r.IntN(2) // days between deadlines
+	for i, name := range partNames {
+		c.due = append(c.due, time.Date(2026, 10, 3+gap*i, 12, 0, 0, 0, time.UTC))
+		if gap > 0 || !c.best {
+			file += fmt.Sprintf("deadlines.%s = %s\n", name, c.due[i].Format(time.RFC3339))
+		}
+	}
+	return c, file + "due = " + c.due[3].Format(time.RFC3339)
+}
+
+// grade returns the highest total for the parts from first on. It tries each attempt with each number of free days.
+func (c rules) grade(attempts []*submission, first, free int) (most float64) {
+	if first == len(partNames) {
+		return 0
+	}
+	due, next := c.due[first], first
+	for next < len(partNames) && c.due[next].Equal(due) {
+		next++
+	}
+	for i, a := range attempts {
+		if !c.best && i+1 < len(attempts) && !attempts[i+1].at.After(due) {
+			continue // a punctual attempt has replaced it
+		}
+		points := 0.0
+		for _, name := range partNames[first:next] {
+			if slices.Contains(strings.Fields(a.code), name) {
+				points += 25
+			}
+		}
+		for used := range free + 1 {
+			days := max(0, int(math.Ceil(a.at.Sub(due).Hours()/24))-used)
+			percent := max(0, 100-days*c.perDay)
+			if c.maxDays > 0 && days > c.maxDays {
+				percent = 0
+			}
+			most = max(most, points*float64(percent)/100+c.grade(attempts, next, free-used))
+		}
+	}
+	return most
+}
+
+func randomCode(r *rand.Rand) string {
+	if r.IntN(3) == 0 {
+		return []string{noBuild, refused, unknownLayout, graderError, crashes, timesOut, stillRunning}[r.IntN(7)]
+	}
+	return strings.Join(slices.DeleteFunc(slices.Clone(partNames), func(string) bool { return r.IntN(2) == 0 }), " ")
+}
+
+// Each score is the grade for all submissions since the last one without results, and the output names the
+// others. Reruns from the oldest to the latest give the grade for all submissions.
+func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
+	lab, seeds := fourParts(t), uint64(20)
+	if testing.Short() {
+		seeds = 3
+	}
+	for seed := range seeds {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			c, file := randomRules(r)
+			g := newMock(t, lab, file)
+			g.shuffle, g.listsAll = r.Shuffle, r.IntN(2) == 0
+			t.Log(file)
+
+			at := october(1)
+			for i := range 3 + r.IntN(6) {
+				at = at.Add(time.Duration(1+r.IntN(90)) * time.Hour)
+				s := g.submit(at, randomCode(r))
+				t.Logf("%d: %s %q", i, at.Format(time.DateTime), s.code)
+				checkGrade(g, c, i)
+			}
+			// A rerun changes nothing, as long as it is passed results that have the same history.
+			if i := r.IntN(len(g.submissions)); !g.listsAll || !slices.ContainsFunc(g.submissions[i:], noResults) {
+				g.run(g.submissions[i])
+				checkGrade(g, c, i)
+			}
+
+			for _, s := range g.submissions {
+				if noResults(s) || s.code == graderError {
+					s.code = "one three"
+				}
+			}
+			g.listsAll = false
+			g.rerunAll()
+			tested := slices.DeleteFunc(slices.Clone(g.submissions), func(s *submission) bool { return s.code == unknownLayout })
+			g.expect(c.grade(tested, 0, c.free))
+		})
+	}
+}
+
+func noResults(s *submission) bool { return s.results == nil }
+
+// checkGrade compares the results of submission n with the rules.
+func checkGrade(g *mock, c rules, n int) {
+	g.t.Helper()
+	s := g.submissions[n]
+	var known []*submission
+	var unknown []int
+	for i, p := range g.submissions[:n+1] {
+		switch {
+		case i < n && (p.code == graderError || slices.ContainsFunc(g.submissions[i:n], noResults)):
+			unknown = append(unknown, i)
+		case !slices.Contains([]string{unknownLayout, graderError, crashes, timesOut, stillRunning}, p.code):
+			known = append(known, p)
+		}
+	}
+	scored := slices.Contains(known, s)
+	if s.code == unknownLayout || s.code == graderError {
+		scored = slices.ContainsFunc(known, func(p *submission) bool { return p.code != noBuild && p.code != refused })
+	}
+	if scored == noResults(s) {
+		g.t.Fatalf("submission %d has the results %q", n, s.results)
+	}
+	if want := c.grade(known, 0, c.free); scored && (s.score != want || !slices.Equal(g.warnedAbout(s), unknown)) {
+		g.t.Fatalf("submission %d: score %g, expected %g and a warning about %v. Output:\n%s", n, s.score, want, unknown, s.output)
+	}
+}

@@ -1,0 +1,195 @@
+package gradescope
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// mock is one student's assignment on Gradescope. It follows these files in docs/ of
+// https://github.com/gradescope/autograder_samples, at commit af5dee4c (January 2025):
+//
+//   - submission_metadata.md: each previous submission has a time, a score and autograder_error. Only the
+//     latest has results. A rerun keeps created_at.
+//   - specs.md: results.json needs a score, and may store extra_data.
+//   - troubleshooting.md: a run that times out scores 0. A run without valid results.json has failed.
+//   - getting_started.md: an instructor can rerun the autograder on a submission.
+//
+// The files don't say how the list is ordered, or what it contains in a rerun. Tests choose that.
+type mock struct {
+	t          *testing.T
+	lab        *grader.Lab
+	course     string // grade.toml
+	due, users string // as in the metadata
+
+	shuffle  func(n int, swap func(i, j int)) // reorders the list; nil keeps the oldest first
+	listsAll bool                             // a rerun also lists the submission itself and later ones
+
+	submissions []*submission
+}
+
+type submission struct {
+	at      time.Time
+	code    string // the parts that pass, or one of the constants below
+	results []byte // nil if there are none
+	failed  bool   // autograder_error
+	score   float64
+	output  string
+}
+
+const (
+	noBuild       = "doesn't build"
+	refused       = "is refused"
+	unknownLayout = "has an unknown layout"
+	graderError   = "makes the grader fail"
+	crashes       = "crashes the autograder"
+	timesOut      = "times out"
+	stillRunning  = "is still running"
+)
+
+func newMock(t *testing.T, lab *grader.Lab, course string) *mock {
+	return &mock{t: t, lab: lab, course: course, users: `{"email": "ana@example.org", "id": 1, "name": "Ana Arden"}`}
+}
+
+// october returns 10:00 UTC on a day that is counted from 1 October 2026.
+func october(day int) time.Time { return time.Date(2026, 10, day, 10, 0, 0, 365935000, time.UTC) }
+
+func (g *mock) submit(at time.Time, code string) *submission {
+	g.t.Helper()
+	s := &submission{at: at, code: code}
+	g.submissions = append(g.submissions, s)
+	g.run(s)
+	return s
+}
+
+// rerunAll reruns the autograder on each submission, oldest first.
+func (g *mock) rerunAll() {
+	g.t.Helper()
+	for _, s := range g.submissions {
+		g.run(s)
+	}
+}
+
+// metadata returns submission_metadata.json for a submission.
+func (g *mock) metadata(s *submission) []byte {
+	stamp := func(t time.Time) string {
+		return t.In(time.FixedZone("", -7*3600)).Format("2006-01-02T15:04:05.000000-07:00")
+	}
+	listed := g.submissions[:slices.Index(g.submissions, s)]
+	if g.listsAll && len(listed) < len(g.submissions)-1 {
+		listed = g.submissions
+	}
+	previous := []map[string]any{}
+	for i, p := range listed {
+		entry := map[string]any{"submission_time": stamp(p.at), "score": p.score, "autograder_error": p.failed}
+		if p.code == stillRunning {
+			entry["score"] = nil
+		}
+		if i == len(listed)-1 {
+			entry["results"] = json.RawMessage(p.results)
+		}
+		previous = append(previous, entry)
+	}
+	if g.shuffle != nil {
+		g.shuffle(len(previous), func(i, j int) { previous[i], previous[j] = previous[j], previous[i] })
+	}
+	b, err := json.Marshal(map[string]any{
+		"id": 100 + slices.Index(g.submissions, s), "created_at": stamp(s.at), "submission_method": "upload",
+		"assignment":           map[string]any{"due_date": g.due, "late_due_date": nil, "total_points": "100.0"},
+		"users":                json.RawMessage("[" + g.users + "]"),
+		"previous_submissions": previous,
+	})
+	must(g.t, err)
+	return b
+}
+
+// run runs the autograder on a submission, and replaces its results.
+func (g *mock) run(s *submission) {
+	t := g.t
+	t.Helper()
+	var meta metadata
+	must(t, json.Unmarshal(g.metadata(s), &meta))
+	*s = submission{at: s.at, code: s.code, failed: s.code == crashes}
+	if s.code == crashes || s.code == timesOut || s.code == stillRunning {
+		return
+	}
+
+	file := filepath.Join(t.TempDir(), "grade.toml")
+	must(t, os.WriteFile(file, []byte(g.course), 0o666))
+	course, err := courseIn(file, &meta)
+	must(t, err)
+	store, err := batch.OpenStore(t.TempDir())
+	must(t, err)
+	_, err = batch.Run(t.Context(), batch.Options{Class: &batch.Class{Students: meta.students(t.TempDir())},
+		Course: course, Lab: g.lab, Store: store, Executor: executor{g.lab, s.code}})
+	must(t, err)
+	b, err := result(store, course, g.lab, &meta, &Options{})
+	if _, s.failed = errors.AsType[*ErrNotGraded](err); s.failed {
+		return
+	}
+	must(t, err)
+
+	var results struct {
+		Score  *float64
+		Output string
+	}
+	must(t, json.Unmarshal(b, &results))
+	if results.Score == nil {
+		t.Fatalf("results.json has no score:\n%s", b)
+	}
+	s.results, s.score, s.output = b, *results.Score, results.Output
+}
+
+// executor gives a submission the record that its code describes.
+type executor struct {
+	lab  *grader.Lab
+	code string
+}
+
+func (e executor) Grade(_ context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error) error {
+	j, err := job(keys[0])
+	if err != nil {
+		return err
+	}
+	r := batch.Record{Format: batch.RecordFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Reason: i18n.Verbatim(e.code)}
+	switch e.code {
+	case noBuild:
+		r.Verdict = batch.NoBuild
+	case refused:
+		r.Verdict = batch.Refused
+	case unknownLayout, graderError:
+		r.Verdict, r.Unrecognized = batch.Ungraded, e.code == unknownLayout
+	default:
+		r.Verdict, r.Reason, r.Result = batch.Graded, i18n.Text{}, e.result(j.Spec)
+	}
+	return done(j.Key, &batch.Reply{Record: r.JSON()})
+}
+
+func (e executor) result(spec batch.Spec) *grader.Result {
+	res := &grader.Result{}
+	for _, part := range e.lab.Parts {
+		if len(spec.Parts) > 0 && !slices.Contains(spec.Parts, part.Name) {
+			continue
+		}
+		r := grader.PartResult{Name: part.Name}
+		for _, t := range part.Tests {
+			x := grader.TestResult{Part: part.Name, Name: t.Name, Status: grader.Passed, Points: 1, Max: 1}
+			if !slices.Contains(strings.Fields(e.code), part.Name) {
+				x.Status, x.Points, x.Failure = grader.Failed, 0, &grader.Failure{Seed: spec.Seed}
+			}
+			r.Tests = append(r.Tests, x)
+		}
+		res.Parts = append(res.Parts, r)
+	}
+	return res
+}
