@@ -1,9 +1,13 @@
-// What a browser keeps of the learner's folder when pages of several releases share it.
+// The pages open what earlier releases stored, saved and linked, and share a browser with later ones.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { RELEASED, type Released } from '../released/released.ts';
-import { openEmpty, openSite, type Site } from './browser.ts';
+import { ENGINE } from '../../src/cluster/share.ts';
+import type { Files } from '../../src/code/api.ts';
+import { fromZip } from '../../src/code/folder.ts';
+import { LATER } from '../../src/steps/folder.ts';
+import { draftsOf, progressOf, RELEASED, type Released, savedFile, unzipped } from '../released/released.ts';
+import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import { kept, TOOLCHAIN, withhold } from './coding.ts';
 
 let site: Site;
@@ -17,31 +21,39 @@ after(async () => {
 
 type Folders = Record<string, unknown>;
 
-/** Opens a coding page in a browser that has stored this. */
-async function stored(has: {
-  localStorage?: Record<string, string>;
-  folders: Folders;
-  version?: number;
-}): Promise<Page> {
+/** Opens a page, by default a coding page, in a browser that has stored this. */
+async function stored(
+  has: {
+    localStorage?: Record<string, string>;
+    sessionStorage?: Record<string, string>;
+    folders: Folders;
+    version?: number;
+  },
+  path = 'code/agreement/',
+): Promise<Page> {
   const { page } = await openEmpty(site);
-  await page.evaluate(async ({ localStorage: texts = {}, folders, version = 1 }) => {
-    localStorage.clear();
-    for (const [key, text] of Object.entries(texts)) localStorage.setItem(key, text);
-    await new Promise((done, fail) => {
-      indexedDB.deleteDatabase('raftlab-code').onsuccess = () => {
-        const open = indexedDB.open('raftlab-code', version);
-        open.onerror = fail;
-        open.onupgradeneeded = () => open.result.createObjectStore('folders');
-        open.onsuccess = () => {
-          const tx = open.result.transaction('folders', 'readwrite');
-          for (const [key, v] of Object.entries(folders)) tx.objectStore('folders').put(v, key);
-          tx.oncomplete = done;
-          open.result.close();
+  await page.evaluate(
+    async ({ localStorage: texts = {}, sessionStorage: session = {}, folders, version = 1 }) => {
+      localStorage.clear();
+      for (const [key, text] of Object.entries(texts)) localStorage.setItem(key, text);
+      for (const [key, text] of Object.entries(session)) sessionStorage.setItem(key, text);
+      await new Promise((done, fail) => {
+        indexedDB.deleteDatabase('raftlab-code').onsuccess = () => {
+          const open = indexedDB.open('raftlab-code', version);
+          open.onerror = fail;
+          open.onupgradeneeded = () => open.result.createObjectStore('folders');
+          open.onsuccess = () => {
+            const tx = open.result.transaction('folders', 'readwrite');
+            for (const [key, v] of Object.entries(folders)) tx.objectStore('folders').put(v, key);
+            tx.oncomplete = done;
+            open.result.close();
+          };
         };
-      };
-    });
-  }, has);
-  await page.goto(`${site.url}code/agreement/`);
+      });
+    },
+    has,
+  );
+  await page.goto(site.url + path);
   return page;
 }
 
@@ -76,13 +88,144 @@ async function write(page: Page, text: string): Promise<void> {
 const line = (page: Page, text: string): Promise<void> =>
   page.locator('.cm-line', { hasText: text }).waitFor();
 
-for (const [release, r] of RELEASED as [string, Released][]) {
-  test(`the folder of release ${release} opens, with what a closed page had noted`, async () => {
-    const page = await stored({ localStorage: r.localStorage, folders: r.indexedDB.folders });
-    await line(page, '// written just before the page was closed');
+const press = (page: Page, name: string): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).click();
+
+/** All files of the folder that the page has open. */
+const openFiles = async (page: Page): Promise<Files> =>
+  fromZip((await saved(page, () => press(page, 'Save as zip'))).bytes);
+
+const releases = new Map(RELEASED);
+
+/** What a release left in the browser. */
+const storageOf = (r: Released) => ({
+  localStorage: r.localStorage,
+  sessionStorage: r.sessionStorage ?? {},
+  folders: r.indexedDB.folders,
+});
+
+test('the folder of release b13967f opens, with what a closed page had noted', async () => {
+  const page = await stored(storageOf(releases.get('b13967f')!));
+  await line(page, '// written just before the page was closed');
+  await page.close();
+});
+
+for (const [release, r] of RELEASED) {
+  test(`the folder of release ${release} opens whole`, async () => {
+    const notes = Object.entries(r.localStorage)
+      .filter(([key]) => key.startsWith('raftlab-code'))
+      .map(([, text]) => (JSON.parse(text) as { files: Files }).files);
+    const page = await stored(storageOf(r));
+    await kept(page);
+    assert.deepEqual(await openFiles(page), Object.assign({}, r.indexedDB.folders['raft']!.files, ...notes));
     await page.close();
   });
 }
+
+describe('release 47a1d1d5', () => {
+  const r = releases.get('47a1d1d5')!;
+  const { done, answered } = progressOf(r);
+
+  /** Asserts that the page of the steps marks what the learner has finished, and nothing else. */
+  async function showsFinishedSteps(page: Page): Promise<void> {
+    await page.locator('.cm-content').waitFor();
+    const finished = await page
+      .getByLabel('Step', { exact: true })
+      .locator('option', { hasText: '✓' })
+      .evaluateAll((options) => options.map((o) => (o as HTMLOptionElement).value));
+    const steps = r.steps!.filter((name) => done.has(`steps/${name}`));
+    assert.deepEqual(
+      new Set(finished),
+      new Set([...steps, 'exam-election', 'exam-agreement', 'exam-compaction']),
+    );
+  }
+
+  test('finished steps, exams and cases stay finished', async () => {
+    const page = await stored(storageOf(r), 'steps/');
+    await showsFinishedSteps(page);
+    await page.goto(`${site.url}clinic/03-two-of-five/`);
+    // The case itself, and the questions about the property and the moment.
+    await page.locator('[data-case=on] .kind', { hasText: '✓' }).nth(2).waitFor();
+    await page.close();
+  });
+
+  test('the progress file is imported whole', async () => {
+    const page = await stored({ folders: {} }, 'lessons/');
+    await page.locator('[data-keep]').scrollIntoViewIfNeeded();
+    await page.locator('[data-keep][data-ready] input').setInputFiles({
+      name: 'raftlab-progress.json',
+      mimeType: 'application/json',
+      buffer: Buffer.from(r.progressFile),
+    });
+    await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
+    const { bytes } = await saved(page, () => press(page, 'Export as a file'));
+    const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
+    assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
+    await page.goto(`${site.url}steps/`);
+    await showsFinishedSteps(page);
+    await page.close();
+  });
+
+  test('both drafts of the steps open whole', async () => {
+    const [complete, { [LATER]: _, ...begun } = {}] = draftsOf(r);
+    const page = await stored(storageOf(r), 'steps/#install');
+    await line(page, '// STEP 26');
+    assert.deepEqual(await openFiles(page), { ...complete, 'raft-step.txt': '26\n' });
+
+    await page.getByLabel('Step', { exact: true }).selectOption('term');
+    await page.getByLabel('Draft').selectOption('1');
+    await line(page, 'fmt.Println("seeTerm"');
+    // The page generates LATER, so a release may change it.
+    const { [LATER]: later, ...now } = await openFiles(page);
+    assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
+    assert.match(later!, /steps after 4\b/);
+    await page.close();
+  });
+
+  test('the zip of the steps opens whole, at its step', async () => {
+    const page = await stored({ folders: {} }, 'steps/');
+    await page.locator('.cm-content').waitFor();
+    await page.locator('input[type=file]').setInputFiles(savedFile('47a1d1d5/step-26.zip'));
+    await page.waitForURL(/#install$/);
+    assert.deepEqual(await openFiles(page), unzipped('47a1d1d5/step-26.zip'));
+    await page.close();
+  });
+
+  test('the zip of the labs opens whole', async () => {
+    const page = await stored({ folders: {} });
+    await kept(page);
+    await page.locator('input[type=file]').setInputFiles(savedFile('47a1d1d5/lab.zip'));
+    await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
+    assert.deepEqual(await openFiles(page), unzipped('47a1d1d5/lab.zip'));
+    await page.close();
+  });
+
+  test('the link to the playground replays its run', async () => {
+    const { page, errors } = await site.open(r.links.playground);
+    // Another engine may give another run, and the page says so.
+    assert.match(
+      await page.locator('.playground > .notice').first().innerText(),
+      r.links.playground.includes(`#r1.${ENGINE}.`) ? /replays exactly/ : /made by another version/,
+    );
+    assert.match((await page.locator('.node.down').textContent())!, /S1/);
+    assert.deepEqual(errors, []);
+    await page.close();
+  });
+
+  test('the link to a failed test shows the whole run, and its failure', async () => {
+    const { page, errors } = await site.open(r.links.run);
+    await page.locator('.raftlab-player .node').first().waitFor();
+    assert.match(
+      await page.locator('.about').innerText(),
+      /agreement\/late_requests.*hash 26678dc83b593127/s,
+    );
+    const shown = await page.locator('.raftlab-player').innerText();
+    assert.match(shown, /Apply Order/);
+    assert.match(shown, /957\.89/);
+    assert.deepEqual(errors, []);
+    await page.close();
+  });
+});
 
 test('fields of a later release stay', async () => {
   const raft = { files: { 'raft/raft.go': 'package raft // theirs\n' }, revision: 7, history: [1, 2] };

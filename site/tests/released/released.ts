@@ -1,11 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { strFromU8, unzipSync } from 'fflate';
+import type { Files } from '../../src/code/api.ts';
 import type { Saved } from '../../src/code/store.ts';
 
 export interface Released {
-  /** Names of tasks, questions, cases and parts in the learner's progress. */
+  /** Names of tasks, questions, cases, parts and steps in the learner's progress. */
   ids: string[];
   quiz: string[];
+  /** The steps' names, in order. Drafts and zips refer to a step by its number. */
+  steps?: string[];
   localStorage: Record<string, string>;
+  sessionStorage?: Record<string, string>;
+  /** The names of the service worker's caches. They hold nothing of the learner's, so no test reads them. */
+  caches?: string[];
   indexedDB: { name: string; folders: Record<string, Saved> };
   links: { playground: string; run: string };
   progressFile: string;
@@ -20,3 +27,32 @@ export const RELEASED = readdirSync(import.meta.dirname)
     f.slice(0, -5),
     JSON.parse(readFileSync(`${import.meta.dirname}/${f}`, 'utf8')) as Released,
   ]);
+
+/** The path of a file that the pages of a release saved, such as 47a1d1d5/lab.zip. */
+export const savedFile = (name: string): string => `${import.meta.dirname}/${name}`;
+
+/** The drafts of the steps, read without the code under test. */
+export const draftsOf = (r: Released): Files[] =>
+  Object.keys(r.localStorage)
+    .filter((key) => key.startsWith('raftlab-steps/'))
+    .map((_, i) => JSON.parse(r.localStorage[`raftlab-steps/${i}`]!) as Files);
+
+/** The stored progress, read without the code under test. */
+export function progressOf(r: Released): {
+  done: Set<string>;
+  answered: Record<string, unknown>;
+  quiz: unknown;
+} {
+  const { done, answered, quiz } = JSON.parse(r.localStorage['raftlab-progress']!) as {
+    done: string[];
+    answered: Record<string, unknown>;
+    quiz: unknown;
+  };
+  return { done: new Set(done), answered, quiz };
+}
+
+/** The text files of a saved zip, read without the code under test. */
+export const unzipped = (name: string): Files =>
+  Object.fromEntries(
+    Object.entries(unzipSync(readFileSync(savedFile(name)))).map(([file, data]) => [file, strFromU8(data)]),
+  );

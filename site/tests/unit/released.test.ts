@@ -1,19 +1,28 @@
 // What earlier releases have stored, exported and linked is read. tests/browser/stored.test.ts
-// opens the learner's folder.
+// opens it in the pages.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
-import { test } from 'node:test';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
 import { decodeLink, decodeTraceLink } from '../../src/cluster/share.ts';
+import type { Files, Result } from '../../src/code/api.ts';
 import { PARTS } from '../../src/code/labs.ts';
 import type { Lesson, Question } from '../../src/lesson/format.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { decodeProgress, ProgressStore } from '../../src/lesson/progress.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
-import { RELEASED, type Released } from '../released/released.ts';
+import { gapOf, grown } from '../../src/steps/folder.ts';
+import { LAB, readPath } from '../../src/steps/steps.ts';
+import { folder } from '../browser/coding.ts';
+import { draftsOf, progressOf, RELEASED, savedFile, unzipped } from '../released/released.ts';
+import { GRADE } from '../tools.ts';
 import { root } from './engine.ts';
 import { memory } from './memory.ts';
 
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
+const path = readPath(folder(`${root}labs/steps`), {}, 'en', true);
 
 /** The names of everything that can be done now. */
 function ids(): Set<string> {
@@ -23,11 +32,11 @@ function ids(): Set<string> {
   });
   const cases = readdirSync(`${root}labs/clinic/cases`).map((f) => `clinic/${f.replace('.json', '')}`);
   const parts = Object.values(PARTS).flatMap((p) => p.map((name) => `code/${name}`));
-  return new Set([...lessons, ...cases, ...parts]);
+  return new Set([...lessons, ...cases, ...parts, ...path.steps.map((s) => `steps/${s.name}`)]);
 }
 
 for (const [release, r] of RELEASED) {
-  test(`${release}: no task, question, case or part has lost its name`, () => {
+  test(`${release}: no task, question, case, part or step has lost its name`, () => {
     const now = ids();
     assert.deepEqual(
       r.ids.filter((id) => !now.has(id)),
@@ -60,12 +69,54 @@ for (const [release, r] of RELEASED) {
   });
 }
 
-/** The stored progress, read without the code under test. */
-function progressOf(r: Released): { done: Set<string>; answered: Record<string, unknown>; quiz: unknown } {
-  const { done, answered, quiz } = JSON.parse(r.localStorage['raftlab-progress']!) as {
-    done: string[];
-    answered: Record<string, unknown>;
-    quiz: unknown;
-  };
-  return { done: new Set(done), answered, quiz };
+const withSteps = new Map(RELEASED).get('47a1d1d5')!;
+
+test('47a1d1d5: every step keeps its number, and finds its gap in the drafts', () => {
+  assert.deepEqual(
+    path.steps.slice(0, 26).map((s) => s.name),
+    withSteps.steps,
+  );
+  const withoutGap = (files: Files): number[] =>
+    path.steps.slice(0, 26).flatMap((s) => (gapOf(s, grown(path, files, s.number)) ? [] : [s.number]));
+  // The learner has removed the marks of step 7 from the first draft.
+  assert.deepEqual(draftsOf(withSteps).map(withoutGap), [[7], []]);
+});
+
+/** Writes files into a folder that lasts as long as the test. */
+function written(t: TestContext, files: Files): string {
+  const dir = mkdtempSync(join(tmpdir(), 'released-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, name)), { recursive: true });
+    writeFileSync(join(dir, name), text);
+  }
+  return dir;
 }
+
+const grade = (...args: string[]): unknown =>
+  JSON.parse(execFileSync(GRADE, [...args, '--json'], { encoding: 'utf8' }));
+
+test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', (t) => {
+  const dir = written(t, grown(path, draftsOf(withSteps)[1]!, path.steps.length));
+  const tests = path.steps.slice(0, 4).flatMap((s) => s.tests);
+  const result = grade('--lab', LAB, '--run', `^(${tests.join('|')})$`, '--seeds', '1', dir) as Result;
+  assert.deepEqual(
+    result.parts.flatMap((p) => p.tests.map((x) => x.status)),
+    tests.map(() => 'passed'),
+  );
+});
+
+test('47a1d1d5: the command replays the story on the zip of the steps', (t) => {
+  const dir = written(t, unzipped('47a1d1d5/step-26.zip'));
+  const { status, runs } = grade('replay', savedFile('47a1d1d5/story.star'), dir) as {
+    status: string;
+    runs: { virtual: number }[];
+  };
+  assert.equal(status, 'passed');
+  assert.ok(runs[0]!.virtual >= 7_833_883_433, 'the story runs to its end');
+});
+
+test('47a1d1d5: the command grades the zip of the labs', (t) => {
+  const dir = written(t, unzipped('47a1d1d5/lab.zip'));
+  assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
+});
