@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/derived"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
@@ -51,7 +52,7 @@ func linkCommand(t *testing.T, dir string) string {
 // testscript's own commands they use:
 //
 //	exits CODE COMMAND...   runs a command and expects its exit code, or one of several: 0,1
-//	server DIR [NAME]       writes a server of grader/testdata, by default the correct one
+//	server DIR [NAME]       writes a server of grader/testdata or mit2025, by default the correct one
 //	edit FILE OLD NEW       replaces a text in a file; it must be there
 //	released RELEASE        writes what users stored with a release
 //	trace PAGE FILE         writes the trace that a page of grade view holds
@@ -104,7 +105,11 @@ func TestScripts(t *testing.T) {
 				if len(args) == 2 {
 					name = args[1]
 				}
-				ts.Check(os.CopyFS(ts.MkAbs(args[0]), os.DirFS(filepath.Join(servers, filepath.FromSlash(name)))))
+				files := os.DirFS(filepath.Join(servers, filepath.FromSlash(name)))
+				if name == "mit2025" {
+					files = derived.MIT2025(ts, os.DirFS(filepath.Join(servers, "correct")))
+				}
+				ts.Check(os.CopyFS(ts.MkAbs(args[0]), files))
 			},
 			"released": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))

@@ -8,7 +8,6 @@ import (
 	"go/types"
 	"io/fs"
 	"os"
-	"path"
 	"regexp"
 	"strconv"
 	"strings"
@@ -150,33 +149,6 @@ func TestEveryKindIsPlanted(t *testing.T) {
 		t.Errorf("%v: source %q is neither own nor a kind of docs/bugs.md", names, source)
 	}
 	t.Logf("%d bugs: %d kinds of %d, and %d own", len(bugs), planted, kinds, own)
-}
-
-// The solution in the shape of a 2025 MIT checkout is the correct solution under
-// other import paths.
-func TestMITCheckoutIsTheCorrectSolution(t *testing.T) {
-	_, correct := load(t)
-	paths := strings.NewReplacer(
-		`"`+module+`/tester"`, `tester "6.5840/tester1"`,
-		`"`+module+`/`, `"6.5840/`,
-	)
-	files, err := fs.Glob(correct, "raft/*.go")
-	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
-	}
-	for _, file := range files {
-		want, err := fs.ReadFile(correct, file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		there := "../testdata/mit2025/src/raft1/" + path.Base(file)
-		got, err := os.ReadFile(there)
-		if err != nil {
-			t.Error(err)
-		} else if string(got) != paths.Replace(string(want)) {
-			t.Errorf("%s differs from %s by more than its imports", there, file)
-		}
-	}
 }
 
 func TestParseTellsWhatIsWrong(t *testing.T) {

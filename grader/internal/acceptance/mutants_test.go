@@ -22,7 +22,7 @@ import (
 
 var (
 	mutantsFlag  = flag.Int("mutants", 0, "test `N` mutants of each program")
-	programsFlag = flag.String("programs", "testdata/correct,testdata/variants/*,testdata/mit2025", "derive mutants from the correct servers in `DIRS`")
+	programsFlag = flag.String("programs", "testdata/correct,testdata/variants/*", "derive mutants from the correct servers in `DIRS`")
 	mutantFlag   = flag.String("mutant", "", "test only the mutants with these `IDS`")
 	mutantTests  = flag.String("mutanttests", "", "run only the tests that match `REGEXP`")
 	mutantSeeds  = flag.Int("mutantseeds", 0, "with `N` seeds each")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/derived"
 )
 
 // A fixture is a program with a row in the table of verdicts.
@@ -40,6 +41,11 @@ func folder(dir string) source {
 
 func checkout(base string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(layBase(t, base)) }
+}
+
+// mit2025 is the correct Raft in a checkout of the course of 2025.
+func mit2025(t *testing.T) fs.FS {
+	return derived.MIT2025(t, os.DirFS("testdata/correct"))
 }
 
 // correctKV is the correct Raft with the correct service and lock on top.
@@ -97,7 +103,7 @@ func fixtures(t *testing.T) []fixture {
 func correctPrograms(t *testing.T) []fixture {
 	list := []fixture{
 		{name: "correct/raft", lab: "raft", files: folder("correct")},
-		{name: "correct/raft-mit2025", lab: "raft", files: folder("mit2025")},
+		{name: "correct/raft-mit2025", lab: "raft", files: mit2025},
 		{name: "correct/raft-ruler", lab: "raft", files: folder("ruler/server")},
 		{name: "correct/raft-loop", lab: "raft", files: folder("ruler/loop-server")},
 		{name: "correct/kv", lab: "kv", files: correctKV},
@@ -201,6 +207,14 @@ func design(name string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/"+name)) }
 }
 
+// bugsOf returns the bugs of a set. Most sets are folders.
+func bugsOf(t *testing.T, set string) []corpus.Bug {
+	if set == "bugs-in/saved-commit" { // the check of §5.4.2 is off for this design, so other checks must find these
+		return []corpus.Bug{bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"), bugNamed(t, "commits-old-term")}
+	}
+	return bugsIn(t, set)
+}
+
 func plantedBugs(t *testing.T) (list []fixture) {
 	type bugSet struct {
 		dir  string
@@ -218,8 +232,9 @@ func plantedBugs(t *testing.T) (list []fixture) {
 	for _, name := range namesIn(t, "bugs-in") {
 		sets = append(sets, bugSet{"bugs-in/" + name, design(name)})
 	}
+	sets = append(sets, bugSet{"bugs-in/saved-commit", design("saved-commit")})
 	for _, set := range sets {
-		for _, b := range bugsIn(t, set.dir) {
+		for _, b := range bugsOf(t, set.dir) {
 			base := set.base
 			if b.Part == "recovery" || b.Part == "fencing" { // controllers can crash only since 2025
 				base = correctShards2025

@@ -8,6 +8,18 @@ import { root } from '../unit/engine.ts';
 import { Cli, StudioInNode, verdict } from '../unit/studio.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
+/** The correct server in the folder src of a checkout of the course of 2025. */
+const mit2025 = {
+  ...Object.fromEntries(
+    Object.entries(correct).map(([name, text]) => [
+      name.replace('raft/', 'raft1/'),
+      text
+        .replaceAll('"raftlab.example/lab/tester"', 'tester "6.5840/tester1"')
+        .replaceAll('"raftlab.example/lab/', '"6.5840/'),
+    ]),
+  ),
+  'go.mod': 'module 6.5840\n\ngo 1.22\n',
+};
 
 /** Compares two results, and prints what they agree on. */
 function same(what: string, page: Result, command: Result): void {
@@ -27,7 +39,7 @@ describe('the page against the command', () => {
   const lang = 'en';
   for (const [name, files] of [
     ['the correct server', correct],
-    ['a checkout of the course', folder(`${root}grader/testdata/mit2025/src`)],
+    ['a checkout of the course', mit2025],
   ] as const) {
     it(`${name}: the module is the same to the byte`, () => {
       const mine = studio.compile(files);
@@ -72,7 +84,7 @@ describe('the page against the command', () => {
   });
 
   const course = {
-    ...folder(`${root}grader/testdata/mit2025/src`),
+    ...mit2025,
     ...Object.fromEntries(
       Object.entries(txtar(`${root}grader/testdata/kvraft/2025.txtar`)).map(([n, text]) => [
         n.replace(/^src\//, ''),

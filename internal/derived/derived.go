@@ -1,0 +1,32 @@
+// Package derived makes fixtures for tests out of other fixtures, so that the repository needs no copies.
+package derived
+
+import (
+	"io/fs"
+	"path"
+	"strings"
+	"testing/fstest"
+)
+
+// A Test can be ended with an error, like a *testing.T or a script.
+type Test interface {
+	Fatalf(format string, args ...any)
+}
+
+// MIT2025 returns a Raft of our own lab as a checkout of MIT's course of 2025.
+func MIT2025(t Test, lab fs.FS) fs.FS {
+	imports := strings.NewReplacer(`"raftlab.example/lab/tester"`, `tester "6.5840/tester1"`, `"raftlab.example/lab/`, `"6.5840/`)
+	checkout := fstest.MapFS{"src/go.mod": {Data: []byte("module 6.5840\n\ngo 1.22\n")}}
+	names, _ := fs.Glob(lab, "raft/*.go")
+	if len(names) == 0 {
+		t.Fatalf("the server has no files in raft/")
+	}
+	for _, name := range names {
+		code, err := fs.ReadFile(lab, name)
+		if err != nil {
+			t.Fatalf("%v", err)
+		}
+		checkout["src/raft1/"+path.Base(name)] = &fstest.MapFile{Data: []byte(imports.Replace(string(code)))}
+	}
+	return checkout
+}
