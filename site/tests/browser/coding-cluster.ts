@@ -1,28 +1,13 @@
 // The learner's own code as a live cluster, on a laptop's screen. The tests tell one story.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { after, before, test } from 'node:test';
-import type { Locator, Page } from 'playwright-core';
+import { test } from 'node:test';
+import type { Locator } from 'playwright-core';
 import { GRADE } from '../tools.ts';
-import { Cli } from '../unit/studio.ts';
-import { openSite, type Site, saved } from './browser.ts';
+import { saved } from './browser.ts';
 import { folder, PART_1, paste, restaged, root, run, stepTo, txtar, use } from './coding.ts';
+import { button, cli, errors, page } from './coding-page.ts';
 
-let site: Site;
-let page: Page;
-let errors: string[];
-const cli = new Cli();
-before(async () => {
-  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
-  ({ page, errors } = await site.open('code/election/'));
-  await page.locator('.live .node').first().waitFor();
-});
-after(async () => {
-  await site?.close();
-  cli.close();
-});
-
-const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
 const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();
 const VOTE = 'rf.votedFor = args.Candidate';

@@ -1,0 +1,305 @@
+// Code is compiled and graded in Chromium, and the command comes to the same verdicts.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { split, withImports } from '../../src/clinic/server.ts';
+import { LONGEST } from '../../src/cluster/share.ts';
+import type { Result } from '../../src/code/api.ts';
+import { fromZip } from '../../src/code/folder.ts';
+import { decodeTrace } from '../../src/player/trace.ts';
+import { verdict } from '../unit/studio.ts';
+import { openSite, saved } from './browser.ts';
+import { caseOf } from './clinic.ts';
+import { explainsAs, folder, kept, planted, restaged, root, run, use } from './coding.ts';
+import { button, cli, errors, page, site } from './coding-page.ts';
+
+const correct = folder(`${root}grader/testdata/correct`);
+
+async function choose(test: string): Promise<void> {
+  await page.locator('.runbar select.what').selectOption(test);
+}
+
+/** What the page saves as the submission: the Result and the graded files. */
+async function submission(): Promise<
+  Result & { format: number; files: Record<string, string>; text: string }
+> {
+  const { bytes } = await saved(page, () => button('Save the submission').click());
+  return {
+    ...(JSON.parse(bytes.toString()) as Result & { format: number; files: Record<string, string> }),
+    text: bytes.toString(),
+  };
+}
+
+test('the correct server passes, and the command verifies the submission', async () => {
+  await restaged(page, () => page.locator('.runbar select.lab').selectOption('raft'));
+  await use(page, correct);
+  await page.locator('.runbar summary').click();
+  await page.getByLabel('Seeds').fill('2'); // for a single run, the command looks deeper
+  await page.locator('.runbar summary').click();
+
+  await choose('election/initial');
+  assert.match(await run(page), /PASSED/);
+  assert.match(await page.locator('li[data-test="election/initial"]').innerText(), /ok/);
+  const s = await submission();
+  assert.equal(s.format, 2);
+  assert.deepEqual(s.files, correct);
+  // The command grades the submission's files again, and compares every run.
+  const file = `${cli.folder({})}/submission.json`;
+  writeFileSync(file, s.text);
+  assert.match(cli.run('batch', 'verify', file), /every trace hash agrees/);
+});
+
+test('a wasteful server passes with advice', async () => {
+  await use(page, planted(correct, 'retry-at-once').files);
+  await choose('agreement/lossy_link');
+  assert.match(await run(page), /PASSED/);
+  assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
+});
+
+test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
+  const { files } = planted(correct, 'vote-not-saved');
+  await use(page, files);
+  await choose('election/initial');
+  assert.match(await run(page), /PASSED/);
+  assert.match(await page.locator('.advice').innerText(), /vote.*did no harm in this run/);
+  await choose('persistence/two_candidates');
+  assert.match(await run(page), /FAILED/);
+  // The module, the runs and every word are those of the command.
+  const mine = await submission();
+  const theirs = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
+  assert.deepEqual(verdict(mine), verdict(theirs));
+
+  // The cause follows the verdict, and its lines lead into the editor.
+  await explainsAs(page, theirs);
+  const failure = page.locator('.failure');
+  await failure.locator('.cause .place').first().click();
+  await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
+  assert.match(await failure.innerText(), /Election Safety/);
+  // Each step that led there moves the run to its moment.
+  const crash = failure.locator('.chain button', { hasText: /server \d crashes/ });
+  await crash.click();
+  assert.equal(await crash.getAttribute('aria-current'), 'step');
+  const stage = page.locator('.live');
+  await stage.locator('.caption', { hasText: 'crashes' }).waitFor();
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  assert.match(await stage.locator('.test').innerText(), /c\.\w+\(/);
+  // What the servers sent and saved is shown field by field.
+  await stage.locator('.servers').getByText('On its disk').first().waitFor();
+  await stage.locator('.servers tr', { hasText: 'votedFor' }).getByText('disk: -1').first().waitFor();
+  await stage.getByRole('tab', { name: 'Events' }).click();
+  await stage
+    .getByText(/RequestVote.*\{Term: \d+/)
+    .first()
+    .waitFor();
+  await page.getByRole('tab', { name: 'Result' }).click();
+
+  await button('Share this run').click();
+  const link = (await page.getAttribute('a.short', 'href'))!;
+  assert.match(link, /\/run\/#t1\.[\w-]+$/);
+  assert.ok(link.length < LONGEST);
+  assert.match(await page.locator('.share [role=status]').innerText(), /^The link .*carries the whole run/);
+  const other = await openSite({ serviceWorkers: 'block' });
+  try {
+    const opened = await other.open(link.slice(site.url.length));
+    await shows(opened.page, failedRun(mine), 'Election Safety');
+    // The page itself cannot read what a student's servers sent; the grader can, once it is asked for.
+    assert.equal(await opened.page.getByText(/\{Term: \d+/).count(), 0);
+    await opened.page.getByRole('button', { name: /Show what messages carry.*MB/ }).click();
+    await opened.page
+      .getByText(/RequestVote.*\{Term: \d+/)
+      .first()
+      .waitFor();
+    // What is no such link, and what a page of tomorrow may write.
+    for (const [fragment, says] of [
+      [`${link.slice(link.indexOf('#'), -40)}`, 'damaged'],
+      ['#t2.AAAA', 'newer version'],
+    ] as const) {
+      await opened.page.evaluate((f) => {
+        location.hash = f;
+      }, fragment);
+      await opened.page.locator('[role=status]', { hasText: says }).waitFor();
+    }
+    assert.deepEqual(opened.errors, []);
+  } finally {
+    await other.close();
+  }
+});
+
+/** The hash of the run in which the first test failed. */
+const failedRun = (r: Result): string =>
+  r.parts
+    .flatMap((p) => p.tests)
+    .find((t) => t.failure)!
+    .runs.find((x) => x.status === 'failed')!.hash;
+
+/** The page of runs shows the run with this hash. */
+async function shows(at: Page, hash: string, property: string): Promise<void> {
+  await at.waitForSelector('.raftlab-player .node');
+  assert.match(await at.locator('.about').innerText(), new RegExp(`hash ${hash.slice(0, 16)}`));
+  assert.match(await at.locator('.raftlab-player').innerText(), new RegExp(property));
+}
+
+test('a service stands on the grader’s own Raft; its failing run does not fit into a link and becomes a file', async () => {
+  const service = planted(folder(`${root}grader/testdata/correct-kv`), 'put-version-ignored', 'bugs-kv');
+  // Without a Raft. With this go.mod, the page has what the kit compiles to.
+  await use(page, { ...service.files, 'go.mod': correct['go.mod']! });
+  await page.locator('.runbar select.lab').selectOption('kv');
+  await page.locator('.runbar select.raft').selectOption('reference');
+  await choose('service/concurrent');
+  assert.match(await run(page), /FAILED[\s\S]*on the grader’s own Raft/);
+
+  // The operations that show the failure are marked among all operations.
+  const failure = page.locator('.failure').first();
+  assert.match(await failure.innerText(), /Linearizability/);
+  const operations = (where: string): Promise<(string | undefined)[]> =>
+    page.locator(where).evaluateAll((l) => l.map((e) => (e as HTMLElement).dataset['operation']).sort());
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.locator('[role=tabpanel] li.witness').first().waitFor();
+  const listed = await operations('section.witness li');
+  assert.ok(listed.length >= 2);
+  assert.deepEqual(await operations('[role=tabpanel] li.witness'), listed);
+  assert.ok((await page.locator('[role=tabpanel] li.quiet').count()) > 0);
+  await page.getByRole('tab', { name: 'Result' }).click();
+
+  const file = await saved(page, () => button('Share this run').click());
+  assert.match(file.name, /^service-concurrent-\d+\.trace$/);
+  assert.match(await page.locator('.share [role=status]').innerText(), /does not fit into a link/);
+  const { hash } = decodeTrace(file.bytes);
+  const runs = await site.open('run/');
+  await runs.page.setInputFiles('input[type=file]', {
+    name: 'x.trace',
+    mimeType: 'application/octet-stream',
+    buffer: Buffer.from('no trace'),
+  });
+  await runs.page.waitForSelector('[role=status]:has-text("no trace")');
+  await runs.page.setInputFiles('input[type=file]', {
+    name: file.name,
+    mimeType: 'application/octet-stream',
+    buffer: file.bytes,
+  });
+  await shows(runs.page, hash, 'Linearizability');
+  assert.equal(
+    await runs.page.locator('[role=tabpanel] li.witness').count(),
+    listed.length,
+    'the trace names the operations',
+  );
+  assert.deepEqual(runs.errors, []);
+  await runs.page.close();
+  const trace = `${cli.folder({})}/${file.name}`;
+  writeFileSync(trace, file.bytes);
+  assert.equal(
+    (JSON.parse(cli.run('view', trace, '--json', '--html', `${trace}.html`)) as { hash: string }).hash,
+    hash,
+  );
+
+  await page
+    .locator('input[type=file]')
+    .setInputFiles({ name: 'x.wasm', mimeType: 'application/wasm', buffer: Buffer.from('no module') });
+  await page.locator('.told.bad', { hasText: 'WebAssembly module' }).waitFor();
+});
+
+test('a repaired function of the bug clinic fits into the correct server', async () => {
+  const c = caseOf('14-longer-is-not-newer');
+  const { server, code } = split(c, correct);
+  const fixed = code.replace(c.broken, () => c.fixes.find((f) => f.correct)!.code);
+  await use(page, { ...server, 'raft/x.go': withImports(server, fixed) });
+  await choose(c.test);
+  assert.match(await run(page), /PASSED/);
+});
+
+test('errors stand on their lines while one types; Run says the same', async () => {
+  await use(page, { ...correct, 'raft/x.go': 'package raft\n\nfunc three() int {\n\treturn 3\n}\n' });
+  await button('raft/x.go').click();
+  await page.locator('.cm-line', { hasText: 'return 3' }).click();
+  await page.keyboard.press('End');
+  await page.keyboard.type(' + "x"');
+  await page.locator('.cm-line:has(.cm-lintRange-error)', { hasText: 'return 3 + "x"' }).waitFor();
+  await page.locator('.list', { hasText: 'raft/x.go:4' }).waitFor();
+  assert.match(await run(page), /Does not compile/);
+  for (const [src, want] of [
+    ['package raft\n\nfunc f( {\n', /x\.go:3[\s\S]*syntax error/],
+    ['package raft\n\nimport "net"\n', /import "net" is not allowed/],
+  ] as const) {
+    await use(page, { ...correct, 'raft/x.go': src });
+    await page.locator('.list', { hasText: want }).waitFor();
+  }
+});
+
+test('the editor completes, explains, finds, fixes and renames', async () => {
+  const src = 'package raft\n\nimport "time"\n\nfunc (rf *Raft) x() {\n\trf.\n}\n';
+  await use(page, { ...correct, 'raft/x.go': src });
+  await page.locator('.files').getByText('raft/x.go').click();
+  await page.locator('.cm-line', { hasText: 'rf.' }).click();
+  await page.keyboard.press('End');
+  await page.keyboard.type('pers');
+  await page.locator('.cm-tooltip-autocomplete li', { hasText: 'persister' }).click();
+  const line = page.locator('.cm-line', { hasText: 'rf.persister' });
+  await line.waitFor();
+
+  await page.locator('.list', { hasText: /rf\.persister.*is not used/ }).waitFor();
+  const end = await line.evaluate((e) => {
+    const text = new Range();
+    text.selectNodeContents(e);
+    return text.getBoundingClientRect().right - e.getBoundingClientRect().left;
+  });
+  await line.hover({ position: { x: end - 20, y: 8 } });
+  await page.locator('.cm-meaning', { hasText: 'field persister *tester.Persister' }).waitFor();
+  await button('Remove the import').click();
+  await page.locator('.cm-line', { hasText: 'import' }).waitFor({ state: 'detached' });
+
+  page.once('dialog', (d) => void d.accept('disk'));
+  await line.click();
+  await page.keyboard.press('End');
+  await page.keyboard.press('F2');
+  await page.locator('.told', { hasText: 'files were changed' }).waitFor();
+  await page.locator('.cm-line', { hasText: 'rf.disk' }).waitFor();
+  await page.keyboard.press('F12');
+  await page.locator('.cm-activeLine', { hasText: /^\s*disk .*\*tester.Persister/ }).waitFor();
+});
+
+test('a hunt finds a scenario in which the server fails; after the fix, the scenario passes', async () => {
+  await use(page, startingWith('panic("no")', correct));
+  await button('Hunt').click();
+  await page.locator('.verdict[data-status=failed]').waitFor();
+  assert.match(await page.locator('.result').innerText(), /failure in scenario 0[\s\S]*No Panic/);
+  assert.equal(await page.locator('.runbar select.what').inputValue(), 'found');
+  await use(page, correct);
+  assert.match(await run(page), /PASSED/);
+});
+
+test('gofmt, compare, start over and its undo, zip', async () => {
+  await use(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
+  await button('raft/x.go').click();
+  await button('Format').click();
+  await page.locator('.cm-line', { hasText: 'var x = 1' }).waitFor();
+  await button('Compare with the skeleton').click();
+  await page.locator('.cm-changedLine, .cm-insertedLine').first().waitFor();
+  await button('Compare with the skeleton').click();
+  await button('Start over').click();
+  await page.locator('.files', { hasText: 'labrpc/labrpc.go' }).waitFor();
+  await kept(page);
+  await button('Undo').click();
+  const { bytes } = await saved(page, () => button('Save as zip').click());
+  assert.deepEqual(fromZip(bytes), { ...correct, 'raft/x.go': 'package raft\n\nvar x = 1\n' });
+});
+
+test('Cancel ends a run at once; in the next one an endless loop ends by itself', async () => {
+  await use(page, startingWith('for {\n\t}', correct));
+  await choose('election/initial');
+  await button('Run').click();
+  await button('Cancel').click();
+  await page.locator('.told', { hasText: 'Cancelled' }).waitFor();
+  assert.match(await run(page), /FAILED/);
+  assert.match(await page.locator('.failure').first().innerText(), /No Busy Loop/);
+  assert.deepEqual(errors, []);
+});
+
+/** The server with a statement at the beginning of Make. */
+function startingWith(statement: string, files: Record<string, string>): Record<string, string> {
+  const begin = /\nfunc Make\([^{]*\{\n/;
+  assert.match(files['raft/raft.go']!, begin);
+  return {
+    ...files,
+    'raft/raft.go': files['raft/raft.go']!.replace(begin, (head) => `${head}\t${statement}\n`),
+  };
+}
