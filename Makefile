@@ -12,15 +12,24 @@ export GOTOOLCHAIN = local
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
+SITE_TESTS = test-site test-pages test-coding test-browser test-edge test-page-long
+GO_TESTS = test-go test-docs test-go-all test-grader test-batch test-verdicts verdicts hostile golden timings \
+	seeds power rates hunts mutants combinations
+
 # These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
-FAST = build install release lint test-go test-site test-browser test-edge test-page-long test-go-all test-grader test-batch \
-	test-verdicts verdicts seeds power rates hunts mutants combinations hostile golden soak timings
+FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
 	GOWORK=off $(GO) run ./grader/internal/host/fastwazero $(@D)
 
-ACCEPTANCE = $(GO) test -count=1 -timeout 0 ./grader/internal/acceptance
+# The Go tests compile several hundred servers. They keep them apart from the user's, in a cache with room for all.
+export TEST_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests
+export GOCACHE := $(shell $(GO) env GOCACHE)
+$(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
+BIG_CACHE = -ldflags=-X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
+
+ACCEPTANCE = $(GO) test $(BIG_CACHE) -count=1 -timeout 0 ./grader/internal/acceptance
 
 # The targets that help lists.
 EVERYDAY = build install grade serve test test-go test-site test-all soak lint fmt golden verdicts bench clean help-all
@@ -52,12 +61,12 @@ grade: build ## grade the two bundled servers, a correct one and one with a bug
 	@echo
 	@echo 'Both verdicts are as expected.'
 
-## Quick tests: every feature once, in minutes. CI runs them for every change.
+## Quick tests: every feature once. They skip what has passed with the same inputs, unless ALL=1.
 
 # Both lanes need the patched wazero, so it is written before they start.
 .PHONY: test
-test: bin/wazero/go.work ## lint, and all quick tests
-	@sh .ci/lanes 'lint test-site' test-go
+test: bin/wazero/go.work ## lint, and the quick tests that a change can affect; ALL=1 runs them all
+	@sh .ci/lanes 'lint test-pages test-coding' 'test-go test-docs'
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -65,33 +74,61 @@ BIOME       = site/node_modules/.bin/biome
 
 .PHONY: lint
 lint: site/node_modules ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
+	@sh .ci/once lint-go 'make --no-print-directory lint-go'
+	$(BIOME) check --error-on-warnings
+	cd site && npm run --silent player -- --check
+	@if git grep -niE -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; then \
+		echo 'Use plain words in these lines.'; exit 1; fi
+
+.PHONY: lint-go
+lint-go: ## only the linters for Go and for workflows
 	@files=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$files" ]; then echo "run make fmt for:" $$files; exit 1; fi
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	@rm -rf bin/workflow; mkdir -p bin/workflow/.git; $(GO) run ./cmd/grade init --ci github bin/workflow >/dev/null
 	$(GO) run $(ACTIONLINT) .github/workflows/*.yml docs/instructors/scale/github-matrix.yml bin/workflow/.github/workflows/*.yml
-	$(BIOME) check --error-on-warnings
-	cd site && npm run --silent player -- --check
-	@if git grep -niE -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; then \
-		echo 'Use plain words in these lines.'; exit 1; fi
 
 .PHONY: fmt
 fmt: site/node_modules ## format all files
 	gofmt -w $$(git ls-files '*.go')
 	$(BIOME) check --write
 
+# Tests with these words in their names read documents. They run apart from the other tests of their
+# packages, so that an edit to a guide doesn't repeat those.
+DOCS = Guide|Docs|README
+QUICK = $(BIG_CACHE) -short -vet=off -timeout 30m
+
 .PHONY: test-go
 test-go: ## the Go packages
-	$(GO) test -short -vet=off -timeout 30m ./...
+	@bash .ci/gotest '$(DOCS)' $(QUICK) ./...
 
-# Tests need the toolchain's compressed copies, but not small ones.
-test-site test-browser test-edge test-page-long: export QUALITY ?= 1
+.PHONY: test-docs
+test-docs: ## the commands, examples and links in the documents
+	@bash .ci/gotest '' $(QUICK) -run '$(DOCS)' $$(grep -rlE --include='*_test.go' '^func Test\w*($(DOCS))' cmd grader internal labs raft wasm | sed 's|/[^/]*$$||; s|^|./|' | sort -u)
+
+# Tests need the toolchain's compressed copies, but not small ones. Their programs don't contain the
+# commit, because each commit would rebuild them.
+$(SITE_TESTS): export QUALITY ?= 1
+$(SITE_TESTS): export GOFLAGS += -buildvcs=false
 
 .PHONY: test-site
-test-site: edge ## the website: types, and tests in Node.js, Chromium and workerd
-	sh .ci/chromium
-	sh .ci/nginx
-	cd site && npm test
+test-site: test-pages test-coding ## the website: types, and tests in Node.js, Chromium and workerd
+
+# These tests use neither the command nor the website's grader. All others belong to test-coding.
+PAGE_TESTS = $(patsubst %,tests/%.test.ts,edge/routes $(addprefix browser/,clinic lecture lessons playground review) \
+	$(addprefix unit/,beats goals groups help layout lessons merge progress review share stage store texts trace trials types))
+CODING_TESTS = $(filter-out $(PAGE_TESTS),$(patsubst site/%,%,$(wildcard $(patsubst %,site/tests/%/*.test.ts,browser edge unit))))
+RUN_SITE_TESTS = make --no-print-directory edge; cd site; npm run --silent test:files --
+
+.PHONY: test-pages
+test-pages: ## only the types, the lessons, the playground and the Worker's routes
+	@sh .ci/chromium && sh .ci/nginx
+	@sh .ci/once $@ '$(RUN_SITE_TESTS) $(PAGE_TESTS)'
+
+.PHONY: test-coding
+test-coding: ## only the website's tests that compile or grade code
+	@sh .ci/chromium && sh .ci/nginx
+	@sh .ci/once $@ '$(RUN_SITE_TESTS) $(CODING_TESTS)'
 
 .PHONY: test-browser
 test-browser: site ## only the website's tests in Chromium
@@ -112,7 +149,7 @@ timings: ## where the time of the quick tests goes: steps, packages, slowest tes
 
 .PHONY: test-all
 test-all: bin/wazero/go.work ## every deterministic case once
-	@sh .ci/lanes 'test-site test-page-long test-wazero cross' 'test-verdicts test-grader test-go-all test-batch'
+	@ALL=1 sh .ci/lanes 'test-pages test-coding test-page-long test-wazero cross' 'test-verdicts test-grader test-go-all test-batch'
 
 .PHONY: test-verdicts
 test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them
@@ -120,7 +157,7 @@ test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2
 
 .PHONY: test-batch
 test-batch: ## whole courses, and every hostile submission
-	$(GO) test -timeout 0 ./grader/batch
+	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 ./grader/batch
 
 .PHONY: test-grader
 test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes
@@ -128,7 +165,7 @@ test-grader: ## the other acceptance tests: course years, clinic cases, handouts
 
 .PHONY: test-go-all
 test-go-all: ## all other Go packages
-	$(GO) test -timeout 0 $$($(GO) list ./... | grep -v -e '/acceptance$$' -e '/grader/batch$$')
+	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 $$($(GO) list ./... | grep -v -e '/acceptance$$' -e '/grader/batch$$')
 
 .PHONY: test-wazero
 test-wazero: ## wazero's own tests on our copy, and the hostile servers on the original
@@ -146,7 +183,7 @@ edge-hostile: edge ## only the 1000 hostile requests to the Worker
 
 .PHONY: hostile
 hostile: ## grade every hostile submission, or ATTACKS=regexp: verdict, processor time, memory
-	$(GO) test -count=1 -timeout 60m -v -run '^TestHostile$$' ./grader/batch -attacks '$(or $(ATTACKS),.)'
+	$(GO) test $(BIG_CACHE) -count=1 -timeout 60m -v -run '^TestHostile$$' ./grader/batch -attacks '$(or $(ATTACKS),.)'
 
 .PHONY: cross
 cross: ## compile and vet the command for other systems
@@ -241,14 +278,14 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 
 .PHONY: golden
 golden: ## rewrite the expected outputs in testdata
-	$(GO) test -timeout 0 ./raft ./grader/submission ./grader/report ./cmd/grade -update
+	$(GO) test $(BIG_CACHE) -timeout 0 ./raft ./grader/submission ./grader/report ./cmd/grade -update
 	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
 
 .PHONY: verdicts
 verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words
 	$(ACCEPTANCE) -run '^TestVerdicts$$' -update -bugs '$(BUGS)'
 ifeq ($(BUGS),)
-	$(GO) test -count=1 -timeout 0 -run '^TestHostile$$' ./grader/batch -update
+	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 -run '^TestHostile$$' ./grader/batch -update
 	sh .ci/inputs verdicts >grader/testdata/verdicts.sum
 endif
 

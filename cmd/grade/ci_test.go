@@ -368,7 +368,7 @@ func TestActionGrades(t *testing.T) {
 }
 
 // The script for Classroom 50 in the guide installs grade, and leaves the result where the runner expects it.
-func TestClassroom50Script(t *testing.T) {
+func TestClassroom50ScriptInGuide(t *testing.T) {
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		t.Skip("no python3 here")

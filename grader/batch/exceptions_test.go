@@ -11,7 +11,7 @@ import (
 )
 
 // The exceptions in the guide work, and they show up wherever the grade does.
-func TestExceptions(t *testing.T) {
+func TestExceptionsInGuide(t *testing.T) {
 	guide, err := os.ReadFile("../../docs/instructors/course-file.md")
 	if err != nil {
 		t.Fatal(err)

@@ -121,7 +121,8 @@ func TestReleaseArchive(t *testing.T) {
 func checkGrades(t *testing.T, grade, revision string) {
 	t.Helper()
 	dir := t.TempDir()
-	env := []string{"GOFLAGS=", "GOWORK=", "LC_ALL=en_US.UTF-8"}
+	goCache := run(t, dir, nil, "go", "env", "GOCACHE")
+	env := []string{"GOFLAGS=", "GOWORK=", "XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache, "LC_ALL=en_US.UTF-8"}
 	if version := run(t, dir, env, grade, "version"); !strings.Contains(version, revision[:12]) {
 		t.Errorf("grade version prints %q, expected the revision %s", version, revision)
 	}

@@ -10,11 +10,19 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"time"
 )
 
-// MaxSize is the limit for the folder of compiled modules, in bytes. It holds about 30 versions of a server.
-const MaxSize = 300e6
+// megabytes has room for about 30 versions of a server. It is a string so that the Makefile can raise
+// it for our own tests, with the linker's flag -X.
+var megabytes = "300"
+
+// MaxSize returns the limit for the folder of compiled modules, in bytes.
+func MaxSize() int64 {
+	n, _ := strconv.ParseInt(megabytes, 10, 64)
+	return n * 1e6
+}
 
 // Read returns what Write wrote, and marks the file as used. It returns nil if the file is missing or damaged.
 func Read(file string) []byte {

@@ -62,6 +62,6 @@ func withMachineCode(dir string, wasm []byte, compile func(tmp string) error) er
 			cache.Write(to, append([]byte(name+"\n"), code...))
 		}
 	}
-	cache.Trim(dir, cache.MaxSize)
+	cache.Trim(dir, cache.MaxSize())
 	return nil
 }
