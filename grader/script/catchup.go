@@ -15,25 +15,27 @@ import (
 // wait for that before it calls the server again.
 const catchUpTimeout = 20 * sim.Second
 
-// soonEnough is how long catch_up waits for a leader that is known to repair logs only with new
-// commands.
+// soonEnough is how long catch_up waits before it gives a command to a leader that is known to repair
+// logs only with new commands. It is no limit: no test fails when it has passed.
 const soonEnough = 500 * sim.Millisecond
 
 // mCatchUp waits until every reachable server has applied what the leader has applied. No new
 // command helps them, because it would also repair a follower that is stuck.
 //
 // Some leaders always wait for a new command. That is one mistake, which agreement/rejoin judges. So
-// they get a command here, and the test goes on.
+// they get a command here, and the test goes on. A test must therefore not count on the log's length or
+// on the leader after this call.
 func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	within := duration(catchUpTimeout)
 	if err := a.unpack("within?", &within); err != nil {
 		return nil, err
 	}
 	r.allow(forCatchUp, within)
+	wait := r.catchUp
 	if r.lazyRepair {
-		within = duration(soonEnough)
+		wait = r.catchUpBriefly
 	}
-	leader, err := r.catchUp(sim.Time(within))
+	leader, err := wait(sim.Time(within))
 	if err != nil || leader >= 0 && len(r.behind(leader)) == 0 {
 		return starlark.None, err
 	}
@@ -62,6 +64,16 @@ func (r *runner) catchUp(within sim.Time) (leader int, err error) {
 		leader = r.settledLeader()
 		return leader >= 0 && len(r.behind(leader)) == 0
 	})
+	return leader, err
+}
+
+// catchUpBriefly is like catchUp, but after soonEnough it waits only for a leader.
+func (r *runner) catchUpBriefly(within sim.Time) (leader int, err error) {
+	end := r.cluster.Now() + within
+	if leader, err = r.catchUp(min(soonEnough, within)); err == nil && leader < 0 {
+		_, err = r.wait(end, func() bool { return r.settledLeader() >= 0 })
+		leader = r.settledLeader()
+	}
 	return leader, err
 }
 
@@ -125,7 +137,7 @@ func (r *runner) notCaughtUp(leader int, within sim.Time) *check.Violation {
 	}
 	late := r.behind(leader)
 	index := r.checker.KnownCommitted(leader)
-	return &check.Violation{
+	v := &check.Violation{
 		Property: check.Recovery, Server: late[0], Peer: leader,
 		Message: i18n.Sprintf(
 			"server %d has not caught up within %d ms, although it can reach server %d, the leader, which has "+
@@ -137,6 +149,15 @@ func (r *runner) notCaughtUp(leader int, within sim.Time) *check.Violation {
 			"即使没有新命令，所有服务器也会应用到索引 %d", index),
 		Found: i18n.Sprintf("%v; %v", "%v；%v", r.progress(), r.states(r.reachable())),
 	}
+	if r.lazyRepair { // then only the limit for the new command counts
+		v.Message = i18n.Sprintf(
+			"server %d has not caught up, although it can reach server %d, the leader, which has applied index %d",
+			"服务器 %d 没有追上进度，尽管它能联系到领导者服务器 %d，后者已应用到索引 %d", late[0], leader, index)
+		v.Expected = i18n.Sprintf(
+			"all servers apply index %d, at the latest %d s after the next command",
+			"最迟在下一条命令之后 %[2]d 秒，所有服务器都应用到索引 %[1]d", index, commitTimeout/sim.Second)
+	}
+	return v
 }
 
 // settledLeader returns the leader that all reachable servers know of, as far as their terms
