@@ -82,6 +82,7 @@ var units = map[string]i18n.Text{
 
 	"bytes/s":    i18n.New("bytes/s", "字节/秒"),
 	"terms":      i18n.New("terms", "个任期"),
+	"elections":  i18n.New("elections", "次选举"),
 	"goroutines": i18n.New("goroutines", "个 goroutine"),
 }
 
