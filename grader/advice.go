@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
@@ -27,6 +28,21 @@ func (t *TestResult) Advice() []script.Measurement {
 }
 
 func wasteful(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
+
+// withWorkAdvice adds advice to a run that has passed only because its groups are large, and so may
+// work more.
+func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
+	if usual := s.groupFuel() * int64(t.Groups()); run.Status == Passed && int64(run.Fuel) > usual {
+		run.Budgets = append(slices.Clip(run.Budgets), script.Measurement{
+			Name: i18n.New("loop iterations of all servers in one run", "所有服务器在一次运行中的循环次数"),
+			Used: millions(int64(run.Fuel)), Limit: millions(usual), Unit: i18n.New("million", "百万次"),
+			Advice: check.Work,
+		})
+	}
+	return run
+}
+
+func millions(fuel int64) float64 { return float64(fuel) / 1e6 }
 
 // EnforceAdvice returns a test's result for a course in which advice counts. If t has passed with
 // advice, that is a copy that has failed. Its runs stay as they are.

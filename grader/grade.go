@@ -210,7 +210,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome) (*TestResult, error) {
 		if out == nil || out.Run.Seed != seed || out.Run.Status != Passed && out.Run.Status != Failed {
 			return nil, fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
 		}
-		res.Runs = append(res.Runs, out.Run)
+		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))
 		if out.Run.Status == Failed {
 			res.Status, res.Points = Failed, 0
 			res.Failure = cmp.Or(res.Failure, out.Failure)

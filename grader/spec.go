@@ -21,7 +21,8 @@ type Spec struct {
 	Seed  uint64         // first seed; 0 means 1
 	Seeds int            // runs per test, with consecutive seeds; 0: each test's own number
 	// Fuel limits the work of the servers, in loop iterations; 0 means DefaultFuel. A run may
-	// use a tenth of it, so a test's result never depends on what else is run.
+	// use a tenth of it for each group of three servers, so a test's result never depends on what
+	// else is run. See script.Test.WorkLimit for larger groups.
 	Fuel int64
 	// FailFast skips a test's remaining runs after its first failure. Otherwise only
 	// slow failures do that, and only if Seeds is 0.
@@ -31,8 +32,11 @@ type Spec struct {
 // DefaultFuel lets each run use four times what the most wasteful solution that we know needs.
 const DefaultFuel = 10 * host.RunFuel
 
-// runFuel returns the limit of one run of a test. Each group of servers has as much.
-func (s Spec) runFuel(t *script.Test) int64 { return max(1, s.Fuel/10) * int64(t.Groups()) }
+// groupFuel returns the limit of a group of three servers in one run.
+func (s Spec) groupFuel() int64 { return max(1, cmp.Or(s.Fuel, DefaultFuel)/10) }
+
+// runFuel returns the limit of one run of a test.
+func (s Spec) runFuel(t *script.Test) int64 { return t.WorkLimit(s.groupFuel()) }
 
 // Check reports names that the lab does not have, before anything is built. Its error
 // wraps ErrNoTests.

@@ -72,6 +72,7 @@ func (ld *loader) extend(name string) error {
 	if len(l.Packages) == 0 {
 		l.Packages, l.Service, l.Adapters = base.Packages, base.Service, base.Adapters
 		l.First = append(l.First, base.First...)
+		l.workPerFollower = l.workPerFollower || base.workPerFollower
 	}
 	return nil
 }
@@ -87,7 +88,8 @@ func (ld *loader) labCall(
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
-		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first); err != nil {
+		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first,
+		"work_per_follower?", &l.workPerFollower); err != nil {
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)
@@ -181,7 +183,7 @@ func (ld *loader) testCall(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
-	t.Config.Preempt = -1
+	t.Config.Preempt, t.workPerFollower = -1, ld.lab.workPerFollower
 	var title textValue
 	var points starlark.Value = starlark.MakeInt(0)
 	net := linkValue{t.Link}

@@ -39,7 +39,8 @@ type Lab struct {
 	// First lists the tests that run before the others, as part/test. No verdict depends on it.
 	First []string
 
-	sources map[string][]string // file -> lines
+	sources         map[string][]string // file -> lines
+	workPerFollower bool                // see Test.WorkLimit
 }
 
 // Service describes what a lab's servers offer to clients. It is zero in a lab without clients.
@@ -113,7 +114,8 @@ type Test struct {
 	// Scenario is set if the test comes from a scenario file. See LoadScenario.
 	Scenario *Scenario
 
-	fn *starlark.Function
+	fn              *starlark.Function
+	workPerFollower bool // the lab's setting
 }
 
 // Names returns the test's name as part/test, and then its name in MovedFrom, if it has one.

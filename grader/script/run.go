@@ -175,6 +175,16 @@ func (t *Test) Groups() int {
 	return t.Servers / t.Config.GroupSize
 }
 
+// WorkLimit returns the work at which a run is stopped, if that of a group of three servers is
+// stopped at base. In a lab with work_per_follower, a larger group has half of base for each follower.
+func (t *Test) WorkLimit(base int64) int64 {
+	groups := int64(t.Groups())
+	if followers := int64(t.Servers)/groups - 1; t.workPerFollower && followers > 2 {
+		return groups * base / 2 * followers
+	}
+	return groups * base
+}
+
 // seedRounds is the number of hashes between a run's seed and its cluster's seed. It makes
 // guessing seeds more expensive: trying all 53-bit seeds, which are the integers that JSON can
 // represent, takes 2^64 hashes. A run takes less than a millisecond longer.

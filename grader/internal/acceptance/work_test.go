@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -45,6 +46,45 @@ func TestWorkIsLimited(t *testing.T) {
 		case !cheap && (f == nil || f.Property != string(check.Work) || !strings.HasPrefix(f.Code, "raft/") || len(f.Hints) == 0):
 			t.Errorf("expected %s to use up its limit, with a line of code and hints, found %+v", test.Name, f)
 		}
+	}
+}
+
+// A group of five may work twice as much as a group of three. It gets advice if it needs more than they may.
+func TestLargeGroupsMayWorkMore(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	run := func(forThree int64) grader.TestResult {
+		spec := grader.Spec{Match: regexp.MustCompile("^agreement/no_majority$"), Seeds: 1, Fuel: 10 * forThree}
+		return mustGrade(t, p, spec).Parts[0].Tests[0]
+	}
+	used := int64(run(0).Runs[0].Fuel)
+
+	if r := run(used * 11 / 10); r.Failure != nil || len(r.Advice()) > 0 {
+		t.Errorf("within the usual limit: expected a plain pass, found %+v and %+v", r.Failure, r.Advice())
+	}
+	r := run(used * 6 / 10)
+	if advice := r.Advice(); r.Failure != nil || len(advice) != 1 || advice[0].Advice != check.Work {
+		t.Errorf("above the usual limit: expected advice about work, found %+v and %+v", r.Failure, advice)
+	}
+	figure := fmt.Sprintf("at most %g million", float64(2*(used/5*2))/1e6)
+	if f := run(used / 5 * 2).Failure; f == nil || f.Property != string(check.Work) || !strings.Contains(f.Expected.En, figure) {
+		t.Errorf("above twice the usual limit: expected a failure that says %q, found %+v", figure, f)
+	}
+}
+
+// Seven servers that look for work every millisecond, and format a text each time, only get advice.
+func TestWastefulPollingIsAdvice(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("TestLargeGroupsMayWorkMore is enough")
+	}
+	r := grade(t, setup{
+		Dir: layCase(t, "kv-polls-with-labels"), Lab: labNamed(t, "kvraft").Files(),
+		Match: regexp.MustCompile("^service/linearizable$"),
+	})
+	allPass(t, r)
+	if advice := r.Parts[0].Tests[0].Advice(); len(advice) != 1 || advice[0].Advice != check.Work || advice[0].Limit != 160 {
+		t.Errorf("expected advice about more than 160 million loop iterations, found %+v", advice)
 	}
 }
 
