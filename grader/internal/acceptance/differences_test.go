@@ -1,0 +1,154 @@
+package acceptance
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+const differencesPage = "../docs/students/mit-labs.md"
+
+// An example is a program that differs from a correct one only as a row of the table of differences says.
+type example struct {
+	name  string // in testdata/cases, or "bugs/NAME"
+	lab   string // "" is the Raft lab
+	quick string // matches the tests that run with -short; "" is none
+}
+
+// examples has the programs for each row, by its first column.
+var examples = map[string][]example{
+	"never takes a snapshot":                                          {{name: "snapshot-not-written"}},
+	"repairs a log by one entry per heartbeat":                        {{name: "bugs/back-up-by-one"}},
+	"changes the term without a failure, every two seconds":           {{name: "leader-times-out"}},
+	"changes the term without a failure, after each election timeout": {{name: "leader-times-out-often"}},
+	"sends more than 30 heartbeats per second":                        {{name: "forty-heartbeats"}},
+	"has a busy loop": {{name: "looks-without-a-pause"}},
+	"sends a follower what it lacks only after the next `Start`": {
+		{name: "repairs-after-start", quick: "^(agreement/rejoin|compaction/(installed|snapshot_alone))$"},
+		{name: "only-start-sends-entries"},
+	},
+	"resets its election timer when it refuses a vote":                   {{name: "bugs/timer-reset-by-any-candidate"}},
+	"holds its lock while it sends on `applyCh`":                         {{name: "bugs/lock-held-while-applying"}},
+	"saves `lastApplied`, and continues from there after a restart":      {{name: "saves-applied"}},
+	"registers a type with `labgob` only after it has read its snapshot": {{name: "kv-registers-late", lab: "kvraft"}},
+	"takes half of the servers for a majority":                           {{name: "half-is-majority"}},
+}
+
+// Each row of the table of differences has an example, which fails exactly the tests that the row names.
+func TestDifferences(t *testing.T) {
+	t.Parallel()
+	rows := readDifferences(t)
+	if d := cmp.Diff(slices.Sorted(maps.Keys(rows)), slices.Sorted(maps.Keys(examples))); d != "" {
+		t.Fatalf("each row of %s needs an example (- rows, + examples):\n%s", differencesPage, d)
+	}
+	for what, cell := range rows {
+		for _, x := range examples[what] {
+			t.Run(strings.TrimPrefix(x.name, "bugs/"), func(t *testing.T) {
+				t.Parallel()
+				x.check(t, cell)
+			})
+		}
+	}
+}
+
+// check compares the tests that the example fails with those that the last cell of its row names.
+func (x example) check(t *testing.T, cell string) {
+	lab := labNamed(t, x.lab)
+	failing, passing, _ := strings.Cut(cell, " except ")
+	excepted := testsIn(t, lab, passing)
+	want := slices.DeleteFunc(testsIn(t, lab, failing), func(name string) bool { return slices.Contains(excepted, name) })
+	if len(want) == 0 {
+		t.Fatalf("the row names no test: %s", cell)
+	}
+
+	o := setup{Dir: ".", Files: x.files(t), Lab: lab.Files(), FailFast: true}
+	switch {
+	case testing.Short() && x.quick == "":
+		t.Skip("grades a whole lab")
+	case !strings.HasPrefix(runtime.Version(), tableGo):
+		t.Skip("the rows are for the runs of " + tableGo + "x")
+	case testing.Short():
+		o.Match = regexp.MustCompile(x.quick)
+		want = slices.DeleteFunc(want, func(name string) bool { return !o.Match.MatchString(name) })
+	}
+
+	var got []string
+	for _, part := range grade(t, o).Parts {
+		for _, test := range part.Tests {
+			if test.Failure != nil {
+				t.Logf("%s/%s: %v", part.Name, test.Name, test.Failure.Message)
+				got = append(got, part.Name+"/"+test.Name)
+			}
+		}
+	}
+	slices.Sort(got)
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("failing tests (- in %s, + found):\n%s", differencesPage, d)
+	}
+}
+
+func (x example) files(t *testing.T) fs.FS {
+	if !strings.HasPrefix(x.name, "bugs/") {
+		return os.DirFS(layCase(t, x.name))
+	}
+	for _, b := range bugsIn(t, "bugs") {
+		if "bugs/"+b.Name == x.name {
+			files, err := b.Apply(os.DirFS("testdata/correct"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return files
+		}
+	}
+	t.Fatalf("there is no %s", x.name)
+	return nil
+}
+
+// readDifferences returns the last cell of each row, by the first one.
+func readDifferences(t *testing.T) map[string]string {
+	page, err := os.ReadFile(differencesPage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	table := regexp.MustCompile(`(?m)^\| what your server does .*\n.*\n((?:\|.*\n)+)`).FindSubmatch(page)
+	if table == nil {
+		t.Fatalf("%s has no table of differences", differencesPage)
+	}
+	rows := map[string]string{}
+	for line := range strings.Lines(string(table[1])) {
+		cells := strings.Split(strings.Trim(line, "| \n"), " | ")
+		if len(cells) != 3 || rows[cells[0]] != "" {
+			t.Fatalf("expected a new difference with three cells, found %s", line)
+		}
+		rows[cells[0]] = cells[2]
+	}
+	return rows
+}
+
+// testsIn returns the tests that a text names as `part/test` or `part`, sorted.
+func testsIn(t *testing.T, lab *grader.Lab, text string) (names []string) {
+	for _, m := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(text, -1) {
+		before := len(names)
+		for _, part := range lab.Parts {
+			for _, test := range part.Tests {
+				if name := part.Name + "/" + test.Name; m[1] == name || m[1] == part.Name {
+					names = append(names, name)
+				}
+			}
+		}
+		if len(names) == before && strings.Contains(m[1], "/") {
+			t.Errorf("the lab %s has no test %s", lab.Name, m[1])
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
