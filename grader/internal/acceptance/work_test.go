@@ -108,7 +108,7 @@ func (rf *Raft) loop() {
 	return files
 }
 
-// A program that does far too much work ends each test after one run.
+// A program that does far too much work ends each test with its first failing run.
 func TestExpensiveServersEndSoon(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
@@ -135,10 +135,11 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 			}
 			var passes []string
 			for _, test := range tests {
+				failed := slices.IndexFunc(test.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed })
 				if f := test.Failure; f == nil {
 					passes = append(passes, test.Name)
-				} else if f.Property != string(check.Work) || !strings.HasPrefix(f.Code, x.code) || len(test.Runs) != 1 {
-					t.Errorf("expected %s to end after one run because of %s, found %d runs and %s at %s: %v",
+				} else if f.Property != string(check.Work) || !strings.HasPrefix(f.Code, x.code) || len(test.Runs) != failed+1 {
+					t.Errorf("expected %s to end with its first failure because of %s, found %d runs and %s at %s: %v",
 						test.Name, x.code, len(test.Runs), f.Property, f.Code, f.Message)
 				}
 			}
