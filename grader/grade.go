@@ -188,10 +188,14 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		part.Tests = []TestResult{}
 		res.Parts = append(res.Parts, part)
 	}
+	inCourse := p.courseTests()
 	for i, t := range pl.tests {
 		test, err := pl.testResult(i, outcomes)
 		if err != nil {
 			return nil, err
+		}
+		if len(inCourse) > 0 {
+			test.InCourse = new(inCourse[t.Test])
 		}
 		part := &res.Parts[t.part]
 		part.Tests = append(part.Tests, *test)

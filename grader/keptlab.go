@@ -78,15 +78,20 @@ func (l layers) Open(name string) (fs.File, error) {
 }
 
 // LabOf returns a lab with the tests of a result. It can show results of these tests, but it
-// can't grade, because the result doesn't contain their files. Hints come from l.
+// can't grade, because the result doesn't contain their files. Hints, and what the
+// course has too, come from l.
 func (l *Lab) LabOf(r *Result) *Lab {
 	tests := &script.Lab{Name: r.Lab, Hash: r.LabHash, Title: l.Title, Hints: l.Lab.Hints}
 	for _, p := range r.Parts {
 		part := &script.Part{Name: p.Name, Aliases: p.Also, Title: p.Title, Points: p.Max}
 		for _, t := range p.Tests {
-			part.Tests = append(part.Tests, &script.Test{Part: part, Name: t.Name, Title: t.Title, Points: t.Max})
+			test := &script.Test{Part: part, Name: t.Name, Title: t.Title, Points: t.Max}
+			if today, err := l.test(p.Name, t.Name); err == nil && today.Name == t.Name {
+				test.CourseTest = today.CourseTest
+			}
+			part.Tests = append(part.Tests, test)
 		}
 		tests.Parts = append(tests.Parts, part)
 	}
-	return &Lab{Lab: tests, files: l.files, hints: l.hints}
+	return &Lab{Lab: tests, files: l.files, hints: l.hints, course: l.course}
 }

@@ -20,8 +20,9 @@ import (
 // A Lab is a set of tests for one kind of server, with hints for students.
 type Lab struct {
 	*script.Lab
-	files fs.FS
-	hints Hints
+	files  fs.FS
+	hints  Hints
+	course courseTable
 }
 
 // OpenLab opens a lab that comes with the grader. labs.Names lists them.
@@ -57,7 +58,11 @@ func ReadLab(files fs.FS) (*Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Lab{Lab: lab, files: files, hints: hints}, nil
+	course, err := readCourseTable(files, lab.Needs, named)
+	if err != nil {
+		return nil, err
+	}
+	return &Lab{Lab: lab, files: files, hints: hints, course: course}, nil
 }
 
 // Files returns the lab's folder.

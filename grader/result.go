@@ -104,6 +104,9 @@ type TestResult struct {
 	Runs   []RunResult `json:"runs"`
 	// SkippedRuns is how many runs were skipped after the last of Runs failed.
 	SkippedRuns int `json:"skippedRuns,omitempty"`
+	// InCourse says whether the student's course has this test too. It is nil outside a checkout
+	// of a course.
+	InCourse *bool `json:"inCourse,omitempty"`
 	// Failure is that of the first failing run.
 	Failure *Failure `json:"failure,omitempty"`
 }

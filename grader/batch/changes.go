@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
 )
 
 // Change is a grade that a command changes.
@@ -175,6 +176,12 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
 	}
 	lines = append(lines, i18n.Sprintf("Tests: %s of %s points", "测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
+	if g.record.Result != nil {
+		shown, _ := g.shown(false)
+		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
+			lines = append(lines, i18n.Verbatim("  ").Add(tally))
+		}
+	}
 	for _, step := range g.Steps {
 		lines = append(lines, i18n.Verbatim("  ").Add(step))
 	}

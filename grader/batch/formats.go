@@ -57,6 +57,8 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	switch g.Verdict {
 	case Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
+		shown, _ := g.shown(v.secret)
+		s.Tally = report.Tally(shown, v.lang)
 	case Ungraded:
 		s.State, s.Why = export.Ungraded, string(g.why(v))
 	default:

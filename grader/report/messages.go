@@ -43,6 +43,7 @@ type messages struct {
 	part, tests, points, total    string
 	allPassed, someFailed, notSet string // points, of
 	counts                        string // failed tests, all
+	courseTests, furtherTests     string // tests that passed, all
 	tookParts                     string
 	known                         string // runs that were not repeated
 	showAll                       string
@@ -143,6 +144,8 @@ var english = messages{
 	adviceHead:   "Advice (costs no points)",
 	harmlessStep: "%s That happened at %s. It breaks a rule of Raft, although it did no harm in this run.",
 	adviceLine:   "%s: %s %s. Aim for at most %s.",
+	courseTests:  "Tests that your course has too: %d of %d. ",
+	furtherTests: "Further tests: %d of %d.",
 	partsDone:    "Done: %s. Next: %s.",
 	busy: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
@@ -234,6 +237,8 @@ var chinese = messages{
 	adviceHead:   "建议（不扣分）",
 	harmlessStep: "%s这发生在 %s。这违反了 Raft 的规则，只是这次运行没有造成后果。",
 	adviceLine:   "%s：%s %s。建议不超过 %s。",
+	courseTests:  "你的课程也有的测试：通过 %d/%d 项。",
+	furtherTests: "额外的测试：通过 %d/%d 项。",
 	partsDone:    "已完成：%s。下一部分：%s。",
 	busy:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
 	undecided:    "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",

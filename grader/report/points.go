@@ -166,6 +166,7 @@ func (r *Report) points(res *grader.Result) {
 		}
 		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.p.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
 	}
+	r.tally(res)
 }
 
 // early says which tests were skipped because they need code from a later part.

@@ -216,6 +216,8 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 				"；由 --edition 指定，但代码看起来像 %s", name)
 		}
 		name = src.Edition
+	} else {
+		p.Tests = e.tests
 	}
 	l.year, _ = editionNamed(name)
 	p.Name, p.Number = name, l.year.number

@@ -26,6 +26,8 @@ type Edition struct {
 	// Lacks names functions that the lab only asks for in other years, such as
 	// "Snapshot" in 2020. It has "Persister" if servers have no disk.
 	Lacks []string `json:"lacks,omitempty"`
+	// Tests names the tests in the _test.go files in Dir. It is empty if Source.Edition is set.
+	Tests []string `json:"-"`
 	// OnReference: the grader's own Raft replaces package raft.
 	OnReference bool `json:"onReference,omitempty"`
 	// Why says in one sentence what the recognition is based on.

@@ -197,6 +197,7 @@ export interface TestResult {
   max: number;
   runs: RunResult[];
   skippedRuns?: number;
+  inCourse?: boolean;
   failure?: Failure;
 }
 

@@ -81,6 +81,9 @@ func (s *Sheet) annotations(dir string) []annotation {
 		list = append(list, a)
 	}
 	heading, _, _ := strings.Cut(s.heading(), "\n")
+	if s.Tally != "" {
+		heading += "\n" + s.Tally
+	}
 	return append(list, annotation{level: "notice", title: s.Title, message: heading})
 }
 

@@ -95,7 +95,7 @@ func (s *Sheet) heading() string {
 				passed++
 			}
 		}
-		return fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, hidden)
+		return strings.TrimSpace(fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, hidden) + "\n" + s.Tally)
 	case s.LateDays > 0:
 		out = fmt.Sprintf(m.points, number(s.Final), number(s.Max)) + " (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
 	case s.State == Graded:
@@ -106,6 +106,9 @@ func (s *Sheet) heading() string {
 		}
 	}
 	out = strings.Join(append([]string{out}, s.Steps...), "\n")
+	if s.Tally != "" {
+		out += "\n" + s.Tally
+	}
 	if s.Why != "" {
 		out += "\n\n" + s.Why
 	}

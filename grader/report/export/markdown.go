@@ -108,6 +108,9 @@ func (s *Sheet) parts(p *page, m *messages) {
 			p.put(row(inline(x.name), fmt.Sprintf("%d/%d", x.good, x.all), number(x.points)+"/"+number(x.max)))
 		}
 	}
+	if s.Tally != "" {
+		p.put("\n" + inline(s.Tally) + "\n")
+	}
 	for _, t := range s.Tests {
 		if len(t.Advice) > 0 && !(t.Hidden && s.Secret) {
 			p.put("\n" + inline(t.ID()+": "+strings.Join(t.Advice, " ")) + "\n")

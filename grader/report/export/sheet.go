@@ -78,6 +78,8 @@ type Sheet struct {
 	Final    float64 // what is left of Points after LateDays
 	LateDays int     // that cost points
 	Tests    []Test
+	// Tally counts the course's tests and the further ones, in Lang. See report.Tally.
+	Tally string
 	// Steps lead from Points to Final, in Lang.
 	Steps []string
 	// Secret says that students can't see hidden tests yet.
@@ -164,6 +166,7 @@ func (s *Sheet) failures() [][]*Test {
 func Of(res *grader.Result, o report.Options) *Sheet {
 	m := messagesIn(o.Lang)
 	s := &Sheet{Title: res.Lab, Lang: o.Lang, Verdict: m.graded, Points: round(res.Points), Max: round(res.Max), Final: round(res.Points), Facts: FactsOf(res, o.HideSeeds)}
+	s.Tally = report.Tally(res, o.Lang)
 	if res.Status == grader.NotGraded {
 		s.State, s.Verdict, s.Why = Ungraded, m.notGraded, m.notGradedWhy
 	}

@@ -1,0 +1,109 @@
+package grader
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// courseFile is the file of a lab that holds its courseTable.
+const courseFile = "course.json"
+
+// A courseTable says which editions of the course lack a part or a test, by "part" or "part/test". A test
+// stands for one of the course's if it has an entry or a script.Test.CourseTest.
+type courseTable map[string]struct {
+	Except []string `json:"except"`
+}
+
+// readCourseTable reads the entries of the labs that a lab needs, and then its own over them.
+func readCourseTable(files fs.FS, needs []string, named func(string) (fs.FS, bool)) (courseTable, error) {
+	var labs []fs.FS
+	for _, name := range needs {
+		lab, _ := named(name) // the lab has loaded
+		labs = append(labs, lab)
+	}
+	table := make(courseTable)
+	for _, lab := range append(labs, files) {
+		if err := table.add(lab); err != nil {
+			return nil, &script.Error{Pos: courseFile, Msg: err.Error()}
+		}
+	}
+	return table, nil
+}
+
+func (c courseTable) add(files fs.FS) error {
+	b, err := fs.ReadFile(files, courseFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var own courseTable
+	d := json.NewDecoder(bytes.NewReader(b))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&own); err != nil {
+		return fmt.Errorf(`expected an object with {"except": [editions]} for parts and tests: %v`, err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(own)) {
+		for _, edition := range own[name].Except {
+			if !slices.Contains(submission.Editions(), edition) {
+				return fmt.Errorf("%s: expected editions such as %s, found %q", name, submission.Editions()[1], edition)
+			}
+		}
+	}
+	maps.Copy(c, own)
+	return nil
+}
+
+// InCourse reports whether an edition of the course, such as "6.5840-2024", has a test like t.
+func (l *Lab) InCourse(t *script.Test, edition string) bool {
+	if !slices.Contains(submission.Editions()[1:], edition) { // the first one is our own lab
+		return false
+	}
+	p := t.Part
+	if p.Editions != nil && !slices.ContainsFunc(p.Aliases, func(also string) bool { return p.AliasInEdition(also, edition) }) {
+		return false
+	}
+	entry, listed := l.course[p.Name+"/"+t.Name]
+	return (listed || t.CourseTest != "") && !slices.Contains(entry.Except, edition) &&
+		!slices.Contains(l.course[p.Name].Except, edition)
+}
+
+// courseTests returns the tests of the lab that the student's course has too. It is empty outside a checkout.
+//
+// Several years and courses share an edition, and their Raft labs differ by a few tests. So the checkout's
+// own test files decide, unless they lack half of the edition's tests: then they aren't the course's.
+func (p *Program) courseTests() map[*script.Test]bool {
+	byFiles, byEdition := make(map[*script.Test]bool), make(map[*script.Test]bool)
+	var inFiles []string
+	for _, name := range p.edition.Tests {
+		inFiles = append(inFiles, partSuffix.ReplaceAllString(name, ""))
+	}
+	for _, part := range p.lab.Parts {
+		for _, t := range part.Tests {
+			if p.lab.InCourse(t, p.edition.Name) {
+				byEdition[t] = true
+			}
+			if name := strings.TrimRight(t.CourseTest, "ABCD"); part.Editions == nil && slices.Contains(inFiles, name) {
+				byFiles[t] = true
+			}
+		}
+	}
+	if len(byEdition) > 0 && 2*len(byFiles) > len(byEdition) {
+		return byFiles
+	}
+	return byEdition
+}
+
+// partSuffix matches the end of a name like TestBackup3B.
+var partSuffix = regexp.MustCompile(`\d[A-D]$`)

@@ -1,0 +1,160 @@
+package grader
+
+import (
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// courseTestsOf returns the names of the tests that a checkout's course has too.
+func courseTestsOf(lab *Lab, e submission.Edition) []string {
+	var names []string
+	for t := range NewProgram(lab, e, nil).courseTests() {
+		names = append(names, t.Names()[0])
+	}
+	slices.Sort(names)
+	return names
+}
+
+func mustOpen(t *testing.T, name string) *Lab {
+	t.Helper()
+	lab, err := OpenLab(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return lab
+}
+
+// The numbers for Raft are those of the test functions in each course's own file.
+func TestCourseTestsOfEachEdition(t *testing.T) {
+	editions := []string{
+		"no-disk", "6.824-2016", "6.824-2020", "6.824-2021", "6.824-2022",
+		"6.5840-2023", "6.5840-2024", "6.5840-2025", "6.5840-2026", "raftlab",
+	}
+	if len(editions) != len(submission.Editions()) {
+		t.Fatalf("add the new one of %v here and to the labs' %s", submission.Editions(), courseFile)
+	}
+	for name, want := range map[string][]int{
+		"raft":    {10, 17, 18, 24, 25, 28, 28, 28, 28, 0},
+		"kvraft":  {0, 18, 21, 23, 23, 23, 23, 29, 29, 0},
+		"shardkv": {0, 13, 14, 14, 14, 14, 14, 9, 9, 0},
+		"kvsrv":   {0, 0, 0, 0, 0, 0, 0, 3, 3, 0},
+		"kvlock":  {0, 0, 0, 0, 0, 0, 0, 4, 5, 0},
+		"kv":      {0, 0, 0, 0, 0, 0, 0, 0, 0, 0},
+	} {
+		lab := mustOpen(t, name)
+		for i, edition := range editions {
+			if got := courseTestsOf(lab, submission.Edition{Name: edition}); len(got) != want[i] {
+				t.Errorf("%s in %s: %d tests, expected %d: %v", name, edition, len(got), want[i], got)
+			}
+		}
+	}
+}
+
+func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
+	lab := mustOpen(t, "raft")
+	var of2018 []string
+	for _, p := range lab.Parts {
+		for _, test := range p.Tests {
+			if lab.InCourse(test, "6.824-2016") {
+				of2018 = append(of2018, test.CourseNames()[0])
+			}
+		}
+	}
+	for _, c := range []struct {
+		name         string
+		tests        []string
+		count        int
+		has, further string
+	}{
+		{"a year that shares the edition", of2018, 17, "persistence/all_restart", "agreement/payload"},
+		{"another course", append([]string{"TestManyElections3A"}, of2018...), 18, "election/many", "agreement/payload"},
+		{"names without parts", append([]string{"TestRPCBytes"}, of2018...), 18, "agreement/payload", "election/many"},
+		{"only the student's own tests", []string{"TestManyElections", "TestLog"}, 18, "agreement/payload", "election/many"},
+	} {
+		got := courseTestsOf(lab, submission.Edition{Name: "6.824-2020", Tests: c.tests})
+		if len(got) != c.count || !slices.Contains(got, c.has) || slices.Contains(got, c.further) {
+			t.Errorf("%s: expected %d tests with %s and without %s, found %v", c.name, c.count, c.has, c.further, got)
+		}
+	}
+	if got := courseTestsOf(lab, submission.Edition{Name: "raftlab", Tests: of2018}); got != nil {
+		t.Errorf("our own lab is no course, but it has %v", got)
+	}
+}
+
+// Each entry names a part or a test, and the manual lists each test that some edition has.
+func TestCourseTablesFitTheLabs(t *testing.T) {
+	page, err := os.ReadFile("../docs/students/mit-tests.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range labs.Names {
+		lab, own := mustOpen(t, name), make(courseTable)
+		if err := own.add(lab.Files()); err != nil {
+			t.Fatal(err)
+		}
+		_, section, _ := strings.Cut(string(page), "## "+name+"\n")
+		section, _, _ = strings.Cut(section, "## ")
+		for _, p := range lab.Parts {
+			delete(own, p.Name)
+			for _, test := range p.Tests {
+				delete(own, test.Names()[0])
+				some := slices.ContainsFunc(submission.Editions(), func(e string) bool { return lab.InCourse(test, e) })
+				if listed := strings.Contains(section, "| `"+test.Names()[0]+"` |"); listed != some {
+					t.Errorf("%s of the lab %s: in the manual: %v, in some edition: %v", test.Names()[0], name, listed, some)
+				}
+			}
+		}
+		for entry := range own {
+			t.Errorf("labs/%s/%s: there is no part or test %s", name, courseFile, entry)
+		}
+	}
+}
+
+// Earlier releases kept a lab without the table, or kept only its results.
+func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
+	lab, edition := mustOpen(t, "raft"), submission.Edition{Name: "6.824-2020"}
+	files, err := lab.KeepFiles()
+	if err != nil {
+		t.Fatal(err)
+	}
+	folder, res := fstest.MapFS{}, &Result{}
+	for name, data := range files {
+		folder[name] = &fstest.MapFile{Data: data}
+	}
+	delete(folder, courseFile)
+	kept, err := ReadLab(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range lab.Parts {
+		part := PartResult{Name: p.Name}
+		for _, test := range p.Tests {
+			part.Tests = append(part.Tests, TestResult{Part: p.Name, Name: test.Name})
+		}
+		res.Parts = append(res.Parts, part)
+	}
+	for _, old := range []*Lab{kept, lab.LabOf(res)} {
+		if got, want := courseTestsOf(old, edition), courseTestsOf(lab, edition); !slices.Equal(got, want) {
+			t.Errorf("found %v, expected %v", got, want)
+		}
+	}
+}
+
+func TestMistakesInACourseTable(t *testing.T) {
+	for table, want := range map[string]string{
+		`{"election": {"except": ["2020"]}}`: `election: expected editions such as 6.5840-2026, found "2020"`,
+		`{"election": {"since": 2020}}`:      `unknown field "since"`,
+	} {
+		var files fs.FS = layers{fstest.MapFS{courseFile: {Data: []byte(table)}}, labs.Raft()}
+		if _, err := ReadLab(files); err == nil || !strings.Contains(err.Error(), "course.json: ") || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: expected an error with %q, found %v", table, want, err)
+		}
+	}
+}
