@@ -53,6 +53,9 @@ type Result struct {
 	Points float64      `json:"points"`
 	Max    float64      `json:"max"`
 	Parts  []PartResult `json:"parts"`
+	// Further is nil unless a course file lets only the course's own tests count. Then it has the
+	// other tests. They have no points, and they aren't in Parts.
+	Further []TestResult `json:"further,omitzero"`
 	// Hash is the SHA-256 over the trace hashes of all runs, in order.
 	Hash string `json:"hash"`
 

@@ -25,7 +25,7 @@ func ParseSubmission(b []byte) (*Result, fs.FS, error) {
 	if s.Format != ResultFormat {
 		return nil, nil, fmt.Errorf("expected a result of format %d, found %d", ResultFormat, s.Format)
 	}
-	if len(s.Parts) == 0 {
+	if len(s.Parts)+len(s.Further) == 0 {
 		return nil, nil, errors.New("expected a result with tests, found none")
 	}
 	if s.Files == nil {

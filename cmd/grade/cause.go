@@ -14,11 +14,14 @@ func (g *grading) findCauses(ctx context.Context, p *grader.Program, res *grader
 	if res.Status != grader.Failed || g.reference {
 		return nil
 	}
-	run.FindingCauses(res)
+	if shown, _ := g.shown(res); shown.Status == grader.Failed {
+		run.FindingCauses(shown)
+	}
+	res = g.urgent(res)
 	if err := grader.FindCauses(ctx, p, res); err != nil {
 		return err
 	}
-	if !g.withoutLines {
+	if g.course == nil || !g.course.Feedback.HideLines {
 		finding.Add(ctx, g.lab, g.source, res)
 	}
 	return nil

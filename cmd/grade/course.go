@@ -6,7 +6,9 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+	"time"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
@@ -53,12 +55,40 @@ func (c *cli) follow(g *grading, course *batch.Course) error {
 	}
 	g.spec.Seed, g.spec.Seeds = cmp.Or(g.spec.Seed, spec.Seed), cmp.Or(g.spec.Seeds, spec.Seeds)
 	g.spec.Fuel = spec.Limits.Work
-	g.withoutLines = course.Feedback.HideLines
+	g.course = course
 	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
 	if g.source.Folder = course.Folder; course.Folder != "" {
 		g.inCourse = g.courseFolder()
 	}
 	return nil
+}
+
+// shown returns a result as the course shows it now, and the number of hidden tests.
+func (g *grading) shown(res *grader.Result) (*grader.Result, int) {
+	if g.course == nil {
+		return res, 0
+	}
+	return g.course.Apply(g.lab, res, time.Now())
+}
+
+// counts reports whether the report will show a failed test as a failure. A course can also drop or hide
+// it, or turn it into advice.
+func (g *grading) counts(failed *grader.TestResult) bool {
+	part := grader.PartResult{Name: failed.Part, Tests: []grader.TestResult{*failed}}
+	res, _ := g.shown(&grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}})
+	return res.Status == grader.Failed
+}
+
+// urgent returns the failures that count, or res if there are none. They share their Failure with res.
+func (g *grading) urgent(res *grader.Result) *grader.Result {
+	if g.course == nil {
+		return res
+	}
+	counted := res.Only(func(t *grader.TestResult) bool { return t.Status == grader.Failed && g.counts(t) })
+	if counted.Status != grader.Failed {
+		return res
+	}
+	return counted
 }
 
 // courseFolder returns the path of the folder that the course names, or "" if there is none. The commands

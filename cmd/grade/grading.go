@@ -24,10 +24,9 @@ import (
 type grading struct {
 	runFlags
 	serverFlags
-	edition   string // --edition
-	reference bool   // run the reference Raft instead
-	// withoutLines is set if the course withholds the lines of causes.
-	withoutLines bool
+	edition   string        // --edition
+	reference bool          // run the reference Raft instead
+	course    *batch.Course // nil without a course file
 
 	// The rest comes from the arguments. See readArgs.
 	lab      *grader.Lab
@@ -108,7 +107,13 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 }
 
 func (g *grading) options(run *report.LiveProgress) grader.Options {
-	return grader.Options{Workers: g.workers, Progress: run.Progress, PassedDir: moduleDir()}
+	progress := func(p grader.Progress) {
+		if p.Failed != nil && !g.counts(p.Failed) {
+			p.Failed = nil
+		}
+		run.Progress(p)
+	}
+	return grader.Options{Workers: g.workers, Progress: progress, PassedDir: moduleDir()}
 }
 
 // grade builds the program and runs the tests. Close the program, unless there is an error.

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -181,14 +180,11 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 	if err := g.findCauses(ctx, program, res, run); err != nil {
 		return noVerdict{err}
 	}
-	if err := explain(ctx, program, res, g.options(run), f.show.Verbose); err != nil {
+	if err := explain(ctx, program, g.urgent(res), g.options(run), f.show.Verbose); err != nil {
 		return noVerdict{err}
 	}
 
-	hidden := 0
-	if course != nil {
-		res, hidden = course.Apply(g.lab, res, time.Now())
-	}
+	res, hidden := g.shown(res)
 	run.Result(res)
 	if hidden > 0 {
 		fmt.Fprint(c.humanOutput(), c.tr("Tests that are hidden until the deadline: %d\n",

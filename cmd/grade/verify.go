@@ -204,6 +204,9 @@ func (c *cli) verifyResult(ctx context.Context, file string, b []byte, dir strin
 		return nil, err
 	}
 	g := &grading{lab: lab, reference: was.Program == "core", source: submission.Source{Dir: dir, OnReference: was.Raft.IsReference()}}
+	if was.Further != nil { // the course file has named it
+		g.source.Edition = was.Edition
+	}
 	switch {
 	case dir != "" || g.reference:
 	case code != nil: // the page's file brings its folder

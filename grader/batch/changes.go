@@ -181,6 +181,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
 			lines = append(lines, i18n.Verbatim("  ").Add(tally))
 		}
+		if g.further != nil {
+			lines = append(lines, i18n.New("  Further tests cost no points.", "  额外的测试不计分。"))
+		}
 	}
 	for _, step := range g.Steps {
 		lines = append(lines, i18n.Verbatim("  ").Add(step))

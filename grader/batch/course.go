@@ -296,7 +296,7 @@ func siblingKeys(key []string) string {
 			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",
 		"safety": "part_cap, total_cap", "seeds": "first, first_env, count",
 		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days, free_days", "feedback": "lang, hints, hidden, hide_seeds, hide_lines",
-		"tests": "drop, full_marks, enforce_advice", "students": "due, deadlines, attempt, points, adjust, reason",
+		"tests": "drop, full_marks, enforce_advice, further", "students": "due, deadlines, attempt, points, adjust, reason",
 	}
 	if len(key) > 1 {
 		if s := tables[key[0]]; s != "" {
@@ -363,6 +363,11 @@ func (c *Course) check() error {
 		return choice("attempts", []string{"last", bestAttempt}, c.Attempts)
 	case c.Groups != "" && c.Groups != "teams" && c.Groups != "sections":
 		return choice("groups", []string{"teams", "sections"}, c.Groups)
+	case c.Tests.Further != "" && c.Tests.Further != furtherCount && c.Tests.Further != furtherAdvice:
+		return choice("tests.further", []string{furtherCount, furtherAdvice}, c.Tests.Further)
+	case c.Tests.Further == furtherAdvice && c.Profile == "":
+		return bad("tests.further", "the course's tests differ from year to year. Set edition, such as edition = %q",
+			"课程的测试每年不同。请设置 edition，例如 edition = %q", submission.Editions()[1])
 	case outside(c.Safety.PartCap, 0, 100):
 		return between("safety.part_cap", 0, 100, *c.Safety.PartCap)
 	case outside(c.Safety.TotalCap, 0, 100):
@@ -476,5 +481,5 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf("the lab %s has no part or test %q. Write a test as part/test", "实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}
 	}
-	return nil
+	return c.fitFurther(name, lab)
 }

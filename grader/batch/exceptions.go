@@ -23,6 +23,9 @@ type TestRules struct {
 	FullMarks []string `toml:"full_marks"` // give all points to everyone whose submission was graded
 	// EnforceAdvice lets tests fail that would pass with advice.
 	EnforceAdvice []string `toml:"enforce_advice"`
+	// Further is "advice" if only the tests that the course's edition has too cost points. The
+	// default is "count".
+	Further string `toml:"further"`
 }
 
 // StudentRules are the exceptions for one student.

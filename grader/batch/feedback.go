@@ -201,7 +201,7 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 func (g *Grade) shown(secret bool) (*grader.Result, int) {
 	res := *g.record.Result
 	res.Parts, res.Points, res.Max = nil, 0, 0
-	res.Status = grader.Passed
+	res.Status, res.Further = grader.Passed, g.shownFurther(secret)
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
 		grades[t.Part+"/"+t.Name] = t
@@ -218,6 +218,10 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 			if !counts || tg.result == nil && !tg.FullMarks { // the attempt for this part did not run
 				continue
 			}
+			inCourse := t.InCourse // tg may be from an attempt that doesn't say
+			if g.further != nil {
+				inCourse = new(true)
+			}
 			if tg.FullMarks {
 				t.Status, t.Failure = grader.Passed, nil
 			} else {
@@ -227,13 +231,14 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 				hidden++
 				continue
 			}
-			t.Points, t.Max = tg.Points, tg.Max
-			part.Points, part.Max = round(part.Points+t.Points), round(part.Max+t.Max)
+			t.Points, t.Max, t.InCourse = tg.Points, tg.Max, inCourse
+			part.Points, part.Max = part.Points+t.Points, part.Max+t.Max
 			if t.Status != grader.Passed {
 				part.Status, res.Status = t.Status, grader.Failed
 			}
 			part.Tests = append(part.Tests, t)
 		}
+		part.Points, part.Max = round(part.Points), round(part.Max)
 		if len(part.Tests) > 0 || part.Status == grader.Absent {
 			res.Parts = append(res.Parts, part)
 		}

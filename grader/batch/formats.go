@@ -58,7 +58,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	case Graded:
 		s.Facts = export.FactsOf(g.record.Result, o.HideSeeds)
 		shown, _ := g.shown(v.secret)
-		s.Tally = report.Tally(shown, v.lang)
+		s.Tally, s.Further = report.Tally(shown, v.lang), report.FurtherAdvice(shown, o)
 	case Ungraded:
 		s.State, s.Why = export.Ungraded, string(g.why(v))
 	default:
@@ -189,7 +189,7 @@ func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func
 }
 
 func (g *Grade) dropRecords() {
-	g.record, g.rejected = nil, nil
+	g.record, g.rejected, g.further = nil, nil, nil
 	for i := range g.Tests {
 		g.Tests[i].record, g.Tests[i].result = nil, nil
 	}

@@ -36,6 +36,9 @@ type Grade struct {
 	teamSteps    int         // the Steps that lead to it
 	dues         []time.Time // the student's deadlines
 
+	// further has the tests that are only advice. It is nil if further tests count.
+	further []TestGrade
+
 	student  *roll.Student
 	attempt  *roll.Attempt   // that Entry describes; nil if there is none
 	counted  []*roll.Attempt // for each deadline
@@ -80,6 +83,9 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 			}
 		}
 	}
+	if c.Tests.Further == furtherAdvice {
+		g.further = []TestGrade{}
+	}
 	for _, p := range lab.Parts {
 		if len(r.Spec.Parts) > 0 && !slices.Contains(r.Spec.Parts, p.Name) {
 			continue
@@ -91,13 +97,19 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 			}
 			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
 				Hidden: named(c.Feedback.Hidden, t), record: r}
-			if res := results[p.Name+"/"+t.Name]; res != nil {
-				if named(c.Tests.EnforceAdvice, t) {
-					res = lab.EnforceAdvice(res)
-				}
-				if c.Feedback.HideLines {
-					res = finding.Without(res.WithoutLines())
-				}
+			res := results[p.Name+"/"+t.Name]
+			if res != nil && named(c.Tests.EnforceAdvice, t) && !c.advisory(lab, t) {
+				res = lab.EnforceAdvice(res)
+			}
+			if res != nil && c.Feedback.HideLines {
+				res = finding.Without(res.WithoutLines())
+			}
+			if c.advisory(lab, t) {
+				tg.result = res
+				g.further = append(g.further, tg)
+				continue
+			}
+			if res != nil {
 				tg.Status, tg.result = res.Status, res
 				if res.Max > 0 {
 					tg.Points = points[i] * res.Points / res.Max
@@ -129,13 +141,13 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 		graded := len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, other.HasName)
 		if other == p || graded && c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key]) {
 			for _, t := range other.Tests {
-				sum += c.weight(t)
+				sum += c.weight(lab, t)
 			}
 		}
 	}
 	points := make([]float64, len(p.Tests))
 	for i, t := range p.Tests {
-		points[i] = c.weight(t)
+		points[i] = c.weight(lab, t)
 		if key != "" && sum > 0 {
 			points[i] *= c.Points[key] / sum
 		}
@@ -155,8 +167,8 @@ func (c *Course) pointsKey(p *script.Part) string {
 
 // weight returns a test's points before they are scaled to those of its part. Unless the course names
 // the test itself, it gets the course's points for the tests that it replaces.
-func (c *Course) weight(t *script.Test) float64 {
-	if named(c.Tests.Drop, t) {
+func (c *Course) weight(lab *grader.Lab, t *script.Test) float64 {
+	if named(c.Tests.Drop, t) || c.advisory(lab, t) {
 		return 0
 	}
 	for _, name := range t.Names() {
@@ -172,5 +184,5 @@ func (c *Course) weight(t *script.Test) float64 {
 	if set {
 		return sum
 	}
-	return t.Points
+	return c.labPoints(lab, t)
 }

@@ -87,6 +87,11 @@ func (b *GradeBook) noteExceptions(c *Course) {
 			"Tests in which advice costs points: %s",
 			"建议也计分的测试：%s", strings.Join(c.Tests.EnforceAdvice, ", ")))
 	}
+	if c.Tests.Further == furtherAdvice {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Only the tests that %s has too cost points. Further tests are advice",
+			"只有 %s 也有的测试计分，额外的测试只作为建议", c.Profile))
+	}
 	if nobody := b.folder.nobodys; len(nobody) > 0 {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"The course file has exceptions for students who are not in the grade book: %s. Write the names as in grades.csv",

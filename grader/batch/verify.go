@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 )
@@ -24,6 +25,8 @@ type Verification struct {
 	Other []string `json:"other,omitempty"`
 	// Left is the number of tests that the result does not contain.
 	Left int `json:"left,omitempty"`
+
+	lab *grader.Lab // of a single grading; nil for a record, which has no course's points
 }
 
 // Verify grades a record's submission again with the same seeds and limits, and compares
@@ -73,11 +76,14 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	for _, p := range was.Parts {
 		spec.Parts = append(spec.Parts, p.Name)
 	}
+	for _, t := range was.Further {
+		spec.Parts = append(spec.Parts, t.Part)
+	}
 	is, err := grader.Grade(ctx, program, spec, grader.Options{})
 	if err != nil {
 		return nil, err
 	}
-	v := &Verification{}
+	v := &Verification{lab: program.Lab()}
 	if was.Grader != is.Grader {
 		v.Other = append(v.Other, fmt.Sprintf("grader: the result says %s, this is %s", was.Grader, is.Grader))
 	}
@@ -176,6 +182,9 @@ func (v *Verification) results(was, all *grader.Result) {
 			had[t.Part+"/"+t.Name] = true
 		}
 	}
+	for _, t := range was.Further {
+		had[t.Part+"/"+t.Name] = true
+	}
 	is := all.Only(func(t *grader.TestResult) bool {
 		if had[t.Part+"/"+t.Name] {
 			return true
@@ -183,6 +192,9 @@ func (v *Verification) results(was, all *grader.Result) {
 		v.Left++
 		return false
 	})
+	if was.Further != nil && v.lab != nil {
+		is = v.further(was, is)
+	}
 	v.Was, v.Is = was.Hash, is.Hash
 	tests := make(map[string]*grader.TestResult)
 	parts := make(map[string]*grader.PartResult)
@@ -208,6 +220,20 @@ func (v *Verification) results(was, all *grader.Result) {
 	v.differ("points", was.Points, is.Points)
 	v.differ("most points", was.Max, is.Max)
 	v.differ("status", was.Status, is.Status)
+}
+
+// further compares the tests that were only advice in was, and returns is with the points of such a course.
+func (v *Verification) further(was, is *grader.Result) *grader.Result {
+	course := &Course{Profile: was.Edition, Tests: TestRules{Further: furtherAdvice}}
+	is, _ = course.Apply(v.lab, is, time.Time{})
+	for _, t := range was.Further {
+		var again *grader.TestResult
+		if i := slices.IndexFunc(is.Further, func(x grader.TestResult) bool { return x.Part == t.Part && x.Name == t.Name }); i >= 0 {
+			again = &is.Further[i]
+		}
+		v.test(&t, again)
+	}
+	return is
 }
 
 // test compares one test. is is nil if it does not exist any more.

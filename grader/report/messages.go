@@ -44,6 +44,8 @@ type messages struct {
 	allPassed, someFailed, notSet string // points, of
 	counts                        string // failed tests, all
 	courseTests, furtherTests     string // tests that passed, all
+	furtherHead                   string
+	furtherLine                   string // tests, property, message
 	tookParts                     string
 	known                         string // runs that were not repeated
 	showAll                       string
@@ -146,6 +148,8 @@ var english = messages{
 	adviceLine:   "%s: %s %s. Aim for at most %s.",
 	courseTests:  "Tests that your course has too: %d of %d. ",
 	furtherTests: "Further tests: %d of %d.",
+	furtherHead:  "Advice from further tests (costs no points)",
+	furtherLine:  "%s: %s: %s.",
 	partsDone:    "Done: %s. Next: %s.",
 	busy: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
@@ -239,6 +243,8 @@ var chinese = messages{
 	adviceLine:   "%s：%s %s。建议不超过 %s。",
 	courseTests:  "你的课程也有的测试：通过 %d/%d 项。",
 	furtherTests: "额外的测试：通过 %d/%d 项。",
+	furtherHead:  "来自额外测试的建议（不扣分）",
+	furtherLine:  "%s：%s：%s。",
 	partsDone:    "已完成：%s。下一部分：%s。",
 	busy:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
 	undecided:    "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",

@@ -55,29 +55,33 @@ func (r *Report) remarks(res *grader.Result) {
 }
 
 // advice lists the waste that passing tests have measured, and each kind of wrong step that no failure shows.
+// It ends with the failures that cost no points.
 func (r *Report) advice(res *grader.Result) {
-	var seen []grader.WrongStep
+	var tests []grader.TestResult
 	for _, p := range res.Parts {
-		for _, t := range p.Tests {
-			for _, run := range t.Runs {
-				if run.Status == grader.Failed {
-					seen = append(seen, run.WrongSteps...)
-				}
+		tests = append(tests, p.Tests...)
+	}
+	tests = append(tests, res.Further...)
+
+	var seen []grader.WrongStep
+	for _, t := range tests {
+		for _, run := range t.Runs {
+			if run.Status == grader.Failed {
+				seen = append(seen, run.WrongSteps...)
 			}
 		}
 	}
 	first := true
-	for _, p := range res.Parts {
-		for _, t := range p.Tests {
-			for _, line := range newAdvice(&t, r.o.Lang, &seen) {
-				if first {
-					r.section(r.m.adviceHead, "")
-					first = false
-				}
-				r.text("    ", t.Part+"/"+t.Name+": "+line, r.p.plain)
+	for _, t := range tests {
+		for _, line := range newAdvice(&t, r.o.Lang, &seen) {
+			if first {
+				r.section(r.m.adviceHead, "")
+				first = false
 			}
+			r.text("    ", t.Part+"/"+t.Name+": "+line, r.p.plain)
 		}
 	}
+	r.further(res)
 }
 
 // Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
@@ -125,6 +129,11 @@ func (r *Report) partsDone(res *grader.Result) {
 
 // points writes the table of the parts.
 func (r *Report) points(res *grader.Result) {
+	if len(res.Parts) == 0 && len(res.Further) > 0 {
+		r.printf("\n")
+		r.tally(res)
+		return
+	}
 	rows := [][]string{{r.m.part, "", r.m.tests, r.m.points}}
 	good, all := 0, 0
 	for _, p := range res.Parts {

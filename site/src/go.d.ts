@@ -240,6 +240,7 @@ export interface Result {
   points: number;
   max: number;
   parts: PartResult[];
+  further?: TestResult[];
   hash: string;
   timing: Timing;
 }

@@ -80,6 +80,9 @@ func (s *Sheet) annotations(dir string) []annotation {
 		}
 		list = append(list, a)
 	}
+	for _, advice := range s.Further {
+		list = append(list, annotation{level: "warning", title: messagesIn(s.Lang).further, message: advice})
+	}
 	heading, _, _ := strings.Cut(s.heading(), "\n")
 	if s.Tally != "" {
 		heading += "\n" + s.Tally

@@ -48,7 +48,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 	}
 	m := messagesIn(s.Lang)
 	g := gradescope{
-		Score: s.Final, Output: block(s.heading()), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
+		Score: s.Final, Output: block(s.heading() + s.furtherAdvice()), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
 		Visibility: "visible", StdoutVisibility: "hidden", ExtraData: map[string]string{}, Tests: []gradescopeTest{},
 	}
 	for _, f := range s.Facts {
@@ -113,6 +113,14 @@ func (s *Sheet) heading() string {
 		out += "\n\n" + s.Why
 	}
 	return out
+}
+
+// furtherAdvice returns a paragraph with s.Further, or "".
+func (s *Sheet) furtherAdvice() string {
+	if len(s.Further) == 0 {
+		return ""
+	}
+	return "\n\n" + messagesIn(s.Lang).further + "\n" + strings.Join(s.Further, "\n")
 }
 
 // hidden returns how many tests students can't see before the deadline.

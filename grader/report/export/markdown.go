@@ -56,6 +56,12 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 			p.put(row(inline(short(say, 200)), inline(report.TestNames(ids(tests), s.Lang))))
 		}
 	}
+	if len(s.Further) > 0 {
+		p.put("\n## " + m.further + "\n\n")
+		for _, advice := range s.Further {
+			p.put("- " + inline(advice) + "\n")
+		}
+	}
 	if len(s.Facts) > 0 {
 		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" + row("", "") + row(":--", ":--")
 		for _, f := range s.Facts {

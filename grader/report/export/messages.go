@@ -8,6 +8,7 @@ type messages struct {
 	points                      string // final, max
 	someHidden                  string // visible tests that passed, visible, hidden
 	part, tests, pointsHead, ok string
+	further                     string
 	others, failure             string
 	hidden                      string // number of tests
 	hiddenTest                  string // number
@@ -27,6 +28,7 @@ var english = messages{
 	feedback: "Feedback", of: "Feedback for %s", points: "%s / %s points",
 	part: "Part", tests: "Tests", pointsHead: "Points", ok: "ok",
 	others: "Other failures", failure: "Failure",
+	further:    "Advice from further tests (costs no points)",
 	hidden:     "%d tests are hidden until the deadline. Their points are already included.",
 	hiddenTest: "hidden test %d",
 	someHidden: "%d of %d visible tests passed. %d more tests are hidden until the deadline.",
@@ -45,6 +47,7 @@ var chinese = messages{
 	feedback: "评分反馈", of: "%s 的评分反馈", points: "%s / %s 分",
 	part: "部分", tests: "测试", pointsHead: "分数", ok: "通过",
 	others: "其他失败", failure: "失败",
+	further:    "来自额外测试的建议（不扣分）",
 	hidden:     "有 %d 项测试在截止时间之后才显示，分数已计入。",
 	hiddenTest: "隐藏的测试 %d",
 	someHidden: "%[2]d 项可见的测试中通过了 %[1]d 项。另有 %[3]d 项在截止时间之后才显示。",

@@ -80,6 +80,8 @@ type Sheet struct {
 	Tests    []Test
 	// Tally counts the course's tests and the further ones, in Lang. See report.Tally.
 	Tally string
+	// Further says why tests that are only advice fail. They aren't in Tests. See report.FurtherAdvice.
+	Further []string
 	// Steps lead from Points to Final, in Lang.
 	Steps []string
 	// Secret says that students can't see hidden tests yet.
@@ -166,7 +168,7 @@ func (s *Sheet) failures() [][]*Test {
 func Of(res *grader.Result, o report.Options) *Sheet {
 	m := messagesIn(o.Lang)
 	s := &Sheet{Title: res.Lab, Lang: o.Lang, Verdict: m.graded, Points: round(res.Points), Max: round(res.Max), Final: round(res.Points), Facts: FactsOf(res, o.HideSeeds)}
-	s.Tally = report.Tally(res, o.Lang)
+	s.Tally, s.Further = report.Tally(res, o.Lang), report.FurtherAdvice(res, o)
 	if res.Status == grader.NotGraded {
 		s.State, s.Verdict, s.Why = Ungraded, m.notGraded, m.notGradedWhy
 	}

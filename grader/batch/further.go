@@ -1,0 +1,93 @@
+package batch
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// Further tests are those that the student's course doesn't have. A course file can turn them into advice.
+// Then its edition says which tests they are, because a submission must not choose what costs points.
+
+// The values of TestRules.Further.
+const (
+	furtherCount  = "count"
+	furtherAdvice = "advice"
+)
+
+// advisory reports whether t is a further test that costs no points.
+func (c *Course) advisory(lab *grader.Lab, t *script.Test) bool {
+	return c.Tests.Further == furtherAdvice && !lab.InCourse(t, c.Profile)
+}
+
+// labPoints returns the points that the lab gives a test. A part keeps its points if some of its tests are
+// advisory, so the others share theirs.
+func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
+	all, counted := 0.0, 0.0
+	for _, other := range t.Part.Tests {
+		if all += other.Points; !c.advisory(lab, other) {
+			counted += other.Points
+		}
+	}
+	if counted == all || counted == 0 {
+		return t.Points
+	}
+	return t.Points * all / counted
+}
+
+// fitFurther checks that everything which the course file grades by name has a test that costs points.
+func (c *Course) fitFurther(file string, lab *grader.Lab) error {
+	if c.Tests.Further != furtherAdvice {
+		return nil
+	}
+	var counted []*script.Test
+	for _, p := range lab.Parts {
+		counted = append(counted, slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.advisory(lab, t) })...)
+	}
+	if len(counted) == 0 {
+		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
+			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or edition, or remove the setting",
+			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或 edition，或删除这项设置", c.Profile, lab.Name)}
+	}
+	for _, list := range []struct {
+		key   string
+		names []string
+	}{{"parts", c.Parts}, {"points", slices.Sorted(maps.Keys(c.Points))}} {
+		for _, name := range list.names {
+			if list.key == "points" && c.Points[name] == 0 || slices.ContainsFunc(counted, func(t *script.Test) bool {
+				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.Contains(t.Replaces, name)
+			}) {
+				continue
+			}
+			en, zh := "%s has none of the tests of the part %s", "%s 没有 %s 部分的任何一项测试"
+			if strings.Contains(name, "/") {
+				en, zh = "%s has no test like %s", "%s 没有与 %s 对应的测试"
+			}
+			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, c.Profile, name).Add(i18n.New(
+				", and further tests cost no points. Remove it here, or remove tests.further",
+				"，而额外的测试不计分。请在这里删除它，或删除 tests.further"))}
+		}
+	}
+	return nil
+}
+
+// shownFurther returns the advisory tests that have run, without hidden ones. It returns nil if
+// further tests count.
+func (g *Grade) shownFurther(secret bool) []grader.TestResult {
+	if g.further == nil {
+		return nil
+	}
+	tests := []grader.TestResult{}
+	for _, t := range g.further {
+		if t.result != nil && !(secret && t.Hidden) {
+			res := *t.result
+			res.Points, res.Max, res.InCourse = 0, 0, new(false)
+			tests = append(tests, res)
+		}
+	}
+	return tests
+}

@@ -1,0 +1,151 @@
+package batch
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// adviceCourse returns a course whose further tests are advice. top and rest go before and after the setting.
+func adviceCourse(t *testing.T, top, rest string) (*Course, *grader.Lab, error) {
+	t.Helper()
+	c, err := ParseCourse("grade.toml", []byte(top+"\n[tests]\nfurther = \"advice\"\n"+rest))
+	if err != nil {
+		return nil, nil, err
+	}
+	lab, err := OpenLab(c.Lab)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, lab, c.Validate("grade.toml", lab)
+}
+
+// resultFailing returns a result in which some tests violate safety. Like those of earlier releases, it
+// doesn't say which tests the course has.
+func resultFailing(lab *grader.Lab, failing ...string) *grader.Result {
+	res := &grader.Result{}
+	for _, p := range lab.Parts {
+		part := grader.PartResult{Name: p.Name}
+		for _, t := range p.Tests {
+			x := grader.TestResult{Part: p.Name, Name: t.Name, Status: grader.Passed, Points: t.Points, Max: t.Points}
+			if slices.Contains(failing, t.Names()[0]) {
+				x.Status, x.Points = grader.Failed, 0
+				x.Failure = &grader.Failure{Kind: check.Safety, Property: "Log Matching", Server: -1, Seed: 4711,
+					Message: i18n.New("the logs differ", "日志不同"), Replay: "grade --seed 4711"}
+			}
+			part.Tests = append(part.Tests, x)
+		}
+		res.Parts = append(res.Parts, part)
+	}
+	return res
+}
+
+const (
+	of2020 = `edition = "6.824-2020"`
+	of2024 = `edition = "6.5840-2024"`
+)
+
+func TestOnlyTheCoursesTestsCostPoints(t *testing.T) {
+	for _, c := range []struct {
+		name, top, rest, failing string
+		points, most             float64
+		status                   grader.Status
+	}{
+		{"a further test", of2024, "", "agreement/half", 100, 100, grader.Passed},
+		{"one of three shares 20 points", of2024, "", "election/many", 93.3333, 100, grader.Failed},
+		{"a test of other years", of2020, "", "election/many", 80, 80, grader.Passed},
+		{"one of two shares 20 points", of2020, "", "election/initial", 70, 80, grader.Failed},
+		{"no cap for advice", of2024, "[safety]\ntotal_cap = 50", "agreement/half", 100, 100, grader.Passed},
+		{"a cap for the course's test", of2024, "[safety]\ntotal_cap = 50", "election/many", 50, 100, grader.Failed},
+		{"the course's points", of2024, "[points]\nelection = 30", "election/many", 100, 110, grader.Failed},
+		{"points of one test", of2020, "[points]\n\"election/initial\" = 4", "election/initial", 70, 74, grader.Failed},
+		{"a dropped test takes its share", of2020, `drop = ["election/initial"]`, "election/initial", 70, 70, grader.Passed},
+		{"a dropped further test has none", of2020, `drop = ["agreement/half"]`, "", 80, 80, grader.Passed},
+		{"full marks", of2020, `full_marks = ["election"]`, "election/initial", 80, 80, grader.Passed},
+		{"a service", of2020 + "\nlab = \"kvraft\"", "", "service/speed", 80, 80, grader.Passed},
+	} {
+		course, lab, err := adviceCourse(t, c.top, c.rest)
+		if err != nil {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		res, _ := course.Apply(lab, resultFailing(lab, c.failing), time.Time{})
+		if res.Points != c.points || res.Max != c.most || res.Status != c.status {
+			t.Errorf("%s: %s with %g of %g points, expected %s with %g of %g",
+				c.name, res.Status, res.Points, res.Max, c.status, c.points, c.most)
+		}
+	}
+}
+
+func TestFurtherTestsCountByDefault(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{of2024, of2024 + "\n[tests]\nfurther = \"count\""} {
+		c, err := ParseCourse("grade.toml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		res, _ := c.Apply(lab, resultFailing(lab, "agreement/half"), time.Time{})
+		if res.Status != grader.Failed || res.Points >= 100 || res.Max != 100 || res.Further != nil {
+			t.Errorf("%q: %s with %g of %g points, and %d tests as advice", text, res.Status, res.Points, res.Max, len(res.Further))
+		}
+	}
+}
+
+func TestAdviceKeepsSecrets(t *testing.T) {
+	course, lab, err := adviceCourse(t, of2024+"\ndue = 2026-10-01T23:59:00Z",
+		"[feedback]\nhide_seeds = true\nhidden = [\"election/duels\"]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := course.score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
+	tally := regexp.MustCompile(`has too: 28 of 28\. Further tests: \d+ of \d+\.`)
+	for _, secret := range []bool{true, false} {
+		now := course.Due.Add(time.Hour)
+		if secret {
+			now = course.Due.Add(-time.Hour)
+		}
+		v := course.viewOf(now)
+		var markdown, gradescope bytes.Buffer
+		if err := export.WriteMarkdown(&markdown, g.sheet("", v)); err != nil {
+			t.Fatal(err)
+		}
+		if err := export.WriteGradescope(&gradescope, g.sheet("", v)); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range []string{string(g.text(v)), markdown.String(), gradescope.String()} {
+			if !tally.MatchString(text) || !strings.Contains(text, "agreement/half") ||
+				strings.Contains(text, "election/duels") == secret || strings.Contains(text, "4711") == secret {
+				t.Errorf("secret is %v, but the feedback is:\n%s", secret, text)
+			}
+		}
+	}
+}
+
+func TestMistakesWithFurtherTests(t *testing.T) {
+	for _, c := range []struct{ top, rest, want string }{
+		{"", "", "grade.toml:3: tests.further: the course's tests differ from year to year. Set edition"},
+		{`edition = "raftlab"`, "", "tests.further: raftlab has none of the tests of the lab raft"},
+		{of2024 + "\nlab = \"kv\"", "", "tests.further: 6.5840-2024 has none of the tests of the lab kv"},
+		{of2020 + "\nparts = [\"2A\", \"2D\"]", "", "parts: 6.824-2020 has none of the tests of the part 2D"},
+		{of2020, "[points]\ncompaction = 5", "points: 6.824-2020 has none of the tests of the part compaction"},
+		{of2020, "[points]\n\"election/many\" = 5", "points: 6.824-2020 has no test like election/many"},
+	} {
+		if _, _, err := adviceCourse(t, c.top, c.rest); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("expected an error with %q, found %v", c.want, err)
+		}
+	}
+	const want = `grade.toml:2: tests.further: expected one of count, advice, found "drop"`
+	if _, err := ParseCourse("grade.toml", []byte("[tests]\nfurther = \"drop\"")); err == nil || err.Error() != want {
+		t.Errorf("expected the error %q, found %v", want, err)
+	}
+}
