@@ -54,6 +54,9 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 	if err != nil {
 		return nil, err
 	}
+	if ctx.Value(interpreterKey{}) != nil {
+		return newWazero(ctx, wazero.NewRuntimeConfigInterpreter(), wasm, &Options{MemoryPages: opt.MemoryPages})
+	}
 	var e engine
 	compile := func(cacheDir string) (err error) {
 		o := *opt

@@ -1,0 +1,47 @@
+package compare
+
+import (
+	"fmt"
+	"strings"
+)
+
+// terms are operations that a compiler may merge with the comparison that follows. Their constants fit into
+// every type, except for WIDE.
+var terms = []string{
+	"x&y", "x|y", "x^y", "x&^y", "x-y", "x&(1<<uint(y&7))", "x&WIDE", "x&(WIDE-16)", "x+WIDE",
+	"x<<(uint(y)&31)", "x>>3", "(x+WIDE)/(y|1)",
+}
+
+// branches are the places of a condition. Go compiles each to other jumps.
+var branches = []string{
+	"if %s { hash += 3 }; see(uint64(x))",
+	"for i := 0; i < 2; i++ { if %s { continue }; hash++ }; see(0)",
+	"see(0); if %s { hash++; return }; hash += 2",
+	"if x != 123 && %s || y == 77 { hash++ }; see(0)",
+}
+
+// Conditions returns a program that compares terms of an integer type with a limit: every term, with
+// every operator, in every kind of branch. The limit is "0", "y" or "WIDE", a large constant.
+func Conditions(integer, limit string) Program {
+	wide := map[int]string{8: "0x40", 16: "0x4000", 32: "0x10000", 64: "0x40000000"}[width(integer)]
+	var bodies []string
+	for _, term := range terms {
+		for _, op := range comparisons {
+			condition := strings.ReplaceAll(term+" "+op+" "+limit, "WIDE", wide)
+			for _, branch := range branches {
+				bodies = append(bodies, fmt.Sprintf("x, y := %s(a), %[1]s(b); _ = y; ", integer)+fmt.Sprintf(branch, condition))
+			}
+		}
+	}
+	return program("conditions "+integer+" "+strings.ToLower(limit), 2, bodies)
+}
+
+// width returns the bits of an integer type, in WebAssembly and on every system that we release for.
+func width(integer string) int {
+	for _, bits := range []int{8, 16, 32} {
+		if strings.HasSuffix(integer, fmt.Sprint(bits)) {
+			return bits
+		}
+	}
+	return 64
+}

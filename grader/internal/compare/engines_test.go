@@ -1,0 +1,135 @@
+package compare
+
+import (
+	"context"
+	"encoding/gob"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// An engine runs the first n programs of a module.
+type engine struct {
+	name   string
+	probes bool
+	run    func(wasm []byte, n int) ([]Outcome, error)
+}
+
+const interpreter = "wazero's interpreter"
+
+// engines returns every way in which we run a module. The first one gives the verdicts.
+func engines(t *testing.T) []engine {
+	// The patched wazero builds each module from the functions of the previous one, as after a student's edit.
+	cache := t.TempDir()
+	compiled := func(wasm []byte, n int) ([]Outcome, error) { return Run(t.Context(), wasm, n, cache) }
+	interpreted := func(wasm []byte, n int) ([]Outcome, error) { return Run(host.WithInterpreter(t.Context()), wasm, n, "") }
+	list := []engine{{wazeroName(), false, compiled}, {wazeroName() + " with probes", true, compiled}}
+	if *onlyCompiler {
+		return list
+	}
+	node := inNode(t)
+	return append(list, engine{interpreter, false, interpreted}, engine{"Node", false, node}, engine{"Node with probes", true, node})
+}
+
+// wazeroName says which wazero this test was built with.
+func wazeroName() string {
+	info, _ := debug.ReadBuildInfo()
+	for _, m := range info.Deps {
+		if strings.HasSuffix(m.Path, "/wazero") && m.Replace == nil && strings.HasPrefix(m.Version, "v") {
+			return "original wazero"
+		}
+	}
+	return "patched wazero"
+}
+
+// inNode returns a function that runs modules on the browser's engine.
+func inNode(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Fatal("the browser's engine needs Node; install it, or pass -compiler")
+	}
+	dir := t.TempDir()
+	command, input, output := filepath.Join(dir, "innode"), filepath.Join(dir, "module"), filepath.Join(dir, "outcomes")
+	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", command, "./innode")
+	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWORK=off")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	root := goroot(t)
+	return func(wasm []byte, n int) (outcomes []Outcome, err error) {
+		if err := os.WriteFile(input, wasm, 0o666); err != nil {
+			return nil, err
+		}
+		cmd := exec.CommandContext(t.Context(), "node", "../host/node_js.mjs", root, command, strconv.Itoa(n), input, output)
+		// Go's loader has little room for the environment.
+		cmd.Env, cmd.Stderr = []string{"PATH=" + os.Getenv("PATH")}, os.Stderr
+		if err := cmd.Run(); err != nil {
+			return nil, err
+		}
+		file, err := os.Open(output)
+		if err != nil {
+			return nil, err
+		}
+		defer file.Close()
+		err = gob.NewDecoder(file).Decode(&outcomes)
+		return outcomes, err
+	}
+}
+
+func goroot(t *testing.T) string {
+	out, err := exec.Command("go", "env", "GOROOT").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// source returns the programs as a student's submission.
+func source(t *testing.T, programs ...Program) submission.Source {
+	lab, err := grader.OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return submission.Source{Dir: ".", Files: Submission(programs), Lab: lab.Submission()}
+}
+
+// runEverywhere builds the programs like a student's server, and passes their outcomes on each engine to
+// check. It also checks that the engines burn the same fuel, because fuel decides verdicts too.
+func runEverywhere(t *testing.T, engines []engine, programs []Program, check func(e engine, program int, got Outcome)) {
+	m, err := build.Build(context.Background(), source(t, programs...), build.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	probed, err := WithProbes(m.Wasm)
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := map[bool][]Outcome{} // with and without probes
+	for _, e := range engines {
+		wasm := m.Wasm
+		if e.probes {
+			wasm = probed
+		}
+		outcomes, err := e.run(wasm, len(programs))
+		if err != nil || len(outcomes) != len(programs) {
+			t.Fatalf("%s: %d outcomes for %d programs: %v", e.name, len(outcomes), len(programs), err)
+		}
+		if first[e.probes] == nil {
+			first[e.probes] = outcomes
+		}
+		for i, got := range outcomes {
+			check(e, i, got)
+			if want := first[e.probes][i]; got.Fault == "" && want.Fault == "" && got.Fuel != want.Fuel {
+				t.Errorf("%s: %s burns %d fuel, but %d on %s", e.name, programs[i].Name, got.Fuel, want.Fuel, wazeroName())
+			}
+		}
+	}
+}

@@ -1,0 +1,118 @@
+package compare
+
+import (
+	"flag"
+	"go/format"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var (
+	onlyCompiler = flag.Bool("compiler", false, "use only wazero's compiler, not its interpreter and Node")
+	firstSeed    = flag.Uint64("first", 1, "the first seed of the random programs")
+	soak         = flag.Int("soak", 0, "compare `N` more random programs")
+)
+
+// perProgram is the number of cases in a random program.
+const perProgram = 100
+
+func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
+	// wazero has compiled signed a&b > 0 wrongly, so the quick test has all conditions of that form.
+	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, perProgram)}}
+	if !testing.Short() {
+		var conditions []Program
+		for _, integer := range Integers {
+			conditions = append(conditions, Conditions(integer, "0"), Conditions(integer, "y"), Conditions(integer, "WIDE"))
+		}
+		packs = slices.AppendSeq(packs, slices.Chunk(conditions[1:], 16))
+		packs = append(packs, randomPack(*firstSeed+1))
+	}
+
+	engines, cases := engines(t), map[string]int{}
+	programs := 0
+	for _, pack := range packs {
+		compareCases(t, engines, pack, cases)
+		programs += len(pack)
+	}
+	for _, e := range engines {
+		t.Logf("%s: %d programs, %d cases", e.name, programs, cases[e.name])
+	}
+}
+
+// TestManyRandomPrograms ends with its first failure, because make soak stops it when its time is up.
+func TestManyRandomPrograms(t *testing.T) {
+	if *soak == 0 {
+		t.Skip("a search; pass -soak N")
+	}
+	engines, cases := engines(t), map[string]int{}
+	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += perPack {
+		compareCases(t, engines, randomPack(seed), cases)
+		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+perPack-1, cases)
+	}
+}
+
+// perPack is the number of random programs in one module.
+const perPack = 5
+
+func randomPack(first uint64) (pack []Program) {
+	for i := range uint64(perPack) {
+		pack = append(pack, Random(first+i, perProgram))
+	}
+	return pack
+}
+
+// compareCases compares each case of generated programs with native Go, and counts the cases of each engine.
+func compareCases(t *testing.T, engines []engine, programs []Program, cases map[string]int) {
+	native, err := RunNative(t.Context(), programs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	runEverywhere(t, engines, programs, func(e engine, i int, outcome Outcome) {
+		p := programs[i]
+		want, got := slices.Collect(strings.Lines(native[i].Output)), slices.Collect(strings.Lines(outcome.Output))
+		if native[i].Fault != "" || len(want) != len(p.Cases) {
+			t.Fatalf("%s: %d of %d cases ran natively: %s\n%s", p.Name, len(want), len(p.Cases), native[i].Fault, native[i].Detail)
+		}
+		if outcome.Fault != "" || len(got) != len(want) {
+			t.Errorf("%s: %s: %d of %d cases ran: %s\n%s", e.name, p.Name, len(got), len(want), outcome.Fault, outcome.Detail)
+			return
+		}
+		var wrong []int
+		for n := range want {
+			if cases[e.name]++; got[n] != want[n] {
+				wrong = append(wrong, n)
+			}
+		}
+		if len(wrong) > 0 {
+			code, _ := format.Source([]byte(p.Cases[wrong[0]]))
+			t.Errorf("%s: %s: the cases %v differ from native Go. The first one is:\n%s", e.name, p.Name, wrong, code)
+		}
+	})
+}
+
+func TestSeedDeterminesProgram(t *testing.T) {
+	if !reflect.DeepEqual(Random(1, 20), Random(1, 20)) {
+		t.Error("one seed gives two programs")
+	}
+	if slices.Equal(Random(1, 20).Cases, Random(2, 20).Cases) {
+		t.Error("two seeds give the same cases")
+	}
+}
+
+// Cases with equal results would hide a generator that computes nothing, for example because all its cases panic.
+func TestRandomCasesHaveDistinctResults(t *testing.T) {
+	native, err := RunNative(t.Context(), []Program{Random(1, perProgram)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	results := map[string]bool{}
+	for line := range strings.Lines(native[0].Output) {
+		_, hash, _ := strings.Cut(line, ": ")
+		results[hash] = true
+	}
+	if len(results) < perProgram*95/100 {
+		t.Errorf("%d cases have only %d results", perProgram, len(results))
+	}
+}

@@ -1,0 +1,125 @@
+package compare
+
+import (
+	"fmt"
+	"strings"
+	"testing/fstest"
+)
+
+// A Program is a Go package with a function Main.
+type Program struct {
+	Name  string
+	Files map[string]string // source code by file name
+	// Cases has the source code behind each line of a generated program's output.
+	Cases []string
+}
+
+const (
+	module = "raftlab.example/lab"
+	goMod  = "module " + module + "\n\ngo 1.26\n"
+
+	// These lines enclose a program's output. Before it, all packages initialize their variables.
+	beginLine = "<begin>\n"
+	endLine   = "<end>\n"
+)
+
+const serverSource = `package raft
+
+import (
+	"raftlab.example/lab/labrpc"
+	"raftlab.example/lab/programs"
+	"raftlab.example/lab/raftapi"
+	"raftlab.example/lab/tester"
+)
+
+type Raft struct{}
+
+func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyCh chan raftapi.ApplyMsg) raftapi.Raft {
+	go programs.Run(me)
+	return &Raft{}
+}
+
+func (rf *Raft) Start(command any) (int, int, bool)  { return -1, 0, false }
+func (rf *Raft) GetState() (int, bool)               { return 0, false }
+func (rf *Raft) Snapshot(index int, snapshot []byte) {}
+func (rf *Raft) PersistBytes() int                   { return 0 }
+func (rf *Raft) Kill()                               {}
+`
+
+const commandSource = `package main
+
+import (
+	"os"
+	"strconv"
+
+	"raftlab.example/lab/programs"
+)
+
+func main() {
+	i, err := strconv.Atoi(os.Getenv("PROGRAM"))
+	if err != nil {
+		panic(err)
+	}
+	programs.Run(i)
+}
+`
+
+const programsSource = `package programs
+
+import (
+%s)
+
+var mains = []func(){%s}
+
+func Run(i int) {
+	if i < len(mains) {
+		print(%q)
+		mains[i]()
+		print(%q)
+	}
+}
+`
+
+// Submission returns a folder for the Raft lab, in which server i runs programs[i].
+func Submission(programs []Program) fstest.MapFS {
+	return pack(programs, "raft/raft.go", serverSource)
+}
+
+// pack returns a module with the programs, and with one more file that starts them.
+func pack(programs []Program, name, source string) fstest.MapFS {
+	files := fstest.MapFS{}
+	add := func(name, source string) { files[name] = &fstest.MapFile{Data: []byte(source)} }
+	add("go.mod", goMod)
+	add(name, source)
+
+	var imports, mains strings.Builder
+	for i, p := range programs {
+		// The folder doesn't depend on i, so that Go's cache finds the package in any pack.
+		dir := "programs/" + strings.NewReplacer("/", "-", " ", "-", "_", "-", ".", "-").Replace(p.Name)
+		for name, source := range p.Files {
+			add(dir+"/"+name, source)
+		}
+		fmt.Fprintf(&imports, "\tp%d %q\n", i, module+"/"+dir)
+		fmt.Fprintf(&mains, "p%d.Main, ", i)
+	}
+	add("programs/programs.go", fmt.Sprintf(programsSource, &imports, &mains, beginLine, endLine))
+	return files
+}
+
+// An Outcome is what a program did.
+type Outcome struct {
+	Output string // standard output and standard error
+	Fault  string // why Main did not return, or ""; in the sandbox, a sim.Fault constant or NoEnd
+	Detail string // more about the fault
+	Fuel   int64  // 0 in native runs
+}
+
+// NoEnd is the fault of a program that still waits or runs when its time is up.
+const NoEnd = "no end"
+
+// ownOutput returns the part of a process's output that its program has printed.
+func ownOutput(all string) string {
+	_, own, _ := strings.Cut(all, beginLine)
+	own, _, _ = strings.Cut(own, endLine)
+	return own
+}

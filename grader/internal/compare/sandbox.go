@@ -1,0 +1,71 @@
+package compare
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// exitedEarly is the fault of a program that calls os.Exit(0), in the sandbox too.
+const exitedEarly = "exit status 0"
+
+// maxTime is the virtual time after which a program has NoEnd.
+const maxTime = 600 * sim.Second
+
+// WithProbes returns the module of a Submission with a probe in each block of its programs.
+func WithProbes(wasm []byte) ([]byte, error) {
+	probed, blocks, err := instrument.Probes(wasm, func(file string) bool { return strings.HasPrefix(file, module+"/programs/") })
+	if err == nil && len(blocks) == 0 {
+		err = errors.New("the programs got no probes")
+	}
+	return probed, err
+}
+
+// Run runs the first n programs in the module of a Submission, each as a new server with a student's limits.
+// cacheDir keeps machine code, unless it is "".
+func Run(ctx context.Context, wasm []byte, n int, cacheDir string) ([]Outcome, error) {
+	m, err := host.Compile(ctx, wasm, host.Options{CacheDir: cacheDir, Probed: true})
+	if err != nil {
+		return nil, err
+	}
+	defer m.Close()
+	outcomes := make([]Outcome, n)
+	for i := range outcomes {
+		factory, fuel := m.FactoryWithFuel(ctx, 0)
+		server := factory(i, 1, 1)
+		outcomes[i] = runServer(server, &sim.BootInfo{Me: i, Servers: n, Config: wire.ServerConfig{Preempt: 1}})
+		outcomes[i].Fuel = fuel()
+		server.Close()
+	}
+	return outcomes, ctx.Err()
+}
+
+// runServer boots a server, and lets time pass until its program has ended.
+func runServer(s sim.Server, boot *sim.BootInfo) Outcome {
+	var printed strings.Builder
+	effects, next := s.Step(0, &sim.Event{Kind: sim.Boot, Boot: boot}, nil)
+	for {
+		for _, e := range effects {
+			switch {
+			case e.Kind == sim.Print:
+				printed.Write(e.Data)
+				if strings.Contains(string(e.Data), endLine) {
+					return Outcome{Output: ownOutput(printed.String())}
+				}
+			case e.Kind == sim.Fault && e.Text == sim.FaultExit && e.Index == 0:
+				return Outcome{Output: ownOutput(printed.String()), Fault: exitedEarly}
+			case e.Kind == sim.Fault:
+				return Outcome{Output: ownOutput(printed.String()), Fault: e.Text, Detail: string(e.Data)}
+			}
+		}
+		if next > maxTime {
+			return Outcome{Output: ownOutput(printed.String()), Fault: NoEnd}
+		}
+		effects, next = s.Step(next, &sim.Event{Kind: sim.Tick}, effects[:0])
+	}
+}
