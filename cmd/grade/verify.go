@@ -65,7 +65,8 @@ func (c *cli) merge(ctx context.Context, f *bookFlags, shards []string) error {
 }
 
 func (c *cli) verifyCommand() *cobra.Command {
-	return &cobra.Command{
+	var interpreter bool
+	cmd := &cobra.Command{
 		Use:   "verify RESULT.json [DIR]",
 		Short: c.tr("Grade a result again and compare", "重新评分并比较结果"),
 		Long: c.tr(`Grade the submission behind a result again, with the same seeds and limits, and
@@ -73,17 +74,28 @@ compare every trace hash, status and point.
 
 RESULT.json is a record of a batch (results/records/KEY.json), a file saved by the web
 page, or the output of grade --json. For the last one, also name the submission's
-folder. The exit code is 0 if everything is the same, and 1 if not.`,
+folder. The exit code is 0 if everything is the same, and 1 if not.
+
+For an appeal, --interpreter also repeats each failing run without compiling it to
+machine code. This shows whether a bug in that compiler caused the failure, and may take
+minutes. The exit code is 4 if nothing differs but some runs could not be repeated.`,
 			`用相同的种子和限制，为某个结果背后的提交重新评分，并比较每个轨迹哈希、状态和分数。
 
 RESULT.json 可以是批次的记录（results/records/KEY.json）、网页保存的文件，或 grade --json
-的输出。最后一种还需要给出提交所在的文件夹。全部相同时退出码为 0，否则为 1。`),
+的输出。最后一种还需要给出提交所在的文件夹。全部相同时退出码为 0，否则为 1。
+
+处理申诉时，--interpreter 还会把每次失败的运行解释执行一遍，不编译成机器码，以判断失败
+是否由这个编译器的缺陷造成。这可能需要几分钟。如果没有不同之处，但有的运行未能重跑，
+退出码为 4。`),
 		Args: c.args(1, 2),
-		RunE: func(cmd *cobra.Command, args []string) error { return c.verify(cmd.Context(), args) },
+		RunE: func(cmd *cobra.Command, args []string) error { return c.verify(cmd.Context(), args, interpreter) },
 	}
+	cmd.Flags().BoolVar(&interpreter, "interpreter", false,
+		c.tr("also repeat the failing runs with wazero's interpreter", "再用 wazero 的解释器重跑失败的运行"))
+	return cmd
 }
 
-func (c *cli) verify(ctx context.Context, args []string) error {
+func (c *cli) verify(ctx context.Context, args []string, interpreter bool) error {
 	file := args[0]
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -95,9 +107,9 @@ func (c *cli) verify(ctx context.Context, args []string) error {
 	}
 	var v *batch.Verification
 	if strings.Contains(string(b[:min(len(b), 1000)]), `"submission"`) {
-		v, err = c.verifyRecord(ctx, file, b, dir)
+		v, err = c.verifyRecord(ctx, file, b, dir, interpreter)
 	} else {
-		v, err = c.verifyResult(ctx, file, b, dir)
+		v, err = c.verifyResult(ctx, file, b, dir, interpreter)
 	}
 	if err != nil {
 		return err
@@ -123,9 +135,15 @@ func (c *cli) verify(ctx context.Context, args []string) error {
 			c.print("%d tests are not in the result, so they were not compared.\n",
 				"结果里没有另外 %d 项测试，所以没有比较。\n", v.Left)
 		}
+		if interpreter {
+			c.printInterpreted(v.Interpreted)
+		}
 	}
-	if !v.Same {
+	switch different, undecided := tally(v.Interpreted); {
+	case !v.Same || different > 0:
 		return exitWith(exitFailed)
+	case undecided > 0:
+		return exitWith(exitInternal)
 	}
 	return nil
 }
@@ -143,7 +161,7 @@ func list(c *cli, lines []string) {
 }
 
 // verifyRecord grades the submission of a batch's record again.
-func (c *cli) verifyRecord(ctx context.Context, file string, b []byte, dir string) (*batch.Verification, error) {
+func (c *cli) verifyRecord(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
 	r, err := batch.ParseRecord(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
@@ -181,7 +199,11 @@ func (c *cli) verifyRecord(ctx context.Context, file string, b []byte, dir strin
 	if err != nil {
 		return nil, noVerdict{err}
 	}
-	v, err := batch.Verify(ctx, []string{self, gradingName}, r, files, lab, release)
+	command := []string{self, gradingName}
+	v, err := batch.Verify(ctx, command, r, files, lab, release)
+	if err == nil && interpreter {
+		err = v.Interpret(ctx, command, r, files, lab, release)
+	}
 	return v, wrapVerdict(err)
 }
 
@@ -194,7 +216,7 @@ func builtIn(lab string) string {
 }
 
 // verifyResult grades a folder again and compares the result with the output of grade --json.
-func (c *cli) verifyResult(ctx context.Context, file string, b []byte, dir string) (*batch.Verification, error) {
+func (c *cli) verifyResult(ctx context.Context, file string, b []byte, dir string, interpreter bool) (*batch.Verification, error) {
 	was, code, err := grader.ParseSubmission(b)
 	if err != nil {
 		return nil, errNoResult(file, err)
@@ -208,6 +230,9 @@ func (c *cli) verifyResult(ctx context.Context, file string, b []byte, dir strin
 		g.source.Edition = was.Edition
 	}
 	switch {
+	case g.reference && interpreter:
+		return nil, i18n.Errorf("%s is a result of the grader's own Raft, which runs natively. Leave out --interpreter",
+			"%s 是评分器自带的 Raft 的结果，它以本机代码运行。请去掉 --interpreter", file)
 	case dir != "" || g.reference:
 	case code != nil: // the page's file brings its folder
 		g.source.Dir, g.source.Files = ".", code
@@ -222,6 +247,9 @@ func (c *cli) verifyResult(ctx context.Context, file string, b []byte, dir strin
 	}
 	defer program.Close()
 	v, err := batch.VerifyResult(ctx, program, was)
+	if err == nil && interpreter {
+		err = interpretResult(ctx, v, was, g.source, lab)
+	}
 	return v, wrapVerdict(err)
 }
 

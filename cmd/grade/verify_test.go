@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // The file that the page saves holds the folder: grade batch verify needs no other.
@@ -74,5 +75,38 @@ func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 	out.Reset()
 	if code := run([]string{"batch", "verify", file, dir}, &out, &errs); code != exitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
 		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
+	}
+}
+
+// The interpreter's processes get the page's files as a batch would read them.
+func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
+	dir := filepath.Join("..", "..", "grader", "testdata", "example-bug")
+	folder, err := readSource(submission.Source{Dir: dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := map[string]string{}
+	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		b, err := os.ReadFile(filepath.Join(dir, name))
+		texts[name] = string(b)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := json.Marshal(map[string]any{"format": grader.ResultFormat, "parts": []grader.PartResult{{}}, "files": texts})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, files, err := grader.ParseSubmission(b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved, err := readSource(submission.Source{Dir: ".", Files: files})
+	if err != nil || saved.Hash() != folder.Hash() {
+		t.Errorf("the page's files differ from the folder: %v", err)
 	}
 }

@@ -38,7 +38,15 @@ type Job struct {
 	// Player asks for the trace of the first failing run, for the player.
 	Player bool `json:"player,omitempty"`
 
-	server []string // see build.Options.CacheServer
+	server    []string // see build.Options.CacheServer
+	interpret string   // "part/test" to run only that test, with the interpreter
+}
+
+// request is a Job on its way to the grading process. Jobs in a queue can't ask for the interpreter,
+// because the record of one test would pass for that of a whole grading.
+type request struct {
+	*Job
+	Interpret string `json:"interpret,omitempty"`
 }
 
 // Reply is what the grading process returns: the record's bytes, and what the grading took.
@@ -103,9 +111,11 @@ func Serve(ctx context.Context, r io.Reader, w io.Writer) error {
 		return err
 	}
 	j := Job{server: append([]string{self}, os.Args[1:]...)}
-	if err := readFrame(r, &j); err != nil {
+	req := request{Job: &j}
+	if err := readFrame(r, &req); err != nil {
 		return fmt.Errorf("reading the job: %w", err)
 	}
+	j.interpret = req.Interpret
 	if err := confine.Self(j.Spec.Limits); err != nil {
 		return fmt.Errorf("limiting this process: %w", err)
 	}
@@ -155,8 +165,11 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all
 	}
-	program, err := grader.Build(ctx, lab, src,
-		build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)})
+	o := build.Options{CacheDir: j.CacheDir, CacheServer: j.server, ModuleDir: ModuleDir, Limits: buildLimits(j.Spec.Limits)}
+	if j.interpret != "" {
+		return gradeInterpreted(ctx, lab, src, o, spec, j.interpret)
+	}
+	program, err := grader.Build(ctx, lab, src, o)
 	if err != nil {
 		return nil, err
 	}
@@ -239,7 +252,7 @@ func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	}
 	defer os.RemoveAll(tmp)
 	var in, out bytes.Buffer
-	if err := writeFrame(&in, j); err != nil {
+	if err := writeFrame(&in, request{j, j.interpret}); err != nil {
 		return failed(j, Ungraded, i18n.Verbatim(err.Error())), nil
 	}
 	errs := &head{max: 16 << 10}

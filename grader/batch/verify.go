@@ -25,6 +25,8 @@ type Verification struct {
 	Other []string `json:"other,omitempty"`
 	// Left is the number of tests that the result does not contain.
 	Left int `json:"left,omitempty"`
+	// Interpreted has the result's failing runs after a call of Interpret. Same doesn't depend on them.
+	Interpreted []InterpretedRun `json:"interpreted,omitzero"`
 
 	lab *grader.Lab // of a single grading; nil for a record, which has no course's points
 }

@@ -25,6 +25,8 @@ type wazeroEngine struct {
 	code  wazero.CompiledModule
 	mem   memoryPool
 
+	interpreted bool // see WithInterpreter
+
 	mu      sync.Mutex
 	initial *initialState     // nil before the first instance
 	free    []*wazeroInstance // stopped instances that can be reused
@@ -54,7 +56,7 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 	if err != nil {
 		return nil, err
 	}
-	if ctx.Value(interpreterKey{}) != nil {
+	if isInterpreted(ctx) {
 		return newWazero(ctx, wazero.NewRuntimeConfigInterpreter(), wasm, &Options{MemoryPages: opt.MemoryPages})
 	}
 	var e engine
@@ -71,7 +73,7 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 }
 
 func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *Options) (engine, error) {
-	e := &wazeroEngine{}
+	e := &wazeroEngine{interpreted: isInterpreted(ctx)}
 	cfg = cfg.WithMemoryLimitPages(opt.MemoryPages)
 	if opt.CacheDir != "" {
 		var err error
@@ -293,14 +295,14 @@ func (in *wazeroInstance) close() {
 func (in *wazeroInstance) initialize() error {
 	_, err := in.mod.ExportedFunction("_initialize").Call(in.ctx)
 	in.unusable = in.unusable || err != nil
-	return err
+	return in.engine.callError(err)
 }
 
 func (in *wazeroInstance) step(n int32, now int64) error {
 	in.args = [2]uint64{uint64(uint32(n)), uint64(now)}
 	err := in.stepFn.CallWithStack(in.ctx, in.args[:])
 	in.unusable = in.unusable || err != nil
-	return err
+	return in.engine.callError(err)
 }
 
 // checkpoint continues with a copy, because a second copy to get back would take as long.

@@ -1,0 +1,138 @@
+package batch
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"runtime"
+	"slices"
+	"sync"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// An InterpretedRun is a failing run that was repeated with wazero's interpreter.
+type InterpretedRun struct {
+	grader.Run
+	// Status is the interpreter's verdict. If it is NotGraded, Reason says why.
+	Status grader.Status `json:"status"`
+	Reason i18n.Text     `json:"reason,omitzero"`
+	// Agrees says that the run has failed again, with the same trace.
+	Agrees bool `json:"agrees"`
+}
+
+// Interpret repeats the failing runs of a record with wazero's interpreter, and sets v.Interpreted. That
+// shows whether wazero's compiler has caused a failure. The arguments are the same as for Verify.
+//
+// The interpreter is slow, so each run gets a separate process with the limits of a whole grading.
+func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
+	goRelease string) error {
+	packed, err := packLab(lab)
+	if err != nil {
+		return err
+	}
+	job := Job{Submission: files.Hash(), Spec: r.Spec, Zip: files.Zip(), Lab: packed}
+	job.Spec.Grader, job.Spec.Hash, job.Spec.Lab, job.Spec.Go = Version(), lab.Hash, lab.Name, cmp.Or(goRelease, r.Spec.Go)
+
+	failed := failingRuns(r.Result)
+	v.Interpreted = make([]InterpretedRun, len(failed))
+	free := make(chan struct{}, runtime.GOMAXPROCS(0))
+	var wg sync.WaitGroup
+	for i, was := range failed {
+		free <- struct{}{}
+		wg.Go(func() {
+			v.Interpreted[i] = was.interpret(ctx, command, job)
+			<-free
+		})
+	}
+	wg.Wait()
+	return ctx.Err()
+}
+
+type failingRun struct {
+	grader.Run
+	trace, module string // hashes
+}
+
+// failingRuns lists the failing runs of a result, which may be nil.
+func failingRuns(res *grader.Result) (runs []failingRun) {
+	if res == nil {
+		return nil
+	}
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			for _, r := range t.Runs {
+				if r.Status == grader.Failed {
+					runs = append(runs, failingRun{grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed}, r.Hash, res.Module})
+				}
+			}
+		}
+	}
+	return runs
+}
+
+// interpret repeats the run in a new process. j is the job without the run.
+func (was failingRun) interpret(ctx context.Context, command []string, j Job) InterpretedRun {
+	j.Spec.Seed, j.Spec.Seeds, j.interpret = was.Seed, 1, was.Part+"/"+was.Test
+	j.Key = j.Spec.Key(j.Submission)
+	undecided := func(reason i18n.Text) InterpretedRun {
+		return InterpretedRun{Run: was.Run, Status: grader.NotGraded, Reason: reason}
+	}
+	var rec *Record
+	reply, err := isolate(ctx, command, &j)
+	if err == nil {
+		rec, err = ParseRecord(reply.Record)
+	}
+	if err != nil {
+		return undecided(i18n.Verbatim(err.Error()))
+	}
+	if rec.Result == nil {
+		return undecided(rec.Reason)
+	}
+
+	is := findRun(rec.Result, was.Run)
+	switch {
+	case is == nil:
+		return undecided(i18n.New("the lab no longer has this test", "实验里已经没有这项测试"))
+	case is.Hash != was.trace && rec.Result.Module != was.module:
+		// The difference says nothing about the engine.
+		return undecided(i18n.New(
+			"the code now compiles to a different module; grade it again first",
+			"这份代码现在编译出的模块与当时不同；请先重新评分"))
+	}
+	return InterpretedRun{Run: was.Run, Status: is.Status, Agrees: is.Status == grader.Failed && is.Hash == was.trace}
+}
+
+func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
+	for _, p := range res.Parts {
+		i := slices.IndexFunc(p.Tests, func(t grader.TestResult) bool { return t.Part == r.Part && t.Name == r.Test })
+		if i >= 0 && len(p.Tests[i].Runs) > 0 {
+			return &p.Tests[i].Runs[0]
+		}
+	}
+	return nil
+}
+
+// gradeInterpreted is the grading process's side of Interpret. test is "part/test".
+func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
+	test string) (*grader.Result, error) {
+	// grader.Build would also interpret the test of the Go release, which recurses too deeply.
+	src.Lab = lab.Submission()
+	module, err := build.Build(ctx, src, o)
+	if err != nil {
+		return nil, err
+	}
+	program, err := grader.Load(host.WithInterpreter(ctx), lab, module, "")
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+	if spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$"); err != nil {
+		return nil, err
+	}
+	return grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
+}

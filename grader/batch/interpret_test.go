@@ -1,0 +1,106 @@
+package batch
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// An appeal is the record of election/initial, with what Interpret needs.
+type appeal struct {
+	record *Record
+	files  *Files
+	lab    *grader.Lab
+}
+
+// newAppeal grades the correct server with one more file.
+func newAppeal(t *testing.T, code string) appeal {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "server")
+	if err := os.CopyFS(dir, os.DirFS("../testdata/correct")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "raft", "more.go"), []byte("package raft\n"+code), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	files, err := ReadSubmission(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	res := grade(t, lab, files.FS(), grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seed: 7, Seeds: 1})
+	return appeal{&Record{Spec: Spec{Go: res.Go, Limits: DefaultLimits()}, Result: res}, files, lab}
+}
+
+// interpret returns what the interpreter says about the record's only run.
+func (a appeal) interpret(t *testing.T) InterpretedRun {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := &Verification{}
+	if err := v.Interpret(t.Context(), []string{self, "serve-one-grading"}, a.record, a.files, a.lab, ""); err != nil {
+		t.Fatal(err)
+	}
+	if want := (grader.Run{Part: "election", Test: "initial", Seed: 7}); len(v.Interpreted) != 1 || v.Interpreted[0].Run != want {
+		t.Fatalf("want the run %v, got %+v", want, v.Interpreted)
+	}
+	return v.Interpreted[0]
+}
+
+func (a appeal) wantUndecided(t *testing.T, reason string) {
+	t.Helper()
+	if got := a.interpret(t); got.Agrees || got.Status != grader.NotGraded || !strings.Contains(got.Reason.En, reason) {
+		t.Errorf("want no verdict because of %q, got %+v", reason, got)
+	}
+}
+
+// This also shows that the process uses the interpreter: compiled code would fail as in the record.
+func TestInterpreterGivesNoVerdictOnDeepRecursion(t *testing.T) {
+	newAppeal(t, "func deep(n int) int { return deep(n+1) + n }\nvar _ = deep(0)").wantUndecided(t, "only 2,000 nested calls")
+}
+
+func TestInterpreterComparesTraces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the command's script interpreter.txtar has the main cases")
+	}
+	a := newAppeal(t, "func init() { panic(1) }")
+	if got := a.interpret(t); !got.Agrees || got.Status != grader.Failed {
+		t.Errorf("the same failure: %+v", got)
+	}
+	a.record.Result.Parts[0].Tests[0].Runs[0].Hash = "another"
+	if got := a.interpret(t); got.Agrees || got.Status != grader.Failed {
+		t.Errorf("another trace: %+v", got)
+	}
+	a.record.Result.Module = "another"
+	a.wantUndecided(t, "a different module")
+}
+
+func TestInterpreterHasTheLimitsOfTheBatch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a limit on CPU time")
+	}
+	// The servers spend all the fuel of a run, which takes the interpreter minutes.
+	a := newAppeal(t, `import "time"
+var sum int
+func init() {
+	go func() {
+		for {
+			for i := 0; i < 1_000_000; i++ {
+				sum += i
+			}
+			time.Sleep(time.Millisecond)
+		}
+	}()
+}`)
+	a.record.Spec.Limits.CPU = 5
+	a.wantUndecided(t, "more than 5 s of CPU time")
+}
