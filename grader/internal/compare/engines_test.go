@@ -1,12 +1,10 @@
 package compare
 
 import (
-	"context"
 	"encoding/gob"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -31,7 +29,9 @@ func engines(t *testing.T) []engine {
 	// The patched wazero builds each module from the functions of the previous one, as after a student's edit.
 	cache := t.TempDir()
 	compiled := func(wasm []byte, n int) ([]Outcome, error) { return Run(t.Context(), wasm, n, cache) }
-	interpreted := func(wasm []byte, n int) ([]Outcome, error) { return Run(host.WithInterpreter(t.Context()), wasm, n, "") }
+	interpreted := func(wasm []byte, n int) ([]Outcome, error) {
+		return Run(host.WithInterpreter(t.Context()), wasm, n, "")
+	}
 	list := []engine{{wazeroName(), false, compiled}, {wazeroName() + " with probes", true, compiled}}
 	if *onlyCompiler {
 		return list
@@ -40,21 +40,18 @@ func engines(t *testing.T) []engine {
 	return append(list, engine{interpreter, false, interpreted}, engine{"Node", false, node}, engine{"Node with probes", true, node})
 }
 
-// wazeroName says which wazero this test was built with.
+// wazeroName says which wazero go test has used. The patched one comes from a workspace.
 func wazeroName() string {
-	info, _ := debug.ReadBuildInfo()
-	for _, m := range info.Deps {
-		if strings.HasSuffix(m.Path, "/wazero") && m.Replace == nil && strings.HasPrefix(m.Version, "v") {
-			return "original wazero"
-		}
+	if strings.HasSuffix(os.Getenv("GOWORK"), "go.work") {
+		return "patched wazero"
 	}
-	return "patched wazero"
+	return "original wazero"
 }
 
 // inNode returns a function that runs modules on the browser's engine.
 func inNode(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 	if _, err := exec.LookPath("node"); err != nil {
-		t.Fatal("the browser's engine needs Node; install it, or pass -compiler")
+		t.Fatal("the browser's engine needs Node; install it, or pass -compiled")
 	}
 	dir := t.TempDir()
 	command, input, output := filepath.Join(dir, "innode"), filepath.Join(dir, "module"), filepath.Join(dir, "outcomes")
@@ -104,7 +101,7 @@ func source(t *testing.T, programs ...Program) submission.Source {
 // runEverywhere builds the programs like a student's server, and passes their outcomes on each engine to
 // check. It also checks that the engines burn the same fuel, because fuel decides verdicts too.
 func runEverywhere(t *testing.T, engines []engine, programs []Program, check func(e engine, program int, got Outcome)) {
-	m, err := build.Build(context.Background(), source(t, programs...), build.Options{})
+	m, err := build.Build(t.Context(), source(t, programs...), build.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	onlyCompiler = flag.Bool("compiler", false, "use only wazero's compiler, not its interpreter and Node")
+	onlyCompiler = flag.Bool("compiled", false, "use only wazero's compiler, not its interpreter and Node")
 	firstSeed    = flag.Uint64("first", 1, "the first seed of the random programs")
 	soak         = flag.Int("soak", 0, "compare `N` more random programs")
 )

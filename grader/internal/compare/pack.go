@@ -14,6 +14,11 @@ type Program struct {
 	Cases []string
 }
 
+// folder depends only on the name, so that Go's cache finds the package in any pack.
+func (p Program) folder() string {
+	return "programs/" + strings.NewReplacer("/", "-", " ", "-", ".", "-").Replace(p.Name)
+}
+
 const (
 	module = "raftlab.example/lab"
 	goMod  = "module " + module + "\n\ngo 1.26\n"
@@ -94,12 +99,10 @@ func pack(programs []Program, name, source string) fstest.MapFS {
 
 	var imports, mains strings.Builder
 	for i, p := range programs {
-		// The folder doesn't depend on i, so that Go's cache finds the package in any pack.
-		dir := "programs/" + strings.NewReplacer("/", "-", " ", "-", "_", "-", ".", "-").Replace(p.Name)
 		for name, source := range p.Files {
-			add(dir+"/"+name, source)
+			add(p.folder()+"/"+name, source)
 		}
-		fmt.Fprintf(&imports, "\tp%d %q\n", i, module+"/"+dir)
+		fmt.Fprintf(&imports, "\tp%d %q\n", i, module+"/"+p.folder())
 		fmt.Fprintf(&mains, "p%d.Main, ", i)
 	}
 	add("programs/programs.go", fmt.Sprintf(programsSource, &imports, &mains, beginLine, endLine))

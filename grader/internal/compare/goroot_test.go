@@ -1,0 +1,166 @@
+package compare
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+var goTests = flag.String("gotests", "", "compare only those of Go's tests whose names match `REGEXP`")
+
+// A pack of Go's tests stays below these sizes, so that it is within the limits for a submission.
+const (
+	packPrograms = 150
+	packSource   = 1 << 20 // bytes
+)
+
+// minGoTests is a little less than the number of tests of Go 1.26 that each engine passes.
+const minGoTests = 750
+
+func TestGoTestsMatchNativeGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles about 900 programs")
+	}
+	all, err := FromGo(t.Context(), goroot(t))
+	if err != nil {
+		t.Fatalf("this test needs a Go installation with its folder test, as from go.dev/dl: %v", err)
+	}
+	match, limits := regexp.MustCompile(*goTests), readLimits(t)
+	c := &goComparison{t: t, engines: engines(t), passed: map[string]int{}, skipped: map[string][]string{}}
+	var pack []GoTest
+	size := 0
+	for _, test := range all {
+		if !match.MatchString(test.Name) || c.skip(test.Name, cmp.Or(test.Skip, limits[test.Name])) ||
+			c.skip(test.Name, refusal(t, test.Program)) {
+			continue
+		}
+		if len(pack) == packPrograms || size+sourceSize(test) > packSource && len(pack) > 0 {
+			c.compare(pack)
+			pack, size = nil, 0
+		}
+		pack, size = append(pack, test), size+sourceSize(test)
+	}
+	c.compare(pack)
+
+	t.Logf("%d files", len(all))
+	for _, why := range slices.Sorted(maps.Keys(c.skipped)) {
+		names := c.skipped[why]
+		t.Logf("skipped %4d: %s: %s", len(names), why, strings.Join(names[:min(len(names), 30)], " "))
+	}
+	for _, e := range c.engines {
+		t.Logf("%s: %d programs do the same as in native Go", e.name, c.passed[e.name])
+		if c.passed[e.name] < minGoTests && *goTests == "" {
+			t.Errorf("%s: want at least %d", e.name, minGoTests)
+		}
+	}
+}
+
+func sourceSize(test GoTest) (n int) {
+	for _, source := range test.Files {
+		n += len(source)
+	}
+	return n
+}
+
+// refusal returns why the grader would refuse a program, or "".
+func refusal(t *testing.T, p Program) string {
+	_, err := submission.Prepare(source(t, p))
+	var refused *submission.Error
+	if errors.As(err, &refused) && refused.Kind == submission.Refused {
+		reason, _, _ := strings.Cut(refused.Problems[0].Reason.En, ": ")
+		return "refused: " + reason
+	}
+	if err != nil {
+		t.Fatalf("%s: %v", p.Name, err)
+	}
+	return ""
+}
+
+type goComparison struct {
+	t       *testing.T
+	engines []engine
+	passed  map[string]int      // by engine
+	skipped map[string][]string // names of tests by reason
+}
+
+// skip counts a test as skipped, unless why is "". It reports whether it did.
+func (c *goComparison) skip(name, why string) bool {
+	if why != "" {
+		c.skipped[why] = append(c.skipped[why], name)
+	}
+	return why != ""
+}
+
+// runNative returns the tests that compile, and their outcomes.
+func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
+	var programs []Program
+	for _, test := range pack {
+		programs = append(programs, test.Program)
+	}
+	outcomes, err := RunNative(c.t.Context(), programs)
+	if err == nil {
+		return pack, outcomes
+	}
+	rest := slices.DeleteFunc(pack, func(test GoTest) bool {
+		return strings.Contains(err.Error(), "# "+module+"/"+test.folder()+"\n") && c.skip(test.Name, "doesn't compile alone")
+	})
+	if len(rest) == len(pack) {
+		c.t.Fatal(err)
+	}
+	return c.runNative(rest)
+}
+
+func (c *goComparison) compare(pack []GoTest) {
+	t := c.t
+	pack, native := c.runNative(pack)
+	var programs []Program
+	var want []Outcome
+	for i, test := range pack {
+		if o := native[i]; o.Output != test.Want || o.Fault != "" && o.Fault != exitedEarly {
+			// It looks at its package's path or its environment, or prints while its variables are initialized.
+			c.skip(test.Name, "fails natively when packed")
+			continue
+		}
+		programs, want = append(programs, test.Program), append(want, native[i])
+	}
+
+	runEverywhere(t, c.engines, programs, func(e engine, i int, got Outcome) {
+		name := programs[i].Name
+		switch {
+		case got.Output == want[i].Output && got.Fault == want[i].Fault:
+			c.passed[e.name]++
+		case e.name == interpreter && got.Fault == sim.FaultEngine && strings.Contains(got.Detail, "nested calls"):
+			c.skip(name, "only in the interpreter: "+got.Detail)
+		default:
+			t.Errorf("%s: %s differs from native Go. If it only reaches a limit, add it to testdata/limits.txt.\n"+
+				"%s: %.600s\noutput:\n%.600s\nwant:\n%.600s",
+				e.name, name, got.Fault, got.Detail, got.Output, want[i].Output)
+		}
+	})
+}
+
+// readLimits returns the reasons in testdata/limits.txt by the names of their tests.
+func readLimits(t *testing.T) map[string]string {
+	b, err := os.ReadFile("testdata/limits.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	limits, why := map[string]string{}, ""
+	for line := range strings.Lines(string(b)) {
+		if strings.HasPrefix(line, "\t") {
+			limits[strings.TrimSpace(line)] = why
+		} else {
+			why = strings.TrimSpace(line)
+		}
+	}
+	return limits
+}

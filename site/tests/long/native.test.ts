@@ -1,0 +1,37 @@
+// Generated programs, compiled and run by the page's toolchain and grader, print what they print in native Go.
+// grader/internal/compare runs many more on the page's engine, but compiles them with the go command.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import { decodeTrace, Kind } from '../../src/player/trace.ts';
+import { folder, root } from '../browser/coding.ts';
+import { Cli, StudioInNode } from '../unit/studio.ts';
+
+test('the page computes what native Go computes', async (t) => {
+  const cli = new Cli();
+  t.after(() => cli.close());
+  const dir = cli.folder({});
+  const written = execFileSync('go', ['run', './grader/internal/compare/write', dir], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  const native = JSON.parse(written) as string[];
+  const files = folder(dir);
+
+  const studio = await StudioInNode.load();
+  const order = { go: studio.manifest.go, files, run: '^election/initial$', seeds: 1 };
+  const opened = studio.api.open(JSON.stringify(order), studio.compile(files));
+  // Each server runs one program. None of them becomes leader, so the run fails and has a trace.
+  const run = studio.api.run(0);
+  assert.ok(typeof run !== 'string' && run.trace, opened);
+  const prints = decodeTrace(run.trace).records.filter((r) => r.kind === Kind.Print);
+
+  const cases = (output: string): string[] => output.split('\n').filter((line) => line.startsWith('case '));
+  assert.equal(native.length, 3);
+  for (const [node, want] of native.entries()) {
+    const got = Buffer.concat(prints.filter((r) => r.node === node).map((r) => r.data)).toString();
+    assert.ok(cases(want).length >= 100);
+    assert.deepEqual(cases(got), cases(want));
+  }
+  console.log(`${native.flatMap(cases).length} cases in ${native.length} programs equal native Go`);
+});
