@@ -24,7 +24,7 @@ const (
 )
 
 // minGoTests is a little less than the number of tests of Go 1.26 that each engine passes.
-const minGoTests = 750
+const minGoTests = 850
 
 func TestGoTestsMatchNativeGo(t *testing.T) {
 	if testing.Short() {
@@ -43,18 +43,18 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 			c.skip(test.Name, refusal(t, test.Program)) {
 			continue
 		}
-		if len(pack) == packPrograms || size+sourceSize(test) > packSource && len(pack) > 0 {
+		if len(pack) == packPrograms || size+sourceSize(test.Program) > packSource && len(pack) > 0 {
 			c.compare(pack)
 			pack, size = nil, 0
 		}
-		pack, size = append(pack, test), size+sourceSize(test)
+		pack, size = append(pack, test), size+sourceSize(test.Program)
 	}
 	c.compare(pack)
 
 	t.Logf("%d files", len(all))
 	for _, why := range slices.Sorted(maps.Keys(c.skipped)) {
 		names := c.skipped[why]
-		t.Logf("skipped %4d: %s: %s", len(names), why, strings.Join(names[:min(len(names), 30)], " "))
+		t.Logf("skipped %4d: %s: %s", len(names), why, strings.Join(names[:min(len(names), 3)], " "))
 	}
 	for _, e := range c.engines {
 		t.Logf("%s: %d programs do the same as in native Go", e.name, c.passed[e.name])
@@ -64,8 +64,8 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 	}
 }
 
-func sourceSize(test GoTest) (n int) {
-	for _, source := range test.Files {
+func sourceSize(p Program) (n int) {
+	for _, source := range p.Files {
 		n += len(source)
 	}
 	return n
@@ -77,6 +77,9 @@ func refusal(t *testing.T, p Program) string {
 	var refused *submission.Error
 	if errors.As(err, &refused) && refused.Kind == submission.Refused {
 		reason, _, _ := strings.Cut(refused.Problems[0].Reason.En, ": ")
+		if sourceSize(p) > 1<<20 {
+			reason = "larger than 1 MiB"
+		}
 		return "refused: " + reason
 	}
 	if err != nil {
@@ -126,7 +129,7 @@ func (c *goComparison) compare(pack []GoTest) {
 	var want []Outcome
 	for i, test := range pack {
 		if o := native[i]; o.Output != test.Want || o.Fault != "" && o.Fault != exitedEarly {
-			// It looks at its package's path or its environment, or prints while its variables are initialized.
+			// For example, it looks at its package's path, or prints while its variables are initialized.
 			c.skip(test.Name, "fails natively when packed")
 			continue
 		}
