@@ -601,24 +601,28 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 		return nil, fmt.Errorf("same_term: no server is reachable")
 	}
 	r.allow(forTerm, within)
-	same := func() bool {
+	agree := func() bool {
 		for _, n := range ns {
-			if r.cluster.Status(n).Term != r.cluster.Status(ns[0]).Term || r.cluster.Status(n).Term == 0 {
+			if r.cluster.Status(n).Term != r.cluster.Status(ns[0]).Term {
 				return false
 			}
 		}
 		return true
 	}
-	ok, err := r.wait(r.cluster.Now()+sim.Time(within), same)
+	ok, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool { return agree() && r.cluster.Status(ns[0]).Term != 0 })
 	if err != nil {
 		return nil, err
 	}
 	if ok {
 		return starlark.MakeUint64(r.cluster.Status(ns[0]).Term), nil
 	}
+	message := i18n.Sprintf("servers %v do not agree on the current term", "服务器 %v 的当前任期不一致", ns)
+	if agree() {
+		message = i18n.Sprintf("servers %v are in term 0, but the first election starts term 1",
+			"服务器 %v 处于任期 0，但第一次选举的任期应当是 1", ns)
+	}
 	return nil, r.violate(&check.Violation{
-		Property: check.LeaderStability, Server: -1, Peer: -1,
-		Message: i18n.Sprintf("servers %v do not agree on the current term", "服务器 %v 的当前任期不一致", ns),
+		Property: check.LeaderStability, Server: -1, Peer: -1, Message: message,
 		Expected: i18n.New(
 			"all connected servers are in the same term, at least 1, once there is a leader",
 			"产生领导者之后，所有连通的服务器处于同一任期，且至少为 1"),

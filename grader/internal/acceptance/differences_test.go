@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -40,11 +41,12 @@ var examples = map[string][]example{
 	"holds its lock while it sends on `applyCh`":                         {{name: "bugs/lock-held-while-applying"}},
 	"saves `lastApplied`, and continues from there after a restart":      {{name: "saves-applied"}},
 	"registers a type with `labgob` only after it has read its snapshot": {{name: "kv-registers-late", lab: "kvraft"}},
+	"leads in term 0, because it starts `currentTerm` at -1":             {{name: "starts-before-term-zero"}},
 	"takes half of the servers for a majority":                           {{name: "half-is-majority"}},
 }
 
 // Each row of the table of differences has an example, which fails exactly the tests that the row names.
-func TestDifferences(t *testing.T) {
+func TestDifferencesInGuide(t *testing.T) {
 	t.Parallel()
 	rows := readDifferences(t)
 	if d := cmp.Diff(slices.Sorted(maps.Keys(rows)), slices.Sorted(maps.Keys(examples))); d != "" {
@@ -115,7 +117,11 @@ func (x example) files(t *testing.T) fs.FS {
 
 // readDifferences returns the last cell of each row, by the first one.
 func readDifferences(t *testing.T) map[string]string {
-	page, err := os.ReadFile(differencesPage)
+	file, err := filepath.Abs(differencesPage) // see TestMain
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
