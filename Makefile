@@ -168,7 +168,7 @@ test-go-all: ## all other Go packages
 	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 $$($(GO) list ./... | grep -v -e '/acceptance$$' -e '/grader/batch$$')
 
 .PHONY: test-wazero
-test-wazero: ## wazero's own tests on our copy, and the hostile servers on the original
+test-wazero: ## wazero's own tests on our copy; the hostile servers and the comparison with native Go on the original
 	sh .ci/wazero
 
 .PHONY: test-page-long

@@ -125,7 +125,8 @@ func firstFailed(r *grader.Result) *grader.TestResult {
 	return nil
 }
 
-// TestMain lets all tests name the fixtures as testdata/NAME.
+// TestMain lets all tests name the fixtures as testdata/NAME. Go's test cache doesn't notice the change
+// of folder, so it only tracks files with absolute names. .ci/inputs lists the others.
 func TestMain(m *testing.M) {
 	if _, err := os.Stat("testdata"); err != nil { // a test may have started this process
 		if err := os.Chdir("../.."); err != nil {
