@@ -1,6 +1,6 @@
 # make grade and make test do all the set-up. make help lists the other targets.
 
-GO    ?= go
+export GO ?= go
 ifeq ($(shell command -v $(GO)),)
 $(error Install Go 1.26 or newer: https://go.dev/dl)
 endif
@@ -13,18 +13,18 @@ export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
 SITE_TESTS = test-site test-pages test-coding test-browser test-edge test-page-long
-GO_TESTS = test-go test-docs test-go-all test-grader test-batch test-verdicts verdicts hostile golden timings \
+GO_TESTS = test-go test-docs test-go-all test-grader test-batch test-verdicts verdicts hostile golden \
 	seeds power rates hunts mutants combinations
 
 # These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
-FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak
+FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak timings
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
 	GOWORK=off $(GO) run ./grader/internal/host/fastwazero $(@D)
 
 # The Go tests compile several hundred servers. They keep them apart from the user's, in a cache with room for all.
-export TEST_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests
+export TEST_CACHE := $(or $(TEST_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests)
 export GOCACHE := $(shell $(GO) env GOCACHE)
 $(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
 BIG_CACHE = -ldflags=-X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
@@ -71,6 +71,7 @@ test: bin/wazero/go.work ## lint, and the quick tests that a change can affect; 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 BIOME       = site/node_modules/.bin/biome
+GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
 .PHONY: lint
 lint: site/node_modules ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
@@ -82,7 +83,7 @@ lint: site/node_modules ## find mistakes, unformatted files, an old player, and 
 
 .PHONY: lint-go
 lint-go: ## only the linters for Go and for workflows
-	@files=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$files" ]; then echo "run make fmt for:" $$files; exit 1; fi
+	@files=$$(gofmt -l $(GO_FILES)); if [ -n "$$files" ]; then echo "run make fmt for:" $$files; exit 1; fi
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	@rm -rf bin/workflow; mkdir -p bin/workflow/.git; $(GO) run ./cmd/grade init --ci github bin/workflow >/dev/null
@@ -90,7 +91,7 @@ lint-go: ## only the linters for Go and for workflows
 
 .PHONY: fmt
 fmt: site/node_modules ## format all files
-	gofmt -w $$(git ls-files '*.go')
+	gofmt -w $(GO_FILES)
 	$(BIOME) check --write
 
 # Tests with these words in their names read documents. They run apart from the other tests of their
@@ -143,7 +144,7 @@ test-edge: edge ## only the Worker's tests in workerd and Chromium
 
 .PHONY: timings
 timings: ## where the time of the quick tests goes: steps, packages, slowest tests
-	@sh .ci/timings
+	@sh .ci/timings $(QUICK)
 
 ## Thorough tests: every deterministic case once. CI runs a share of them for every change.
 
@@ -318,7 +319,7 @@ release: ## the command for each of SYSTEMS, packed, in bin/release
 
 .PHONY: clean
 clean: ## remove everything that was built
-	rm -rf bin site/dist site/node_modules
+	rm -rf bin site/dist site/public/toolchain site/public/wasm site/node_modules
 
 ## Measurements
 

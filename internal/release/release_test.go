@@ -34,8 +34,11 @@ func files(t *testing.T) (list []zip.File) {
 	}
 	names := run(t, root, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
-		// Go's test cache doesn't see what git reads. With this call, it notices a new file.
-		os.Stat(filepath.Join(root, filepath.Dir(name)))
+		// Go's test cache doesn't see what git reads. With these calls, it notices a new file.
+		for dir := name; dir != "."; {
+			dir = filepath.Dir(dir)
+			os.Stat(filepath.Join(root, dir))
+		}
 		if _, err := file(name).Lstat(); !errors.Is(err, fs.ErrNotExist) {
 			list = append(list, file(name))
 		}

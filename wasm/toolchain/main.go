@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"crypto/sha256"
+	_ "embed"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -79,7 +80,15 @@ func collect(dir string) error {
 		return err
 	}
 	c.goroot = env.GOROOT
-	sum := sha256.Sum256(fmt.Appendf(nil, "%d %s", layout, env.GOVERSION))
+	std, err := c.goTool("", "list", "std")
+	if err != nil {
+		return err
+	}
+	c.allowed = slices.DeleteFunc(strings.Fields(string(std)), func(p string) bool {
+		ok, _, _ := submission.Allowed(p)
+		return !ok || p == "unsafe"
+	})
+	sum := sha256.Sum256(fmt.Appendln(nil, env.GOVERSION, c.allowed, mainSource, licencesSource))
 	c.m = Manifest{
 		Library: build.Library{Go: env.GOVERSION, Debug: make(map[int]string)},
 		Files:   make(map[string]File), Export: make(map[string]Place), Objects: make(map[string]Place),
@@ -107,8 +116,13 @@ func collect(dir string) error {
 	return c.finish()
 }
 
-// layout is to be raised when what is collected changes.
-const layout = 2
+// These files decide what is collected, so a change to them makes the collected files stale.
+var (
+	//go:embed main.go
+	mainSource string
+	//go:embed licences.go
+	licencesSource string
+)
 
 func (c *collector) finish() error {
 	if err := errors.Join(c.kit(), c.docs()); err != nil {
@@ -123,6 +137,7 @@ func (c *collector) finish() error {
 
 type collector struct {
 	dir, goroot string
+	allowed     []string // the standard packages that a server may import
 	m           Manifest
 }
 
@@ -180,17 +195,8 @@ func (c *collector) tools() error {
 // library writes the archives of the packages that submitted code may import
 // and of those that they need.
 func (c *collector) library() error {
-	out, err := c.goTool("", "list", "std")
-	if err != nil {
-		return err
-	}
 	base := strings.Fields(common)
-	var rest []string
-	for _, p := range strings.Fields(string(out)) {
-		if ok, _, _ := submission.Allowed(p); ok && !slices.Contains(base, p) && p != "unsafe" {
-			rest = append(rest, p)
-		}
-	}
+	rest := slices.DeleteFunc(slices.Clone(c.allowed), func(p string) bool { return slices.Contains(base, p) })
 	exports := map[string]bool{}
 	for _, p := range append(slices.Clone(base), rest...) {
 		exports[p] = true

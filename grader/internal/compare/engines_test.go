@@ -124,6 +124,9 @@ func runEverywhere(t *testing.T, engines []engine, programs []Program, check fun
 		}
 		for i, got := range outcomes {
 			check(e, i, got)
+			if got.Fault == "" && got.Fuel <= 0 {
+				t.Errorf("%s: %s burns no fuel", e.name, programs[i].Name)
+			}
 			if want := first[e.probes][i]; got.Fault == "" && want.Fault == "" && got.Fuel != want.Fuel {
 				t.Errorf("%s: %s burns %d fuel, but %d on %s", e.name, programs[i].Name, got.Fuel, want.Fuel, wazeroName())
 			}
