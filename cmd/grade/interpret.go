@@ -28,7 +28,7 @@ func interpretResult(ctx context.Context, v *batch.Verification, was *grader.Res
 	if err != nil {
 		return err
 	}
-	r := &batch.Record{Result: was, Spec: batch.Spec{Raft: was.Raft, Limits: batch.DefaultLimits()}}
+	r := &batch.Record{Result: was, Spec: batch.Spec{Profile: src.Edition, Raft: was.Raft, Limits: batch.DefaultLimits()}}
 	return v.Interpret(ctx, []string{self, gradingName}, r, files, lab, release)
 }
 
@@ -57,7 +57,8 @@ func tally(runs []batch.InterpretedRun) (different, undecided int) {
 	return different, undecided
 }
 
-func (c *cli) printInterpreted(runs []batch.InterpretedRun) {
+func (c *cli) printInterpreted(v *batch.Verification) {
+	runs := v.Interpreted
 	if len(runs) == 0 {
 		c.print("The result has no failing runs for the interpreter to repeat.\n", "结果里没有失败的运行，解释器无需重跑。\n")
 		return
@@ -77,7 +78,14 @@ func (c *cli) printInterpreted(runs []batch.InterpretedRun) {
 			c.print("  %s, seed %d: fails with a different trace\n", "  %s，种子 %d：同样失败，但轨迹不同\n", name, r.Seed)
 		}
 	}
-	if different > 0 {
+	switch {
+	case different == 0:
+	case !v.Same:
+		c.print("\nThe result differs without the interpreter too, so this doesn't show a bug in the grader.\n"+
+			"Check whether it was graded with other code, tests or limits.\n",
+			"\n不用解释器时结果也不同，所以这不能说明评分器有缺陷。\n"+
+				"请检查当时评分用的代码、测试或限制是否与现在不同。\n")
+	default:
 		c.print("\nThe interpreter disagrees. Unless the result or the tests were changed, the grader ran this code\n"+
 			"incorrectly. Don't deduct points for these runs, and please report the bug.\n",
 			"\n解释器得出了不同的结果。除非结果或测试被改动过，否则是评分器没有正确执行这份代码。\n"+

@@ -11,7 +11,7 @@ import (
 
 // writeFailure writes the page of the first failing run, if there is one.
 func (c *cli) writeFailure(ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string) error {
-	t, run := firstRun(res, grader.Failed)
+	t, run := firstRun(failuresToKeep(res), grader.Failed)
 	if t == nil {
 		c.note("grade: no test failed, so %s was not written\n",
 			"grade：没有测试失败，所以没有写 %s\n", file)
@@ -22,6 +22,14 @@ func (c *cli) writeFailure(ctx context.Context, program *grader.Program, res *gr
 		return err
 	}
 	return c.writePage(p, file)
+}
+
+// failuresToKeep returns res if it has a failing run, and otherwise the further tests that are only advice.
+func failuresToKeep(res *grader.Result) *grader.Result {
+	if t, _ := firstRun(res, grader.Failed); t != nil {
+		return res
+	}
+	return &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
 }
 
 // firstRun returns the first run with a status, and its test; nil if there is none.

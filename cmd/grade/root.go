@@ -205,7 +205,7 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 // keepFailures writes the result as JSON, and the failures to files, as the flags say.
 func (c *cli) keepFailures(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
 	if f.save != "" {
-		if err := c.saveFailures(program, res, f); err != nil {
+		if err := c.saveFailures(program, failuresToKeep(res), f); err != nil {
 			return err
 		}
 	}

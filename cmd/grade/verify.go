@@ -136,7 +136,7 @@ func (c *cli) verify(ctx context.Context, args []string, interpreter bool) error
 				"结果里没有另外 %d 项测试，所以没有比较。\n", v.Left)
 		}
 		if interpreter {
-			c.printInterpreted(v.Interpreted)
+			c.printInterpreted(v)
 		}
 	}
 	switch different, undecided := tally(v.Interpreted); {
@@ -226,7 +226,7 @@ func (c *cli) verifyResult(ctx context.Context, file string, b []byte, dir strin
 		return nil, err
 	}
 	g := &grading{lab: lab, reference: was.Program == "core", source: submission.Source{Dir: dir, OnReference: was.Raft.IsReference()}}
-	if was.Further != nil { // the course file has named it
+	if was.Further != nil { // the course file set the edition
 		g.source.Edition = was.Edition
 	}
 	switch {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -108,5 +109,16 @@ func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
 	saved, err := readSource(submission.Source{Dir: ".", Files: files})
 	if err != nil || saved.Hash() != folder.Hash() {
 		t.Errorf("the page's files differ from the folder: %v", err)
+	}
+}
+
+func TestEngineIsBlamedOnlyIfTheResultRepeats(t *testing.T) {
+	for _, same := range []bool{true, false} {
+		var out bytes.Buffer
+		c := &cli{stdout: &out, lang: "en"}
+		c.printInterpreted(&batch.Verification{Same: same, Interpreted: []batch.InterpretedRun{{Status: grader.Passed}}})
+		if text := out.String(); strings.Contains(text, "report the bug") != same || strings.Contains(text, "without the interpreter too") == same {
+			t.Errorf("Same is %v, but the output is:\n%s", same, text)
+		}
 	}
 }

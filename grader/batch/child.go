@@ -197,13 +197,26 @@ const (
 	maxInspected = 20_000      // steps after which the variables are read
 )
 
-// inspect repeats the failing run that a student should look at first. It adds the server's
-// variables to the failure and, if asked to, keeps the trace, unless it is too large.
+// inspect repeats the failing run that a student should look at first. Which run that is depends on
+// whether further tests count, and a job doesn't say, so it may repeat two. It prefers to keep the
+// trace of a test that the student's course has too, because that test costs points either way.
 func (r *Reply) inspect(ctx context.Context, program *grader.Program, res *grader.Result, keep bool) error {
-	t := report.FixFirst(res)
-	if t == nil {
+	inCourse := report.FixFirst(res.Only(func(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }))
+	if inCourse != nil {
+		if err := r.inspectTest(ctx, program, inCourse, keep); err != nil {
+			return err
+		}
+	}
+	first := report.FixFirst(res)
+	if first == nil || inCourse != nil && first.Failure == inCourse.Failure {
 		return nil
 	}
+	return r.inspectTest(ctx, program, first, keep && r.Trace == nil)
+}
+
+// inspectTest repeats a test's failing run. It adds the server's variables to the failure and, if
+// asked to, keeps the trace, unless it is too large.
+func (r *Reply) inspectTest(ctx context.Context, program *grader.Program, t *grader.TestResult, keep bool) error {
 	i := slices.IndexFunc(t.Runs, func(r grader.RunResult) bool { return r.Seed == t.Failure.Seed })
 	if i < 0 || t.Runs[i].Fuel > maxRepeated {
 		return nil

@@ -281,6 +281,10 @@ func courseError(name string, err error) error {
 		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf("unknown setting %s; expected one of %s", "没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
+		if strings.Contains(decode.Error(), "TestRules.Further of type") { // not a string
+			return &CourseError{File: name, Line: line, Key: "tests.further", Msg: i18n.Sprintf(
+				"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", furtherCount+", "+furtherAdvice)}
+		}
 		if quotedNumber.MatchString(decode.Error()) {
 			return &CourseError{File: name, Line: line, Msg: i18n.New("expected a number without quotation marks", "应为不带引号的数")}
 		}

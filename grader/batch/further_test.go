@@ -2,6 +2,7 @@ package batch
 
 import (
 	"bytes"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,9 +10,12 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // adviceCourse returns a course whose further tests are advice. top and rest go before and after the setting.
@@ -147,5 +151,56 @@ func TestMistakesWithFurtherTests(t *testing.T) {
 	const want = `grade.toml:2: tests.further: expected one of count, advice, found "drop"`
 	if _, err := ParseCourse("grade.toml", []byte("[tests]\nfurther = \"drop\"")); err == nil || err.Error() != want {
 		t.Errorf("expected the error %q, found %v", want, err)
+	}
+	const noString = "grade.toml:2: tests.further: expected one of count, advice, in quotation marks"
+	if _, err := ParseCourse("grade.toml", []byte("[tests]\nfurther = true")); err == nil || err.Error() != noString {
+		t.Errorf("expected the error %q, found %v", noString, err)
+	}
+}
+
+func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: os.DirFS("../testdata/example-bug")}, build.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer program.Close()
+	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seeds: 1}, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The run of another seed stands for a second failing test.
+	more, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seed: 2, Seeds: 1}, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	res.Parts = append(res.Parts, more.Parts...)
+	first, second := report.FixFirst(res), &res.Parts[0].Tests[0]
+	if first == second {
+		second = &res.Parts[1].Tests[0]
+	}
+	if first == nil || second.Failure == nil {
+		t.Fatal("the planted bug was not found")
+	}
+	for _, inCourse := range []bool{true, false} {
+		first.InCourse, second.InCourse = new(false), &inCourse
+		first.Failure.State, second.Failure.State = nil, nil
+		want := first
+		if inCourse {
+			want = second
+		}
+		var r Reply
+		if err := r.inspect(t.Context(), program, res, true); err != nil {
+			t.Fatal(err)
+		}
+		if r.Trace == nil || r.TraceSeed != want.Failure.Seed {
+			t.Errorf("in the course: %v: kept the trace of seed %d, expected %d", inCourse, r.TraceSeed, want.Failure.Seed)
+		}
+		if first.Failure.State == nil || want.Failure.State == nil {
+			t.Errorf("in the course: %v: a failure that a report may show in detail has no variables", inCourse)
+		}
 	}
 }

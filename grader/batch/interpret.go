@@ -63,12 +63,14 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 	if res == nil {
 		return nil
 	}
+	var tests []grader.TestResult
 	for _, p := range res.Parts {
-		for _, t := range p.Tests {
-			for _, r := range t.Runs {
-				if r.Status == grader.Failed {
-					runs = append(runs, failingRun{grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed}, r.Hash, res.Module})
-				}
+		tests = append(tests, p.Tests...)
+	}
+	for _, t := range append(tests, res.Further...) {
+		for _, r := range t.Runs {
+			if r.Status == grader.Failed {
+				runs = append(runs, failingRun{grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed}, r.Hash, res.Module})
 			}
 		}
 	}

@@ -106,6 +106,13 @@ func (v *Verification) differ(what string, was, is any) {
 	}
 }
 
+// differPoints is like differ, but allows for the rounding of grade --course. A record must match exactly.
+func (v *Verification) differPoints(what string, was, is float64) {
+	if v.lab == nil || round(was) != round(is) {
+		v.differ(what, was, is)
+	}
+}
+
 func (v *Verification) compare(was, is *Record) {
 	v.differ("verdict", was.Verdict, is.Verdict)
 	v.differ("reason", was.Reason.En, is.Reason.En)
@@ -214,13 +221,21 @@ func (v *Verification) results(was, all *grader.Result) {
 		}
 		if again := parts[p.Name]; again != nil {
 			v.differ(p.Name+": status", p.Status, again.Status)
-			v.differ(p.Name+": points", p.Points, again.Points)
-			v.differ(p.Name+": most points", p.Max, again.Max)
+			v.differPoints(p.Name+": points", p.Points, again.Points)
+			v.differPoints(p.Name+": most points", p.Max, again.Max)
 		}
 	}
 	v.differ("hash of all traces", was.Hash, is.Hash)
-	v.differ("points", was.Points, is.Points)
-	v.differ("most points", was.Max, is.Max)
+	var points, most float64 // a course rounds each part before it adds them up
+	for _, p := range is.Parts {
+		points, most = round(points+round(p.Points)), round(most+round(p.Max))
+	}
+	if v.lab == nil || was.Points != points {
+		v.differPoints("points", was.Points, is.Points)
+	}
+	if v.lab == nil || was.Max != most {
+		v.differPoints("most points", was.Max, is.Max)
+	}
 	v.differ("status", was.Status, is.Status)
 }
 
@@ -246,8 +261,8 @@ func (v *Verification) test(was, is *grader.TestResult) {
 		return
 	}
 	v.differ(name+": status", was.Status, is.Status)
-	v.differ(name+": points", was.Points, is.Points)
-	v.differ(name+": most points", was.Max, is.Max)
+	v.differPoints(name+": points", was.Points, is.Points)
+	v.differPoints(name+": most points", was.Max, is.Max)
 	v.differ(name+": runs", len(was.Runs), len(is.Runs))
 	for r := range min(len(was.Runs), len(is.Runs)) {
 		a, b := &was.Runs[r], &is.Runs[r]

@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
@@ -189,5 +190,27 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	some.Points = all.Points
 	if v.results(some, all); len(v.Differences) != 1 {
 		t.Errorf("%q", v.Differences)
+	}
+}
+
+func TestVerifyAllowsForACoursesRounding(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := resultFailing(lab)
+	for n := 1; n <= 5; n++ { // the first n tests of each part
+		seen := make(map[string]int)
+		is := all.Only(func(t *grader.TestResult) bool { seen[t.Part]++; return seen[t.Part] <= n })
+		was, _ := new(Course).Apply(lab, is, time.Time{})
+		v := &Verification{lab: lab}
+		if v.results(was, is); len(v.Differences) > 0 {
+			t.Fatalf("%d tests of each part: %q", n, v.Differences)
+		}
+		was.Points += 0.001
+		was.Parts[0].Points += 0.001
+		if v.results(was, is); len(v.Differences) != 2 {
+			t.Errorf("%d tests of each part, with altered points: %q", n, v.Differences)
+		}
 	}
 }
