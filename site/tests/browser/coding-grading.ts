@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import type { Page } from 'playwright-core';
 import { split, withImports } from '../../src/clinic/server.ts';
 import { LONGEST } from '../../src/cluster/share.ts';
 import type { Result } from '../../src/code/api.ts';
