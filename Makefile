@@ -78,8 +78,8 @@ lint: site/node_modules ## find mistakes, unformatted files, an old player, and 
 	@sh .ci/once lint-go 'make --no-print-directory lint-go'
 	$(BIOME) check --error-on-warnings
 	cd site && npm run --silent player -- --check
-	@if git grep -niE -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; then \
-		echo 'Use plain words in these lines.'; exit 1; fi
+	@git grep -niP -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; \
+		case $$? in 0) echo 'Use plain words in these lines.'; exit 1 ;; 1) ;; *) exit 1 ;; esac
 
 .PHONY: lint-go
 lint-go: ## only the linters for Go and for workflows
