@@ -22,7 +22,7 @@ const differencesPage = "../docs/students/mit-labs.md"
 type example struct {
 	name  string // in testdata/cases, or "bugs/NAME"
 	lab   string // "" is the Raft lab
-	quick string // matches the tests that run with -short; "" is none
+	quick string // matches the tests that run with -short; if empty, -short skips the example
 }
 
 // examples has the programs for each row, by its first column.
