@@ -7,14 +7,14 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/cause"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // A Cause is the step at which a run went wrong, with up to three of the student's lines.
-type Cause = cause.Cause
+type Cause = diagnosis.Cause
 
 // Limits for the runs that FindCauses repeats, in the units of tape.Recorder. A million take less than a second.
 // They count work and not time, so that a report is the same on every machine.
@@ -52,7 +52,7 @@ func (p *Program) needsTape(t *TestResult) bool {
 		return false
 	}
 	broken := check.Property(f.Property)
-	return broken == check.NoDeadlock || f.Time > 0 && test.Groups() == 1 && cause.Explains(broken, p.lab.Service.Model != "")
+	return broken == check.NoDeadlock || f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, p.lab.Service.Model != "")
 }
 
 // explained reports whether the first run has already said what there is to say.
@@ -102,19 +102,19 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 		return
 	}
 	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
-	roles := cause.InferRoles(tapes)
+	roles := diagnosis.InferRoles(tapes)
 	for i, test := range []*script.Test{sample, sample.Part.Tests[0], sample.Part.Tests[0], sample} {
 		if !roles.Complete() {
 			taped, _ := taper.record(ctx, test, failures[0].Seed+uint64(i)+1, sim.Never, sampleCost)
 			tapes = append(tapes, taped)
-			roles = cause.InferRoles(tapes)
+			roles = diagnosis.InferRoles(tapes)
 		}
 	}
 	for i, f := range failures {
 		if f.Property == string(check.NoDeadlock) {
-			f.setCause(cause.Deadlock(tapes[i], f.Stack, f.Server))
+			f.setCause(diagnosis.Deadlock(tapes[i], f.Stack, f.Server))
 		} else {
-			f.setCause(cause.Find(tapes[i], roles, check.Property(f.Property)))
+			f.setCause(diagnosis.Find(tapes[i], roles, check.Property(f.Property)))
 		}
 	}
 }
@@ -126,7 +126,7 @@ func (f *Failure) setCause(c *Cause) {
 		return
 	}
 	f.Cause, f.Conclusion = c, cmp.Or(c.What, f.Conclusion)
-	if hint := cause.Hint(c); !hint.IsZero() {
+	if hint := diagnosis.Hint(c); !hint.IsZero() {
 		f.Hints = []i18n.Text{hint}
 	}
 }

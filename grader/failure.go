@@ -8,15 +8,14 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/cause"
-	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
 // failure explains why a run failed, with as many hints as the lab gives away. A lab
 // that gives none away gets no explanation either, only the broken property.
-func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, timeline *explain.Timeline) *Failure {
+func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, timeline *diagnosis.Timeline) *Failure {
 	v := out.Violation
 	h := p.lab.hints[string(v.Property)]
 	messages := p.messages()
@@ -59,23 +58,23 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 }
 
 // evidentCause returns the cause of a failure if that takes no second run, or nil.
-func (p *Program) evidentCause(f *Failure, out *script.Outcome, timeline *explain.Timeline) *Cause {
+func (p *Program) evidentCause(f *Failure, out *script.Outcome, timeline *diagnosis.Timeline) *Cause {
 	broken := out.Violation.Property
 	if broken == check.NoDeadlock {
-		return cause.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
+		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
 	}
 	if f.Kind == check.Fault {
-		return cause.Stopped(p.code(), f.Stack, f.Server, f.Time)
+		return diagnosis.Stopped(p.code(), f.Stack, f.Server, f.Time)
 	}
 	if f.Unfinished || f.Kind == check.Budget {
 		return nil
 	}
 	for _, w := range timeline.Warnings(f.Time) {
-		if c := cause.Unexported(p.code(), w.Text, w.Server, w.Time); c != nil {
+		if c := diagnosis.Unexported(p.code(), w.Text, w.Server, w.Time); c != nil {
 			return c
 		}
 	}
-	return cause.Observed(out.WrongSteps, broken, timeline.Restarted())
+	return diagnosis.Observed(out.WrongSteps, broken, timeline.Restarted())
 }
 
 func replayCommand(part, test string, seed uint64) string {
@@ -84,7 +83,7 @@ func replayCommand(part, test string, seed uint64) string {
 
 // explain adds an explanation to f. Its hints replace those of the property, and the
 // last one names the line of code that the conclusion is about.
-func (p *Program) explain(f *Failure, x *explain.Explanation) {
+func (p *Program) explain(f *Failure, x *diagnosis.Explanation) {
 	f.Steps, f.Conclusion, f.Evidence, f.Unfinished = x.Steps, x.Conclusion, x.Evidence, x.Unfinished
 	if x.Advice != nil {
 		f.Hints = x.Advice

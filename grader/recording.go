@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
@@ -190,9 +190,9 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 type recorder struct {
 	from     sim.Time
 	details  bool // keep those of each step
-	messages *explain.Messages
+	messages *diagnosis.Messages
 	lines    RPCLines
-	timeline *explain.Timeline
+	timeline *diagnosis.Timeline
 	position int // in the timeline
 
 	servers int

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/observer"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -198,10 +198,10 @@ type Failure struct {
 }
 
 // TimelineEvent is one row of the event log, or one step of an explanation.
-type TimelineEvent = explain.TimelineEvent
+type TimelineEvent = diagnosis.TimelineEvent
 
 // Print is a line that a server or a client printed.
-type Print = explain.Print
+type Print = diagnosis.Print
 
 // JSON returns the Result as indented JSON.
 func (r *Result) JSON() []byte { return indentedJSON(r) }

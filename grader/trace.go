@@ -8,8 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/cause"
-	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs"
@@ -58,7 +57,7 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 		return nil, nil, err
 	}
 
-	timeline := explain.NewTimeline(h.Servers, h.Clients)
+	timeline := diagnosis.NewTimeline(h.Servers, h.Clients)
 	timeline.GroupSize = h.GroupSize
 	line, peer := "", -1
 	for i := range t.Records {
@@ -86,7 +85,7 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 		}
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
 		p.explain(f, timeline.Explain(v, p.messages()))
-		if !f.explained() && h.GroupSize == 0 && h.Servers <= 64 && cause.Explains(v.Property, h.Clients > 0) {
+		if !f.explained() && h.GroupSize == 0 && h.Servers <= 64 && diagnosis.Explains(v.Property, h.Clients > 0) {
 			f.setCause(causeIn(t, f))
 		}
 		if h.Clients > 0 {
@@ -103,7 +102,7 @@ func causeIn(t *sim.Trace, f *Failure) *Cause {
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
 	}
-	return cause.Find(rec.Tape(), cause.InferRoles([]*tape.Tape{rec.Tape()}), check.Property(f.Property))
+	return diagnosis.Find(rec.Tape(), diagnosis.InferRoles([]*tape.Tape{rec.Tape()}), check.Property(f.Property))
 }
 
 // failureText returns the Failure of a trace's header.

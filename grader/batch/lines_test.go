@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/cause"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 )
 
 func TestCourseWithholdsLines(t *testing.T) {
@@ -15,7 +15,7 @@ func TestCourseWithholdsLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	part := lab.Parts[0]
-	found := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []cause.Line{{File: "raft.go", Line: 7}}}
+	found := &grader.Cause{What: i18n.Verbatim("votes twice"), Lines: []diagnosis.Line{{File: "raft.go", Line: 7}}}
 	res := &grader.Result{Parts: []grader.PartResult{{Name: part.Name, Tests: []grader.TestResult{
 		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{Cause: found}},
 	}}}}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/cause"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -22,10 +22,10 @@ func withCauses(lines ...int) *grader.Result {
 	for i, n := range lines {
 		test.Part, test.Failure = fmt.Sprint("part", i), new(*test.Failure)
 		if test.Failure.Cause = nil; n > 0 {
-			line := cause.Line{File: "raft/a.go", Line: n, Text: "rf.commit = n \x1b[2J"}
+			line := diagnosis.Line{File: "raft/a.go", Line: n, Text: "rf.commit = n \x1b[2J"}
 			test.Failure.Cause = &grader.Cause{
 				Title: i18n.Verbatim("First wrong step"), What: i18n.Verbatim(strings.Repeat("It commits. ", 10)),
-				Lines: slices.Repeat([]cause.Line{line}, 3), Prints: []string{"a", "b", "c"},
+				Lines: slices.Repeat([]diagnosis.Line{line}, 3), Prints: []string{"a", "b", "c"},
 			}
 		}
 		part.Name, part.Tests = test.Part, []grader.TestResult{test}

@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/editor"
-	"github.com/raftlab/raftlab/grader/internal/cause"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/stage"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
@@ -37,7 +37,7 @@ func TestPageTypes(t *testing.T) {
 			reflect.TypeFor[about]():            "RunInfo",
 			reflect.TypeFor[editor.Place]():     "CodePlace",
 			reflect.TypeFor[check.Operation]():  "ClientOperation",
-			reflect.TypeFor[cause.Line]():       "CauseLine",
+			reflect.TypeFor[diagnosis.Line]():   "CauseLine",
 			reflect.TypeFor[labList]():          "Lab",
 			reflect.TypeFor[grader.Variables](): "VariablesInfo",
 			reflect.TypeFor[[]any]():            "Plain[]",

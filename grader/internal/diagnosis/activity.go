@@ -1,0 +1,304 @@
+package diagnosis
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// window is the period before the violation that an explanation considers if something did not
+// happen.
+const window = 5 * sim.Second
+
+// recent returns the position of the first event within d before the violation.
+func (x *explainer) recent(d sim.Time) int {
+	from, _ := slices.BinarySearchFunc(x.events, x.v.Time-d, func(e event, t sim.Time) int {
+		return cmp.Compare(e.t, t)
+	})
+	return from
+}
+
+// noProgress explains what each node did while the cluster made no progress.
+func (x *explainer) noProgress() {
+	if x.v.Property == check.ClientProgress {
+		x.ignoredReplies()
+		x.slowOperations()
+	}
+	x.singlePeer()
+	if x.out.First.IsZero() {
+		x.unfinished()
+	}
+	from := x.recent(window)
+	for n := range x.nodes {
+		x.addActivity(n, from)
+	}
+}
+
+// addActivity summarises what a node did after position from.
+func (x *explainer) addActivity(n, from int) {
+	var calls, replies, served, terms int
+	term := uint64(0)
+	if i := last(x.events[:from], func(e *event) bool { return e.node == n && e.kind == sim.RecObserve }); i >= 0 {
+		term = x.events[i].term
+	}
+	for i := from; i < len(x.events); i++ {
+		e := &x.events[i]
+		if e.node != n {
+			continue
+		}
+		switch e.kind {
+		case sim.RecObserve:
+			if e.term > term {
+				terms++
+			}
+			term = e.term
+		case sim.RecSend:
+			if e.msg == sim.MsgCall {
+				calls++
+			}
+		case sim.RecReceive:
+			if m := x.sent(e.id); m != nil && m.msg == sim.MsgReply {
+				replies++
+			} else {
+				served++
+			}
+		}
+	}
+	state := last(x.events, func(e *event) bool {
+		return e.node == n && (e.kind == sim.RecBoot || e.kind == sim.RecCrash || e.kind == sim.RecFault)
+	})
+	switch span := durationText(min(window, x.v.Time)); {
+	case state >= 0 && x.events[state].kind != sim.RecBoot:
+		x.addSummary(n, "%v is down", "%v 已停机", x.node(n))
+	case calls == 0 && n >= x.servers: // a client that nobody asked for anything
+	case calls+served == 0:
+		x.addSummary(n, "in the last %s %v neither made nor got a call", "最近 %s 内，%v 既没有发起也没有收到调用", span, x.node(n))
+	case calls == 0:
+		x.addSummary(n,
+			"in the last %s %v made no calls and got %d",
+			"最近 %s 内，%v 没有发起调用，收到 %d 次调用", span, x.node(n), served)
+	case terms > 0:
+		x.addSummary(n,
+			"in the last %s %v made %d calls and got %d replies (new terms: %d)",
+			"最近 %s 内，%v 发起 %d 次调用，收到 %d 次回复（新任期：%d 个）", span, x.node(n), calls, replies, terms)
+	default:
+		x.addSummary(n,
+			"in the last %s %v made %d calls and got %d replies",
+			"最近 %s 内，%v 发起 %d 次调用，收到 %d 次回复", span, x.node(n), calls, replies)
+	}
+}
+
+// singlePeer looks for a server that calls the same peer several times at once and never calls
+// the others. This happens if all its goroutines use the same loop variable.
+func (x *explainer) singlePeer() {
+	type of struct {
+		node   int
+		method string
+	}
+	type calls struct {
+		of
+		peer, n int
+		at      sim.Time // of the last call
+		repeats bool     // the peer got several at one moment
+		others  bool     // other peers got some
+	}
+	var all []*calls // a slice, so that the order doesn't depend on a map's
+	for i := range x.events {
+		e := &x.events[i]
+		if e.kind != sim.RecSend || e.msg != sim.MsgCall || !isRequestVote(e.name) && !isAppendEntries(e.name) {
+			continue // other calls may be for one peer only
+		}
+		k := slices.IndexFunc(all, func(c *calls) bool { return c.of == of{e.node, e.name} })
+		if k < 0 {
+			k = len(all)
+			all = append(all, &calls{of: of{e.node, e.name}, peer: e.peer, at: -1})
+		}
+		c := all[k]
+		c.repeats = c.repeats || c.at == e.t && c.peer == e.peer
+		c.others = c.others || c.peer != e.peer
+		c.at = e.t
+		c.n++
+	}
+	for _, c := range all {
+		if c.repeats && !c.others && x.servers > 2 && x.dropped == 0 {
+			x.conclude(about{c.method, true, adviceOnePeer},
+				"So %v sent all its %d calls of %s to %v, and none to the others.",
+				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
+			return
+		}
+	}
+}
+
+// mayBlock reports whether an operation may wait for other clients, as operations on locks do.
+func (e *event) mayBlock() bool { return e.name == "acquire" || e.name == "release" }
+
+// operation holds the positions of a client operation's call and return. returned is -1 if it has
+// not returned.
+type operation struct{ invoked, returned int }
+
+func (x *explainer) operations() []operation {
+	var out []operation
+	open := map[uint64]int{}
+	for i := range x.events {
+		switch e := &x.events[i]; e.kind {
+		case sim.RecInvoke:
+			open[e.id] = len(out)
+			out = append(out, operation{i, -1})
+		case sim.RecReturn:
+			if k, ok := open[e.id]; ok {
+				out[k].returned = i
+			}
+		}
+	}
+	return out
+}
+
+// ignoredReplies looks for a client that gets replies from the leader while its operation does
+// not return.
+func (x *explainer) ignoredReplies() {
+	for _, o := range x.operations() {
+		if e := &x.events[o.invoked]; o.returned >= 0 || e.node < x.servers || e.mayBlock() {
+			continue
+		}
+		client, n, reply := x.events[o.invoked].node, 0, (*event)(nil)
+		for i := o.invoked; i < len(x.events); i++ {
+			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
+				if m := x.sent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
+					n, reply = n+1, m
+				}
+			}
+		}
+		if n < 3 {
+			continue
+		}
+		x.conclude(about{reply.name, true, adviceIgnoredReply},
+			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
+			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
+			x.node(reply.node), n, x.node(client), reply.name, x.messageText(reply),
+			shorten(string(x.events[o.invoked].data), maxDetail))
+		return
+	}
+}
+
+// slowOperations finds out where the time goes if operations return, but take too long.
+func (x *explainer) slowOperations() {
+	ops := x.operations()
+	from := x.recent(window)
+	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.invoked < from })
+	if len(ops) < 5 || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
+		return
+	}
+	if slices.ContainsFunc(ops, func(o operation) bool {
+		refused := o.returned >= 0 && x.events[o.invoked].node < x.servers && !bytes.HasPrefix(x.events[o.returned].data, []byte("OK"))
+		return refused || x.events[o.invoked].mayBlock()
+	}) {
+		return
+	}
+	if x.out.Conclusion.IsZero() {
+		x.out.Advice = adviceSlow
+	}
+	var total, idle sim.Time
+	n, timers, server, method := 0, 0, -1, ""
+	for _, o := range ops {
+		if o.returned < 0 {
+			continue
+		}
+		// The call whose reply let the operation return, and when the server got it.
+		k := stepStart(x.events, o.returned)
+		if k < 0 || x.events[k].kind != sim.RecReceive {
+			continue
+		}
+		reply := x.position(x.events[k].id)
+		if reply < 0 || x.events[reply].msg != sim.MsgReply {
+			continue
+		}
+		call := x.position(x.events[reply].call)
+		if call < o.invoked {
+			continue
+		}
+		got := -1
+		for i := call; i < reply; i++ {
+			e := &x.events[i]
+			switch {
+			case got < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
+				got = i
+			case got >= 0 && e.node == x.events[reply].node && e.kind == sim.RecSend && e.msg == sim.MsgCall:
+				idle += e.t - x.events[got].t
+				server, method = e.node, e.name
+				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
+					timers++
+				}
+				i = reply
+			}
+		}
+		total += x.events[o.returned].t - x.events[o.invoked].t
+		n++
+	}
+	if timers <= n/2 || idle < total/2 {
+		return
+	}
+	x.conclude(about{method, true, adviceLateSend},
+		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
+			"servers until a timer fired.",
+		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
+		ms(total/sim.Time(n)), ms(idle/sim.Time(n)), x.node(server))
+}
+
+// busiestCallers summarises who made the most calls, or sent the most bytes, while the test measured
+// them, or in the last second.
+func (x *explainer) busiestCallers() {
+	period := min(cmp.Or(x.v.Period, sim.Second), x.v.Time)
+	type kind struct {
+		node, peer int
+		method     string
+	}
+	type traffic struct {
+		kind
+		calls, bytes int
+	}
+	var all []traffic
+	calls := 0
+	for _, e := range x.events[x.recent(period):] {
+		if e.kind != sim.RecSend || e.msg != sim.MsgCall {
+			continue
+		}
+		k := slices.IndexFunc(all, func(t traffic) bool { return t.kind == kind{e.node, e.peer, e.name} })
+		if k < 0 {
+			k = len(all)
+			all = append(all, traffic{kind: kind{e.node, e.peer, e.name}})
+		}
+		all[k].calls++
+		all[k].bytes += len(e.data)
+		calls++
+	}
+	slices.SortStableFunc(all, func(a, b traffic) int {
+		if x.v.Property == check.ByteBudget {
+			return b.bytes - a.bytes
+		}
+		return b.calls - a.calls
+	})
+	byMethod := map[string]int{}
+	for i, t := range all {
+		if i < 3 {
+			x.addSummary(t.node,
+				"in the last %s %v made %d calls of %s to %v, with %d bytes",
+				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
+				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
+		}
+		if byMethod[t.method] += t.calls; byMethod[t.method] > calls/2 {
+			x.out.Method, x.out.Caller = t.method, true
+		}
+	}
+	failed := 0
+	for _, e := range x.events[x.recent(period):] {
+		if e.kind == sim.RecCallFailed && e.node == x.v.Server {
+			failed++
+		}
+	}
+	if x.v.Server < x.servers && 2*failed > calls {
+		x.out.Advice = adviceRetries
+	}
+}

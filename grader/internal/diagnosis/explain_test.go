@@ -1,0 +1,259 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/labgob"
+)
+
+// run generates the records of a run.
+type run struct {
+	t    *testing.T
+	tl   *Timeline
+	now  sim.Time
+	last uint64 // message
+}
+
+func newRun(t *testing.T, servers, clients int) *run {
+	return &run{t: t, tl: NewTimeline(servers, clients)}
+}
+
+func (r *run) at(ms int) *run {
+	r.now = sim.Time(ms) * sim.Millisecond
+	return r
+}
+
+func (r *run) rec(rec sim.Record) {
+	rec.T = r.now
+	r.tl.Watch(&rec)
+}
+
+// send sends a message and returns its ID. For a reply, call is the ID of the request.
+func (r *run) send(from, to int, method string, call uint64, fields any) uint64 {
+	body, err := labgob.Marshal(fields)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	kind := sim.MsgCall
+	if call != 0 {
+		kind = sim.MsgReply
+	}
+	r.last++
+	r.rec(sim.Record{
+		Kind: sim.RecSend, Node: from, Peer: to, ID: r.last, Call: call,
+		Term: uint64(kind), Name: method, Data: body,
+	})
+	return r.last
+}
+
+func (r *run) receive(node int, message uint64) {
+	r.rec(sim.Record{Kind: sim.RecReceive, Node: node, ID: message})
+}
+
+func (r *run) observe(node int, term uint64, role sim.Role) {
+	r.rec(sim.Record{Kind: sim.RecObserve, Node: node, Status: &sim.Status{Term: term, Role: role}})
+}
+
+func (r *run) apply(node int, index uint64, command string) {
+	r.rec(sim.Record{Kind: sim.RecApply, Node: node, Index: index, Data: []byte(command)})
+}
+
+// violate records a violation and returns it.
+func (r *run) violate(p check.Property, server, peer int) *check.Violation {
+	r.rec(sim.Record{Kind: sim.RecViolation, Node: server, Peer: peer, Name: string(p)})
+	return &check.Violation{Property: p, Time: r.now, Server: server, Peer: peer}
+}
+
+type (
+	requestVote      struct{ Term, LastLogIndex, LastLogTerm int }
+	requestVoteReply struct {
+		Term        int
+		VoteGranted bool
+	}
+	appendEntries struct{ Term, PrevLogIndex int }
+)
+
+// ask makes a candidate enter a term and request a vote. It returns the message's ID.
+func (r *run) ask(candidate, voter, term int) uint64 {
+	r.rec(sim.Record{Kind: sim.RecTick, Node: candidate})
+	id := r.send(candidate, voter, "Raft.RequestVote", 0, requestVote{Term: term})
+	r.observe(candidate, uint64(term), sim.Candidate)
+	return id
+}
+
+// grant makes the voter grant the request, and returns the ID of the reply.
+func (r *run) grant(voter, candidate int, ask uint64, term int) uint64 {
+	r.receive(voter, ask)
+	return r.send(voter, candidate, "Raft.RequestVote", ask, requestVoteReply{term, true})
+}
+
+func stepsOf(x *Explanation) (steps []string) {
+	for _, s := range x.Steps {
+		steps = append(steps, s.What.En)
+	}
+	return steps
+}
+
+func TestStepsShowBothElections(t *testing.T) {
+	for _, servers := range []int{3, 6} { // a second group changes nothing
+		r := newRun(t, servers, 0)
+		r.tl.GroupSize = 3
+		for candidate := range 2 {
+			r.receive(candidate, r.grant(2, candidate, r.at(candidate).ask(candidate, 2, 1), 1))
+			r.observe(candidate, 1, sim.Leader)
+			r.rec(sim.Record{Kind: sim.RecCrash, Node: 2})
+		}
+		want := []string{
+			"server 0 asks for votes in term 1", "server 2 votes for server 0 in term 1", "server 0 becomes leader of term 1",
+			"server 2 crashes",
+			"server 1 asks for votes in term 1", "server 2 votes for server 1 in term 1", "server 1 becomes leader of term 1",
+		}
+		if got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil))); !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
+	r := newRun(t, 3, 0)
+	a, b := r.ask(0, 2, 1), r.send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
+	r.at(1).receive(2, a)
+	r.receive(2, b)
+	r.apply(2, 5, "a")
+	if got := stepsOf(r.tl.Explain(r.violate(check.ApplyOrder, 2, -1), nil)); len(got) != 1 {
+		t.Errorf("got %q, want only the command", got)
+	}
+}
+
+func TestEveryCallGoesToOnePeer(t *testing.T) {
+	r := newRun(t, 3, 0)
+	for i := range 6 {
+		r.at(i/2).send(0, 2, "Raft.RequestVote", 0, requestVote{Term: i / 2})
+	}
+	got := r.tl.Explain(r.at(5000).violate(check.LeaderElected, -1, -1), NewMessages(nil)).Conclusion.En
+	if want := "So server 0 sent all its 6 calls of Raft.RequestVote to server 2, and none to the others."; got != want {
+		t.Errorf("concluded %q, want %q", got, want)
+	}
+}
+
+// Later events of the same step are left out. The server's last restart is always included.
+func TestLogEndsWithViolation(t *testing.T) {
+	r := newRun(t, 3, 0)
+	r.at(1).rec(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
+	for i := range 30 {
+		r.at(2+i).observe(0, uint64(i+1), map[bool]sim.Role{true: sim.Leader, false: sim.Follower}[i == 8])
+	}
+	call := r.at(50).send(0, 1, "Raft.AppendEntries", 0, appendEntries{Term: 9})
+	r.at(51).receive(1, call)
+	r.apply(1, 5, "e")
+	v := r.violate(check.ApplyOrder, 1, -1)
+	for i := range 100 {
+		r.apply(1, uint64(6+i), "later")
+	}
+
+	log := r.tl.Log(v, NewMessages(nil))
+	var what []string
+	for _, e := range log {
+		what = append(what, e.What.En)
+	}
+	if what[0] != "restarts" {
+		t.Errorf("the log begins with %q, want the restart", what[0])
+	}
+	want := []string{"enters term 30", "Raft.AppendEntries", `applies "e" at index 5`, "Apply Order violated"}
+	if !slices.Equal(what[len(what)-4:], want) || !log[len(log)-1].Violation {
+		t.Errorf("the log ends with %q, want %q", what[len(what)-4:], want)
+	}
+	x := r.tl.Explain(v, NewMessages(nil))
+	want = []string{
+		"server 1 restarts",
+		"server 1 gets server 0's Raft.AppendEntries (Term:9 PrevLogIndex:0)",
+		`server 1 applies "e" at index 5`,
+	}
+	what = nil
+	for _, s := range x.Steps {
+		what = append(what, s.What.En)
+	}
+	if !slices.Equal(what, want) {
+		t.Errorf("the steps are %q, want %q", what, want)
+	}
+}
+
+func TestPrintsKeepsLastLines(t *testing.T) {
+	r := newRun(t, 2, 1)
+	print := func(node int, text string) {
+		r.rec(sim.Record{Kind: sim.RecPrint, Node: node, Data: []byte(text)})
+	}
+	r.at(1)
+	print(0, "one li")
+	r.at(2)
+	print(2, "client\n")
+	r.at(3)
+	print(0, "ne\nlabgob error: lower-case field x of T in RPC or persist/snapshot will break your Raft\n\ntwo\n")
+	print(1, "labgob error: lower-case field x of T in RPC or persist/snapshot will break your Raft\n")
+	r.at(4)
+	print(0, "panic: boom\n\ngoroutine 7 [running]:\n")
+	r.at(5)
+	print(1, "too late\n")
+
+	const at = 4 * sim.Millisecond
+	want := []Print{{sim.Millisecond, 0, "one line"}, {2 * sim.Millisecond, 2, "client"}, {3 * sim.Millisecond, 0, "two"}}
+	if got := r.tl.Prints(at, 0, "panic: boom\n\ngoroutine 7 [running]:"); !slices.Equal(got, want) {
+		t.Errorf("the prints are %+v, want %+v", got, want)
+	}
+	if w := r.tl.Warnings(at); len(w) != 1 || w[0].Server != 0 {
+		t.Errorf("the warnings are %+v, want one, of server 0", w)
+	}
+
+	print(0, strings.Repeat("x", 10*maxPrints)+"\n")
+	n := 0
+	for _, p := range r.tl.Prints(sim.Never, -1, "") {
+		if p.Server == 0 {
+			n += len(p.Text)
+		}
+	}
+	if n > maxPrints {
+		t.Errorf("%d bytes of a server are kept, want at most %d", n, maxPrints)
+	}
+}
+
+func TestTimelineKeepsEndOfLongRun(t *testing.T) {
+	r := newRun(t, 2, 0)
+	for i := range maxEvents + 10 {
+		r.apply(0, uint64(i+1), "a")
+	}
+	r.apply(1, 7, "z")
+	v := r.violate(check.ApplyOrder, 1, -1)
+	if log := r.tl.Log(v, nil); len(log) < 2 || log[len(log)-2].What.En != `applies "z" at index 7` {
+		t.Errorf("the log is %+v, want it to end with the last apply", log)
+	}
+}
+
+// The log says that a service doesn't read applyCh, however long ago it stopped.
+func TestLogShowsUnreadChannel(t *testing.T) {
+	r := newRun(t, 3, 0)
+	control := func(op string) { r.rec(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
+	r.at(1)
+	control("resume") // it reads already
+	r.at(2)
+	control("pause")
+	for i := range 30 {
+		r.at(3+i).observe(0, uint64(i+1), sim.Follower)
+	}
+	v := r.violate(check.Agreement, -1, -1)
+	if log := r.tl.Log(v, nil); log[0].What.En != "its service stops reading applyCh" || log[0].Server != 2 {
+		t.Errorf("the log begins with %+v", log[0])
+	}
+	control("resume")
+	for i := range 30 {
+		r.at(40+i).observe(0, uint64(i+40), sim.Follower)
+	}
+	r.tl.violatedAt = -1
+	v = r.violate(check.Agreement, -1, -1)
+	if log := r.tl.Log(v, nil); log[0].Server == 2 {
+		t.Errorf("the log begins with %+v, though the service reads again", log[0])
+	}
+}

@@ -1,0 +1,159 @@
+package diagnosis
+
+import (
+	"go/ast"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+var place = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
+
+// places returns the student's lines in a stack trace.
+func places(code *tape.Code, stack string, role i18n.Text, server int, time sim.Time) (lines []Line) {
+	for _, m := range place.FindAllStringSubmatch(stack, -1) {
+		n, _ := strconv.Atoi(m[2])
+		if l := lineOf(code, m[1], n, role); l.Text != "" {
+			l.Server, l.Time = server, time
+			lines = append(lines, l)
+		}
+	}
+	return lines
+}
+
+// Stopped returns the line at which a program has stopped, and its callers. It returns nil if the stack has none
+// of the student's lines.
+func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
+	for goroutine := range strings.SplitSeq(stack, "\n\n") {
+		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
+		if lines := places(code, callers, roleCaller, server, time); lines != nil {
+			lines[0].Role = i18n.New("stops here", "在这里停止")
+			c := &Cause{Rule: "stopped", Title: i18n.New("Where it stops", "停止之处"), Time: time, Server: server}
+			c.addLines(lines)
+			return c
+		}
+	}
+	return nil
+}
+
+var lockHolder = regexp.MustCompile(` held since \d+ us by (\S+) at `)
+
+var (
+	roleLock   = i18n.New("takes the lock", "获得锁")
+	roleHolder = i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行")
+)
+
+// SendsWithLock is like Deadlock, but needs no tape. It returns nil unless the function that has taken the lock
+// waits to send on a channel, in exactly one goroutine.
+func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cause {
+	locks, goroutines, _ := strings.Cut(dump, "\n\n")
+	holder, held := lockHolder.FindStringSubmatch(locks), places(code, locks, roleLock, server, time)
+	if holder == nil || len(held) != 1 {
+		return nil
+	}
+	var senders [][]Line
+	for g := range strings.SplitSeq(goroutines, "\n\n") {
+		callers, _, _ := strings.Cut(g, "\ncreated by ")
+		if strings.Contains(callers, " [chan send") && strings.Contains(callers, "\n"+holder[1]+"(") {
+			senders = append(senders, places(code, callers, roleCaller, server, time))
+		}
+	}
+	if len(senders) != 1 || senders[0] == nil {
+		return nil
+	}
+	lines := senders[0]
+	lines[0].Role = roleHolder
+	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: time, Server: server}
+	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
+	return c
+}
+
+// Deadlock returns what the goroutine that holds a lock has done last, or nil. dump begins with the locks that
+// the server holds.
+func Deadlock(t *tape.Tape, dump string, server int) *Cause {
+	locks, _, _ := strings.Cut(dump, "\n\n")
+	held := places(t.Code, locks, i18n.Text{}, server, 0)
+	if held == nil || t.Full || !strings.Contains(locks, " held since ") {
+		return nil
+	}
+	r := newReplay(t, new(Roles))
+	lock, end := t.At(held[0].File, held[0].Line), len(t.Marks)-1
+	// Goroutines that have only reached the line wait for the lock.
+	took, passed := -1, map[int32]bool{}
+	for at := end; at >= 0 && took < 0; at-- {
+		if m, s := t.Marks[at], t.Statement(at); s != nil && int(m.Server) == server {
+			if s == lock && passed[m.Goroutine] {
+				took = at
+			}
+			passed[m.Goroutine] = passed[m.Goroutine] || s != lock
+		}
+	}
+	if took < 0 {
+		return nil
+	}
+	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: t.Time(took), Server: server}
+	takes, last := r.show(roleLock, took), r.latest(took, end)
+	if left := r.returnsWith(took, last); left >= 0 {
+		c.Rule, c.Title = lockKept.name, lockKept.title()
+		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
+			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
+		c.addLines(append(r.show(roleReturns, left), takes...))
+		return c
+	}
+	c.addLines(r.show(roleHolder, last))
+	c.addLines(takes)
+	if t.Statement(last).Function != lock.Function {
+		c.addLines(r.show(roleCaller, r.caller(last)))
+	}
+	return c
+}
+
+// returnsWith returns the statement at which a goroutine leaves the function in which it has taken a lock.
+func (r *replay) returnsWith(took, last int) int {
+	lock, left := r.Statement(took), -1
+	for at := took + 1; at <= last; at++ {
+		s := r.Statement(at)
+		if s == nil || s.Function != lock.Function || r.Marks[at].Goroutine != r.Marks[took].Goroutine {
+			continue
+		}
+		switch {
+		case is[*ast.DeferStmt](s):
+			return -1
+		case is[*ast.ReturnStmt](s) && len(s.Calls) == 0:
+			left = at
+		case s.Node.Pos() > lock.Node.Pos(): // that was the return of a function literal
+			left = -1
+		}
+	}
+	if strings.Contains(strings.ToLower(lock.Function.Name.Name), "lock") {
+		return -1 // it is meant to
+	}
+	return left
+}
+
+// lowerCaseField matches labgob's warning about a field that Raft needs.
+var lowerCaseField = regexp.MustCompile(`lower-case field (\w*(?i:term|vote|grant|log|entr|comm|cmd|index|succ|candidate)\w*) of (\w+)`)
+
+// Unexported returns the field that labgob has warned about, or nil.
+func Unexported(code *tape.Code, warning string, server int, time sim.Time) *Cause {
+	m := lowerCaseField.FindStringSubmatch(warning)
+	if m == nil {
+		return nil
+	}
+	fields := code.Structs[m[2]]
+	i := slices.IndexFunc(fields, func(name *ast.Ident) bool { return name.Name == m[1] })
+	if i < 0 {
+		return nil
+	}
+	return &Cause{
+		Rule: "lower-case-field", Title: lockKept.title(), Time: time, Server: server,
+		What: i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
+			"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1]),
+		Lines: []Line{declared(code, m[1], fields[i].Pos())},
+	}
+}

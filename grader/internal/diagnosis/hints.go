@@ -1,0 +1,115 @@
+package diagnosis
+
+import "github.com/raftlab/raftlab/grader/i18n"
+
+// A hint states a rule of Raft or of the lab, and never a fact about the run.
+var (
+	hintTerms = i18n.New(
+		"A server that sees a higher term, in a request or a reply, takes it and becomes a follower. It refuses "+
+			"requests of lower terms, and puts its own term into every reply (Figure 2).",
+		"服务器在请求或回复中看到更高的任期，就采用该任期并成为跟随者。它拒绝任期更低的请求，并在每个回复里写上自己的任期（图 2）。")
+	hintOneVote = i18n.New(
+		"A server has one vote per term, and a candidate gives it to itself. Check and record the vote in one "+
+			"step, and clear it only when the term grows (§5.2).",
+		"每台服务器每个任期只有一票，候选人把这一票投给自己。检查和记录投票要一步完成，只有任期增大时才能清除（§5.2）。")
+	hintElected = i18n.New(
+		"A server starts as a follower. It leads a term as soon as more than half of all servers have voted for "+
+			"it in that term, and only then (§5.2).",
+		"服务器启动时是跟随者。当且仅当超过半数的服务器在某个任期投票给它，它才成为该任期的领导者（§5.2）。")
+	hintUpToDate = i18n.New(
+		"Compare the terms of the last entries first. The length of the logs matters only if those terms are "+
+			"equal (§5.4.1).",
+		"先比较最后一个条目的任期。只有任期相同时，才比较日志的长度（§5.4.1）。")
+	hintGrant = i18n.New(
+		"Each new term brings a new vote. Grant it if the candidate's last entry has a higher term than yours, or "+
+			"the same term and at least the same index (§5.4.1).",
+		"每个新任期都有新的一票。如果候选人最后一个条目的任期更高，或者任期相同而索引不更小，就应该投给它（§5.4.1）。")
+	hintStillLeader = i18n.New(
+		"The role and the term can change whenever the lock is free. Check them in the same critical section that "+
+			"builds a request or adds an entry.",
+		"只要没有持有锁，角色和任期就可能改变。构造请求或添加条目时，要在同一个临界区里检查它们。")
+	hintOldReply = i18n.New(
+		"A reply can arrive many terms later. Ignore it unless the current term is still the term of the request.",
+		"回复可能在好几个任期之后才到达。如果当前任期已不是请求的任期，就忽略它。")
+	hintRequest = i18n.New(
+		"A request describes the sender's log at one moment. Copy its entries under the lock. A snapshot keeps "+
+			"the index and the term of its last entry, also across a restart.",
+		"请求描述的是发送方某一时刻的日志，所以要在持锁时复制条目。快照要保留其最后一个条目的索引和任期，重启后也一样。")
+	hintMatch = i18n.New(
+		"A follower accepts its leader's request exactly if its entry at prevLogIndex has prevLogTerm. That also "+
+			"holds for heartbeats (Figure 2, AppendEntries, rule 2).",
+		"当且仅当 prevLogIndex 处条目的任期等于 prevLogTerm，跟随者才接受领导者的请求。心跳也不例外（图 2，AppendEntries 第 2 条）。")
+	hintStore = i18n.New(
+		"An entry keeps the index and the term that its leader gave it. A follower replaces entries that conflict "+
+			"with it, and all that follow them (Figure 2, AppendEntries, rules 3 and 4).",
+		"条目的索引和任期由领导者确定，此后不再改变。跟随者要替换与之冲突的条目及其后的所有条目（图 2，AppendEntries 第 3、4 条）。")
+	hintKeepEntries = i18n.New(
+		"Requests and snapshots can arrive late. Remove entries only from the first real conflict on: same index, "+
+			"different term (Figures 2 and 13).",
+		"请求和快照都可能迟到。只有出现真正的冲突（索引相同而任期不同），才从该处起删除条目（图 2、图 13）。")
+	hintSave = i18n.New(
+		"Save the term, the vote and the log after each change, before any message shows it. Make must read all "+
+			"of them back, in the same order (Figure 2).",
+		"任期、投票和日志每次改变后都要保存，而且要赶在任何消息体现这一改变之前。Make 必须按相同的顺序把它们全部读回（图 2）。")
+	hintSaveSnapshot = i18n.New(
+		"The log and its snapshot belong together. Change both at once, pass both to every Save, and read both "+
+			"back in Make (§7).",
+		"日志和快照是一个整体：同时修改，每次 Save 都一起传入，并在 Make 里一起读回（§7）。")
+	hintOldSnapshot = i18n.New(
+		"A snapshot can come late, from the leader or from the service. Ignore one that covers nothing new.",
+		"无论来自领导者还是服务，快照都可能迟到。没有新内容的快照应当忽略。")
+	hintMatchIndex = i18n.New(
+		"matchIndex starts at 0 in each term. After a success, compute it and nextIndex from the request that was "+
+			"sent, because the log may have changed since.",
+		"matchIndex 在每个任期都从 0 开始。收到成功的回复后，要根据当时发出的请求计算它和 nextIndex，因为日志可能已经变了。")
+	hintCommit = i18n.New(
+		"A leader commits an entry of its own term when more than half of all servers have stored it, counting "+
+			"itself. Older entries are committed only along with such an entry (§5.4.2).",
+		"超过半数的服务器（包括领导者自己）存储了本任期的某个条目，领导者才提交它。更早任期的条目只能随之一起提交（§5.4.2）。")
+	hintFollowerCommit = i18n.New(
+		"A follower commits only after the request has matched its log, and only up to min(leaderCommit, index of "+
+			"the request's last entry) (Figure 2, AppendEntries, rule 5).",
+		"请求与日志匹配之后，跟随者才能提交，而且只能提交到 min(leaderCommit, 请求中最后一个条目的索引)（图 2，AppendEntries 第 5 条）。")
+	hintApply = i18n.New(
+		"The service needs each index once and in order, and goes on after a snapshot's last index. That is "+
+			"easiest if a single goroutine sends both entries and snapshots.",
+		"服务需要按顺序收到每个索引，且只收到一次；收到快照后，从快照的最后一个索引之后继续。最简单的做法是让同一个 goroutine 发送条目和快照。")
+	hintCommand = i18n.New(
+		"Each command reaches the service at the index that Start has returned for it. The first index is 1, and "+
+			"a snapshot doesn't change any index.",
+		"每条命令到达服务时的索引，必须是 Start 为它返回的索引。索引从 1 开始，快照不会改变任何索引。")
+	hintReturn = i18n.New(
+		"Make and Start must return at once. Leave everything that can wait to other goroutines.",
+		"Make 和 Start 必须立即返回。可能等待的工作都交给其他 goroutine。")
+	hintParallel = i18n.New(
+		"A call can take seconds. Call each peer in its own goroutine, so that a slow one doesn't hold up the "+
+			"others.",
+		"一次调用可能耗时数秒。对每个节点的调用都放在单独的 goroutine 里，慢的节点才不会拖住其他节点。")
+	hintHeartbeats = i18n.New(
+		"A leader sends to each follower several times per election timeout. A call can take seconds, so the next "+
+			"one must not wait for it.",
+		"在一个选举超时之内，领导者要向每个跟随者发送好几次消息。一次调用可能耗时数秒，所以下一次调用不能等它返回。")
+	hintTimer = i18n.New(
+		"The election timer lasts several heartbeats, and each timeout begins a new term. Restart it when the "+
+			"current leader calls, when you grant a vote, and when you start an election (Figure 2).",
+		"选举超时应为心跳间隔的数倍，每次超时都开始一个新任期。收到现任领导者的请求、投出一票或发起选举时，才重置定时器（图 2）。")
+	hintRandom = i18n.New(
+		"Draw a new timeout for each election, from a range of a few hundred milliseconds. Servers must not draw "+
+			"the same numbers (§5.2).",
+		"每次选举都重新抽取超时时间，范围要有几百毫秒。各服务器抽到的随机数不能相同（§5.2）。")
+	hintApplier = i18n.New(
+		"Whenever commitIndex grows, wake the goroutine that applies entries. A signal is lost if nobody waits "+
+			"for it, so check for work before waiting.",
+		"commitIndex 每次增大，都要唤醒应用条目的 goroutine。没有人等待时发出的信号会丢失，所以要先检查是否有事可做，再等待。")
+	hintBackUp = i18n.New(
+		"After a refusal, the leader lowers nextIndex. Each request, even a heartbeat, brings the entries from "+
+			"there on, or the snapshot if they are gone (§5.3, §7).",
+		"请求被拒绝后，领导者要减小 nextIndex。每个请求（包括心跳）都带上从那里开始的条目；如果条目已被压缩，就发送快照（§5.3、§7）。")
+	hintSkip = i18n.New(
+		"A refusal can name the conflicting term and its first index. Then the leader skips a whole term at once "+
+			"(§5.3).",
+		"拒绝时可以附上冲突的任期及其第一个索引，领导者就能一次跳过整个任期（§5.3）。")
+	hintUnlock = i18n.New(
+		"Every path out of a function must release its lock. A defer right after Lock covers them all.",
+		"函数的每条退出路径都必须释放锁。在 Lock 之后紧跟一个 defer 即可。")
+)

@@ -1,0 +1,302 @@
+package diagnosis
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// The parts that a line can have in a cause.
+var (
+	roleSource    = i18n.New("the value comes from here", "值来自这里")
+	roleCondition = i18n.New("the condition before it", "此前的条件")
+	roleDecides   = i18n.New("decides what happens", "在这里做出判断")
+	roleCaller    = i18n.New("called from here", "从这里调用")
+	roleReturns   = i18n.New("returns here", "在这里返回")
+	roleSends     = i18n.New("sends the request", "发出请求")
+	roleSaves     = i18n.New("saves the state", "保存状态")
+	roleReads     = i18n.New("reads the saved state", "读取保存的状态")
+	roleApplies   = i18n.New("sends to the service", "发送给服务")
+	roleStarts    = i18n.New("starts the goroutine", "启动 goroutine")
+	roleLast      = i18n.New("the last line that a goroutine has reached", "某个 goroutine 最后到达的一行")
+	roleTimer     = i18n.New("sets a timer", "设置定时器")
+)
+
+func roleSets(name string) i18n.Text { return i18n.Sprintf("sets %s", "设置 %s", name) }
+func roleUses(v variable) i18n.Text  { return i18n.Sprintf("reads %s", "读取 %s", nameOf(v)) }
+
+// A filter selects statements.
+type filter = func(*statement) bool
+
+func anything(*statement) bool { return true }
+
+func saves(s *statement) bool { return s.Call("Save", "SaveRaftState", "SaveStateAndSnapshot") != nil }
+
+func is[T ast.Stmt](s *statement) bool {
+	_, ok := s.Node.(T)
+	return ok
+}
+
+// waits reports whether a goroutine is done with a change when it gets to s.
+func waits(s *statement) bool {
+	if n, ok := s.Node.(*ast.SelectStmt); ok {
+		return !slices.ContainsFunc(n.Body.List, func(c ast.Stmt) bool { return c.(*ast.CommClause).Comm == nil })
+	}
+	return s.Call("Wait", "Sleep") != nil
+}
+
+func in(function string) filter {
+	return func(s *statement) bool { return s.Function.Name.Name == function }
+}
+
+func calling(names ...string) filter {
+	return func(s *statement) bool { return s.Call(names...) != nil }
+}
+
+// setting selects assignments to v. The fields of a log's entries have common names, so only its slice counts.
+func setting(v variable) filter {
+	return func(s *statement) bool { return valueFor(s, v) != nil }
+}
+
+func valueFor(s *statement, v variable) ast.Expr {
+	if ast.IsExported(v.Field()) {
+		v = v.List()
+	}
+	return s.Sets(v)
+}
+
+// nameOf returns what the code calls a variable.
+func nameOf(v variable) string {
+	if ast.IsExported(v.Field()) {
+		v = v.List()
+	}
+	return v.Field()
+}
+
+// show returns the lines of the statements at some positions.
+func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
+	for _, at := range positions {
+		if s := r.Statement(at); s != nil {
+			lines = append(lines, r.showPart(role, at, s.Node.Pos()))
+		}
+	}
+	return lines
+}
+
+// showWrite is show for statements that change v, or that call a function which does.
+func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
+	for _, at := range positions {
+		role := i18n.Sprintf("leads to a change of %s", "导致 %s 改变", nameOf(v))
+		if at >= 0 && setting(v)(r.Statement(at)) {
+			role = roleSets(nameOf(v))
+		}
+		lines = append(lines, r.show(role, at)...)
+	}
+	return lines
+}
+
+// showPart returns one of the lines of the statement at a position.
+func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
+	file, line := r.Position(part)
+	l := lineOf(r.Code, file, line, role)
+	l.Server, l.Time = int(r.Marks[at].Server), r.Time(at)
+	return l
+}
+
+func lineOf(code *tape.Code, file string, line int, role i18n.Text) Line {
+	const maxText = 200
+	text := []rune(code.Text(file, line))
+	l := Line{File: file, Line: line, Text: string(text[:min(len(text), maxText)]), Role: role}
+	if s := code.At(file, line); s != nil {
+		l.Function = s.Function.Name.Name
+		l.Breakpoint = code.Breakpoint(s)
+	}
+	return l
+}
+
+// top returns the first n lines that differ.
+func top(n int, lines []Line) []Line {
+	var c Cause
+	c.addLines(lines)
+	return slices.Clip(c.Lines[:min(n, len(c.Lines))])
+}
+
+// bootOf returns the position at which the server of a position last started.
+func (r *replay) bootOf(at int) (boot int) {
+	for _, crash := range r.servers[r.Marks[at].Server].crashes {
+		if crash < at {
+			boot = crash
+		}
+	}
+	return boot
+}
+
+// before returns the last statement before a position that the same server ran and that ok accepts.
+func (r *replay) before(at int, ok filter) int {
+	if at < 0 {
+		return -1
+	}
+	return r.Last(int(r.Marks[at].Server), r.bootOf(at), at-1, ok)
+}
+
+// own is like before, but only for the same goroutine.
+func (r *replay) own(at int, ok filter) int {
+	found := r.before(at, ok)
+	for found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine {
+		found = r.before(found, ok)
+	}
+	return found
+}
+
+// leading is like own, but goes on in the goroutines that have started this one, and then in all.
+func (r *replay) leading(at int, ok filter) int {
+	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.starter(from), depth+1 {
+		if depth > 0 && ok(r.Statement(from)) {
+			return from
+		}
+		if found := r.own(from, ok); found >= 0 {
+			return found
+		}
+	}
+	return r.before(at, ok)
+}
+
+// starter returns the go statement that has started the goroutine of a position.
+func (r *replay) starter(at int) int {
+	if at < 0 {
+		return -1
+	}
+	first := slices.IndexFunc(r.Marks, func(m tape.Mark) bool {
+		return m.Kind == tape.Ran && m.Goroutine == r.Marks[at].Goroutine
+	})
+	s := r.Statement(first)
+	for found := first; found >= 0; {
+		found = r.before(found, func(g *statement) bool {
+			return is[*ast.GoStmt](g) && (g == s || g == s.Parent || g.Call(s.Function.Name.Name) != nil)
+		})
+		if r.own(found, anything) >= 0 { // else it is the first statement of a sibling
+			return found
+		}
+	}
+	return -1
+}
+
+// latest returns the last statement up to a position in the goroutine of another one.
+func (r *replay) latest(of, until int) int {
+	for at := until; of >= 0 && at >= 0; at-- {
+		if m := r.Marks[at]; m.Kind == tape.Ran && m.Goroutine == r.Marks[of].Goroutine {
+			return at
+		}
+	}
+	return -1
+}
+
+// caller returns the statement that has called the function of a statement.
+func (r *replay) caller(at int) int {
+	s := r.Statement(at)
+	if s == nil {
+		return -1
+	}
+	return r.leading(at, func(c *statement) bool { return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil })
+}
+
+// outside leaves small helpers that decide nothing themselves.
+func (r *replay) outside(at int) int {
+	const smallHelper = 5 // statements
+	for range 2 {
+		s := r.Statement(at)
+		if s == nil || s.Parent != nil || len(s.Function.Body.List) > smallHelper || hasLoop(s.Function) || r.caller(at) < 0 {
+			break
+		}
+		at = r.caller(at)
+	}
+	return at
+}
+
+func hasLoop(f *ast.FuncDecl) bool { return slices.ContainsFunc(f.Body.List, isLoop) }
+
+func isLoop(s ast.Stmt) bool {
+	switch s.(type) {
+	case *ast.ForStmt, *ast.RangeStmt:
+		return true
+	}
+	return false
+}
+
+// guard returns the innermost condition around a statement, or else the last one before it in its function
+// or in the caller.
+func (r *replay) guard(at int) int {
+	for range 3 {
+		s := r.Statement(at)
+		if s == nil {
+			break
+		}
+		for p := s.Parent; p != nil; p = p.Parent {
+			if p.Tests && !is[*ast.ForStmt](p) {
+				return r.leading(at, func(c *statement) bool { return c == p })
+			}
+		}
+		earlier := func(c *statement) bool { return c.Function == s.Function && c.Tests && c.Node.Pos() < s.Node.Pos() }
+		if found := r.own(at, earlier); found >= 0 {
+			return found
+		}
+		at = r.caller(at)
+	}
+	return -1
+}
+
+// missed returns the last condition between two positions that stands before a statement which target accepts,
+// or before a call that leads to one.
+func (r *replay) missed(server, from, to int, target filter) int {
+	for range 3 {
+		end := map[*ast.FuncDecl]token.Pos{}
+		var functions []string
+		for _, s := range r.Statements {
+			if target(s) && s.Function.Name.Name != "Make" {
+				end[s.Function], functions = s.Node.Pos(), append(functions, s.Function.Name.Name)
+			}
+		}
+		found := r.Last(server, from, to, func(s *statement) bool {
+			return s.Tests && s.Node.Pos() < end[s.Function] && s.Call("killed") == nil
+		})
+		if found >= 0 {
+			return found
+		}
+		target = calling(functions...)
+	}
+	return -1
+}
+
+// decided shows a condition, and where its values come from.
+func (r *replay) decided(at int) []Line {
+	if s := r.Statement(at); s != nil {
+		if n, ok := s.Node.(*ast.IfStmt); ok {
+			return append(r.show(roleDecides, at), r.sources(at, n.Cond)...)
+		}
+	}
+	return r.show(roleDecides, at)
+}
+
+// replied shows what has decided a reply.
+func (r *replay) replied(c *call) []Line {
+	yes := c.reply.Yes.Name
+	sets := r.Last(c.to, c.arrived, c.answered, setting(variable(yes)))
+	if c.accepted() && sets >= 0 {
+		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.guard(sets))...)
+	}
+	return r.decided(r.missed(c.to, c.arrived, c.answered, setting(variable(yes))))
+}
+
+// sender returns the statement that makes a call, outside of helpers such as sendRequestVote.
+func (r *replay) sender(c *call) int { return r.outside(r.own(c.sent, calling("Call"))) }
+
+// handling returns the position up to which a server has dealt with a reply. The simulation can pause it for a
+// few milliseconds.
+func (r *replay) handling(c *call) int {
+	const pauses = 10 * sim.Millisecond
+	return max(r.StepEnd(c.returned), r.latest(c.sent, r.Since(r.Time(c.returned)+pauses)-1))
+}

@@ -1,0 +1,121 @@
+package diagnosis
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Print is a line that a node printed.
+type Print struct {
+	Time   sim.Time `json:"time"`
+	Server int      `json:"server"` // the nodes after the servers are clients
+	Text   string   `json:"text"`
+}
+
+// maxPrints limits the output that is kept for each node, in bytes. Older output is dropped.
+const maxPrints = 2000
+
+// print is the output of one call. It may be part of a line.
+type print struct {
+	t    sim.Time
+	data []byte
+}
+
+func (n *node) print(t sim.Time, data []byte) {
+	if len(data) > maxPrints {
+		data = data[len(data)-maxPrints:]
+	}
+	n.prints = append(n.prints, print{t, slices.Clone(data)})
+	n.printed += len(data)
+	for n.printed > maxPrints {
+		n.printed -= len(n.prints[0].data)
+		n.prints = n.prints[1:]
+	}
+}
+
+// Prints returns the last lines that each node printed up to time t, in the order of time. A line
+// has the time at which it started.
+//
+// stack is the stack trace of a crash on the given server. It is left out, because reports show
+// it elsewhere.
+func (tl *Timeline) Prints(t sim.Time, server int, stack string) []Print {
+	var all []Print
+	for i := range tl.nodes {
+		own := tl.nodes[i].lines(i, t)
+		if first, _, _ := strings.Cut(stack, "\n"); i == server && first != "" {
+			for k := len(own) - 1; k >= 0; k-- {
+				if strings.HasPrefix(own[k].Text, first) {
+					own = own[:k]
+					break
+				}
+			}
+		}
+		all = append(all, own...)
+	}
+	slices.SortStableFunc(all, func(a, b Print) int { return cmp.Compare(a.Time, b.Time) })
+	return all
+}
+
+// lines returns the lines that a node printed up to a time.
+func (n *node) lines(server int, until sim.Time) []Print {
+	var out []Print
+	open := false // the last line has no end yet
+	for _, p := range n.prints {
+		if p.t > until {
+			break
+		}
+		for l := range strings.Lines(string(p.data)) {
+			if !open {
+				out = append(out, Print{Time: p.t, Server: server})
+			}
+			out[len(out)-1].Text += strings.TrimRight(l, "\n")
+			open = !strings.HasSuffix(l, "\n")
+		}
+	}
+	return slices.DeleteFunc(out, func(p Print) bool { return strings.TrimSpace(p.Text) == "" })
+}
+
+// maxWarnings limits the number of labgob warnings that are kept.
+const maxWarnings = 5
+
+// Warnings returns labgob's warnings up to time t, about fields that are never sent and replies
+// that are decoded into used variables. It returns each warning once, for the first server that
+// printed it.
+func (tl *Timeline) Warnings(t sim.Time) []Print {
+	return slices.DeleteFunc(slices.Clone(tl.warnings), func(p Print) bool { return p.Time > t })
+}
+
+// watchPrint records output of a node, and separates labgob's warnings from the rest.
+func (tl *Timeline) watchPrint(r *sim.Record) {
+	tl.printed += uint64(len(r.Data))
+	rest := r.Data
+	if bytes.Contains(rest, []byte("labgob ")) {
+		rest = nil
+		for line := range bytes.Lines(r.Data) {
+			if !tl.warn(r.T, r.Node, line) {
+				rest = append(rest, line...)
+			}
+		}
+	}
+	if len(rest) > 0 {
+		tl.nodes[r.Node].print(r.T, rest)
+	}
+}
+
+// warn reports whether a line is a labgob warning. If so, it records it.
+func (tl *Timeline) warn(t sim.Time, server int, line []byte) bool {
+	if !bytes.HasPrefix(line, []byte("labgob ")) {
+		return false
+	}
+	text := strings.TrimSpace(string(line))
+	known := slices.ContainsFunc(tl.warnings, func(p Print) bool { return p.Text == text })
+	if !known && len(tl.warnings) < maxWarnings {
+		tl.warnings = append(tl.warnings, Print{t, server, text})
+		known = true
+	}
+	return known
+}

@@ -1,0 +1,245 @@
+package diagnosis
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/tape"
+)
+
+// whole stands for all elements of a list.
+const whole = -1
+
+// writer returns the statement that has last changed a variable, or one of its elements.
+func (r *replay) writer(server int, v variable, element, at int) int {
+	h := r.Versions(server, v, at)
+	for n := len(h); element != whole && n > 1 && h[n-1].Element(element) == h[n-2].Element(element); n-- {
+		h = h[:n-1]
+	}
+	if len(h) == 0 {
+		return r.Last(server, 0, at, setting(v))
+	}
+	changed := h[len(h)-1].At
+	if n := len(h); n == 1 || h[n-2].At < r.bootOf(changed) {
+		return r.own(changed, setting(v)) // in Make
+	}
+	// The statement is among the last few, unless it writes through a pointer.
+	const few = 24
+	w := r.own(changed, setting(v))
+	if w >= 0 && changed-w <= few {
+		return w
+	}
+	for next := changed; next < min(changed+few, len(r.Marks)); next++ {
+		if s := r.Statement(next); s != nil && r.Marks[next].Goroutine == r.Marks[changed].Goroutine && setting(v)(s) {
+			return next // the compiler has moved it forward
+		}
+	}
+	return r.own(changed, anything)
+}
+
+// assigned shows an assignment to v: where the value comes from, the statement, and the condition before it.
+func (r *replay) assigned(v variable, w int) []Line {
+	if w < 0 {
+		return nil
+	}
+	sources, outer := r.sources(w, valueFor(r.Statement(w), v)), r.outside(w)
+	lines := append(top(1, sources), r.showWrite(v, w)...)
+	return slices.Concat(lines, r.show(roleCaller, outer), sources, r.show(roleCondition, r.guard(outer)),
+		r.show(roleCaller, r.caller(outer)))
+}
+
+// wrote blames the last change of a variable up to now.
+func (r *replay) wrote(s *server, v variable, element int) blame {
+	at := s.at
+	return func() []Line { return r.assigned(v, r.writer(s.id, v, element, at)) }
+}
+
+// changed shows the last change of a variable, and the call that has led to it.
+func (r *replay) changed(server int, v variable, at int) []Line {
+	w := r.writer(server, v, whole, at)
+	return append(r.showWrite(v, w), r.show(roleCaller, r.caller(w))...)
+}
+
+// sources follows a value back through local variables, parameters and results. The earliest line comes first.
+func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
+	for range 5 {
+		if at, value = r.source(at, value); at < 0 {
+			break
+		}
+		lines = append(r.show(roleSource, at), lines...)
+	}
+	return lines
+}
+
+// source returns the statement and the expression that have computed the first part of a value.
+func (r *replay) source(at int, value ast.Expr) (int, ast.Expr) {
+	var parts []ast.Expr
+	switch v := value.(type) {
+	case *ast.Ident:
+		return r.definition(at, v.Name)
+	case *ast.ParenExpr:
+		parts = []ast.Expr{v.X}
+	case *ast.UnaryExpr:
+		parts = []ast.Expr{v.X}
+	case *ast.BinaryExpr:
+		parts = []ast.Expr{v.X, v.Y}
+	case *ast.CallExpr:
+		if found, result := r.result(at, v); found >= 0 {
+			return found, result
+		}
+		if _, plain := v.Fun.(*ast.Ident); plain && tape.Callee(v) != "len" || tape.Callee(v) == "Add" {
+			parts = v.Args
+		}
+	}
+	for _, p := range parts {
+		if found, e := r.source(at, p); found >= 0 {
+			return found, e
+		}
+	}
+	return -1, nil
+}
+
+// definition returns where a local variable or a parameter has got its value.
+func (r *replay) definition(at int, name string) (int, ast.Expr) {
+	s := r.Statement(at)
+	found := r.leading(at, func(d *statement) bool { return d != s && d.Function == s.Function && d.Assigns(name) != nil })
+	if i, c := slices.Index(parameters(s.Function), name), r.caller(at); i >= 0 && c > found {
+		if args := r.Statement(c).Call(s.Function.Name.Name).Args; i < len(args) {
+			return c, args[i]
+		}
+	}
+	if found < 0 || is[*ast.RangeStmt](r.Statement(found)) {
+		return -1, nil
+	}
+	return found, r.Statement(found).Assigns(name)
+}
+
+// result returns the return statement of a method that the statement at a position calls. It leaves out methods
+// without a choice, such as lastIndex.
+func (r *replay) result(at int, c *ast.CallExpr) (int, ast.Expr) {
+	returns := func(s *statement) bool {
+		n, ok := s.Node.(*ast.ReturnStmt)
+		return ok && len(n.Results) > 0 && in(tape.Callee(c))(s) && s.Function.Recv != nil &&
+			(len(s.Function.Body.List) > 1 || s.Tests)
+	}
+	// The tape has a statement with a call before the callee, after it, or both.
+	s, end := r.Statement(at), at+1
+	for ; end < len(r.Marks) && r.Marks[end].Goroutine == r.Marks[at].Goroutine; end++ {
+		if next := r.Statement(end); next != nil && next != s && next.Function == s.Function {
+			break
+		}
+	}
+	from := r.own(at, func(d *statement) bool { return d != s && d.Function == s.Function })
+	if found := r.Last(int(r.Marks[at].Server), from, end-1, returns); found >= 0 {
+		return found, r.Statement(found).Node.(*ast.ReturnStmt).Results[0]
+	}
+	return -1, nil
+}
+
+func parameters(f *ast.FuncDecl) (names []string) {
+	for _, p := range f.Type.Params.List {
+		for _, n := range p.Names {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+// tests shows the conditions between two positions that depend on some fields, the last one first. It follows
+// the fields through local variables and parameters.
+func (r *replay) tests(server, from, to int, fields ...string) []Line {
+	type local struct {
+		function string
+		name     any // or the number of a parameter
+	}
+	depend := map[local]bool{}
+	var found []int
+	for at := from; at <= to; at++ {
+		s := r.Statement(at)
+		if s == nil || int(r.Marks[at].Server) != server || in("GetState")(s) {
+			continue
+		}
+		function := s.Function.Name.Name
+		depends := func(name string) bool {
+			return name[0] == '.' && slices.Contains(fields, name[1:]) ||
+				depend[local{function, name}] || depend[local{function, slices.Index(parameters(s.Function), name)}]
+		}
+		if s.Tests && slices.ContainsFunc(s.Names, depends) {
+			found = append(found, at)
+		}
+		for _, name := range s.Names {
+			if value := s.Assigns(name); value != nil && name[0] != '.' && slices.ContainsFunc(tape.Names(value), depends) {
+				depend[local{function, name}] = true
+			}
+		}
+		for _, c := range s.Calls {
+			for i, arg := range c.Args {
+				depend[local{tape.Callee(c), i}] = slices.ContainsFunc(tape.Names(arg), depends)
+			}
+		}
+	}
+	slices.Reverse(found)
+	return top(maxLines, r.show(roleDecides, found...))
+}
+
+// fieldValue returns the value that a statement gives to a field, in an assignment or a literal, or nil.
+func (r *replay) fieldValue(s *statement, field string) ast.Expr {
+	value := s.Assigns("." + field)
+	s.Inspect(func(n ast.Node) {
+		if pair, ok := n.(*ast.KeyValueExpr); ok && tape.Name(pair.Key) == field {
+			value = pair.Value
+		} else if literal, ok := n.(*ast.CompositeLit); ok {
+			i := slices.IndexFunc(r.Structs[tape.Name(literal.Type)], func(name *ast.Ident) bool {
+				return name.Name == field
+			})
+			if 0 <= i && i < len(literal.Elts) {
+				if _, named := literal.Elts[i].(*ast.KeyValueExpr); !named {
+					value = literal.Elts[i]
+				}
+			}
+		}
+	})
+	return value
+}
+
+func (r *replay) filling(field string) filter {
+	return func(s *statement) bool { return r.fieldValue(s, field) != nil }
+}
+
+// filled shows where a field of a message has got its value before a position.
+func (r *replay) filled(at int, field string) []Line {
+	w := r.leading(at, r.filling(field))
+	if w < 0 {
+		return nil
+	}
+	value := r.fieldValue(r.Statement(w), field)
+	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.sources(w, value)...)
+}
+
+// requested is filled for a request, followed by the call.
+func (r *replay) requested(c *call, field string) []Line {
+	return append(r.filled(c.sent, field), r.show(roleSends, r.sender(c))...)
+}
+
+// constants shows the declarations of the package's numbers that some lines use.
+func (r *replay) constants(lines []Line) (found []Line) {
+	for _, l := range lines {
+		s := r.At(l.File, l.Line)
+		if s == nil {
+			continue
+		}
+		for _, name := range s.Names {
+			if d := r.Globals[name]; d != nil && len(d.Values) > 0 && !slices.Contains(tape.Names(d.Values[0]), "iota") {
+				found = append(found, declared(r.Code, name, d.Pos()))
+			}
+		}
+	}
+	return found
+}
+
+func declared(code *tape.Code, name string, pos token.Pos) Line {
+	file, line := code.Position(pos)
+	return lineOf(code, file, line, i18n.Sprintf("declares %s", "声明 %s", name))
+}
