@@ -212,7 +212,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
-		observer: observer.New(t.Servers), requests: sentRequests{}}
+		observer: observer.For(t.Servers, nil), requests: sentRequests{}}
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.LeaderTerm, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses

@@ -4,6 +4,6 @@
 // a [Risk], and then cause the fault that turns the step into a violation. Only package check judges a run,
 // so a wrong step alone costs no points.
 //
-// The observer finds commands in saved state by their values, and the fields of messages by their usual
-// names. It says nothing about data that it can't read.
+// The observer finds commands in saved state by their values, and reads messages with package facts.
+// It says nothing about data that it can't read.
 package observer

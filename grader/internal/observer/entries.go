@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -23,12 +23,11 @@ func (e *entry) known() bool { return e != nil && e.starts == 1 && e.index > 0 }
 
 // disk is what a server has saved last.
 type disk struct {
-	payload.Flat
-	state    []byte
+	facts.State
+	data     []byte // State, encoded
 	saves    int
 	entries  []*entry
 	snapshot int64 // its last index
-	opaque   bool  // it may have entries that we can't see
 }
 
 // newest returns the last entry, or nil.
@@ -39,16 +38,8 @@ func (d *disk) newest() *entry {
 	return d.entries[len(d.entries)-1]
 }
 
-func commandOf(data []byte) payload.Command {
-	v, _ := wire.ParseCommand(data)
-	if n, ok := v.(int); ok {
-		return payload.IntCommand(int64(n))
-	}
-	return payload.TextCommand(data[min(1, len(data)):])
-}
-
 func (o *Observer) startCalled(r *sim.Record) {
-	command := commandOf(r.Data)
+	command := facts.CommandOf(r.Data)
 	if o.entries[command] == nil {
 		o.entries[command] = new(entry)
 	}
@@ -70,7 +61,8 @@ func (o *Observer) startReturned(r *sim.Record) {
 // lacks reports whether it is certain that e is neither in the saved log of server n nor in its snapshot.
 func (o *Observer) lacks(n int, e *entry) bool {
 	d := &o.servers[n].disk
-	return e.known() && o.logs && !d.opaque && e.index > d.snapshot && e.disks&(1<<n) == 0
+	readable := o.logs && !d.Opaque
+	return readable && e.known() && e.index > d.snapshot && e.disks&(1<<n) == 0
 }
 
 // without returns the servers that lack e.
@@ -87,19 +79,20 @@ func (o *Observer) saved(r *sim.Record) {
 	n, d := r.Node, &o.servers[r.Node].disk
 	snapshot, err := wire.ParseDigest(r.More)
 	o.saves = true
-	if d.saves++; int64(snapshot.Index) == d.snapshot && bytes.Equal(r.Data, d.state) {
+	d.saves++
+	if int64(snapshot.Index) == d.snapshot && bytes.Equal(r.Data, d.data) {
 		return
 	}
 	old := *d
-	*d = disk{state: r.Data, saves: d.saves, snapshot: int64(snapshot.Index), opaque: true}
-	if f := scan(r.Data); f != nil {
-		d.Flat, d.opaque = *f, f.Other || len(f.Blobs) > 0 || err != nil && len(r.More) > 0
+	*d = disk{State: o.vocabulary.State(r.Data), data: r.Data, saves: d.saves, snapshot: int64(snapshot.Index)}
+	if err != nil && len(r.More) > 0 { // the snapshot has a wrapper, so its index is unknown
+		d.Opaque = true
 	}
 	for _, e := range old.entries {
 		e.disks &^= 1 << n
 	}
-	d.entries = make([]*entry, 0, len(d.Items))
-	for _, item := range d.Items {
+	d.entries = make([]*entry, 0, len(d.Entries))
+	for _, item := range d.Entries {
 		if e := o.entries[item.Command]; e != nil {
 			e.disks |= 1 << n
 			d.entries, o.logs = append(d.entries, e), true
@@ -137,7 +130,8 @@ func (o *Observer) checkDropped(n int, old *disk) {
 			continue
 		}
 		committed := e.appliedIn > 0 && e.appliedIn <= term
-		kept := e.term == term || led && o.inTerm(leader, term) && e.disks&(1<<leader) != 0
+		leaderHasIt := led && o.inTerm(leader, term) && e.disks&(1<<leader) != 0
+		kept := e.term == term || leaderHasIt
 		if committed || kept && o.inTerm(n, term) {
 			o.wrong(EntryDropped, n, e, i18n.Sprintf(
 				"Server %d removes entry %d from its saved log, although the entry doesn't conflict with the leader's log.",
@@ -147,12 +141,13 @@ func (o *Observer) checkDropped(n int, old *disk) {
 	}
 }
 
-// confirmed checks that server n has saved the entries of a request that it confirms.
-func (o *Observer) confirmed(n, leader int, q *content) {
-	if len(q.entries) == 0 || !o.inTerm(n, q.term) {
+// confirmed checks that a server has saved the entries of a request that it confirms.
+func (o *Observer) confirmed(c *facts.Call) {
+	n, leader, q := c.To, c.From, c.Request()
+	if q.Kind != facts.Append || len(q.Entries) == 0 || !o.inTerm(n, q.Term.Or(0)) {
 		return
 	}
-	if e := o.entries[q.entries[len(q.entries)-1].Command]; o.lacks(n, e) {
+	if e := o.entries[q.Entries[len(q.Entries)-1].Command]; o.lacks(n, e) {
 		o.wrong(EntryUnsaved, n, e, i18n.Sprintf(
 			"Server %d confirms entry %d to server %d, but its saved log doesn't have that entry.",
 			"服务器 %d 向服务器 %[3]d 确认了条目 %[2]d，但它保存的日志里没有这个条目。", n, e.index, leader))
@@ -160,7 +155,7 @@ func (o *Observer) confirmed(n, leader int, q *content) {
 }
 
 func (o *Observer) apply(r *sim.Record) {
-	e := o.entries[commandOf(r.Data)]
+	e := o.entries[facts.CommandOf(r.Data)]
 	if !e.known() || e.appliedIn > 0 || e.index != int64(r.Index) {
 		return
 	}

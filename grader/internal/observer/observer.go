@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -37,13 +37,16 @@ type Observer struct {
 	// OnWrongStep, unless it is nil, gets every wrong step, and the index of its entry or 0.
 	OnWrongStep func(step WrongStep, index int64)
 
+	vocabulary *facts.Vocabulary
+	calls      *facts.Calls
+	records    int // so far
+
 	now      sim.Time
 	servers  []server
 	leaders  map[int64]int // by term
 	messages []message     // by ID
-	contents map[contentKey]*content
 
-	entries map[payload.Command]*entry
+	entries map[facts.Command]*entry
 	starts  map[uint64]*entry // by request
 	applied map[int64]*entry  // by index
 	saves   bool              // some server has saved something
@@ -70,12 +73,10 @@ type server struct {
 // longestPause is longer than the simulation can keep GetState from answering.
 const longestPause = 50 * sim.Millisecond
 
+// A message has the circumstances of a request or a reply.
 type message struct {
-	method string
-	body   []byte
-	sent   sim.Time
-	reply  bool
-	term   int64 // the highest one that its sender can have been in
+	sent sim.Time
+	term int64 // the highest one that its sender can have been in
 
 	election bool // it asks for a vote, and its sender had begun the term
 	arrived  bool
@@ -83,19 +84,14 @@ type message struct {
 	newest   *entry // likewise, on its disk
 }
 
-type contentKey struct {
-	method, body string
-	reply        bool
-}
-
 // maxMessages limits the memory for a run. The observer stops after that many.
 const maxMessages = 1 << 16
 
-// New returns an Observer for a cluster of at most 64 servers.
-func New(servers int) *Observer {
+// For returns an Observer for a cluster of at most 64 servers whose program has the vocabulary v, which may be nil.
+func For(servers int, v *facts.Vocabulary) *Observer {
 	o := &Observer{
-		servers: make([]server, servers), leaders: map[int64]int{}, contents: map[contentKey]*content{},
-		entries: map[payload.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},
+		vocabulary: v, calls: facts.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
+		entries: map[facts.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},
 	}
 	for n := range o.servers {
 		o.servers[n].votes = map[int64]vote{}
@@ -122,10 +118,12 @@ func (o *Observer) Stop() { o.stopped = true }
 
 // Watch implements sim.Watcher.
 func (o *Observer) Watch(r *sim.Record) {
-	if o.stopped || r.Node < 0 || r.Node >= len(o.servers) || r.Peer >= len(o.servers) || len(o.messages) >= maxMessages {
+	amongServers := r.Node >= 0 && r.Node < len(o.servers) && r.Peer < len(o.servers)
+	if o.stopped || !amongServers || len(o.messages) >= maxMessages {
 		return
 	}
 	o.now = r.T
+	o.records++
 	s := &o.servers[r.Node]
 	switch r.Kind {
 	case sim.RecBoot:
@@ -135,7 +133,8 @@ func (o *Observer) Watch(r *sim.Record) {
 		if term := int64(r.Status.Term); term != s.term {
 			s.term, s.termSince = term, r.T
 		}
-		if s.leads = r.Status.Role == sim.Leader; s.leads {
+		s.leads = r.Status.Role == sim.Leader
+		if s.leads {
 			o.leaders[s.term] = r.Node
 		}
 	case sim.RecRequest:
@@ -147,7 +146,8 @@ func (o *Observer) Watch(r *sim.Record) {
 	case sim.RecSave:
 		o.saved(r)
 	case sim.RecWriteAhead:
-		s.disk.saves, s.disk.opaque = s.disk.saves+1, true
+		s.disk.saves++
+		s.disk.Opaque = true
 	case sim.RecSend:
 		o.sent(r, s)
 	case sim.RecReceive:
@@ -171,45 +171,21 @@ func (o *Observer) message(id uint64) *message {
 	return &o.messages[id]
 }
 
-// read returns the content of a message. Most messages repeat earlier ones.
-func (o *Observer) read(m *message) *content {
-	if len(m.body) > 256 {
-		return parse(m.method, m.body, m.reply)
-	}
-	c := o.contents[contentKey{m.method, string(m.body), m.reply}]
-	if c == nil {
-		c = parse(m.method, m.body, m.reply)
-		o.contents[contentKey{m.method, string(m.body), m.reply}] = c
-	}
-	return c
-}
-
 func (o *Observer) sent(r *sim.Record, s *server) {
 	for uint64(len(o.messages)) <= min(r.ID, maxMessages) {
 		o.messages = append(o.messages, message{})
 	}
 	m := o.message(r.ID)
-	*m = message{method: r.Name, sent: r.T, reply: sim.MsgKind(r.Term) == sim.MsgReply, term: s.term}
-	if len(r.Data) <= maxData {
-		m.body = r.Data
-	}
+	*m = message{sent: r.T, term: s.term}
 	if !s.leads {
-		m.term++
+		m.term++ // it may have begun an election in this step
 	}
-	if !m.reply {
-		return
-	}
-	answer := o.read(m)
-	if !answer.yes {
-		return
-	}
-	request := o.message(r.Call)
-	switch q := o.read(request); {
-	case answer.term > q.term:
-	case q.rpc == requestVote:
-		o.voted(r.Node, r.Peer, request, q)
-	case q.rpc == appendEntries:
-		o.confirmed(r.Node, r.Peer, q)
+	switch c := o.calls.Watch(r, o.records); {
+	case c == nil:
+	case c.Granted():
+		o.voted(c)
+	case c.Confirmed():
+		o.confirmed(c)
 	}
 }
 
@@ -219,10 +195,10 @@ func (o *Observer) received(r *sim.Record, s *server) {
 		m.arrived, m.saves, m.newest = true, s.disk.saves, s.disk.newest()
 	}
 	term := m.term
-	if c := o.read(m); c.rpc != unknownRPC {
-		term = c.term
-		if c.rpc == requestVote && !m.reply {
-			o.asked(r.Peer, m, c)
+	if c := o.calls.Watch(r, o.records); c != nil {
+		term = termIn(c).Or(term)
+		if c.Returned == 0 && c.Request().Kind == facts.Vote {
+			o.asked(c)
 		}
 	}
 	if o.now >= s.heardUntil {
@@ -231,4 +207,15 @@ func (o *Observer) received(r *sim.Record, s *server) {
 	if term > s.term {
 		s.heard, s.heardUntil = max(s.heard, term), o.now+longestPause
 	}
+}
+
+// termIn returns the term that the latest message of a call can make its receiver adopt.
+func termIn(c *facts.Call) facts.Number {
+	switch {
+	case c.Returned == 0 && c.Request().Kind != facts.Poll:
+		return c.Request().Term
+	case c.Returned > 0 && !c.Reply().Qualified:
+		return c.Reply().Term
+	}
+	return facts.Number{}
 }

@@ -94,7 +94,7 @@ func (s *scene) applies(index int) {
 
 // newScene begins in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 none.
 func newScene() *scene {
-	s := &scene{Observer: New(3)}
+	s := &scene{Observer: For(3, nil)}
 	for n, role := range []sim.Role{sim.Leader, sim.Follower, sim.Follower} {
 		s.enter(n, 5, role)
 	}
@@ -177,21 +177,5 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 	}
 	if risks == 0 {
 		t.Error("there was no risk")
-	}
-}
-
-func TestVagueNameMeansYesOnlyAlone(t *testing.T) {
-	type alone struct {
-		Term  int
-		Voted bool
-	}
-	type both struct {
-		Term               int
-		Voted, VoteGranted bool
-	}
-	for reply, want := range map[any]bool{alone{1, true}: true, alone{1, false}: false, both{1, true, false}: false} {
-		if got := parse("Raft.RequestVote", encoded(reply), true).yes; got != want {
-			t.Errorf("%+v: got %v, want %v", reply, got, want)
-		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -11,7 +12,7 @@ import (
 // This file measures the lab's tests, not a program. It expects a correct server without hidden entries.
 
 var (
-	rpcNames   = map[rpc]string{requestVote: "RequestVote", appendEntries: "AppendEntries", installSnapshot: "InstallSnapshot"}
+	rpcNames   = map[facts.Kind]string{facts.Vote: "RequestVote", facts.Append: "AppendEntries", facts.Snapshot: "InstallSnapshot"}
 	termOrder  = []string{"an older term", "the same term", "a newer term"}
 	indexOrder = []string{"a shorter log", "an equally long log", "a longer log"}
 	roles      = []string{"a follower", "a candidate", "a leader"}
@@ -67,28 +68,27 @@ func Situations() (list []string) {
 // A census finds the situations of a run.
 type census struct {
 	*Observer
-	counts   map[string]int
-	requests map[uint64]*content // by the ID of their reply
-	latest   map[[3]int]uint64   // by sender, receiver and kind: the highest ID that has arrived
-	stands   map[int]int64       // by server: the term in which it is a candidate
-	last     map[int][]string    // by server: the situations of its last request
+	counts map[string]int
+	latest map[[3]int]uint64 // by sender, receiver and kind: the highest ID that has arrived
+	stands map[int]int64     // by server: the term in which it is a candidate
+	last   map[int][]string  // by server: the situations of its last request
 }
 
 // CountSituations adds the situations in a trace to counts. Calls that meet count only if the servers
 // switch goroutines at each lock.
 func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
-	c := census{New(t.Header.Servers), counts, map[uint64]*content{}, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
+	c := census{For(t.Header.Servers, nil), counts, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
 	for i := range t.Records {
 		r := &t.Records[i]
 		if r.Kind == sim.RecReceive {
 			c.arrives(r)
 		}
 		c.Watch(r)
-		switch m := c.message(r.ID); {
-		case r.Kind == sim.RecSend && m.reply:
-			c.requests[r.ID] = c.read(c.message(r.Call))
-		case r.Kind == sim.RecSend && c.read(m).rpc == requestVote:
-			c.stands[r.Node] = c.read(m).term
+		switch {
+		case r.Kind == sim.RecSend && !c.isReply(r.ID):
+			if q := c.calls.Of(r.ID).Request(); q.Kind == facts.Vote {
+				c.stands[r.Node] = q.Term.Or(0)
+			}
 		case r.Kind == sim.RecCrash:
 			for _, s := range c.last[r.Node] {
 				counts[s+restarted]++
@@ -99,6 +99,11 @@ func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
 	if switches {
 		c.countMeetings(t.Records)
 	}
+}
+
+func (c *census) isReply(id uint64) bool {
+	call := c.calls.Of(id)
+	return call == nil || call.Answered > 0
 }
 
 func (c *census) role(n int) string {
@@ -114,58 +119,62 @@ func (c *census) role(n int) string {
 func (c *census) arrives(r *sim.Record) {
 	var found []string
 	link := [3]int{r.Peer, r.Node}
-	if m := c.message(r.ID); m.reply {
-		found, link[2] = c.reply(r.Node, c.requests[r.ID], c.read(m)), 1
-	} else {
-		found = c.request(r.Node, r.Peer, c.read(m))
+	switch call := c.calls.Of(r.ID); {
+	case call == nil:
+	case call.Answered > 0:
+		found, link[2] = c.reply(call), 1
+	default:
+		found = c.request(r.Node, r.Peer, call.Request())
 		c.last[r.Node] = found
 	}
 	for _, s := range found {
-		if c.counts[s]++; r.ID <= c.latest[link] {
+		c.counts[s]++
+		if r.ID <= c.latest[link] {
 			c.counts[s+late]++
 		}
 	}
 	c.latest[link] = max(c.latest[link], r.ID)
 }
 
-func (c *census) reply(n int, q, answer *content) []string {
-	name, term := "reply to "+rpcNames[q.rpc], c.servers[n].term
+func (c *census) reply(call *facts.Call) []string {
+	n, q := call.From, call.Request()
+	name, term := "reply to "+rpcNames[q.Kind], c.servers[n].term
 	sender := roles[2]
-	if q.rpc == requestVote {
+	if q.Kind == facts.Vote {
 		sender = roles[1]
 	}
 	switch {
-	case answer.term > term:
+	case call.Reply().Term.Above(term):
 		return []string{name + " with a newer term"}
-	case q.term < term && c.role(n) == sender:
+	case q.Term.Below(term) && c.role(n) == sender:
 		return []string{name + " from an earlier time in the same role"}
-	case q.term < term:
+	case q.Term.Below(term):
 		return []string{name + " from an earlier term"}
-	case answer.yes:
+	case call.Accepted() && call.Reply().AnswerName != "":
 		return []string{name + " in its term", name + " that confirms"}
 	}
 	return []string{name + " in its term", name + " that refuses"}
 }
 
-func (c *census) request(n, from int, q *content) []string {
-	s := &c.servers[n]
-	found := []string{rpcNames[q.rpc] + " of " + termOrder[1+cmp.Compare(q.term, s.term)] + " to " + c.role(n)}
-	if q.rpc == unknownRPC || q.term < s.term {
+func (c *census) request(n, from int, q *facts.Request) []string {
+	s, term := &c.servers[n], q.Term.Or(0)
+	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(n)}
+	if q.Kind == facts.Unknown || q.Term.Below(s.term) {
 		return found
 	}
-	if q.rpc != requestVote {
+	if q.Kind != facts.Vote {
 		c.stands[n] = 0
 		return append(found, c.logs(&s.disk, q)...)
 	}
-	switch v, voted := s.votes[q.term]; {
+	switch v, voted := s.votes[term]; {
 	case voted && v.candidate == from:
 		return append(found, "RequestVote with the vote given to the sender")
-	case voted || c.stands[n] == q.term:
+	case voted || c.stands[n] == term:
 		return append(found, "RequestVote with the vote given to another")
 	}
 	end := s.disk.end()
-	return append(found, "RequestVote with the vote free", "RequestVote with "+indexOrder[1+cmp.Compare(q.index, end)]+
-		" that ends in "+termOrder[1+cmp.Compare(q.logTerm, c.termAt(&s.disk, end))])
+	return append(found, "RequestVote with the vote free", "RequestVote with "+indexOrder[1+cmp.Compare(q.Index.Or(0), end)]+
+		" that ends in "+termOrder[1+cmp.Compare(q.LogTerm.Or(0), c.termAt(&s.disk, end))])
 }
 
 // end returns the index of the last entry.
@@ -173,7 +182,7 @@ func (d *disk) end() int64 { return d.snapshot + int64(len(d.entries)) }
 
 func (c *census) termAt(d *disk, index int64) int64 {
 	if index > d.snapshot {
-		return d.Items[len(d.Items)-1-int(d.end()-index)].Term
+		return d.Entries[len(d.Entries)-1-int(d.end()-index)].Term
 	}
 	if e := c.applied[index]; e != nil {
 		return e.term
@@ -182,39 +191,39 @@ func (c *census) termAt(d *disk, index int64) int64 {
 }
 
 // logs says how entries or a snapshot relate to what their receiver has.
-func (c *census) logs(d *disk, q *content) (found []string) {
-	what := "heartbeat "
-	if len(q.entries) > 0 {
+func (c *census) logs(d *disk, q *facts.Request) (found []string) {
+	what, prev := "heartbeat ", q.Index.Or(0)
+	if len(q.Entries) > 0 {
 		what = "entries "
 	}
 	switch {
-	case q.rpc == installSnapshot && q.index < d.snapshot:
+	case q.Kind == facts.Snapshot && prev < d.snapshot:
 		return []string{"snapshot older than the receiver's"}
-	case q.rpc == installSnapshot && q.index == d.snapshot:
+	case q.Kind == facts.Snapshot && prev == d.snapshot:
 		return []string{"snapshot equal to the receiver's"}
-	case q.rpc == installSnapshot:
+	case q.Kind == facts.Snapshot:
 		what = "snapshot "
-	case q.index < d.snapshot:
+	case prev < d.snapshot:
 		found = []string{what + "from inside the snapshot"}
-	case q.index == d.snapshot && q.index > 0:
+	case prev == d.snapshot && prev > 0:
 		found = []string{what + "from the end of the snapshot"}
 	}
 	differs := func(index, term int64) bool {
 		return index > d.snapshot && index <= d.end() && c.termAt(d, index) != term
 	}
 	switch {
-	case q.index > d.end():
+	case prev > d.end():
 		return append(found, what+"after a gap")
-	case differs(q.index, q.logTerm):
+	case differs(prev, q.LogTerm.Or(0)):
 		return append(found, what+"after a conflict")
 	}
-	for i, e := range q.entries {
-		if differs(q.index+1+int64(i), e.Term) {
+	for i, e := range q.Entries {
+		if differs(prev+1+int64(i), e.Term) {
 			return append(found, what+"that replace others")
 		}
 	}
 	ends := []string{"up to the middle of the log", "up to the end of the log", "that extend the log"}
-	return append(found, what+ends[1+cmp.Compare(q.index+int64(len(q.entries)), d.end())])
+	return append(found, what+ends[1+cmp.Compare(q.End().Or(0), d.end())])
 }
 
 // countMeetings counts the calls that reach a server at one time, before any of them has had an effect.
@@ -229,12 +238,13 @@ func (c *census) countMeetings(records []sim.Record) {
 		}
 		call := map[string]string{"start": "Start", "snapshot": "Snapshot"}[r.Name]
 		switch {
-		case r.Kind == sim.RecReceive && c.message(r.ID).reply:
+		case r.Kind == sim.RecReceive && c.isReply(r.ID):
 			call = "a reply"
 		case r.Kind == sim.RecReceive:
 			call = "a handler"
 		}
-		if r.T != first.T || r.Node != first.Node || running && call != "" {
+		sameMoment := r.T == first.T && r.Node == first.Node
+		if !sameMoment || running && call != "" {
 			first, calls, running = r, nil, false
 		}
 		running = running || r.Kind >= sim.RecSend && r.Kind <= sim.RecBusy

@@ -1,9 +1,8 @@
 package observer
 
 import (
-	"slices"
-
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 )
 
 type vote struct {
@@ -13,10 +12,11 @@ type vote struct {
 
 // asked notes that a candidate has voted for itself. A request for a term that it had not begun yet
 // is for a pre-vote.
-func (o *Observer) asked(candidate int, m *message, q *content) {
-	if s := &o.servers[candidate]; s.term == q.term && s.termSince <= m.sent {
-		m.election = true
-		o.cast(candidate, q.term, vote{candidate, -1})
+func (o *Observer) asked(c *facts.Call) {
+	s, request := &o.servers[c.From], o.message(c.ID)
+	if c.Request().Term.Is(s.term) && s.termSince <= request.sent {
+		request.election = true
+		o.cast(c.From, s.term, vote{c.From, -1})
 	}
 }
 
@@ -35,77 +35,48 @@ func (o *Observer) cast(n int, term int64, v vote) vote {
 	return first
 }
 
-// voted checks a reply in which server n grants its vote.
-func (o *Observer) voted(n, candidate int, request *message, q *content) {
+// voted checks a reply that grants a vote.
+func (o *Observer) voted(c *facts.Call) {
+	n, candidate, request := c.To, c.From, o.message(c.ID)
 	if !request.election || n == candidate {
 		return
 	}
-	d := &o.servers[n].disk
-	first := o.cast(n, q.term, vote{candidate, request.saves})
-	if !o.inTerm(n, q.term) {
+	d, term := &o.servers[n].disk, c.Request().Term.Or(0)
+	first := o.cast(n, term, vote{candidate, request.saves})
+	if !o.inTerm(n, term) {
 		return
 	}
-	if o.saves && first.saves == d.saves || d.plain() && !d.holdsVote(q.term, candidate) && !d.holds(q.term+1) {
+	noSaveSince := o.saves && first.saves == d.saves
+	if noSaveSince || d.LacksVote(term, candidate) {
 		o.wrong(VoteUnsaved, n, nil, i18n.Sprintf(
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
-			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, q.term))
+			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))
 	}
-
-	// Programs number their entries in different ways, so the candidate's disk must agree with its request.
-	e := request.newest
-	if !o.lacks(candidate, e) || e != d.newest() || e.term >= q.term || q.logTerm == absent || q.index == absent {
-		return
-	}
-	if o.inTerm(candidate, q.term) && (q.logTerm < e.term || q.logTerm == e.term && q.index < e.index) {
+	if e := request.newest; e == d.newest() && o.hasOlderLog(c, e) {
 		o.wrong(VoteForOldLog, n, nil, i18n.Sprintf(
 			"Server %d has saved entry %d of term %d, but it votes for server %d, whose log is older.",
 			"服务器 %d 保存了任期 %[3]d 的条目 %[2]d，却投票给日志更旧的服务器 %[4]d。", n, e.index, e.term, candidate))
 	}
 }
 
-// checkVoteKept looks for a save in which only the vote has changed, to -1.
+// hasOlderLog reports whether the log of the candidate in c is older than one that ends in e. Programs number
+// their entries in different ways, so the candidate's disk must agree with its request.
+func (o *Observer) hasOlderLog(c *facts.Call, e *entry) bool {
+	q := c.Request()
+	if !o.lacks(c.From, e) || !q.Located() || !q.Term.Above(e.term) {
+		return false
+	}
+	older := q.LogTerm.Below(e.term) || q.LogTerm.Is(e.term) && q.Index.Below(e.index)
+	return older && o.inTerm(c.From, q.Term.Or(0))
+}
+
+// checkVoteKept looks for a save that removes the vote of the server's term.
 func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]
-	if !voted || !s.disk.plain() || len(old.Numbers) != len(s.disk.Numbers) || s.disk.holds(s.term, int64(v.candidate)) {
-		return
-	}
-	cleared := false
-	for i, was := range old.Numbers {
-		if now := s.disk.Numbers[i].Value; was.Value == int64(v.candidate) && now == -1 {
-			cleared = true
-		} else if now != was.Value {
-			return
-		}
-	}
-	if cleared && s.disk.holds(s.term) && !s.disk.holds(s.term+1) && o.inTerm(n, s.term+1) {
+	if voted && s.disk.ClearsVote(&old.State, s.term, v.candidate) && o.inTerm(n, s.term+1) {
 		o.wrong(VoteForgotten, n, nil, i18n.Sprintf(
 			"Server %d has voted for server %d in term %d, but now it saves that term without the vote.",
 			"服务器 %d 在任期 %[3]d 投票给了服务器 %[2]d，现在保存该任期时却去掉了这一票。", n, v.candidate, s.term))
 	}
-}
-
-// plain reports whether the term and the vote can only be among the disk's integers.
-func (d *disk) plain() bool {
-	for _, n := range d.Numbers {
-		if n.Bool {
-			return false
-		}
-	}
-	return !d.opaque && len(d.Numbers) >= 2
-}
-
-// holdsVote reports whether a vote may be on the disk. Some programs count servers from 1.
-func (d *disk) holdsVote(term int64, candidate int) bool {
-	return d.holds(term, int64(candidate)) || d.holds(term, int64(candidate+1))
-}
-
-// holds reports whether the disk has all these numbers, in different places.
-func (d *disk) holds(numbers ...int64) bool {
-	for _, n := range d.Numbers {
-		if i := slices.Index(numbers, n.Value); i >= 0 {
-			numbers = slices.Delete(numbers, i, i+1)
-		}
-	}
-	return len(numbers) == 0
 }
