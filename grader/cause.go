@@ -1,13 +1,13 @@
 package grader
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -48,11 +48,12 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 func (p *Program) needsTape(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
-	if err != nil || f == nil || !p.lab.findsCauses() || f.explained() {
+	if err != nil || f == nil || !p.lab.findsCauses() {
 		return false
 	}
 	broken := check.Property(f.Property)
-	return broken == check.NoDeadlock || f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, p.lab.Service.Model != "")
+	hasRules := f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, p.lab.Service.Model != "")
+	return !f.explained() && (hasRules || broken == check.NoDeadlock)
 }
 
 // explained reports whether the first run has already said what there is to say.
@@ -70,65 +71,90 @@ func FindCause(ctx context.Context, p *Program, r Run, out *Outcome) error {
 }
 
 func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
-	if failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t) }); len(failed) == 0 {
+	failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t) })
+	if len(failed) == 0 || len(p.Sources()) == 0 {
 		return
 	}
-	taper := p.taper(ctx)
-	if taper == nil {
+	taper, err := p.taper(ctx)
+	if err != nil {
+		for _, t := range failed {
+			t.Failure.Unread = []i18n.Text{i18n.Sprintf("The run could not be followed line by line (%v), so no line is named.",
+				"无法逐行跟踪这次运行（%v），因此没有指出代码行。", err)}
+		}
 		return
 	}
 	defer taper.close()
-	// The tapes come from untrusted code. A mistake in reading them must not cost the report.
-	defer func() { _ = recover() }()
 
-	var tapes []*tape.Tape
-	var failures []*Failure
-	var sample *script.Test
+	var runs []tapedRun
 	for _, t := range failed {
-		test, err := p.lab.test(t.Part, t.Name)
-		i := slices.IndexFunc(t.Runs, func(r RunResult) bool { return r.Seed == t.Failure.Seed })
-		limit := causesCost - taper.cost
-		if err != nil || i < 0 || limit < sampleCost {
-			continue
-		}
-		if t.Failure.Kind == check.Budget {
-			limit = min(limit, floodCost)
-		}
-		if taped := taper.repeat(ctx, test, &t.Runs[i], t.Failure.Time, limit); taped != nil {
-			tapes, failures, sample = append(tapes, taped), append(failures, t.Failure), cmp.Or(sample, test)
-		}
+		t.Failure.analyze(func() { runs = append(runs, taper.repeatFailure(ctx, t)...) })
 	}
-	if sample == nil {
+	if len(runs) == 0 {
 		return
 	}
-	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
-	roles := diagnosis.InferRoles(tapes)
-	for i, test := range []*script.Test{sample, sample.Part.Tests[0], sample.Part.Tests[0], sample} {
-		if !roles.Complete() {
-			taped, _ := taper.record(ctx, test, failures[0].Seed+uint64(i)+1, sim.Never, sampleCost)
-			tapes = append(tapes, taped)
-			roles = diagnosis.InferRoles(tapes)
-		}
-	}
-	for i, f := range failures {
-		if f.Property == string(check.NoDeadlock) {
-			f.setCause(diagnosis.Deadlock(tapes[i], f.Stack, f.Server))
-		} else {
-			f.setCause(diagnosis.Find(tapes[i], roles, check.Property(f.Property)))
-		}
+	known := new(roles.Roles)
+	runs[0].failure.analyze(func() { known = taper.inferRoles(ctx, runs) })
+	for _, run := range runs {
+		f := run.failure
+		f.analyze(func() {
+			if f.Property == string(check.NoDeadlock) {
+				p.fill(f, nil, diagnosis.Deadlock(run.tape, f.Stack, f.Server))
+				return
+			}
+			f.Unread = known.Gaps()
+			p.fill(f, nil, diagnosis.Find(run.tape, known, p.vocabulary(), f.symptom()))
+		})
 	}
 }
 
-// setCause adds a cause to a failure, unless it is nil. Its sentence becomes the conclusion, and its hint replaces
-// those of the property.
-func (f *Failure) setCause(c *Cause) {
-	if c == nil {
-		return
+func (f *Failure) symptom() diagnosis.Symptom {
+	return diagnosis.Symptom{Property: check.Property(f.Property), Server: f.Server}
+}
+
+// A tapedRun is a failing run that was repeated with probes.
+type tapedRun struct {
+	test    *script.Test
+	failure *Failure
+	tape    *tape.Tape
+}
+
+// repeatFailure returns the failing run of a test, or none if the limit for the work is reached.
+func (t *taper) repeatFailure(ctx context.Context, failed *TestResult) []tapedRun {
+	f, limit := failed.Failure, causesCost-t.cost
+	test, err := t.program.lab.test(failed.Part, failed.Name)
+	i := slices.IndexFunc(failed.Runs, func(r RunResult) bool { return r.Seed == f.Seed })
+	if err != nil || i < 0 || limit < sampleCost {
+		return nil
 	}
-	f.Cause, f.Conclusion = c, cmp.Or(c.What, f.Conclusion)
-	if hint := diagnosis.Hint(c); !hint.IsZero() {
-		f.Hints = []i18n.Text{hint}
+	if f.Kind == check.Budget {
+		limit = min(limit, floodCost)
 	}
+	taped := t.repeat(ctx, test, &failed.Runs[i], f.Time, limit)
+	if taped == nil {
+		f.Unread = []i18n.Text{i18n.New("The run takes another course when it is followed line by line, so no line is named.",
+			"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
+		return nil
+	}
+	return []tapedRun{{test, f, taped}}
+}
+
+// inferRoles names the program's variables. If the failing runs don't suffice, it records further ones.
+func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
+	var tapes []*tape.Tape
+	for _, run := range runs {
+		tapes = append(tapes, run.tape)
+	}
+	known := roles.Infer(tapes, t.program.vocabulary())
+	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
+	failing, simplest := runs[0].test, runs[0].test.Part.Tests[0]
+	for i, test := range []*script.Test{failing, simplest, simplest, failing} {
+		if !known.Complete() {
+			taped, _ := t.record(ctx, test, runs[0].failure.Seed+uint64(i)+1, sim.Never, sampleCost)
+			tapes = append(tapes, taped)
+			known = roles.Infer(tapes, t.program.vocabulary())
+		}
+	}
+	return known
 }
 
 // WithoutLines returns the result without the lines of its failure's cause, for a course that withholds them.

@@ -1,10 +1,12 @@
 package grader
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -13,16 +15,16 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// failure explains why a run failed, with as many hints as the lab gives away. A lab
-// that gives none away gets no explanation either, only the broken property.
-func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, timeline *diagnosis.Timeline) *Failure {
+// failure explains why a run failed, and returns the part of Raft that it has missed. A lab
+// that gives no hints away gets no explanation either, only the broken property.
+func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, timeline *diagnosis.Timeline) (*Failure, diagnosis.Parts) {
 	v := out.Violation
 	h := p.lab.hints[string(v.Property)]
 	messages := p.messages()
 	f := &Failure{
 		Kind: check.KindOf(v.Property), Property: string(v.Property), Section: h.Section, Seed: seed,
 		Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found, History: v.History,
-		Test: out.Line, Source: out.Source, Events: timeline.Log(v, messages), Hints: h.Hints,
+		Test: out.Line, Source: out.Source, Events: timeline.Log(v, messages),
 		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
 	}
 	if p.kind == "core" {
@@ -37,28 +39,32 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 	f.Prints = timeline.Prints(v.Time, v.Server, v.Stack)
 	f.Ended = timeline.Ended(v.Server)
 
-	if p.lab.Lab.Hints != 0 {
-		p.explain(f, timeline.Explain(v, messages))
-	}
-	if p.lab.findsCauses() {
-		f.setCause(p.evidentCause(f, out, timeline))
-	}
+	x := new(diagnosis.Explanation)
+	var c *Cause
+	f.analyze(func() {
+		if p.lab.Lab.Hints != 0 {
+			x = timeline.Explain(v, messages, p.vocabulary())
+		}
+		if p.lab.findsCauses() {
+			c = p.evidentCause(f, x, out, timeline)
+		}
+	})
 	if f.Kind == check.Liveness {
 		for _, stack := range out.Busy {
-			f.Evidence = append(f.Evidence, i18n.Sprintf(
+			x.Evidence = append(x.Evidence, i18n.Sprintf(
 				"The loop at %s runs again and again without waiting.",
 				"%s 处的循环反复运行，从不等待。", p.firstLine(stack)))
 		}
 	}
-	f.Hints = p.lab.limitHints(f.Hints)
+	p.fill(f, x, c)
 	if t.Clients > 0 {
 		f.Servers = t.Servers
 	}
-	return f
+	return f, x.Missing
 }
 
 // evidentCause returns the cause of a failure if that takes no second run, or nil.
-func (p *Program) evidentCause(f *Failure, out *script.Outcome, timeline *diagnosis.Timeline) *Cause {
+func (p *Program) evidentCause(f *Failure, x *diagnosis.Explanation, out *script.Outcome, timeline *diagnosis.Timeline) *Cause {
 	broken := out.Violation.Property
 	if broken == check.NoDeadlock {
 		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
@@ -66,7 +72,7 @@ func (p *Program) evidentCause(f *Failure, out *script.Outcome, timeline *diagno
 	if f.Kind == check.Fault {
 		return diagnosis.Stopped(p.code(), f.Stack, f.Server, f.Time)
 	}
-	if f.Unfinished || f.Kind == check.Budget {
+	if x.Missing != 0 || f.Kind == check.Budget {
 		return nil
 	}
 	for _, w := range timeline.Warnings(f.Time) {
@@ -81,30 +87,58 @@ func replayCommand(part, test string, seed uint64) string {
 	return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", part, test, seed)
 }
 
-// explain adds an explanation to f. Its hints replace those of the property, and the
-// last one names the line of code that the conclusion is about.
-func (p *Program) explain(f *Failure, x *diagnosis.Explanation) {
-	f.Steps, f.Conclusion, f.Evidence, f.Unfinished = x.Steps, x.Conclusion, x.Evidence, x.Unfinished
-	if x.Advice != nil {
-		f.Hints = x.Advice
+// fill is the only function that writes what the analysis says into a failure. A nil x keeps the explanation that
+// f has, and c may be nil.
+func (p *Program) fill(f *Failure, x *diagnosis.Explanation, c *Cause) {
+	if x != nil {
+		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, x.Missing != 0
+		f.Evidence = append(f.Evidence, x.Evidence...)
 	}
-	if !x.First.IsZero() {
-		f.Hints = append([]i18n.Text{x.First}, f.Hints...)
+	if c != nil {
+		f.Cause, f.Conclusion = c, cmp.Or(c.What, f.Conclusion)
 	}
-	if x.Method == "" || p.rpcLines == nil {
+	hasHint := c != nil && diagnosis.HasHint(c)
+	if x == nil && !hasHint {
 		return
 	}
-	var see i18n.Text
-	if x.Caller {
-		if at := p.rpcLines()["call "+x.Method]; at != "" {
-			see = i18n.Sprintf("See the code that calls %s: %s", "请看调用 %s 的代码：%s", x.Method, at)
+	hints := diagnosis.Hints(p.lab.hints[f.Property].Hints, x, c)
+	if !hasHint {
+		hints = append(hints, p.whereToLook(x)...)
+	}
+	f.Hints = p.lab.limitHints(hints)
+}
+
+// whereToLook returns a hint with the line of code that an explanation is about, or none.
+func (p *Program) whereToLook(x *diagnosis.Explanation) []i18n.Text {
+	if x.Method == "" || p.rpcLines == nil {
+		return nil
+	}
+	if at := p.rpcLines()["call "+x.Method]; at != "" && x.Caller {
+		return []i18n.Text{i18n.Sprintf("See the code that calls %s: %s", "请看调用 %s 的代码：%s", x.Method, at)}
+	}
+	if at := p.rpcLines()[x.Method]; at != "" && !x.Caller {
+		return []i18n.Text{i18n.Sprintf("See the handler of %s: %s", "请看 %s 的处理函数：%s", x.Method, at)}
+	}
+	return nil
+}
+
+// panicsEndTests is set in every test binary, so that no test passes because the analysis has failed.
+var panicsEndTests = testing.Testing()
+
+// analyze runs a part of the analysis. Its input comes from untrusted code, and a mistake in reading that must not
+// cost the verdict. So a panic becomes a note in the failure.
+func (f *Failure) analyze(part func()) {
+	defer func() {
+		if panicsEndTests {
+			return
 		}
-	} else if at := p.rpcLines()[x.Method]; at != "" {
-		see = i18n.Sprintf("See the handler of %s: %s", "请看 %s 的处理函数：%s", x.Method, at)
-	}
-	if !see.IsZero() {
-		f.Hints = append(slices.Clip(f.Hints), see) // the list is the lab's
-	}
+		if err := recover(); err != nil {
+			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, i18n.Sprintf(
+				"grade could not finish its search for the cause, because of a bug in grade (%v). The verdict is not affected.",
+				"由于 grade 自身的缺陷，查找原因未能完成（%v）。评分结果不受影响。", err))
+		}
+	}()
+	part()
 }
 
 // stackArguments matches the arguments of a function in a stack: addresses, which say

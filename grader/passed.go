@@ -16,7 +16,7 @@ import (
 
 // passedRuns are runs that passed, by test and seed. With the same grader, lab and module they
 // would pass again, with the same result.
-type passedRuns map[string]RunResult
+type passedRuns map[string]Outcome
 
 func passedKey(t *script.Test, seed uint64) string {
 	return fmt.Sprintf("%s/%s %d", t.Part.Name, t.Name, seed)
@@ -43,8 +43,8 @@ func readPassed(file string) passedRuns {
 func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	outcomes = make([]*Outcome, len(pl.runs))
 	for i, run := range pl.runs {
-		if r, ok := runs[passedKey(pl.tests[run.test].Test, run.seed)]; ok && int64(r.Fuel) <= pl.spec.runFuel(pl.tests[run.test].Test) {
-			outcomes[i] = &Outcome{Run: r}
+		if r, ok := runs[passedKey(pl.tests[run.test].Test, run.seed)]; ok && int64(r.Run.Fuel) <= pl.spec.runFuel(pl.tests[run.test].Test) {
+			outcomes[i] = &r
 			known++
 		}
 	}
@@ -56,7 +56,7 @@ func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	known := len(runs)
 	for i, o := range outcomes {
 		if o != nil && o.Run.Status == Passed {
-			runs[passedKey(pl.tests[pl.runs[i].test].Test, o.Run.Seed)] = o.Run
+			runs[passedKey(pl.tests[pl.runs[i].test].Test, o.Run.Seed)] = Outcome{Run: o.Run, Work: o.Work}
 		}
 	}
 	if file == "" || len(runs) == known {

@@ -140,9 +140,12 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 // cause of the failure.
 func (r *Recording) FindLines(ctx context.Context) {
 	r.program.findCauses(ctx, r.Test)
-	taper := r.program.taper(ctx)
-	if taper == nil {
+	if len(r.program.Sources()) == 0 {
 		return
+	}
+	taper, err := r.program.taper(ctx)
+	if err != nil {
+		return // the steps are right without their lines
 	}
 	defer taper.close()
 	t := taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 5*causesCost)

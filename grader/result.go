@@ -56,6 +56,8 @@ type Result struct {
 	// Further is nil unless a course file lets only the course's own tests count. Then it has the
 	// other tests. They have no points, and they aren't in Parts.
 	Further []TestResult `json:"further,omitzero"`
+	// Unread says which messages could not be read, and which checks were therefore off. It affects no points.
+	Unread []i18n.Text `json:"unread,omitempty"`
 	// Hash is the SHA-256 over the trace hashes of all runs, in order.
 	Hash string `json:"hash"`
 
@@ -193,8 +195,10 @@ type Failure struct {
 	Replay string `json:"replay,omitempty"`
 	// Evidence is seen, but is not itself the failure: "sent before saved".
 	Evidence []i18n.Text `json:"evidence,omitempty"`
-	// Unfinished means that a part of Raft isn't written yet. The first hint says which one.
+	// Unfinished means that no run has seen a part of Raft at work. The first hint says which one to write.
 	Unfinished bool `json:"unfinished,omitempty"`
+	// Unread says what FindCauses could not read in the program, and which checks were therefore off.
+	Unread []i18n.Text `json:"unread,omitempty"`
 }
 
 // TimelineEvent is one row of the event log, or one step of an explanation.

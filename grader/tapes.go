@@ -45,20 +45,17 @@ type taper struct {
 // fuelPerCost is how much fuel takes as long as one unit of a taper's cost.
 const fuelPerCost = 40
 
-// taper adds probes to the program's module. It returns nil if it can't, for example with an unknown Go release.
-func (p *Program) taper(ctx context.Context) *taper {
-	if len(p.Sources()) == 0 {
-		return nil
-	}
+// taper adds probes to the program's module. That can fail, for example with an unknown Go release.
+func (p *Program) taper(ctx context.Context) (*taper, error) {
 	wasm, code, err := withProbes(p.module)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	probed, err := host.Compile(ctx, wasm, host.Options{CacheDir: p.cacheDir})
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	return &taper{program: p, probed: probed, code: code}
+	return &taper{program: p, probed: probed, code: code}, nil
 }
 
 func (t *taper) close() { t.probed.Close() }
@@ -101,7 +98,7 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, u
 func (p *Program) watch(ctx context.Context, t *script.Test, seed uint64, factory sim.Factory, see func(*sim.Record) bool) {
 	w := &watcher{see: see}
 	p.lab.Run(t, script.RunConfig{
-		Seed: seed, Factory: factory, Watch: []sim.Watcher{w}, LeaderTerm: p.messages().LeaderTerm,
+		Seed: seed, Factory: factory, Watch: []sim.Watcher{w}, LeaderTerm: p.leaderTerm,
 		Cancelled: func() bool { return w.done || ctx.Err() != nil },
 	})
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -74,19 +76,22 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 			res.Failure = &Failure{
 				Kind: check.KindOf(check.Property(r.Name)), Property: r.Name, Section: about.Section, Seed: h.Seed,
 				Time: r.T, Server: r.Node, Message: i18n.Text{En: h.Failure["en"], Zh: h.Failure["zh"]},
-				Test: line, Source: h.Lines[line], Hints: about.Hints, History: historyIn(&h),
+				Test: line, Source: h.Lines[line], History: historyIn(&h),
 			}
 		}
 	}
 	if f := res.Failure; f != nil {
-		p := &Program{}
+		p := &Program{lab: &Lab{Lab: &script.Lab{Hints: -1}, hints: hints}} // a trace gets all hints
 		if h.Module != "" {
 			p.types = func() (json.RawMessage, error) { return h.Types, nil }
 		}
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
-		p.explain(f, timeline.Explain(v, p.messages()))
-		if !f.explained() && h.GroupSize == 0 && h.Servers <= 64 && diagnosis.Explains(v.Property, h.Clients > 0) {
-			f.setCause(causeIn(t, f))
+		x := new(diagnosis.Explanation)
+		f.analyze(func() { x = timeline.Explain(v, p.messages(), nil) })
+		p.fill(f, x, nil)
+		oneRaft := h.GroupSize == 0 && h.Servers <= maxTapeServers
+		if oneRaft && !f.explained() && diagnosis.Explains(v.Property, h.Clients > 0) {
+			f.analyze(func() { p.fill(f, nil, causeIn(t, f)) })
 		}
 		if h.Clients > 0 {
 			f.Servers = h.Servers
@@ -95,14 +100,16 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	return res, lab, nil
 }
 
+// maxTapeServers is how many servers fit into the bit masks of the diagnosis.
+const maxTapeServers = 64
+
 // causeIn returns the cause that the records of a trace show, or nil. It has no lines.
 func causeIn(t *sim.Trace, f *Failure) *Cause {
-	defer func() { _ = recover() }() // the records may be in an order that no run has
 	rec := tape.NewRecorder(tape.Parse(nil), t.Header.Servers, f.Time, causesCost)
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
 	}
-	return diagnosis.Find(rec.Tape(), diagnosis.InferRoles([]*tape.Tape{rec.Tape()}), check.Property(f.Property))
+	return diagnosis.Find(rec.Tape(), roles.Infer([]*tape.Tape{rec.Tape()}, nil), nil, f.symptom())
 }
 
 // failureText returns the Failure of a trace's header.

@@ -23,14 +23,14 @@ type messages struct {
 	safetyMeans, livenessMeans, budgetMeans, faultMeans, engineMeans string
 
 	// A failure.
-	at                                                                         string // time
-	seedAt, onServer, onClient                                                 string // seed, time; its name
-	expected, found                                                            string
-	certain, certainAlways, certainLate                                        string // times and numbers of network schedules
-	chain, history, events, testLine, yourCode, stack, output, evidence, again string
-	hint, moreHints                                                            string // number; how many
-	moreLines                                                                  string // count
-	nothingPrinted                                                             string
+	at                                                                                 string // time
+	seedAt, onServer, onClient                                                         string // seed, time; its name
+	expected, found                                                                    string
+	certain, certainAlways, certainLate                                                string // times and numbers of network schedules
+	chain, history, events, testLine, yourCode, stack, output, evidence, unread, again string
+	hint, moreHints                                                                    string // number; how many
+	moreLines                                                                          string // count
+	nothingPrinted                                                                     string
 
 	// A cause.
 	causeAt    string // title, time
@@ -113,7 +113,7 @@ var english = messages{
 	seedAt: "seed %d, at %s of virtual time", onServer: "on %s", onClient: "on %s",
 	expected: "Expected", found: "Found",
 	events: "Event log", testLine: "Test", yourCode: "Your code", stack: "Stack",
-	output: "Output", evidence: "Also seen", chain: "What happened",
+	output: "Output", evidence: "Also seen", unread: "What the analysis could not read (this affects no points)", chain: "What happened",
 	history:       "Client operations that show the failure",
 	certain:       "The failure became certain at %s. With %d other network schedules after that, it always happens. After %s, it happens with only %d of them.",
 	certainAlways: "The failure was certain from the start: it also happens with %d other network schedules.",
@@ -208,7 +208,7 @@ var chinese = messages{
 	seedAt: "种子 %d，虚拟时间 %s", onServer: "服务器 %s", onClient: "客户端 %s",
 	expected: "应为", found: "实为",
 	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈",
-	output: "输出", evidence: "另外看到", chain: "事情经过",
+	output: "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", chain: "事情经过",
 	history:       "能说明问题的客户端操作",
 	certain:       "失败在 %s 已成定局：此后换用另外 %d 种网络调度，每次都失败。从 %s 起换用，只有 %d 种失败。",
 	certainAlways: "失败从一开始就已成定局：换用另外 %d 种网络调度，每次都失败。",

@@ -35,12 +35,33 @@ func (r *Report) Result(res *grader.Result) {
 	if r.o.Budgets || r.o.Verbose {
 		r.budgets(res)
 	}
+	if r.o.Verbose {
+		r.unread(res, groups)
+	}
 	r.advice(res)
 	r.points(res)
 	r.remarks(res)
 	r.origin(res)
 	r.verdict(res, groups)
 	r.release(res)
+}
+
+// unread says what could not be read in the program, and which checks were therefore off.
+func (r *Report) unread(res *grader.Result, groups [][]*grader.TestResult) {
+	all := slices.Clone(res.Unread)
+	for _, t := range slices.Concat(groups...) {
+		for _, gap := range t.Failure.Unread {
+			if !slices.Contains(all, gap) {
+				all = append(all, gap)
+			}
+		}
+	}
+	if len(all) > 0 {
+		r.section(r.m.unread, "")
+	}
+	for _, gap := range all {
+		r.text("    ", r.in(gap), r.p.plain)
+	}
 }
 
 // remarks writes what else a reader has to know about the points.

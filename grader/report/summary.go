@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -70,10 +69,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 
 func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d detail) {
 	r.brief(groups[0], d)
-	first := groups[0][0]
-	r.otherCauses(slices.DeleteFunc(slices.Clone(groups[1:]), func(g []*grader.TestResult) bool {
-		return first.Failure.Unfinished && g[0].Part != first.Part // later parts need the missing code too
-	}), d.others)
+	r.otherCauses(groups[1:], d.others)
 	if r.o.Budgets {
 		r.budgets(res)
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
@@ -20,17 +21,8 @@ import (
 // prefix begins the English text of a finding in Failure.Evidence.
 const prefix = "grade vet, "
 
-// checksFor has the checks of vet that can explain a failure, by the rule of its cause or else by its property.
+// checksFor has the checks of vet that can explain a failure without a cause, by its property.
 var checksFor = map[string][]string{
-	"lock-kept":      {"missingunlock"},
-	"deadlock":       {"missingunlock", "lockacross"},
-	"no-return":      {"missingunlock", "lockacross"},
-	"old-vote":       {"staleterm"},
-	"old-reply":      {"staleterm"},
-	"not-elected":    {"replyreuse"},
-	"match-too-high": {"replyreuse"},
-	"wrong-request":  {"sharedlog"},
-
 	"No Deadlock":    {"missingunlock", "lockacross"},
 	"Leader Elected": {"loopclosure"},
 }
@@ -45,12 +37,20 @@ func Add(ctx context.Context, lab *grader.Lab, src submission.Source, res *grade
 	f := t.Failure
 	checks := checksFor[f.Property]
 	if f.Cause != nil {
-		checks = checksFor[f.Cause.Rule]
+		checks = f.Cause.VetChecks()
 	}
 	if checks == nil || f.Unfinished {
 		return
 	}
-	defer func() { _ = recover() }() // a mistake in reading untrusted code must not cost the verdict
+	defer func() {
+		if testing.Testing() {
+			return // no test may pass because vet has failed
+		}
+		if err := recover(); err != nil { // a mistake in reading untrusted code must not cost the verdict
+			f.Evidence = append(f.Evidence, i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
+				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err))
+		}
+	}()
 	src.Lab = lab.Submission()
 	_, findings, _ := Vet(ctx, &src)
 	for _, found := range findings {

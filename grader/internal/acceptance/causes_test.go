@@ -107,6 +107,11 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 		if c := x.Failure.Cause; c != nil {
 			t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, x.Failure.Seed, c.Time, c.What)
 		}
+		for _, gap := range x.Failure.Unread {
+			if strings.Contains(gap.En, "line by line") { // without a tape, the search would find nothing anyway
+				t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, gap)
+			}
+		}
 	}
 }
 

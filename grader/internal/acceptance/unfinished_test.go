@@ -2,11 +2,13 @@ package acceptance
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/report"
 )
 
 // A beginner's server lacks whole parts of Raft. The first hint says which one to write next.
@@ -47,5 +49,40 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 				t.Errorf("%s: %s\nThe first hint is %q, expected %q", out.Failure.Property, out.Failure.Message.En, hint, c.hint)
 			}
 		})
+	}
+}
+
+// election/timeouts loses all messages, so nobody votes there. That says nothing about the code.
+func TestLostMessagesAreNoMissingCode(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: ".", Files: programNamed(t, "one-timeout-and-swapped-state")}.mustBuild(t)
+	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("election/timeouts|persistence/all_restart"), Seeds: 1})
+	if err := grader.FindCauses(t.Context(), p, res); err != nil {
+		t.Fatal(err)
+	}
+	var shown strings.Builder
+	report.New(&shown, report.Options{Hints: 2}).Result(res)
+	for text, want := range map[string]bool{"Write this next": false, "rf.patience = ": true, "restarts without term": true} {
+		if strings.Contains(shown.String(), text) != want {
+			t.Errorf("the report has %q: got %t\n%s", text, !want, &shown)
+		}
+	}
+}
+
+// This server saves only its entries, so a run without commands sees no save.
+func TestCodeThatAnotherRunUsesIsNotUnwritten(t *testing.T) {
+	t.Parallel()
+	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"
+	edit := corpus.Bug{Edits: []corpus.Edit{{File: "raft/persist.go", Old: save, New: "	if rf.lastIndex() > 0 {\n" + save + "	}\n"}}}
+	files, err := edit.Apply(os.DirFS("testdata/correct"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := setup{Dir: ".", Files: files}.mustBuild(t)
+	for tests, want := range map[string]bool{"persistence/one_vote": true, "persistence/one_vote|agreement/basic": false} {
+		f := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(tests), Seeds: 1})).Failure
+		if told := strings.Contains(f.Hints[0].En, "Write this next"); f.Unfinished != want || told != want {
+			t.Errorf("%s: %s, with the first hint %q", tests, f.Property, f.Hints[0].En)
+		}
 	}
 }

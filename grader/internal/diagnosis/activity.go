@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -28,9 +29,6 @@ func (x *explainer) noProgress() {
 		x.slowOperations()
 	}
 	x.singlePeer()
-	if x.out.First.IsZero() {
-		x.unfinished()
-	}
 	from := x.recent(window)
 	for n := range x.nodes {
 		x.addActivity(n, from)
@@ -105,10 +103,16 @@ func (x *explainer) singlePeer() {
 		repeats bool     // the peer got several at one moment
 		others  bool     // other peers got some
 	}
+	if x.servers <= 2 || x.dropped > 0 {
+		return
+	}
 	var all []*calls // a slice, so that the order doesn't depend on a map's
 	for i := range x.events {
 		e := &x.events[i]
-		if e.kind != sim.RecSend || e.msg != sim.MsgCall || !isRequestVote(e.name) && !isAppendEntries(e.name) {
+		if !e.isCall() {
+			continue
+		}
+		if kind := x.vocabulary.KindOf(e.name); kind != facts.Vote && kind != facts.Append {
 			continue // other calls may be for one peer only
 		}
 		k := slices.IndexFunc(all, func(c *calls) bool { return c.of == of{e.node, e.name} })
@@ -123,7 +127,7 @@ func (x *explainer) singlePeer() {
 		c.n++
 	}
 	for _, c := range all {
-		if c.repeats && !c.others && x.servers > 2 && x.dropped == 0 {
+		if c.repeats && !c.others {
 			x.conclude(about{c.method, true, adviceOnePeer},
 				"So %v sent all its %d calls of %s to %v, and none to the others.",
 				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
@@ -171,7 +175,7 @@ func (x *explainer) ignoredReplies() {
 				}
 			}
 		}
-		if n < 3 {
+		if n < 3 { // a leader may rightly refuse once or twice, while it loses its office
 			continue
 		}
 		x.conclude(about{reply.name, true, adviceIgnoredReply},
@@ -188,7 +192,8 @@ func (x *explainer) slowOperations() {
 	ops := x.operations()
 	from := x.recent(window)
 	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.invoked < from })
-	if len(ops) < 5 || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
+	const enough = 5 // for an average
+	if len(ops) < enough || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
 		return
 	}
 	if slices.ContainsFunc(ops, func(o operation) bool {
@@ -225,7 +230,7 @@ func (x *explainer) slowOperations() {
 			switch {
 			case got < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
 				got = i
-			case got >= 0 && e.node == x.events[reply].node && e.kind == sim.RecSend && e.msg == sim.MsgCall:
+			case got >= 0 && e.node == x.events[reply].node && e.isCall():
 				idle += e.t - x.events[got].t
 				server, method = e.node, e.name
 				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
@@ -262,7 +267,7 @@ func (x *explainer) busiestCallers() {
 	var all []traffic
 	calls := 0
 	for _, e := range x.events[x.recent(period):] {
-		if e.kind != sim.RecSend || e.msg != sim.MsgCall {
+		if !e.isCall() {
 			continue
 		}
 		k := slices.IndexFunc(all, func(t traffic) bool { return t.kind == kind{e.node, e.peer, e.name} })
@@ -288,7 +293,8 @@ func (x *explainer) busiestCallers() {
 				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
 				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
 		}
-		if byMethod[t.method] += t.calls; byMethod[t.method] > calls/2 {
+		byMethod[t.method] += t.calls
+		if byMethod[t.method] > calls/2 {
 			x.out.Method, x.out.Caller = t.method, true
 		}
 	}

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -10,99 +11,67 @@ import (
 type campaign struct {
 	server       int
 	term         uint64
-	wonAt        int    // position of the first event that shows it as leader
-	requests     []int  // positions of its RequestVotes for this term
-	votes        []vote // replies that it got before it became leader, one for each voter
-	earlierVotes []vote // votes for earlier terms that it got during this election
+	askedAt      int           // position of its first request for a vote in this term, or -1
+	wonAt        int           // position of the first event that shows it as leader
+	votes        []*facts.Call // replies that it got before it became leader, one for each voter
+	earlierVotes []*facts.Call // votes for earlier terms that it got during this election
 }
 
-// vote is a reply to a RequestVote. asked, replied and received are positions.
-type vote struct {
-	voter, asked, replied, received int
-	granted                         bool
+// eachCall calls f for each of the four moments of each call.
+func eachCall(events []event, v *facts.Vocabulary, f func(at int, c *facts.Call)) {
+	calls := facts.NewCalls(v)
+	for at := 1; at < len(events); at++ {
+		e := &events[at]
+		rec := sim.Record{Kind: e.kind, Node: e.node, Peer: e.peer, ID: e.id, Call: e.call, Term: e.term, Name: e.name, Data: e.data}
+		if c := calls.Watch(&rec, at); c != nil {
+			f(at, c)
+		}
+	}
 }
 
 // campaign returns a server's election in a term, or nil if no event before position end
 // shows it as leader of that term.
 func (x *explainer) campaign(server int, term uint64, end int) *campaign {
-	c := &campaign{server: server, term: term}
+	c := &campaign{server: server, term: term, askedAt: -1}
 	c.wonAt = slices.IndexFunc(x.events[:end], func(e event) bool {
 		return e.node == server && e.term == term && e.showsLeader()
 	})
 	if c.wonAt < 0 {
 		return nil
 	}
-	for i := range x.events[:c.wonAt] {
-		e := &x.events[i]
-		if e.node != server {
-			continue
+	add := func(list []*facts.Call, vote *facts.Call) []*facts.Call {
+		if slices.ContainsFunc(list, func(o *facts.Call) bool { return o.To == vote.To }) {
+			return list
 		}
-		switch e.kind {
-		case sim.RecSend:
-			if of, ok := x.voteTerm(e); ok && of == term {
-				c.requests = append(c.requests, i)
-			}
-		case sim.RecReceive:
-			v, of, ok := x.vote(i)
-			if !ok {
-				continue
-			}
-			list := &c.votes
-			if of != term {
-				list = &c.earlierVotes
-				if of > term || !v.granted || len(c.requests) == 0 {
-					continue
-				}
-			}
-			if !slices.ContainsFunc(*list, func(o vote) bool { return o.voter == v.voter }) {
-				*list = append(*list, v)
-			}
-		}
+		return append(list, vote)
 	}
+	eachCall(x.events[:c.wonAt], x.vocabulary, func(at int, k *facts.Call) {
+		if k.From != server || k.Request().Kind != facts.Vote {
+			return
+		}
+		switch of := k.Request().Term; {
+		case at == k.Sent && of.Is(int64(term)) && c.askedAt < 0:
+			c.askedAt = at
+		case at != k.Returned:
+		case of.Is(int64(term)):
+			c.votes = add(c.votes, k)
+		case of.Below(int64(term)) && k.Accepted() && c.askedAt >= 0:
+			c.earlierVotes = add(c.earlierVotes, k)
+		}
+	})
 	return c
-}
-
-// voteTerm returns the term for which a message requests a vote.
-func (x *explainer) voteTerm(e *event) (uint64, bool) {
-	if e.msg != sim.MsgCall || !isRequestVote(e.name) || x.m.preVote(e) {
-		return 0, false
-	}
-	return x.m.number(e, "Term")
-}
-
-// vote returns the RequestVote reply that was received at a position, and the term of the
-// request. ok is false if another message was received there.
-func (x *explainer) vote(at int) (v vote, term uint64, ok bool) {
-	replied := x.position(x.events[at].id)
-	if replied < 0 || x.events[replied].msg != sim.MsgReply {
-		return v, 0, false
-	}
-	r := &x.events[replied]
-	asked := x.position(r.call)
-	if asked < 0 {
-		return v, 0, false
-	}
-	term, ok = x.voteTerm(&x.events[asked])
-	granted := x.m.field(r, "VoteGranted")
-	v = vote{
-		voter: r.node, asked: asked, replied: replied, received: at,
-		granted: granted == "true",
-	}
-	return v, term, ok
 }
 
 // addCampaign adds the steps of an election.
 func (x *explainer) addCampaign(c *campaign) {
-	if len(c.requests) > 0 {
-		x.addStep(c.requests[0], "%v asks for votes in term %d", "%v 在任期 %d 请求投票", x.node(c.server), c.term)
+	if c.askedAt >= 0 {
+		x.addStep(c.askedAt, "%v asks for votes in term %d", "%v 在任期 %d 请求投票", x.node(c.server), c.term)
 	}
 	for _, v := range c.votes {
-		if v.granted {
-			x.addStep(v.replied,
-				"%v votes for %v in term %d",
-				"%v 在任期 %[3]d 投票给%[2]v", x.node(v.voter), x.node(c.server), c.term)
+		if v.Accepted() {
+			x.addStep(v.Answered, "%v votes for %v in term %d", "%v 在任期 %[3]d 投票给%[2]v", x.node(v.To), x.node(c.server), c.term)
 		} else {
-			x.addSend(v.replied)
+			x.addSend(v.Answered)
 		}
 	}
 	x.addStep(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
@@ -122,11 +91,11 @@ func (x *explainer) twoLeaders() {
 		x.addCampaign(c)
 		x.addCrashes(c.server, c.wonAt, i)
 		for _, v := range c.votes {
-			x.addCrashes(v.voter, v.replied, i)
+			x.addCrashes(v.To, v.Answered, i)
 		}
 		for _, v := range c.earlierVotes {
-			old, _ := x.voteTerm(&x.events[v.asked])
-			x.addStep(v.received, "%v gets %v's vote for term %d", "%v 收到%v 在任期 %d 的投票", x.node(c.server), x.node(v.voter), old)
+			old, _ := v.Request().Term.Get()
+			x.addStep(v.Returned, "%v gets %v's vote for term %d", "%v 收到%v 在任期 %d 的投票", x.node(c.server), x.node(v.To), old)
 		}
 	}
 }

@@ -1,7 +1,11 @@
-// Package cause finds the first wrong step of a failing run, and the student's lines behind it.
+// Package diagnosis says why a run has failed. No verdict may depend on it.
 //
-// It plays a tape to package observer, which judges messages and saves, and adds rules about variables. Those
-// apply only to variables whose [Roles] agree with the messages of several runs. If no step is forbidden, it
-// looks for the place where the run gets stuck. Every sentence states what the tape shows, but the choice of
-// lines is a heuristic. No verdict may depend on this package.
+// A [Timeline] watches each run. It gives the event log, and [Timeline.Explain] the events that led to a violation.
+//
+// [Find] needs a second run with probes. It replays that tape, and shows each moment to the rules. A rule is one
+// value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go
+// takes the one that explains the failure, and the files blame_*.go find its lines.
+//
+// A sentence states only what is established: package facts reads the messages, and package roles names the
+// variables. The choice of lines is a heuristic.
 package diagnosis

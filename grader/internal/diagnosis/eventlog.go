@@ -139,11 +139,12 @@ func (tl *Timeline) merge(events []event, at []int) []row {
 		if k > 0 {
 			prev, r := &events[at[k-1]], &rows[len(rows)-1]
 			same := prev.kind == e.kind && prev.t == e.t
+			appliesNext := e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1
 			switch {
 			case same && (e.kind == sim.RecCut || e.kind == sim.RecHeal):
 				r.What = r.What.Add(i18n.Verbatim(", " + tl.link(e)))
 				continue
-			case same && e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1 && i != at[len(at)-1]:
+			case same && appliesNext && i != at[len(at)-1]:
 				applied++
 				r.What = i18n.Sprintf(
 					"applies %d commands up to index %d",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -24,10 +25,10 @@ type Explanation struct {
 	// Advice replaces the property's hints, unless it is nil. An empty list means that no hint
 	// fits.
 	Advice []i18n.Text
-	// First is an additional hint that comes before the others. It may be empty.
+	// First is about a warning of labgob. It comes before the property's hints, and may be empty.
 	First i18n.Text
-	// Unfinished means that First says which part of Raft to write next.
-	Unfinished bool
+	// Missing is the part of Raft that this run has needed and not seen at work, or 0.
+	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 }
@@ -36,8 +37,9 @@ type Explanation struct {
 const maxSteps = 12
 
 // Explain explains a violation. m decodes the servers' messages and may be nil.
-func (tl *Timeline) Explain(v *check.Violation, m *Messages) *Explanation {
-	x := &explainer{Timeline: tl, events: tl.group(v.Server, tl.events[:tl.endOf(v.Time)]), v: v, m: m, out: &Explanation{}}
+func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *facts.Vocabulary) *Explanation {
+	events := tl.group(v.Server, tl.events[:tl.endOf(v.Time)])
+	x := &explainer{Timeline: tl, events: events, v: v, m: m, vocabulary: words, out: &Explanation{}}
 	x.evidence()
 	kind := check.KindOf(v.Property)
 	switch {
@@ -62,9 +64,8 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages) *Explanation {
 	default:
 		x.lastApplies()
 	}
-	x.nothingSaved()
-	if x.out.Advice != nil {
-		x.out.First, x.out.Unfinished = i18n.Text{}, false
+	if x.out.Advice == nil && x.out.First.IsZero() {
+		x.out.Missing = x.missing()
 	}
 	slices.SortStableFunc(x.steps, func(a, b row) int { return a.position - b.position })
 	for _, s := range x.steps[max(0, len(x.steps)-maxSteps):] {
@@ -90,11 +91,12 @@ func (tl *Timeline) group(server int, events []event) []event {
 
 type explainer struct {
 	*Timeline
-	events []event // up to the violation
-	v      *check.Violation
-	m      *Messages
-	steps  []row
-	out    *Explanation
+	events     []event // up to the violation
+	v          *check.Violation
+	m          *Messages
+	vocabulary *facts.Vocabulary
+	steps      []row
+	out        *Explanation
 }
 
 // addStep adds a step for the event at a position, unless there is one already.
@@ -217,10 +219,11 @@ func (x *explainer) addCause(i int) {
 	if k < 0 || x.events[k].kind != sim.RecReceive {
 		return
 	}
-	if k > 0 && x.events[k-1].node == x.events[k].node && x.events[k-1].t == x.events[k].t && stepStart(x.events, k-1) == k-1 {
+	e := &x.events[k]
+	followsAnother := k > 0 && x.events[k-1].node == e.node && x.events[k-1].t == e.t
+	if followsAnother && stepStart(x.events, k-1) == k-1 {
 		return // the step has handled several events
 	}
-	e := &x.events[k]
 	m := x.sent(e.id)
 	switch {
 	case m == nil:
@@ -303,11 +306,16 @@ func (x *explainer) electedWithout(again, took int) {
 		return
 	}
 	x.addCampaign(c)
-	voters := append([]vote{{voter: c.server, replied: c.wonAt, granted: true}}, c.votes...)
-	for _, v := range voters {
-		if at := x.appliedBefore(v.voter, took, v.replied); at >= 0 && v.granted {
+	hadApplied := func(voter, votedAt int) {
+		if at := x.appliedBefore(voter, took, votedAt); at >= 0 {
 			x.addApply(at)
-			x.addCrashes(v.voter, at, v.replied)
+			x.addCrashes(voter, at, votedAt)
+		}
+	}
+	hadApplied(c.server, c.wonAt)
+	for _, v := range c.votes {
+		if v.Accepted() {
+			hadApplied(v.To, v.Answered)
 		}
 	}
 }
@@ -344,10 +352,10 @@ func (x *explainer) lostTerm() {
 	knew := -1
 	for k := range boot {
 		e := &x.events[k]
-		if e.node != now.node || e.kind != sim.RecObserve || knew >= 0 && e.term <= x.events[knew].term {
-			continue
+		higher := knew < 0 || e.term > x.events[knew].term
+		if e.node == now.node && e.kind == sim.RecObserve && higher {
+			knew = k
 		}
-		knew = k
 	}
 	if knew < 0 || x.events[knew].term <= now.term {
 		return

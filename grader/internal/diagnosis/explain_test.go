@@ -112,7 +112,7 @@ func TestStepsShowBothElections(t *testing.T) {
 			"server 2 crashes",
 			"server 1 asks for votes in term 1", "server 2 votes for server 1 in term 1", "server 1 becomes leader of term 1",
 		}
-		if got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil))); !slices.Equal(got, want) {
+		if got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil), nil)); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -124,7 +124,7 @@ func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r.at(1).receive(2, a)
 	r.receive(2, b)
 	r.apply(2, 5, "a")
-	if got := stepsOf(r.tl.Explain(r.violate(check.ApplyOrder, 2, -1), nil)); len(got) != 1 {
+	if got := stepsOf(r.tl.Explain(r.violate(check.ApplyOrder, 2, -1), nil, nil)); len(got) != 1 {
 		t.Errorf("got %q, want only the command", got)
 	}
 }
@@ -134,7 +134,7 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 	for i := range 6 {
 		r.at(i/2).send(0, 2, "Raft.RequestVote", 0, requestVote{Term: i / 2})
 	}
-	got := r.tl.Explain(r.at(5000).violate(check.LeaderElected, -1, -1), NewMessages(nil)).Conclusion.En
+	got := r.tl.Explain(r.at(5000).violate(check.LeaderElected, -1, -1), NewMessages(nil), nil).Conclusion.En
 	if want := "So server 0 sent all its 6 calls of Raft.RequestVote to server 2, and none to the others."; got != want {
 		t.Errorf("concluded %q, want %q", got, want)
 	}
@@ -167,7 +167,7 @@ func TestLogEndsWithViolation(t *testing.T) {
 	if !slices.Equal(what[len(what)-4:], want) || !log[len(log)-1].Violation {
 		t.Errorf("the log ends with %q, want %q", what[len(what)-4:], want)
 	}
-	x := r.tl.Explain(v, NewMessages(nil))
+	x := r.tl.Explain(v, NewMessages(nil), nil)
 	want = []string{
 		"server 1 restarts",
 		"server 1 gets server 0's Raft.AppendEntries (Term:9 PrevLogIndex:0)",

@@ -1,6 +1,32 @@
 package diagnosis
 
-import "github.com/raftlab/raftlab/grader/i18n"
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Hints returns the hints for a failure, the most specific one first. general has those of its property. c may be nil.
+func Hints(general []i18n.Text, x *Explanation, c *Cause) []i18n.Text {
+	var own i18n.Text
+	if c != nil {
+		own = ruleNamed(c.Rule).hint
+	}
+	switch {
+	case !own.IsZero():
+		return slices.Concat([]i18n.Text{own}, general)
+	case x.Advice != nil:
+		return slices.Clone(x.Advice)
+	case x.Missing != 0:
+		return slices.Concat([]i18n.Text{writeNext[x.Missing]}, general)
+	case !x.First.IsZero():
+		return slices.Concat([]i18n.Text{x.First}, general)
+	}
+	return slices.Clone(general)
+}
+
+// HasHint reports whether a cause's rule has a hint of its own.
+func HasHint(c *Cause) bool { return !ruleNamed(c.Rule).hint.IsZero() }
 
 // A hint states a rule of Raft or of the lab, and never a fact about the run.
 var (

@@ -283,20 +283,29 @@ func (r *replay) decided(at int) []Line {
 
 // replied shows what has decided a reply.
 func (r *replay) replied(c *call) []Line {
-	yes := c.reply.Yes.Name
-	sets := r.Last(c.to, c.arrived, c.answered, setting(variable(yes)))
-	if c.accepted() && sets >= 0 {
+	yes := c.Reply().AnswerName
+	sets := r.Last(c.To, c.Arrived, c.Answered, setting(variable(yes)))
+	if c.Accepted() && sets >= 0 {
 		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.guard(sets))...)
 	}
-	return r.decided(r.missed(c.to, c.arrived, c.answered, setting(variable(yes))))
+	return r.decided(r.missed(c.To, c.Arrived, c.Answered, setting(variable(yes))))
 }
 
 // sender returns the statement that makes a call, outside of helpers such as sendRequestVote.
-func (r *replay) sender(c *call) int { return r.outside(r.own(c.sent, calling("Call"))) }
+func (r *replay) sender(c *call) int { return r.outside(r.own(c.Sent, calling("Call"))) }
 
 // handling returns the position up to which a server has dealt with a reply. The simulation can pause it for a
 // few milliseconds.
 func (r *replay) handling(c *call) int {
 	const pauses = 10 * sim.Millisecond
-	return max(r.StepEnd(c.returned), r.latest(c.sent, r.Since(r.Time(c.returned)+pauses)-1))
+	return max(r.StepEnd(c.Returned), r.latest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))
+}
+
+// firstUses reports whether the first of some lines mentions a field.
+func (r *replay) firstUses(lines []Line, field string) bool {
+	if len(lines) == 0 {
+		return false
+	}
+	s := r.At(lines[0].File, lines[0].Line)
+	return s != nil && s.Uses(field)
 }

@@ -1,146 +1,95 @@
 package diagnosis
 
 import (
-	"regexp"
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 type (
 	statement = tape.Statement
 	variable  = tape.Variable
 	version   = tape.Version
-	field     = observer.Field
+	start     = roles.Start
 )
 
-// A replay checks one tape against the rules.
+// A replay goes through a tape, and shows each moment to the rules.
 type replay struct {
 	*tape.Tape
-	*Roles
-	now      int // position
-	observer *observer.Observer
-	calls    *calls
-	starts   *starts
-	findings []*finding
+	*roles.Roles
+	rules      []*rule
+	vocabulary *facts.Vocabulary
+	now        int // position
+	observer   *observer.Observer
+	calls      *facts.Calls
+	starts     *roles.Starts
+	findings   []*finding
 
 	servers   []*server
 	offices   map[int64]*office // by term
 	committed map[int64]int64   // terms by index, as the leaders see it
 	snapshots bool              // the run has some
 	renumbers bool              // the service gets other indexes than the log has
-	// unreadable means that some messages aren't the paper's. They may hold confirmations or, unless their
-	// names say otherwise, votes.
+	// unreadable means that some messages can't be read. They may hold confirmations or, unless their method
+	// is known to be a leader's, votes.
 	unreadable, unreadableVotes bool
 }
 
-// An office is what is known about the leader of a term.
-type office struct {
-	leader, since int
-	log           map[int64]int64 // terms by index
-	confirmed     []int64         // by each follower, as far as the leader has heard
-	confirmedAt   []int
-	commit        int64
+// A crash is what a server held before it restarted. saved.at is -1 if it has never saved.
+type crash struct{ old, saved state }
+
+// A save is what a server holds when it saves, with the snapshot that it passes.
+type save struct {
+	state
+	snapshot []byte
 }
 
-// A state is what a server holds at a position. Values without a confirmed role are 0.
-type state struct {
-	at                 int
-	term, vote, commit int64
-	leads              bool
-	log                log
+// A claim is an answer of GetState from a leader. before is the term in the previous answer.
+type claim struct{ term, before int64 }
+
+// An applyMsg is a message to the service.
+type applyMsg struct {
+	*sim.Record
+	index, command int64
+	differs        bool // the server's log has another command at the index
 }
 
-type server struct {
-	id    int
-	state // between two critical sections; while it is down, before the crash
-	life
-
-	votes    map[int64][]*call // that it has given, by term; to itself with a request
-	voters   map[int64]uint64  // that it has won, by term, as a bit mask
-	led      map[int64]bool    // the terms for which GetState has said so
-	promised *call             // its highest confirmation in its latest term
-	saves    []int
-	crashes  []int
-	snapshot int64 // the index of the saved one
-	told     int64 // the highest term that it has been in when it sent a message with it
-	observed int64 // its term, from GetState
+// A wrongStep is one that the observer has found, with the index of its entry or 0.
+type wrongStep struct {
+	observer.WrongStep
+	index int64
+	call  *call // that the step belongs to, or nil
 }
 
-// life is what a crash erases.
-type life struct {
-	running bool
-	made    bool // Make has returned
-	boot    int
-	calm    int // when it last had a reason not to start an election
+// longestPause is longer than the simulation holds up a goroutine, in ms.
+const longestPause = 50
 
-	writer  int32 // the goroutine that has changed variables since state; 0 if none has
-	holding bool  // the writer is in the middle of a critical section, or has ended with a save
-	heldAt  int
-
-	links     []link
-	handled   *call // the last request that it has got
-	heartbeat *call // the last one from its leader
-	rejected  *call // the last one that gave it no reason to wait
-	oldVote   *call // the last vote that came for an earlier term
-	lastVote  *call // the last reply to a request for a vote
-
-	unread    bool // its service has stopped reading
-	applied   int64
-	command   int64 // at that index
-	appliedAt int
-	known     []*call // from which it knows that more is committed, with growing indexes
-}
-
-// A link is a server's view of its calls to one peer.
-type link struct {
-	sent, returned *call
-	// How many replies in a row have brought the same request again, one for the entry before, or one without
-	// entries. The first kind has the oldest index that was tried.
-	repeats, stepsBack, empty int
-	lowest                    int64
-}
-
-func newReplay(t *tape.Tape, roles *Roles) *replay {
+func newReplay(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, rules []*rule) *replay {
 	r := &replay{
-		Tape: t, Roles: roles, observer: observer.New(t.Servers), calls: newCalls(), starts: newStarts(),
-		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: hasSnapshots(t),
+		Tape: t, Roles: known, rules: rules, vocabulary: v,
+		observer: observer.For(t.Servers, v), calls: facts.NewCalls(v), starts: roles.NewStarts(),
+		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: roles.HasSnapshots(t),
 	}
 	r.observer.OnWrongStep = r.observed
 	for id := range t.Servers {
-		r.servers = append(r.servers, &server{id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{},
-			led: map[int64]bool{}})
+		r.servers = append(r.servers, &server{
+			id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{}, granted: map[int64]uint64{}, led: map[int64]bool{},
+			acted: map[int64]bool{},
+		})
 	}
 	return r
-}
-
-// ran follows the critical section of the goroutine that is changing a server's variables.
-func (r *replay) ran(s *server, st *statement, goroutine int32) {
-	if goroutine != s.writer {
-		return
-	}
-	if s.holding, s.heldAt = saves(st) || st.Call("Lock", "RLock") != nil, r.now; waits(st) {
-		r.settle(s, r.now)
-	}
-}
-
-// hasSnapshots reports whether a server of a run takes a snapshot.
-func hasSnapshots(t *tape.Tape) bool {
-	for at := range t.Marks {
-		if rec, s := t.Record(at), t.Statement(at); rec != nil && len(rec.More) > 0 ||
-			s != nil && s.Function.Name.Name == "Snapshot" {
-			return true
-		}
-	}
-	return false
 }
 
 func (r *replay) play() {
 	for at, m := range r.Marks {
 		s := r.servers[m.Server]
-		switch r.now = at; m.Kind {
+		r.now = at
+		switch m.Kind {
 		case tape.Ran:
 			r.ran(s, r.Statement(at), m.Goroutine)
 		case tape.Wrote:
@@ -156,48 +105,49 @@ func (r *replay) play() {
 		}
 	}
 	for _, s := range r.servers {
-		if r.settle(s, r.now); s.running && !r.Full {
-			r.checkEnd(s)
+		r.settle(s, r.now)
+		if s.running && !r.Full {
+			judgeAll(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.ended })
 		}
 	}
 }
 
-func (r *replay) stateAt(server, at int) state {
-	number := func(v variable) int64 { return r.Number(server, v, at) }
-	return state{
-		at: at, term: number(r.term), vote: number(r.vote), commit: number(r.commit),
-		leads: r.role != "" && number(r.role) == r.leader, log: r.layout.read(r.Tape, server, at, r.snapshots),
-	}
-}
-
-// ever reports whether a server was in a state that ok accepts at any time between two positions.
-func (r *replay) ever(server, from, to int, ok func(state) bool) bool {
-	for at := from; at <= to; at++ {
-		m := r.Marks[at]
-		changed := m.Kind == tape.Wrote && int(m.Server) == server && (at == to || r.Marks[at+1].Kind != tape.Wrote)
-		if (at == from || changed) && ok(r.stateAt(server, at)) {
-			return true
-		}
-	}
-	return false
-}
-
-// settle checks what a server has changed, unless it is in the middle of that.
-func (r *replay) settle(s *server, at int) {
-	if s.writer == 0 || s.holding && r.age(s.heldAt) < longestPause {
+// ran follows the critical section of the goroutine that is changing a server's variables.
+func (r *replay) ran(s *server, st *statement, goroutine int32) {
+	if goroutine != s.writer {
 		return
 	}
-	old := s.state
-	s.state, s.writer = r.stateAt(s.id, at), 0
-	if !s.made {
-		s.made = true
-		r.checkRestart(s, old)
-	} else if r.term != "" {
-		r.checkTerm(s, old)
+	s.holding, s.heldAt = saves(st) || st.Call("Lock", "RLock") != nil, r.now
+	if waits(st) {
+		r.settle(s, r.now)
+	}
+}
+
+// settle judges what a server has changed, unless it is in the middle of that.
+func (r *replay) settle(s *server, at int) {
+	midway := s.holding && r.age(s.heldAt) < longestPause
+	if s.writer == 0 || midway {
+		return
+	}
+	old, wasMade := s.state, s.made
+	s.state, s.writer, s.made = r.stateAt(s.id, at), 0, true
+	switch {
+	case r.Term == "":
+	case wasMade:
+		if old.leads && !s.leads {
+			s.calm = s.at
+		}
 		r.takeOffice(s, s.state)
-		r.checkLog(s, old)
-		r.checkMatches(s, old)
-		r.checkCommit(s, old)
+		r.leaveOffice(s, old)
+		judgeAll(r, s, old, func(x *rule) condition[state] { return x.changed })
+		r.noteCommit(s, old)
+	case len(s.crashes) > 0:
+		c := crash{old, state{at: -1}}
+		if n, _ := slices.BinarySearch(s.saves, s.boot); n > 0 {
+			c.saved = r.stateAt(s.id, s.saves[n-1])
+		}
+		judgeAll(r, s, c, func(x *rule) condition[crash] { return x.restarted })
+		s.told = 0
 	}
 }
 
@@ -206,114 +156,181 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 		s.holding = s.holding && r.Marks[r.now].Goroutine != s.writer
 		r.settle(s, r.now)
 	}
-	if start := r.starts.watch(rec, r.now); start != nil {
-		r.checkStart(s, start)
+	if c := r.starts.Watch(rec, r.now); c != nil {
+		judgeAll(r, s, c, func(x *rule) condition[*start] { return x.accepted })
 	}
-	switch c := r.calls.watch(rec, r.now); {
-	case rec.Kind == sim.RecBoot:
-		s.life = life{running: true, boot: r.now, calm: r.now, links: make([]link,
-			r.Servers), applied: s.snapshot, appliedAt: -1}
-	case rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault:
+	switch rec.Kind {
+	case sim.RecBoot:
+		s.life = life{running: true, boot: r.now, calm: r.now, links: make([]link, r.Servers), applied: s.snapshot, appliedAt: -1}
+	case sim.RecCrash, sim.RecFault:
 		if s.made {
 			s.state = r.stateAt(s.id, r.now)
 		}
 		s.life, s.crashes = life{}, append(s.crashes, r.now)
-	case rec.Kind == sim.RecObserve:
-		r.checkStatus(s, rec.Status)
-	case rec.Kind == sim.RecRequest && (rec.Name == "pause" || rec.Name == "resume"):
-		s.unread = rec.Name == "pause"
-	case rec.Kind == sim.RecRequest:
-		r.checkCommitted(s, longWait)
-	case rec.Kind == sim.RecSave:
-		r.saved(s, rec)
-	case rec.Kind == sim.RecApply || rec.Kind == sim.RecApplySnapshot:
-		r.checkApply(s, rec)
-	case c == nil || c.to >= r.Servers:
-	case r.now == c.sent:
+	case sim.RecObserve:
+		r.reported(s, rec.Status)
+	case sim.RecRequest:
+		if rec.Name == "pause" || rec.Name == "resume" {
+			s.unread = rec.Name == "pause"
+		} else {
+			judgeAll(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.called })
+		}
+	case sim.RecSave:
+		r.saved(s, rec.More)
+	case sim.RecApply, sim.RecApplySnapshot:
+		r.handedOver(s, rec)
+	case sim.RecSend, sim.RecReceive:
+		s.heard = s.heard || rec.Kind == sim.RecReceive
+		r.message(s, newCall(r.calls.Watch(rec, r.now)))
+	}
+}
+
+// reported notes an answer of GetState.
+func (r *replay) reported(s *server, status *sim.Status) {
+	c := claim{term: int64(status.Term), before: s.observed}
+	s.observed = c.term
+	if status.Role == sim.Leader {
+		s.led[c.term] = true
+		judgeAll(r, s, c, func(x *rule) condition[claim] { return x.claimed })
+	}
+}
+
+// saved notes a save. A leader may crash right after it, with an entry that it has just added.
+func (r *replay) saved(s *server, snapshot []byte) {
+	digest, _ := wire.ParseDigest(snapshot)
+	s.saves, s.snapshot = append(s.saves, r.now), int64(digest.Index)
+	if !s.made {
+		return
+	}
+	now := r.stateAt(s.id, r.now)
+	if now.term == s.term {
+		r.takeOffice(s, now)
+	}
+	judgeAll(r, s, save{now, snapshot}, func(x *rule) condition[save] { return x.saved })
+}
+
+// handedOver notes a message to the service. The checker ends a run at a wrong one, so only the last can be wrong.
+func (r *replay) handedOver(s *server, rec *sim.Record) {
+	m := applyMsg{Record: rec, index: int64(rec.Index), command: roles.CommandNumber(rec.Data)}
+	m.differs = rec.Kind == sim.RecApply && s.log.Has(m.index) && s.log.Command(m.index) != m.command
+	if r.Broke(r.now) {
+		judgeAll(r, s, m, func(x *rule) condition[applyMsg] { return x.applied })
+	} else if m.differs {
+		r.renumbers = true
+	}
+	s.applied, s.appliedAt, s.command = m.index, r.now, m.command
+}
+
+// message notes one of the four moments of a call. c may be nil.
+func (r *replay) message(s *server, c *call) {
+	switch {
+	case c == nil || c.To >= r.Servers:
+	case !s.running: // only in a damaged trace
+	case r.now == c.Sent:
 		r.sent(s, c)
-	case r.now == c.arrived:
+	case r.now == c.Arrived:
 		s.handled = c
-	case !c.readable():
+	case !c.Readable():
 		r.skip(s, c)
-	case r.now == c.answered && c.arrived > s.boot:
+	case r.now == c.Answered && c.Arrived > s.boot:
 		r.answered(s, c)
-	case r.now == c.returned:
+	case r.now == c.Returned:
 		r.returned(s, c)
 	}
 }
 
-var replication = regexp.MustCompile(`(?i)append|snapshot|heartbeat`)
-
 // skip notes a call that can't be read.
 func (r *replay) skip(s *server, c *call) {
 	r.unreadable, s.calm = true, r.now
-	r.unreadableVotes = r.unreadableVotes || !replication.MatchString(c.method)
+	r.unreadableVotes = r.unreadableVotes || !r.vocabulary.KindOf("."+c.Method).FromLeader()
 }
 
 func (r *replay) sent(s *server, c *call) {
-	switch q := c.request; {
-	case !q.Known():
+	late := r.Term != "" && c.term() != s.term
+	switch {
+	case c.request.Kind == facts.Unknown:
 		r.skip(s, c)
-	case q.Vote:
-		r.asked(s, c)
-	default:
-		r.checkRequest(s, c)
+	case !c.asksForVote():
+		s.acted[c.term()] = true
+		r.takeOffice(s, r.stateAt(s.id, r.now))
+		if r.officeOf(s, c.term()) != nil {
+			s.learn(c)
+		}
+		judgeAll(r, s, c, func(x *rule) condition[*call] { return x.sent })
+	case !c.isVote() || late:
+		s.calm = r.now
+	case s.candidacy(c.term()) == nil:
+		s.votes[c.term()], s.calm = append(s.votes[c.term()], c), r.now
+		judgeAll(r, s, c, func(x *rule) condition[*call] { return x.campaigned })
 	}
-	s.links[c.to].sent, s.told = c, max(s.told, min(s.term, c.term()))
+	s.links[c.To].sent, s.told = c, max(s.told, min(s.term, c.term()))
 }
 
 func (r *replay) answered(s *server, c *call) {
-	if c.request.Vote && c.accepted() {
-		s.votes[c.term()] = append(s.votes[c.term()], c)
-	}
-	s.told = max(s.told, min(s.term, c.reply.Term.Value))
-	current := r.checkTerms(s, c)
-	if c.accepted() && c.request.Vote || !c.request.Vote && (current || r.term == "") {
+	s.told = max(s.told, min(s.term, c.Reply().Term.Or(0)))
+	switch {
+	case c.isVote() && c.Accepted():
+		s.votes[c.term()], s.calm = append(s.votes[c.term()], c), r.now
+	case r.fromLeader(c):
+		s.heartbeat, s.calm = c, r.now
+		if c.Accepted() {
+			s.promise(c)
+		}
+	case c.asksForVote() && c.Accepted(), !c.asksForVote() && r.Term == "": // it may be a vote, or from its leader
 		s.calm = r.now
-	} else {
+	case c.Refused():
 		s.rejected = c
 	}
-	switch {
-	case c.request.Vote:
-		r.checkVote(s, c)
-	case current:
-		s.heartbeat = c
-		r.checkAppend(s, c)
-	}
+	judgeAll(r, s, c, func(x *rule) condition[*call] { return x.answered })
+}
+
+// fromLeader reports whether an answered call is certain to come from the leader of its receiver's term.
+func (r *replay) fromLeader(c *call) bool {
+	return !c.asksForVote() && r.Term != "" && c.term() == r.Number(c.To, r.Term, c.Answered)
 }
 
 func (r *replay) returned(s *server, c *call) {
-	r.checkReplyTerm(s, s.links[c.to].returned)
-	if c.request.Vote {
+	s.links[c.To].last = noSetback
+	if c.asksForVote() {
 		r.countVote(s, c)
 	} else if o := r.officeOf(s, c.term()); o != nil {
-		r.checkProgress(s, o, c)
+		r.follow(s, o, c)
 	}
-	s.links[c.to].returned = c
+	judgeAll(r, s, c, func(x *rule) condition[*call] { return x.returned })
+	s.links[c.To].returned = c
 }
 
-// majority reports whether a server and the peers that ok accepts are more than half of all servers.
-func (r *replay) majority(s *server, ok func(peer *server) bool) bool {
-	n := 0
-	for _, peer := range r.servers {
-		if peer == s || ok(peer) {
-			n++
+func (r *replay) observed(step observer.WrongStep, index int64) {
+	w := wrongStep{step, index, newCall(r.calls.Of(r.Record(r.now).ID))}
+	judgeAll(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
+		if x.name != string(step.Rule) {
+			return nil
 		}
-	}
-	return 2*n > r.Servers
-}
-
-// led reports whether the run ends with a leader that a majority answers.
-func (r *replay) led() bool {
-	return slices.ContainsFunc(r.servers, func(s *server) bool {
-		return s.running && s.led[s.observed] && r.majority(s, func(peer *server) bool {
-			c := s.links[peer.id].returned
-			return c != nil && r.End-r.Time(c.returned) < 2*sim.Second
-		})
+		return x.observed
 	})
 }
 
-// age returns the milliseconds since a position.
+func (r *replay) stateAt(server, at int) state {
+	number := func(v variable) int64 { return r.Number(server, v, at) }
+	return state{
+		at: at, term: number(r.Term), vote: number(r.Vote), commit: number(r.Commit),
+		leads: r.Role != "" && number(r.Role) == r.Leader, log: r.Layout.Read(r.Tape, server, at, r.snapshots),
+	}
+}
+
+// always reports whether ok accepts each log that the receiver of a call has had while it handled that call.
+func (r *replay) always(c *call, ok func(roles.Log) bool) bool {
+	wrote := func(at int) bool { return at <= c.Answered && r.Marks[at].Kind == tape.Wrote }
+	for at := c.Arrived; at <= c.Answered; at++ {
+		lastWrite := wrote(at) && !wrote(at+1) && int(r.Marks[at].Server) == c.To
+		if (at == c.Arrived || lastWrite) && !ok(r.stateAt(c.To, at).log) {
+			return false
+		}
+	}
+	return true
+}
+
+// age returns the whole milliseconds since a position.
 func (r *replay) age(at int) int {
 	now := r.Time(r.now)
 	if r.now == len(r.Marks)-1 {
@@ -324,6 +341,3 @@ func (r *replay) age(at int) int {
 
 // afterPause returns the position by which a server has finished what it began at another one.
 func (r *replay) afterPause(at int) int { return r.Since(r.Time(at) + longestPause*sim.Millisecond) }
-
-// never is the healed of a finding that counts however old it is.
-func never() bool { return false }

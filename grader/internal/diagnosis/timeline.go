@@ -60,6 +60,9 @@ type event struct {
 	flag bool
 }
 
+// isCall reports whether the event sends a request.
+func (e *event) isCall() bool { return e.kind == sim.RecSend && e.msg == sim.MsgCall }
+
 // showsLeader reports whether the event shows that the node leads the event's term.
 func (e *event) showsLeader() bool {
 	return e.kind == sim.RecObserve && e.flag || e.kind == sim.RecRespond && e.leads

@@ -1,10 +1,9 @@
 package diagnosis
 
 import (
-	"slices"
-
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -42,59 +41,89 @@ var (
 		"还没有服务器保存过快照。下一步请写：Snapshot 从日志里删掉截至该索引的条目，并把快照和状态一起保存。")
 )
 
-// nothingSaved tells a beginner to write persist or Snapshot, if the failure is about them and they
-// have had no effect.
-func (x *explainer) nothingSaved() {
-	starts := slices.ContainsFunc(x.events, func(e event) bool { return e.kind == sim.RecRequest && e.name == "start" })
-	switch {
-	case x.v.Property == check.DurableTerm && !x.savedState:
-		x.out.First, x.out.Unfinished = nextPersist, true
-	case x.v.Property == check.LogSize && !x.savedSnapshot && starts: // in a service, the test doesn't call Start
-		x.out.First, x.out.Unfinished = nextSnapshot, true
-	}
+// Parts is a set of the parts of Raft, in the order in which students write them.
+type Parts uint8
+
+const (
+	elections Parts = 1 << iota
+	voting
+	heartbeats
+	commands
+	replication
+	persistence
+	compaction
+)
+
+// writeNext has the hint for a part that is missing.
+var writeNext = map[Parts]i18n.Text{
+	elections: nextElection, voting: nextVote, heartbeats: nextHeartbeat, commands: nextStart, replication: nextApply,
+	persistence: nextPersist, compaction: nextSnapshot,
 }
 
-// unfinished tells a beginner what to write next, if the run shows that a part of Raft does
-// nothing at all. The parts come in the order in which students write them.
-func (x *explainer) unfinished() {
-	if x.dropped > 0 || x.servers < 2 {
-		return
+// Work says which parts of Raft a run has seen, or may have seen, at work. A failed run can miss one. That part
+// counts as unwritten only if no other run has seen it.
+type Work struct {
+	Seen    Parts `json:"seen"`
+	Missing Parts `json:"missing,omitempty"`
+}
+
+// Seen returns the parts of Raft that may be at work in the run.
+func (tl *Timeline) Seen(v *facts.Vocabulary) (seen Parts) {
+	if tl.dropped > 0 {
+		seen = elections | voting | heartbeats | commands | replication
 	}
-	var asked, votes, voted, led, heartbeats, started, accepted, sent, applied bool
-	for i := range x.events {
-		switch e := &x.events[i]; e.kind {
-		case sim.RecSend:
-			if e.node >= x.servers {
-				continue // a client
-			}
-			call := e.msg == sim.MsgCall
-			asked = asked || call
-			votes = votes || call && isRequestVote(e.name)
-			// The other calls may have any name.
-			heartbeats = heartbeats || call && !isRequestVote(e.name)
-			sent = sent || call && !isRequestVote(e.name) && !x.m.empty(e)
-			voted = voted || e.msg == sim.MsgReply && isRequestVote(e.name) && x.m.field(e, "VoteGranted") != "false"
-		case sim.RecObserve:
-			led = led || e.showsLeader()
-		case sim.RecRequest:
-			started = started || e.name == "start"
-		case sim.RecRespond:
-			accepted = accepted || e.leads
-		case sim.RecApply:
-			applied = true
+	see := func(p Parts, shown bool) {
+		if shown {
+			seen |= p
 		}
 	}
-	switch {
-	case !asked:
-		x.out.First = nextElection
-	case !led && votes && !voted:
-		x.out.First = nextVote
-	case led && !heartbeats:
-		x.out.First = nextHeartbeat
-	case led && started && !accepted:
-		x.out.First = nextStart
-	case accepted && !sent && !applied:
-		x.out.First = nextApply
+	for i := range tl.events {
+		switch e := &tl.events[i]; {
+		case e.isCall() && e.node < tl.servers:
+			see(elections, true)
+			see(heartbeats, seen&heartbeats == 0 && !v.KindOf(e.name).AsksForVotes())
+		case e.kind == sim.RecRespond:
+			see(commands, e.leads)
+		default:
+			see(voting, e.showsLeader())
+			see(replication, e.kind == sim.RecApply)
+		}
 	}
-	x.out.Unfinished = !x.out.First.IsZero()
+	see(persistence, tl.savedState)
+	see(compaction, tl.savedSnapshot)
+
+	// Reading messages takes longer, and matters only if the results above are missing.
+	if seen&voting == 0 || seen&(commands|replication) == commands {
+		eachCall(tl.events, v, func(at int, c *facts.Call) {
+			forVotes := v.KindOf(tl.events[c.Sent].name).AsksForVotes()
+			see(voting, at == c.Answered && forVotes && !c.Refused())
+			see(replication, c.From < tl.servers && !forVotes && !c.Request().Empty)
+		})
+	}
+	return seen
+}
+
+// missing returns the first part of Raft that the failure needs, and that has done nothing although it had the
+// chance. It returns 0 if there is none.
+func (x *explainer) missing() Parts {
+	had := func(ok func(*event) bool) bool { return last(x.events, ok) >= 0 }
+	callsStart := func(e *event) bool { return e.kind == sim.RecRequest && e.name == "start" }
+	hadTime := func(e *event) bool { return x.v.Time-e.t >= shortestTimeout*sim.Millisecond }
+	var needed Parts
+	need := func(p Parts, chance bool) {
+		if chance {
+			needed |= p
+		}
+	}
+	need(persistence, x.v.Property == check.DurableTerm)
+	need(compaction, x.v.Property == check.LogSize && had(callsStart)) // in a service, the test doesn't call Start
+	if oneCluster := x.servers > 1 && x.GroupSize == 0; oneCluster && check.KindOf(x.v.Property) == check.Liveness {
+		need(elections, true)
+		need(voting, had(func(e *event) bool { return e.msg == sim.MsgReply && x.vocabulary.KindOf(e.name).AsksForVotes() }))
+		need(heartbeats, had(func(e *event) bool { return e.showsLeader() && hadTime(e) }))
+		need(commands, had(func(e *event) bool { return callsStart(e) && e.leads }))
+		need(replication, had(func(e *event) bool { return e.kind == sim.RecRespond && e.leads && hadTime(e) }))
+	}
+	missing := needed &^ x.Seen(x.vocabulary)
+	return missing & -missing // the lowest bit
 }

@@ -220,7 +220,7 @@ func (r *replay) filled(at int, field string) []Line {
 
 // requested is filled for a request, followed by the call.
 func (r *replay) requested(c *call, field string) []Line {
-	return append(r.filled(c.sent, field), r.show(roleSends, r.sender(c))...)
+	return append(r.filled(c.Sent, field), r.show(roleSends, r.sender(c))...)
 }
 
 // constants shows the declarations of the package's numbers that some lines use.

@@ -2,9 +2,10 @@ package stage
 
 import (
 	"go/types"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/roles"
 )
 
 // A Meaning is something that the stage draws, with the variable that holds it.
@@ -29,21 +30,11 @@ type legend struct {
 	termField, commandField      string
 }
 
-// usualNames matches the options that leave no doubt about a meaning.
-var usualNames = map[string]*regexp.Regexp{
-	"log":       usual(`logs?|(log_?)?entries`),
-	"entryTerm": usual(`\w*term\w*`),
-	"vote":      usual(`voted?(_?for)?(_?id)?`),
-	"commit":    usual(`(last)?commit(t?ed)?(_?(index|idx))?`),
-	"snapshot":  usual(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`),
-	"candidate": regexp.MustCompile(`(?i)= "?(state|role|status)?_?candidate_?(state|role)?"?$`),
-	"timer":     usual(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`),
+// usualNames has the names that leave no doubt about a meaning.
+var usualNames = map[string]roles.Names{
+	"log": roles.LogNames, "entryTerm": roles.EntryTermNames, "vote": roles.VoteNames, "commit": roles.CommitNames,
+	"snapshot": roles.BaseNames, "candidate": roles.CandidateNames, "timer": roles.TimerNames,
 }
-
-// otherNames matches variables that clearly mean something else.
-var otherNames = usual(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
-
-func usual(names string) *regexp.Regexp { return regexp.MustCompile(`(?i)(^|\.)(` + names + `)$`) }
 
 // choose settles a meaning by the learner's answer, or by the only option with a usual name.
 func (l *legend) choose(name string, options []string, answers map[string]string, evident ...string) string {
@@ -51,7 +42,7 @@ func (l *legend) choose(name string, options []string, answers map[string]string
 		return ""
 	}
 	m := Meaning{Name: name, Options: options}
-	named := slices.DeleteFunc(slices.Clone(options), func(o string) bool { return !usualNames[name].MatchString(o) })
+	named := slices.DeleteFunc(slices.Clone(options), func(o string) bool { return !usualNames[name].Match(o) })
 	answer, answered := answers[name]
 	switch {
 	case slices.Contains(options, answer):
@@ -74,7 +65,7 @@ func (s *source) legend(answers map[string]string) *legend {
 		switch t := v.field.Type(); {
 		case entryOf(t) != nil:
 			lists = append(lists, v.name)
-		case isInteger(t) && !otherNames.MatchString(v.name):
+		case isInteger(t) && !roles.OtherNames.Match(v.name):
 			numbers = append(numbers, v.name)
 		case s.times[v.field]:
 			times = append(times, v.name)
@@ -89,12 +80,13 @@ func (s *source) legend(answers map[string]string) *legend {
 	number := func(name string) string {
 		return l.choose(name, slices.DeleteFunc(slices.Clone(numbers), func(n string) bool {
 			return slices.ContainsFunc([]string{"vote", "commit", "snapshot"}, func(other string) bool {
-				return other != name && usualNames[other].MatchString(n)
+				return other != name && usualNames[other].Match(n)
 			})
 		}), answers)
 	}
 
-	if l.log = l.choose("log", lists, answers); l.log != "" {
+	l.log = l.choose("log", lists, answers)
+	if l.log != "" {
 		l.readEntry(entryOf(s.fields[l.log].Type()), answers)
 		l.commit, l.snapshot = number("commit"), number("snapshot")
 	}
@@ -102,7 +94,8 @@ func (s *source) legend(answers map[string]string) *legend {
 	var candidate string
 	l.role, candidate, _ = strings.Cut(l.choose("candidate", states, answers), " = ")
 	for _, c := range s.constants(l.role) {
-		if l.roles[c.value] = c.name; c.name == candidate {
+		l.roles[c.value] = c.name
+		if c.name == candidate {
 			l.candidate = c.value
 		}
 	}
@@ -114,8 +107,8 @@ func (l *legend) readEntry(entry *types.Struct, answers map[string]string) {
 	var names, numbers []string
 	l.fields, l.index, l.command = entry.NumFields(), -1, -1
 	for f := range entry.Fields() {
-		switch name := strings.ToLower(f.Name()); {
-		case isInteger(f.Type()) && (name == "index" || name == "idx" || name == "logindex"):
+		switch {
+		case isInteger(f.Type()) && roles.EntryIndexNames.Match(f.Name()):
 			l.index = len(names)
 		case isInteger(f.Type()):
 			numbers = append(numbers, f.Name())

@@ -1,6 +1,7 @@
 package tape
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/host"
@@ -74,6 +75,8 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		return
 	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind > sim.RecCrash:
 		return
+	case rec.Kind == sim.RecObserve && rec.Status == nil, rec.Kind == sim.RecSend && rec.Peer < 0:
+		return // a trace may come from anybody
 	case rec.Kind == sim.RecPrint:
 		t.Prints = append(t.Prints, *rec)
 		return
@@ -91,6 +94,17 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		r.otherCost = r.OtherCost()
 	}
 	r.spend(recordCost + (len(rec.Data)+len(rec.More))/bytesPerCost)
+}
+
+// Write adds a step in which a server changes some variables. It is for tapes that tests write by hand.
+func (r *Recorder) Write(node int, values map[Variable][]int64) {
+	s := &server{r: r, node: node, goroutine: 1}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		s.declare(name)
+		s.wrote(&cell{name: name, value: values[name]})
+	}
+	s.mark(Idle, 0)
+	r.flush()
 }
 
 func (r *Recorder) spend(cost int) {
@@ -180,11 +194,15 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 func (s *server) findCells(m memory, at uint64) {
 	s.address, s.cells = m.cellsOf(at)
 	for _, c := range s.cells {
-		if t := &s.r.tape; !slices.Contains(t.Variables, c.name) {
-			t.Variables = append(t.Variables, c.name)
-		}
+		s.declare(c.name)
 		c.update(m, s.address)
 		s.wrote(c)
+	}
+}
+
+func (s *server) declare(v Variable) {
+	if t := &s.r.tape; !slices.Contains(t.Variables, v) {
+		t.Variables = append(t.Variables, v)
 	}
 }
 

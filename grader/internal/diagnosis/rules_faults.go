@@ -1,5 +1,7 @@
 package diagnosis
 
+// Rules about programs that panic or hang. Their conditions are the exported functions, which read stack traces.
+
 import (
 	"go/ast"
 	"regexp"
@@ -8,8 +10,18 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
+)
+
+var (
+	stopped    = &rule{name: "stopped"}
+	deadlock   = &rule{name: "deadlock", vet: []string{"missingunlock", "lockacross"}}
+	lockKept   = &rule{name: "lock-kept", hint: hintUnlock, vet: []string{"missingunlock"}}
+	unexported = &rule{name: "lower-case-field"}
+
+	faults = []*rule{stopped, deadlock, lockKept, unexported}
 )
 
 var place = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
@@ -33,7 +45,7 @@ func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
 		if lines := places(code, callers, roleCaller, server, time); lines != nil {
 			lines[0].Role = i18n.New("stops here", "在这里停止")
-			c := &Cause{Rule: "stopped", Title: i18n.New("Where it stops", "停止之处"), Time: time, Server: server}
+			c := &Cause{Rule: stopped.name, Title: titleStop, Time: time, Server: server}
 			c.addLines(lines)
 			return c
 		}
@@ -68,7 +80,7 @@ func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cau
 	}
 	lines := senders[0]
 	lines[0].Role = roleHolder
-	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: time, Server: server}
+	c := &Cause{Rule: deadlock.name, Title: titleStall, Time: time, Server: server}
 	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
 	return c
 }
@@ -81,7 +93,7 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	if held == nil || t.Full || !strings.Contains(locks, " held since ") {
 		return nil
 	}
-	r := newReplay(t, new(Roles))
+	r := newReplay(t, new(roles.Roles), nil, nil)
 	lock, end := t.At(held[0].File, held[0].Line), len(t.Marks)-1
 	// Goroutines that have only reached the line wait for the lock.
 	took, passed := -1, map[int32]bool{}
@@ -96,10 +108,10 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	if took < 0 {
 		return nil
 	}
-	c := &Cause{Rule: "deadlock", Title: noReturn.title(), Time: t.Time(took), Server: server}
+	c := &Cause{Rule: deadlock.name, Title: titleStall, Time: t.Time(took), Server: server}
 	takes, last := r.show(roleLock, took), r.latest(took, end)
 	if left := r.returnsWith(took, last); left >= 0 {
-		c.Rule, c.Title = lockKept.name, lockKept.title()
+		c.Rule, c.Title = lockKept.name, titleWrong
 		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
 			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
 		c.addLines(append(r.show(roleReturns, left), takes...))
@@ -151,7 +163,7 @@ func Unexported(code *tape.Code, warning string, server int, time sim.Time) *Cau
 		return nil
 	}
 	return &Cause{
-		Rule: "lower-case-field", Title: lockKept.title(), Time: time, Server: server,
+		Rule: unexported.name, Title: titleWrong, Time: time, Server: server,
 		What: i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 			"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1]),
 		Lines: []Line{declared(code, m[1], fields[i].Pos())},

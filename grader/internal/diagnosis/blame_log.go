@@ -1,0 +1,83 @@
+package diagnosis
+
+// The lines for findings about logs.
+
+import (
+	"slices"
+)
+
+// firstChange returns the position of the first change of a server's log after one position, or else the other one.
+func (r *replay) firstChange(s *server, from, to int) int {
+	if h := r.Versions(s.id, r.Named.Log, to)[len(r.Versions(s.id, r.Named.Log, from)):]; len(h) > 0 {
+		return h[0].At
+	}
+	return to
+}
+
+// changedLog blames the change of a server's log since an earlier state.
+func (r *replay) changedLog(s *server, old state) blame {
+	at, c := s.at, s.handled
+	return func() []Line {
+		w := r.writer(s.id, r.Named.Log, whole, r.firstChange(s, old.at, at))
+		outer := r.outside(w)
+		lines := slices.Concat(r.showWrite(r.Named.Log, outer), r.show(roleCondition, r.guard(outer)))
+		if c != nil && c.isAppend() && (c.Answered == 0 || c.Answered > w) {
+			index := c.request.Index.Name()
+			lines = append(lines, r.show(roleUses(variable(index)), r.Last(s.id, c.Arrived, w, func(st *statement) bool {
+				return st.Uses(index)
+			}))...)
+		}
+		return append(lines, r.assigned(r.Named.Log, w)...)
+	}
+}
+
+// wrongTerm blames the term that a request gives an entry. That may be the last one in the snapshot.
+func (r *replay) wrongTerm(c *call, inSnapshot bool) blame {
+	return func() []Line {
+		lines := r.requested(c, c.request.LogTerm.Name())
+		if inSnapshot {
+			return slices.Concat(top(1, lines), r.keptTerm(c.From, c.Sent), lines)
+		}
+		return lines
+	}
+}
+
+// counted blames what a leader has recorded about a peer. c is the last reply from there, or nil.
+func (r *replay) counted(s *server, peer int, c *call) blame {
+	wrote := r.wrote(s, r.Match, peer)
+	if c == nil || c.asksForVote() || c.Accepted() {
+		return wrote
+	}
+	return func() []Line { return append(top(2, wrote()), r.show(roleSends, r.sender(c))...) }
+}
+
+// prepared shows how a server has set up its leadership between two positions.
+func (r *replay) prepared(s *server, from, to int) []Line {
+	w := r.writer(s.id, r.Role, whole, to)
+	next := r.Last(s.id, from, r.StepEnd(to), func(st *statement) bool {
+		return w >= 0 && st.Function == r.Statement(w).Function && setting(r.Named.Next)(st)
+	})
+	return append(r.showWrite(r.Named.Next, next), r.changed(s.id, r.Role, to)...)
+}
+
+// movedNext blames how a leader has chosen the next entry to send after a reply.
+func (r *replay) movedNext(c *call) blame {
+	return func() []Line {
+		next, end := r.Named.Next, r.handling(c)
+		if again := r.Last(c.From, c.Returned, end, r.filling(c.request.Index.Name())); again >= 0 {
+			end = again
+		}
+		lines := r.assigned(next, r.Last(c.From, c.Returned, end, setting(next)))
+		if lines == nil {
+			lines = append(r.decided(r.missed(c.From, c.Returned, end, setting(next))), r.show(roleSends, r.sender(c))...)
+		}
+		var hints []Line // where the follower has said how to go on
+		for _, hint := range c.Reply().Others {
+			w := r.Last(c.To, c.Arrived, c.Answered, r.filling(hint.Name))
+			if w >= 0 && (hints == nil || r.firstUses(lines, hint.Name)) {
+				hints = r.show(roleSets(hint.Name), w)
+			}
+		}
+		return slices.Concat(top(2, lines), hints, lines)
+	}
+}

@@ -1,0 +1,126 @@
+package diagnosis
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A rule describes one thing that can go wrong: when it happens, what to say about it, and what helps.
+type rule struct {
+	name   string
+	topics topic // of the failures that it can explain
+	hint   i18n.Text
+	vet    []string // the checks of vet that look for the mistake in the code
+
+	// times is how often it must happen to count. A correct server can do some things once, for example
+	// because two messages cross.
+	times int
+	// needsRestart means that it does harm only if a server restarts, and needsRival that it does harm only
+	// if its term gets a second leader.
+	needsRestart, needsRival bool
+
+	// The replay calls these conditions at their moments. A condition changes nothing. If it holds, it
+	// calls note with its sentence.
+	restarted  condition[crash]     // Make has returned after a crash
+	changed    condition[state]     // a critical section has changed this earlier state
+	saved      condition[save]      // the server has saved its state
+	claimed    condition[claim]     // GetState says that it leads
+	campaigned condition[*call]     // it asks for the first vote of a term
+	sent       condition[*call]     // it sends entries or a snapshot
+	answered   condition[*call]     // it replies
+	returned   condition[*call]     // it gets a reply
+	accepted   condition[*start]    // Start has accepted a command
+	applied    condition[applyMsg]  // its message to the service has ended the run
+	called     condition[struct{}]  // the test calls it
+	ended      condition[struct{}]  // the run ends while it is up
+	observed   condition[wrongStep] // the observer has found a step with the rule's name
+}
+
+type condition[T any] func(r judge, s *server, moment T)
+
+// judgeAll calls one condition of each rule.
+func judgeAll[T any](r *replay, s *server, moment T, which func(*rule) condition[T]) {
+	for _, rule := range r.rules {
+		if holds := which(rule); holds != nil {
+			holds(judge{r, rule}, s, moment)
+		}
+	}
+}
+
+// wrongSteps are forbidden by Raft or by the lab. If two happen at the same position, the earlier rule wins.
+var wrongSteps = []*rule{
+	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
+	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
+	followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote, voteForOldLog, applyOrder,
+	wrongCommand, startResult,
+}
+
+// stalls explain only a lack of progress, because a correct server may do each of them for a while. Each one can
+// lead to those after it.
+var stalls = []*rule{
+	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
+	notApplied, notCommitted, sameRequest, notSent, silentLeader, earlyElection, stepsDown, slowBackUp, sentAgain,
+}
+
+// tapeRules are those that the replay of a tape checks.
+var tapeRules = slices.Concat(wrongSteps, stalls)
+
+// ruleNamed returns a rule. An unknown one explains nothing.
+func ruleNamed(name string) *rule {
+	for _, r := range slices.Concat(tapeRules, faults) {
+		if r.name == name {
+			return r
+		}
+	}
+	return &rule{name: name}
+}
+
+func (r *rule) isStall() bool { return slices.Contains(stalls, r) }
+
+// A finding is a moment at which a rule's condition holds.
+type finding struct {
+	rule       *rule
+	server, at int
+	term       int64 // of the server, or 0 if it is unknown
+	what       i18n.Text
+	lines      blame
+	// healed, unless it is nil, reports at the end of the run whether the step has done no harm.
+	healed func() bool
+}
+
+// never is the healed of a finding that counts however old it is.
+func never() bool { return false }
+
+// A blame finds the lines of a finding. It runs after the replay, so it must not read a server's fields.
+type blame func() []Line
+
+// A judge is a replay as one rule sees it.
+type judge struct {
+	*replay
+	rule *rule
+}
+
+// maxFindings limits the memory for a run.
+const maxFindings = 20_000
+
+// note adds a finding about a position. The server is the first argument of its sentence.
+func (r judge) note(s *server, at int, lines blame, en, zh string, args ...any) *finding {
+	if len(r.findings) >= maxFindings {
+		return new(finding)
+	}
+	return r.noteText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
+}
+
+// noteText is note for a finished sentence.
+func (r judge) noteText(s *server, at int, lines blame, what i18n.Text) *finding {
+	f := &finding{rule: r.rule, server: s.id, at: at, term: max(s.term, s.observed), what: what, lines: lines}
+	if len(r.findings) < maxFindings {
+		r.findings = append(r.findings, f)
+	}
+	return f
+}
+
+// seconds returns the time of a position, for a sentence.
+func (r *replay) seconds(at int) float64 { return float64(r.Time(at)) / float64(sim.Second) }

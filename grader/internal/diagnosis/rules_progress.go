@@ -1,0 +1,108 @@
+package diagnosis
+
+// Rules about a leader that gets nowhere.
+
+import "slices"
+
+// How many setbacks in a row make a stall. Lost and overtaken replies can cause a few.
+const (
+	manyRepeats    = 6
+	manyHeartbeats = 12 // more than a second, at the lab's limit of ten per second
+	manyStepsBack  = 12 // more than the terms in any test's diverging logs
+)
+
+// getsOn returns the healed of a finding about a leader's calls to one follower.
+func (r *replay) getsOn(s *server, c *call) func() bool {
+	o := r.officeOf(s, c.term())
+	confirmed := o.confirmed[c.To]
+	return func() bool { return o.confirmed[c.To] > confirmed || s.term != c.term() && r.longAgo(c.Returned) }
+}
+
+var notSent = &rule{
+	name: "not-sent", topics: stuck, hint: hintBackUp,
+	returned: func(r judge, s *server, c *call) {
+		if s.links[c.To].reached(sentNothing, manyHeartbeats) {
+			r.note(s, r.now, func() []Line {
+				return append(top(1, r.filled(c.Sent, "Entries")), r.requested(c, c.request.Index.Name())...)
+			},
+				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
+				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).healed = r.getsOn(s, c)
+		}
+	},
+}
+
+var slowBackUp = &rule{
+	name: "slow-back-up", topics: wasteful, hint: hintSkip,
+	returned: func(r judge, s *server, c *call) {
+		if s.links[c.To].reached(wentBackOne, manyStepsBack) {
+			r.note(s, r.now, r.movedNext(c), "Server %d has gone back by a single entry after each of %d refusals from server %d.",
+				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).healed = never
+		}
+	},
+}
+
+var sameRequest = &rule{
+	name: "same-request", topics: stuck, hint: hintBackUp,
+	returned: func(r judge, s *server, c *call) {
+		switch index := c.request.Index; {
+		case !s.links[c.To].reached(sentSame, manyRepeats):
+		case c.Accepted():
+			r.note(s, r.now, r.movedNext(c),
+				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
+				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To).healed = r.getsOn(s, c)
+		default:
+			r.note(s, r.now, r.movedNext(c), "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
+				"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.Method, index.Name(), c.index(), c.To).healed = r.getsOn(s, c)
+		}
+	},
+}
+
+var sentAgain = &rule{
+	name: "sent-again", topics: wasteful, hint: hintMatchIndex, times: 10,
+	sent: func(r judge, s *server, c *call) {
+		o, q := r.officeOf(s, c.term()), c.request
+		if o == nil || !q.Index.Known() || len(q.Entries) == 0 {
+			return
+		}
+		if c.index() < o.confirmed[c.To] && r.age(o.confirmedAt[c.To]) > longestPause {
+			r.note(s, r.now, func() []Line {
+				next := r.Named.Next
+				return append(top(2, r.filled(c.Sent, q.Index.Name())), r.assigned(next, r.writer(s.id, next, c.To, c.Sent))...)
+			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
+				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, o.confirmed[c.To])
+		}
+	},
+}
+
+var notCommitted = &rule{
+	name: "not-committed", topics: stuck, hint: hintCommit,
+	called: func(r judge, s *server, _ struct{}) { r.noteUncommitted(s, longWait) },
+	ended:  func(r judge, s *server, _ struct{}) { r.noteUncommitted(s, longestPause) },
+}
+
+// noteUncommitted notes a leader that has not committed what a majority has confirmed some milliseconds ago.
+func (r judge) noteUncommitted(s *server, wait int) {
+	o, v := r.officeOf(s, s.term), r.Named.Commit
+	if o == nil || !s.leads || v == "" {
+		return
+	}
+	now, commit := r.now, r.Number(s.id, v, r.now)
+	for peer, i := range o.confirmed {
+		at := o.confirmedAt[peer]
+		open := i > max(commit, s.applied) && o.log[i] == s.term
+		hadConfirmed := func(p *server) bool { return o.confirmed[p.id] >= i && o.confirmedAt[p.id] <= at }
+		if !open || r.age(at) < wait || !r.majority(s, hadConfirmed) {
+			continue
+		}
+		r.note(s, at, func() []Line {
+			counts, match := r.decided(r.missed(s.id, at, now, setting(v))), r.Named.Match
+			for _, p := range []int{peer, s.id} {
+				if r.Version(s.id, match, now).Element(p) < i {
+					return slices.Concat(top(2, counts), r.assigned(match, r.writer(s.id, match, p, now)))
+				}
+			}
+			return counts
+		}, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
+			"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit).healed = never
+	}
+}

@@ -1,0 +1,47 @@
+package roles
+
+import "regexp"
+
+// Names has the usual names of the variables with one role.
+type Names struct {
+	// sure matches a name that leaves no doubt. likely has patterns for candidates, the best one first.
+	sure   *regexp.Regexp
+	likely []string
+}
+
+func names(sure string, likely ...string) Names {
+	return Names{regexp.MustCompile(`(?i)(^|\.)(` + sure + `)$`), likely}
+}
+
+// Match reports whether the path of a variable, such as "state.votedFor", leaves no doubt about its role.
+func (n Names) Match(path string) bool { return n.sure.MatchString(path) }
+
+const (
+	baseIndex = `(base|includ|snap|offset|first|start|zero|compact|trim).*(index|idx)$`
+	baseName  = `base$|offset$|index0|^x$|first$|start$|included?$`
+)
+
+// The names of each role. The live cluster draws these ones.
+var (
+	LogNames        = names(`logs?|(log_?)?entries`, `(log|entries).*term`)
+	EntryTermNames  = names(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
+	EntryIndexNames = names(`index|idx|logindex`)
+	VoteNames       = names(`voted?(_?for)?(_?id)?`, `voted?_?(for|to)`, `(^|\.)voted?$`)
+	CommitNames     = names(`(last)?commit(t?ed)?(_?(index|idx))?`, `(^|\.)commit(t?ed)?_?(index|idx)?$`, `commit`)
+	BaseNames       = names(`(last_?included?|(last)?_?snap(shot)?(last)?|base)_?(index|idx)`, baseIndex, baseName)
+	TimerNames      = names(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
+	// CandidateNames matches an option such as `state = Candidate`.
+	CandidateNames = Names{sure: regexp.MustCompile(`(?i)= "?(state|role|status)?_?candidate_?(state|role)?"?$`)}
+	// OtherNames matches numbers that are neither the vote, the commit index nor the base of the log.
+	OtherNames = names(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
+)
+
+var (
+	termNames         = Names{likely: []string{`(^|cur.*)term$`, `term|epoch`}}
+	roleNames         = Names{likely: []string{`role|state$|status$|isleader`, `ident|mode|type|stat`}}
+	matchNames        = Names{likely: []string{`match`}}
+	nextNames         = Names{likely: []string{`next`}}
+	appliedNames      = Names{likely: []string{`last_?appl`, `applied|handed|delivered`}}
+	snapshotNames     = Names{likely: []string{`snap(shot)?_?(data|bytes)?$`, `snap.*\.data$`}}
+	snapshotTermNames = Names{likely: []string{`(includ|snap|base).*term$`}}
+)
