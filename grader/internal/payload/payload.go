@@ -245,6 +245,8 @@ type reader struct {
 	values   int
 	wires    []*wire
 	concrete []concrete
+
+	termField string // see ScanTerms
 }
 
 type concrete struct {

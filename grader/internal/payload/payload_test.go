@@ -118,7 +118,7 @@ func TestScanFindsWhatWasEncoded(t *testing.T) {
 			A, B, C, D, E, F, G, H int
 			Log                    []entry
 		}
-		want := &Flat{}
+		want := &Flat{First: []Number{{Name: "Term"}}}
 		for i, n := range []*int{&v.A, &v.B, &v.C, &v.D, &v.E, &v.F, &v.G, &v.H} {
 			*n = 500 * (rng.IntN(3) - 1)
 			want.Numbers = append(want.Numbers, Number{Name: string(rune('A' + i)), Value: int64(*n)})
@@ -138,6 +138,41 @@ func TestScanFindsWhatWasEncoded(t *testing.T) {
 	}
 }
 
+func TestWithChangesOnlyOneField(t *testing.T) {
+	type small struct {
+		X   uint
+		Yes bool
+	}
+	type large struct {
+		A, B, C, D, E, F, G int
+		Inner               small
+		Log                 []entry
+		H                   int
+	}
+	for _, before := range []large{{Inner: small{X: 1}}, {1, 0, -3, 0, 500, 6, 7, small{300, true}, []entry{{1, "x"}}, 8}} {
+		for n, change := range map[Number]func(*large){
+			{Name: "A"}:               func(v *large) { v.A = 0 },
+			{Name: "D", Value: -1000}: func(v *large) { v.D = -1000 },
+			{Name: "H", Value: 1}:     func(v *large) { v.H = 1 },
+			{Name: "X", Value: 70000}: func(v *large) { v.Inner.X = 70000 },
+			{Name: "Yes", Value: 1}:   func(v *large) { v.Inner.Yes = true },
+			{Name: "Yes"}:             func(v *large) { v.Inner.Yes = false },
+			{Name: "Term", Value: 9}:  func(*large) {}, // it is in a list
+		} {
+			b, err := labgob.Marshal(before)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got, want := large{}, before
+			change(&want)
+			err = labgob.NewDecoder(bytes.NewReader(With(b, n))).Decode(&got)
+			if err != nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("%+v with %+v: got %+v, %v", before, n, got, err)
+			}
+		}
+	}
+}
+
 func FuzzValues(f *testing.F) {
 	types, err := Parse(labgob.Describe(args{}, big{}))
 	if err != nil {
@@ -152,5 +187,6 @@ func FuzzValues(f *testing.F) {
 		types.Values(b)
 		(*Types)(nil).Values(b)
 		Scan(b)
+		With(b, Number{Name: "Term", Value: 1})
 	})
 }

@@ -1,10 +1,14 @@
 package payload
 
+import "iter"
+
 // Flat is a message or saved state without its structure. It is much cheaper than Values.
 type Flat struct {
 	Numbers []Number // outside of lists
 	Blobs   [][]byte // bytes and strings that aren't empty, outside of interfaces
 	Items   []Item   // the structs in lists and maps
+	// First has the numbers of the first item.
+	First []Number
 	// Other is set if there is a value that none of the fields above shows.
 	Other bool
 }
@@ -18,7 +22,7 @@ type Number struct {
 
 // Item is a struct in a list, such as an entry of a log.
 type Item struct {
-	Term    int64 // its field Term, or 0
+	Term    int64 // or 0 if it has no such field
 	Command Command
 }
 
@@ -47,14 +51,25 @@ const (
 )
 
 // Scan reads a stream. It returns nil if that is damaged, has another format or is too long.
-func Scan(data []byte) (f *Flat) {
-	defer func() {
-		if _, damaged := recover().(damage); damaged {
-			f = nil
-		}
-	}()
+// The term of an item is its field Term.
+func Scan(data []byte) *Flat { return ScanTerms(data, "Term") }
+
+// onDamage is deferred. It ends a panic of the reader and calls f.
+func onDamage(f func()) {
+	switch p := recover().(type) {
+	case nil:
+	case damage:
+		f()
+	default:
+		panic(p)
+	}
+}
+
+// ScanTerms is like Scan, but the term of an item is the field with this name.
+func ScanTerms(data []byte, termField string) (f *Flat) {
+	defer onDamage(func() { f = nil })
 	f = &Flat{Numbers: make([]Number, 0, 6)}
-	for r := (&reader{b: data}); len(r.b) > 0; {
+	for r := (&reader{b: data, termField: termField}); len(r.b) > 0; {
 		w, rest := r.head()
 		r.scan(f, w, "", nil, 0)
 		r.b = rest
@@ -67,9 +82,9 @@ func (r *reader) scan(f *Flat, w *wire, name string, item *Item, depth int) {
 	r.countValue(depth)
 	switch w.kind {
 	case "int":
-		f.addNumber(Number{name, r.int(), false}, item)
+		r.addNumber(f, Number{name, r.int(), false}, item)
 	case "uint", "bool":
-		f.addNumber(Number{name, int64(r.uint()), w.kind == "bool"}, item)
+		r.addNumber(f, Number{name, int64(r.uint()), w.kind == "bool"}, item)
 	case "bytes", "string":
 		if b := r.bytes(); len(b) > 0 {
 			f.Blobs = append(f.Blobs, b)
@@ -95,10 +110,15 @@ func (r *reader) scan(f *Flat, w *wire, name string, item *Item, depth int) {
 	}
 }
 
-func (f *Flat) addNumber(n Number, item *Item) {
+func (r *reader) addNumber(f *Flat, n Number, item *Item) {
 	if item == nil {
 		f.Numbers = append(f.Numbers, n)
-	} else if n.Name == "Term" {
+		return
+	}
+	if len(f.Items) == 0 {
+		f.First = append(f.First, n)
+	}
+	if n.Name == r.termField {
 		item.Term = n.Value
 	}
 }
@@ -124,25 +144,41 @@ func (r *reader) scanList(f *Flat, w *wire, depth int) {
 }
 
 func (r *reader) scanFields(f *Flat, w *wire, item *Item, depth int) {
-	// A small struct begins with a mask of the fields that follow. In a large one, each field has its
-	// distance from the one before it.
-	small, mask, next := len(w.fields) <= 8, byte(0), 0
-	if small {
-		mask = r.take(1)[0]
-	} else {
-		next = int(r.uint()) - 1
-	}
-	for k, field := range w.fields {
-		if small && mask>>k&1 != 0 || !small && k == next {
+	for k, sent := range r.fieldsSent(w) {
+		field := w.fields[k]
+		if sent {
 			r.scan(f, field.typ, field.name, item, depth+1)
-			if !small {
-				next += int(r.uint())
-			}
 			continue
 		}
 		r.countValue(depth)
-		if kind := field.typ.kind; kind == "int" || kind == "uint" || kind == "bool" {
-			f.addNumber(Number{field.name, 0, kind == "bool"}, item)
+		if field.typ.numeric() {
+			r.addNumber(f, Number{field.name, 0, field.typ.kind == "bool"}, item)
+		}
+	}
+}
+
+func (w *wire) numeric() bool { return w.kind == "int" || w.kind == "uint" || w.kind == "bool" }
+
+// small reports whether a struct begins with a mask of the fields that follow. In a large one, each field has its
+// distance from the one before it.
+func (w *wire) small() bool { return len(w.fields) <= 8 }
+
+// fieldsSent yields the position of each field of a struct, and whether it was sent. If so, the caller must read it.
+func (r *reader) fieldsSent(w *wire) iter.Seq2[int, bool] {
+	return func(yield func(int, bool) bool) {
+		mask, next := byte(0), -1
+		if w.small() {
+			mask = r.take(1)[0]
+		} else {
+			next += int(r.uint())
+		}
+		for k := range w.fields {
+			if !yield(k, mask>>k&1 != 0 || k == next) {
+				return
+			}
+			if k == next {
+				next += int(r.uint())
+			}
 		}
 	}
 }

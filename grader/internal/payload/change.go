@@ -1,0 +1,69 @@
+package payload
+
+import (
+	"math/bits"
+	"slices"
+)
+
+// With returns a message in which each field with the name of n has the value of n. These fields must be among
+// the message's Flat.Numbers. It returns nil if the message is damaged.
+func With(message []byte, n Number) (changed []byte) {
+	defer onDamage(func() { changed = nil })
+	body := (&reader{b: message}).bytes()
+	r := &reader{b: message}
+	w, _ := r.head()
+	head := body[:len(body)-len(r.b)]
+	body = slices.Concat(head, r.rewrite(w, n, 0))
+	return append(appendUint(nil, uint64(len(body))), body...)
+}
+
+// rewrite reads a value, and returns its encoding after the change.
+func (r *reader) rewrite(w *wire, n Number, depth int) (out []byte) {
+	if w.kind != "struct" {
+		start := r.b
+		r.value(w, unclear, depth)
+		return start[:len(start)-len(r.b)]
+	}
+	r.countValue(depth)
+	mask, last := byte(0), -1
+	for k, sent := range r.fieldsSent(w) {
+		var value []byte
+		field := w.fields[k]
+		if sent {
+			value = r.rewrite(field.typ, n, depth+1)
+		}
+		if field.name == n.Name && field.typ.numeric() {
+			value = encodeNumber(field.typ, n.Value)
+		}
+		if value == nil {
+			continue
+		}
+		if !w.small() {
+			out = appendUint(out, uint64(k-last))
+		}
+		out, mask, last = append(out, value...), mask|1<<k, k
+	}
+	if w.small() {
+		return append([]byte{mask}, out...)
+	}
+	return append(out, 0)
+}
+
+func encodeNumber(w *wire, v int64) []byte {
+	if w.kind == "int" {
+		return appendUint(nil, uint64(v<<1^v>>63))
+	}
+	return appendUint(nil, uint64(v))
+}
+
+// appendUint is the inverse of reader.uint.
+func appendUint(b []byte, v uint64) []byte {
+	if v <= 247 {
+		return append(b, byte(v))
+	}
+	b = append(b, byte(247+(bits.Len64(v)+7)/8))
+	for ; v > 0; v >>= 8 {
+		b = append(b, byte(v))
+	}
+	return b
+}
