@@ -125,7 +125,7 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	}
 	service := p.lab.Service
 	log := hunt.CallLog{Service: service}
-	out := p.lab.Run(t, script.RunConfig{
+	out := p.runTest(t, script.RunConfig{
 		Seed: r.Seed, Factory: p.factories(ctx)(), Recorder: &log,
 		Cancelled: func() bool { return ctx.Err() != nil },
 	})
@@ -240,7 +240,7 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 	failures := func(at sim.Time) (int, error) {
 		failed := make([]bool, schedules)
 		err := inParallel(o.workers(), schedules, func(k int) error {
-			out := p.lab.Run(t, script.RunConfig{
+			out := p.runTest(t, script.RunConfig{
 				Seed: r.Seed, Factory: p.factories(ctx)(),
 				Reseed:    &script.Reseed{At: at, Seed: sim.NewRNG(r.Seed, 500+uint64(k)).Uint64()},
 				Cancelled: func() bool { return ctx.Err() != nil },

@@ -167,7 +167,11 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 		}
 		m := &build.Module{Wasm: r.wasm, Hash: r.Module, Go: r.Go, SourceMap: r.Sources, Sources: r.code}
 		m.Edition.OnReference = r.Raft.IsReference()
-		return Load(ctx, lab, m, cacheDir)
+		p, err := Load(ctx, lab, m, cacheDir)
+		if err != nil {
+			return nil, err
+		}
+		return r.asRecorded(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)
 }

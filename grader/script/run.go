@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/history"
 	"github.com/raftlab/raftlab/grader/internal/observer"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -212,7 +213,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
-		observer: observer.For(t.Servers, nil), requests: sentRequests{}}
+		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}}
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.LeaderTerm, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses

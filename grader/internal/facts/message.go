@@ -43,7 +43,8 @@ func CommandOf(data []byte) Command {
 
 // A Request is a request in the paper's terms. Equal messages may share one, so don't modify it.
 type Request struct {
-	// Kind is Unknown unless Term is established and, in an Append, Entries has all entries.
+	// Kind is Unknown unless Term is established. An Append also needs all its entries in Entries, and no field
+	// that may change its meaning.
 	Kind Kind
 	Term Number
 	// Index and LogTerm name an entry: a candidate's last one, the one before the new entries, or the last
@@ -56,7 +57,7 @@ type Request struct {
 	Chunk          bool // a Snapshot may be incomplete
 	Empty          bool // it is established to carry neither entries nor a snapshot, whatever its kind
 
-	purpose Kind // the kind of its method, which says how to read the reply
+	rpc *rpc // says how to read the reply; nil if the method is unknown
 }
 
 // Located reports whether the request names an entry by its index and its term.
@@ -90,16 +91,4 @@ type Reply struct {
 	// Qualified means that other fields may limit the answer. For example, they say how much it confirms.
 	Qualified bool
 	Others    []Field // such as the hints for a fast backup
-}
-
-// maxData limits the size in bytes of the messages and saves that are read. Reading the largest ones would slow
-// the tests with long commands down.
-const maxData = 1 << 18
-
-// scan returns nil if data is too long or has another format.
-func scan(data []byte) *payload.Flat {
-	if len(data) > maxData {
-		return nil
-	}
-	return payload.Scan(data)
 }

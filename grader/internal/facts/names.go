@@ -3,11 +3,9 @@ package facts
 import (
 	"slices"
 	"strings"
-
-	"github.com/raftlab/raftlab/grader/internal/payload"
 )
 
-// This file has the names that students usually choose.
+// This file has the names that students usually choose. They count only where experiments have shown nothing.
 
 // mentions reports whether name contains one of the words, in any case.
 func mentions(name string, words ...string) bool {
@@ -34,45 +32,67 @@ func kindNamed(method string) Kind {
 	return Unknown
 }
 
-func meansTerm(f Field) bool {
-	return !f.Bool && named(f.Name,
-		"term", "currentterm", "currterm", "curterm", "leaderterm", "candidateterm", "followerterm", "replyterm")
-}
-
-// placeOf returns the number of q that has the meaning of f, or nil.
-func (q *Request) placeOf(f Field) *Number {
+func meaningInRequest(f Field) meaning {
 	ofEntry := mentions(f.Name, "pre", "last", "snap", "includ")
 	switch {
 	case f.Bool:
 	case mentions(f.Name, "commit"):
-		return &q.Commit
+		return theCommit
 	case !ofEntry && mentions(f.Name, "term") && !mentions(f.Name, "log"):
-		return &q.Term
-	case ofEntry && strings.HasSuffix(strings.ToLower(f.Name), "term"):
-		return &q.LogTerm
+		return theTerm
+	case ofEntry && endsWith(f.Name, "term"):
+		return theLogTerm
 	case ofEntry && mentions(f.Name, "index", "idx"), named(f.Name, "prev"):
-		return &q.Index
+		return theIndex
+	case namesServer(f.Name):
+		return theSender
 	}
-	return nil
+	return unexplained
 }
 
-// meansYes reports whether a field of a reply grants or confirms the request.
-func meansYes(f Field, reply *payload.Flat) bool {
-	if named(f.Name, "vote", "voted", "agree") { // next to another bool, it may mean something else
-		return f.Bool && !slices.ContainsFunc(reply.Numbers, func(g Field) bool { return g.Bool && g.Name != f.Name })
+func meaningInReply(f Field) meaning {
+	switch {
+	case f.Bool:
+	case named(f.Name, "term", "currentterm", "currterm", "curterm", "leaderterm", "candidateterm", "followerterm", "replyterm"):
+		return theTerm
+	case namesServer(f.Name) && !mentions(f.Name, "candidate", "leader"): // that may say who has the vote
+		return theSender
 	}
-	return f.Bool && (mentions(f.Name, "succ", "grant", "accept") || named(f.Name, "ok"))
+	return unexplained
 }
 
-// suggestsPoll reports whether a further field of a request for a vote may make it a pre-vote.
-func suggestsPoll(f Field) bool {
-	if f.Bool {
-		return f.Value != 0
-	}
-	return mentions(f.Name, "pre", "type", "kind", "phase", "term")
+func endsWith(name, word string) bool { return strings.HasSuffix(strings.ToLower(name), word) }
+
+func namesServer(name string) bool {
+	servers := []string{"", "candidate", "leader", "follower", "voter", "server", "peer", "node", "sender", "from", "me"}
+	return name != "" && slices.ContainsFunc(servers, func(s string) bool { return named(name, s, s+"id") })
 }
 
-// limitsAnswer reports whether a further field of a reply may say how much the reply confirms.
-func limitsAnswer(f Field) bool {
-	return f.Value > 0 && (f.Bool || mentions(f.Name, "match", "next", "last"))
+// yesNamed returns the value that grants or confirms a request, or nil unless exactly one field sounds like it.
+func yesNamed(reply []Field) (yes []Field) {
+	bools := slices.DeleteFunc(slices.Clone(reply), func(f Field) bool { return !f.Bool })
+	for _, f := range bools {
+		clear := mentions(f.Name, "succ", "grant", "accept") || named(f.Name, "ok")
+		vague := named(f.Name, "vote", "voted", "agree") // next to another bool, it may mean something else
+		if clear || vague && len(bools) == 1 {
+			yes = append(yes, Field{Name: f.Name, Value: 1, Bool: true})
+		}
+	}
+	if len(yes) != 1 {
+		return nil
+	}
+	return yes
+}
+
+// switchedOff reports whether a field of a request says that an extension of Raft doesn't apply.
+func switchedOff(f Field) bool {
+	return f.Bool && f.Value == 0 && mentions(f.Name, "pre", "transfer", "force", "heartbeat")
+}
+
+// isHint reports whether a field of a reply only helps the leader to back up after a refusal.
+func isHint(f Field) bool {
+	if f.Value <= 0 && mentions(f.Name, "next", "len") { // when it is set, it may say how much is confirmed
+		return true
+	}
+	return mentions(f.Name, "conflict", "xterm", "xindex", "xlen", "first", "retry", "hint", "back")
 }
