@@ -61,6 +61,8 @@ type server struct {
 	term      int64 // from GetState, also while the server is down
 	leads     bool
 	termSince sim.Time
+	// actedAsLeader is the term of its latest entries or snapshot that have arrived somewhere.
+	actedAsLeader facts.Number
 	// GetState answers at the end of a step at the earliest. Until heardUntil, the server may be in
 	// the term heard without our knowing.
 	heard      int64
@@ -197,8 +199,12 @@ func (o *Observer) received(r *sim.Record, s *server) {
 	term := m.term
 	if c := o.calls.Watch(r, o.records); c != nil {
 		term = termIn(c).Or(term)
-		if c.Returned == 0 && c.Request().Kind == facts.Vote {
+		switch q := c.Request(); {
+		case c.Returned > 0:
+		case q.Kind == facts.Vote:
 			o.asked(c)
+		case q.Kind.FromLeader():
+			o.servers[c.From].actedAsLeader = q.Term
 		}
 	}
 	if o.now >= s.heardUntil {

@@ -3,6 +3,7 @@ package observer
 import (
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
@@ -138,6 +139,25 @@ var scenes = []struct {
 	{"a cleared vote", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 6, -1, 1, 2) }, VoteForgotten, &Risk{Server: 1}},
 	{"the next term", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 7, -1, 1, 2) }, "", nil},
 	{"two votes", func(s *scene) { s.vote(0, newestLog, 0); s.vote(2, newestLog, 2) }, SecondVote, &Risk{Server: 1}},
+	{"a late vote for the leader", func(s *scene) {
+		s.vote(2, newestLog, 2)
+		s.enter(0, 6, sim.Leader)
+		s.call(0, "Raft.RequestVote", newestLog, func() {})
+	}, "", &Risk{Server: 1}},
+	{"the same before GetState shows the leader", func(s *scene) {
+		s.enter(0, 6, sim.Follower)
+		s.call(0, "Raft.AppendEntries", appendArgs{Term: 6}, func() { s.save(1, 6, 0, 1, 2) })
+		s.call(0, "Raft.RequestVote", newestLog, func() {})
+	}, "", &Risk{Server: 1}},
+	{"a vote for the leader's rival", func(s *scene) {
+		s.vote(0, newestLog, 0)
+		s.enter(0, 6, sim.Leader)
+		s.vote(2, newestLog, 2)
+	}, SecondVote, &Risk{Server: 1}},
+	{"a request with a strange field", func(s *scene) {
+		s.enter(2, 6, sim.Follower)
+		s.call(2, "Raft.RequestVote", struct{ Term, Stage int }{Term: 6}, func() {})
+	}, "", nil},
 	{"an empty log", func(s *scene) { s.vote(2, voteArgs{Term: 6}, 2) }, VoteForOldLog, &Risk{Server: 1}},
 }
 
@@ -168,10 +188,15 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 			r := s.records[rng.IntN(len(s.records))]
 			r.Node = rng.IntN(3)
 			o.play(r)
-			if risk := o.TakeRisk(); risk != nil {
-				if risks++; len(o.WrongSteps()) == 0 || risk.Index > 0 && len(risk.Without) < 2 {
-					t.Fatalf("%+v after the wrong steps %v", risk, o.WrongSteps())
-				}
+			risk := o.TakeRisk()
+			if risk == nil {
+				continue
+			}
+			risks++
+			// All votes of the scenes are for term 6.
+			mayBeLateVote := risk.Index == 0 && slices.ContainsFunc([]int{0, 1, 2}, func(n int) bool { return o.hasWon(n, 6) })
+			if len(o.WrongSteps()) == 0 && !mayBeLateVote || risk.Index > 0 && len(risk.Without) < 2 {
+				t.Fatalf("%+v after the wrong steps %v", risk, o.WrongSteps())
 			}
 		}
 	}

@@ -2,7 +2,7 @@ package observer
 
 import "slices"
 
-// A Risk is a wrong step that a fault could turn into a violation right now.
+// A Risk is a wrong or careless step that a fault could turn into a violation right now.
 type Risk struct {
 	Server int // has taken the step
 	// Index is the entry at risk, and Without a majority that lacks it. If there is none, a restart of

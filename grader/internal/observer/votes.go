@@ -8,6 +8,24 @@ import (
 type vote struct {
 	candidate int
 	saves     int // of the voter when the request arrived
+	// late means that the candidate had won the term already. Such a vote elects nobody, so it breaks no rule.
+	late bool
+}
+
+// wrongVote notes a wrong step of server n. A late vote is none, but a server that is careless with it may be
+// careless with others. So it is still a good moment for a fault.
+func (o *Observer) wrongVote(rule Rule, n int, late bool, what i18n.Text) {
+	if late {
+		o.suspect(n, nil)
+	} else {
+		o.wrong(rule, n, nil, what)
+	}
+}
+
+// hasWon reports whether server n has said that it leads a term, in GetState or in a request.
+func (o *Observer) hasWon(n int, term int64) bool {
+	leader, led := o.leaders[term]
+	return led && leader == n || o.servers[n].actedAsLeader.Is(term)
 }
 
 // asked notes that a candidate has voted for itself. A request for a term that it had not begun yet
@@ -16,7 +34,7 @@ func (o *Observer) asked(c *facts.Call) {
 	s, request := &o.servers[c.From], o.message(c.ID)
 	if c.Request().Term.Is(s.term) && s.termSince <= request.sent {
 		request.election = true
-		o.cast(c.From, s.term, vote{c.From, -1})
+		o.cast(c.From, s.term, vote{candidate: c.From, saves: -1})
 	}
 }
 
@@ -28,7 +46,7 @@ func (o *Observer) cast(n int, term int64, v vote) vote {
 		return v
 	}
 	if first.candidate != v.candidate {
-		o.wrong(SecondVote, n, nil, i18n.Sprintf(
+		o.wrongVote(SecondVote, n, first.late || v.late, i18n.Sprintf(
 			"Server %d votes twice in term %d: for server %d and for server %d.",
 			"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, term, first.candidate, v.candidate))
 	}
@@ -42,18 +60,19 @@ func (o *Observer) voted(c *facts.Call) {
 		return
 	}
 	d, term := &o.servers[n].disk, c.Request().Term.Or(0)
-	first := o.cast(n, term, vote{candidate, request.saves})
+	late := o.hasWon(candidate, term)
+	first := o.cast(n, term, vote{candidate, request.saves, late})
 	if !o.inTerm(n, term) {
 		return
 	}
 	noSaveSince := o.saves && first.saves == d.saves
 	if noSaveSince || d.LacksVote(term, candidate) {
-		o.wrong(VoteUnsaved, n, nil, i18n.Sprintf(
+		o.wrongVote(VoteUnsaved, n, late, i18n.Sprintf(
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
 			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))
 	}
 	if e := request.newest; e == d.newest() && o.hasOlderLog(c, e) {
-		o.wrong(VoteForOldLog, n, nil, i18n.Sprintf(
+		o.wrongVote(VoteForOldLog, n, late, i18n.Sprintf(
 			"Server %d has saved entry %d of term %d, but it votes for server %d, whose log is older.",
 			"服务器 %d 保存了任期 %[3]d 的条目 %[2]d，却投票给日志更旧的服务器 %[4]d。", n, e.index, e.term, candidate))
 	}
@@ -75,7 +94,7 @@ func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]
 	if voted && s.disk.ClearsVote(&old.State, s.term, v.candidate) && o.inTerm(n, s.term+1) {
-		o.wrong(VoteForgotten, n, nil, i18n.Sprintf(
+		o.wrongVote(VoteForgotten, n, v.late, i18n.Sprintf(
 			"Server %d has voted for server %d in term %d, but now it saves that term without the vote.",
 			"服务器 %d 在任期 %[3]d 投票给了服务器 %[2]d，现在保存该任期时却去掉了这一票。", n, v.candidate, s.term))
 	}
