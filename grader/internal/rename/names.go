@@ -1,0 +1,105 @@
+package rename
+
+import (
+	"fmt"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+)
+
+// A Style is a way to choose new names.
+type Style string
+
+const (
+	// Meaningless numbers the names: M1 is a method, T1 a type and F1 a field.
+	Meaningless Style = "meaningless"
+	// Misleading uses the familiar names for the wrong things: RequestVote appends entries, and Term is
+	// the term of a log entry.
+	Misleading Style = "misleading"
+)
+
+// swaps has pairs of names that stand for each other. If a name has several partners, it takes the first.
+var swaps = map[kind][][2]string{
+	method: {
+		{"RequestVote", "AppendEntries"},
+		{"InstallSnapshot", "PreVote"},
+		{"Heartbeat", "InstallSnapshot"},
+	},
+	messageType: {
+		{"RequestVoteArgs", "AppendEntriesArgs"},
+		{"RequestVoteReply", "AppendEntriesReply"},
+		{"InstallSnapshotArgs", "InstallSnapshotReply"},
+		{"LogEntry", "Snapshot"},
+	},
+	field: {
+		{"Term", "LastLogTerm"},
+		{"PrevLogTerm", "Term"},
+		{"LastIncludedTerm", "Term"},
+		{"LastTerm", "Term"},
+		{"PrevTerm", "Term"},
+		{"XTerm", "Term"},
+		{"ConflictTerm", "Term"},
+		{"CandidateID", "LastLogIndex"},
+		{"Candidate", "LastIndex"},
+		{"PrevLogIndex", "LeaderCommit"},
+		{"PrevIndex", "Commit"},
+		{"LastIncludedIndex", "PrevLogIndex"},
+		{"VoteGranted", "Success"},
+		{"Granted", "Success"},
+		{"XIndex", "XLen"},
+		{"Entries", "Data"},
+		{"Command", "Index"},
+	},
+}
+
+// assign returns the new name of each object.
+func (style Style) assign(symbols []*symbol) map[types.Object]string {
+	names := map[types.Object]string{}
+	for i, s := range symbols {
+		var wishes []string
+		if style == Misleading {
+			wishes = s.misleadingNames()
+		}
+		name := s.take(wishes, i+1)
+		for _, object := range s.objects {
+			names[object] = name
+		}
+	}
+	return names
+}
+
+// misleadingNames returns the symbol's partners, and then all familiar names of its kind.
+func (s *symbol) misleadingNames() []string {
+	var partners, others []string
+	for _, pair := range swaps[s.kind] {
+		if i := slices.Index(pair[:], s.name); i >= 0 {
+			partners = append(partners, pair[1-i])
+		}
+		others = append(others, pair[:]...)
+	}
+	return append(partners, others...)
+}
+
+// take reserves the first wish that is free, or else a meaningless name with at least this number.
+func (s *symbol) take(wishes []string, number int) string {
+	for {
+		var name string
+		if len(wishes) > 0 {
+			name, wishes = wishes[0], wishes[1:]
+		} else {
+			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number)
+			number++
+		}
+		if !token.IsExported(s.name) { // an unexported field isn't sent, and that may be the planted bug
+			name = strings.ToLower(name[:1]) + name[1:]
+		}
+		if name == s.name || slices.ContainsFunc(s.scopes, func(in scope) bool { return in[name] }) {
+			continue
+		}
+		for _, in := range s.scopes {
+			in[name] = true
+		}
+		return name
+	}
+}
