@@ -1,0 +1,127 @@
+package acceptance
+
+import (
+	"fmt"
+	"io/fs"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/rename"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
+)
+
+// renamed gives other names to the RPCs and messages of a Raft server.
+func (s source) renamed(style rename.Style) source {
+	return func(t *testing.T) fs.FS {
+		files, err := rename.Server(s(t), style)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return files
+	}
+}
+
+// raftFixtures returns the programs of the Raft lab that the flags select.
+func raftFixtures(t *testing.T, all []fixture, few ...string) []fixture {
+	all = slices.DeleteFunc(all, func(f fixture) bool { return f.lab != "raft" })
+	return selected(t, all, func(f fixture) string { return f.name }, few...)
+}
+
+// Students choose the names of their RPCs and fields. So other names must not cost a correct server
+// points, or get it accused of a wrong step.
+func TestRenamedDesignsAreNotAccused(t *testing.T) {
+	table := verdicts.Open(t, verdictsFile, false)
+	for _, f := range raftFixtures(t, correctPrograms(t), "designs/prevote") {
+		for _, style := range []rename.Style{rename.Meaningless, rename.Misleading} {
+			t.Run(f.name+"/"+string(style), func(t *testing.T) {
+				t.Parallel()
+				p := setup{Dir: ".", Files: f.files.renamed(style)(t)}.mustBuild(t)
+				// gradeCorrect reports wrong steps and causes.
+				got, want := f.gradeCorrect(t, p), table.Row(f.name)
+				if !slices.Equal(score(got), score(want)) {
+					t.Errorf("renaming changes the verdict:\n- %v\n+ %v", want, got)
+				}
+			})
+		}
+	}
+}
+
+// score returns the points of each part, or else the tests that fail. It leaves out seeds, and the advice
+// about limits, because the length of names changes the size of messages.
+func score(row verdicts.Row) []string {
+	if row.Result == verdicts.Fails {
+		return regexp.MustCompile(`\w+/\w+`).FindAllString(row.Detail, -1)
+	}
+	points, _, _ := strings.Cut(row.Detail, " with advice")
+	return strings.Fields(points)
+}
+
+// The cause of a bug should follow from what the server does, not from its names. Bugs that get no cause
+// with their own names have nothing to keep, and don't count.
+func TestRenamedBugsKeepTheirCauses(t *testing.T) {
+	soakOnly(t)
+	const wantPercent = 80
+	var bugs, explained, kept atomic.Int64
+	t.Cleanup(func() {
+		kept, explained := kept.Load(), explained.Load()
+		if explained == 0 {
+			t.Errorf("none of the %d bugs has a cause", bugs.Load())
+			return
+		}
+		fmt.Printf("%d of %d bugs have a cause, and %d of those keep its rule and line with meaningless names (%d %%)\n",
+			explained, bugs.Load(), kept, 100*kept/explained)
+		if 100*kept < wantPercent*explained {
+			t.Errorf("expected at least %d %%", wantPercent)
+		}
+	})
+	table := verdicts.Open(t, verdictsFile, false)
+	for _, f := range raftFixtures(t, plantedBugs(t), "bugs/vote-not-saved") {
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			bugs.Add(1)
+			row := table.Row(f.name)
+			if row.Result != verdicts.Fails {
+				t.Skip("no test fails")
+			}
+			want := ruleAndLine(t, f.files, row)
+			if want == "" {
+				t.Skip("no cause, even with the bug's own names")
+			}
+			explained.Add(1)
+			if got := ruleAndLine(t, f.files.renamed(rename.Meaningless), row); got == want {
+				kept.Add(1)
+			} else {
+				t.Logf("the cause changes from %q to %q", want, got)
+			}
+		})
+	}
+}
+
+// ruleAndLine does the run that a row names. It returns the rule and the first line of the failure's
+// cause, or "" if there is no cause.
+func ruleAndLine(t *testing.T, files source, row verdicts.Row) string {
+	part, test, seed, ok := row.Run()
+	if !ok {
+		t.Fatalf("the row names no run: %v", row)
+	}
+	p := setup{Dir: ".", Files: files(t)}.mustBuild(t)
+	spec := grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1}
+	failed := firstFailed(mustGrade(t, p, spec))
+	if failed == nil {
+		t.Logf("%s/%s passes with seed %d", part, test, seed)
+		return ""
+	}
+	findCauses(t, p, *failed)
+	switch cause := failed.Failure.Cause; {
+	case cause == nil:
+		return ""
+	case len(cause.Lines) == 0:
+		return fmt.Sprintf("%s without a line", cause.Rule)
+	default:
+		return fmt.Sprintf("%s at %s", cause.Rule, cause.Lines[0].Place())
+	}
+}
