@@ -21,8 +21,8 @@ const (
 	settleTime = 250 * sim.Millisecond
 
 	// maxCost ends an experiment with a program that floods the network or polls without a pause. A record
-	// costs 1, and so does a KiB of data. The fixtures need less than a quarter of it.
-	maxCost = 40_000
+	// costs 1, and so does a KiB of data. The valid designs among the fixtures need less than half of it.
+	maxCost = 12_000
 )
 
 // A status is what a server has shown so far.

@@ -34,6 +34,9 @@ func Learn(factory sim.Factory) (v *Vocabulary) {
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
 		x := runExperiment(factory, seed, 0)
 		plain, l.successes = append(plain, x.exchanges...), append(l.successes, x.successes...)
+		if x.cost > maxCost { // another seed would be as slow
+			break
+		}
 	}
 	l.add(plain)
 	if slices.ContainsFunc(l.successes, func(s success) bool { return s.kind == Append }) {

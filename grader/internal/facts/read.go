@@ -86,20 +86,23 @@ func (v *Vocabulary) Reply(q *Request, body []byte) *Reply {
 
 // answer compares a reply with the values that say yes. It also returns the name of the field that decides.
 func answer(fields, yes []Field) (Answer, string) {
-	if len(yes) == 0 {
-		return Unclear, ""
-	}
+	// A reply says no only if all these bools do. Another number may be another way to say yes, and so may a flag
+	// that is set next to the answer.
+	var against []Field
 	for _, want := range yes {
-		// Another number may be another way to say yes. So may a flag that is set next to the answer.
-		decides := want.Bool && (want.Value != 0 || len(yes) == 1)
-		if decides && hasName(fields, want.Name) && !slices.Contains(fields, want) {
-			return No, want.Name
+		if want.Bool && (want.Value != 0 || len(yes) == 1) {
+			against = append(against, Field{Name: want.Name, Value: 1 - want.Value, Bool: true})
 		}
 	}
-	if hasAll(fields, yes) {
-		return Yes, yes[0].Name
+	switch {
+	case len(against) > 0 && hasAll(fields, against):
+		return No, against[0].Name
+	case len(yes) == 0 || !hasAll(fields, yes):
+		return Unclear, ""
+	case len(against) > 0:
+		return Yes, against[0].Name
 	}
-	return Unclear, ""
+	return Yes, yes[0].Name
 }
 
 func isBool(f Field) bool { return f.Bool }

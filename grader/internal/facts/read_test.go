@@ -94,6 +94,29 @@ func TestRepliesByTheirNames(t *testing.T) {
 	}
 }
 
+func TestLearnedAnswers(t *testing.T) {
+	flag := func(name string, value int64) Field { return Field{Name: name, Value: value, Bool: true} }
+	a0, a1, b0, b1 := flag("A", 0), flag("A", 1), flag("B", 0), flag("B", 1)
+	for _, x := range []struct {
+		yes, reply []Field
+		want       Answer
+	}{
+		{[]Field{a0}, []Field{a0, b0}, Yes},
+		{[]Field{a0}, []Field{a1, b0}, No},
+		{[]Field{a1, b0}, []Field{a0, b0}, No},
+		{[]Field{a1, b0}, []Field{a1, b1}, Unclear},
+		{[]Field{a1, b1}, []Field{a1, b0}, Unclear},
+		{[]Field{a1, b1}, []Field{a0, b0}, No},
+		{[]Field{{Name: "Status", Value: 2}}, []Field{{Name: "Status", Value: 2}}, Yes},
+		{[]Field{{Name: "Status", Value: 2}}, []Field{{Name: "Status", Value: 3}}, Unclear},
+		{nil, []Field{a1}, Unclear},
+	} {
+		if got, _ := answer(x.reply, x.yes); got != x.want {
+			t.Errorf("%v, if %v says yes: got %v, want %v", x.reply, x.yes, got, x.want)
+		}
+	}
+}
+
 func TestLeaderTerm(t *testing.T) {
 	swapped := &Vocabulary{misleading: true, rpcs: map[string]*rpc{
 		"Raft.AppendEntries": {kind: Vote},

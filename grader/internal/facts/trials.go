@@ -11,8 +11,8 @@ import (
 // maxTrialFields limits the cost for a program with huge replies. Real ones have at most half as many fields.
 const maxTrialFields = 16
 
-// learnAnswer finds the fields without which a reply leads to no success. One that always has the same value says
-// yes. One that varies may say how much the reply confirms.
+// learnAnswer finds the fields without which a reply leads to no success. A bool or a constant says yes. A number
+// that varies may say how much the reply confirms.
 func (l *learner) learnAnswer(r *rpc, method string) {
 	var tried *success
 	var replies [][]Field
@@ -31,13 +31,21 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	}
 	m := l.withNames(r.reply, replies[0], meaningInReply)
 	open := slices.DeleteFunc(slices.Clone(replies[0]), m.explains)
+	calls := tried.exchanges(method, r.kind)
 
 	var yes []Field
 	idle := []string{}
 	for _, f := range open {
+		// Both values are below the index of any success.
+		zero, one := Field{Name: f.Name, Bool: f.Bool}, Field{Name: f.Name, Value: 1, Bool: f.Bool}
+		zeroStops, oneStops := l.stops(tried, calls, zero), l.stops(tried, calls, one)
 		switch {
-		case !l.stops(tried, tried.exchanges(method, r.kind), f):
+		case !zeroStops && !oneStops:
 			idle = append(idle, f.Name)
+		case f.Bool && !oneStops:
+			yes = append(yes, one)
+		case f.Bool && !zeroStops:
+			yes = append(yes, zero)
 		case inAll(replies, f):
 			yes = append(yes, f)
 		}
@@ -88,21 +96,15 @@ func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
 	return found
 }
 
-// stops reports whether the success fails to happen if a field is 0 in all replies, or if it is 1. Both are below
-// the index of any success.
+// stops reports whether the success fails to happen if a field has this value in all replies.
 func (l *learner) stops(s *success, calls []*exchange, f Field) bool {
-	for _, f.Value = range []int64{0, 1} {
-		changed := map[*step][]byte{}
-		for _, e := range calls {
-			if !slices.Contains(e.reply.Numbers, f) {
-				changed[e.returned] = payload.With(e.replyBody, f)
-			}
-		}
-		if len(changed) > 0 && !l.repeats(s, changed) {
-			return true
+	changed := map[*step][]byte{}
+	for _, e := range calls {
+		if !slices.Contains(e.reply.Numbers, f) {
+			changed[e.returned] = payload.With(e.replyBody, f)
 		}
 	}
-	return false
+	return len(changed) > 0 && !l.repeats(s, changed)
 }
 
 // repeats reports whether the success happens again if some steps get other messages.

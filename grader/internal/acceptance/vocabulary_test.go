@@ -1,0 +1,117 @@
+package acceptance
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/rename"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A runWithVocabulary has a run with elections, lost messages and snapshots, and the vocabulary of its program.
+type runWithVocabulary struct {
+	*grader.Outcome
+	records    []sim.Record
+	vocabulary *facts.Vocabulary
+}
+
+func observedRun(t *testing.T, files source) (w runWithVocabulary) {
+	p := setup{Dir: ".", Files: files(t)}.mustBuild(t).WithServers(func(f sim.Factory) sim.Factory {
+		w.vocabulary = facts.Learn(f)
+		return f
+	})
+	out, err := p.Run(t.Context(), grader.Run{Part: "compaction", Test: "install_unreliable", Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := out.Trace.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	trace, err := sim.DecodeTrace(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.Outcome, w.records = out, trace.Records
+	return w
+}
+
+// reading returns what a vocabulary says about each call, without the names.
+func (w runWithVocabulary) reading(v *facts.Vocabulary) (lines []string) {
+	calls := facts.NewCalls(v)
+	for i := range w.records {
+		c := calls.Watch(&w.records[i], i+1)
+		if c == nil || c.Answered != i+1 {
+			continue
+		}
+		q, r := c.Request(), c.Reply()
+		lines = append(lines, fmt.Sprint(q.Kind, q.Term.Or(-1), q.Index.Or(-1), q.LogTerm.Or(-1), q.Commit.Or(-1), q.Entries,
+			r.Term.Or(-1), r.Answer, r.Qualified))
+	}
+	return lines
+}
+
+// The names of the correct server are the paper's, so they are the independent truth.
+func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
+	want := observedRun(t, folder("correct")).reading(nil)
+	for _, kind := range []facts.Kind{facts.Vote, facts.Append, facts.Snapshot} {
+		if !strings.Contains("\n"+strings.Join(want, "\n"), fmt.Sprintf("\n%d ", kind)) {
+			t.Fatalf("the run has no call of kind %d", kind)
+		}
+	}
+	for _, style := range []rename.Style{rename.Misleading, rename.Meaningless} {
+		w := observedRun(t, folder("correct").renamed(style))
+		if d := cmp.Diff(want, w.reading(w.vocabulary)); d != "" || w.vocabulary.Gaps() != nil {
+			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.vocabulary.Gaps(), d)
+		}
+		if testing.Short() {
+			break
+		}
+	}
+}
+
+func TestGapsNameWhatCannotBeRead(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a build for each case")
+	}
+	correct := folder("correct")
+	for _, x := range []struct {
+		name  string
+		files source
+		gaps  []string
+	}{
+		{"a poll", design("poll-in-own-term"), nil},
+		{"two bools", design("reply-has-ok"), nil},
+		{"hidden no-ops", design("thesis"), []string{"what PreVote means"}},
+		{"compressed entries", design("zip-entries"), []string{"what AppendEntries means"}},
+		{"JSON on disk", design("json-state"), []string{"can't read the saved state"}},
+		{"term and vote in one number", correct.with(
+			`e.Encode\(rf.currentTerm\)\s+e.Encode\(rf.votedFor\)`, "e.Encode(rf.currentTerm<<8 | (rf.votedFor + 1))",
+			`d.Decode\(&vote\) != nil \|\| `, "",
+			`rf.currentTerm = term\s+rf.votedFor = vote`, "term, vote = term>>8, term&255-1; $0",
+		), []string{"can't find the vote"}},
+		{"a reply that says how much it confirms", correct.with(
+			`Success bool`, "Success bool; Saved int",
+			`reply.Success = true`, "$0; reply.Saved = args.PrevLogIndex + len(args.Entries)",
+			`rf.acknowledge\(peer, args.PrevLogIndex\+len\(args.Entries\)\)`, "rf.acknowledge(peer, reply.Saved)",
+		), []string{"all fields in the replies to AppendEntries"}},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			t.Parallel()
+			w := observedRun(t, x.files)
+			gaps := w.vocabulary.Gaps()
+			if w.Failure != nil || w.Run.WrongSteps != nil || len(gaps) != len(x.gaps) {
+				t.Fatalf("failure %v, wrong steps %v, gaps %v", w.Failure, w.Run.WrongSteps, gaps)
+			}
+			for i, gap := range gaps {
+				if !strings.Contains(gap.En, x.gaps[i]) {
+					t.Errorf("got %q, want %q", gap.En, x.gaps[i])
+				}
+			}
+		})
+	}
+}
