@@ -26,9 +26,20 @@ func TestNear(t *testing.T) {
 	}
 }
 
-func TestRowKeepsItsLine(t *testing.T) {
-	row := Row{Program: "bugs/a", Result: Fails, Detail: "a/b 1 Recovery", Line: "raft/raft.go:7", Reason: "why"}
-	if table, err := Parse(row.String()); err != nil || table.Row("bugs/a") != row {
-		t.Errorf("%q doesn't come back: %v, %v", row, table, err)
+func TestRowKeepsItsCause(t *testing.T) {
+	for text, cause := range map[string]Row{
+		"":                              {},
+		" @ raft/raft.go:7":             {Line: "raft/raft.go:7"},
+		" @ raft/raft.go:7 (term-lost)": {Line: "raft/raft.go:7", Rule: "term-lost"},
+		" @ no line (term-lost)":        {Line: "no line", Rule: "term-lost"},
+		" @ (stopped)":                  {Rule: "stopped"},
+	} {
+		row := Row{Program: "bugs/a", Result: Fails, Detail: "a/b 1 Recovery", Line: cause.Line, Rule: cause.Rule, Reason: "why"}
+		if want := "Recovery" + text + "  # why"; !strings.HasSuffix(row.String(), want) {
+			t.Errorf("%q doesn't end with %q", row, want)
+		}
+		if table, err := Parse(row.String()); err != nil || table.Row("bugs/a") != row {
+			t.Errorf("%q doesn't come back: %v, %v", row, table, err)
+		}
 	}
 }

@@ -31,14 +31,20 @@ type Row struct {
 	// Line is the line near the bug that the report names, "elsewhere" or "no line". It is "" unless the bug
 	// breaks the safety or liveness of Raft.
 	Line string
+	// Rule is the rule of the failure's cause, or "" if the report names no cause.
+	Rule string
 	// Reason is written by hand. It says why the result isn't the one that the program deserves.
 	Reason string
 }
 
 func (r Row) String() string {
 	line := fmt.Sprintf("%-52s %-8s %s", r.Program, r.Result, r.Detail)
-	if r.Line != "" {
-		line += " @ " + r.Line
+	cause := r.Line
+	if r.Rule != "" {
+		cause += " (" + r.Rule + ")"
+	}
+	if cause != "" {
+		line += " @ " + strings.TrimSpace(cause)
 	}
 	if r.Reason != "" {
 		line += "  # " + r.Reason
@@ -70,7 +76,8 @@ func Parse(text string) (*Table, error) {
 	t := &Table{rows: make(map[string]Row)}
 	for i, line := range strings.Split(text, "\n") {
 		row, reason, _ := strings.Cut(line, "#")
-		row, named, _ := strings.Cut(row, "@")
+		row, cause, _ := strings.Cut(row, "@")
+		named, rule, _ := strings.Cut(cause, "(")
 		words := strings.Fields(row)
 		if len(words) == 0 {
 			if line = strings.TrimSpace(line); line != "" {
@@ -85,7 +92,12 @@ func Parse(text string) (*Table, error) {
 		if _, twice := t.rows[words[0]]; twice {
 			return nil, fmt.Errorf("line %d: %s has two rows. Remove one", i+1, words[0])
 		}
-		t.rows[words[0]] = Row{words[0], Result(words[1]), strings.Join(words[2:], " "), strings.TrimSpace(named), strings.TrimSpace(reason)}
+		t.rows[words[0]] = Row{
+			Program: words[0], Result: Result(words[1]), Detail: strings.Join(words[2:], " "),
+			Line:   strings.TrimSpace(named),
+			Rule:   strings.TrimSuffix(strings.TrimSpace(rule), ")"),
+			Reason: strings.TrimSpace(reason),
+		}
 	}
 	return t, nil
 }

@@ -14,6 +14,7 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 	}{
 		{"a new bug", "", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
 		{"another seed", "p fails a/b 1 Memory", "p fails a/b 2 Memory", Fails, "p fails a/b 2 Memory"},
+		{"another rule", "p fails a/b 1 Recovery @ (not-sent)", "p fails a/b 1 Recovery @ (not-applied)", Fails, "p fails a/b 1 Recovery @ (not-applied)"},
 		{"a lost bug", "p fails a/b 1 Memory", "p missed", Fails, ""},
 		{"a bug that becomes advice", "p fails a/b 1 Memory", "p advice a/b 1 Memory", Fails, ""},
 		{"an edit without a reason", "p missed", "p missed", Fails, ""},
@@ -44,6 +45,7 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add("# verdicts\r\n\r\np fails a/b 1 No Panic\r\nq  missed # a # race\n")
 	f.Add("p passes\np passes")
+	f.Add("p fails a/b 1 Recovery @ no line (not-sent)")
 	f.Add("p")
 	f.Fuzz(func(t *testing.T, text string) {
 		table, err := Parse(text)
