@@ -66,7 +66,7 @@ func TestVerdicts(t *testing.T) {
 					found = f.search(t, p)
 				}
 				got = f.judgeBug(t, p, found)
-				got.Line = located.line(t, f, p, found)
+				got.Line, got.Rule = f.judgeCause(t, p, found, located)
 				shrunk.add(t, p, found)
 			}
 
@@ -242,6 +242,24 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 		t.Errorf("%s: %s. Expected one of %q", row.Detail, e.Message, f.bug.Properties)
 	}
 	return row
+}
+
+// judgeCause returns the Line and the Rule for the row of a bug. It compares what the report says about the cause
+// with the run, both before and after the search with probes.
+func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, located *locator) (line, rule string) {
+	if found == nil || found.Failure == nil {
+		return "", ""
+	}
+	evident := found.Failure.Cause
+	if line = located.line(t, f, p, found); line == "" { // otherwise, it has searched already
+		findCauses(t, p, *found)
+	}
+	cause := found.Failure.Cause
+	if cause == nil {
+		return line, ""
+	}
+	checkCauses(t, p, found, evident, cause)
+	return line, cause.Rule
 }
 
 // A shrinker checks that nine of ten failures shrink to a short scenario, if -shrink asks for that.

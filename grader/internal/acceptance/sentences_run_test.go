@@ -1,0 +1,338 @@
+package acceptance
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A failedRun is what a run did before it broke a property. It guesses no meanings: it knows the names that our
+// fixtures give their messages and variables.
+type failedRun struct {
+	servers  int
+	end      sim.Time
+	stack    string     // of the failure
+	dumps    []sim.Time // when the test has asked for stacks, also after the end
+	types    *payload.Types
+	events   []*runEvent
+	messages []*rpcMessage
+
+	// look repeats the run, and returns the variables of the servers at one time and after their steps up to another.
+	look func(from, to sim.Time) []*serverState
+	// memory is what look has returned for the times from and to.
+	memory   []*serverState
+	from, to sim.Time
+}
+
+// A runEvent is a record with its position in the trace.
+type runEvent struct {
+	sim.Record
+	position int
+}
+
+// An rpcMessage is a request or a reply.
+type rpcMessage struct {
+	*runEvent
+	method   string // without the type
+	fields   []payload.Field
+	request  *rpcMessage // nil unless it is a reply
+	arrivals []sim.Time
+}
+
+func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, error) {
+	types, _, err := payload.ParseModule(trace.Header.Types)
+	r := &failedRun{servers: trace.Header.Servers, end: end, stack: stack, types: types}
+	for _, record := range trace.Records {
+		if record.Kind == sim.RecRequest && record.Name == "dump" {
+			r.dumps = append(r.dumps, record.T)
+		}
+	}
+	byID := map[uint64]*rpcMessage{}
+	for position, record := range trace.Records {
+		if record.Kind == sim.RecViolation || record.T > end {
+			break
+		}
+		e := &runEvent{record, position}
+		r.events = append(r.events, e)
+		switch e.Kind {
+		case sim.RecSend:
+			m := &rpcMessage{runEvent: e}
+			_, m.method, _ = strings.Cut(e.Name, ".")
+			if values, _ := types.Values(e.Data); len(values) == 1 {
+				m.fields = values[0].Fields
+			}
+			if sim.MsgKind(e.Term) == sim.MsgReply {
+				m.request = byID[e.Call]
+			}
+			byID[e.ID], r.messages = m, append(r.messages, m)
+		case sim.RecReceive:
+			byID[e.ID].arrivals = append(byID[e.ID].arrivals, e.T)
+		}
+	}
+	return r, err
+}
+
+// keepIf returns the elements that fit.
+func keepIf[T any](all []T, fits func(T) bool) (some []T) {
+	for _, x := range all {
+		if fits(x) {
+			some = append(some, x)
+		}
+	}
+	return some
+}
+
+// lastThat returns the last element that fits, or nil.
+func lastThat[T any](all []*T, fits func(*T) bool) *T {
+	for _, x := range slices.Backward(all) {
+		if fits(x) {
+			return x
+		}
+	}
+	return nil
+}
+
+// firstThat returns the first element that fits, or nil.
+func firstThat[T any](all []*T, fits func(*T) bool) *T {
+	if i := slices.IndexFunc(all, fits); i >= 0 {
+		return all[i]
+	}
+	return nil
+}
+
+// field returns the first field with one of the names. Its Kind is empty if there is none.
+func (m *rpcMessage) field(names ...string) payload.Value {
+	for _, f := range m.fields {
+		if slices.Contains(names, f.Name) {
+			return f.Value
+		}
+	}
+	return payload.Value{}
+}
+
+func (m *rpcMessage) number(names ...string) int {
+	n, _ := strconv.Atoi(m.field(names...).Text)
+	return n
+}
+
+// says reports whether the message has a field with this name and value.
+func (m *rpcMessage) says(name string, value int) bool {
+	return m.field(name).Text == strconv.Itoa(value)
+}
+
+func (m *rpcMessage) term() int     { return m.number("Term") }
+func (m *rpcMessage) commit() int   { return m.number("LeaderCommit", "Commit") }
+func (m *rpcMessage) forVote() bool { return m.method == "RequestVote" }
+
+// fromLeader reports whether the message is a request that only leaders send.
+func (m *rpcMessage) fromLeader() bool {
+	return m.request == nil && (m.method == "AppendEntries" || m.method == "InstallSnapshot")
+}
+
+// index and logTerm name the entry before the new ones, a candidate's last one, or the last one in a snapshot.
+func (m *rpcMessage) index() int {
+	return m.number("PrevLogIndex", "PrevIndex", "LastLogIndex", "LastIndex", "LastIncludedIndex")
+}
+
+func (m *rpcMessage) logTerm() int {
+	return m.number("PrevLogTerm", "PrevTerm", "LastLogTerm", "LastTerm", "LastIncludedTerm")
+}
+
+// log returns the entries of a request.
+func (m *rpcMessage) log() serverLog {
+	return serverLog{m.index(), decodedEntries(m.field("Entries"))}
+}
+
+// accepts reports whether the message is a reply that grants a vote, or confirms all of its request.
+func (m *rpcMessage) accepts() bool {
+	if m.request == nil {
+		return false
+	}
+	if yes := m.field("VoteGranted", "Granted", "Success", "Installed"); yes.Kind != "" {
+		return yes.Text == "true"
+	}
+	return m.method == "InstallSnapshot" && m.term() <= m.request.term()
+}
+
+func (m *rpcMessage) arrivedBy(t sim.Time) bool { return len(m.arrivals) > 0 && m.arrivals[0] <= t }
+
+// asked returns when the request of a reply had first arrived.
+func (m *rpcMessage) asked() sim.Time { return m.request.arrivals[0] }
+
+func (m *rpcMessage) snapshot() []byte {
+	data, _ := hex.DecodeString(m.field("Data").Text)
+	return data
+}
+
+// snapshotIndex returns the last index in a snapshot, or 0 if the data is none.
+func snapshotIndex(data []byte) int {
+	digest, _ := wire.ParseDigest(data)
+	return int(digest.Index)
+}
+
+// describesSnapshot reports whether some words of a sentence fit the data.
+func describesSnapshot(words string, data []byte) bool {
+	digest, err := wire.ParseDigest(data)
+	switch {
+	case len(data) == 0:
+		return words == "empty data"
+	case err != nil:
+		return words == "data that no service has made"
+	}
+	return words == fmt.Sprint("the data for index ", digest.Index)
+}
+
+// eventsOf returns the events of one kind on a server.
+func (r *failedRun) eventsOf(server int, kind sim.RecordKind) []*runEvent {
+	return keepIf(r.events, func(e *runEvent) bool { return e.Node == server && e.Kind == kind })
+}
+
+// requests returns those that a server has sent.
+func (r *failedRun) requests(server int) []*rpcMessage {
+	return keepIf(r.messages, func(m *rpcMessage) bool { return m.Node == server && m.request == nil })
+}
+
+// replies returns those that have reached a server by a time.
+func (r *failedRun) replies(server int, by sim.Time) []*rpcMessage {
+	return keepIf(r.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request != nil && m.arrivedBy(by) })
+}
+
+// incarnation returns how often a server has started by a time, or 0 if it is down.
+func (r *failedRun) incarnation(server int, t sim.Time) int {
+	last := lastThat(r.events, func(e *runEvent) bool {
+		return e.Node == server && e.T <= t && slices.Contains([]sim.RecordKind{sim.RecBoot, sim.RecCrash, sim.RecFault}, e.Kind)
+	})
+	if last == nil || last.Kind != sim.RecBoot {
+		return 0
+	}
+	return int(last.ID)
+}
+
+func (r *failedRun) majority(n int) bool { return 2*n > r.servers }
+
+// count returns the number of servers that fit.
+func (r *failedRun) count(fits func(server int) bool) (n int) {
+	for server := range r.servers {
+		if fits(server) {
+			n++
+		}
+	}
+	return n
+}
+
+// votesOf returns how many servers' votes for a term a candidate has by a time, with its own.
+func (r *failedRun) votesOf(candidate, term int, by sim.Time) int {
+	voters := map[int]bool{candidate: true}
+	for _, m := range r.replies(candidate, by) {
+		if m.forVote() && m.accepts() && m.request.term() == term {
+			voters[m.Node] = true
+		}
+	}
+	return len(voters)
+}
+
+func (r *failedRun) won(candidate, term int, by sim.Time) bool {
+	return r.majority(r.votesOf(candidate, term, by))
+}
+
+// ballot returns the first message with which a server votes for a candidate in a term, or nil. It votes for itself
+// by asking for votes.
+func (r *failedRun) ballot(voter, candidate, term int) *rpcMessage {
+	return firstThat(r.messages, func(m *rpcMessage) bool {
+		if m.Node != voter || !m.forVote() {
+			return false
+		}
+		if m.request == nil {
+			return candidate == voter && m.term() == term
+		}
+		return m.Peer == candidate && m.accepts() && m.request.term() == term
+	})
+}
+
+// confirmations returns the replies with which a follower has accepted requests of a term, as far as they have
+// reached their leader by a time.
+func (r *failedRun) confirmations(leader, follower, term int, by sim.Time) []*rpcMessage {
+	return keepIf(r.replies(leader, by), func(m *rpcMessage) bool {
+		return m.Node == follower && m.request.fromLeader() && m.request.term() == term && m.accepts()
+	})
+}
+
+// confirmed returns the highest index in the confirmations.
+func (r *failedRun) confirmed(leader, follower, term int, by sim.Time) (index int) {
+	for _, m := range r.confirmations(leader, follower, term, by) {
+		index = max(index, m.request.log().last())
+	}
+	return index
+}
+
+// mayCommit reports whether a majority has confirmed to a leader an entry of its own term at or after an index.
+func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
+	ownEntry := func(m *rpcMessage) bool {
+		l := m.request.log()
+		return l.last() >= index && cmp.Or(l.at(l.last()).term, m.request.logTerm()) == term
+	}
+	return r.majority(r.count(func(s int) bool {
+		return s == leader || slices.ContainsFunc(r.confirmations(leader, s, term, by), ownEntry)
+	}))
+}
+
+// startOf returns the call of Start that an event answers, or nil.
+func (r *failedRun) startOf(answer *runEvent) *runEvent {
+	return firstThat(r.eventsOf(answer.Node, sim.RecRequest), func(e *runEvent) bool {
+		return e.ID == answer.ID && e.Name == "start"
+	})
+}
+
+// started returns the entries to which Start has given an index.
+func (r *failedRun) started(index int) (entries []serverEntry) {
+	for _, e := range r.events {
+		if e.Kind != sim.RecRespond || int(e.Index) != index || !e.Flag {
+			continue
+		}
+		if call := r.startOf(e); call != nil {
+			entries = append(entries, serverEntry{int(e.Term), commandIn(call)})
+		}
+	}
+	return entries
+}
+
+// applied returns the entry that the services have got at an index, or the zero entry.
+func (r *failedRun) applied(index int) serverEntry {
+	apply := firstThat(r.events, func(e *runEvent) bool { return e.Kind == sim.RecApply && int(e.Index) == index })
+	for _, e := range r.started(index) {
+		if apply != nil && e.command == commandIn(apply) {
+			return e
+		}
+	}
+	return serverEntry{}
+}
+
+// serviceIndex returns how far a server's service is before a position. It starts from the saved snapshot.
+func (r *failedRun) serviceIndex(server, position int) (index int) {
+	for _, e := range r.events[:position] {
+		switch {
+		case e.Node != server:
+		case e.Kind == sim.RecBoot:
+			index = snapshotIndex(r.disk(server, e.position).snapshot)
+		case e.Kind == sim.RecApply || e.Kind == sim.RecApplySnapshot:
+			index = int(e.Index)
+		}
+	}
+	return index
+}
+
+// leaderStatus returns the first event in which GetState says that a server leads a term, or nil.
+func (r *failedRun) leaderStatus(server, term int) *runEvent {
+	return firstThat(r.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.leads(term) })
+}
+
+func (e *runEvent) leads(term int) bool {
+	return e.Status.Role == sim.Leader && int(e.Status.Term) == term
+}

@@ -1,0 +1,350 @@
+package acceptance
+
+// The files sentences*_test.go check what a report says about the cause of a failure against the run itself. They
+// share no code with the packages that find causes.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A causeSentence is one of the things that a rule can say.
+type causeSentence struct {
+	rule string
+	// text has # for a number, NAME for a name in the program, SECONDS for a time, and DATA for a description of
+	// a snapshot.
+	text string
+	// check is a function that takes a *claim, and then an int for each # and a string for each other placeholder.
+	check any
+}
+
+var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences)
+
+// rulesWithoutSentence only name lines, because the failure's message says the rest.
+var rulesWithoutSentence = []string{"stopped", "deadlock"}
+
+var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
+	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,
+		"DATA", `(empty data|data that no service has made|the data for index \d+)`)
+	for _, s := range causeSentences {
+		patterns = append(patterns, regexp.MustCompile("^"+placeholders.Replace(regexp.QuoteMeta(s.text))+"$"))
+	}
+	return patterns
+})
+
+// A claim is a rule's sentence about a server at a time.
+type claim struct {
+	*failedRun
+	rule   string
+	server int
+	time   sim.Time
+	text   string
+}
+
+// An objection ends the check of a claim.
+type objection struct{ error }
+
+// require ends the check unless the run shows something. The text says what it would have to show.
+func (c *claim) require(shown bool, format string, args ...any) {
+	if !shown {
+		panic(objection{fmt.Errorf("the run doesn't show that "+format, args...)})
+	}
+}
+
+// verify returns an error unless the run shows all that the claim says.
+func (c claim) verify() error {
+	for i, s := range causeSentences {
+		if words := sentencePatterns()[i].FindStringSubmatch(c.text); words != nil && s.rule == c.rule {
+			return c.call(reflect.ValueOf(s.check), words[1:])
+		}
+	}
+	return errors.New("no pattern of the rule matches it. Add one to causeSentences")
+}
+
+func (c *claim) call(check reflect.Value, words []string) (err error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case objection:
+			err = p
+		default:
+			panic(p)
+		}
+	}()
+	args := []reflect.Value{reflect.ValueOf(c)}
+	for _, word := range words {
+		if n, err := strconv.Atoi(word); err == nil {
+			args = append(args, reflect.ValueOf(n))
+		} else {
+			args = append(args, reflect.ValueOf(word))
+		}
+	}
+	c.require(words[0] == strconv.Itoa(c.server), "it is about server %d", c.server)
+	check.Call(args)
+	return nil
+}
+
+var sentenceNumber = regexp.MustCompile(`\d+`)
+
+// falsified returns a copy of the claim for each number in its sentence, with that number raised.
+func (c claim) falsified(by int) (claims []claim) {
+	for _, at := range sentenceNumber.FindAllStringIndex(c.text, -1) {
+		n, _ := strconv.Atoi(c.text[at[0]:at[1]])
+		wrong := c
+		wrong.text = fmt.Sprintf("%s%0*d%s", c.text[:at[0]], at[1]-at[0], n+by, c.text[at[1]:])
+		claims = append(claims, wrong)
+	}
+	return claims
+}
+
+// absurd is more than any index, term or number of milliseconds in a run.
+const absurd = 1_000_000
+
+// checkCauses compares causes of a test's failure with its run, and likewise the run's wrong steps. Each check
+// must also reject its sentence if any of the numbers is absurd. A cause may be nil.
+func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) {
+	t.Helper()
+	for _, c := range claimsOf(t, p, failed, causes...) {
+		if err := c.verify(); err != nil {
+			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v", failed.Part, failed.Name, failed.Failure.Seed, c.time, c.rule, c.text, err)
+		}
+		for _, wrong := range c.falsified(absurd) {
+			if wrong.verify() == nil {
+				t.Errorf("the check of rule %s accepts %q", c.rule, wrong.text)
+			}
+		}
+	}
+}
+
+func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) (claims []claim) {
+	t.Helper()
+	causes = keepIf(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
+	if causes == nil {
+		return nil
+	}
+	run, result := repeatFailure(t, p, failed)
+	for _, c := range causes {
+		claims = append(claims, claim{run, c.Rule, c.Server, c.Time, c.What.En})
+	}
+	for _, s := range result.WrongSteps {
+		claims = append(claims, claim{run, string(s.Rule), s.Server, s.Time, s.What.En})
+	}
+	return slices.Compact(claims)
+}
+
+// repeatFailure repeats a failing run for its trace.
+func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (*failedRun, grader.RunResult) {
+	must := func(err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	which := grader.Run{Part: failed.Part, Test: failed.Name, Seed: failed.Failure.Seed}
+	out, err := p.Run(t.Context(), which)
+	must(err)
+	file, err := out.Trace.Encode()
+	must(err)
+	trace, err := sim.DecodeTrace(file)
+	must(err)
+	run, err := newFailedRun(trace, failed.Failure.Time, failed.Failure.Stack)
+	must(err)
+	run.look = func(from, to sim.Time) []*serverState {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		o := &onlooker{failedRun: run, from: from, to: to, stop: stop, live: map[int]*watchedServer{}}
+		if _, err := p.WithServers(o.wrap).Repeat(ctx, which, out); ctx.Err() == nil {
+			must(err)
+		}
+		return o.seen
+	}
+	return run, out.Run
+}
+
+// heldUp is longer than the simulation holds up a goroutine. What a server does at once may take this long.
+const heldUp = 50 * sim.Millisecond
+
+func wholeMilliseconds(d sim.Time) int { return int(d / sim.Millisecond) }
+func secondsText(t sim.Time) string    { return fmt.Sprintf("%.3f", float64(t)/float64(sim.Second)) }
+
+// event returns an event on the claim's server at its time.
+func (c *claim) event(kind sim.RecordKind, what string, fits func(*runEvent) bool) *runEvent {
+	e := lastThat(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && fits(e) })
+	c.require(e != nil, "the server %s at that time", what)
+	return e
+}
+
+// sends returns a request that the claim's server sends at its time.
+func (c *claim) sends(fits func(*rpcMessage) bool) *rpcMessage {
+	m := firstThat(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && fits(m) })
+	c.require(m != nil, "the server sends that request at that time")
+	return m
+}
+
+// answers returns a reply that the claim's server sends at its time.
+func (c *claim) answers(fits func(*rpcMessage) bool) *rpcMessage {
+	m := firstThat(c.messages, func(m *rpcMessage) bool {
+		return m.Node == c.server && m.request != nil && m.T == c.time && fits(m)
+	})
+	c.require(m != nil, "the server sends that reply at that time")
+	return m
+}
+
+// gets returns a reply that reaches the claim's server at its time.
+func (c *claim) gets(fits func(*rpcMessage) bool) *rpcMessage {
+	m := firstThat(c.replies(c.server, c.time), func(m *rpcMessage) bool { return slices.Contains(m.arrivals, c.time) && fits(m) })
+	c.require(m != nil, "the server gets that reply at that time")
+	return m
+}
+
+// now returns the state of the claim's server at its time.
+func (c *claim) now() *serverState { return c.state(c.server, c.time) }
+
+// changes returns two states of the claim's server, from before and after its time.
+func (c *claim) changes(what string, fits func(old, now *serverState) bool) (old, now *serverState) {
+	for _, now := range c.states(c.server, c.time, c.time+heldUp) {
+		for _, old := range slices.Backward(c.states(c.server, c.time-heldUp, c.time-1)) {
+			if fits(old, now) {
+				return old, now
+			}
+		}
+	}
+	c.require(false, "the server %s at that time", what)
+	return nil, nil
+}
+
+// handling returns a state in which the sender of a reply has been between the request and the reply.
+func (c *claim) handling(reply *rpcMessage, what string, fits func(*serverState) bool) *serverState {
+	s := firstThat(c.states(reply.Node, reply.asked()-1, reply.T), fits)
+	c.require(s != nil, "the server %s when it handles the request", what)
+	return s
+}
+
+// ruleSources returns the Go files that define rules.
+func ruleSources(t *testing.T) (text string) {
+	for _, pkg := range []string{"cause", "diagnosis", "observer"} {
+		files, _ := filepath.Glob("internal/" + pkg + "/*.go")
+		for _, file := range keepIf(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
+			data, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			text += string(data)
+		}
+	}
+	return text
+}
+
+func TestEveryRuleHasPatterns(t *testing.T) {
+	source := ruleSources(t)
+	defined := map[string]bool{}
+	for _, m := range regexp.MustCompile(`\b(?:name:|Rule:|Rule +=) +"([a-z-]+)"`).FindAllStringSubmatch(source, -1) {
+		defined[m[1]] = true
+	}
+	checked := slices.Clone(rulesWithoutSentence)
+	for i, s := range causeSentences {
+		if checked = append(checked, s.rule); !defined[s.rule] {
+			t.Errorf("there is no rule %s", s.rule)
+		}
+		if got, want := reflect.TypeOf(s.check).NumIn()-1, sentencePatterns()[i].NumSubexp(); got != want {
+			t.Errorf("%q has %d placeholders, but its check takes %d", s.text, want, got)
+		}
+	}
+	for _, rule := range slices.Sorted(maps.Keys(defined)) {
+		if !slices.Contains(checked, rule) {
+			t.Errorf("rule %s has no pattern in causeSentences", rule)
+		}
+	}
+
+	// This also covers the sentences that no planted bug brings up.
+	verbs := regexp.MustCompile(`%(\\\[\d\\\])?(d|s|v|\\\.3f)`)
+	placeholders := map[byte]string{'d': "#", 's': "NAME", 'f': "SECONDS", 'v': ".*"}
+	for _, m := range regexp.MustCompile(`"((?:Servers?|On server) %d[^"]*)"`).FindAllStringSubmatch(source, -1) {
+		format := regexp.MustCompile("^" + verbs.ReplaceAllStringFunc(regexp.QuoteMeta(m[1]), func(verb string) string {
+			return placeholders[verb[len(verb)-1]]
+		}) + "$")
+		if !slices.ContainsFunc(causeSentences, func(s causeSentence) bool { return format.MatchString(s.text) }) {
+			t.Errorf("%q has no pattern in causeSentences", m[1])
+		}
+	}
+}
+
+// A true sentence becomes false with a number that is one too high, or at another time.
+func TestFalseSentencesAreRejected(t *testing.T) {
+	t.Parallel()
+	table := verdicts.Open(t, verdictsFile, false)
+	for _, name := range []string{"bugs/vote-not-saved", "bugs/snapshot-loses-term"} {
+		p := setup{Dir: ".", Files: programNamed(t, name)}.mustBuild(t)
+		failed := repeat(t, p, table.Row(name))
+		if failed == nil {
+			t.Skipf("the seeds in the table are for %sx", tableGo)
+		}
+		findCauses(t, p, *failed)
+		claims := claimsOf(t, p, failed, failed.Failure.Cause)
+		if claims == nil {
+			t.Fatalf("%s has no cause", name)
+		}
+		c := claims[0]
+		if err := c.verify(); err != nil {
+			t.Errorf("%s: %v", c.text, err)
+		}
+		earlier, unknown, otherRule := c, c, c
+		earlier.time -= sim.Second
+		unknown.text += " The moon is full."
+		otherRule.rule = "term-falls"
+		for _, wrong := range append(c.falsified(1), earlier, unknown, otherRule) {
+			if wrong.verify() == nil {
+				t.Errorf("%s: accepted %q at %d for rule %s", name, wrong.text, wrong.time, wrong.rule)
+			}
+		}
+	}
+}
+
+// These cases bring up sentences that no row in the table of verdicts has.
+func TestSentencesOfCases(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("a build for each case")
+	}
+	for _, c := range []struct{ name, test, rule, words string }{
+		{"appends-twice", "agreement/basic", "wrong-command", "the same command"},
+		{"applies-whole-log", "agreement/backup", "uncommitted", "before any leader"},
+		{"follower-keeps-term", "election/reelection", "term-ignored", "handles server"},
+		{"installs-any-snapshot", "compaction/late_snapshots", "old-snapshot", "start of its log back"},
+		{"only-start-sends-entries", "agreement/rejoin", "not-sent", "without entries"},
+		{"restarts-as-leader", "persistence/all_restart", "not-elected", "at once"},
+		{"sends-current-term", "agreement/rejoin", "wrong-request", "In its log as the leader"},
+		{"snapshot-not-read", "compaction/own_snapshots", "wrong-snapshot", "It has restarted"},
+		{"snapshot-without-data", "compaction/install", "wrong-snapshot", "sends empty data"},
+		{"voter-commits-log", "agreement/old_leader", "follower-commit", "no leader has committed"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: layCase(t, c.name)}.mustBuild(t)
+			failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
+			if failed == nil {
+				t.Fatal("the test passed")
+			}
+			findCauses(t, p, *failed)
+			cause := failed.Failure.Cause
+			if cause == nil || cause.Rule != c.rule || !strings.Contains(cause.What.En, c.words) {
+				t.Fatalf("want rule %s with %q, got %+v", c.rule, c.words, cause)
+			}
+			checkCauses(t, p, failed, cause)
+		})
+	}
+}
