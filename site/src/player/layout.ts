@@ -289,7 +289,7 @@ function settle(
 
 /**
  * The middle of a panel of this size next to a place: it covers as little as possible of the nodes, their
- * logs and their values.
+ * logs and their values. What stands at the place itself stays visible, whatever else that covers.
  */
 export function panelAt(l: Layout, near: Place, size: Place, servers: number): Place {
   const { x: w, y: h } = size;
@@ -308,7 +308,8 @@ export function panelAt(l: Layout, near: Place, size: Place, servers: number): P
         Math.max(0, Math.abs(y - near.y) - h / 2 - l.radius),
       );
       const covered = taken.map((t) => common(x, t.x, w + t.width) * common(y, t.y, h + t.height));
-      const cost = 4 * gap + covered.reduce((sum, area) => sum + area, 0);
+      const own = common(x, near.x, w + 2 * l.radius + 8) * common(y, near.y, h + 2 * l.radius + 8);
+      const cost = 1e4 * own + 4 * gap + covered.reduce((sum, area) => sum + area, 0);
       if (cost < best.cost) best = { x, y, cost };
     }
   return best;

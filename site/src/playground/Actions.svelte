@@ -266,6 +266,16 @@
     gap: 4px;
     align-items: center;
   }
+  /* On a phone, a long menu scrolls, so that it fits above or below its server. A cut row shows that. */
+  @container (max-width: 30rem) {
+    .actions {
+      box-sizing: border-box;
+      max-block-size: 7rem;
+      margin: -5px;
+      padding: 5px;
+      overflow-y: auto;
+    }
+  }
   .actions .now {
     color: var(--on-now);
     background: var(--now);

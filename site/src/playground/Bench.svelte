@@ -1,7 +1,7 @@
 <script lang="ts">
   // A live cluster in the player, with everything that can be done to it. The home
   // page, the lessons and the playground share it; it knows none of them.
-  import { type ComponentProps, onMount, type Snippet, untrack } from 'svelte';
+  import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
   import { ActionError } from '../cluster/api.ts';
   import type { Done, LiveSession } from '../cluster/live.ts';
   import { nodeName } from '../player/describe.ts';
@@ -9,6 +9,7 @@
   import Player from '../player/Player.svelte';
   import type { Picked, View } from '../player/view.ts';
   import Actions from './Actions.svelte';
+  import { MenuFocus } from './focus.ts';
   import Menu from './Menu.svelte';
   import { actionText, benchMessages } from './messages.ts';
   import { subjectOf, withNames } from './next.ts';
@@ -85,6 +86,8 @@
   const model = $derived(session.model);
 
   let player: Player | undefined = $state();
+  let root: HTMLElement | null = null;
+  const focus = new MenuFocus();
   // svelte-ignore state_referenced_locally
   let time = $state(begin ?? session.model.end);
   // svelte-ignore state_referenced_locally
@@ -170,6 +173,8 @@
       underWay = '';
     }
     player?.refresh();
+    await tick();
+    if (!pointed && root) focus.recover(root);
   }
 
   export async function undo(): Promise<void> {
@@ -196,6 +201,7 @@
 
   function keys(e: KeyboardEvent): void {
     pointed = false;
+    focus.key(e, root!);
     const key = e.key.toLowerCase();
     const typing = (e.target as HTMLElement).closest('input:not([type=range], [type=checkbox]), select');
     if (!(e.ctrlKey || e.metaKey) || !'zy'.includes(key) || typing) return;
@@ -269,7 +275,7 @@
 {/snippet}
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
-<div class="bench" onkeydown={keys} onpointerdown={() => (pointed = true)}>
+<div class="bench" bind:this={root} onkeydown={keys} onpointerdown={() => (pointed = true)}>
   <Player
     bind:this={player}
     {model}

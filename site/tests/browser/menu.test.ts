@@ -1,0 +1,80 @@
+// The menu of a server, on a phone and with the keyboard.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { openSite, type Site } from './browser.ts';
+import { PHONE } from './pages.ts';
+
+let site: Site;
+before(async () => {
+  site = await openSite({ serviceWorkers: 'block', viewport: PHONE });
+});
+after(async () => {
+  await site?.close();
+});
+
+for (const [name, path] of [
+  ['a lesson', 'zh/lessons/10-divergence/#scene-5'],
+  ['the playground', 'zh/playground/'],
+] as const) {
+  test(`in ${name}, a menu leaves its server visible`, async () => {
+    const { page, errors } = await site.open(path);
+    const apart = (server: number) =>
+      page.waitForFunction((node) => {
+        const menu = document.querySelector('.pop')?.getBoundingClientRect();
+        const body = document.querySelector(`.selected[data-node="${node}"] .body`)?.getBoundingClientRect();
+        if (!menu || !body) return false;
+        return (
+          menu.left > body.right || menu.right < body.left || menu.top > body.bottom || menu.bottom < body.top
+        );
+      }, server);
+    for (let i = 0; i < 5; i++) {
+      await page.click(`[data-node="${i}"] .body`);
+      await apart(i);
+      await page.click('.pop [aria-expanded=false]');
+      await apart(i);
+      await page.click('.pop [aria-expanded=true]');
+      await page.keyboard.press('Escape');
+      await page.locator('.pop').waitFor({ state: 'detached' });
+    }
+    assert.deepEqual(errors, []);
+    await page.close();
+  });
+
+  test(`in ${name}, Tab leads through a server’s menu, and out of the stage`, async () => {
+    const { page, errors } = await site.open(path);
+    const press = async (key: string): Promise<string> => {
+      await page.keyboard.press(key);
+      return page.evaluate(() => {
+        const e = document.activeElement!;
+        return (
+          e.getAttribute('data-node') ?? (e.closest('.pop') ? 'menu' : e.closest('.stage') ? 'stage' : 'out')
+        );
+      });
+    };
+    const leaveMenu = async (): Promise<string> => {
+      for (let n = await page.locator('.pop button').count(); n > 1; n--)
+        assert.equal(await press('Tab'), 'menu');
+      return press('Tab');
+    };
+    await page.focus('[data-node="1"]:not(.down)');
+    await press('Enter');
+    await page.waitForSelector('.pop button');
+    assert.equal(await press('Tab'), 'menu');
+    assert.equal(await press('Shift+Tab'), '1');
+    assert.equal(await press('Tab'), 'menu');
+    assert.equal(await leaveMenu(), '2');
+    let at = '2';
+    for (let i = 0; i < 20 && at !== 'out'; i++) at = await press('Tab');
+    assert.equal(at, 'out');
+
+    // "Restart" replaces "Crash", and the focus isn't lost with the button.
+    await page.focus('[data-node="1"]');
+    await press('Tab');
+    await press('Enter');
+    await page.waitForSelector('.down[data-node="1"]:focus');
+    assert.equal(await press('Tab'), 'menu');
+    assert.equal(await press('Escape'), '1');
+    assert.deepEqual(errors, []);
+    await page.close();
+  });
+}

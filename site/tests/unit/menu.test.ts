@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { layout, panelAt } from '../../src/player/layout.ts';
+
+test('on a phone, no menu covers its own server or client', () => {
+  // The stages of a lesson and of the playground.
+  for (const [width, height] of [
+    [390, 258],
+    [390, 312],
+    [360, 330],
+  ] as const)
+    for (let servers = 1; servers <= 9; servers++)
+      for (const clients of [0, 1, 2]) {
+        const l = layout(servers, clients, new Uint8Array((servers + clients) ** 2), width, height, 54);
+        for (const w of [104, 224, 340])
+          for (const [i, p] of l.places.entries()) {
+            const at = panelAt(l, p, { x: w, y: 56 }, servers);
+            assert.ok(
+              Math.abs(at.x - p.x) >= w / 2 + l.radius || Math.abs(at.y - p.y) >= 28 + l.radius,
+              `${width}x${height}, ${servers} servers, ${clients} clients: ${w} px cover node ${i}`,
+            );
+          }
+      }
+});
