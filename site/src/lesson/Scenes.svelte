@@ -4,6 +4,7 @@
   import { onMount } from 'svelte';
   import type { Lang } from '../player/messages.ts';
   import type { Task } from './format.ts';
+  import { lectures } from './lectures.ts';
   import { lessonMessages } from './messages.ts';
   import NotKept from './NotKept.svelte';
   import { Presenter } from './presenter.ts';
@@ -159,7 +160,9 @@
     <span>{open < scenes.length - 1 ? m.next : onward}</span> →
   </a>
   <p class="lecture">
-    <button type="button" disabled={!ready} title={m.presentTitle} onclick={present}>{m.present}</button>
+    {#if ready && lectures()}
+      <button type="button" title={m.presentTitle} onclick={present}>{m.present}</button>
+    {/if}
     <button type="button" disabled={!ready} onclick={() => print()}>{m.print}</button>
     {#if below}
       <button type="button" class="below" onclick={() => below?.scrollIntoView({ block: 'start' })}>

@@ -1,0 +1,35 @@
+<script lang="ts">
+  // The switch for "Present".
+  import { onMount } from 'svelte';
+  import type { Lang } from '../player/messages.ts';
+  import { lectures, setLectures } from './lectures.ts';
+  import { lessonMessages } from './messages.ts';
+
+  let { lang }: { lang: Lang } = $props();
+
+  const m = $derived(lessonMessages(lang));
+  let on = $state<boolean>();
+  onMount(() => {
+    on = lectures();
+  });
+</script>
+
+<section class="lesson-card not-content" aria-labelledby="teach">
+  <h3 class="title" id="teach">{m.forTeachers}</h3>
+  <label>
+    <input
+      type="checkbox"
+      checked={on}
+      disabled={on === undefined}
+      onchange={(e) => setLectures(e.currentTarget.checked)}
+    >
+    {m.offerPresent}
+  </label>
+</section>
+
+<style>
+  label {
+    display: block;
+    padding-block: 0.6rem;
+  }
+</style>
