@@ -1,50 +1,39 @@
 <script lang="ts">
-  // The way on: the first lesson, or the lesson, step or exam at which the learner stopped.
-  import { onMount } from 'svelte';
-  import { page } from '../lesson/state.svelte.ts';
+  // The way on: the first lesson, or where the learner last worked.
   import type { Lang } from '../player/messages.ts';
-  import { nextOf, type Stop } from './next.ts';
+  import { followLearner } from './learner.svelte.ts';
+  import { routeMessages } from './messages.ts';
+  import type { Stop } from './next.ts';
 
-  let { lang, route, end }: { lang: Lang; route: Stop[]; end: string } = $props();
+  interface Props {
+    lang: Lang;
+    route: Stop[];
+    others: Stop[];
+    /** How long the first lesson takes. */
+    time: string;
+    /** The page after the route. */
+    end: string;
+  }
+  let { lang, route, others, time, end }: Props = $props();
 
-  const text = $derived(
-    {
-      en: {
-        start: 'Crash your first leader',
-        go: (label: string) => `Continue: ${label}`,
-        left: (n: number, of: number) => `, ${n} of ${of} tasks and questions to go`,
-        end: 'Continue with the labs',
-      },
-      zh: {
-        start: '让你的第一个领导者崩溃',
-        go: (label: string) => `继续：${label}`,
-        left: (n: number, of: number) => `，还有 ${n} / ${of} 个任务和问题`,
-        end: '继续做实验',
-      },
-    }[lang],
+  const m = $derived(routeMessages(lang));
+  const learner = followLearner(
+    () => route,
+    () => others,
   );
-  let ready = $state(false);
-  onMount(() => {
-    ready = true;
-    return page.recall();
-  });
-  const begun = $derived(ready && route.some((s) => s.ids.some((id) => page.done.has(id))));
-  const stop = $derived(begun ? nextOf(route, page.done) : route[0]);
+  const stop = $derived(learner.next);
 </script>
 
-<div class="go">
-  {#if !stop}
-    <a href={end}>{text.end} →</a>
-  {:else if begun}
-    <a href={stop.href}>{text.go(stop.label)} →</a>
-    <small>
-      {stop.title}{stop.kind === 'lesson'
-        ? text.left(stop.ids.filter((id) => !page.done.has(id)).length, stop.ids.length)
-        : ''}
-    </small>
+<div class="go" data-ready={learner.ready || undefined}>
+  {#if stop === 'start'}
+    <a href={route[0]!.href}>{m.start} →</a>
+    <small>{time}</small>
+  {:else if stop === 'end'}
+    <a href={end}>{m.end} →</a>
   {:else}
-    <a href={stop.href}>{text.start} →</a>
-    <small>{stop.note}</small>
+    {@const left = stop.ids.filter((id) => !learner.done.has(id)).length}
+    <a href={stop.href}>{m.go(stop.label)} →</a>
+    <small>{stop.title}{stop.kind === 'lesson' ? m.left(left, stop.ids.length) : ''}</small>
   {/if}
 </div>
 

@@ -1,35 +1,83 @@
-import type { Progress } from '../lesson/progress.ts';
+// What the learner has finished, and where they go on.
+import type { Kept, Progress } from '../lesson/progress.ts';
 
-/** A place on the way through the site. A part belongs to a lab that starts from its skeleton. */
+/** A place to work. Lessons, steps and exams form the route. A lab's parts and the clinic's cases are off it. */
 export interface Stop {
-  kind: 'lesson' | 'step' | 'exam' | 'part';
+  kind: 'lesson' | 'step' | 'exam' | 'part' | 'case';
   name: string;
   /** Such as "Lesson 3". */
   label: string;
   title: string;
   href: string;
-  note: string;
   /** Everything that must be done, as in the stored progress. */
   ids: string[];
   /** The number of a step, or of the step before an exam. */
   step?: number;
 }
 
+type Counted = Pick<Stop, 'kind' | 'ids'>;
+
 /**
- * Where the learner goes on: a lesson that is begun comes first, then what follows the last stop that is done.
- * So nobody is sent back to a lesson that was added before it. But a step needs the code of those before it.
+ * Returns the stops that are finished. A step's check includes the earlier steps, so it finishes them too.
+ * An exam is stored under the same names as a lab's parts, so it counts only once a step is done.
  */
-export function nextOf<T extends Pick<Stop, 'kind' | 'ids'>>(
+export function finished<T extends Counted>(stops: readonly T[], done: Progress): Set<T> {
+  const has = (s: T): boolean => s.ids.every((id) => done.has(id));
+  const furthest = stops.findLastIndex((s) => s.kind === 'step' && has(s));
+  return new Set(
+    stops.filter((s, i) =>
+      s.kind === 'step' ? i <= furthest : has(s) && (s.kind !== 'exam' || furthest >= 0),
+    ),
+  );
+}
+
+/**
+ * Returns `last` if it isn't finished, or else the next open stop. By default, `last` is the furthest stop
+ * that is begun. Learners who skip the lessons stay with the steps.
+ */
+export function nextOf<T extends Counted>(
   stops: readonly T[],
   done: Progress,
+  last = stops.findLast((s) => s.kind !== 'exam' && s.ids.some((id) => done.has(id))),
 ): T | undefined {
-  const begun = (s: T): boolean => s.ids.some((id) => done.has(id));
-  const open = (s: T): boolean => s.ids.some((id) => !done.has(id));
-  const after = (ok: (s: T) => boolean): T[] => stops.slice(stops.findLastIndex(ok) + 1).filter(open);
-  const next =
-    stops.find((s) => s.kind === 'lesson' && begun(s) && open(s)) ??
-    after((s) => s.kind !== 'exam' && !open(s))[0] ??
-    stops.find(open);
-  if (next?.kind !== 'step') return next;
-  return after((s) => s.kind === 'step' && !open(s)).find((s) => s.kind !== 'lesson') ?? next;
+  const over = finished(stops, done);
+  const open = (s: T): boolean => !over.has(s);
+  if (last && open(last)) return last;
+  const at = last ? stops.indexOf(last) + 1 : 0;
+  const lesson = stops.slice(0, at).findLast((s) => s.kind === 'lesson');
+  const skips = lesson !== undefined && open(lesson);
+  const wanted = (s: T): boolean => open(s) && !(skips && s.kind === 'lesson');
+  const next = stops.slice(at).find(wanted) ?? stops.find(wanted) ?? stops.find(open);
+  if (last?.kind !== 'lesson' || next?.kind === 'lesson') return next;
+  // A step needs the code of those before it, however far the learner has read.
+  const written = stops.findLastIndex((s) => s.kind === 'step' && !open(s));
+  return stops.slice(written + 1).find((s) => s.kind !== 'lesson' && open(s)) ?? next;
+}
+
+/** Returns the stop with the latest date in the progress. Of equal ones, it returns the furthest. */
+function latest(stops: Stop[], { done, answered }: Kept): Stop | undefined {
+  // The day of a review says nothing about where the learner works.
+  const day = (id: string): string => (answered[id]?.[1] === 0 ? answered[id][0] : '');
+  const dated = stops.flatMap((stop) =>
+    stop.ids.filter((id) => done.has(id)).map((id) => ({ stop, day: day(id) })),
+  );
+  return dated.sort((a, b) => a.day.localeCompare(b.day)).at(-1)?.stop;
+}
+
+/**
+ * Returns where "Continue" leads: 'start' before any work, and 'end' once the route is finished.
+ * `place` is from last.ts. Imported or older progress has none, so its dates decide.
+ */
+export function continueAt(route: Stop[], others: Stop[], kept: Kept, place: string): Stop | 'start' | 'end' {
+  const stepping = [...finished(route, kept.done)].some((s) => s.kind === 'step');
+  const exams = route.flatMap((s) => (stepping && s.kind === 'exam' ? s.ids : []));
+  const certain = [...others, ...route].filter((s) => s.kind !== 'exam' && !exams.includes(s.ids[0]!));
+  const last =
+    [...route, ...others].find((s) => s.href.endsWith(`/${place}`) && place) ?? latest(certain, kept);
+  if (!last) return 'start';
+  // A part's tick may come from an exam, so it is no reason to move on.
+  if (last.kind === 'part') return last;
+  if (last.kind !== 'case') return nextOf(route, kept.done, last) ?? 'end';
+  const cases = others.filter((s) => s.kind === 'case');
+  return nextOf(cases, kept.done, last) ?? nextOf(route, kept.done) ?? 'end';
 }

@@ -366,13 +366,20 @@ class LessonState {
   /** Reads what was kept, now that there is a browser, and goes on watching. */
   recall(): () => void {
     this.showProgress();
-    const onstorage = (e: StorageEvent) => {
-      if (!ProgressStore.concerns(e.key)) return;
+    const load = (): void => {
       this.progress().load();
       this.showProgress();
     };
+    const onstorage = (e: StorageEvent): void => {
+      if (ProgressStore.concerns(e.key)) load();
+    };
     addEventListener('storage', onstorage);
-    return () => removeEventListener('storage', onstorage);
+    // The browser's "back" restores a page that has missed those events.
+    addEventListener('pageshow', load);
+    return () => {
+      removeEventListener('storage', onstorage);
+      removeEventListener('pageshow', load);
+    };
   }
 
   finish(lesson: string, id: string): void {

@@ -7,7 +7,7 @@
   import { reviewMessages } from './messages.ts';
   import { due } from './schedule.ts';
 
-  let { lang, href }: { lang: Lang; href: string } = $props();
+  let { lang, href, cards }: { lang: Lang; href: string; cards: string[] } = $props();
 
   const m = $derived(reviewMessages(lang));
   let ready = $state(false);
@@ -15,7 +15,7 @@
     ready = true;
     return page.recall();
   });
-  const n = $derived(ready ? due(page.all, today()).length : 0);
+  const n = $derived(ready ? due(page.all, cards, today()).length : 0);
 </script>
 
 {#if n > 0}

@@ -23,12 +23,11 @@
   let right = $state<boolean[]>([]);
   const id = $derived(queue?.[at]);
 
-  const rest = $derived(queue ? due(page.all, today()).filter((name) => name in cards) : []);
+  const dueNow = (): string[] => due(page.all, Object.keys(cards), today());
+  const rest = $derived(queue ? dueNow() : []);
 
   function start(): void {
-    queue = due(page.all, today())
-      .filter((name) => name in cards)
-      .slice(0, ROUND);
+    queue = dueNow().slice(0, ROUND);
     at = 0;
     right = [];
   }

@@ -15,6 +15,13 @@ after(async () => {
 test('one key shows the next part, solves a task or answers a question', async () => {
   const { page, errors } = await site.open('lessons/12-snapshots/');
   await page.waitForSelector('[data-cluster=on]');
+  await page.waitForSelector('.scenes[data-ready]');
+  assert.equal(await page.getByRole('button', { name: 'Present' }).count(), 0, 'learners see no such button');
+  await page.goto(site.url);
+  await page.getByRole('link', { name: 'Present the lessons in class' }).click();
+  await page.getByLabel('Add a “Present” button').check();
+  await page.goto(`${site.url}lessons/12-snapshots/`);
+  await page.waitForSelector('[data-cluster=on]');
   await page.getByRole('button', { name: 'Present' }).click();
   assert.equal(await page.locator('.lesson-scene.open .words > p:visible').count(), 1);
   for (let i = 0; i < 4; i++) await page.keyboard.press('PageDown');

@@ -11,7 +11,8 @@ function days(results: boolean[]): string[] {
   for (const day of Array.from({ length: 60 }, (_, i) =>
     new Date(Date.UTC(2026, 11, 1 + i)).toISOString().slice(0, 10),
   )) {
-    if (due({ ...nothing(), done: new Set([id]), answered: { [id]: last } }, day).length === 0) continue;
+    if (due({ ...nothing(), done: new Set([id]), answered: { [id]: last } }, [id], day).length === 0)
+      continue;
     found.push(day.slice(5));
     last = answer(last, results[found.length - 1] ?? true, day);
   }
@@ -26,12 +27,14 @@ test('after a mistake it starts over', () => {
   assert.deepEqual(days([true, false]), ['12-02', '12-05', '12-06', '12-09', '12-16', '01-06']);
 });
 
-test('code and the steps of a clinic’s case do not come back', () => {
+test('only what is done and has a card comes back', () => {
   const done = new Set([
+    '03-majority/challenge',
     'code/election',
     'steps/vote',
     'clinic/04-forgotten-vote-moment',
     'clinic/04-forgotten-vote',
   ]);
-  assert.deepEqual(due({ ...nothing(), done }, '2026-12-01'), ['clinic/04-forgotten-vote']);
+  const cards = ['03-majority/why-odd', 'clinic/04-forgotten-vote'];
+  assert.deepEqual(due({ ...nothing(), done }, cards, '2026-12-01'), ['clinic/04-forgotten-vote']);
 });

@@ -1,0 +1,35 @@
+// Where the learner last worked. It belongs to this browser, so it is not part of the exported progress.
+
+const KEY = 'raftlab-last';
+/** Using one of these is work. Reading, scrolling and following links are not. */
+const TOOLS = 'main :is(button, input, [role=button], [contenteditable])';
+
+/** Returns the place that an address names, as in Stop, or '' if there is nothing to continue there. */
+function placeOf(path: string, hash: string): string {
+  if (path === 'steps/') return hash && path + hash;
+  return /^(lessons|code|clinic)\/[^/]+\/$/.test(path) ? path : '';
+}
+
+/** Notes the place whenever the learner works on this page. `path` is its address without the language. */
+export function watchWork(path: string): void {
+  const note = (e: Event): void => {
+    const place = placeOf(path, location.hash);
+    if (!place || !(e.target instanceof Element) || !e.target.closest(TOOLS)) return;
+    try {
+      localStorage.setItem(KEY, place);
+    } catch {
+      // The page already says that this browser stores nothing.
+    }
+  };
+  // Captured, because a button may change the address. The stage handles presses, not clicks.
+  for (const type of ['pointerdown', 'click', 'input']) addEventListener(type, note, true);
+}
+
+/** Returns the place that was noted last, or ''. */
+export function lastPlace(): string {
+  try {
+    return localStorage.getItem(KEY) ?? '';
+  } catch {
+    return '';
+  }
+}

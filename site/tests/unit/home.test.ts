@@ -1,0 +1,60 @@
+// What the home page counts, and where "Continue" leads.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { continueAt, finished, type Stop } from '../../src/home/next.ts';
+import { type Kept, nothing } from '../../src/lesson/progress.ts';
+
+const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
+
+/** A lesson has two tasks, such as l1 and l1+. Exam e1 and part p1 are both stored as p1. */
+const stops = (names: string): Stop[] =>
+  names.split(' ').map((name) => ({
+    kind: KINDS[name[0] as 'l'],
+    name,
+    label: '',
+    title: '',
+    href: `/zh/${name}`,
+    ids: name[0] === 'l' ? [name, `${name}+`] : [name.replace('e', 'p')],
+  }));
+const route = stops('l1 l2 s1 l3 s2 s3 e1 s4 l4');
+const others = stops('c1 c2 p1 p2');
+
+function next(done: string, place: string, answered: Kept['answered'] = {}): string {
+  const stop = continueAt(route, others, { ...nothing(), done: new Set(done.split(' ')), answered }, place);
+  return typeof stop === 'string' ? stop : stop.name;
+}
+
+for (const [what, done, place, want] of [
+  ['nothing is done', '', '', 'start'],
+  ['a step is edited, but not passed', '', 's1', 's1'],
+  ['a lesson was left for the steps', 'l1 s1 s2', 's2', 's3'],
+  ['the steps were left for a lesson', 'l1 s1 s2', 'l1', 'l1'],
+  ['an earlier step was edited', 's3', 's1', 'e1'],
+  ['the learner skips the lessons', 'l1 l1+ s1', 's1', 's2'],
+  ['the learner reads the lessons', 'l2 l2+ s1', 's1', 'l3'],
+  ['the learner has read ahead of the code', 'l3 l3+', 'l3', 's1'],
+  ['an exam is passed', 's1 p1', 'e1', 's4'],
+  ['only an exam is left of the code', 's4', 's4', 'e1'],
+  ['all steps are done', 's4 p1', 's4', 'l1'],
+  ['everything is done', 'l1 l1+ l2 l2+ l3 l3+ l4 l4+ s4 p1', 'l4', 'end'],
+  ['a lab is open whose exam is passed', 's3 p1', 'p1', 'p1'],
+  ['a case is repaired', 'c1', 'c1', 'c2'],
+  ['all cases are repaired', 'c1 c2 l2', 'c2', 'l2'],
+  ['the place no longer exists', 'l2', 'gone', 'l2'],
+  ['older progress has a lesson, steps and an exam', 'l1 s3 p1', '', 's4'],
+  ['older progress has only a lab', 'p1', '', 'p1'],
+] as const)
+  test(`Continue: ${what}`, () => assert.equal(next(done, place), want));
+
+test('without a place, the latest work counts, but no review', () => {
+  assert.equal(next('l1 s2', '', { l1: ['2026-12-02', 0], s2: ['2026-12-01', 0] }), 'l1');
+  assert.equal(next('l1 s2', '', { l1: ['2026-12-02', 1], s2: ['2026-12-01', 0] }), 's3');
+  assert.equal(next('s3 p1', '', { p1: ['2026-12-02', 0], s3: ['2026-12-01', 0] }), 's4');
+});
+
+test('a step finishes those before it, and a lab finishes no exam', () => {
+  const names = (done: string) => [...finished(route, new Set(done.split(' ')))].map((s) => s.name);
+  assert.deepEqual(names('l1 s2'), ['s1', 's2']);
+  assert.deepEqual(names('p1'), []);
+  assert.deepEqual(names('s3 p1'), ['s1', 's2', 's3', 'e1']);
+});
