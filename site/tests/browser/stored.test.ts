@@ -255,7 +255,7 @@ test('a later format is never overwritten', async () => {
   await page.reload();
   await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
   assert.deepEqual(await folders(page), later);
-  assert.equal(await page.evaluate(() => localStorage.length), 0);
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['raftlab-last']);
   await page.close();
 });
 
