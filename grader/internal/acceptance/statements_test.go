@@ -338,6 +338,7 @@ var statements = []statement{
 		return savedEntry(w) && w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool { return r.Peer == w.number(3) && isReply(r, "Vote") })
 	}),
 	say("Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.", savedEntry),
+	say("Server # removes entry # from its saved log, although a server has already applied that entry.", savedEntry),
 	say("Server # saves a state in which entry # is neither in the log nor in the snapshot.", savedEntry),
 	say("Server # confirms entry # to N, but its saved log doesn't have that entry.", func(w *witness) bool {
 		return w.any(sim.RecSend, w.number(0), func(r *sim.Record) bool { return r.Peer == w.number(2) && isReply(r, "Append") })

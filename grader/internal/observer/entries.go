@@ -132,10 +132,16 @@ func (o *Observer) checkDropped(n int, old *disk) {
 		committed := e.appliedIn > 0 && e.appliedIn <= term
 		leaderHasIt := led && o.inTerm(leader, term) && e.disks&(1<<leader) != 0
 		kept := e.term == term || leaderHasIt
-		if committed || kept && o.inTerm(n, term) {
+		if kept && (committed || o.inTerm(n, term)) {
 			o.wrong(EntryDropped, n, e, i18n.Sprintf(
 				"Server %d removes entry %d from its saved log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从已保存的日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", n, e.index))
+			return
+		}
+		if committed {
+			o.wrong(EntryDropped, n, e, i18n.Sprintf(
+				"Server %d removes entry %d from its saved log, although a server has already applied that entry.",
+				"服务器 %d 从已保存的日志中删除了条目 %d，但已有服务器应用过该条目。", n, e.index))
 			return
 		}
 	}
