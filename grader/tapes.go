@@ -97,7 +97,7 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, u
 // watch runs a test for as long as see, which gets each record, returns true.
 func (p *Program) watch(ctx context.Context, t *script.Test, seed uint64, factory sim.Factory, see func(*sim.Record) bool) {
 	w := &watcher{see: see}
-	p.lab.Run(t, script.RunConfig{
+	p.runTest(t, script.RunConfig{
 		Seed: seed, Factory: factory, Watch: []sim.Watcher{w}, LeaderTerm: p.leaderTerm,
 		Cancelled: func() bool { return w.done || ctx.Err() != nil },
 	})

@@ -21,7 +21,8 @@ func (r *replay) changedLog(s *server, old state) blame {
 		w := r.writer(s.id, r.Named.Log, whole, r.firstChange(s, old.at, at))
 		outer := r.outside(w)
 		lines := slices.Concat(r.showWrite(r.Named.Log, outer), r.show(roleCondition, r.guard(outer)))
-		if c != nil && c.isAppend() && (c.Answered == 0 || c.Answered > w) {
+		handling := c != nil && (c.Answered == 0 || c.Answered > w)
+		if handling && c.isAppend() {
 			index := c.request.Index.Name()
 			lines = append(lines, r.show(roleUses(variable(index)), r.Last(s.id, c.Arrived, w, func(st *statement) bool {
 				return st.Uses(index)

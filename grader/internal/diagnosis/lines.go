@@ -206,10 +206,8 @@ func (r *replay) caller(at int) int {
 
 // outside leaves small helpers that decide nothing themselves.
 func (r *replay) outside(at int) int {
-	const smallHelper = 5 // statements
 	for range 2 {
-		s := r.Statement(at)
-		if s == nil || s.Parent != nil || len(s.Function.Body.List) > smallHelper || hasLoop(s.Function) || r.caller(at) < 0 {
+		if s := r.Statement(at); s == nil || !inSmallHelper(s) || r.caller(at) < 0 {
 			break
 		}
 		at = r.caller(at)
@@ -217,7 +215,12 @@ func (r *replay) outside(at int) int {
 	return at
 }
 
-func hasLoop(f *ast.FuncDecl) bool { return slices.ContainsFunc(f.Body.List, isLoop) }
+// inSmallHelper reports whether a statement runs without a condition in a short function without loops.
+func inSmallHelper(s *statement) bool {
+	const short = 5 // statements, as in a becomeFollower
+	body := s.Function.Body.List
+	return s.Parent == nil && len(body) <= short && !slices.ContainsFunc(body, isLoop)
+}
 
 func isLoop(s ast.Stmt) bool {
 	switch s.(type) {

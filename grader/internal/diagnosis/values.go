@@ -65,7 +65,8 @@ func (r *replay) changed(server int, v variable, at int) []Line {
 // sources follows a value back through local variables, parameters and results. The earliest line comes first.
 func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
 	for range 5 {
-		if at, value = r.source(at, value); at < 0 {
+		at, value = r.source(at, value)
+		if at < 0 {
 			break
 		}
 		lines = append(r.show(roleSource, at), lines...)

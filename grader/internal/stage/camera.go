@@ -91,7 +91,8 @@ func (c *camera) turnOn() {
 func (c *camera) inFlight(id uint64) (from, to, k int) {
 	i := slices.IndexFunc(c.flights, func(f flight) bool { return f.id == id })
 	for _, f := range c.flights[:i+1] {
-		if from, to = c.flights[i].from, c.flights[i].to; f.from == from && f.to == to {
+		from, to = c.flights[i].from, c.flights[i].to
+		if f.from == from && f.to == to {
 			k++
 		}
 	}
@@ -100,7 +101,8 @@ func (c *camera) inFlight(id uint64) (from, to, k int) {
 
 func (c *camera) addCopies(id uint64, n int) {
 	if i := slices.IndexFunc(c.flights, func(f flight) bool { return f.id == id }); i >= 0 {
-		if c.flights[i].copies += n; c.flights[i].copies == 0 {
+		c.flights[i].copies += n
+		if c.flights[i].copies == 0 {
 			c.flights = slices.Delete(c.flights, i, i+1)
 		}
 	}
@@ -169,7 +171,8 @@ func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		*s = seen{live: f.Live, placeholder: s.placeholder, snapshot: s.snapshot}
 		s.program, _ = f.Server.(host.Inspector)
 	}
-	if s.stepped = now; ev.Kind == sim.RequestOp && ev.Req.Op == "start" {
+	s.stepped = now
+	if ev.Kind == sim.RequestOp && ev.Req.Op == "start" {
 		c.commands.start(ev.Req.Data)
 	}
 	if f.incarnation == 1 && s.program != nil && !s.examined {

@@ -1,6 +1,7 @@
 package stage
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -89,9 +90,11 @@ func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEnt
 	// Some programs drop the placeholder with their first snapshot.
 	placeholder := s.placeholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
 	if index, bad := strconv.ParseUint(l.member(entries[0], l.index), 10, 64); err != nil && s.snapshot {
-		if base = index; bad != nil || index == 0 {
+		if bad != nil || index == 0 {
 			return 0, nil
-		} else if !placeholder {
+		}
+		base = index
+		if !placeholder {
 			base--
 		}
 	}
@@ -160,12 +163,15 @@ func elements(list string) []string {
 	return items
 }
 
+// units are the words that the kit writes after a number, as in "13 bytes".
+var units = []string{"s", "bytes", "more..."}
+
 // split returns the complete values between a pair of brackets, and whether the pair is closed.
 func split(text string) (items []string, whole bool) {
 	depth, begin := 0, 1
 	add := func(end int) {
 		switch item := text[begin:end]; {
-		case len(items) > 0 && (item == "s" || item == "bytes" || item == "more..."):
+		case len(items) > 0 && slices.Contains(units, item):
 			items[len(items)-1] += " " + item
 		case item != "":
 			items = append(items, item)
@@ -187,7 +193,8 @@ func split(text string) (items []string, whole bool) {
 		case c == ' ' && depth == 1:
 			add(i)
 		case c == ']' || c == '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				add(i)
 				return items, true
 			}

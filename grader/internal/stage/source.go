@@ -115,7 +115,10 @@ func (s *source) note(n ast.Node) bool {
 // assign notes the value of a field, if it is a string or a named number.
 func (s *source) assign(field *ast.Ident, value ast.Expr) {
 	c, v := s.info.Types[value].Value, s.info.Uses[field]
-	if _, named := value.(*ast.Ident); c != nil && (named && c.Kind() == constant.Int || c.Kind() == constant.String) {
+	if c == nil {
+		return
+	}
+	if _, named := value.(*ast.Ident); named && c.Kind() == constant.Int || c.Kind() == constant.String {
 		s.assigned[v] = append(s.assigned[v], namedValue{types.ExprString(value), c.ExactString()})
 	}
 }

@@ -236,7 +236,9 @@ func (s *Statement) withNeighbours(unlisted func(*Statement) bool) (list []*Stat
 	for unlisted(last.after) && !last.branches {
 		last = last.after
 	}
-	if _, mayWait := s.Node.(*ast.ExprStmt); !last.branches && last.after != nil || last.branches && mayWait {
+	_, mayWait := s.Node.(*ast.ExprStmt)
+	belongToNext := !last.branches && last.after != nil
+	if belongToNext || last.branches && mayWait {
 		last = s
 	}
 	for ; first != last.after; first = first.after {

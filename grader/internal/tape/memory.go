@@ -67,7 +67,8 @@ func (r route) plus(n uint64) route { return append(slices.Clone(r[:len(r)-1]), 
 
 func (m memory) follow(address uint64, r route) uint64 {
 	for _, offset := range r[:len(r)-1] {
-		if address = m.word(address + offset); address == 0 {
+		address = m.word(address + offset)
+		if address == 0 {
 			return 0
 		}
 	}
@@ -107,7 +108,9 @@ var foreign = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|l
 
 // walk adds the variables in a value of type t, to which c leads.
 func (f *finder) walk(t uint64, c cell, depth int) {
-	if f.visits++; f.visits > 20*maxCells || depth > maxDepth || depth > 0 && t == f.serverType || len(f.cells) == maxCells {
+	f.visits++
+	tooMuch := f.visits > 20*maxCells || depth > maxDepth || len(f.cells) == maxCells
+	if leadsBack := depth > 0 && t == f.serverType; tooMuch || leadsBack {
 		return
 	}
 	c.kind, c.size = f.kind(t), f.word(t)
@@ -125,7 +128,8 @@ func (f *finder) walk(t uint64, c cell, depth int) {
 		if methods := f.word(t + typeList + wordSize); methods > 0 {
 			dynamic = f.word(dynamic + wordSize)
 		}
-		if c.number = c.number.plus(wordSize); f.kind(dynamic) == reflect.Pointer {
+		c.number = c.number.plus(wordSize)
+		if f.kind(dynamic) == reflect.Pointer {
 			f.walk(dynamic, c, depth+1)
 		}
 	case k == reflect.Slice && f.kind(f.elem(t)) == reflect.Uint8:

@@ -63,7 +63,8 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 
 // Watch implements sim.Watcher.
 func (r *Recorder) Watch(rec *sim.Record) {
-	if r.seen++; r.ended {
+	r.seen++
+	if r.ended {
 		return
 	}
 	t, mark := &r.tape, Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
@@ -108,7 +109,8 @@ func (r *Recorder) Write(node int, values map[Variable][]int64) {
 }
 
 func (r *Recorder) spend(cost int) {
-	if r.cost += cost; r.Cost() > r.limit {
+	r.cost += cost
+	if r.Cost() > r.limit {
 		r.tape.Full, r.ended = true, true
 	}
 }
@@ -170,7 +172,8 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 	if s.ran {
 		s.readCells(m)
 	}
-	if s.goroutine = s.goroutines[goroutine]; s.goroutine == 0 {
+	s.goroutine = s.goroutines[goroutine]
+	if s.goroutine == 0 {
 		r.goroutines++
 		s.goroutine, s.goroutines[goroutine] = r.goroutines, r.goroutines
 	}

@@ -100,7 +100,9 @@ func (s *Statement) note(n ast.Node) {
 			break
 		}
 		to := n.Args[0]
-		if method, ok := n.Fun.(*ast.SelectorExpr); ok && onlyCalls && Name(method.X) != "atomic" && Callee(n) != "Decode" {
+		method, ok := n.Fun.(*ast.SelectorExpr)
+		setsReceiver := ok && Name(method.X) != "atomic" && Callee(n) != "Decode"
+		if onlyCalls && setsReceiver {
 			to = method.X
 		} else if Callee(n) == "Add" {
 			break // to a time
