@@ -53,7 +53,16 @@ func (p *Program) needsTape(t *TestResult) bool {
 	}
 	broken := check.Property(f.Property)
 	hasRules := f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, p.lab.Service.Model != "")
+	if f.hasBadIndex() {
+		return p.lab.Service.Model == ""
+	}
 	return !f.explained() && (hasRules || broken == check.NoDeadlock)
+}
+
+// hasBadIndex reports whether the program has stopped with an index out of range, at a known line.
+func (f *Failure) hasBadIndex() bool {
+	stopped := f.Cause != nil && f.Cause.What.IsZero()
+	return stopped && f.Property == string(check.NoPanic) && diagnosis.IsBadIndex(f.Found.En)
 }
 
 // explained reports whether the first run has already said what there is to say.
@@ -102,6 +111,10 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 				return
 			}
 			f.Unread = known.Gaps()
+			if f.hasBadIndex() {
+				p.fill(f, nil, diagnosis.BadIndex(run.tape, known, p.vocabulary(), f.Cause))
+				return
+			}
 			p.fill(f, nil, diagnosis.Find(run.tape, known, p.vocabulary(), f.symptom()))
 		})
 	}

@@ -44,6 +44,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 	f.analyze(func() {
 		if p.lab.Lab.Hints != 0 {
 			x = timeline.Explain(v, messages, p.vocabulary())
+			x.CheckMissing(p.code)
 		}
 		if p.lab.findsCauses() {
 			c = p.evidentCause(f, x, out, timeline)

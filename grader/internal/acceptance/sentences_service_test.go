@@ -83,6 +83,14 @@ var serviceSentences = []causeSentence{
 			c.require(frame[1] == held[3], "the function has returned: it is at %s", frame[1])
 		}
 	}},
+	{"locked-twice", "On server #, NAME waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
+		func(c *claim, _ int, function string) {
+			locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
+			held := regexp.MustCompile(`held since \d+ us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
+			c.require(held != nil, "the function has taken a lock that is still held")
+			waits := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(held[1]) + `\(.*\n\t` + regexp.QuoteMeta(held[2]) + `\b`)
+			c.require(waits.MatchString(goroutines), "it is at the same Lock again")
+		}},
 	{"lower-case-field", "Server # encodes a NAME without its field NAME, because that name begins with a lower-case letter.",
 		func(c *claim, _ int, structure, field string) {
 			c.require(unicode.IsLower(rune(field[0])), "the name begins with a lower-case letter")

@@ -139,6 +139,15 @@ var stallSentences = []causeSentence{
 			last := later[len(later)-1]
 			c.require(last.number(variable) == commit && last.commit == commit && commit < index, "it stays at that: it is at %d", last.commit)
 		}},
+	{"commit-ignored", "Server # accepts a request which says that entry # is committed, but its NAME stays at #.",
+		func(c *claim, server, index int, variable string, commit int) {
+			c.require(slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+				return m.Node == server && m.T == c.time && m.accepts() && min(m.request.commit(), m.request.log().last()) == index
+			}), "it accepts a request which says so")
+			c.runsSince(c.time)
+			last := c.state(server, c.end)
+			c.require(last.number(variable) == commit && last.commit == commit && commit < index, "it stays at that: it is at %d", last.commit)
+		}},
 	{"not-applied", "Server # knows that entry # is committed, but its service gets no further than index #.",
 		func(c *claim, server, index, applied int) {
 			c.require(slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {

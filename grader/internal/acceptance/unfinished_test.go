@@ -15,8 +15,10 @@ import (
 func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ test, file, old, new, hint string }{
-		{"election/initial", "election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n", "No server starts an election yet."},
-		{"election/initial", "election.go", "	if args.Term < rf.currentTerm {\n		return\n	}\n", "	return\n", "nobody votes yet."},
+		{"election/initial", "election.go", "	rf.role = candidate\n	rf.currentTerm++\n", "	rf.resetElectionTimer()\n	return\n", "No server starts an election yet."},
+		// This server has the code, although it never gets there.
+		{"election/initial", "election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n", "The election timer lasts"},
+		{"election/initial", "election.go", "	reply.VoteGranted = true\n", "", "nobody votes yet."},
 		{"election/initial", "election.go", "	go rf.heartbeats(rf.currentTerm)\n", "", "it sends no heartbeats"},
 		{"agreement/basic", "raft.go", "	if rf.role != leader || rf.killed() {\n", "	if true {\n", "Start accepts no command yet"},
 		{"agreement/basic", "replication.go", "		Entries:      slices.Clone(rf.log[prev+1-rf.baseIndex:]),\n",

@@ -39,7 +39,7 @@ func (r *replay) restored(s *server, v variable, at int) []Line {
 		return r.show(roleReads, r.Last(s.id, r.bootOf(at), at, calling("ReadRaftState")))
 	}
 	end := r.latest(reads, at)
-	if w := r.Last(s.id, reads, end, setting(v)); w >= 0 {
+	if w := r.Last(s.id, reads, end, r.setting(v)); w >= 0 {
 		return append(r.showWrite(v, w), r.show(roleReads, reads)...)
 	}
 	last := r.Last(s.id, reads, end, in(r.Statement(reads).Function.Name.Name))
@@ -57,7 +57,7 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 	w := r.Last(s.id, r.bootOf(at), at, func(st *statement) bool {
 		persister := strings.HasPrefix(st.Function.Name.Name, "Save")
 		return !in("Make")(st) && !persister &&
-			(setting(r.Named.Snapshot)(st) || setting(r.Named.Base)(st) && !r.Named.Base.IsList())
+			(r.setting(r.Named.Snapshot)(st) || r.setting(r.Named.Base)(st) && !r.Named.Base.IsList())
 	})
 	if moved := r.writer(s.id, r.Named.Base, whole, at); moved > w && !saves(r.Statement(moved)) {
 		w = moved
@@ -70,11 +70,24 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 	return r.show(i18n.New("takes over a snapshot", "采用快照"), r.outside(w))
 }
 
-// keptTerm shows where a server has noted the term of the last entry in its snapshot.
-func (r *replay) keptTerm(server, at int) []Line {
-	if v := r.Named.SnapshotTerm; v != "" {
-		return r.assigned(v, r.Last(server, 0, at, setting(v)))
+// keptTerm shows where a server has noted the term of the last entry in its snapshot, which should be want.
+func (r *replay) keptTerm(server, at int, want int64) []Line {
+	v, log := r.Named.SnapshotTerm, r.Named.Log
+	rightThere := r.Number(server, v, at) == want
+	if wrongInLog := rightThere && r.Version(server, log, at).Element(0) != want; v != "" && !wrongInLog {
+		return r.assigned(v, r.keeper(server, v, at))
 	}
-	moved := r.Version(server, r.Layout.Base, at).At
-	return r.assigned(r.Named.Log, r.writer(server, r.Named.Log, whole, moved+len(r.Variables)))
+	moved := r.versionOf(server, r.Layout.Base, whole, at)
+	return r.assigned(log, r.writer(server, log, whole, moved+len(r.Variables)))
+}
+
+// keeper returns the last assignment to v, even if that has changed nothing. If v has only been restored since, it
+// is the last one before the restart.
+func (r *replay) keeper(server int, v variable, at int) int {
+	w := r.Last(server, 0, at, r.setting(v))
+	made := r.Version(server, v, at).At
+	if origin := r.versionOf(server, v, whole, at); origin < made && w < made {
+		return r.keeper(server, v, r.bootOf(made))
+	}
+	return w
 }

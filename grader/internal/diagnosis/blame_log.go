@@ -33,11 +33,11 @@ func (r *replay) changedLog(s *server, old state) blame {
 }
 
 // wrongTerm blames the term that a request gives an entry. That may be the last one in the snapshot.
-func (r *replay) wrongTerm(c *call, inSnapshot bool) blame {
+func (r *replay) wrongTerm(c *call, want int64, inSnapshot bool) blame {
 	return func() []Line {
 		lines := r.requested(c, c.request.LogTerm.Name())
-		if inSnapshot {
-			return slices.Concat(top(1, lines), r.keptTerm(c.From, c.Sent), lines)
+		if _, omits := r.omits(c, c.request.LogTerm.Name()); inSnapshot && !omits {
+			return slices.Concat(top(1, lines), r.keptTerm(c.From, c.Sent, want), lines)
 		}
 		return lines
 	}
@@ -56,7 +56,7 @@ func (r *replay) counted(s *server, peer int, c *call) blame {
 func (r *replay) prepared(s *server, from, to int) []Line {
 	w := r.writer(s.id, r.Role, whole, to)
 	next := r.Last(s.id, from, r.StepEnd(to), func(st *statement) bool {
-		return w >= 0 && st.Function == r.Statement(w).Function && setting(r.Named.Next)(st)
+		return w >= 0 && st.Function == r.Statement(w).Function && r.setting(r.Named.Next)(st)
 	})
 	return append(r.showWrite(r.Named.Next, next), r.changed(s.id, r.Role, to)...)
 }
@@ -68,9 +68,9 @@ func (r *replay) movedNext(c *call) blame {
 		if again := r.Last(c.From, c.Returned, end, r.filling(c.request.Index.Name())); again >= 0 {
 			end = again
 		}
-		lines := r.assigned(next, r.Last(c.From, c.Returned, end, setting(next)))
+		lines := r.assigned(next, r.Last(c.From, c.Returned, end, r.setting(next)))
 		if lines == nil {
-			lines = append(r.decided(r.missed(c.From, c.Returned, end, setting(next))), r.show(roleSends, r.sender(c))...)
+			lines = append(r.decided(r.missed(c.From, c.Returned, end, r.setting(next))), r.show(roleSends, r.sender(c))...)
 		}
 		var hints []Line // where the follower has said how to go on
 		for _, hint := range c.Reply().Others {

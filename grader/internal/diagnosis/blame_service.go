@@ -87,12 +87,35 @@ func (r *replay) startReturns(c *start) blame {
 	}
 }
 
-// leftUnapplied shows why a server has not applied what it has learned from a call at a position.
-func (r *replay) leftUnapplied(s *server, c *call, at int) []Line {
+// appliedEarly blames the code that has committed an entry. If the server hasn't even committed it, it blames the
+// message to the service.
+func (r *replay) appliedEarly(s *server, index int64, committed blame) blame {
+	at, v := r.now, r.Named.Commit
+	return func() []Line {
+		sends := r.before(at, r.applies)
+		if v != "" && r.Number(s.id, v, at) < index {
+			return append(r.applied(sends), r.decided(r.guard(sends))...)
+		}
+		return append(committed(), r.applied(sends)...)
+	}
+}
+
+// leftUncommitted shows why a follower has not raised its commit index while it handled a call.
+func (r *replay) leftUncommitted(c *call) []Line {
+	sets := r.setting(r.Named.Commit)
+	w := r.Last(c.To, c.Arrived, c.Answered, sets)
+	decides := r.skipped(c, sets)
+	if decides == nil {
+		decides = r.decided(r.missed(c.To, c.Arrived, c.Answered, sets))
+	}
+	return append(r.assigned(r.Named.Commit, w), decides...)
+}
+
+// leftUnapplied shows why a server has not applied what it has learned from a call.
+func (r *replay) leftUnapplied(s *server, c *call) []Line {
 	index, commit, applied := committedBy(c), r.Named.Commit, r.Named.Applied
 	if c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < index {
-		w := r.Last(s.id, c.Arrived, at, setting(commit))
-		return append(r.assigned(commit, w), r.decided(r.missed(s.id, c.Arrived, at, setting(commit)))...)
+		return r.leftUncommitted(c)
 	}
 	if r.Number(s.id, applied, r.now) >= index {
 		return r.wrote(s, applied, whole)()

@@ -4,7 +4,6 @@ package diagnosis
 
 import (
 	"go/ast"
-	"go/token"
 	"regexp"
 	"slices"
 
@@ -78,7 +77,7 @@ func (r *replay) fellSilent(s *server, c *call, since int) blame {
 	return func() []Line {
 		if !hasSent {
 			w := r.writer(s.id, r.Role, whole, since)
-			return append(r.showWrite(r.Role, w), r.show(roleLast, r.latest(w, at))...)
+			return slices.Concat(r.waiting(r.waiter(s.id, w, at, calling("Call"))), r.showWrite(r.Role, w), r.show(roleLast, r.latest(w, at)))
 		}
 		last := r.latest(c.Sent, at)
 		if started := r.starter(c.Sent); started >= 0 && r.own(c.Sent, is[*ast.ForStmt]) < 0 {
@@ -94,15 +93,13 @@ func (r *replay) fellSilent(s *server, c *call, since int) blame {
 
 // missedElection shows what has kept a server from raising its term, up to the end of the run.
 func (r *replay) missedElection(s *server) []Line {
-	raisesTerm := func(st *statement) bool {
-		if !setting(r.Named.Term)(st) {
-			return false
-		}
-		n, assigns := st.Node.(*ast.AssignStmt)
-		return !assigns || n.Tok == token.ADD_ASSIGN || slices.Contains(tape.Names(n.Rhs[0]), tape.Name(n.Lhs[0]))
-	}
+	raisesTerm := func(st *statement) bool { return raises(st, "."+nameOf(r.Named.Term)) }
 	decides := r.missed(s.id, r.StepEnd(s.calm), r.now, raisesTerm)
-	lines := append(r.show(roleDecides, decides), r.show(roleTimer, r.timerReset(s.id, s.boot, r.now))...)
+	lines := r.show(roleDecides, decides)
+	if decides < 0 {
+		lines = r.waiting(r.waiter(s.id, s.boot, r.now, raisesTerm))
+	}
+	lines = append(lines, r.show(roleTimer, r.timerReset(s.id, s.boot, r.now))...)
 	if w := r.writer(s.id, r.Role, whole, r.now); w >= 0 && r.stateAt(s.id, w).leads {
 		lines = append(r.showWrite(r.Role, w), lines...)
 	}

@@ -4,8 +4,6 @@ package diagnosis
 
 import (
 	"slices"
-
-	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // promoted shows why a server calls itself leader. vote is the last reply to its requests for votes, or nil.
@@ -73,7 +71,7 @@ func (r *replay) countedVotes(c *call) blame {
 	return func() []Line {
 		counts := r.Last(c.From, c.Returned, r.handling(c), func(st *statement) bool { return st.Tests && !in("GetState")(st) })
 		waits := r.Last(c.From, r.Version(c.From, r.Term, c.Sent).At, r.handling(c), calling("Wait"))
-		return slices.Concat(r.show(roleDecides, counts), r.show(i18n.New("waits here", "在这里等待"), waits), r.show(roleSends, r.sender(c)))
+		return slices.Concat(r.show(roleDecides, counts), r.show(roleWaits, waits), r.show(roleSends, r.sender(c)))
 	}
 }
 

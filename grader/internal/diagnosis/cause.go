@@ -87,18 +87,22 @@ type Symptom struct {
 func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cause {
 	r := newReplay(t, known, v, tapeRules)
 	r.play()
-	f, sure := r.choose(s)
-	if f == nil {
+	switch f, sure := r.choose(s); {
+	case f == nil:
 		return nil
+	case f.rule.isStall():
+		return r.causeOf(f, titleStall, f.lines())
+	case sure:
+		return r.causeOf(f, titleWrong, f.lines())
+	default:
+		return r.causeOf(f, titleUnrelated, f.lines())
 	}
-	c := &Cause{Rule: f.rule.name, Title: titleWrong, Time: t.Time(f.at), Server: f.server, What: f.what}
-	if f.rule.isStall() {
-		c.Title = titleStall
-	} else if !sure {
-		c.Title = titleUnrelated
-	}
-	c.addLines(f.lines())
-	c.addPrints(t.Prints)
+}
+
+func (r *replay) causeOf(f *finding, title i18n.Text, lines []Line) *Cause {
+	c := &Cause{Rule: f.rule.name, Title: title, Time: r.Time(f.at), Server: f.server, What: f.what}
+	c.addLines(lines)
+	c.addPrints(r.Prints)
 	return c
 }
 

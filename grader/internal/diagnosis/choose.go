@@ -128,7 +128,7 @@ func first(found []*finding, topics []topic) *finding {
 		for _, f := range found {
 			count[f.rule]++
 			switch {
-			case f.rule.topics&t == 0, count[f.rule] < f.rule.times:
+			case f.topics&t == 0, count[f.rule] < f.rule.times:
 			case !f.rule.isStall():
 				return f
 			case best == nil, slices.Index(stalls, f.rule) < slices.Index(stalls, best.rule):

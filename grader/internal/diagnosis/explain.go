@@ -28,7 +28,8 @@ type Explanation struct {
 	// First is about a warning of labgob. It comes before the property's hints, and may be empty.
 	First i18n.Text
 	// Missing is the part of Raft that this run has needed and not seen at work, or 0.
-	Missing Parts
+	Missing    Parts
+	answerName string // the field in which replies have refused votes
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 }

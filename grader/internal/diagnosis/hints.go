@@ -135,6 +135,9 @@ var (
 		"A refusal can name the conflicting term and its first index. Then the leader skips a whole term at once "+
 			"(§5.3).",
 		"拒绝时可以附上冲突的任期及其第一个索引，领导者就能一次跳过整个任期（§5.3）。")
+	hintDeferInLoop = i18n.New(
+		"In a loop, call Unlock at the end of each round, or move the loop's body into a function of its own.",
+		"在循环里，要在每一轮结束时调用 Unlock，或者把循环体移到单独的函数里。")
 	hintUnlock = i18n.New(
 		"Every path out of a function must release its lock. A defer right after Lock covers them all.",
 		"函数的每条退出路径都必须释放锁。在 Lock 之后紧跟一个 defer 即可。")

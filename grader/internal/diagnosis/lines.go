@@ -1,9 +1,11 @@
 package diagnosis
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/tape"
@@ -23,6 +25,7 @@ var (
 	roleApplies   = i18n.New("sends to the service", "发送给服务")
 	roleStarts    = i18n.New("starts the goroutine", "启动 goroutine")
 	roleLast      = i18n.New("the last line that a goroutine has reached", "某个 goroutine 最后到达的一行")
+	roleWaits     = i18n.New("waits here", "在这里等待")
 	roleTimer     = i18n.New("sets a timer", "设置定时器")
 )
 
@@ -49,6 +52,17 @@ func waits(s *statement) bool {
 	return s.Call("Wait", "Sleep") != nil
 }
 
+// raises reports whether a statement computes a new value of a variable from its old one. name is a result of tape.Name.
+func raises(s *statement, name string) bool {
+	value := s.Assigns(name)
+	if value == nil {
+		return false
+	}
+	n, assigns := s.Node.(*ast.AssignStmt)
+	_, computed := value.(*ast.BinaryExpr)
+	return !assigns || n.Tok == token.ADD_ASSIGN || computed && slices.Contains(tape.Names(value), name)
+}
+
 func in(function string) filter {
 	return func(s *statement) bool { return s.Function.Name.Name == function }
 }
@@ -57,14 +71,19 @@ func calling(names ...string) filter {
 	return func(s *statement) bool { return s.Call(names...) != nil }
 }
 
-// setting selects assignments to v. The fields of a log's entries have common names, so only its slice counts.
-func setting(v variable) filter {
-	return func(s *statement) bool { return valueFor(s, v) != nil }
+// setting selects the statements that give v a value.
+func (r *replay) setting(v variable) filter {
+	return func(s *statement) bool { return r.valueFor(s, v) != nil }
 }
 
-func valueFor(s *statement, v variable) ast.Expr {
+// valueFor returns the value that a statement gives to v, or nil. The fields of a log's entries have common names,
+// so only its slice counts. Copying the server's whole state sets no variable.
+func (r *replay) valueFor(s *statement, v variable) ast.Expr {
 	if ast.IsExported(v.Field()) {
 		v = v.List()
+	}
+	if field, ok := strings.CutPrefix(string(v), r.stateStruct); ok && r.stateStruct != "" {
+		return cmp.Or(s.Sets(variable(field)), r.fieldValue(s, v.Field()))
 	}
 	return s.Sets(v)
 }
@@ -91,7 +110,7 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	for _, at := range positions {
 		role := i18n.Sprintf("leads to a change of %s", "导致 %s 改变", nameOf(v))
-		if at >= 0 && setting(v)(r.Statement(at)) {
+		if at >= 0 && r.setting(v)(r.Statement(at)) {
 			role = roleSets(nameOf(v))
 		}
 		lines = append(lines, r.show(role, at)...)
@@ -274,6 +293,25 @@ func (r *replay) missed(server, from, to int, target filter) int {
 	return -1
 }
 
+// skipped shows the condition around a statement that target accepts, if the handler of a call has gone past that
+// statement without running it. The tape can lack a condition of which only the first part has run.
+func (r *replay) skipped(c *call, target filter) []Line {
+	ran := func(ok filter) bool { return r.Last(c.To, c.Arrived, c.Answered, ok) >= 0 }
+	for _, t := range r.Statements {
+		outer := t.Parent
+		if !target(t) || outer == nil || !is[*ast.IfStmt](outer) {
+			continue
+		}
+		past := r.Last(c.To, c.Arrived, c.Answered, func(s *statement) bool {
+			return s.Function == t.Function && s.Parent == outer.Parent && s.Node.Pos() > outer.Node.End()
+		})
+		if past >= 0 && !ran(func(s *statement) bool { return s.Parent == outer }) {
+			return []Line{r.showPart(roleDecides, past, outer.Node.Pos())}
+		}
+	}
+	return nil
+}
+
 // decided shows a condition, and where its values come from.
 func (r *replay) decided(at int) []Line {
 	if s := r.Statement(at); s != nil {
@@ -287,11 +325,11 @@ func (r *replay) decided(at int) []Line {
 // replied shows what has decided a reply.
 func (r *replay) replied(c *call) []Line {
 	yes := c.Reply().AnswerName
-	sets := r.Last(c.To, c.Arrived, c.Answered, setting(variable(yes)))
+	sets := r.Last(c.To, c.Arrived, c.Answered, r.setting(variable(yes)))
 	if c.Accepted() && sets >= 0 {
 		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.guard(sets))...)
 	}
-	return r.decided(r.missed(c.To, c.Arrived, c.Answered, setting(variable(yes))))
+	return r.decided(r.missed(c.To, c.Arrived, c.Answered, r.setting(variable(yes))))
 }
 
 // sender returns the statement that makes a call, outside of helpers such as sendRequestVote.

@@ -30,11 +30,12 @@ type replay struct {
 	starts     *roles.Starts
 	findings   []*finding
 
-	servers   []*server
-	offices   map[int64]*office // by term
-	committed map[int64]int64   // terms by index, as the leaders see it
-	snapshots bool              // the run has some
-	renumbers bool              // the service gets other indexes than the log has
+	servers     []*server
+	offices     map[int64]*office // by term
+	committed   map[int64]int64   // terms by index, as the leaders see it
+	snapshots   bool              // the run has some
+	stateStruct string            // see roles.Roles.StateStruct
+	renumbers   bool              // the service gets other indexes than the log has
 	// unreadable means that some messages can't be read. They may hold confirmations or, unless their method
 	// is known to be a leader's, votes.
 	unreadable, unreadableVotes bool
@@ -74,6 +75,7 @@ func newReplay(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, rules []*r
 		Tape: t, Roles: known, rules: rules, vocabulary: v,
 		observer: observer.For(t.Servers, v), calls: facts.NewCalls(v), starts: roles.NewStarts(),
 		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: roles.HasSnapshots(t),
+		stateStruct: known.StateStruct(),
 	}
 	r.observer.OnWrongStep = r.observed
 	for id := range t.Servers {
@@ -268,6 +270,9 @@ func (r *replay) sent(s *server, c *call) {
 
 func (r *replay) answered(s *server, c *call) {
 	s.told = max(s.told, min(s.term, c.Reply().Term.Or(0)))
+	if c.Confirmed() || c.Granted() { // whatever term the reply names
+		s.told = max(s.told, min(s.term, c.term()))
+	}
 	switch {
 	case c.isVote() && c.Accepted():
 		s.votes[c.term()], s.calm = append(s.votes[c.term()], c), r.now

@@ -61,7 +61,7 @@ var wrongSteps = []*rule{
 // lead to those after it.
 var stalls = []*rule{
 	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
-	notApplied, notCommitted, sameRequest, notSent, silentLeader, earlyElection, stepsDown, slowBackUp, sentAgain,
+	commitIgnored, notApplied, notCommitted, sameRequest, notSent, silentLeader, earlyElection, stepsDown, slowBackUp, sentAgain,
 }
 
 // tapeRules are those that the replay of a tape checks.
@@ -82,6 +82,7 @@ func (r *rule) isStall() bool { return slices.Contains(stalls, r) }
 // A finding is a moment at which a rule's condition holds.
 type finding struct {
 	rule       *rule
+	topics     topic // those of the rule, and any that fit only this sentence
 	server, at int
 	term       int64 // of the server, or 0 if it is unknown
 	what       i18n.Text
@@ -115,7 +116,7 @@ func (r judge) note(s *server, at int, lines blame, en, zh string, args ...any) 
 
 // noteText is note for a finished sentence.
 func (r judge) noteText(s *server, at int, lines blame, what i18n.Text) *finding {
-	f := &finding{rule: r.rule, server: s.id, at: at, term: max(s.term, s.observed), what: what, lines: lines}
+	f := &finding{rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.observed), what: what, lines: lines}
 	if len(r.findings) < maxFindings {
 		r.findings = append(r.findings, f)
 	}

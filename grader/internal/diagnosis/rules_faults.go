@@ -16,12 +16,13 @@ import (
 )
 
 var (
-	stopped    = &rule{name: "stopped"}
-	deadlock   = &rule{name: "deadlock", vet: []string{"missingunlock", "lockacross"}}
-	lockKept   = &rule{name: "lock-kept", hint: hintUnlock, vet: []string{"missingunlock"}}
-	unexported = &rule{name: "lower-case-field"}
+	stopped     = &rule{name: "stopped"}
+	deadlock    = &rule{name: "deadlock", vet: []string{"missingunlock", "lockacross"}}
+	lockKept    = &rule{name: "lock-kept", hint: hintUnlock, vet: []string{"missingunlock"}}
+	lockedTwice = &rule{name: "locked-twice", hint: hintDeferInLoop, vet: []string{"missingunlock"}}
+	unexported  = &rule{name: "lower-case-field"}
 
-	faults = []*rule{stopped, deadlock, lockKept, unexported}
+	faults = []*rule{stopped, deadlock, lockKept, lockedTwice, unexported}
 )
 
 var place = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
@@ -117,12 +118,35 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 		c.addLines(append(r.show(roleReturns, left), takes...))
 		return c
 	}
+	if deferred := r.defersUnlock(took, last); deferred >= 0 {
+		c.Rule, c.Title = lockedTwice.name, titleWrong
+		c.What = i18n.Sprintf("On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
+			"在服务器 %d 上，%s 在等待自己已经持有的锁。它用 defer 推迟的 Unlock 要到函数返回时才会执行。", server, lock.Function.Name.Name)
+		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), takes...))
+		return c
+	}
 	c.addLines(r.show(roleHolder, last))
 	c.addLines(takes)
 	if t.Statement(last).Function != lock.Function {
 		c.addLines(r.show(roleCaller, r.caller(last)))
 	}
 	return c
+}
+
+// defersUnlock returns the deferred Unlock in a loop that has come back to its Lock, or -1. The loop has taken
+// the lock at one position, and has got no further than another.
+func (r *replay) defersUnlock(took, last int) int {
+	lock := r.Statement(took)
+	deferred := r.own(last, func(s *statement) bool {
+		return is[*ast.DeferStmt](s) && s.Call("Unlock") != nil && s.Parent == lock.Parent
+	})
+	if r.Statement(last) != lock || deferred < took || lock.Parent == nil {
+		return -1
+	}
+	if !isLoop(lock.Parent.Node) {
+		return -1
+	}
+	return deferred
 }
 
 // returnsWith returns the statement at which a goroutine leaves the function in which it has taken a lock.

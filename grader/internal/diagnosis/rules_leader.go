@@ -19,10 +19,11 @@ var wrongRequest = &rule{
 			return
 		}
 		if said := c.request.LogTerm; term > 0 && c.logTerm() != term {
-			r.note(s, r.now, r.wrongTerm(c, !s.log.Has(last)),
+			f := r.note(s, r.now, r.wrongTerm(c, term, !s.log.Has(last)),
 				"Server %d asks for votes with %s %d, but its last entry, number %d, has term %d.",
-				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", said.Name(), c.logTerm(), last, term,
-			).healed = func() bool { // too high a term can win an election, and too low a term can prevent one
+				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", said.Name(), c.logTerm(), last, term)
+			f.topics |= leaderless
+			f.healed = func() bool { // too high a term can win an election, and too low a term can prevent one
 				if c.logTerm() > term {
 					return r.lost(c)()
 				}
@@ -58,7 +59,7 @@ func (r judge) notePreviousTerm(s *server, o *office, c *call) {
 	if i <= 0 || want <= 0 || want == c.logTerm() {
 		return
 	}
-	r.note(s, r.now, r.wrongTerm(c, i == s.log.Base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
+	r.note(s, r.now, r.wrongTerm(c, want, i == s.log.Base), "Server %d sends %s with %s %d, but its entry %d has term %d.",
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
 	).healed = func() bool {
 		bareHeartbeat := c.logTerm() <= 0 && len(q.Entries) == 0
@@ -216,7 +217,7 @@ var followerCommit = &rule{
 				"它最近收到的请求中 %s 为 %d，只涉及到条目 %d。", c.request.Commit.Name(), c.commit(), c.end())
 			if wrote, at := lines, s.at; c.index() < i && i <= committedBy(c) { // it has brought the right entry
 				lines = func() []Line {
-					return append(top(2, wrote()), r.show(roleDecides, r.missed(s.id, c.Arrived, at, setting(r.Named.Log)))...)
+					return append(top(2, wrote()), r.show(roleDecides, r.missed(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
 				}
 			}
 		}
@@ -255,6 +256,6 @@ var appliedEarly = &rule{
 				lines = r.wrote(s, r.Named.Match, peer)
 			}
 		}
-		r.noteText(s, r.now, lines, w.What)
+		r.noteText(s, r.now, r.appliedEarly(s, w.index, lines), w.What)
 	},
 }

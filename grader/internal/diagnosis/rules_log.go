@@ -27,7 +27,7 @@ var entryDropped = &rule{
 	},
 	observed: func(r judge, s *server, w wrongStep) {
 		if at, log := r.now, r.Named.Log; !s.log.Known { // else the variables say more
-			r.noteText(s, at, func() []Line { return r.assigned(log, r.before(at, setting(log))) }, w.What).
+			r.noteText(s, at, func() []Line { return r.assigned(log, r.before(at, r.setting(log))) }, w.What).
 				healed = func() bool { return s.applied >= w.index }
 		}
 	},
@@ -63,7 +63,7 @@ var wrongEntry = &rule{
 			lacks := func(l roles.Log) bool { return l.Lacks(i, e.Term) }
 			if lacks(after) && r.always(c, lacks) {
 				r.note(s, r.now, func() []Line {
-					return append(r.show(roleDecides, r.missed(s.id, c.Arrived, c.Answered, setting(r.Named.Log))), r.replied(c)...)
+					return append(r.show(roleDecides, r.missed(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))), r.replied(c)...)
 				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).healed = r.regains(s, i, e.Term)
 				return
@@ -176,7 +176,8 @@ var leaderRefused = &rule{
 		atSnapshot := s.log.Base > 0 && s.log.Base == index
 		r.note(s, r.now, func() []Line {
 			if atSnapshot {
-				return append(top(1, r.replied(c)), r.keptTerm(s.id, c.Arrived)...)
+				kept := r.keptTerm(s.id, c.Arrived, term)
+				return slices.Concat(top(2, kept), r.replied(c), kept)
 			}
 			return r.replied(c)
 		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",

@@ -95,7 +95,7 @@ func (r judge) noteUncommitted(s *server, wait int) {
 			continue
 		}
 		r.note(s, at, func() []Line {
-			counts, match := r.decided(r.missed(s.id, at, now, setting(v))), r.Named.Match
+			counts, match := r.decided(r.missed(s.id, at, now, r.setting(v))), r.Named.Match
 			for _, p := range []int{peer, s.id} {
 				if r.Version(s.id, match, now).Element(p) < i {
 					return slices.Concat(top(2, counts), r.assigned(match, r.writer(s.id, match, p, now)))

@@ -54,8 +54,7 @@ var startResult = &rule{
 var uncommitted = &rule{
 	name: "uncommitted", topics: committing, hint: hintCommit,
 	applied: func(r judge, s *server, m applyMsg) {
-		at, committed := r.now, r.wrote(s, r.Named.Commit, whole)
-		r.note(s, at, func() []Line { return append(committed(), r.applied(r.before(at, r.applies))...) },
+		r.note(s, r.now, r.appliedEarly(s, m.index, r.wrote(s, r.Named.Commit, whole)),
 			"Server %d applies entry %d before any leader may commit it.", "服务器 %d 应用了条目 %d，而此时还没有领导者可以提交它。", m.index)
 	},
 }
@@ -106,16 +105,42 @@ var wrongCommand = &rule{
 	},
 }
 
+// unapplied returns the first call from which a server has long known that more is committed than it has applied.
+// at is the position at which it has learned that. c is nil if there is no such call.
+func (r *replay) unapplied(s *server) (c *call, at int) {
+	i := slices.IndexFunc(s.known, func(c *call) bool { return committedBy(c) > s.applied })
+	if i < 0 || !r.SameIndexes || s.unread {
+		return nil, 0
+	}
+	c = s.known[i]
+	at = max(c.Sent, c.Answered)
+	if r.age(at) < longWait {
+		return nil, 0
+	}
+	return c, at
+}
+
+// ignoresCommit reports whether a follower's commit index is still behind a request that it has accepted.
+func (r *replay) ignoresCommit(s *server, c *call) bool {
+	return c.To == s.id && r.Commit != "" && s.commit < committedBy(c)
+}
+
+var commitIgnored = &rule{
+	name: "commit-ignored", topics: stuck, hint: hintFollowerCommit,
+	ended: func(r judge, s *server, _ struct{}) {
+		if c, at := r.unapplied(s); c != nil && r.ignoresCommit(s, c) {
+			r.note(s, at, func() []Line { return r.leftUncommitted(c) },
+				"Server %d accepts a request which says that entry %d is committed, but its %s stays at %d.",
+				"服务器 %d 接受的请求表明条目 %d 已经提交，它的 %s 却停在 %d。", committedBy(c), nameOf(r.Commit), s.commit).healed = never
+		}
+	},
+}
+
 var notApplied = &rule{
 	name: "not-applied", topics: stuck, hint: hintApplier,
 	ended: func(r judge, s *server, _ struct{}) {
-		i := slices.IndexFunc(s.known, func(c *call) bool { return committedBy(c) > s.applied })
-		if i < 0 || !r.SameIndexes || s.unread {
-			return
-		}
-		c := s.known[i]
-		if at := max(c.Sent, c.Answered); r.age(at) >= longWait {
-			r.note(s, at, func() []Line { return r.leftUnapplied(s, c, at) },
+		if c, at := r.unapplied(s); c != nil && !r.ignoresCommit(s, c) {
+			r.note(s, at, func() []Line { return r.leftUnapplied(s, c) },
 				"Server %d knows that entry %d is committed, but its service gets no further than index %d.",
 				"服务器 %d 知道条目 %d 已经提交，但它的服务一直停在索引 %d。", committedBy(c), s.applied).healed = never
 		}

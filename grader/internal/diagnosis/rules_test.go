@@ -313,6 +313,14 @@ var ruleCases = []struct {
 		s.apply(0, 1, either(wrong, 7, commandAt(1, 1)))
 		s.violate()
 	}},
+	{commitIgnored, "Server 1 accepts a request which says that entry 1 is committed, but its commitIndex stays at 0.", func(s *script, wrong bool) {
+		s.start(0, 0)
+		s.replicate(0, 1)
+		s.commit(0, 1)
+		heartbeat := appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1, LeaderCommit: 1}
+		s.call(0, 1, heartbeat, either(wrong, nil, func(v *variables) { v.commit = 1 }), true)
+		s.wait(1000)
+	}},
 	{notApplied, "Server 0 knows that entry 1 is committed, but its service gets no further than index 0.", func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)

@@ -29,6 +29,7 @@ var votesIgnored = &rule{
 // A ballot compares a candidate with a server that has answered its request.
 type ballot struct {
 	before, after state     // of the voter
+	understated   bool      // the request gives its last entry too low a term
 	older         bool      // the candidate's log is certain to be older
 	ends          i18n.Text // a sentence about both logs, if they are known and not empty
 }
@@ -55,6 +56,7 @@ func (r *replay) ballotOf(c *call) *ballot {
 		return b
 	}
 	b.older = term < ownTerm || term == ownTerm && index < ownIndex
+	b.understated = c.request.LogTerm.Below(term)
 	if term != 0 || ownTerm != 0 {
 		b.ends = i18n.Sprintf(" The candidate's log ends with entry %d of term %d, and its own with entry %d of term %d.",
 			"候选人的日志止于任期 %[2]d 的条目 %[1]d，它自己的止于任期 %[4]d 的条目 %[3]d。", index, term, ownIndex, ownTerm)
@@ -93,7 +95,7 @@ var voteRefused = &rule{
 		if b == nil || b.older || !c.Refused() {
 			return
 		}
-		if b.before.term < c.term() && len(s.votes[c.term()]) == 0 {
+		if hasVote := b.before.term < c.term() && len(s.votes[c.term()]) == 0; hasVote && !b.understated {
 			r.note(s, r.now, func() []Line { return r.refusedVote(c) },
 				"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
 				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它在该任期还没有投过票。%[4]v", c.From, c.term(), b.ends,

@@ -1,9 +1,14 @@
 package diagnosis
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/roles"
+	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -124,6 +129,32 @@ func (x *explainer) missing() Parts {
 		need(commands, had(func(e *event) bool { return callsStart(e) && e.leads }))
 		need(replication, had(func(e *event) bool { return e.kind == sim.RecRespond && e.leads && hadTime(e) }))
 	}
+	eachCall(x.events, x.vocabulary, func(_ int, c *facts.Call) {
+		if needed&voting != 0 && c.Request().Kind.AsksForVotes() {
+			x.out.answerName = cmp.Or(x.out.answerName, c.Reply().AnswerName)
+		}
+	})
 	missing := needed &^ x.Seen(x.vocabulary)
 	return missing & -missing // the lowest bit
+}
+
+// CheckMissing withdraws the claim that a part is missing if the program has code for it, which has just never run.
+func (x *Explanation) CheckMissing(code func() *tape.Code) {
+	var written filter
+	switch x.Missing {
+	case elections:
+		written = func(s *statement) bool {
+			return slices.ContainsFunc(s.Names, func(name string) bool { return roles.IsTerm(name) && raises(s, name) })
+		}
+	case voting:
+		written = func(s *statement) bool {
+			value := s.Assigns("." + x.answerName)
+			return value != nil && tape.Name(value) != "false"
+		}
+	default:
+		return
+	}
+	if slices.ContainsFunc(code().Statements, written) {
+		x.Missing = 0
+	}
 }

@@ -1,6 +1,9 @@
 package roles
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // Names has the usual names of the variables with one role.
 type Names struct {
@@ -37,7 +40,7 @@ var (
 )
 
 var (
-	termNames         = Names{likely: []string{`(^|cur.*)term$`, `term|epoch`}}
+	termNames         = names(`(cur\w*)?term`, `(^|cur.*)term$`, `term|epoch`)
 	roleNames         = Names{likely: []string{`role|state$|status$|isleader`, `ident|mode|type|stat`}}
 	matchNames        = Names{likely: []string{`match`}}
 	nextNames         = Names{likely: []string{`next`}}
@@ -45,3 +48,6 @@ var (
 	snapshotNames     = Names{likely: []string{`snap(shot)?_?(data|bytes)?$`, `snap.*\.data$`}}
 	snapshotTermNames = Names{likely: []string{`(includ|snap|base).*term$`}}
 )
+
+// IsTerm reports whether a field, such as ".currentTerm", has the usual name of a server's term.
+func IsTerm(field string) bool { return strings.HasPrefix(field, ".") && termNames.Match(field) }

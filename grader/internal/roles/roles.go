@@ -5,6 +5,9 @@
 package roles
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 )
@@ -32,6 +35,24 @@ func (r *Roles) Complete() bool {
 	elections := r.Term != "" && r.Role != ""
 	replication := r.logKnown && r.Commit != "" && r.Match != ""
 	return elections && (replication || !r.commands)
+}
+
+// StateStruct returns the path of a struct within the server that holds both the term and the log, such as
+// "state.". It returns "" if there is none.
+func (r *Roles) StateStruct() string {
+	term := string(r.Named.Term)
+	for i := strings.LastIndexByte(term, '.'); i > 0; i = strings.LastIndexByte(term[:i], '.') {
+		if strings.HasPrefix(string(r.Named.Log), term[:i+1]) {
+			return term[:i+1]
+		}
+	}
+	return ""
+}
+
+// Persistent reports whether a restart must bring a variable back (Figure 2 and §7).
+func (r *Roles) Persistent(v variable) bool {
+	n := r.Named
+	return slices.Contains([]variable{n.Term, n.Vote, n.Log, n.Base, n.Snapshot, n.SnapshotTerm}, v)
 }
 
 // Gaps returns a sentence for each variable that the runs have not confirmed, with the checks that need it.

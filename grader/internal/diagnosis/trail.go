@@ -1,38 +1,63 @@
 package diagnosis
 
+// This file follows a value back to the line that has computed it. The rules start it at a variable, with wrote
+// or assigned, or at a field of a message, with filled.
+
 import (
 	"go/ast"
 	"go/token"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // whole stands for all elements of a list.
 const whole = -1
 
-// writer returns the statement that has last changed a variable, or one of its elements.
-func (r *replay) writer(server int, v variable, element, at int) int {
+// versionOf returns the position at which a variable, or one of its elements, has got the value that it has at
+// another position. It is -1 if the tape lacks the variable.
+func (r *replay) versionOf(server int, v variable, element, at int) int {
 	h := r.Versions(server, v, at)
-	for n := len(h); element != whole && n > 1 && h[n-1].Element(element) == h[n-2].Element(element); n-- {
-		h = h[:n-1]
+	for n := len(h); n > 1; n-- {
+		same := element != whole && h[n-1].Element(element) == h[n-2].Element(element)
+		restored := h[n-2].At < r.bootOf(h[n-1].At) && r.Persistent(v) && slices.Equal(h[n-1].Value, h[n-2].Value)
+		if !same && !restored {
+			return h[n-1].At
+		}
 	}
 	if len(h) == 0 {
-		return r.Last(server, 0, at, setting(v))
+		return -1
 	}
-	changed := h[len(h)-1].At
-	if n := len(h); n == 1 || h[n-2].At < r.bootOf(changed) {
-		return r.own(changed, setting(v)) // in Make
+	return h[0].At
+}
+
+// writer returns the statement that has given a variable its value, or that of one of its elements. A restart that
+// has only restored the value doesn't count.
+func (r *replay) writer(server int, v variable, element, at int) int {
+	if changed := r.versionOf(server, v, element, at); changed >= 0 {
+		return r.writerAt(v, changed)
 	}
-	// The statement is among the last few, unless it writes through a pointer.
+	return r.Last(server, 0, at, r.setting(v))
+}
+
+// writerAt returns the statement that has changed a variable at a position.
+func (r *replay) writerAt(v variable, changed int) int {
+	before := r.Version(int(r.Marks[changed].Server), v, changed-1).At
+	w := r.own(changed, r.setting(v))
+	if inMake := before < r.bootOf(changed) || before < 0; inMake {
+		return w
+	}
+	// The statement is among the last few, unless it writes through a pointer, or to a copy of the state.
 	const few = 24
-	w := r.own(changed, setting(v))
-	if w >= 0 && changed-w <= few {
+	toCopy := r.stateStruct != "" && w > before
+	if w >= 0 && (changed-w <= few || toCopy) {
 		return w
 	}
 	for next := changed; next < min(changed+few, len(r.Marks)); next++ {
-		if s := r.Statement(next); s != nil && r.Marks[next].Goroutine == r.Marks[changed].Goroutine && setting(v)(s) {
+		if s := r.Statement(next); s != nil && r.Marks[next].Goroutine == r.Marks[changed].Goroutine && r.setting(v)(s) {
 			return next // the compiler has moved it forward
 		}
 	}
@@ -44,7 +69,7 @@ func (r *replay) assigned(v variable, w int) []Line {
 	if w < 0 {
 		return nil
 	}
-	sources, outer := r.sources(w, valueFor(r.Statement(w), v)), r.outside(w)
+	sources, outer := r.sources(w, r.valueFor(r.Statement(w), v)), r.outside(w)
 	lines := append(top(1, sources), r.showWrite(v, w)...)
 	return slices.Concat(lines, r.show(roleCaller, outer), sources, r.show(roleCondition, r.guard(outer)),
 		r.show(roleCaller, r.caller(outer)))
@@ -62,9 +87,22 @@ func (r *replay) changed(server int, v variable, at int) []Line {
 	return append(r.showWrite(v, w), r.show(roleCaller, r.caller(w))...)
 }
 
-// sources follows a value back through local variables, parameters and results. The earliest line comes first.
+// maxSources limits a trail to about two helpers, each with a parameter and a result.
+const maxSources = 5
+
+// sources follows a value back through local variables, parameters, results and replies. The earliest line
+// comes first.
 func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
-	for range 5 {
+	copied := true // nothing has been computed from the value
+	for range maxSources {
+		switch v := value.(type) {
+		case *ast.BinaryExpr:
+			copied = false
+		case *ast.SelectorExpr:
+			if copied {
+				return append(r.show(roleSource, r.inReply(at, v.Sel.Name)), lines...)
+			}
+		}
 		at, value = r.source(at, value)
 		if at < 0 {
 			break
@@ -100,6 +138,30 @@ func (r *replay) source(at int, value ast.Expr) (int, ast.Expr) {
 		}
 	}
 	return -1, nil
+}
+
+// inReply returns where a handler has set a field of the reply that the goroutine at a position has got. It leaves
+// out the term and the answer, because other rules have judged those when the reply left.
+func (r *replay) inReply(at int, field string) int {
+	c := r.lastReply(at)
+	if c == nil || !slices.ContainsFunc(c.Reply().Others, func(f facts.Field) bool { return f.Name == field }) {
+		return -1
+	}
+	return r.Last(c.To, c.Arrived, c.Answered, r.filling(field))
+}
+
+// lastReply returns the last call that has returned to the goroutine at a position, or nil.
+func (r *replay) lastReply(at int) *facts.Call {
+	for i := at; i > r.bootOf(at); i-- {
+		rec := r.Record(i)
+		if rec == nil || rec.Kind != sim.RecReceive {
+			continue
+		}
+		if c := r.calls.Of(rec.ID); c != nil && c.ID != rec.ID && r.Marks[c.Sent].Goroutine == r.Marks[at].Goroutine {
+			return c
+		}
+	}
+	return nil
 }
 
 // definition returns where a local variable or a parameter has got its value.
@@ -221,7 +283,31 @@ func (r *replay) filled(at int, field string) []Line {
 
 // requested is filled for a request, followed by the call.
 func (r *replay) requested(c *call, field string) []Line {
-	return append(r.filled(c.Sent, field), r.show(roleSends, r.sender(c))...)
+	lines := r.filled(c.Sent, field)
+	if built, omits := r.omits(c, field); omits {
+		lines = append(r.decided(r.missed(c.From, built, r.StepEnd(built), r.filling(field))),
+			r.show(i18n.Sprintf("builds the request without %s", "构造请求时没有设置 %s", field), built)...)
+	}
+	return append(lines, r.show(roleSends, r.sender(c))...)
+}
+
+// omits returns the statement that has built a request, and reports whether no statement has set a field since the
+// request before.
+func (r *replay) omits(c *call, field string) (built int, omits bool) {
+	built = r.leading(c.Sent, func(s *statement) bool { return r.buildsMessage(s, c.request.Term.Name(), field) })
+	set := r.leading(c.Sent, r.filling(field))
+	return built, built >= 0 && (set < 0 || r.afterPause(set) <= built)
+}
+
+// buildsMessage reports whether a statement has a literal of a struct with a field, and names a key in it.
+func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
+	s.Inspect(func(n ast.Node) {
+		if literal, ok := n.(*ast.CompositeLit); ok {
+			hasField := slices.ContainsFunc(r.Structs[tape.Name(literal.Type)], func(name *ast.Ident) bool { return name.Name == field })
+			builds = builds || hasField && r.fieldValue(s, key) != nil
+		}
+	})
+	return builds
 }
 
 // constants shows the declarations of the package's numbers that some lines use.

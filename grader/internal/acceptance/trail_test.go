@@ -1,0 +1,54 @@
+package acceptance
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// In each case, the step that fails is far from the mistake.
+func TestTrailLeadsToTheMistake(t *testing.T) {
+	t.Parallel()
+	for i, c := range []struct {
+		program, test, rule string
+		place               int    // among the cause's lines
+		line                string // its beginning
+	}{
+		{"old-snapshot-term", "compaction/crash_points", "leader-refused", 0, "entries := []LogEntry{{Term: rf.baseTerm}}"},
+		{"cut-log-panics-later", "agreement/reordered", "entry-dropped", 0, "rf.log = append(rf.log[:prev+1-rf.baseIndex]"},
+		{"heartbeat-timer-used-up", "election/split_votes", "silent-leader", 0, "<-rf.beat.C"},
+		{"vote-is-a-number", "election/many", "second-vote", 0, "reply.VoteGranted = 1"},
+		{"start-applies-at-once", "agreement/basic", "applied-early", 0, "rf.applyCh <- "},
+		{"unlock-deferred-in-loop", "election/initial", "locked-twice", 0, "defer rf.mu.Unlock()"},
+		{"applies-from-zero", "compaction/all_crash", "stopped", 2, "rf.baseIndex = base"},
+		{"heartbeat-commits-nothing", "agreement/basic", "commit-ignored", 0, "if len(args.Entries) > 0 && "},
+		{"candidate-sends-term-0", "compaction/late_snapshots", "wrong-request", 0, "if len(rf.log) > 1 {"},
+		{"term-unsaved-and-unsent", "persistence/learned_term", "term-lost", 0, "rf.currentTerm = args.Term"},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			if testing.Short() && i > 1 {
+				t.Skip("a build for each case")
+			}
+			t.Parallel()
+			p := setup{Dir: layCase(t, c.program)}.mustBuild(t)
+			failed := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
+			if failed == nil {
+				t.Fatal("the test passes")
+			}
+			findCauses(t, p, *failed)
+			cause := failed.Failure.Cause
+			if cause == nil || cause.Rule != c.rule || len(cause.Lines) <= c.place {
+				t.Fatalf("want the rule %s with lines, got %+v", c.rule, cause)
+			}
+			if !strings.HasPrefix(cause.Lines[c.place].Text, c.line) {
+				t.Errorf("want %q, got %+v", c.line, cause.Lines)
+			}
+			if c.program != "vote-is-a-number" { // the check of sentences knows only replies with a bool
+				checkCauses(t, p, failed, cause)
+			}
+		})
+	}
+}
