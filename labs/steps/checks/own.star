@@ -1,0 +1,432 @@
+# A step's own check tries each demand of its task on a prepared server. It may rely on earlier steps, but no
+# mistake in a later step may fail it. So the earliest step whose own check fails has a mistake.
+# The states are ones that a cluster can reach, so that every right solution passes.
+
+load("trial.star", "checker", "declares", "differs", "differs_for", "entries", "entries_differ", "fault_of", "its_log", "joined", "leader",
+     "log_differs", "misuses_lock", "role_name", "run", "sentences", "server", "some_entries", "unfinished", "whole_log", "wrong_state")
+
+part("own", title = text("Each step by itself", "单独检查每一步"), points = 26)
+
+NOBODY = -1
+
+def persist_is_wrong(c):
+    return lambda state, _: fault_of(c, "persist", state)
+
+def in_term(state):
+    return text("S%d is %v in term %d.", "S%d 是%v，任期为 %d。", state["me"], role_name(state["role"]), state["currentTerm"])
+
+def with_log(state):
+    return sentences(in_term(state), its_log(state))
+
+def candidate(c):
+    # Without a log, the call ends in voteArgs, before the goroutines of step 3 start.
+    no_log = {"rf.log": ""}
+    check = checker(c, "Election Safety", "startElection",
+                    lambda state, _: any([fault_of(c, later, state, more = no_log, sets = dict(log = None)) for later in ["resetTimer", "persist"]]))
+    for state in [server(currentTerm = 0, me = 1, votes = 0), server(servers = 5, me = 2, role = "candidate", votedFor = 2, votes = 2), server(votedFor = 2, votes = 0)]:
+        got = run(c, "startElection", state, more = no_log)
+        fault = None if "crashIn.voteArgs" in got else unfinished("startElection", got)
+        sets = dict(currentTerm = state["currentTerm"] + 1, role = "candidate", votedFor = state["me"], votes = 1, log = None)
+        check.report(sentences(in_term(state), text("Its timer runs out.", "它的计时器到期了。")), got, fault or wrong_state(state, sets, got), state)
+
+def timer(c):
+    def wrong_range(got):
+        low, high = int(got["shortest"]), int(got["longest"])
+        if low == high:
+            return text("The timeout should be random, but it is always %d ms", "超时应是随机的，实际却总是 %d 毫秒", low)
+        if low < 300 or high > 600 or high - low < 100:
+            return text("The timeouts should vary from 300 to 600 ms, but they are %d to %d ms", "超时应在 300 到 600 毫秒之间变化，实际是 %d 到 %d 毫秒", low, high)
+        return None
+
+    checker(c, "Leader Stability", "resetTimer").case(text("S0 restarts its timer many times.", "S0 多次重置计时器。"), server(), more = {"how": "often"}, also = wrong_range)
+
+def others(state):
+    return [i for i in range(state["servers"]) if i != state["me"]]
+
+def wrong_request(got, **fields):
+    for name, want in fields.items():
+        fault = got["sent"] and differs("args." + name, want, got["sent." + name])
+        if fault:
+            return text("In the request, %v", "请求中的 %v", fault)
+    return None
+
+def ask(c):
+    for servers, me in [(3, 0), (3, 2), (5, 1)]:
+        state = server(servers = servers, me = me, role = "candidate", votedFor = me, votes = 1, log = [2])
+        args = dict(Term = 3, CandidateId = me, LastLogIndex = 1, LastLogTerm = 2)
+        checker(c, "Leader Elected", "askAll").case(
+            text("S%d is a candidate among %d servers. No reply arrives.", "S%d 是候选人，共有 %d 台服务器。它收不到任何回复。", me, servers),
+            state, [args], asks = others(state), also = lambda got: wrong_request(got, **args))
+
+def term(c):
+    check = checker(c, "Election Safety", "seeTerm", persist_is_wrong(c))
+    for state in [server(role = "candidate", votedFor = 0), server(votedFor = 2), leader()]:
+        for seen in [5, 4, 3, 2]:
+            sets = dict(currentTerm = seen, role = "follower", votedFor = NOBODY, nextIndex = None, matchIndex = None) if seen > 3 else {}
+            check.case(
+                sentences(in_term(state), text("It has voted for S%d, and now sees term %d.", "它已投票给 S%d，现在看到了任期 %d。", state["votedFor"], seen)),
+                state, [seen], sets = sets, saves = seen > 3, timer = None if state["role"] == "leader" else False)
+
+def count(c):
+    for servers, votes, granted in [(3, 1, True), (3, 1, False), (4, 1, True), (4, 2, True), (4, 2, False), (5, 1, True), (5, 1, False), (5, 2, True), (7, 2, True), (7, 3, True)]:
+        after = votes + int(granted)
+        sets = dict(role = "leader") if 2 * after > servers else dict(votes = after)
+
+        def unprepared(got):
+            if got["rf.role"] == "leader" and not got["rf.nextIndex"]:
+                return text("S0 should take over with rf.becomeLeader, but only its role changes", "S0 应通过 rf.becomeLeader 成为领导者，实际却只改了角色")
+            return None
+
+        checker(c, "Election Safety", "countVote").case(
+            sentences(
+                text("S0 is a candidate among %d servers, and rf.votes is %d.", "S0 是候选人，共有 %d 台服务器，rf.votes 为 %d。", servers, votes),
+                text("One more server grants its vote.", "又有一台服务器投票给它。") if granted else text("A server refuses its vote.", "一台服务器拒绝投票给它。")),
+            server(servers = servers, role = "candidate", votedFor = 0, votes = votes), [dict(Term = 3, VoteGranted = granted)], sets = sets, also = unprepared)
+
+def vote(c):
+    check = checker(c, "Election Safety", "RequestVote", lambda state, args: fault_of(c, "persist", state) or fault_of(c, "upToDate", state, args, returns = [True]))
+    for voted, asker in [(NOBODY, 2), (NOBODY, 0), (0, 2), (2, 0), (1, 2), (2, 2), (0, 0)]:
+        grants = voted in [NOBODY, asker]
+        before = text("S1 hasn't voted in this term.", "S1 在本任期还没有投票。") if voted == NOBODY else text("S1 has voted for S%d in this term.", "S1 在本任期已投票给 S%d。", voted)
+        check.case(
+            sentences(before, text("Now S%d asks for its vote.", "现在 S%d 向它请求投票。", asker)),
+            server(me = 1, votedFor = voted, role = "candidate" if voted == 1 else "follower"), [dict(Term = 3, CandidateId = asker), {}],
+            also = lambda got: differs("reply.VoteGranted", grants, got["args.VoteGranted"]),
+            sets = dict(votedFor = asker if grants else voted), timer = grants, saves = voted == NOBODY)
+
+def late(c):
+    for asked, role, now in [
+        ("candidate", "candidate", 3), ("candidate", "candidate", 4), ("candidate", "follower", 3), ("candidate", "leader", 3),
+        ("candidate", "follower", 4), ("leader", "leader", 3), ("leader", "leader", 5), ("leader", "follower", 4),
+    ]:
+        checker(c, "Election Safety", "still").case(
+            text("S0 sent a request as %v in term 3. Now it is %v in term %d.", "S0 发出请求时是%v，任期为 3。现在它是%v，任期为 %d。", role_name(asked), role_name(role), now),
+            server(role = role, currentTerm = now), [asked, 3], returns = [asked == role and now == 3])
+
+def heartbeat(c):
+    for servers, me, due in [(3, 0, -500), (5, 2, -1), (3, 2, -9), (3, 0, 90), (3, 0, 1)]:
+        # With this nextIndex, replicate returns before the code of step 11.
+        state = dict(leader(servers = servers, me = me, nextIndex = [0] * servers), nextHeartbeat = due)
+        want = 100 if due < 0 else due
+
+        def wrong_time(got):
+            found = int(got["rf.nextHeartbeat"])
+            if found != want:
+                when = text("in %d ms", "%d 毫秒后", found) if found > 0 else text("due at once", "立即到期")
+                return text("Afterwards, the next heartbeat should be in %d ms, but it is %v", "之后，下一次心跳应在 %d 毫秒后，实际是%v", want, when)
+            return None
+
+        checker(c, "Leader Stability", "heartbeat").case(
+            sentences(
+                text("S%d leads %d servers.", "S%d 是领导者，共有 %d 台服务器。", me, servers),
+                text("Its heartbeat has been due for %d ms.", "它的心跳已到期 %d 毫秒。", -due) if due < 0 else text("Its next heartbeat is due only in %d ms.", "它的下一次心跳还要 %d 毫秒才到期。", due)),
+            state, asks = others(state) if due < 0 else [], also = wrong_time)
+
+def follow(c):
+    check = checker(c, "Leader Stability", "follow", persist_is_wrong(c))
+    follower, loser = server(votedFor = 1), server(role = "candidate", votedFor = 0)
+    for state, sender in [(follower, 3), (loser, 3), (follower, 4), (follower, 2), (follower, 1), (loser, 2), (leader(), 2)]:
+        sets = dict(role = "follower") if sender >= 3 else {}
+        if sender > 3:
+            sets.update(currentTerm = sender, votedFor = NOBODY)
+        check.case(
+            sentences(in_term(state), text("A request comes from the leader of term %d.", "它收到了任期 %d 的领导者发来的请求。", sender)),
+            state, [sender], returns = [sender >= 3], sets = sets, timer = sender >= 3)
+
+def start(c):
+    check = checker(c, "Start Contract", "Start", persist_is_wrong(c))
+    calls = text("The service calls Start.", "服务调用了 Start。")
+
+    def dawdles(got):
+        if int(got["rf.nextHeartbeat"]) > 0 and not got["sent"]:
+            return text("The entry should go out soon, but it waits for the next heartbeat", "条目应尽快发出，实际却要等到下一次心跳")
+        return None
+
+    check.case(sentences(with_log(leader()), calls), leader(), ["c1t3"], returns = [1, 3, True], sets = dict(log = [3], nextIndex = None))
+    for state in [leader(), server()]:
+        got = run(c, "Start", state, ["c1t3"], {"locked": "yes"})
+        if "stuck" not in got or wrong_state(state, {}, got):
+            check.report(
+                text("Another goroutine has locked rf.mu, and the service calls Start.", "另一个 goroutine 锁住了 rf.mu，这时服务调用了 Start。"), got,
+                text("Start should wait for the lock, but it goes ahead", "Start 应当等待这把锁，实际却直接执行了"))
+
+    for state in [leader(log = [1, 2]), leader(log = [2], snapshotIndex = 10)]:
+        index = state["snapshotIndex"] + len(state["log"]) + 1
+        check.case(sentences(with_log(state), calls), state, ["c%dt3" % index],
+                   returns = [index, 3, True], sets = dict(log = state["log"] + [3], nextIndex = None), saves = True, also = dawdles)
+    for state in [server(), server(role = "candidate", votedFor = 0)]:
+        check.case(sentences(in_term(state), calls), state, ["c1t3"], returns = [None, 3, False])
+
+    # The rival makes the server the leader of term 4 only.
+    for state in [dict(leader(), role = "follower"), leader(currentTerm = 4)]:
+        got = run(c, "Start", state, ["mine"], {"how": "rival"})
+        found = [(str(i), e.split(":")[0]) for i, e in enumerate(got["rf.log"].split(",")) if e.endswith(":mine")]
+        accepted = [(got["result0"], got["result1"])] if got.get("result2") == "true" else []
+        mixed = found != accepted or any([term != "4" for _, term in found])
+        check.report(
+            text("Whenever rf.mu is free, another goroutine changes the server's role, term and log.", "每当 rf.mu 空闲时，另一个 goroutine 就会改变服务器的角色、任期和日志。"), got,
+            unfinished("Start", got) or mixed and text(
+                "Start should hold the lock from its first look at rf to its last, but it mixes old and new values",
+                "Start 从第一次到最后一次访问 rf 都应持有锁，实际却混用了新值和旧值"))
+
+def send(c):
+    for covered, log, next in [(0, [1, 2, 3], 3), (0, [1, 2, 3], 2), (0, [1, 2, 3], 1), (0, [1, 2], 3), (0, [], 1), (10, [2, 3], 12), (10, [2, 3], 11)]:
+        state = leader(snapshotIndex = covered, log = log, nextIndex = [covered + len(log) + 1] * 2 + [next])
+        terms = [min(covered, 1)] + log
+
+        def wrong(got):
+            return (wrong_request(got, Term = 3, PrevLogIndex = next - 1, PrevLogTerm = terms[next - 1 - covered]) or
+                    got["sent"] and entries_differ("args.Entries", entries(next, terms[next - covered:]), got["sent.Entries"]))
+
+        checker(c, "Log Matching", "replicate").case(
+            sentences(with_log(state), text("S2 needs the entries from index %d on.", "S2 需要从索引 %d 开始的条目。", next)),
+            state, [2], asks = [2], also = wrong)
+
+def gets_entry(state, index, term):
+    return sentences(with_log(state), text("It gets an entry of term %d for index %d.", "它收到一个任期为 %d、索引为 %d 的条目。", term, index))
+
+def stored(index, term):
+    return [index, dict(Term = term, Command = "c%dt%d" % (index, term))]
+
+def store(c):
+    # The code of step 19 runs first. Once it can be there, a crash or a lost entry counts for that step.
+    shared = declares(c, "deleteFrom")
+    for covered, log, index, term in [(0, [], 1, 2), (0, [1, 2], 3, 2), (0, [1, 2], 2, 2), (0, [1, 2, 2], 1, 1), (10, [2], 12, 3), (10, [2, 3], 12, 3), (10, [2, 3], 11, 2)]:
+        state = server(snapshotIndex = covered, log = log)
+        want = log + [term] if index > covered + len(log) else log
+
+        def excused(state, args):
+            got = run(c, "store", state, args)
+            terms = got["rf.log"].split(",")[1:]
+            lost = len(terms) < len(log) or len(terms) == len(log) and ",".join(terms) != entries(covered + 1, log)
+            return shared and (lost or unfinished("store", got))
+
+        checker(c, "Log Matching", "store", excused).case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
+
+def confirm(c):
+    for match, next, index in [(0, 1, 1), (2, 3, 5), (0, 4, 3), (4, 5, 4), (4, 5, 3), (4, 5, 0)]:
+        best = max(match, index)
+
+        def wrong(got):
+            return differs_for(2, "matchIndex", best, got) or differs_for(2, "nextIndex", best + 1, got)
+
+        checker(c, "Log Matching", "confirm").case(
+            text("S2 has confirmed the entries up to index %d. Now a reply of S2 confirms them up to index %d.", "S2 已确认到索引 %d。现在 S2 的一个回复确认到索引 %d。", match, index),
+            leader(log = [3] * 6, matchIndex = [0, 1, match], nextIndex = [7, 2, next]), [2, index],
+            also = wrong, sets = dict(matchIndex = [0, 1, best], nextIndex = [7, 2, best + 1]))
+
+def with_copies(state):
+    copies = [str(n) for i, n in enumerate(state["matchIndex"]) if i != state["me"]]
+    return sentences(with_log(state), text("The other %d servers have confirmed it up to index %v.", "其他 %d 台服务器分别确认到了索引 %v。", len(copies), joined(copies)))
+
+def saved_state(state):
+    return {
+        "disk.CurrentTerm": state["currentTerm"], "disk.VotedFor": state["votedFor"], "disk.SnapshotIndex": state["snapshotIndex"],
+        "disk.Log": whole_log(state["snapshotIndex"], state["log"]), "diskSnapshot": state["snapshot"],
+    }
+
+def commit(c):
+    # The code of step 23 runs first, and may return or crash before anything is counted. That looks like
+    # a mistake here, so it counts for step 23 once step 22 is written.
+    def excused(state, _):
+        if run(c, "", server(), more = saved_state(server())).get("rf.currentTerm") != "3":
+            return False
+        everywhere = dict(state, matchIndex = [0 if i == state["me"] else state["snapshotIndex"] + 3 for i in range(state["servers"])])
+        return run(c, "advanceCommit", everywhere)["rf.commitIndex"] == str(state["commitIndex"])
+
+    for me, covered, match, want in [
+        (0, 0, [0, 3, 0], 3), (0, 0, [0, 0, 0], 0), (0, 0, [0, 0, 1], 1), (2, 0, [2, 0, 0], 2), (0, 0, [0, 3, 0, 0], 0), (1, 0, [3, 0, 0, 3], 3),
+        (0, 0, [0, 3, 2, 1, 0], 2), (0, 0, [0, 0, 0, 0, 0], 0), (4, 0, [0, 0, 3, 0, 0], 0), (0, 0, [0, 3, 3, 2, 1, 0, 0], 2), (0, 10, [0, 12, 10], 12),
+    ]:
+        state = leader(servers = len(match), me = me, snapshotIndex = covered, log = [3, 3, 3], matchIndex = match)
+        checker(c, "Commit Without Majority", "advanceCommit", excused).case(with_copies(state), state, sets = dict(commitIndex = want))
+
+def learn(c):
+    for covered, log, done, prev, new, leader_commit in [
+        (0, [1, 1], 0, 2, [], 2), (0, [1, 1], 0, 2, [], 1), (0, [1, 1], 0, 2, [3, 3], 4), (0, [1, 1], 0, 2, [3, 3], 3), (0, [1, 1], 0, 2, [3], 5),
+        (0, [1, 2, 2], 0, 1, [], 3), (0, [1, 1], 2, 2, [], 1), (0, [1, 1], 2, 1, [], 2), (10, [2], 10, 11, [3], 12),
+    ]:
+        state = server(snapshotIndex = covered, log = log, commitIndex = done)
+        prev_term = log[prev - covered - 1]
+
+        def excused(state, _):
+            faults = [fault_of(c, "persist", state), fault_of(c, "has", state, [prev, prev_term], returns = [True])]
+            for i, term in enumerate(new):
+                faults.append(fault_of(c, "store", dict(state, log = log + new[:i]), stored(prev + 1 + i, term), sets = dict(log = log + new[:i + 1])))
+            return any(faults)
+
+        checker(c, "Commit Without Majority", "AppendEntries", excused).case(
+            sentences(with_log(state), text(
+                "It has committed up to index %d. A request brings %v, after index %d. Its LeaderCommit is %d.",
+                "它已提交到索引 %d。一个请求带来 %v，接在索引 %d 之后，LeaderCommit 为 %d。", done, some_entries(new), prev, leader_commit)),
+            state, [dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = prev_term, Entries = entries(prev + 1, new), LeaderCommit = leader_commit), {}],
+            sets = dict(log = log + new, commitIndex = max(done, min(leader_commit, prev + len(new)))))
+
+def apply(c):
+    got = run(c, "apply", server(), [{}], {"how": "slow_service", "service": "yes"})
+    applied = [n for n in got.get("applied", "").split(",") if n]
+    fault = unfinished("apply", got) or misuses_lock("apply", got)
+    if not fault and applied != [str(n + 1) for n in range(10)]:
+        fault = text("The service should get them in this order, but it gets %v", "服务应按这个顺序收到它们，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
+    if got.get("lockedMeanwhile") == "true" and (not fault or "stuck" in got):
+        fault = text("rf.mu should be unlocked while apply waits, but it is locked", "apply 等待时 rf.mu 应是解锁的，实际却锁着")
+    checker(c, "Apply Order", "apply").report(text("S0 applies the commands 1 to 10, and its service is slow.", "S0 依次应用命令 1 到 10，而它的服务很慢。"), got, fault)
+
+def match(c):
+    for covered, asked in [(0, [(2, 2), (3, 3), (1, 1), (4, 3), (9, 3), (2, 1), (2, 3), (3, 2)]), (10, [(12, 2), (13, 3), (11, 2), (14, 3)])]:
+        state = server(snapshotIndex = covered, log = [1, 2, 3])
+        for index, term in asked:
+            checker(c, "Log Matching", "has").case(
+                sentences(with_log(state), text("has gets index %d and term %d.", "has 的参数是索引 %d 和任期 %d。", index, term)),
+                state, [index, term], returns = [index - covered == term and term <= 3])
+
+def retry(c):
+    for prev, next, conflict in [(5, 6, 3), (5, 6, 5), (5, 6, 1), (5, 3, 4), (5, 5, 2), (3, 7, 2), (5, 7, 2)]:
+        fresh = next == prev + 1
+        want = conflict if fresh else next
+
+        def wrong(got):
+            fault = differs_for(2, "nextIndex", want, got)
+            if fault or not fresh or int(got["rf.nextHeartbeat"]) <= 0:
+                return fault
+            if got["sent"] != "2":
+                return text("S2, and only S2, should get a new request at once, but that doesn't happen", "应立即只给 S2 重发一个请求，实际却没有")
+            return wrong_request(got, PrevLogIndex = conflict - 1)
+
+        checker(c, "Log Matching", "sendEntries").case(
+            text(
+                "S2 refuses a request with PrevLogIndex %d, and its ConflictIndex is %d. When this reply arrives, rf.nextIndex[2] is %d.",
+                "S2 拒绝了 PrevLogIndex 为 %d 的请求，ConflictIndex 为 %d。这个回复到达时，rf.nextIndex[2] 是 %d。", prev, conflict, next),
+            leader(log = [2] * 6, nextIndex = [7, 7, next], matchIndex = [0, 6, 6 if next == 7 else 0]), [2, dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = 2)],
+            more = {"reply.Term": 3, "reply.ConflictIndex": conflict}, also = wrong, sets = dict(nextIndex = [7, 7, want]), asks = None if fresh else [])
+
+def conflict(c):
+    for covered in [0, 10]:
+        for position, term, want in [(3, 3, [1, 2, 3]), (2, 3, [1, 3]), (2, 1, [1, 1]), (1, 3, [3]), (1, 1, [1, 2, 2]), (2, 2, [1, 2, 2]), (3, 2, [1, 2, 2]), (4, 3, [1, 2, 2, 3])]:
+            state, index = server(snapshotIndex = covered, log = [1, 2, 2]), covered + position
+            checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
+
+def restrict(c):
+    for covered, log in [(0, [1, 2, 2]), (10, [1, 2, 2]), (10, [])]:
+        state = server(currentTerm = 5, snapshotIndex = covered, log = log)
+        last, last_term = covered + len(log), ([1] + log)[-1]
+        for term in [t for t in [last_term, last_term + 1, last_term - 1] if t > 0]:
+            for index in [last, last + 1, last - 1]:
+                checker(c, "Leader Completeness", "upToDate").case(
+                    sentences(with_log(state), text(
+                        "So its last entry has index %d and term %d. A candidate's last entry has index %d and term %d.",
+                        "所以它的最后一个条目索引为 %d、任期为 %d。候选人的最后一个条目索引为 %d、任期为 %d。", last, last_term, index, term)),
+                    state, [dict(Term = 5, CandidateId = 1, LastLogIndex = index, LastLogTerm = term)], returns = [(term, index) >= (last_term, last)])
+
+DURABLE = [server(votedFor = 2, log = [1, 2]), server(currentTerm = 4), server(me = 1, votedFor = 0, snapshotIndex = 10, log = [2, 3])]
+
+def with_vote(state):
+    voted = text("It hasn't voted.", "它还没有投票。") if state["votedFor"] == NOBODY else text("It has voted for S%d.", "它已投票给 S%d。", state["votedFor"])
+    return sentences(in_term(state), voted, its_log(state))
+
+def save(c):
+    for state in DURABLE:
+        def wrong(got):
+            if got.get("readable") != "true":
+                return text("The disk should have an encoded savedState, but it doesn't", "磁盘上应有编码后的 savedState，实际却没有")
+            fault = (differs("CurrentTerm", state["currentTerm"], got["disk.CurrentTerm"]) or differs("VotedFor", state["votedFor"], got["disk.VotedFor"]) or
+                     differs("SnapshotIndex", state["snapshotIndex"], got["disk.SnapshotIndex"]) or
+                     log_differs("Log", state["snapshotIndex"] + 1, state["log"], got["disk.Log"]) or
+                     differs("snapshot", state["snapshot"], got["diskSnapshot"]))
+            return fault and text("On the disk, %v", "磁盘上的 %v", fault)
+
+        checker(c, "Durable Term", "persist").case(sentences(with_vote(state), text("It calls persist.", "它调用了 persist。")), state, more = {"service": "yes"}, also = wrong)
+
+def restore(c):
+    for state in DURABLE:
+        checker(c, "Durable Term", "").case(
+            sentences(with_vote(state), text("It saves all that, crashes, and restarts.", "它保存了这些状态，然后崩溃并重启。")),
+            state, more = saved_state(state), sets = dict(commitIndex = None, lastApplied = None))
+
+def figure8(c):
+    for covered in [0, 10]:
+        for log, copied, want in [([1, 2], 2, 0), ([1, 2], 1, 0), ([1, 2, 3], 2, 0), ([1, 2, 3], 3, 3), ([2, 3, 3], 2, 2), ([3, 3, 3], 3, 3), ([3, 3, 3], 1, 1)]:
+            state = leader(snapshotIndex = covered, log = log, matchIndex = [0, covered + copied, 0])
+            checker(c, "Leader Completeness", "advanceCommit").case(with_copies(state), state, sets = dict(commitIndex = covered + want))
+
+def skip(c):
+    for covered in [0, 10]:
+        for log, done, position, want in [
+            ([1, 2], 0, 9, 3), ([1, 2], 0, 3, 3), ([], 0, 4, 1), ([1, 1, 2, 2, 2], 0, 5, 3), ([1, 1, 2, 2, 2], 0, 4, 3), ([1, 1, 2, 2, 2], 0, 3, 3),
+            ([1, 1, 1, 2], 0, 3, 1), ([1, 1, 1, 1, 1], 2, 5, 3), ([1, 1, 1], 2, 3, 3),
+        ]:
+            state = server(snapshotIndex = covered, log = log, commitIndex = covered + done)
+            checker(c, "Log Matching", "conflictIndex").case(
+                sentences(with_log(state), text(
+                    "It has committed up to index %d, and lacks the leader's entry at index %d.",
+                    "它已提交到索引 %d，但没有领导者在索引 %d 的条目。", covered + done, covered + position)),
+                state, [covered + position], returns = [covered + want])
+
+def wrong_placeholder(got, index, term):
+    if got["rf.snapshotIndex"] == str(index) and got["rf.log"]:
+        return differs("rf.log[0].Term", term, got["rf.log"].split(":")[0])
+    return None
+
+def snapshot(c):
+    check = checker(c, "Snapshot Integrity", "Snapshot")
+    for covered, index in [(0, 2), (0, 1), (0, 4), (10, 11), (10, 13), (10, 10), (10, 7)]:
+        log = [1, 2, 3, 3]
+        state = server(snapshotIndex = covered, log = log, commitIndex = covered + 4, lastApplied = covered + 4)
+        situation = sentences(with_log(state), text("The service gives it a snapshot up to index %d.", "服务交给它一个到索引 %d 为止的快照。", index))
+        if index <= covered:
+            check.case(situation, state, [index, "new"])
+            continue
+
+        def wrong(got):
+            fault = wrong_state(state, sets, got) or wrong_placeholder(got, index, log[index - covered - 1])
+            if not fault and not got["rf.log"].split(",")[0].endswith(":"):
+                return text("rf.log[0].Command should be nil, but it still has a command", "rf.log[0].Command 应为 nil，实际仍存有命令")
+            return fault
+
+        sets = dict(snapshotIndex = index, snapshot = "new", log = log[index - covered:])
+        check.case(situation, state, [index, "new"], sets = sets, also = wrong, saves = True)
+
+def install(c):
+    check = checker(c, "Snapshot Integrity", "install")
+    for covered in [0, 10]:
+        for position, term, kept in [(7, 3, []), (3, 2, [2, 2]), (4, 2, [2]), (5, 2, []), (3, 3, []), (2, 1, None), (1, 1, None)]:
+            state, index = server(snapshotIndex = covered, log = [1, 1, 2, 2, 2], commitIndex = covered + 2), covered + position
+            situation = sentences(with_log(state), text(
+                "It has committed up to index %d. It gets a snapshot that ends with index %d and term %d.",
+                "它已提交到索引 %d。它收到一个快照，其最后的索引为 %d、任期为 %d。", covered + 2, index, term))
+            if kept == None:
+                check.case(situation, state, [index, term, "new"])
+                continue
+            sets = dict(snapshotIndex = index, snapshot = "new", log = kept, commitIndex = index)
+            check.case(situation, state, [index, term, "new"], sets = sets, saves = True,
+                       also = lambda got: wrong_state(state, sets, got) or wrong_placeholder(got, index, term))
+
+def own(check, title):
+    test(check, title = title, component = "raft", servers = 1, seeds = 1, preempt = 0)
+
+own(candidate, text("startElection makes a candidate", "startElection 使服务器成为候选人"))
+own(timer, text("resetTimer draws a timeout", "resetTimer 随机选取超时"))
+own(ask, text("askAll asks the other servers", "askAll 向其他服务器请求投票"))
+own(term, text("seeTerm adopts a higher term", "seeTerm 采用更高的任期"))
+own(count, text("countVote counts to a majority", "countVote 数到多数票"))
+own(vote, text("RequestVote grants one vote", "RequestVote 只投一票"))
+own(late, text("still compares role and term", "still 比较角色和任期"))
+own(heartbeat, text("heartbeat sends when it is due", "heartbeat 到期才发送"))
+own(follow, text("follow accepts the current leader", "follow 接受现任领导者"))
+own(start, text("Start appends under the lock", "Start 持锁追加条目"))
+own(send, text("replicate fills the request", "replicate 填写请求"))
+own(store, text("store appends new entries", "store 追加新条目"))
+own(confirm, text("confirm raises matchIndex", "confirm 提高 matchIndex"))
+own(commit, text("advanceCommit needs a majority", "advanceCommit 需要多数派"))
+own(learn, text("AppendEntries commits checked entries", "AppendEntries 提交已核对的条目"))
+own(apply, text("apply waits without the lock", "apply 等待时不持有锁"))
+own(match, text("has finds an entry", "has 查找条目"))
+own(retry, text("sendEntries retries after a refusal", "sendEntries 被拒绝后重试"))
+own(conflict, text("store deletes from a conflict on", "store 从冲突处开始删除"))
+own(restrict, text("upToDate compares logs", "upToDate 比较日志"))
+own(save, text("persist saves the state", "persist 保存状态"))
+own(restore, text("restore reads the state", "restore 读回状态"))
+own(figure8, text("advanceCommit counts only its own term", "advanceCommit 只统计本任期"))
+own(skip, text("conflictIndex skips a term", "conflictIndex 跳过整个任期"))
+own(snapshot, text("Snapshot shortens the log", "Snapshot 缩短日志"))
+own(install, text("install takes a snapshot", "install 安装快照"))

@@ -1,0 +1,243 @@
+# A trial calls one of the learner's methods on a prepared server. adapter/main.go.txt runs it.
+#
+# Its request and its answer are pairs of a name and a text. "rf.role" is a field of the server, "0" is the
+# first argument, and "0.Term" is a field of it. "reply.", "sent." and "disk." precede the fields of the reply
+# to the server's request, of its last request, and of its saved state.
+
+# In these files, a log is a list of the terms after the placeholder. Each entry's command tells its index and term.
+def entry(index, term):
+    return "%d:c%dt%d" % (term, index, term)
+
+def entries(first, terms):
+    return ",".join([entry(first + i, term) for i, term in enumerate(terms)])
+
+def encoded(value):
+    if type(value) == "list":
+        return ",".join([str(x) for x in value])
+    return str(value).lower() if type(value) == "bool" else str(value)
+
+def whole_log(snapshot_index, terms):
+    """The last entry of a prepared snapshot has term 1."""
+    return "%d:,%s" % (min(snapshot_index, 1), entries(snapshot_index + 1, terms))
+
+def server(**fields):
+    """Returns a server's state. servers and me are arguments of Make. Times are in ms from now."""
+    state = dict(servers = 3, me = 0, role = "follower", currentTerm = 3, votedFor = -1, log = [], snapshotIndex = 0, deadline = 7)
+    state.update(fields)
+    covered = state["snapshotIndex"]
+    for name, value in dict(commitIndex = covered, lastApplied = covered, snapshot = "old" if covered else "").items():
+        state.setdefault(name, value)
+    return state
+
+def leader(**fields):
+    state = server(role = "leader", votedFor = fields.get("me", 0), nextHeartbeat = 50, **fields)
+    state.setdefault("matchIndex", [0] * state["servers"])
+    state.setdefault("nextIndex", [state["snapshotIndex"] + len(state["log"]) + 1] * state["servers"])
+    return state
+
+# These methods are called without the lock. The method "" only calls Make.
+UNLOCKED = ["RequestVote", "AppendEntries", "Start", "Snapshot", "sendEntries", ""]
+
+FIELDS = [
+    "mu", "committed", "dead", "currentTerm", "votedFor", "log", "snapshotIndex", "snapshot", "role", "deadline", "votes",
+    "commitIndex", "lastApplied", "nextHeartbeat", "nextIndex", "matchIndex",
+]
+
+def run(c, method, state, args = [], more = {}):
+    """Runs a trial, and returns its answer."""
+    request = {"call": method, "locked": "" if method in UNLOCKED else "yes"}
+    for name, value in state.items():
+        if name in ["servers", "me"]:
+            request[name] = value
+        elif method:
+            request["rf." + name] = whole_log(state["snapshotIndex"], value) if name == "log" else value
+    for i, arg in enumerate(args):
+        request.update({"%d.%s" % (i, name): value for name, value in arg.items()} if type(arg) == "dict" else {str(i): arg})
+    request.update(more)
+    c.until(10 * ms) # the server has started
+    answer = c.submit(0, " ".join([name + "=" + encoded(value) for name, value in request.items()])).value
+    got = dict([line.split("=", 1) for line in answer.splitlines()])
+    for name in FIELDS:
+        if "rf." + name not in got:
+            c.fail("No Panic", text("The checks need the field rf.%s, but it is gone. Put it back into raft/raft.go", "检查需要字段 rf.%s，但它不见了。请把它放回 raft/raft.go", name))
+    return got
+
+def declares(c, method):
+    return "missing" not in run(c, method, server(), [1])
+
+# Words
+
+def joined(items):
+    """Returns "1, 2 and 3"."""
+    if len(items) == 1:
+        return items[0]
+    out = items[0]
+    for item in items[1:-1]:
+        out = text("%v, %v", "%v、%v", out, item)
+    return text("%v and %v", "%v 和 %v", out, items[-1])
+
+def sentences(*all):
+    out = all[0]
+    for more in all[1:]:
+        out = text("%v %v", "%v%v", out, more)
+    return out
+
+def role_name(role):
+    return {"follower": text("a follower", "跟随者"), "candidate": text("a candidate", "候选人"), "leader": text("the leader", "领导者")}[role]
+
+def terms_of(log):
+    return [e.split(":")[0] for e in log.split(",") if e]
+
+def some_entries(terms):
+    terms = [str(t) for t in terms]
+    if not terms:
+        return text("no entries", "0 个条目")
+    if len(terms) == 1:
+        return text("1 entry, of term %v", "1 个条目，任期为 %v", terms[0])
+    return text("%d entries, of terms %v", "%d 个条目，任期依次为 %v", len(terms), joined(terms))
+
+def its_log(state):
+    n, terms = state["snapshotIndex"], state["log"]
+    if not n:
+        return text("Its log has %v.", "它的日志里有 %v。", some_entries(terms))
+    return text(
+        "A snapshot has replaced its entries up to index %d, so an entry's index is not its position in rf.log. After that, its log has %v.",
+        "索引 %d 及之前的条目已被快照取代，所以条目的索引不等于它在 rf.log 中的位置。快照之后，日志里有 %v。",
+        n, some_entries(terms))
+
+def some_servers(numbers):
+    return joined(["S%s" % n for n in numbers]) if numbers else text("nobody", "（无）")
+
+def shown(name, value):
+    if name.lower().endswith("votedfor") and value == "-1":
+        return "nobody"
+    if name.lower().endswith("snapshot"):
+        return {"": text("empty", "空的"), "old": text("the old snapshot", "旧快照"), "new": text("the new snapshot", "新快照")}.get(value, text("something else", "别的内容"))
+    return "[%s]" % value.replace(",", " ") if "," in value else value or '""'
+
+# Faults. Each function returns a sentence about what is wrong with an answer, or None.
+
+def differs(name, want, got):
+    if encoded(want) != got:
+        return text("%s should be %v, but it is %v", "%s 应为 %v，实际是 %v", name, shown(name, encoded(want)), shown(name, got))
+    return None
+
+def afterwards(fault):
+    return fault and text("Afterwards, %v", "之后，%v", fault)
+
+def differs_for(peer, name, want, got):
+    """Compares one server's number in a list such as nextIndex."""
+    return afterwards(differs("rf.%s[%d]" % (name, peer), want, (got["rf." + name].split(",") + [""] * peer)[peer]))
+
+def entries_differ(name, want, got):
+    if terms_of(want) != terms_of(got):
+        return text("%s should have %v, but it has %v", "%s 应有 %v，实际有 %v", name, some_entries(terms_of(want)), some_entries(terms_of(got)))
+    if want != got:
+        return text("%s should have each entry with its command, but only the terms are right", "%s 中每个条目都应带着自己的命令，实际只有任期是对的", name)
+    return None
+
+def log_differs(name, first, terms, got):
+    placeholder, _, rest = got.partition(",")
+    if not placeholder:
+        return text("%s should begin with a placeholder, but it is empty", "%s 应以占位条目开头，实际却是空的", name)
+    return entries_differ(name, entries(first, terms), rest)
+
+def unfinished(method, got):
+    """The call didn't return, or not at once."""
+    if "crash" in got:
+        return text("%s should return, but it crashed at %s: %s", "%s 应当正常返回，却在 %s 崩溃了：%s", method, got.get("crashAt", "raft/raft.go"), got["crash"])
+    if "stuck" in got and got["sent"]:
+        return text("%s should return at once, but it waits for the reply of %v", "%s 应当立即返回，却在等待 %v 的回复", method, some_servers(got["sent"].split(",")[-1:]))
+    if "stuck" in got:
+        return text("%s should return at once, but it never returns. Does it wait for rf.mu, which is already locked?", "%s 应当立即返回，却一直没有返回。它是不是在等待已经锁上的 rf.mu？", method)
+    if got.get("took", "0") != "0":
+        return text("%s should return at once, but it waits for %s ms", "%s 应当立即返回，却等待了 %s 毫秒", method, got["took"])
+    return None
+
+def misuses_lock(method, got):
+    if got.get("locked") == "true" and method in UNLOCKED:
+        return text("rf.mu should be unlocked when %s returns, but it is still locked", "%s 返回时 rf.mu 应已解锁，实际仍锁着", method)
+    if got.get("locked") == "false" and method not in UNLOCKED:
+        return text("rf.mu should be locked when %s returns, because its caller unlocks it. But it is unlocked", "%s 返回时 rf.mu 应仍锁着，因为要由调用者来解锁。实际却已解锁", method)
+    if "raced" in got:
+        return text("The request should be built while rf.mu is locked, but a new goroutine builds it without the lock", "请求应在 rf.mu 锁着时构造，实际却是新的 goroutine 在不持有锁时构造的")
+    if "shared" in got:
+        return text("args.Entries should be a copy, but it changes when rf.log changes", "args.Entries 应是一份副本，实际却会随 rf.log 一起改变")
+    return None
+
+PERSISTENT = ["currentTerm", "votedFor", "log", "snapshotIndex", "snapshot"]
+
+def wrong_state(state, sets, got):
+    """The fields that sets names have these values, unless that is None. The others are as before."""
+    want = {name: state[name] for name in ["role", "snapshotIndex", "commitIndex", "lastApplied", "nextIndex", "matchIndex"] + PERSISTENT if name in state}
+    want.update(sets)
+    for name, value in want.items():
+        if value == None:
+            continue
+        found = got["rf." + name]
+        fault = log_differs("rf.log", want["snapshotIndex"] + 1, value, found) if name == "log" else differs("rf." + name, value, found)
+        if fault:
+            return afterwards(fault)
+    if (sets.get("commitIndex") or 0) > state["commitIndex"] and "woken" not in got:
+        return text("The applier should wake up when rf.commitIndex rises, but it doesn't. rf.commitUpTo would wake it", "rf.commitIndex 增加时 applier 应被唤醒，实际却没有。rf.commitUpTo 会唤醒它")
+    return None
+
+def wrong_timer(restarts, state, got):
+    deadline = int(got["rf.deadline"])
+    if restarts == True and deadline <= state["deadline"]:
+        return text("The election timer should restart, but it doesn't", "选举计时器应当重置，实际却没有")
+    if restarts == False and deadline != state["deadline"]:
+        return text("The election timer should run on, but it restarts", "选举计时器应当继续计时，实际却被重置了")
+    return None
+
+def wrong_requests(servers, got):
+    sent = sorted([int(n) for n in got["sent"].split(",") if n])
+    if servers != None and sent != servers:
+        return text("Requests should go to %v, but they go to %v", "请求应发给：%v。实际发给了：%v", some_servers(servers), some_servers(sent))
+    return None
+
+def unsaved(c, got):
+    if "saveLocked" not in got:
+        if "saveLocked" not in run(c, "persist", server()): # an empty persist can't be watched
+            return None
+        return text("The change should be saved at once, but rf.persist hasn't run", "这个改动应当立即保存，但 rf.persist 没有运行")
+    if got["saveLocked"] == "false":
+        return text("rf.persist should run while rf.mu is locked, but it runs without the lock", "rf.persist 应在 rf.mu 锁着时运行，实际运行时却没有持有锁")
+    for name in PERSISTENT:
+        if got["atSave." + name] != got["rf." + name]:
+            return text("rf.persist should come after all changes, but rf.%s changes after it", "rf.persist 应在所有改动之后调用，但 rf.%s 在它之后又变了", name)
+    return None
+
+def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = None, saves = False, also = None):
+    """returns has the results, asks has the servers that get a request, and also finds one more fault. None allows anything."""
+    fault = unfinished(method or "Make", got) or misuses_lock(method, got)
+    for i, want in enumerate(returns):
+        if not fault and want != None and got["result%d" % i] != encoded(want):
+            found = ", ".join([got["result%d" % k] for k in range(len(returns))])
+            wanted = ", ".join([got["result%d" % k] if w == None else encoded(w) for k, w in enumerate(returns)])
+            fault = text("%s should return %s, but it returns %s", "%s 应返回 %s，实际返回 %s", method, wanted, found)
+    return (fault or also and also(got) or wrong_state(state, sets, got) or wrong_timer(timer, state, got) or
+            wrong_requests(asks, got) or saves and unsaved(c, got) or None)
+
+def fault_of(c, method, state, args = [], more = {}, **wants):
+    got = run(c, method, state, args, more)
+    return None if "missing" in got else judge(c, method, state, got, **wants)
+
+def checker(c, property, method, excused = None):
+    """Returns functions that end the test with a situation and its fault: case runs a trial, and report takes an answer and its fault.
+
+    The method may call the code of a later step. excused(state, args) tries that code alone. If it is wrong,
+    the fault belongs to that step, whose own check finds it.
+    """
+
+    def report(situation, got, fault, state = None, args = []):
+        if fault and not (excused and excused(state or server(), args)):
+            c.fail("No Deadlock" if "stuck" in got else property, sentences(situation, fault))
+
+    def case(situation, state, args = [], more = {}, **wants):
+        got = run(c, method, state, args, more)
+        if "missing" in got and method:
+            c.fail(property, text("The folder should have the method %s by this step, but it doesn't", "到这一步时文件夹里应有方法 %s，实际却没有", method))
+        report(situation, got, judge(c, method, state, got, **wants), state, args)
+
+    return struct(case = case, report = report)
