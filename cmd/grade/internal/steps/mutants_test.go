@@ -1,0 +1,213 @@
+package steps
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"golang.org/x/tools/txtar"
+)
+
+// table returns the lines of a file in testdata, without comments, split at each " | ".
+func table(file string) (rows [][]string) {
+	for line := range strings.Lines(string(must(os.ReadFile("testdata/" + file)))) {
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+			row := strings.Split(line+" ", " | ")
+			row[len(row)-1] = strings.TrimSpace(row[len(row)-1])
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// learnersMistakes returns the wrong solutions in wrong.txt. The quick tests get only some.
+func learnersMistakes(t *testing.T) (all []mutant) {
+	for _, row := range table("wrong.txt") {
+		name, quick := strings.CutPrefix(row[0], "*")
+		s := *named(All(), name)
+		piece := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)).FindStringIndex(s.Solution)
+		if piece == nil {
+			t.Fatalf("the solution of %s has no %q", name, row[1])
+		}
+		if quick || !testing.Short() {
+			all = append(all, mutant{s, row[1] + " → " + row[2], s.Solution[:piece[0]] + row[2] + s.Solution[piece[1]:]})
+		}
+	}
+	return all
+}
+
+// ownFailure runs a step's own check, and returns nil if it passes.
+func ownFailure(t *testing.T, p *grader.Program, s Step) *grader.Failure {
+	out, err := p.Run(t.Context(), grader.Run{Part: "own", Test: s.Name, Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Failure
+}
+
+// solvedUpTo chooses the solutions of the first n steps, and leaves the later gaps as they are given.
+func solvedUpTo(n int, solution func(Step) string) func(Step) string {
+	return func(s Step) string {
+		if s.Number > n {
+			return s.Given
+		}
+		return solution(s)
+	}
+}
+
+// except chooses our solutions, but code for one step.
+func except(step Step, code string) func(Step) string {
+	return func(s Step) string {
+		if s.Number == step.Number {
+			return code
+		}
+		return s.Solution
+	}
+}
+
+// fatal ends the server, so it fails each check that runs the gap.
+const fatal = `go func() { panic("reached") }(); select {}`
+
+// sharesFunction has the steps whose gaps come after a later step's in the same function. Once that step is
+// written, their behavior doesn't always tell the two apart, and their checks leave such mistakes to it.
+var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
+
+// A wrong solution fails the own check of its step, and of no earlier step. Both hold when the learner has
+// just written it, and when all later steps are solved.
+func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
+	mutants, equivalent := learnersMistakes(t), map[string]bool{}
+	written := len(mutants)
+	if !testing.Short() {
+		for _, s := range All() {
+			mutants = append(mutants, mutantsOf(s)...)
+		}
+		for _, row := range table("equivalent.txt") {
+			if equivalent[row[0]] = true; len(row) != 2 || row[1] == "" {
+				t.Errorf("%s has no reason", row[0])
+			}
+		}
+	}
+	listed := len(equivalent)
+	of := func(s Step) []mutant {
+		return slices.DeleteFunc(slices.Clone(mutants), func(m mutant) bool { return m.step.Number != s.Number })
+	}
+	v := compileVersions(t, func(s Step) []string {
+		codes := []string{s.Solution, s.Given, fatal}
+		for _, m := range of(s) {
+			codes = append(codes, m.code)
+		}
+		return codes
+	})
+
+	for _, s := range All() {
+		if len(of(s)) == 0 {
+			continue
+		}
+		// An earlier check can fail only if it runs this gap.
+		earlier := slices.DeleteFunc(slices.Clone(All()[:s.Number-1]), func(e Step) bool {
+			return ownFailure(t, v.with(except(s, fatal)), e) == nil
+		})
+		for _, m := range of(s) {
+			fresh, finished := v.with(solvedUpTo(s.Number, except(s, m.code))), v.with(except(s, m.code))
+			failure := ownFailure(t, fresh, s)
+			switch listed := equivalent[m.String()]; {
+			case failure == nil && !listed:
+				t.Errorf("%v | passes its step", m)
+			case failure != nil && listed:
+				t.Errorf("%v is listed as equivalent, but: %s", m, failure.Message.En)
+			case failure != nil:
+				t.Logf("%v\n%s\n%s", m, failure.Message.En, failure.Message.Zh)
+				checkWords(t, m, failure)
+				later, shares := sharesFunction[s.Name]
+				if ownFailure(t, finished, s) == nil && (!shares || ownFailure(t, finished, *named(All(), later)) == nil) {
+					t.Errorf("%v passes in the finished program", m)
+				}
+			}
+			delete(equivalent, m.String())
+			for _, e := range earlier {
+				for _, p := range []*grader.Program{fresh, finished} {
+					if f := ownFailure(t, p, e); f != nil {
+						t.Errorf("%v fails the earlier step %s: %s", m, e.Name, f.Message.En)
+						break
+					}
+				}
+			}
+		}
+	}
+	// Later checks may fail too, but none may break down, or the learner would get no verdict at all.
+	for _, m := range mutants[:written] {
+		for _, later := range All()[m.step.Number:] {
+			if !testing.Short() {
+				ownFailure(t, v.with(except(m.step, m.code)), later)
+			}
+		}
+	}
+	for name := range equivalent {
+		t.Errorf("equivalent.txt has %q, which is no mutant", name)
+	}
+	t.Logf("%d mistakes from wrong.txt, %d derived mutants, %d of them equivalent", written, len(mutants)-written, listed)
+}
+
+var jargon = regexp.MustCompile(`(?i)\.star|seed|virtual|submit|liveness|§|%!|\bNone\b|text\(`)
+
+func checkWords(t *testing.T, m mutant, f *grader.Failure) {
+	if jargon.MatchString(f.Message.En+f.Message.Zh) || f.Message.Zh == f.Message.En {
+		t.Errorf("%v: %q, %q", m, f.Message.En, f.Message.Zh)
+	}
+	// The grader itself reports a server that has stopped, with the line.
+	if !strings.Contains(f.Message.En, "should") && f.Code == "" {
+		t.Errorf("%v: %q doesn't say what was expected", m, f.Message.En)
+	}
+}
+
+// Each step's tests pass with our solution and with two in other styles. Its own check fails without the step,
+// and goes on passing at the later steps.
+func TestOtherStylesPassEachStep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("all tests of all steps")
+	}
+	styles := map[string]func(Step) string{"ours": func(s Step) string { return s.Solution }}
+	for _, name := range []string{"second", "third"} {
+		files := must(txtar.FS(must(txtar.ParseFile(fmt.Sprintf("testdata/%s.txtar", name)))))
+		styles[name] = func(s Step) string { return string(must(fs.ReadFile(files, s.Name))) }
+	}
+	// In folders of an earlier release, the gap of persist is empty.
+	released := func(s Step) string {
+		if s.Name == "save" {
+			return ""
+		}
+		return solvedUpTo(named(All(), "save").Number, styles["ours"])(s)
+	}
+	v := compileVersions(t, func(s Step) []string {
+		return []string{s.Given, s.Solution, styles["second"](s), styles["third"](s), released(s)}
+	})
+	for _, s := range All()[:named(All(), "save").Number-1] {
+		if f := ownFailure(t, v.with(released), s); f != nil {
+			t.Errorf("%s fails with an empty persist: %s", s.Name, f.Message.En)
+		}
+	}
+	for name, style := range styles {
+		for _, s := range All() {
+			if s.Tests[len(s.Tests)-1] != "own/"+s.Name {
+				t.Fatalf("the tests of %s don't end with its own check", s.Name)
+			}
+			if ownFailure(t, v.with(solvedUpTo(s.Number-1, style)), s) == nil {
+				t.Errorf("%s: %s passes without its solution", name, s.Name)
+			}
+			p := v.with(solvedUpTo(s.Number, style))
+			for _, f := range check(t, p, s.Tests, 0) {
+				t.Errorf("%s: %s", name, f)
+			}
+			for _, e := range All()[:s.Number-1] {
+				if f := ownFailure(t, p, e); f != nil {
+					t.Errorf("%s: %s fails after step %d: %s", name, e.Name, s.Number, f.Message.En)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,129 @@
+package steps
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"slices"
+	"strconv"
+	"strings"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader/corpus/mutate"
+)
+
+// A mutant is a step's solution with one change.
+type mutant struct {
+	step   Step
+	change string // such as "2: rf.votes++ → rf.votes--", with the line in the solution
+	code   string
+}
+
+func (m mutant) String() string { return m.step.Name + " " + m.change }
+
+func oneLine(code string) string { return strings.Join(strings.Fields(code), " ") }
+
+const head, foot = "package raft; func gap() {\n", "}\n"
+
+var (
+	comparisons = []string{"<", "<=", ">", ">=", "==", "!="}
+	// alike are groups of operators and names, each of which replaces the others.
+	alike = [][]string{
+		comparisons, {"&&", "||"}, {"+", "-"}, {"/", "*"}, {"++", "--"}, {"min", "max"}, {"Before", "After"},
+		{"true", "false"}, {"follower", "candidate", "leader"},
+	}
+	// constants are replaced by a similar value.
+	constants = map[string][]string{"nobody": {"0", "rf.me"}, "heartbeatInterval": {"heartbeatInterval * 2", "heartbeatInterval / 2"}}
+)
+
+// mutantsOf deletes each statement and each field of a literal, and changes each operator, constant and
+// condition. It also adds and removes go, and applies the operators of package mutate.
+// It leaves out changes that can't compile, unless they only leave a variable unused.
+func mutantsOf(s Step) (all []mutant) {
+	src, fset := head+s.Solution+foot, token.NewFileSet()
+	file := must(parser.ParseFile(fset, "", src, 0))
+	offset := func(p token.Pos) int { return fset.Position(p).Offset }
+	text := func(n ast.Node) string { return src[offset(n.Pos()):offset(n.End())] }
+	add := func(line int, old, new, whole string) {
+		code := strings.TrimSuffix(strings.TrimPrefix(whole, head), foot)
+		if !slices.ContainsFunc(all, func(m mutant) bool { return oneLine(m.code) == oneLine(code) }) {
+			all = append(all, mutant{s, strings.TrimSpace(fmt.Sprintf("%d: %s → %s", line-1, oneLine(old), oneLine(new))), code})
+		}
+	}
+	// replace changes a part of a node, which names the change.
+	replace := func(n ast.Node, at token.Pos, old string, news ...string) {
+		for _, new := range news {
+			before, after := src[offset(n.Pos()):offset(at)], src[offset(at)+len(old):offset(n.End())]
+			add(fset.Position(at).Line, text(n), before+new+after, src[:offset(at)]+new+src[offset(at)+len(old):])
+		}
+	}
+	change := func(n ast.Node, news ...string) { replace(n, n.Pos(), text(n), news...) }
+	vary := func(n ast.Node, at token.Pos, old string) {
+		for _, group := range alike {
+			if slices.Contains(group, old) {
+				replace(n, at, old, slices.DeleteFunc(slices.Clone(group), func(new string) bool { return new == old })...)
+			}
+		}
+	}
+	condition := func(e ast.Expr) { change(e, "true", "false", "!("+text(e)+")") }
+
+	body := file.Decls[0].(*ast.FuncDecl).Body
+	for n := range ast.Preorder(body) {
+		switch n := n.(type) {
+		case *ast.BlockStmt:
+			for _, stmt := range n.List {
+				assign, ok := stmt.(*ast.AssignStmt)
+				_, returns := stmt.(*ast.ReturnStmt)
+				if !(ok && assign.Tok == token.DEFINE || returns && n == body) {
+					change(stmt, "")
+				}
+			}
+		case *ast.ExprStmt:
+			change(n, "go "+text(n))
+		case *ast.GoStmt:
+			change(n, text(n.Call))
+		case *ast.DeferStmt:
+			change(n, text(n.Call))
+		case *ast.IfStmt:
+			condition(n.Cond)
+		case *ast.ForStmt:
+			condition(n.Cond)
+		case *ast.BinaryExpr:
+			vary(n, n.OpPos, n.Op.String())
+			if slices.Contains([]token.Token{token.LAND, token.LOR, token.ADD, token.SUB}, n.Op) {
+				change(n, text(n.X))
+			}
+		case *ast.ReturnStmt:
+			for _, e := range n.Results {
+				if b, ok := e.(*ast.BinaryExpr); ok && slices.Contains(comparisons, b.Op.String()) {
+					condition(e)
+				}
+			}
+		case *ast.IncDecStmt:
+			vary(n, n.TokPos, n.Tok.String())
+		case *ast.KeyValueExpr:
+			comma := offset(n.End())
+			if src[comma] == ',' {
+				comma++
+			}
+			add(fset.Position(n.Pos()).Line, text(n), "", src[:offset(n.Pos())]+src[comma:])
+		case *ast.BasicLit:
+			v := must(strconv.Atoi(n.Value))
+			change(n, strconv.Itoa(v+1))
+			if v > 0 || src[offset(n.Pos())-1] != '[' {
+				change(n, strconv.Itoa(v-1))
+			}
+		case *ast.Ident:
+			vary(n, n.Pos(), n.Name)
+			change(n, constants[n.Name]...)
+		}
+	}
+
+	files := fstest.MapFS{"gap.go": {Data: []byte(src)}}
+	for _, m := range must(mutate.All(files, ".")) {
+		add(m.Line, m.Old, m.New, string(must(fs.ReadFile(must(m.Apply(files)), "gap.go"))))
+	}
+	return all
+}

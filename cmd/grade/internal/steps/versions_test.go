@@ -1,0 +1,133 @@
+package steps
+
+import (
+	"encoding/binary"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+	data "github.com/raftlab/raftlab/labs/steps"
+)
+
+// versions is one program with many versions of each gap, because a build takes far longer than a check.
+// Each server finds the numbers of its versions at the start of its disk.
+type versions struct {
+	program *grader.Program
+	codes   [][]string // for each step
+}
+
+// selectVersions joins the adapter, and replaces its call of guest.Main.
+const selectVersions = `
+func selectVersions(p guest.Program) {
+	selecting := func(makeNode func(*guest.Env) *guest.Node) func(*guest.Env) *guest.Node {
+		return func(e *guest.Env) *guest.Node {
+			for i := range raft.Versions {
+				raft.Versions[i], e.State = int(e.State[0])<<8|int(e.State[1]), e.State[2:]
+			}
+			return makeNode(e)
+		}
+	}
+	p.Server, p.Components["raft"] = selecting(p.Server), selecting(p.Components["raft"])
+	guest.Main(p)
+}
+`
+
+// compileVersions builds the finished program with the versions that codes returns for each step.
+func compileVersions(t *testing.T, codes func(Step) []string) *versions {
+	v, files := new(versions), Folder(len(All()), "en")
+	files["raft/versions.go"] = fmt.Sprintf("package raft\n\nvar Versions [%d]int\n", len(All()))
+	for i, s := range All() {
+		v.codes = append(v.codes, codes(s))
+		var chain strings.Builder // not a switch, which would catch a break
+		for k, code := range v.codes[i] {
+			fmt.Fprintf(&chain, "if Versions[%d] == %d {\n%s\n} else ", i, k, withVariablesUsed(code))
+		}
+		files.fill(s, chain.String()+"{\npanic(\"no such version\")\n}\n")
+	}
+
+	checks := fstest.MapFS{}
+	fs.WalkDir(data.Checks(), ".", func(name string, e fs.DirEntry, _ error) error {
+		if !e.IsDir() {
+			checks[name] = &fstest.MapFile{Data: must(fs.ReadFile(data.Checks(), name))}
+		}
+		return nil
+	})
+	adapter := checks["adapter/main.go.txt"]
+	adapter.Data = []byte(strings.Replace(string(adapter.Data), "guest.Main(", "selectVersions(", 1) + selectVersions)
+
+	var err error
+	v.program, err = grader.Build(t.Context(), must(grader.ReadLab(checks)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: modules})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(v.program.Close)
+	return v
+}
+
+// withVariablesUsed lets a mutant compile even if it has lost the only use of a variable.
+func withVariablesUsed(code string) string {
+	src, fset := head+code+"\n"+foot, token.NewFileSet()
+	uses := map[int]string{} // by offset
+	use := func(after token.Pos, names ...ast.Expr) {
+		for _, name := range names {
+			if id, ok := name.(*ast.Ident); ok && id.Name != "_" {
+				uses[fset.Position(after).Offset] += "; _ = " + id.Name + ";"
+			}
+		}
+	}
+	for n := range ast.Preorder(must(parser.ParseFile(fset, "", src, 0))) {
+		switch n := n.(type) {
+		case *ast.RangeStmt:
+			use(n.Body.Lbrace+1, n.Key, n.Value)
+		case *ast.BlockStmt:
+			for _, stmt := range n.List {
+				if assign, ok := stmt.(*ast.AssignStmt); ok && assign.Tok == token.DEFINE {
+					use(assign.End(), assign.Lhs...)
+				}
+			}
+		}
+	}
+	var out strings.Builder
+	for i := len(head); i < len(src)-len(foot); i++ {
+		out.WriteString(uses[i] + src[i:i+1])
+	}
+	return out.String()
+}
+
+// with returns the program in which each gap has the code that choose returns.
+func (v *versions) with(choose func(Step) string) *grader.Program {
+	var numbers []byte
+	for i, s := range All() {
+		numbers = binary.BigEndian.AppendUint16(numbers, uint16(slices.Index(v.codes[i], choose(s))))
+	}
+	return v.program.WithServers(func(factory sim.Factory) sim.Factory {
+		return func(node, incarnation int, seed uint64) sim.Server {
+			return versionedServer{factory(node, incarnation, seed), numbers}
+		}
+	})
+}
+
+type versionedServer struct {
+	sim.Server
+	numbers []byte
+}
+
+func (s versionedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	if ev.Kind == sim.Boot {
+		event, boot := *ev, *ev.Boot
+		boot.Disk.State = slices.Concat(s.numbers, boot.Disk.State)
+		event.Boot = &boot
+		ev = &event
+	}
+	return s.Server.Step(now, ev, fx)
+}
