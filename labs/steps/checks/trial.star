@@ -1,4 +1,4 @@
-# A trial calls one of the learner's methods on a prepared server. adapter/main.go.txt runs it.
+# A trial calls one of the learner's methods on a prepared server. given/raftlabtrial runs it.
 #
 # Its request and its answer are pairs of a name and a text. "rf.role" is a field of the server, "0" is the
 # first argument, and "0.Term" is a field of it. "reply.", "sent." and "disk." precede the fields of the reply
