@@ -264,11 +264,12 @@ def learn(c):
 
 def apply(c):
     got = run(c, "apply", server(), [{}], {"how": "slow_service", "service": "yes"})
+    got.pop("took", None) # this call may wait
     applied = [n for n in got.get("applied", "").split(",") if n]
     fault = unfinished("apply", got) or misuses_lock("apply", got)
     if not fault and applied != [str(n + 1) for n in range(10)]:
         fault = text("The service should get them in this order, but it gets %v", "服务应按这个顺序收到它们，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
-    if got.get("lockedMeanwhile") == "true" and (not fault or "stuck" in got):
+    if got.get("waitsLocked") == "true" and (not fault or "stuck" in got):
         fault = text("rf.mu should be unlocked while apply waits, but it is locked", "apply 等待时 rf.mu 应是解锁的，实际却锁着")
     checker(c, "Apply Order", "apply").report(text("S0 applies the commands 1 to 10, and its service is slow.", "S0 依次应用命令 1 到 10，而它的服务很慢。"), got, fault)
 

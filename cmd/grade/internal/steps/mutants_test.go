@@ -191,6 +191,14 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 			t.Errorf("%s fails with an empty persist: %s", s.Name, f.Message.En)
 		}
 	}
+	// Timers are late by an amount that depends on the seed.
+	var own []string
+	for _, s := range All() {
+		own = append(own, "own/"+s.Name)
+	}
+	for _, f := range check(t, v.with(styles["ours"]), own, 12) {
+		t.Error(f)
+	}
 	for name, style := range styles {
 		for _, s := range All() {
 			if s.Tests[len(s.Tests)-1] != "own/"+s.Name {
