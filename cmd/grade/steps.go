@@ -108,10 +108,10 @@ func (s *watchSession) stepPage() screen.Page {
 	step := all[s.step-1]
 	var b strings.Builder
 	say := func(text string) { c.paragraph(&b, text) }
-	head := c.tr("Step %d of %d: %s", "第 %d/%d 步：%s", s.step, len(all), step.Title.In(c.lang))
+	head := c.tr("Step %d of %d: %s", "第 %d/%d 步：%s", s.step, len(all), step.In(c.lang).Title)
 	keys := c.tr("q quit", "q 退出")
 	if s.stepPassed() {
-		say(c.tr("PASSED. %s", "通过。%s", step.Rule.In(c.lang)))
+		say(c.tr("PASSED. %s", "通过。%s", step.In(c.lang).Rule))
 		s.unusedNames(&b, files)
 		if step.Exam != nil {
 			say(c.tr("This chapter's exam: grade %s %s", "本章测验：grade %s %s", strings.Join(step.Exam, " "), quote(s.g.source.Dir)))
@@ -127,14 +127,15 @@ func (s *watchSession) stepPage() screen.Page {
 		return screen.Page{Head: head, Body: b.String(), Keys: keys}
 	}
 
-	say(step.Task.In(c.lang))
+	say(step.In(c.lang).Problem)
+	say(step.In(c.lang).Task)
 	say(c.tr("Your code goes between STEP and END at %s, and replaces what is there. "+
 		"Each step adds code, so reload the file if it is open.",
 		"你的代码写在 %s 处的 STEP 和 END 之间，替换原有内容。每一步都会添加代码，文件已打开的话请重新加载。", files.Place(step)))
 	help := s.stepHelp()
 	if help > 0 {
-		say(c.tr("Hint: %s", "提示：%s", step.Hint.In(c.lang)))
-		for _, code := range []string{step.Pseudocode.In(c.lang) + "\n", step.Solution}[:help-1] {
+		say(c.tr("Hint: %s", "提示：%s", step.In(c.lang).Hints[1]))
+		for _, code := range []string{step.In(c.lang).Pseudocode + "\n", step.Solution}[:help-1] {
 			b.WriteString("\n" + code)
 		}
 	}
@@ -164,7 +165,7 @@ func (s *watchSession) stepFailure(w io.Writer, files steps.Files) {
 		return
 	}
 	c.paragraph(w, c.tr("Step %d fails (%s). The rule: %s", "第 %d 步未通过（%s）。规则：%s",
-		step.Number, files.Place(step), step.Rule.In(c.lang)))
+		step.Number, files.Place(step), step.In(c.lang).Rule))
 	if line := files.OddLine(step); line > 0 {
 		c.paragraph(w, c.tr("Check %s:%d. The step's other lines are right.", "请检查 %s:%d。这一步的其他行都是对的。", step.File, line))
 	}

@@ -23,7 +23,7 @@
   import type { Lang } from '../player/messages.ts';
   import { Director } from '../stage/director.svelte.ts';
   import type { Spotlight } from '../stage/model.ts';
-  import { blame, hasLine, oddLine, untouched, unused, withOwnCause } from './blame.ts';
+  import { blame, hasLine, oddLine, untouched, withOwnCause } from './blame.ts';
   import { Drafts } from './drafts.svelte.ts';
   import { gapOf, grown, LATER, solvedFolder } from './folder.ts';
   import { stepMessages } from './messages.ts';
@@ -294,11 +294,14 @@
         {/each}
       </p>
     {:else}
+      <p>{@html inline(step.problem)}</p>
       <p>{@html inline(step.task)}</p>
       <p>{t.where(number)} {@render links(step)}</p>
     {/if}
     {#if help > 0}
-      <p>{@html inline(step.hint)}</p>
+      {#each step.hints as hint (hint)}
+        <p>{@html inline(hint)}</p>
+      {/each}
       {#each [step.pseudocode, step.solution].slice(0, help - 1) as code (code)}
         <pre>{dedent(code)}</pre>
       {/each}
@@ -430,12 +433,6 @@
           {/if}
         </p>
       {/if}
-      {#each verdict ? soFar : [] as s (s.name)}
-        {@const names = unused(s, ran!.files)}
-        {#if names.length}
-          <p>{t.unused(s.number, names.join(', '))} {@render links(s)}</p>
-        {/if}
-      {/each}
     </div>
     <div class="editor" bind:this={place}></div>
     <Problems

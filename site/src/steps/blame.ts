@@ -6,12 +6,6 @@ import type { Step } from './steps.ts';
 export const untouched = (step: Step, files: Files): boolean =>
   gapOf(step, files)?.code.trim() === step.given.trim();
 
-/** What the task asks to set or call, but the learner's gap doesn't mention. */
-export function unused(step: Step, files: Files): string[] {
-  const gap = gapOf(step, files);
-  return !gap || untouched(step, files) ? [] : step.uses.filter((name) => !gap.code.includes(name));
-}
-
 /** The only line in which a gap differs from the step's solution. A site without solutions knows none. */
 export function oddLine(step: Step, files: Files): number | undefined {
   const gap = gapOf(step, files);

@@ -1,16 +1,22 @@
-// Reads labs/steps while the site is built.
-import { getEntry } from 'astro:content';
+// Asks Go for the steps while the site is built.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import type { Lang } from '../player/messages.ts';
-import { type Path, readPath } from './steps.ts';
+import type { Path } from './steps.ts';
 
-const files = import.meta.glob<string>('../../../labs/steps/**/*.{txt,md}', {
-  eager: true,
-  import: 'default',
-  query: '?raw',
-});
+const PROGRAM = 'github.com/raftlab/raftlab/cmd/grade/internal/steps/sitedata';
 
-export async function loadPath(lang: Lang): Promise<Path> {
-  const { skeleton } = (await getEntry('handout', `raft-${lang}`))!.data;
-  const data = Object.entries(files).map(([name, text]) => [name.split('labs/steps/')[1]!, text]);
-  return readPath(Object.fromEntries(data), skeleton, lang, process.env['SITE_SOLUTIONS'] !== 'no');
+/** Many pages need the steps, so the program runs once for each set of arguments. */
+const outputs = new Map<string, Promise<{ stdout: string }>>();
+
+export async function loadPath(
+  lang: Lang,
+  solutions = process.env['SITE_SOLUTIONS'] !== 'no',
+): Promise<Path> {
+  const args = ['run', PROGRAM, `-lang=${lang}`, `-solutions=${solutions}`];
+  const key = args.join(' ');
+  const env = { ...process.env, GOTOOLCHAIN: 'local' };
+  const output = outputs.get(key) ?? promisify(execFile)('go', args, { env });
+  outputs.set(key, output);
+  return JSON.parse((await output).stdout) as Path;
 }

@@ -9,22 +9,21 @@ import { fromZip, toZip } from '../../src/code/folder.ts';
 import { nextOf } from '../../src/home/next.ts';
 import { oddLine } from '../../src/steps/blame.ts';
 import { grown, solvedFolder } from '../../src/steps/folder.ts';
-import { readPath } from '../../src/steps/steps.ts';
+import { loadPath } from '../../src/steps/load.ts';
 import { GRADE } from '../tools.ts';
 import { openSite, saved } from './browser.ts';
-import { folder, root } from './coding.ts';
+import { folder } from './coding.ts';
 
-test('a build without solutions contains none', () => {
-  const data = folder(`${root}labs/steps`);
-  const without = JSON.stringify(readPath(data, {}, 'en', false));
-  for (const { name, solution } of readPath(data, {}, 'en', true).steps)
+test('a build without solutions contains none', async () => {
+  const without = JSON.stringify(await loadPath('en', false));
+  for (const { name, solution } of (await loadPath('en', true)).steps)
     assert.ok(!without.includes(JSON.stringify(solution).slice(1, -1)), name);
 });
 
-test('the page and the terminal have the same code at each step', (t) => {
+test('the page and the terminal have the same code at each step', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'steps-'));
   t.after(() => rmSync(dir, { recursive: true }));
-  const path = readPath(folder(`${root}labs/steps`), {}, 'zh', true);
+  const path = await loadPath('zh', true);
   for (const { number, name } of path.steps) {
     execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
     const terminal = folder(join(dir, name));
@@ -33,8 +32,8 @@ test('the page and the terminal have the same code at each step', (t) => {
   }
 });
 
-test('only a single line that differs from the solution is named', () => {
-  const path = readPath(folder(`${root}labs/steps`), {}, 'en', true);
+test('only a single line that differs from the solution is named', async () => {
+  const path = await loadPath('en', true);
   const step = path.steps[0]!;
   const odd = (code: string) => code.split('\n')[(oddLine(step, { [step.file]: code }) ?? 0) - 1]?.trim();
   const right = solvedFolder(path, 1)[step.file]!;
@@ -78,7 +77,7 @@ test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
   await page.keyboard.press('End');
   await page.keyboard.insertText('\nrf.currentTerm += 1\nrf.role = leader');
   await press('Check');
-  await page.getByText('Step 1 doesn’t use rf.votedFor, rf.votes').waitFor();
+  await page.locator('.news', { hasText: 'Check fails' }).waitFor();
   await page.locator('.news').getByRole('button', { name: 'raft/election.go:12' }).first().click();
   await page.keyboard.press('Shift+End');
   await page.keyboard.insertText(own);

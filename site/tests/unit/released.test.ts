@@ -14,15 +14,15 @@ import { lessonNames } from '../../src/lesson/names.mjs';
 import { decodeProgress, ProgressStore } from '../../src/lesson/progress.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { gapOf, grown } from '../../src/steps/folder.ts';
-import { LAB, readPath } from '../../src/steps/steps.ts';
-import { folder } from '../browser/coding.ts';
+import { loadPath } from '../../src/steps/load.ts';
+import { LAB } from '../../src/steps/steps.ts';
 import { draftsOf, progressOf, RELEASED, savedFile, unzipped } from '../released/released.ts';
 import { GRADE } from '../tools.ts';
 import { root } from './engine.ts';
 import { memory } from './memory.ts';
 
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
-const path = readPath(folder(`${root}labs/steps`), {}, 'en', true);
+const path = await loadPath('en', true);
 
 /** The names of everything that can be done now. */
 function ids(): Set<string> {

@@ -26,11 +26,13 @@ const (
 	laterHead = "// Code generated for the steps after %d. DO NOT EDIT.\n\npackage raft\n"
 )
 
-// A piece is some declarations that join the learner's file together.
-type piece struct {
-	file, head   string // head is the top of the file
-	code         string
-	from, needed int // the steps at which it joins the file, and at which other code calls it
+// A Piece is some declarations that join the learner's file together.
+type Piece struct {
+	File   string `json:"file"`
+	Head   string `json:"head"` // the top of the file
+	Code   string `json:"code"`
+	From   int    `json:"from"`   // the step at which it joins the file
+	Needed int    `json:"needed"` // the step from which other code calls it
 }
 
 var declaration = regexp.MustCompile(`(?m)^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)`)
@@ -42,18 +44,19 @@ func declared(code string) (names []string) {
 	return names
 }
 
-func pieces(lang string) (all []piece) {
+// Pieces returns the program with all its gaps open.
+func Pieces(lang string) (all []Piece) {
 	files := program()
 	for _, file := range slices.Sorted(maps.Keys(files)) {
 		parts := strings.Split(gap.ReplaceAllStringFunc(files[file], func(text string) string {
 			m := gap.FindStringSubmatch(text)
 			s := named(All(), m[2])
-			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n", m[1], s.Number, s.Title.In(lang), s.Given)
+			return fmt.Sprintf("%[1]s// STEP %[2]d: %[3]s\n%[4]s%[1]s// END %[2]d\n", m[1], s.Number, s.In(lang).Title, s.Given)
 		}), "\n//from ")
 		for _, part := range parts[1:] {
 			line, code, _ := strings.Cut(part, "\n")
 			from, needed, _ := strings.Cut(line, " ")
-			all = append(all, piece{file, parts[0], code, named(All(), from).Number, named(All(), cmp.Or(needed, from)).Number})
+			all = append(all, Piece{file, parts[0], code, named(All(), from).Number, named(All(), cmp.Or(needed, from)).Number})
 		}
 	}
 	return all
@@ -76,13 +79,13 @@ func (files Files) grow(n int, lang string) {
 		}
 	}
 	var imports, later string
-	for _, p := range pieces(lang) {
+	for _, p := range Pieces(lang) {
 		switch {
-		case slices.ContainsFunc(declared(p.code), func(name string) bool { return slices.Contains(names, name) }):
-		case p.from <= n:
-			files[p.file] = cmp.Or(files[p.file], p.head) + p.code
-		case p.needed <= n:
-			later += p.code
+		case slices.ContainsFunc(declared(p.Code), func(name string) bool { return slices.Contains(names, name) }):
+		case p.From <= n:
+			files[p.File] = cmp.Or(files[p.File], p.Head) + p.Code
+		case p.Needed <= n:
+			later += p.Code
 		}
 	}
 	for _, pkg := range []string{"time", "raftlab.example/lab/raftapi"} {
@@ -145,14 +148,21 @@ func appendTo(file, text string) error {
 	return cmp.Or(err, f.Close())
 }
 
-// Folder returns a learner's folder, in which the first steps are solved and the next one is open.
-func Folder(solved int, lang string) Files {
-	files := Files{laterFile: ""}
+// Skeleton returns a learner's folder without the program.
+func Skeleton() Files {
+	files := Files{}
 	for _, f := range txtar.Parse(must(fs.ReadFile(labs.Raft(), "skeleton.txtar"))).Files {
 		if f.Name != "raft/raft.go" && !strings.HasPrefix(f.Name, "README") {
 			files[f.Name] = string(f.Data)
 		}
 	}
+	return files
+}
+
+// Folder returns a learner's folder, in which the first steps are solved and the next one is open.
+func Folder(solved int, lang string) Files {
+	files := Skeleton()
+	files[laterFile] = ""
 	files.grow(solved+1, lang)
 	for _, s := range All()[:solved] {
 		files.fill(s, s.Solution)

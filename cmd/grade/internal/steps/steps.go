@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	data "github.com/raftlab/raftlab/labs/steps"
 )
 
@@ -21,10 +20,28 @@ type Step struct {
 	Tests        []string // as "part/test"
 	Exam         []string // the parts of the Raft lab that pass from here on
 
-	Title, Task, Rule, Hint, Pseudocode i18n.Text
-
 	File            string // in the learner's folder
 	Given, Solution string // the gap before and after the step
+
+	en, zh Text
+}
+
+// A Text is what a step says in one language. It is Markdown, with code spans and lists.
+type Text struct {
+	Title      string
+	Problem    string   // what the learner's cluster does wrong before the step
+	Task       string   // the goal, and a list of the names to use
+	Rule       string   // the rule of Raft that the step adds
+	Hints      []string // one paragraph each
+	Pseudocode string   // indented
+}
+
+// In returns the step's text in a language.
+func (s Step) In(lang string) Text {
+	if lang == "zh" {
+		return s.zh
+	}
+	return s.en
 }
 
 var gap = regexp.MustCompile(`(?ms)^(\t+)//gap (\w+)\n(.*?)^\t+//end\n`)
@@ -48,12 +65,24 @@ func program() map[string]string {
 	return files
 }
 
-// paragraphs returns the title, task, rule, hint and pseudocode of a step.
-func paragraphs(file, name string) (p [5]string) {
-	_, section, _ := strings.Cut(read(file), "## "+name+": ")
+// readText returns a step's section of en.md or zh.md.
+func readText(file, name string) Text {
+	_, section, _ := strings.Cut(read(file), "\n## "+name+": ")
 	section, _, _ = strings.Cut(section, "\n## ")
-	copy(p[:], strings.SplitN(strings.TrimSpace(section), "\n\n", len(p)))
-	return p
+	under := func(heading string) string {
+		_, text, _ := strings.Cut(section, heading+"\n\n")
+		text, _, _ = strings.Cut(text, "\n### ")
+		return strings.TrimRight(text, "\n")
+	}
+	title, _, _ := strings.Cut(section, "\n")
+	return Text{
+		Title:      title,
+		Problem:    under(title),
+		Task:       under("### task"),
+		Rule:       under("### rule"),
+		Hints:      strings.Split(under("### hints"), "\n\n"),
+		Pseudocode: under("### pseudocode"),
+	}
 }
 
 // All returns the steps in order.
@@ -68,10 +97,7 @@ var All = sync.OnceValue(func() (all []Step) {
 				s.Exam = append(s.Exam, name)
 			}
 		}
-		en, zh := paragraphs("en.md", s.Name), paragraphs("zh.md", s.Name)
-		for i, t := range []*i18n.Text{&s.Title, &s.Task, &s.Rule, &s.Hint, &s.Pseudocode} {
-			*t = i18n.Text{En: en[i], Zh: zh[i]}
-		}
+		s.en, s.zh = readText("en.md", s.Name), readText("zh.md", s.Name)
 		all = append(all, s)
 	}
 	for file, code := range program() {

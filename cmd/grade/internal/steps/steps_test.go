@@ -15,7 +15,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"golang.org/x/tools/txtar"
 )
@@ -144,9 +143,9 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 		if lines < 2 || lines > 15 || s.Number == 1 && lines > 5 || s.Name == "count" && total > 40 {
 			t.Errorf("%s has %d lines, and %d with all earlier steps", s.Name, lines, total)
 		}
-		for i, text := range []i18n.Text{s.Title, s.Task, s.Rule, s.Hint, s.Pseudocode} {
-			if text.En == "" || text.Zh == "" {
-				t.Errorf("%s lacks paragraph %d", s.Name, i)
+		for _, text := range []Text{s.en, s.zh} {
+			if slices.Contains(append([]string{text.Title, text.Problem, text.Task, text.Rule, text.Pseudocode}, text.Hints...), "") {
+				t.Errorf("%s lacks a text: %+v", s.Name, text)
 			}
 		}
 		if _, err := os.Stat("../../../../labs/lessons/" + s.Lesson); err != nil {

@@ -1,0 +1,61 @@
+// Sitedata prints the steps as JSON for the website. site/src/steps/steps.ts declares the same types.
+//
+//	go run ./cmd/grade/internal/steps/sitedata [-lang zh] [-solutions=false]
+package main
+
+import (
+	"encoding/json"
+	"flag"
+	"log"
+	"os"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+)
+
+type path struct {
+	Steps    []step        `json:"steps"`
+	Pieces   []steps.Piece `json:"pieces"`
+	Skeleton steps.Files   `json:"skeleton"`
+}
+
+// A step is a steps.Step in one language.
+type step struct {
+	Number     int      `json:"number"`
+	Name       string   `json:"name"`
+	Lesson     string   `json:"lesson"`
+	Tests      []string `json:"tests"`
+	Exam       []string `json:"exam"`
+	Title      string   `json:"title"`
+	Problem    string   `json:"problem"`
+	Task       string   `json:"task"`
+	Rule       string   `json:"rule"`
+	Hints      []string `json:"hints"`
+	Pseudocode string   `json:"pseudocode"`
+	File       string   `json:"file"`
+	Given      string   `json:"given"`
+	Solution   string   `json:"solution"`
+}
+
+func main() {
+	lang := flag.String("lang", "en", "print the texts in this language")
+	solutions := flag.Bool("solutions", true, "include the solutions")
+	flag.Parse()
+
+	p := path{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton()}
+	for _, s := range steps.All() {
+		text := s.In(*lang)
+		if !*solutions {
+			s.Solution = ""
+		}
+		p.Steps = append(p.Steps, step{
+			Number: s.Number, Name: s.Name, Lesson: s.Lesson,
+			Tests: s.Tests, Exam: append([]string{}, s.Exam...), // never null
+			Title: text.Title, Problem: text.Problem, Task: text.Task, Rule: text.Rule,
+			Hints: text.Hints, Pseudocode: text.Pseudocode,
+			File: s.File, Given: s.Given, Solution: s.Solution,
+		})
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(p); err != nil {
+		log.Fatal(err)
+	}
+}
