@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/hunt"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/action"
 )
 
 // A Story is a cluster and what is done to it.
@@ -21,17 +22,9 @@ type Story struct {
 	ReadFrom sim.Time `json:"readFrom,omitempty"`
 }
 
-// A Gesture happens after all events up to its time. Its line is one of these, where nodes are
-// called S0, S1, C0 and so on:
-//
-//	crash S [[before] save|send|apply]; restart S
-//	cut N N; heal N N                  "all" for every server
-//	partition A,B/C; healAll
-//	drop N N #K; delay N N #K MS; duplicate N N #K MS
-//	                                   the K-th oldest message in flight on that link
-//	propose S TIMES VALUE
-//	client C OPERATION - [ARGUMENTS]
-//	c.METHOD(...)                      a line of a test that doesn't wait
+// A Gesture happens after all events up to its time. Its line is an action of package action, or a line of
+// a test that doesn't wait: c.METHOD(...). Nodes are called S0, S1, C0 and so on, and the group "all" is
+// every server. A story selects a message only as #K, and has no timeOut, work, set or wait.
 type Gesture struct {
 	At   sim.Time `json:"at"`
 	Line string   `json:"line"`
@@ -94,74 +87,66 @@ func translate(gesture string, t *script.Test) ([]string, error) {
 	if strings.HasPrefix(gesture, "c.") {
 		return []string{gesture}, nil
 	}
-	w := &words{rest: strings.Fields(gesture), test: t}
-	switch verb := w.next(); verb {
-	case "crash":
-		w.crash(w.server())
-	case "restart":
-		w.emit("c.restart(%d)", w.server())
-	case "healAll":
-		w.emit("c.heal()")
-	case "cut", "heal":
-		w.links(verb, w.nodes(w.next()), w.nodes(w.next()))
-	case "partition":
-		groups := strings.Split(w.next(), "/")
-		for i, a := range groups {
-			for k, b := range groups {
-				w.links(map[bool]string{true: "heal", false: "cut"}[i == k], w.nodes(a), w.nodes(b))
-			}
-		}
-	case "drop":
-		w.emit(`c.intercept(%d, %d, "drop", skip = %d)`, w.node(w.next()), w.node(w.next()), w.number(1, 1e6)-1)
-	case "delay", "duplicate":
-		w.emit("c.intercept(%d, %d, %q, skip = %d, by = %d * ms)",
-			w.node(w.next()), w.node(w.next()), verb, w.number(1, 1e6)-1, w.number(0, 1e6))
-	case "propose":
-		w.propose(w.server(), w.number(1, 1000))
-	case "client":
-		w.operate(w.node(w.next())-t.Servers, w.next())
-	default:
-		w.fail("unknown action")
+	a, err := action.Parse(gesture)
+	tr := &translation{test: t, err: err}
+	if err == nil {
+		tr.action(a)
 	}
-	if w.err != nil {
-		return nil, fmt.Errorf("%q: %w", gesture, w.err)
+	if tr.err != nil {
+		return nil, fmt.Errorf("%q: %w", gesture, tr.err)
 	}
-	return w.lines, nil
+	return tr.lines, nil
 }
 
-// words reads a gesture from left to right, and keeps the first error.
-type words struct {
-	rest  []string
+// A translation collects the lines of a test, and keeps the first error.
+type translation struct {
 	test  *script.Test
 	lines []string
 	err   error
 }
 
-func (w *words) emit(format string, a ...any) { w.lines = append(w.lines, fmt.Sprintf(format, a...)) }
+func (tr *translation) emit(format string, a ...any) {
+	tr.lines = append(tr.lines, fmt.Sprintf(format, a...))
+}
 
-func (w *words) fail(why string) {
-	if w.err == nil {
-		w.err = errors.New(why)
+func (tr *translation) fail(why string) {
+	if tr.err == nil {
+		tr.err = errors.New(why)
 	}
 }
 
-func (w *words) next() string {
-	if len(w.rest) == 0 {
-		w.fail("too few words")
-		return ""
+func (tr *translation) action(a action.Action) {
+	switch a.Verb {
+	case "crash":
+		tr.crash(a)
+	case "restart":
+		tr.emit("c.restart(%d)", tr.server(a.Nodes[0]))
+	case "healAll":
+		tr.emit("c.heal()")
+	case "cut", "heal":
+		tr.links(a.Verb, a.Groups[0], a.Groups[1])
+	case "partition":
+		for i, from := range a.Groups {
+			for k, to := range a.Groups {
+				if i == k {
+					tr.links("heal", from, to)
+				} else {
+					tr.links("cut", from, to)
+				}
+			}
+		}
+	case "drop", "delay", "duplicate":
+		tr.intercept(a)
+	case "propose":
+		a.Value = strings.Join(strings.Fields(a.Value), " ")
+		for _, value := range a.Values() {
+			tr.emit("c.start(%d, %q, wait = False)", tr.server(a.Nodes[0]), value)
+		}
+	case "client":
+		tr.operate(a)
+	default:
+		tr.fail("a story can't have this action")
 	}
-	word := w.rest[0]
-	w.rest = w.rest[1:]
-	return word
-}
-
-func (w *words) number(least, most int) int {
-	n, err := strconv.Atoi(strings.TrimPrefix(w.next(), "#"))
-	if err != nil || n < least || n > most {
-		w.fail(fmt.Sprintf("expected a whole number from %d to %d", least, most))
-		return least
-	}
-	return n
 }
 
 func nodeName(n int, t *script.Test) string {
@@ -171,79 +156,85 @@ func nodeName(n int, t *script.Test) string {
 	return "C" + strconv.Itoa(n-t.Servers)
 }
 
-func (w *words) node(name string) int {
-	for n := range w.test.Servers + w.test.Clients {
-		if nodeName(n, w.test) == name {
+func (tr *translation) node(name string) int {
+	for n := range tr.test.Servers + tr.test.Clients {
+		if nodeName(n, tr.test) == name {
 			return n
 		}
 	}
-	w.fail("no such server or client")
+	tr.fail("no such server or client")
 	return 0
 }
 
-func (w *words) server() int {
-	n := w.node(w.next())
-	if n >= w.test.Servers {
-		w.fail("expected a server")
+func (tr *translation) server(name string) int {
+	n := tr.node(name)
+	if n >= tr.test.Servers {
+		tr.fail("expected a server")
 	}
 	return n
 }
 
-func (w *words) nodes(names string) (list []int) {
-	if names == "all" {
-		for n := range w.test.Servers {
-			list = append(list, n)
+func (tr *translation) group(names []string) (nodes []int) {
+	if slices.Equal(names, []string{"all"}) {
+		for n := range tr.test.Servers {
+			nodes = append(nodes, n)
 		}
-		return list
+		return nodes
 	}
-	for name := range strings.SplitSeq(names, ",") {
-		list = append(list, w.node(name))
+	for _, name := range names {
+		nodes = append(nodes, tr.node(name))
 	}
-	return list
+	return nodes
 }
 
-func (w *words) links(verb string, from, to []int) {
-	for _, a := range from {
-		for _, b := range to {
+func (tr *translation) links(verb string, from, to []string) {
+	for _, a := range tr.group(from) {
+		for _, b := range tr.group(to) {
 			if a != b {
-				w.emit("c.%s(%d, %d)", verb, a, b)
+				tr.emit("c.%s(%d, %d)", verb, a, b)
 			}
 		}
 	}
 }
 
-func (w *words) crash(n int) {
-	if len(w.rest) == 0 {
-		w.emit("c.crash(%d)", n)
-		return
-	}
-	when, effect := "after", w.next()
-	if effect == "before" {
-		when, effect = effect, w.next()
-	}
-	w.emit("c.crash_on(%d, %q, %q)", n, effect, when)
-}
-
-func (w *words) propose(n, times int) {
-	value := strings.Join(w.rest, " ")
-	w.emit("c.start(%d, %q, wait = False)", n, value)
-	for i := 2; i <= times; i++ {
-		w.emit("c.start(%d, %q, wait = False)", n, value+strconv.Itoa(i))
-	}
-}
-
-func (w *words) operate(client int, op string) {
-	w.next() // the program's own client chooses the server
-	switch op {
-	case "get":
-		w.emit("c.get(%d, %q, wait = False)", client, w.next())
-	case "put", "append":
-		key := w.next()
-		w.emit("c.%s(%d, %q, %q, wait = False)", op, client, key, strings.Join(w.rest, " "))
-	case "acquire", "release":
-		w.emit(`c.%s(%d, "lock", wait = False)`, op, client)
+func (tr *translation) crash(a action.Action) {
+	switch n := tr.server(a.Nodes[0]); {
+	case a.Effect == "":
+		tr.emit("c.crash(%d)", n)
+	case a.Before:
+		tr.emit(`c.crash_on(%d, %q, "before")`, n, a.Effect)
 	default:
-		w.fail("unknown operation")
+		tr.emit(`c.crash_on(%d, %q, "after")`, n, a.Effect)
+	}
+}
+
+func (tr *translation) intercept(a action.Action) {
+	from, to, ms := tr.node(a.Nodes[0]), tr.node(a.Nodes[1]), int(a.Millis)
+	switch {
+	case a.Nth == 0:
+		tr.fail("expected the number of a message, such as #1")
+	case float64(ms) != a.Millis:
+		tr.fail("expected whole milliseconds")
+	case a.Verb == "drop":
+		tr.emit(`c.intercept(%d, %d, "drop", skip = %d)`, from, to, a.Nth-1)
+	default:
+		tr.emit("c.intercept(%d, %d, %q, skip = %d, by = %d * ms)", from, to, a.Verb, a.Nth-1, ms)
+	}
+}
+
+// operate ignores the action's server, because the program's own client chooses one.
+func (tr *translation) operate(a action.Action) {
+	switch client := tr.node(a.Nodes[0]) - tr.test.Servers; {
+	case a.Name == "acquire" || a.Name == "release":
+		tr.emit(`c.%s(%d, "lock", wait = False)`, a.Name, client)
+	case !slices.Contains([]string{"get", "put", "append"}, a.Name):
+		tr.fail("unknown operation")
+	case len(a.Args) == 0:
+		tr.fail("expected a key")
+	case a.Name == "get":
+		tr.emit("c.get(%d, %q, wait = False)", client, a.Args[0])
+	default:
+		tr.emit("c.%s(%d, %q, %q, wait = False)", a.Name, client, a.Args[0], strings.Join(a.Args[1:], " "))
 	}
 }
 

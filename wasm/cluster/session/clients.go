@@ -2,12 +2,12 @@ package session
 
 import (
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/action"
 )
 
 // FreshReads is the part of linearizability that breaks when a server must not answer reads but
@@ -126,30 +126,13 @@ var workKeys = [...]string{"x", "y"}
 
 const workStream = 3
 
-// startWork makes a client repeat random puts and gets, with a pause in ms. A pause of 0 ends
+// startWork makes a client repeat random puts and gets, with a pause between them. A pause of 0 ends
 // that.
-func (s *Session) startWork(w []string) (string, error) {
-	c, err := s.resolveClient(w[0])
-	if err != nil {
-		return "", err
-	}
-	every, err := s.script.parsePause(w[1])
-	if err != nil {
-		return "", err
-	}
+func (s *Session) startWork(c int, every sim.Time) {
 	s.workShift[c]++
 	if every > 0 {
 		s.continueWork(c, s.workShift[c], every)
 	}
-	return fmt.Sprintf("work %s %d", s.nameOf(c), every/sim.Millisecond), nil
-}
-
-func (s *Session) resolveClient(name string) (int, error) {
-	c, err := s.resolve(name)
-	if err == nil && c < s.script.Servers {
-		err = notClient(name)
-	}
-	return c, err
 }
 
 // continueWork starts the client's next operation, unless startWork was called again.
@@ -167,25 +150,14 @@ func (s *Session) continueWork(c, shift int, every sim.Time) {
 	}
 }
 
-// startOperation makes a client start an operation.
-func (s *Session) startOperation(w []string) (string, error) {
-	c, err := s.resolveClient(w[0])
-	if err != nil {
-		return "", err
+// startOperation makes a client start an operation. nodes has the client, and may have the server to ask first.
+func (s *Session) startOperation(nodes []int, a action.Action) error {
+	hint := -1
+	if len(nodes) > 1 {
+		hint = nodes[1]
 	}
-	if err := s.script.checkOperation(w[1]); err != nil {
-		return "", err
+	if !s.invoke(nodes[0], a.Name, strings.Join(a.Args, " "), hint, nil) {
+		return errors.New("this client's operation is still under way")
 	}
-	hint, at := -1, "-"
-	if w[2] != "-" {
-		if hint, err = s.resolve(w[2]); err != nil {
-			return "", err
-		}
-		at = s.nameOf(hint)
-	}
-	arg := strings.Join(w[3:], " ")
-	if !s.invoke(c, w[1], arg, hint, nil) {
-		return "", errors.New("this client's operation is still under way")
-	}
-	return strings.TrimRight(fmt.Sprintf("client %s %s %s %s", s.nameOf(c), w[1], at, arg), " "), nil
+	return nil
 }

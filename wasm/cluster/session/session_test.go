@@ -381,6 +381,7 @@ func TestBadScripts(t *testing.T) {
 		five + "at 5 work C1 -1\n",
 		five + "at 5 work C1 1e3\n", five + "at 5 work C1 1000001\n", strings.Replace(five, "kind raft", "kind lock",
 			1) + "at 5 work C1 5\n",
+		five + "at 5 crash S1 reply\n", five + "at 5 drop S1 S2 #1\n", five + "at 5 propose S1 1\n",
 		five + "load C1 fly 5\n", five + "at 5 partition S1,,S2/rest\n", five + "at 5 partition S1/\n"} {
 		if _, err := session.ParseScript(text); err == nil {
 			t.Errorf("%q was taken", text)

@@ -1,0 +1,175 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/action"
+	"github.com/raftlab/raftlab/labs/lessons/toys"
+)
+
+// setNow changes a setting of the running cluster.
+func (s *Session) setNow(a action.Action) error {
+	old, oldLink := s.settings, s.link
+	leader := -1
+	if a.Name == "members" {
+		var err error
+		if leader, err = s.resolve("leader"); err != nil {
+			return err // only a leader can change the members
+		}
+	}
+	err := s.changeSetting(settingWords(a))
+	if err == nil {
+		err = s.validateSettings()
+	}
+	if err != nil {
+		s.settings, s.link = old, oldLink
+		return err
+	}
+	s.cluster.Emit(sim.Record{Kind: sim.RecPhase, Node: -1, Peer: -1, Name: a.String()})
+	if s.link != oldLink {
+		s.applyLinks(true)
+	} else if leader >= 0 {
+		s.cluster.Request(leader, toys.OpMembers, uint64(s.voters()), nil, nil)
+	} else if s.script.Kind == toys.KindRaft {
+		for n := range s.script.Servers {
+			s.cluster.Request(n, toys.OpTune, 0, nil, nil)
+		}
+	}
+	return nil
+}
+
+// settingWords returns the name and the values of a set action.
+func settingWords(a action.Action) []string { return append([]string{a.Name}, a.Args...) }
+
+// voters returns the number of servers that are members, or will be.
+func (s *Session) voters() int {
+	if s.settings.Members == 0 {
+		return s.script.Servers
+	}
+	return s.settings.Members
+}
+
+// applyLinks applies the delay and the loss to the links. Only links between servers lose
+// messages.
+func (s *Session) applyLinks(all bool) {
+	clean := s.link
+	clean.Loss = 0
+	if all {
+		s.cluster.SetLink(-1, -1, s.link)
+	}
+	for c := s.script.Servers; c < s.cluster.Nodes(); c++ {
+		if s.link.Loss > 0 {
+			s.cluster.SetLink(c, -1, clean)
+			s.cluster.SetLink(-1, c, clean)
+		}
+	}
+}
+
+func (s *Session) validateSettings() error {
+	switch {
+	case s.settings.ElectionMin <= 0 || s.settings.ElectionMax < s.settings.ElectionMin:
+		return errors.New("electionMs: expected two numbers above 0, the smaller first")
+	case s.settings.Members > s.script.Servers:
+		return fmt.Errorf("members: %d, but there are only %d servers", s.settings.Members, s.script.Servers)
+	case s.settings.Heartbeat <= 0 || s.settings.Heartbeat >= s.settings.ElectionMin:
+		return errors.New("heartbeatMs: expected a number above 0 and below electionMs")
+	}
+	return nil
+}
+
+// changeSetting changes a setting. w contains its name and its values.
+func (s *Session) changeSetting(w []string) error {
+	if len(w) < 2 {
+		return action.ErrTooFewWords
+	}
+	ms := func(i int) (time.Duration, error) {
+		if i >= len(w) {
+			return 0, action.ErrTooFewWords
+		}
+		if w[0] == "electionMs" && w[i] == "86400000" { // a day: servers time out only when they are told to
+			return 24 * time.Hour, nil
+		}
+		n, err := action.ParseMillis(w[i])
+		return time.Duration(millis(n)), err
+	}
+	flag := func(to *bool) error {
+		v, err := strconv.ParseBool(w[1])
+		*to = v
+		return err
+	}
+	choice := func(options ...string) error {
+		if !slices.Contains(options, w[1]) {
+			return fmt.Errorf("%s: expected one of %s", w[0], strings.Join(options, ", "))
+		}
+		return nil
+	}
+	var err, err2 error
+	switch w[0] {
+	case "electionMs":
+		s.settings.ElectionMin, err = ms(1)
+		s.settings.ElectionMax, err2 = ms(2)
+		if err == nil {
+			err = err2
+		}
+	case "heartbeatMs":
+		s.settings.Heartbeat, err = ms(1)
+	case "latencyMs":
+		var lo, hi time.Duration
+		lo, err = ms(1)
+		if hi, err2 = ms(2); err == nil {
+			err = err2
+		}
+		if err == nil && hi < lo {
+			err = errors.New("latencyMs: expected the smaller number first")
+		}
+		s.link.Min, s.link.Max = sim.Time(lo), sim.Time(hi)
+	case "loss":
+		s.link.Loss, err = strconv.ParseFloat(w[1], 64)
+		if err == nil && !(s.link.Loss >= 0 && s.link.Loss <= 1) {
+			err = errors.New("loss: expected a probability")
+		}
+	case "preVote":
+		return flag(&s.settings.PreVote)
+	case "checkQuorum":
+		return flag(&s.settings.CheckQuorum)
+	case "persistence":
+		return flag(&s.settings.Persistence)
+	case "commitRule":
+		return flag(&s.settings.CommitRule)
+	case "randomTimeouts":
+		return flag(&s.settings.RandomTimeouts)
+	case "maxPending":
+		return parseNumber(w[1], 0, 1e6, &s.settings.MaxPending)
+	case "reads":
+		s.settings.Reads = w[1]
+		return choice(toys.ReadsLog, toys.ReadsIndex, toys.ReadsLeader, toys.ReadsAny)
+	case "snapshotEvery":
+		return parseNumber(w[1], 0, 1e6, &s.settings.SnapshotEvery)
+	case "sessions":
+		s.settings.Sessions = w[1]
+		return choice(toys.SessionsSaved, toys.SessionsMemory, toys.SessionsNone)
+	case "leaseMs":
+		s.settings.Lease, err = ms(1)
+	case "fencing":
+		return flag(&s.settings.Fencing)
+	case "members":
+		return parseNumber(w[1], 0, maxServers, &s.settings.Members)
+	case "jointConsensus":
+		return flag(&s.settings.JointConsensus)
+	case "policy":
+		s.settings.GoOnAlone = w[1] == "goOnAlone"
+		return choice("waitForBoth", "goOnAlone")
+	case "variant":
+		s.settings.Variant = w[1]
+		return choice(toys.VariantMapReduce, toys.VariantGFS, toys.VariantVMFT)
+	default:
+		return fmt.Errorf("unknown setting %q", w[0])
+	}
+	return err
+}
