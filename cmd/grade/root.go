@@ -139,6 +139,11 @@ func (c *cli) gradesFolder(cmd *cobra.Command, dir ...string) {
 		if err != nil {
 			return err
 		}
+		if course == nil && f.formats == nil {
+			if done, err := c.gradeSteps(cmd.Context(), g, &f.gradeFlags, stepHints(cmd, &f.gradeFlags)); done {
+				return err
+			}
+		}
 		return c.grade(cmd.Context(), g, &f.gradeFlags, f.formats, course)
 	}
 	c.gradeFlags(cmd, &f.gradeFlags)

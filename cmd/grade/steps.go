@@ -2,15 +2,14 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
 	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -66,161 +65,61 @@ func (c *cli) initStep(dir string, n int) error {
 	return nil
 }
 
-// findStep makes the session follow the folder's steps, unless the command line chooses tests.
-func (s *watchSession) findStep() error {
-	g := s.g
+// folderStep returns the step that a folder is at. It is 0 for an ordinary folder, and if the command
+// line chooses tests.
+func (g *grading) folderStep() (int, error) {
 	checks, err := grader.OpenLab(steps.LabName)
 	if err != nil || len(g.spec.Parts) > 0 || g.spec.Match != nil || !slices.Contains(checks.Extends, g.lab.Name) {
-		return err
+		return 0, err
 	}
-	if s.step, err = readStep(g.source.Dir); err != nil || s.step == 0 {
-		return err
-	}
-	g.lab, g.labName, g.spec.Match = checks, steps.LabName, only(steps.TestsUpTo(s.step))
-	return steps.Grow(g.source.Dir, s.step, s.c.lang)
+	return readStep(g.source.Dir)
 }
 
-// stepPassed reports whether the last grading ran the tests of all steps so far, and passed.
-func (s *watchSession) stepPassed() bool {
-	res := s.last.res
-	if res == nil || s.last.retried || res.Status != grader.Passed {
-		return false
-	}
-	ran := 0
-	for _, p := range res.Parts {
-		ran += len(p.Tests)
-	}
-	return ran == len(steps.TestsUpTo(s.step))
+// chooseStep makes g run the checks of the first n steps.
+func (g *grading) chooseStep(n int) (err error) {
+	g.labName, g.spec.Match = steps.LabName, only(steps.TestsUpTo(n))
+	g.lab, err = grader.OpenLab(steps.LabName)
+	return err
 }
 
-// stepHelp returns how much help is shown: 1 the hint, 2 also pseudocode, 3 also the solution.
-func (s *watchSession) stepHelp() int {
-	if s.screen == nil {
-		return min(3, s.f.show.Hints)
+// stepOptions returns options whose progress names no failure, because only the verdict knows which
+// one matters.
+func (g *grading) stepOptions(run *report.LiveProgress) grader.Options {
+	o := g.options(run)
+	o.Progress = func(p grader.Progress) {
+		p.Failed = nil
+		run.Progress(p)
 	}
-	return min(3, s.help)
+	return o
 }
 
-// stepPage returns the step with its help and its result.
-func (s *watchSession) stepPage() screen.Page {
-	c, all := s.c, steps.All()
-	files, _ := steps.Read(s.g.source.Dir) // the grading reports a file that it can't read
-	step := all[s.step-1]
-	var b strings.Builder
-	say := func(text string) { c.paragraph(&b, text) }
-	head := c.tr("Step %d of %d: %s", "第 %d/%d 步：%s", s.step, len(all), step.In(c.lang).Title)
-	keys := c.tr("q quit", "q 退出")
-	if s.stepPassed() {
-		say(c.tr("PASSED. %s", "通过。%s", step.In(c.lang).Rule))
-		s.unusedNames(&b, files)
-		if step.Exam != nil {
-			say(c.tr("This chapter's exam: grade %s %s", "本章测验：grade %s %s", strings.Join(step.Exam, " "), quote(s.g.source.Dir)))
-		}
-		switch {
-		case s.step == len(all):
-			say(c.tr("Your Raft is complete. Now run all tests: grade %s", "你的 Raft 完成了。现在运行全部测试：grade %s", quote(s.g.source.Dir)))
-		case s.screen == nil:
-			say(c.tr("To go on, write %d into %s, and start grade watch again.", "要继续，请把 %d 写入 %s，再重新运行 grade watch。", s.step+1, stepFile))
-		default:
-			keys = c.tr("n next step   ", "n 下一步   ") + keys
-		}
-		return screen.Page{Head: head, Body: b.String(), Keys: keys}
+// gradeStep is like grade for the checks of step n.
+func (g *grading) gradeStep(ctx context.Context, n int, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return nil, nil, err
 	}
-
-	say(step.In(c.lang).Problem)
-	say(step.In(c.lang).Task)
-	say(c.tr("Your code goes between STEP and END at %s, and replaces what is there. "+
-		"Each step adds code, so reload the file if it is open.",
-		"你的代码写在 %s 处的 STEP 和 END 之间，替换原有内容。每一步都会添加代码，文件已打开的话请重新加载。", files.Place(step)))
-	help := s.stepHelp()
-	if help > 0 {
-		say(c.tr("Hint: %s", "提示：%s", step.In(c.lang).Hints[1]))
-		for _, code := range []string{step.In(c.lang).Pseudocode + "\n", step.Solution}[:help-1] {
-			b.WriteString("\n" + code)
-		}
+	res, err := grader.Grade(ctx, program, g.spec, g.stepOptions(run))
+	if err == nil {
+		err = findStepCause(ctx, program, res, n)
 	}
-	task := b.String()
-	b.Reset()
-	if s.last.err != nil {
-		b.WriteString("\n")
-		report.New(&b, s.options()).Error(s.last.err)
-	} else if s.last.failed() != nil {
-		keys = c.tr("d details   b browser   ", "d 细节   b 浏览器   ") + keys
-		s.stepFailure(&b, files)
+	if err != nil {
+		program.Close()
+		return nil, nil, err
 	}
-	// Both may not fit on the screen. After an attempt, its result matters more than the task.
-	body := b.String() + task
-	if files.Untouched(step) {
-		body = task + b.String()
-	}
-	keys = []string{c.tr("h hint   ", "h 提示   "), c.tr("h pseudocode   ", "h 伪代码   "), c.tr("h solution   ", "h 答案   "), ""}[help] + keys
-	return screen.Page{Head: head, Body: body, Keys: keys, More: c.tr("Space more", "空格 更多")}
+	return program, res, nil
 }
 
-// stepFailure writes the rule that is broken, what happened, and the learner's lines that led to it.
-func (s *watchSession) stepFailure(w io.Writer, files steps.Files) {
-	c := s.c
-	step, t := files.Blame(s.step, s.last.res)
-	if t == nil {
-		return
-	}
-	c.paragraph(w, c.tr("Step %d fails (%s). The rule: %s", "第 %d 步未通过（%s）。规则：%s",
-		step.Number, files.Place(step), step.In(c.lang).Rule))
-	if line := files.OddLine(step); line > 0 {
-		c.paragraph(w, c.tr("Check %s:%d. The step's other lines are right.", "请检查 %s:%d。这一步的其他行都是对的。", step.File, line))
-	}
-	s.unusedNames(w, files)
-	if s.f.show.Verbose {
-		report.New(w, s.options()).Failure(t)
-		return
-	}
-	c.paragraph(w, c.tr("What happened: %s", "发生了什么：%s", printable(t.Failure.Message.In(c.lang))))
-	if cause := files.OwnCause(t.Failure.Cause, step, s.step); cause != nil {
-		c.paragraph(w, c.tr("%s: %s", "%s：%s", cause.Title.In(c.lang), printable(cause.What.In(c.lang))))
-		for _, l := range cause.Lines {
-			fmt.Fprint(w, c.tr("  %s (step %d)  %s\n", "  %s（第 %d 步）  %s\n", l.Place(), files.StepAt(l.File, l.Line), printable(l.Text)))
-		}
-	}
-}
-
-// unusedNames writes what the learner may have forgotten in the steps so far.
-func (s *watchSession) unusedNames(w io.Writer, files steps.Files) {
-	for _, step := range steps.All()[:s.step] {
-		if names := files.Unused(step); names != nil {
-			s.c.paragraph(w, s.c.tr("Is a line missing? Step %d (%s) doesn't use %s.", "是不是漏了一行？第 %d 步（%s）没有用到 %s。",
-				step.Number, files.Place(step), strings.Join(names, ", ")))
-		}
-	}
-}
-
-// paragraph writes a text after an empty line. The terminal may break Chinese anywhere.
-func (c *cli) paragraph(w io.Writer, text string) {
-	column := 0
-	for _, word := range strings.Fields(text) {
-		space := " "
-		if column == 0 || c.lang != "zh" && column+len(word) > 78 {
-			space, column = "\n", 0
-		}
-		fmt.Fprint(w, space, word)
-		column += len(word) + 1
-	}
-	fmt.Fprintln(w)
-}
-
-// nextStep goes on if the step has passed.
-func (s *watchSession) nextStep() error {
-	if !s.stepPassed() || s.step == len(steps.All()) {
+// findStepCause looks for a cause if the verdict depends on one.
+func findStepCause(ctx context.Context, program *grader.Program, res *grader.Result, n int) error {
+	if (steps.Files{}).Blame(n, res).Sure {
 		return nil
 	}
-	if err := steps.Grow(s.g.source.Dir, s.step+1, s.c.lang); err != nil {
-		return err
-	}
-	if err := writeStep(s.g.source.Dir, s.step+1); err != nil {
-		return err
-	}
-	s.step, s.help = s.step+1, 0
-	s.g.spec.Match = only(steps.TestsUpTo(s.step))
-	s.moves.Add(1)
-	s.screen.Show(s.page(), screen.Top)
-	return nil
+	return grader.FindCauses(ctx, program, clusterFailure(res))
+}
+
+// clusterFailure returns a result with only the first failed test that runs a whole cluster.
+func clusterFailure(res *grader.Result) *grader.Result {
+	first := steps.ClusterFailure(res)
+	return res.Only(func(t *grader.TestResult) bool { return first != nil && t.Part == first.Part && t.Name == first.Name })
 }

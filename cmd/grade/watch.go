@@ -33,7 +33,7 @@ time run first. Saving a file cancels the grading in progress.
 In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
 
   h  show the next hint            b  open the failing run in the browser
-  d  show or hide the details      n  go on to the next part, after a pass
+  d  show or hide the details      n  go to the next part or step, after a pass
   q  quit`,
 			`为文件夹评分，之后每当 Go 文件有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
@@ -41,7 +41,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
 
   h  显示下一条提示                b  在浏览器中打开失败的运行
-  d  显示或隐藏细节                n  通过之后，进入下一部分
+  d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
   q  退出`),
 		Example: c.tr(`  grade watch                   watch the current folder
   grade watch election          run only one part
@@ -52,7 +52,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 		ValidArgsFunction: c.completeParts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			g := &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
-			return c.watch(cmd.Context(), g, args, &f.gradeFlags, f.until)
+			return c.watch(cmd.Context(), g, args, &f.gradeFlags, stepHints(cmd, &f.gradeFlags), f.until)
 		},
 	}
 	c.gradeFlags(cmd, &f.gradeFlags)
@@ -64,14 +64,14 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 	return cmd
 }
 
-func (c *cli) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, until bool) error {
+func (c *cli) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, stepHints int, until bool) error {
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
 	f.show.Replay = g.replay
 	ctx, quit := untilTerminated(ctx)
 	defer quit()
-	s := &watchSession{c: c, g: g, f: f, stdout: c.stdout}
+	s := &watchSession{c: c, g: g, f: f, stdout: c.stdout, stepHints: stepHints}
 	defer s.close()
 	if err := s.findStep(); err != nil {
 		return err
@@ -79,10 +79,13 @@ func (c *cli) watch(ctx context.Context, g *grading, args []string, f *gradeFlag
 	if !c.json && isTerminal(c.stdout) && isTerminal(os.Stdin) {
 		s.takeTerminal(ctx, quit)
 	}
+	if s.step > 0 && s.screen == nil && !c.json {
+		s.readLines(ctx)
+	}
 	w := &watcher{
 		look:  func() uint64 { return fingerprint(g.source.Dir) + s.moves.Load() },
 		pause: 200 * time.Millisecond,
-		grade: s.grade, say: s.say, until: until, always: s.screen != nil,
+		grade: s.grade, say: s.say, until: until, always: s.screen != nil, together: s.step > 0,
 	}
 	return w.run(ctx)
 }
@@ -108,6 +111,8 @@ type watcher struct {
 	until bool
 	// always runs all tests, even if some that failed before still fail.
 	always bool
+	// together never runs the failed tests first, because a verdict on steps needs all tests.
+	together bool
 }
 
 func (w *watcher) run(ctx context.Context) error {
@@ -149,12 +154,13 @@ func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all 
 		}
 	}()
 	var res *grader.Result
-	if len(failed) > 0 {
+	first := len(failed) > 0 && !w.together
+	if first {
 		w.say(failingFirst, len(failed))
 		res, err = w.grade(ctx, only(failed))
 	}
-	if err == nil && (len(failed) == 0 || res != nil && (w.always || res.Status == grader.Passed)) {
-		if len(failed) > 0 && !w.always {
+	if err == nil && (!first || res != nil && (w.always || res.Status == grader.Passed)) {
+		if first && !w.always {
 			w.say(theRest, 0)
 		}
 		all = true

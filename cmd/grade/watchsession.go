@@ -32,8 +32,11 @@ type watchSession struct {
 	g    *grading
 	f    *gradeFlags
 	last watchResult
-	step int // the folder's step, or 0
-	help int // how often the learner has asked for help with it
+
+	step      int         // the folder's step, or 0
+	stepHints int         // see stepReport.hints
+	asked     map[int]int // see stepReport.asked
+	typed     bool        // there is no screen, but the learner can type lines
 }
 
 // watchResult is the outcome of a grading. Its zero value means that there was none yet.
@@ -41,8 +44,10 @@ type watchResult struct {
 	err     error // why the code doesn't build
 	program *grader.Program
 	res     *grader.Result
-	retried bool // res has only the tests that failed before
-	hints   int  // more than the flag asks for
+	runs    *grader.Result // the tests of res whose runs can be explained
+	step    int            // that was graded
+	retried bool           // res has only the tests that failed before
+	hints   int            // more than the flag asks for
 }
 
 // failed returns the test to fix first, or nil.
@@ -50,7 +55,7 @@ func (r *watchResult) failed() *grader.TestResult {
 	if r.res == nil {
 		return nil
 	}
-	return report.FixFirst(r.res)
+	return report.FixFirst(r.runs)
 }
 
 // takeTerminal starts to use the whole terminal, if it can read single keys.
@@ -90,20 +95,13 @@ func (s *watchSession) replace(r watchResult) {
 // the command.
 func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
 	s.mu.Lock()
-	c, g, verbose := s.c, *s.g, s.f.show.Verbose
+	c, g, step, verbose := s.c, *s.g, s.step, s.f.show.Verbose
 	s.mu.Unlock()
 	g.spec.Match = cmp.Or(only, g.spec.Match)
 	run := c.report(s.stdout, report.Options{}).Start(c.stderr, s.screen != nil || isTerminal(c.stderr))
-	program, res, err := g.grade(ctx, run)
-	if err == nil {
-		if err = g.findCauses(ctx, program, res, run); err == nil {
-			err = explain(ctx, program, res, g.options(run), verbose)
-		}
-		if err != nil {
-			program.Close()
-			program, res = nil, nil
-		}
-	}
+	r := g.gradeAndExplain(ctx, step, verbose, run)
+	r.step, r.retried = step, only != nil
+	program, res, err := r.program, r.res, r.err
 	run.Stop()
 	if cause := report.CauseOf(err); err != nil && (ctx.Err() != nil || cause != report.Build && cause != report.Usage) {
 		return nil, noVerdict{err}
@@ -111,7 +109,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.replace(watchResult{err: err, program: program, res: res, retried: only != nil})
+	s.replace(r)
 	switch {
 	case s.screen != nil:
 		s.screen.Show(s.page(), screen.Top)
@@ -124,6 +122,29 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		return nil, nil
 	}
 	return res, c.keepFailures(ctx, program, res, s.f)
+}
+
+// gradeAndExplain grades a step or, if step is 0, an ordinary folder.
+func (g *grading) gradeAndExplain(ctx context.Context, step int, verbose bool, run *report.LiveProgress) (r watchResult) {
+	if step > 0 {
+		if r.program, r.res, r.err = g.gradeStep(ctx, step, run); r.err != nil {
+			return r
+		}
+		r.runs = clusterFailure(r.res)
+	} else {
+		if r.program, r.res, r.err = g.grade(ctx, run); r.err != nil {
+			return r
+		}
+		r.runs, r.err = r.res, g.findCauses(ctx, r.program, r.res, run)
+	}
+	if r.err == nil {
+		r.err = explain(ctx, r.program, r.runs, g.options(run), verbose)
+	}
+	if r.err != nil {
+		r.program.Close()
+		return watchResult{err: r.err}
+	}
+	return r
 }
 
 func (s *watchSession) say(what event, n int) {
@@ -253,7 +274,7 @@ func (s *watchSession) press(ctx context.Context, key rune) {
 	case key == screen.Resized:
 		s.screen.Show(s.page(), screen.Stay)
 	case key == 'h' && s.step > 0:
-		s.help++
+		s.asked[s.stepReport().open().Number]++
 		s.screen.Show(s.page(), screen.Change)
 	case key == 'n' && s.step > 0:
 		err = s.nextStep()
@@ -264,7 +285,7 @@ func (s *watchSession) press(ctx context.Context, key rune) {
 		s.f.show.Verbose = !s.f.show.Verbose
 		s.screen.Show(s.page(), screen.Top)
 		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil {
-			err = explain(ctx, s.last.program, s.last.res, grader.Options{Workers: s.g.workers}, true)
+			err = explain(ctx, s.last.program, s.last.runs, grader.Options{Workers: s.g.workers}, true)
 			s.screen.Show(s.page(), screen.Stay)
 		}
 	case key == 'b' && t != nil:

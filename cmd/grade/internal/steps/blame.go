@@ -2,7 +2,6 @@ package steps
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -34,98 +33,79 @@ func (files Files) StepAt(file string, line int) int {
 	})
 }
 
-// Untouched reports whether a step's gap is still as the learner has found it.
+// Untouched reports whether a step's gap is empty, or still as the learner has found it.
 func (files Files) Untouched(s Step) bool {
 	from, to := files.span(s)
-	return from > 0 && strings.TrimSpace(files[s.File][from:to]) == strings.TrimSpace(s.Given)
+	code := strings.TrimSpace(files[s.File][from:to])
+	return from > 0 && (code == "" || code == strings.TrimSpace(s.Given))
 }
 
-// effect matches what a statement sets or calls.
-var effect = regexp.MustCompile(`(?m)^\t+(?:go |defer )?((?:rf|args|reply)\.[\w.]+)`)
-
-// Unused returns what the task asks to set or call, but the learner's gap doesn't mention. No cause can point
-// at a forgotten line, and some do harm only many steps later. It is advice, because a helper may do the work.
-func (files Files) Unused(s Step) (names []string) {
-	from, to := files.span(s)
-	if from == 0 || files.Untouched(s) {
-		return nil
-	}
-	for _, m := range effect.FindAllStringSubmatch(s.Solution, -1) {
-		if !strings.Contains(files[s.File][from:to], m[1]) && !slices.Contains(names, m[1]) {
-			names = append(names, m[1])
-		}
-	}
-	return names
-}
-
-var spaceOrComment = regexp.MustCompile(`//.*|[ \t\r]+`)
-
-// OddLine returns the number of the only line in which a gap differs from the step's solution, or 0. Code
-// that is written in another way differs in more places.
-func (files Files) OddLine(s Step) (odd int) {
-	from, to := files.span(s)
-	if from == 0 || files.Untouched(s) {
-		return 0
-	}
-	mark, _ := files.lines(s)
-	want := strings.Fields(spaceOrComment.ReplaceAllString(s.Solution, ""))
-	for i, line := range strings.Split(spaceOrComment.ReplaceAllString(files[s.File][from:to], ""), "\n") {
-		switch {
-		case line == "":
-			continue
-		case len(want) == 0, line != want[0] && odd > 0:
-			return 0
-		case line != want[0]:
-			odd = mark + 1 + i
-		}
-		want = want[1:]
-	}
-	if len(want) > 0 {
-		return 0
-	}
-	return odd
-}
-
-// Blame returns the step to fix, and the first test that has failed. That is nil if none has.
-// New code often breaks earlier checks, so the present step n is the suspect, unless a gap is still untouched.
-func (files Files) Blame(n int, res *grader.Result) (Step, *grader.TestResult) {
-	var first *grader.TestResult
-	failed := map[string]bool{}
-	for _, p := range res.Parts {
-		for i, t := range p.Tests {
-			if failed[p.Name+"/"+t.Name] = t.Failure != nil; t.Failure != nil && first == nil {
-				first = &p.Tests[i]
-			}
-		}
-	}
-	broken := slices.DeleteFunc(slices.Clone(All()[:n]), func(s Step) bool {
-		return !slices.ContainsFunc(s.Tests, func(name string) bool { return failed[name] })
+// SameFunction returns an earlier step whose gap follows that of s in the same function, or 0. The own
+// checks can't always tell their mistakes apart, and then count them for s.
+func SameFunction(s Step) int {
+	_, rest, _ := strings.Cut(program()[s.File], "//gap "+s.Name+"\n")
+	rest, _, _ = strings.Cut(rest, "\n}\n")
+	return 1 + slices.IndexFunc(All()[:s.Number-1], func(earlier Step) bool {
+		return strings.Contains(rest, "//gap "+earlier.Name+"\n")
 	})
-	if len(broken) == 0 {
-		return Step{}, nil
-	}
-	if last := broken[len(broken)-1]; last.Number == n && !slices.ContainsFunc(broken, files.Untouched) {
-		return last, first
-	}
-	return broken[0], first
 }
 
-// OwnCause keeps only the cause's lines in the gap of step s. It falls back to those in the first n gaps.
-// It returns nil if no line is left: an unfinished Raft also breaks the rules of later steps.
-func (files Files) OwnCause(c *grader.Cause, s Step, n int) *grader.Cause {
-	if c == nil || files.Untouched(s) {
-		return nil
-	}
-	own := *c
-	own.Lines = nil
-	for _, steps := range [][2]int{{s.Number, s.Number}, {1, n}} {
-		for _, l := range c.Lines {
-			if at := files.StepAt(l.File, l.Line); steps[0] <= at && at <= steps[1] {
-				own.Lines = append(own.Lines, l)
-			}
+// ownPart is the part with each step's own check, which calls the step's function on prepared states.
+// All other tests run a whole cluster, so a mistake in any step can break them.
+const ownPart = "own"
+
+// A Verdict says which step to fix. site/src/steps/blame.ts follows the same rules.
+type Verdict struct {
+	Test  *grader.TestResult // the failure to show
+	Step  int                // 0 if we aren't sure
+	Sure  bool               // the step's own check has failed
+	Cause *grader.Cause      // that has named the step, with only the lines in its gap
+}
+
+// Blame returns the verdict on a result of the first n steps. Its Test is nil if no test has failed.
+//
+// It names the earliest step whose own check fails. Without one, it names a step only if the first
+// failure's cause has lines in that step's gap and in no other.
+func (files Files) Blame(n int, res *grader.Result) Verdict {
+	for _, s := range All()[:n] {
+		t := firstFailure(res, func(t *grader.TestResult) bool { return t.Part == ownPart && t.Name == s.Name })
+		if t != nil {
+			return Verdict{Test: t, Step: s.Number, Sure: true}
 		}
-		if own.Lines != nil {
-			return &own
+	}
+	t := ClusterFailure(res)
+	if t == nil || t.Failure.Cause == nil {
+		return Verdict{Test: t}
+	}
+	cause, suspect := *t.Failure.Cause, 0
+	cause.Lines = nil
+	for _, l := range t.Failure.Cause.Lines {
+		switch step := files.StepAt(l.File, l.Line); {
+		case step == 0 || step > n: // an unfinished Raft also breaks the rules of later steps
+		case suspect != 0 && suspect != step:
+			return Verdict{Test: t}
+		default:
+			suspect, cause.Lines = step, append(cause.Lines, l)
+		}
+	}
+	if suspect == 0 {
+		return Verdict{Test: t}
+	}
+	return Verdict{Test: t, Step: suspect, Cause: &cause}
+}
+
+// ClusterFailure returns the first failed test that runs a whole cluster, or nil. Only such a test
+// has a cause, and a run that is worth watching.
+func ClusterFailure(res *grader.Result) *grader.TestResult {
+	return firstFailure(res, func(t *grader.TestResult) bool { return t.Part != ownPart })
+}
+
+func firstFailure(res *grader.Result, match func(*grader.TestResult) bool) *grader.TestResult {
+	for _, p := range res.Parts {
+		for i := range p.Tests {
+			if t := &p.Tests[i]; t.Failure != nil && match(t) {
+				return t
+			}
 		}
 	}
 	return nil

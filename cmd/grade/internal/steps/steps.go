@@ -128,3 +128,11 @@ func TestsUpTo(n int) (tests []string) {
 	slices.Sort(tests)
 	return slices.Compact(tests)
 }
+
+// ExamsUpTo returns the parts of the Raft lab that pass after the first n steps.
+func ExamsUpTo(n int) (parts []string) {
+	for _, s := range All()[:n] {
+		parts = append(parts, s.Exam...)
+	}
+	return parts
+}

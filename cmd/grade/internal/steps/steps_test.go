@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"cmp"
 	"flag"
 	"go/format"
 	"io/fs"
@@ -21,7 +20,7 @@ import (
 
 var (
 	seeds = flag.Int("seeds", 0, "run each check with this many seeds")
-	soak  = flag.Bool("soak", false, "build the second solution at each step, and look for the cause of each mistake")
+	soak  = flag.Bool("soak", false, "build the second solution at each step")
 )
 
 func write(t *testing.T, files Files) string {
@@ -136,6 +135,8 @@ func TestFinishedProgramPassesTheLab(t *testing.T) {
 }
 
 func TestStepsAreSmallAndComplete(t *testing.T) {
+	codeSpan, member := regexp.MustCompile("`.*?`"), regexp.MustCompile(`\b(rf|args|reply)\.\w+`)
+	var told struct{ en, zh string }
 	total := 0
 	for _, s := range All() {
 		lines := strings.Count(s.Solution, "\n")
@@ -148,70 +149,22 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 				t.Errorf("%s lacks a text: %+v", s.Name, text)
 			}
 		}
+		en, zh := codeSpan.FindAllString(s.en.Task, -1), codeSpan.FindAllString(s.zh.Task, -1)
+		if len(en) != len(zh) || len(s.en.Hints) != len(s.zh.Hints) {
+			t.Errorf("%s differs between the languages: %q and %q", s.Name, en, zh)
+		}
+		for _, name := range member.FindAllString(s.Solution, -1) {
+			if !strings.Contains(told.en+s.en.Task, name) || !strings.Contains(told.zh+s.zh.Task, name) {
+				t.Errorf("%s needs %s, which no task so far names", s.Name, name)
+			}
+		}
+		told.en, told.zh = told.en+s.en.Task, told.zh+s.zh.Task
 		if _, err := os.Stat("../../../../labs/lessons/" + s.Lesson); err != nil {
 			t.Error(err)
 		}
 		if from, _ := Folder(s.Number-1, "zh").span(s); from == 0 {
 			t.Errorf("%s has no mark", s.Name)
 		}
-	}
-}
-
-// Each line of the file has a step, a piece of its solution, a replacement, and how closely the report finds it:
-// the cause has its "line" or one "near" it in the same gap, the line is found when "compared" with the solution,
-// a "name" is missing, or only the "gap" is known.
-func TestMistakesGetTheirRuleAndLine(t *testing.T) {
-	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
-		f := strings.Split(strings.TrimSpace(line), "|")
-		step, right, wrong, want := *named(All(), f[0]), f[1], f[2], f[3]
-		if testing.Short() && wrong != "votes >=" {
-			continue
-		}
-		t.Run(step.Name, func(t *testing.T) {
-			before, after, ok := strings.Cut(step.Solution, right)
-			if !ok {
-				t.Fatalf("the solution has no %q", right)
-			}
-			files := Folder(step.Number-1, "en")
-			files.fill(step, before+wrong+after)
-			p := compile(t, LabName, files)
-			tests, search := step.Tests, *soak || want == "line" || want == "near"
-			if search {
-				tests = TestsUpTo(step.Number)
-			}
-			blamed, test := files.Blame(step.Number, grade(t, p, tests, 0))
-			if blamed.Name != step.Name {
-				t.Fatalf("%q gets the rule of %q", line, blamed.Name)
-			}
-			if search {
-				first := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{*test}}}}
-				if err := grader.FindCauses(t.Context(), p, first); err != nil {
-					t.Fatal(err)
-				}
-			}
-			got := "gap"
-			mark, _ := files.lines(step)
-			for _, l := range cmp.Or(files.OwnCause(test.Failure.Cause, step, step.Number), new(grader.Cause)).Lines {
-				if files.StepAt(l.File, l.Line) != step.Number {
-					t.Log("also shown:", l.Text)
-				} else if got = "near"; l.Line == mark+1+strings.Count(before, "\n") {
-					got = "line"
-					break
-				}
-			}
-			switch odd := files.OddLine(step); {
-			case odd > 0 && odd != mark+1+strings.Count(before, "\n"):
-				t.Errorf("%s: line %d is correct", strings.TrimSpace(line), odd)
-			case odd > 0 && got != "line":
-				got = "compared"
-			}
-			if names := files.Unused(step); len(names) == 1 && strings.Contains(right, names[0]) {
-				got = "name"
-			}
-			if got != want {
-				t.Errorf("%s: got %s", strings.TrimSpace(line), got)
-			}
-		})
 	}
 }
 
@@ -224,9 +177,6 @@ func TestSecondSolutionPasses(t *testing.T) {
 	for _, step := range All() {
 		files.grow(step.Number, "en")
 		files.fill(step, string(must(fs.ReadFile(second, step.Name))))
-		if names := files.Unused(step); names != nil {
-			t.Errorf("%s gets false advice about %v", step.Name, names)
-		}
 		if step.Exam == nil && !*soak {
 			continue
 		}
@@ -264,14 +214,5 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 	}
 	if _, ok := must(Read(dir))[laterFile]; ok {
 		t.Error("the last step keeps", laterFile)
-	}
-}
-
-func TestSkippedStepIsBlamed(t *testing.T) {
-	files := Folder(3, "en")
-	files.fill(All()[1], All()[1].Given)
-	tests := []grader.TestResult{{Name: "timer", Failure: new(grader.Failure)}, {Name: "ask", Failure: new(grader.Failure)}}
-	if s, _ := files.Blame(3, &grader.Result{Parts: []grader.PartResult{{Name: "steps", Tests: tests}}}); s.Name != "timer" {
-		t.Errorf("got %q", s.Name)
 	}
 }

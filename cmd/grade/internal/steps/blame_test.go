@@ -1,0 +1,120 @@
+package steps
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// withMistake returns a folder in which n steps are solved, and one of them has a mistake.
+func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
+	if !strings.Contains(step.Solution, right) {
+		t.Fatalf("the solution has no %q", right)
+	}
+	files := Folder(n-1, "en")
+	files.fill(All()[n-1], All()[n-1].Solution)
+	files.fill(step, strings.Replace(step.Solution, right, wrong, 1))
+	return files
+}
+
+// Each line of the file has a step, a piece of its solution, and a replacement. All other steps are solved,
+// so the mistake must break the own check of no earlier step.
+func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
+	var own []string
+	for _, s := range All() {
+		own = append(own, ownPart+"/"+s.Name)
+	}
+	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
+		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
+		step, right, wrong := *named(All(), f[0]), f[1], f[2]
+		if testing.Short() && wrong != "votes >=" {
+			continue
+		}
+		t.Run(step.Name, func(t *testing.T) {
+			files := withMistake(t, len(All()), step, right, wrong)
+			res := grade(t, compile(t, LabName, files), own, 0)
+			if v := files.Blame(len(All()), res); v.Step != step.Number || !v.Sure {
+				failed, _ := failures(res)
+				t.Errorf("%q instead of %q names step %d: %q", wrong, right, v.Step, failed)
+			}
+		})
+	}
+}
+
+// These mistakes also break tests of whole clusters that belong to other steps.
+func TestCorrectStepIsNotBlamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs all checks so far for each mistake")
+	}
+	for _, c := range []struct{ step, right, wrong, at string }{
+		{"candidate", "votes = 1", "votes = 0", "count"},
+		{"term", "term >", "term >=", "vote"},
+		{"late", "!= role", "== role", "late"},
+		{"start", "rf.lastIndex()", "len(rf.log) - 1", "snapshot"},
+		{"apply", "rf.applyCh <- msg", "go func() { rf.applyCh <- msg }()", "restrict"},
+	} {
+		t.Run(c.step, func(t *testing.T) {
+			step, n := *named(All(), c.step), named(All(), c.at).Number
+			files := withMistake(t, n, step, c.right, c.wrong)
+			res := grade(t, compile(t, LabName, files), TestsUpTo(n), 0)
+			if v := files.Blame(n, res); v.Step != step.Number || !v.Sure {
+				t.Errorf("step %d names step %d", n, v.Step)
+			}
+		})
+	}
+}
+
+func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
+	const n = 6
+	files := Folder(n+1, "en")
+	for _, c := range []struct {
+		causeIn     []int // the steps whose gaps have the cause's lines; 0 is outside all gaps
+		step, lines int
+	}{
+		{nil, 0, 0},
+		{[]int{0}, 0, 0},
+		{[]int{4}, 4, 1},
+		{[]int{4, 0, 4}, 4, 2},
+		{[]int{4, 6}, 0, 0},
+		{[]int{7}, 0, 0},
+	} {
+		var lines []string
+		for _, step := range c.causeIn {
+			mark := 0
+			if step > 0 {
+				mark, _ = files.lines(All()[step-1])
+			}
+			lines = append(lines, fmt.Sprintf(`{"file": "raft/election.go", "line": %d}`, mark+1))
+		}
+		failure := new(grader.Failure)
+		if err := json.Unmarshal([]byte(`{"cause": {"lines": [`+strings.Join(lines, ",")+`]}}`), failure); err != nil {
+			t.Fatal(err)
+		}
+		tests := []grader.TestResult{{Part: "steps", Name: "vote", Failure: failure}}
+		v := files.Blame(n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}})
+		shown := 0
+		if v.Cause != nil {
+			shown = len(v.Cause.Lines)
+		}
+		if v.Test == nil || v.Sure || v.Step != c.step || shown != c.lines {
+			t.Errorf("a cause in %v gives %+v", c.causeIn, v)
+		}
+	}
+}
+
+func TestStepsInTheSameFunction(t *testing.T) {
+	got := map[string]string{}
+	for _, s := range All() {
+		if n := SameFunction(s); n > 0 {
+			got[All()[n-1].Name] = s.Name
+		}
+	}
+	if !maps.Equal(got, sharesFunction) {
+		t.Errorf("got %v", got)
+	}
+}
