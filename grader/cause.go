@@ -19,28 +19,27 @@ type Cause = diagnosis.Cause
 // Limits for the runs that FindCauses repeats, in the units of tape.Recorder. A million take less than a second.
 // They count work and not time, so that a report is the same on every machine.
 const (
-	causesCost = 1_000_000 // for all failing runs
+	causesCost = 1_000_000 // for all failing runs, but see costLimit
 	floodCost  = 400_000   // for one that has exceeded a budget, and so repeats itself
 	sampleCost = 80_000    // for each further run that confirms the roles of variables
 )
 
 // FindCauses repeats failing runs with probes, and adds the first wrong step and its lines to their failures.
-// It changes no verdict, and does nothing if all tests pass. Its work is limited: of many failures, it takes those
-// of the earliest parts, and each property before any comes twice. The only error is that of ctx.
+// It changes no verdict, and does nothing if all tests pass. Its work is limited: of many failures, it takes each
+// distinct symptom before any comes twice. The only error is that of ctx.
 func FindCauses(ctx context.Context, p *Program, res *Result) error {
-	var first, later []*TestResult
+	var failed []*TestResult
 	for _, part := range res.Parts {
 		for i, t := range part.Tests {
-			switch {
-			case t.Failure == nil:
-			case slices.ContainsFunc(first, func(f *TestResult) bool { return f.Failure.Property == t.Failure.Property }):
-				later = append(later, &part.Tests[i])
-			default:
-				first = append(first, &part.Tests[i])
+			if t.Failure != nil {
+				failed = append(failed, &part.Tests[i])
 			}
 		}
 	}
-	p.findCauses(ctx, append(first, later...)...)
+	p.findCauses(ctx, slices.Clone(failed)...)
+	for _, t := range failed {
+		p.lab.addTestHints(t)
+	}
 	return ctx.Err()
 }
 
@@ -66,8 +65,8 @@ func (f *Failure) explained() bool {
 
 // FindCause is FindCauses for the outcome of a single run.
 func FindCause(ctx context.Context, p *Program, r Run, out *Outcome) error {
-	p.findCauses(ctx, &TestResult{Part: r.Part, Name: r.Test, Runs: []RunResult{out.Run}, Failure: out.Failure})
-	return ctx.Err()
+	t := TestResult{Part: r.Part, Name: r.Test, Runs: []RunResult{out.Run}, Failure: out.Failure}
+	return FindCauses(ctx, p, &Result{Parts: []PartResult{{Tests: []TestResult{t}}}})
 }
 
 func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
@@ -86,8 +85,10 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 	defer taper.close()
 
 	var runs []tapedRun
-	for _, t := range failed {
-		t.Failure.analyze(func() { runs = append(runs, taper.repeatFailure(ctx, t)...) })
+	failed, symptoms := bySymptom(failed)
+	for i, t := range failed {
+		limit := costLimit(i, symptoms, taper.cost)
+		t.Failure.analyze(func() { runs = append(runs, taper.repeatFailure(ctx, t, limit)...) })
 	}
 	if len(runs) == 0 {
 		return
@@ -119,8 +120,8 @@ type tapedRun struct {
 }
 
 // repeatFailure returns the failing run of a test, or none if the limit for the work is reached.
-func (t *taper) repeatFailure(ctx context.Context, failed *TestResult) []tapedRun {
-	f, limit := failed.Failure, causesCost-t.cost
+func (t *taper) repeatFailure(ctx context.Context, failed *TestResult, limit int) []tapedRun {
+	f := failed.Failure
 	test, err := t.program.lab.test(failed.Part, failed.Name)
 	i := slices.IndexFunc(failed.Runs, func(r RunResult) bool { return r.Seed == f.Seed })
 	if err != nil || i < 0 || limit < sampleCost {

@@ -1,6 +1,7 @@
 package grader
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -40,12 +41,16 @@ func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 	for lab, hints := range all {
 		for name, h := range hints {
 			texts := append([]i18n.Text{h.Title, h.Meaning}, h.Hints...)
+			ofTest := strings.Contains(name, "/")
+			if ofTest {
+				texts = h.Hints
+			}
 			for _, text := range texts {
 				if text.En == "" || text.Zh == "" {
 					t.Errorf("%s, %s: expected each text in English and Chinese, found %v", lab, name, text)
 				}
 			}
-			if len(h.Hints) != 3 {
+			if len(h.Hints) != 3 && !ofTest {
 				t.Errorf("%s, %s: expected three steps of hints, found %d", lab, name, len(h.Hints))
 			}
 		}

@@ -145,7 +145,7 @@ func (l *Lab) test(part, name string) (*script.Test, error) {
 	return nil, fmt.Errorf("%w: the lab %s has no test %s/%s", ErrNoTests, l.Name, part, name)
 }
 
-// Hints holds a lab's hints for each property, by its name.
+// Hints holds a lab's hints for each property, by its name, and for some tests, by PART/TEST.
 type Hints map[string]Hint
 
 // findsCauses reports whether failures get a cause. The steps want causes, although they bring their own hints.

@@ -114,6 +114,7 @@ test('the hints are complete', () => {
   const hints = JSON.parse(read('raft/hints.json')) as Record<string, Record<string, unknown>>;
   assert.ok(Object.keys(hints).length >= 26);
   for (const [name, h] of Object.entries(hints)) {
+    if (name.includes('/')) continue; // a test has only hints, and Go's tests check them
     const texts = [h['title'], h['meaning'], ...(h['hints'] as unknown[])];
     assert.equal(texts.length, 5, name);
     for (const t of texts) text.parse(t);
