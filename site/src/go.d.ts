@@ -113,6 +113,7 @@ export interface Failure {
   replay?: string;
   evidence?: Text[];
   unfinished?: boolean;
+  unread?: Text[];
 }
 
 export interface VariablesInfo {
@@ -241,6 +242,7 @@ export interface Result {
   max: number;
   parts: PartResult[];
   further?: TestResult[];
+  unread?: Text[];
   hash: string;
   timing: Timing;
 }
@@ -251,9 +253,15 @@ export interface Run {
   seed: number;
 }
 
+export interface Work {
+  seen: number;
+  missing?: number;
+}
+
 export interface Outcome {
   run: RunResult;
   failure?: Failure;
+  work: Work;
 }
 
 export interface Counterexample {
