@@ -25,7 +25,7 @@ func (r *Report) Failure(t *grader.TestResult) {
 	f := t.Failure
 	r.failureHead(t)
 	r.failedRuns(t)
-	r.cause(f, true)
+	r.cause(f)
 	r.why(f)
 	r.variables(f)
 	if len(f.Events) > 0 {
@@ -367,11 +367,14 @@ func (r *Report) excerpt(pos string) {
 		if n < at-1 {
 			continue
 		}
-		l := cut(strings.TrimRight(clean(scan.Text()), " "), max(r.o.Width-11, 20))
-		if n == at {
-			r.printf("  %s %s %s %s\n", r.p.bad(r.g.mark), padLeft(strconv.Itoa(n), 4), r.p.dim(r.g.bar), r.p.bold(l))
-		} else {
-			r.printf("    %s %s %s\n", r.p.dim(padLeft(strconv.Itoa(n), 4)), r.p.dim(r.g.bar), r.p.dim(l))
+		mark, num := r.p.bad(r.g.mark), strconv.Itoa(n)
+		for _, l := range wrapSome(strings.TrimRight(clean(scan.Text()), " "), max(r.o.Width-11, 20)) {
+			if n == at {
+				r.printf("  %s %s %s %s\n", mark, padLeft(num, 4), r.p.dim(r.g.bar), r.p.bold(l))
+			} else {
+				r.printf("    %s %s %s\n", r.p.dim(padLeft(num, 4)), r.p.dim(r.g.bar), r.p.dim(l))
+			}
+			mark, num = " ", ""
 		}
 	}
 }

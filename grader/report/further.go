@@ -75,6 +75,9 @@ func FurtherAdvice(res *grader.Result, o Options) []string {
 func (r *Report) furtherLine(tests []*grader.TestResult) string {
 	f := tests[0].Failure
 	message := strings.TrimRight(strings.Join(strings.Fields(r.in(f.Message)), " "), ".。")
+	if place := Place(f); place != "" {
+		message += " (" + place + ")"
+	}
 	return clean(fmt.Sprintf(r.m.furtherLine, TestNames(fullNames(tests), r.o.Lang), property(f), message))
 }
 

@@ -13,9 +13,9 @@ import (
 
 // GroupFailures groups failing tests by their reason. Reasons are sorted in the order in which
 // to fix them: later parts build on earlier ones, and a broken safety property often explains
-// why something takes too long.
+// why a program panics, or why something takes too long.
 func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind, reason string)) [][]T {
-	urgency := []check.Kind{check.Fault, check.Safety, check.Liveness, check.Budget, check.Engine}
+	urgency := []check.Kind{check.Safety, check.Fault, check.Liveness, check.Budget, check.Engine}
 	var groups [][]T
 	index := make(map[string]int) // of a group, by its reason
 	parts := make(map[string]int) // their order
@@ -63,6 +63,11 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	located := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
 	for _, g := range groups {
 		moveToFront(g, located)
+		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) { // other tests show the step more directly
+			moveToFront(g, func(t *grader.TestResult) bool {
+				return located(t) && t.Part == g[0].Part && t.Failure.Kind == check.Safety
+			})
+		}
 	}
 	moveToFront(groups, func(g []*grader.TestResult) bool { return located(g[0]) && g[0].Part == failing[0].Part })
 	// In the first part that fails, missing code matters more than anything else.
@@ -77,7 +82,7 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 			return cmp.Compare(len(a.Failure.History), len(b.Failure.History))
 		})
 	}
-	return groups
+	return causesFirst(groups)
 }
 
 // moveToFront moves the first element that ok accepts to the front.

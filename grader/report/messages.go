@@ -3,7 +3,8 @@ package report
 // messages holds all texts of this package in one language. A test checks that no text is
 // missing and that both languages use the same arguments.
 type messages struct {
-	comma string // between two things of one line
+	comma  string // between two things of one line
+	period string // between two sentences
 
 	// Progress.
 	stageCheck, stageLibrary, stageSelfTest, stageBuild, stageCompile, stageTest, stageHunt string
@@ -37,6 +38,9 @@ type messages struct {
 	inFunction string // place, function, role
 	printedBy  string // server
 	moreCauses string // count
+	moreAt     string // count, places
+	afterStep  string // time, place
+	panicAfter string // test, place
 	stageCause string // points, of
 
 	// Points.
@@ -78,7 +82,7 @@ type messages struct {
 }
 
 var english = messages{
-	comma: ", ",
+	comma: ", ", period: ". ",
 
 	stageCheck:    "reading your files",
 	stageLibrary:  "compiling Go's standard library for WebAssembly",
@@ -122,7 +126,9 @@ var english = messages{
 	nothingPrinted: "nothing",
 
 	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
-	moreCauses: "and %d more", stageCause: "FAILED  %s of %s points. Looking for the cause",
+	afterStep:  "Before that, at %.3f s, its run shows the same kind of wrong step as %s.",
+	panicAfter: "In %s, a panic at %s follows such a step.",
+	moreCauses: "and %d more", moreAt: "and %d more: %s", stageCause: "FAILED  %s of %s points. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:    "PASSED  %s of %s points",
@@ -178,7 +184,7 @@ var english = messages{
 }
 
 var chinese = messages{
-	comma: "，",
+	comma: "，", period: "。",
 
 	stageCheck:    "读取代码",
 	stageLibrary:  "为 WebAssembly 编译 Go 标准库",
@@ -217,7 +223,9 @@ var chinese = messages{
 	nothingPrinted: "无",
 
 	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
-	moreCauses: "另有 %d 个", stageCause: "未通过  %s 分（满分 %s）。正在查找原因",
+	afterStep:  "在那次运行中，更早的 %.3f s 处出现过与 %s 同类的错误步骤。",
+	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
+	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", stageCause: "未通过  %s 分（满分 %s）。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:    "通过  %s 分（满分 %s）",

@@ -1,12 +1,9 @@
 package report
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
 )
 
 // screen is the number of lines that the default report of a failing grading fits in.
@@ -17,19 +14,23 @@ const defaultHints = 2
 
 // detail says how much a summary shows.
 type detail struct {
-	variables, advice, difference, runs, origin, prints, names bool
-	steps, hints, others                                       int
+	variables, advice, difference, runs, origin, prints, names, table, evidence bool
+	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
+	roles, sources              bool
+	steps, hints, others, lines int
 }
 
-// cuts returns the ways to shorten a summary, the least painful one first. They leave what the reader has asked for.
-func (r *Report) cuts(d *detail, f *grader.Failure) []func() {
-	keepHints := func(n int) {
-		if r.o.Hints <= defaultHints && (n > 0 || !f.Unfinished) {
-			d.hints = min(d.hints, n)
-		}
-	}
-	return []func(){
-		func() { d.variables = r.o.State },
+// cuts returns the ways to shorten a summary, the least painful one first.
+func cuts(d *detail, f *grader.Failure) []func() {
+	// The hint of a cause comes first, and says more than those of the property.
+	explained := f.Cause != nil && !f.Cause.What.IsZero()
+	list := []func(){
+		func() {
+			if explained {
+				d.hints = min(d.hints, 1)
+			}
+		},
+		func() { d.variables = false },
 		func() { d.advice = false },
 		func() { d.difference = len(f.History) > 0 },
 		func() {
@@ -38,45 +39,76 @@ func (r *Report) cuts(d *detail, f *grader.Failure) []func() {
 			}
 		},
 		func() { d.runs = false },
-		func() { keepHints(1) },
+		func() { d.hints = min(d.hints, 1) },
 		func() { d.origin = false },
 		func() { d.steps = min(d.steps, 4) },
 		func() { d.prints = false },
 		func() { d.names = false },
-		func() { d.others = min(d.others, 4) },
-		func() { keepHints(0) },
-		func() { d.steps = 0 },
-		func() { d.others = min(d.others, 2) },
+		func() { d.roles = false },
+		func() { d.sources = false },
+		func() { d.table = false },
 	}
+	for n := min(d.others-1, screen); n > 0; n-- {
+		list = append(list, func() { d.others = n })
+	}
+	return append(list,
+		func() {
+			if !f.Unfinished {
+				d.hints = 0
+			}
+		},
+		func() { d.steps = 0 },
+		func() { d.others = 0 },
+		func() { d.evidence = false },
+		func() { d.lines = 1 },
+	)
 }
 
-// summary writes the default report of a failing grading: the failure to fix first, a line for each other cause,
-// and the points. It leaves out details until that fits on a screen.
+// fullDetail leaves nothing out.
+func (r *Report) fullDetail(f *grader.Failure, others int) detail {
+	d := detail{true, true, true, true, true, true, true, true, true, true, true, len(f.Steps), r.o.Hints, others, 0}
+	if f.Cause != nil {
+		d.lines = len(f.Cause.Lines)
+	}
+	return d
+}
+
+// summary writes the default report of a failing grading: the failure to fix first, a sentence for each other cause,
+// and the points. It leaves out details until that fits on a screen. What the reader has asked for comes on top.
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
+	var b strings.Builder
+	draft := *r
+	draft.w, draft.o.Budgets, draft.o.State, draft.o.Hints = &b, false, false, min(r.o.Hints, defaultHints)
 	f := groups[0][0].Failure
-	d := detail{true, true, true, true, true, true, true, len(f.Steps), r.o.Hints, len(groups)}
-	for _, cut := range r.cuts(&d, f) {
-		var b strings.Builder
-		draft := *r
-		draft.w, draft.o.Budgets = &b, false
+	d := draft.fullDetail(f, len(groups)-1)
+	for _, cut := range cuts(&d, f) {
+		b.Reset()
 		if draft.summarise(res, groups, d); strings.Count(b.String(), "\n") <= screen {
 			break
 		}
 		cut()
+	}
+	if d.variables = d.variables || r.o.State; r.o.Hints > defaultHints {
+		d.hints = r.o.Hints
 	}
 	r.summarise(res, groups, d)
 }
 
 func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d detail) {
 	r.brief(groups[0], d)
-	r.otherCauses(groups[1:], d.others)
+	r.otherCauses(groups, d)
 	if r.o.Budgets {
 		r.budgets(res)
 	}
 	if d.advice {
 		r.advice(res)
 	}
-	r.points(res)
+	if d.table {
+		r.points(res)
+	} else if Tally(res, r.o.Lang) != "" {
+		r.printf("\n")
+		r.tally(res)
+	}
 	r.remarks(res)
 	if d.origin {
 		r.origin(res)
@@ -87,9 +119,7 @@ func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d 
 
 // Brief writes what matters most about a test's failure, in about a screen.
 func (r *Report) Brief(t *grader.TestResult) {
-	r.brief([]*grader.TestResult{t}, detail{
-		variables: true, difference: true, runs: true, prints: true, steps: len(t.Failure.Steps), hints: r.o.Hints,
-	})
+	r.brief([]*grader.TestResult{t}, r.fullDetail(t.Failure, 0))
 }
 
 // brief writes the first one of some failures with the same cause.
@@ -100,12 +130,13 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		r.failedRuns(t)
 	}
 	if d.names && len(tests) > 1 {
-		r.printf("  %s\n", cut(SameReason(fullNames(tests), r.o.Lang), r.o.Width-2))
+		r.text("  ", SameReason(fullNames(tests), r.o.Lang), r.p.plain)
 	}
 	if again := r.replay(t); again != "" {
 		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
 	}
-	r.cause(f, false)
+	r.briefCause(f, d)
+	r.panicAfter(tests)
 	if d.difference {
 		r.difference(f)
 	}
@@ -120,8 +151,10 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 	if d.prints && !r.causePrints(f) {
 		r.output(f, 4)
 	}
-	f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
-	r.evidence(f)
+	if d.evidence {
+		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
+		r.evidence(f)
+	}
 	if d.hints > 0 || r.o.Hints == 0 {
 		fewer := *r
 		fewer.o.Hints = d.hints
@@ -129,77 +162,5 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 			f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 		}
 		fewer.hints(f)
-	}
-}
-
-// cause writes the wrong step and its lines. Unless full is set, each of them takes one line.
-func (r *Report) cause(f *grader.Failure, full bool) {
-	c := f.Cause
-	if c == nil {
-		return
-	}
-	r.section(fmt.Sprintf(r.m.causeAt, r.in(c.Title), float64(c.Time)/1e9), "")
-	if !c.What.IsZero() {
-		r.text("    ", r.in(c.What), r.p.plain)
-	}
-	places := 0
-	for _, l := range c.Lines {
-		places = max(places, width(clean(l.Place())))
-	}
-	for _, l := range c.Lines {
-		place, text, role := clean(l.Place()), clean(l.Text), r.in(l.Role)
-		if full {
-			r.text("    ", fmt.Sprintf(r.m.inFunction, place, cmp.Or(clean(l.Function), "package"), role), r.p.accent)
-			r.quote(l.Line, text)
-			continue
-		}
-		room := max(20, r.o.Width-6-places)
-		if role = "  // " + role; width(text+role) > room {
-			role = ""
-		}
-		r.printf("    %s  %s%s\n", r.p.accent(pad(place, places)), r.p.bold(cut(text, room)), r.p.dim(role))
-	}
-	if full {
-		r.causePrints(f)
-	}
-}
-
-// causePrints writes what a server had printed at its wrong step, and reports whether there was anything.
-func (r *Report) causePrints(f *grader.Failure) bool {
-	c := f.Cause
-	if c == nil || len(c.Prints) == 0 {
-		return false
-	}
-	r.section(fmt.Sprintf(r.m.printedBy, check.ShortName(c.Server, f.Servers)), "")
-	r.block(strings.Join(c.Prints, "\n"), len(c.Prints), true)
-	return true
-}
-
-// otherCauses writes a line for each group of failures, up to a number of lines. It begins with the place of
-// the cause, or else with a test.
-func (r *Report) otherCauses(groups [][]*grader.TestResult, most int) {
-	if len(groups) == 0 {
-		return
-	}
-	r.section(r.m.others, "")
-	shown := groups
-	if len(groups) > most {
-		shown = groups[:most-1]
-	}
-	var rows [][]string
-	for _, tests := range shown {
-		f := tests[0].Failure
-		what := f.Property + ": " + r.in(f.Message)
-		if f.Cause != nil && !f.Cause.What.IsZero() {
-			what = r.in(f.Cause.What)
-		}
-		rows = append(rows, []string{clean(cmp.Or(Place(f), fullNames(tests)[0])), strings.ReplaceAll(what, "\n", " ")})
-	}
-	for _, row := range rows {
-		w := columns(rows)[0]
-		r.printf("    %s  %s\n", r.p.accent(pad(row[0], w)), cut(row[1], r.o.Width-6-w))
-	}
-	if more := len(groups) - len(shown); more > 0 {
-		r.printf("    %s\n", r.p.dim(fmt.Sprintf(r.m.moreCauses, more)))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
@@ -35,7 +36,14 @@ func withCauses(lines ...int) *grader.Result {
 }
 
 func TestDefaultReportFitsOnAScreen(t *testing.T) {
-	for _, res := range []*grader.Result{sample(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5)} {
+	long := withCauses(1, 2, 3)
+	for _, p := range long.Parts {
+		for i := range p.Tests[0].Failure.Cause.Lines {
+			p.Tests[0].Failure.Cause.Lines[i].Text = strings.Repeat("a && ", 2000)
+		}
+	}
+	many := withCauses(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20)
+	for _, res := range []*grader.Result{sample(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5), many, long} {
 		for _, lang := range []string{"en", "zh"} {
 			out := string(show(report.Options{Lang: lang, Hints: 2}, res))
 			if n := strings.Count(out, "\n"); n > 35 || strings.Contains(out, "\x1b") {
@@ -48,8 +56,76 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 func TestFailuresAreGroupedByCause(t *testing.T) {
 	out := string(show(report.Options{}, withCauses(7, 8, 7, 0, 8)))
 	first, others, _ := strings.Cut(out, "Other failures\n")
-	others, _, _ = strings.Cut(others, "\n\n")
-	if !strings.Contains(first, "raft/a.go:7  rf.commit = n") || !strings.HasPrefix(others, "    raft/a.go:8  It commits.") || strings.Contains(others, "\n") {
-		t.Errorf("want line 7 in full, and one line about line 8:\n%s", out)
+	if !strings.Contains(first, "raft/a.go:7  rf.commit = n") || !strings.HasPrefix(others, "    raft/a.go:8  ") || strings.Count(others, "raft/a.go") != 1 {
+		t.Errorf("want line 7 in full, and line 8 once:\n%s", out)
+	}
+}
+
+// unwrapped returns a report's words, with one space between them.
+func unwrapped(o report.Options, res *grader.Result) string {
+	return strings.Join(strings.Fields(string(show(o, res))), " ")
+}
+
+func TestTextIsWrappedAndNotCut(t *testing.T) {
+	const condition = "if args.PrevLogIndex > rf.lastIndex() || rf.entry(args.PrevLogIndex).Term != args.PrevLogTerm {"
+	res := withCauses(1, 2, 3)
+	res.Parts[0].Tests[0].Failure.Cause.Lines[0].Text = condition
+	out, sentence := unwrapped(report.Options{Hints: 2}, res), strings.TrimSpace(strings.Repeat("It commits. ", 10))
+	if !strings.Contains(out, condition) || strings.Count(out, sentence) != 3 {
+		t.Errorf("want the whole condition and three whole sentences:\n%s", out)
+	}
+	for line := range strings.Lines(string(show(report.Options{Hints: 2}, res))) {
+		if len([]rune(line)) > 81 {
+			t.Errorf("wider than 80 columns: %s", line)
+		}
+	}
+}
+
+func TestMoreHintsHideNoCause(t *testing.T) {
+	res := withCauses(1, 2, 3, 4, 5)
+	_, want, _ := strings.Cut(unwrapped(report.Options{Hints: 2}, res), "Other failures")
+	first, got, _ := strings.Cut(unwrapped(report.Options{Hints: 3}, res), "Other failures")
+	if got != want || !strings.Contains(first, "Hint 3") {
+		t.Errorf("want three hints and then %q, got:\n%s\n%s", want, first, got)
+	}
+}
+
+func TestPanicFollowsItsCause(t *testing.T) {
+	const link = "same kind of wrong step as raft/a.go:2"
+	for _, c := range []struct {
+		name      string
+		part      string // of the panic; the wrong step is in part1
+		seed      uint64 // of the run with step; the panic has 4
+		step      grader.WrongStep
+		stepFirst bool
+		linked    bool
+	}{
+		{"its run shows the step", "part0", 4, grader.WrongStep{Rule: "entry-dropped"}, true, true},
+		{"another run shows it", "part1", 3, grader.WrongStep{Rule: "entry-dropped"}, true, false},
+		{"another kind of step", "part1", 4, grader.WrongStep{Rule: "second-vote"}, true, false},
+		{"nothing links it to a later part", "part0", 4, grader.WrongStep{Rule: "second-vote"}, false, false},
+	} {
+		res := withCauses(1, 2)
+		panicked, wrong := &res.Parts[0].Tests[0], &res.Parts[1].Tests[0]
+		panicked.Part, panicked.Runs = c.part, []grader.RunResult{{Seed: c.seed, WrongSteps: []grader.WrongStep{c.step}}}
+		f := panicked.Failure
+		f.Kind, f.Property, f.Code = check.Fault, string(check.NoPanic), "raft/a.go:1"
+		f.Cause = &grader.Cause{Rule: "stopped", Lines: f.Cause.Lines}
+		wrong.Failure.Kind, wrong.Failure.Cause.Rule = check.Liveness, "entry-dropped"
+		out := unwrapped(report.Options{}, res)
+		if (report.FixFirst(res) == wrong) != c.stepFirst || strings.Contains(out, link) != c.linked {
+			t.Errorf("%s: want the step first: %t, and a link: %t, got:\n%s", c.name, c.stepFirst, c.linked, out)
+		}
+	}
+}
+
+func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
+	res := withCauses(7, 7)
+	res.Parts[1].Tests[0].Part = "part0"
+	f := res.Parts[0].Tests[0].Failure
+	f.Kind, f.Property = check.Fault, string(check.NoPanic)
+	out := unwrapped(report.Options{}, res)
+	if report.FixFirst(res).Failure == f || !strings.Contains(out, "a panic at raft/apply.go:3 follows") {
+		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)
 	}
 }

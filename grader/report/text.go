@@ -92,6 +92,12 @@ func wrap(s string, n int) []string {
 	return lines
 }
 
+// longestText limits a text from the student's program, in columns. No sentence or line of code should need more.
+const longestText = 400
+
+// wrapSome is wrap for a text from the student's program, which can have any length.
+func wrapSome(s string, n int) []string { return wrap(cut(s, longestText), n) }
+
 // words splits a line into the pieces that wrap keeps together: a word with its spaces, or a
 // wide rune with the punctuation after it.
 func words(s string) []string {

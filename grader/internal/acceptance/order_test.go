@@ -1,0 +1,51 @@
+package acceptance
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func TestReportsPutCausesInOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a build for each case")
+	}
+	t.Parallel()
+	for _, c := range []struct {
+		program, tests string
+		want           []string // in this order
+	}{
+		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
+			"Leader Completeness", "doesn't conflict with the leader's log.",
+			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {",
+			"Other failures", "raft/apply.go:39", "is stuck while its service doesn't read applyCh", "has not returned after",
+		}},
+		{"cut-log-panics", "agreement/(reordered|late_requests)", []string{
+			"First wrong step", "raft/replication.go:63 rf.log = append(", "raft/raft.go:186",
+		}},
+		{"own-names-timer", "agreement/(basic|old_logs)", []string{
+			"Hint 1 Don't restart the election timer when you refuse a candidate",
+		}},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
+			findCauses(t, p, res.Parts[0].Tests...)
+			var shown strings.Builder
+			report.New(&shown, report.Options{Hints: 2, Width: 80}).Result(res)
+			if strings.Count(shown.String(), "\n") > 35 || strings.Contains(shown.String(), "…") {
+				t.Errorf("want at most 35 lines, and none cut:\n%s", &shown)
+			}
+			rest, found := strings.Join(strings.Fields(shown.String()), " "), false
+			for _, want := range c.want {
+				if _, rest, found = strings.Cut(rest, want); !found {
+					t.Fatalf("want %q next:\n%s", want, &shown)
+				}
+			}
+		})
+	}
+}

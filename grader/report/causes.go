@@ -1,0 +1,154 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+)
+
+// cause writes the wrong step, its lines with their functions, and what the server had printed.
+func (r *Report) cause(f *grader.Failure) {
+	if f.Cause == nil {
+		return
+	}
+	r.causeHead(f.Cause)
+	for _, l := range f.Cause.Lines {
+		r.text("    ", fmt.Sprintf(r.m.inFunction, clean(l.Place()), cmp.Or(clean(l.Function), "package"), r.in(l.Role)), r.p.accent)
+		r.quote(l.Line, clean(l.Text))
+	}
+	r.causePrints(f)
+}
+
+func (r *Report) causeHead(c *grader.Cause) {
+	r.section(fmt.Sprintf(r.m.causeAt, r.in(c.Title), float64(c.Time)/1e9), "")
+	if !c.What.IsZero() {
+		r.text("    ", r.in(c.What), r.p.plain)
+	}
+}
+
+// briefCause writes the wrong step, and each of its lines next to its place.
+func (r *Report) briefCause(f *grader.Failure, d detail) {
+	if f.Cause == nil {
+		return
+	}
+	r.causeHead(f.Cause)
+	lines, places := f.Cause.Lines[:d.lines], 0
+	for _, l := range lines {
+		places = max(places, width(clean(l.Place())))
+	}
+	for _, l := range lines {
+		r.sourceLine(pad(clean(l.Place()), places), clean(l.Text), r.in(l.Role), d.roles)
+	}
+}
+
+// sourceLine writes a place and its code. The role follows as a comment if it fits on the last line, or with always.
+func (r *Report) sourceLine(place, code, role string, always bool) {
+	head, indent := "    "+r.p.accent(place)+"  ", strings.Repeat(" ", 6+width(place))
+	if r.o.Width-len(indent) < 20 { // the place leaves no room
+		r.printf("    %s\n", r.p.accent(place))
+		head, indent = "      ", "      "
+	}
+	room := r.o.Width - len(indent)
+	lines := wrapSome(code, room)
+	for i, l := range lines {
+		comment := ""
+		if i == len(lines)-1 && role != "" && width(l+"  // "+role) <= room {
+			comment, role = r.p.dim("  // "+role), ""
+		}
+		r.printf("%s%s%s\n", head, r.p.bold(l), comment)
+		head = indent
+	}
+	if role != "" && always {
+		r.text(indent, "// "+role, r.p.dim)
+	}
+}
+
+// causePrints writes what a server had printed at its wrong step, and reports whether there was anything.
+func (r *Report) causePrints(f *grader.Failure) bool {
+	c := f.Cause
+	if c == nil || len(c.Prints) == 0 {
+		return false
+	}
+	r.section(fmt.Sprintf(r.m.printedBy, check.ShortName(c.Server, f.Servers)), "")
+	r.block(strings.Join(c.Prints, "\n"), len(c.Prints), true)
+	return true
+}
+
+// panicAfter names the first panic among tests with the same cause, if the cause of its own run is that wrong step.
+func (r *Report) panicAfter(tests []*grader.TestResult) {
+	for _, t := range tests {
+		if f := t.Failure; f.Property == string(check.NoPanic) && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
+			r.text("    ", clean(fmt.Sprintf(r.m.panicAfter, t.Part+"/"+t.Name, f.Code)), r.p.plain)
+			return
+		}
+	}
+}
+
+// otherCauses writes a place and a sentence for each group of failures after the first. Of those that d leaves out,
+// it writes only the places.
+func (r *Report) otherCauses(groups [][]*grader.TestResult, d detail) {
+	if len(groups) < 2 {
+		return
+	}
+	r.section(r.m.others, "")
+	shown, column := groups[1:1+d.others], 0
+	for _, tests := range shown {
+		column = max(column, width(placeOrName(tests)))
+	}
+	for i, tests := range shown {
+		f, place, what := tests[0].Failure, placeOrName(tests), r.sentence(tests[0], groups[:1+i])
+		if d.sources && f.Cause != nil && len(f.Cause.Lines) > 0 {
+			r.sourceLine(place, clean(f.Cause.Lines[0].Text), "", false)
+			r.text("      ", what, r.p.plain)
+		} else {
+			r.labeled(pad(place, column), what)
+		}
+	}
+	var places []string
+	for _, tests := range groups[1+d.others:] {
+		places = append(places, placeOrName(tests))
+	}
+	if len(places) == 0 {
+		return
+	}
+	more := fmt.Sprintf(r.m.moreAt, len(places), strings.Join(places, r.m.comma))
+	if len(wrap(more, r.o.Width-4)) > 2 {
+		more = fmt.Sprintf(r.m.moreCauses, len(places))
+	}
+	r.text("    ", more, r.p.dim)
+}
+
+// placeOrName returns the place of a group's cause, or else its first test.
+func placeOrName(tests []*grader.TestResult) string {
+	return clean(cmp.Or(Place(tests[0].Failure), fullNames(tests)[0]))
+}
+
+// sentence says why a test fails. For a panic, it also names the earlier group whose wrong step its run shows.
+func (r *Report) sentence(t *grader.TestResult, earlier [][]*grader.TestResult) string {
+	f := t.Failure
+	if f.Cause != nil && !f.Cause.What.IsZero() {
+		return r.in(f.Cause.What)
+	}
+	what := f.Property + ": " + cut(strings.ReplaceAll(r.in(f.Message), "\n", " "), longestText)
+	for _, g := range earlier {
+		if step := stepBefore(t, g[0].Failure); step != nil {
+			what = strings.TrimRight(what, ".。") + r.m.period
+			return what + fmt.Sprintf(r.m.afterStep, float64(step.Time)/1e9, placeOrName(g))
+		}
+	}
+	return what
+}
+
+// labeled writes a paragraph that begins with a label. Its further lines are indented.
+func (r *Report) labeled(label, s string) {
+	for i, l := range wrap(label+"  "+s, r.o.Width-6) {
+		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
+			r.printf("    %s%s\n", r.p.accent(label), rest)
+		} else {
+			r.printf("      %s\n", l)
+		}
+	}
+}
