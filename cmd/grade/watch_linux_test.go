@@ -73,6 +73,21 @@ func TestWatchKeysForFailure(t *testing.T) {
 	press("", "Event log")
 }
 
+func TestWatchShowsProgress(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	correct, err := os.ReadFile("../../grader/testdata/correct/raft/election.go")
+	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug"))); err != nil {
+		t.Fatal(err)
+	}
+	press := inTerminal(t, "watch", "persistence/one_vote", dir)
+	press("", "FAILED  tests: 0/1")
+	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
+	press("", "Since your last change: from 0 to ")
+	press("", "no longer seen  RequestVote: Server ")
+	press("q", "\x1b[?1049l")
+}
+
 func TestWatchGoesOnToNextPart(t *testing.T) {
 	t.Parallel()
 	press := inTerminal(t, "watch", "--seeds", "1", "election", "../../grader/testdata/correct")

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/progress"
 )
 
 // A watchSession grades for a watcher, shows the results, and answers keys.
@@ -32,6 +33,7 @@ type watchSession struct {
 	g    *grading
 	f    *gradeFlags
 	last watchResult
+	seen progress.Tracker
 
 	step      int         // the folder's step, or 0
 	stepHints int         // see stepReport.hints
@@ -44,10 +46,11 @@ type watchResult struct {
 	err     error // why the code doesn't build
 	program *grader.Program
 	res     *grader.Result
-	runs    *grader.Result // the tests of res whose runs can be explained
-	step    int            // that was graded
-	retried bool           // res has only the tests that failed before
-	hints   int            // more than the flag asks for
+	runs    *grader.Result  // the tests of res whose runs can be explained
+	step    int             // that was graded
+	retried bool            // res has only the tests that failed before
+	change  progress.Change // since the gradings of earlier code
+	hints   int             // more than the flag asks for
 }
 
 // failed returns the test to fix first, or nil.
@@ -109,6 +112,11 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if res != nil && step == 0 {
+		if r.change = s.seen.Add(res); r.retried {
+			r.change.From = r.change.To // the points of these tests aren't the grade
+		}
+	}
 	s.replace(r)
 	switch {
 	case s.screen != nil:
@@ -183,6 +191,7 @@ func (s *watchSession) text() string {
 	case s.last.err != nil:
 		r.Error(s.last.err)
 	case s.last.retried && t != nil:
+		s.last.change.Write(&b, s.options())
 		if s.f.show.Verbose {
 			r.Failure(t)
 		} else {
@@ -190,6 +199,7 @@ func (s *watchSession) text() string {
 		}
 		fmt.Fprintf(&b, "\n  %s\n", s.headline())
 	case s.last.res != nil && !s.last.retried:
+		s.last.change.Write(&b, s.options())
 		r.Result(s.last.res)
 		if next := s.nextPart(); next != "" {
 			b.WriteString(s.c.tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
