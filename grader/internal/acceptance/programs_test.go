@@ -223,6 +223,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 	sets := []bugSet{
 		{"bugs", folder("correct")},
 		{"bugs-beginner", folder("variants/beginner")},
+		{"bugs-pure", folder("variants/pure")},
 		{"ruler/a", folder("ruler/server")},
 		{"ruler/loop", folder("ruler/loop-server")},
 		{"bugs-kv", correctKV},

@@ -160,7 +160,7 @@ func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]si
 func (s *watchedServer) note(t sim.Time) {
 	variables := map[string]string{}
 	for _, f := range s.Server.(host.Inspector).State() {
-		variables[f.Name] = f.Value
+		variables[strings.TrimPrefix(f.Name, "s.")] = f.Value // the pure server keeps them all in its field s
 	}
 	if len(variables) > 0 {
 		s.onlooker.seen = append(s.onlooker.seen, &serverState{server: s.node, incarnation: s.incarnation, time: t, variables: variables})
@@ -209,7 +209,7 @@ var (
 
 func (s *serverState) parseVariables() {
 	s.term, s.vote, s.commit = s.number("currentTerm", "term"), s.number("votedFor"), s.number("commitIndex", "commit")
-	s.base = s.number("baseIndex", "base", "log.Base", "log.base")
+	s.base = s.number("baseIndex", "base", "lastIncludedIndex", "log.Base", "log.base")
 	s.leads = s.text("role") == "2" || s.text("role") == `"leader"`
 	s.timer = s.text("electionDeadline", "deadline", "timeout", "alarm")
 	matches := listedNumber.FindAllStringSubmatch(s.text("matchIndex", "match"), -1)
