@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/explain"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
@@ -140,9 +140,12 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 // cause of the failure.
 func (r *Recording) FindLines(ctx context.Context) {
 	r.program.findCauses(ctx, r.Test)
-	taper := r.program.taper(ctx)
-	if taper == nil {
+	if len(r.program.Sources()) == 0 {
 		return
+	}
+	taper, err := r.program.taper(ctx)
+	if err != nil {
+		return // the steps are right without their lines
 	}
 	defer taper.close()
 	t := taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 5*causesCost)
@@ -190,9 +193,9 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 type recorder struct {
 	from     sim.Time
 	details  bool // keep those of each step
-	messages *explain.Messages
+	messages *diagnosis.Messages
 	lines    RPCLines
-	timeline *explain.Timeline
+	timeline *diagnosis.Timeline
 	position int // in the timeline
 
 	servers int

@@ -1,0 +1,127 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/roles"
+	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A Cause is the step at which a run went wrong.
+type Cause struct {
+	Rule string `json:"rule"`
+	// Title says whether Raft forbids the step, the run gets stuck there, or the program stops. It also says so
+	// if nothing links a wrong step to the failure.
+	Title  i18n.Text `json:"title"`
+	Time   sim.Time  `json:"time"`
+	Server int       `json:"server"`
+	What   i18n.Text `json:"what,omitzero"`   // empty if the failure's message says it all
+	Lines  []Line    `json:"lines,omitempty"` // at most three, the most telling one first
+	// Prints are the last lines that the server had printed at the end of the step.
+	Prints []string `json:"prints,omitempty"`
+}
+
+// VetChecks returns the checks of grade vet that look for this kind of mistake.
+func (c *Cause) VetChecks() []string { return slices.Clone(ruleNamed(c.Rule).vet) }
+
+var (
+	titleWrong     = i18n.New("First wrong step", "第一个错误步骤")
+	titleUnrelated = i18n.New("A wrong step that may not be the cause", "一个错误步骤（未必是原因）")
+	titleStall     = i18n.New("Where progress stops", "停滞之处")
+	titleStop      = i18n.New("Where it stops", "停止之处")
+)
+
+// A Line is a line of the student's code, with its part in a Cause.
+type Line struct {
+	File     string    `json:"file"`
+	Line     int       `json:"line"`
+	Function string    `json:"function,omitempty"`
+	Text     string    `json:"text"`
+	Role     i18n.Text `json:"role"`
+	// Server ran the line at Time. A debugger can stop for it in line Breakpoint, unless that is 0.
+	Server     int      `json:"server"`
+	Time       sim.Time `json:"time"`
+	Breakpoint int      `json:"breakpoint,omitempty"`
+}
+
+// Place returns the file and the line, such as raft/raft.go:42.
+func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
+
+// maxLines is how many lines and prints of a cause fit on a screen with the rest of a report.
+const maxLines = 3
+
+func (c *Cause) addLines(lines []Line) {
+	for _, l := range lines {
+		if len(c.Lines) < maxLines && !slices.ContainsFunc(c.Lines, func(k Line) bool { return k.Place() == l.Place() }) {
+			c.Lines = append(c.Lines, l)
+		}
+	}
+}
+
+func (c *Cause) addPrints(all []sim.Record) {
+	const maxBytes = 1000
+	var text []byte
+	for _, p := range all {
+		if p.Node == c.Server && p.T <= c.Time {
+			text = append(text[max(0, len(text)-maxBytes):], p.Data...)
+		}
+	}
+	lines := strings.FieldsFunc(string(text[max(0, len(text)-maxBytes):]), func(r rune) bool { return r == '\n' })
+	c.Prints = append(c.Prints, lines[max(0, len(lines)-maxLines):]...)
+}
+
+// A Symptom is how a run has failed.
+type Symptom struct {
+	Property check.Property
+	Server   int // or -1
+}
+
+// Find returns the cause of a failure that a tape shows, or nil.
+func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cause {
+	r := newReplay(t, known, v, tapeRules)
+	r.play()
+	f, sure := r.choose(s)
+	if f == nil {
+		return nil
+	}
+	c := &Cause{Rule: f.rule.name, Title: titleWrong, Time: t.Time(f.at), Server: f.server, What: f.what}
+	if f.rule.isStall() {
+		c.Title = titleStall
+	} else if !sure {
+		c.Title = titleUnrelated
+	}
+	c.addLines(f.lines())
+	c.addPrints(t.Prints)
+	return c
+}
+
+// Explains reports whether Find has rules for a property. Below a service, it can't see commands, and knows only
+// about terms and votes.
+func Explains(broken check.Property, service bool) bool {
+	topics := topicsOf(broken, true)
+	needsCommands := slices.ContainsFunc(topics, func(t topic) bool { return t&^(terms|votes) != 0 })
+	return topics != nil && !(service && needsCommands)
+}
+
+// Observed returns the first of the observer's steps that can explain a broken safety property, or nil. It needs
+// no tape, so it has no lines, and can't tell whether the step has done the harm.
+func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {
+	topics := topicsOf(broken, true)
+	if topics == nil || check.KindOf(broken) != check.Safety {
+		return nil
+	}
+	for _, s := range steps {
+		rule := ruleNamed(string(s.Rule))
+		if topics[0]&rule.topics != 0 && (restarted || !rule.needsRestart) {
+			return &Cause{Rule: rule.name, Title: titleUnrelated, Time: s.Time, Server: s.Server, What: s.What}
+		}
+	}
+	return nil
+}

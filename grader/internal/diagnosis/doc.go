@@ -1,0 +1,11 @@
+// Package diagnosis says why a run has failed. No verdict may depend on it.
+//
+// A [Timeline] watches each run. It gives the event log, and [Timeline.Explain] the events that led to a violation.
+//
+// [Find] needs a second run with probes. It replays that tape, and shows each moment to the rules. A rule is one
+// value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go
+// takes the one that explains the failure, and the files blame_*.go find its lines.
+//
+// A sentence states only what is established: package facts reads the messages, and package roles names the
+// variables. The choice of lines is a heuristic.
+package diagnosis
