@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 )
 
 // causesFirst moves groups of failures ahead of the faults that they may explain. A panic whose own run shows the
@@ -48,7 +49,7 @@ func outranks(f, fault *grader.Failure) bool {
 
 // hasWrongStep reports whether a failure's cause is a step that Raft forbids, and that has done harm in its run.
 func hasWrongStep(f *grader.Failure) bool {
-	return f.Cause != nil && f.Cause.Title.En == "First wrong step"
+	return f.Cause != nil && diagnosis.IsWrongStep(f.Cause)
 }
 
 // stepBefore returns the step in a panic's own run that breaks the same rule as the cause of f, or nil.

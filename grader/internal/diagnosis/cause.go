@@ -38,6 +38,9 @@ var (
 	titleStop      = i18n.New("Where it stops", "停止之处")
 )
 
+// IsWrongStep reports whether a cause is a forbidden step that is linked to its failure.
+func IsWrongStep(c *Cause) bool { return c.Title == titleWrong }
+
 // A Line is a line of the student's code, with its part in a Cause.
 type Line struct {
 	File     string    `json:"file"`
