@@ -14,7 +14,7 @@ export GOROOT := $(shell $(GO) env GOROOT)
 
 SITE_TESTS = test-site test-pages test-coding test-browser test-edge test-page-long
 GO_TESTS = test-go test-docs test-go-all test-grader test-batch test-verdicts verdicts hostile golden \
-	seeds power rates hunts mutants combinations
+	seeds power rates renamed hunts mutants combinations
 
 # These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
 FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak timings
@@ -215,6 +215,10 @@ ALL_BUGS = bugs,ruler/
 .PHONY: rates
 rates: ## how many of ten default gradings find each planted safety bug; takes FIRST, BUGS and SHARE
 	$(ACCEPTANCE) -v -run '^TestRates$$' -soak -bugs '$(BUGS)' -first $(FIRST) -share $(SHARE)
+
+.PHONY: renamed
+renamed: ## planted bugs keep their rule and line when RPCs and fields have meaningless names; takes BUGS and SHARE
+	$(ACCEPTANCE) -v -run '^TestRenamedBugs' -soak -bugs '$(BUGS)' -share $(SHARE)
 
 .PHONY: combinations
 combinations: ## every test in each course year with the race detector, and with recorded variables for each bug
