@@ -188,6 +188,11 @@
   }
   const nodeAt = (p: Place): number =>
     l.places.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < l.radius + 8);
+  /** Messages may overlap, so the nearest one counts, not the top one. */
+  function messageAt(p: Place): number {
+    const far = ({ at }: { at: Place }): number => Math.hypot(at.x - p.x, at.y - p.y);
+    return [...cluster.flights.values()].sort((a, b) => far(place(a)) - far(place(b)))[0]?.id ?? 0;
+  }
   /** What was under the pointer when it went down: it may move on before the pointer is up again. */
   let pressed: (() => void) | null = null;
   /** A press on the ground closes the actions. */
@@ -199,8 +204,9 @@
     if (e.button !== 0) return;
     const { node, message } =
       (e.target as Element).closest<SVGElement>('[data-node], [data-message]')?.dataset ?? {};
-    pressed = node ? () => onserver(Number(node)) : message ? () => onmessage(Number(message)) : release;
     const p = point(e);
+    const id = message ? messageAt(p) : 0;
+    pressed = node ? () => onserver(Number(node)) : message ? () => onmessage(id) : release;
     const from = nodeAt(p);
     if (from < 0 && e.pointerType === 'touch') return; // leave scrolling alone
     drag = { from, start: p, now: p };

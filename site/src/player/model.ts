@@ -252,7 +252,8 @@ export function apply(s: ClusterState, r: TraceRecord): void {
       change(s, r.node, { printed: r.data });
       break;
     case Kind.Arm:
-      change(s, r.node, { crashPoint: r.name });
+      // With a peer, it is a rule for a link.
+      if (r.peer < 0) change(s, r.node, { crashPoint: r.name });
       break;
     case Kind.Cut:
     case Kind.Heal:
