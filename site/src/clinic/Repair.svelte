@@ -1,16 +1,12 @@
 <script lang="ts">
   // The function with the bug in an editor, and the grader that tests it.
-  import { onMount } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Files } from '../code/api.ts';
-  import { Checker } from '../code/checker.svelte.ts';
-  import { Downloads } from '../code/downloads.svelte.ts';
-  import { Editor } from '../code/editor.ts';
-  import { Grading } from '../code/grading.svelte.ts';
-  import { mb, missing } from '../code/load.ts';
   import { codeMessages } from '../code/messages.ts';
   import Problems from '../code/Problems.svelte';
   import { parseTxtar } from '../code/txtar.ts';
+  import { Workbench } from '../code/workbench.svelte.ts';
   import { inline } from '../lesson/inline.ts';
   import { type Lang, messages } from '../player/messages.ts';
   import type { Case, Fix } from './cases.ts';
@@ -39,17 +35,19 @@
   const files = (): Files => ({ ...server, [file]: withImports(server, code) });
 
   let place: HTMLElement;
-  let editor: Editor | undefined = $state.raw();
-  const downloads = new Downloads(() => cm);
-  const grading = new Grading(() => cm);
-  const checker = new Checker(
-    () => ({ files: files(), version, lab: 'raft', raft: '' }),
-    () => editor?.mark(checker.problems, [], [], lang),
-    (e) => {
-      told = String(e);
+  // svelte-ignore state_referenced_locally
+  const bench = new Workbench({
+    lang,
+    source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
+    write: (_, text) => {
+      code = text;
+      told = '';
+      version++;
     },
-  );
-  const lacks = missing();
+    run: () => void test(),
+    tell: (text) => (told = text),
+  });
+  const { downloads, grading, checker, lacks } = bench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
   /** The change that was graded, if it is one of the case's. */
@@ -61,48 +59,20 @@
     return broken.replace(`${c.broken}\n`, () => `${text}\n`);
   }
 
-  $effect(() => {
-    if (chosen) editor?.replace(withFix(chosen.fix.code));
-  });
-
   async function test(): Promise<void> {
-    const { studio } = downloads;
-    if (!studio || grading.stage) return;
+    if (!downloads.studio || grading.stage) return;
     told = '';
-    const choice = { lang, run: `^${c.test}$` };
-    if (!(await grading.run(studio, { files: files() }, choice, version))) told = cm.cancelled;
-    checker.show(grading.trouble?.problems ?? []);
+    if (!(await bench.grade({ lang, run: `^${c.test}$` }))) told = cm.cancelled;
     if (passed) onpass();
   }
 
   onMount(() => {
-    editor = new Editor(place, cm.editor, {
-      changed: (_, text) => {
-        code = text;
-        version++;
-        checker.soon();
-      },
-      format: () => undefined,
-      run: () => void test(),
-      ask: async (question, text, at) =>
-        downloads.studio?.ask(question, { ...server, [file]: text }, file, at),
-      define: () => undefined,
-      rename: () => undefined,
-      fix: () => undefined,
-    });
-    editor.show(file, code);
-    if (lacks.length === 0)
-      void downloads.load(
-        async (s) => {
-          checker.studio = s;
-        },
-        files,
-        lang,
-      );
-    return () => {
-      downloads.studio?.close();
-      editor?.close();
-    };
+    const close = bench.mount(place);
+    bench.show(file, code);
+    return close;
+  });
+  $effect(() => {
+    if (chosen) untrack(() => bench.editor.replace(withFix(chosen.fix.code)));
   });
 </script>
 
@@ -114,7 +84,7 @@
     findings={[]}
     fixes={[]}
     onfix={() => undefined}
-    ongo={(_, line) => editor?.go(line)}
+    ongo={(_, line) => bench.editor.go(line)}
   />
   <div class="row">
     {#if grading.stage}
@@ -124,15 +94,8 @@
       <button type="button" class="btn main" disabled={!downloads.studio} onclick={() => void test()}>
         {m.test}
       </button>
-      <button type="button" class="btn" onclick={() => editor?.replace(broken)}>{m.reset}</button>
-      {#if downloads.fetching}
-        {@const { what, done, total } = downloads.fetching}
-        <span
-          >{what === 'editor'
-            ? cm.downloadEditor(mb(done), mb(total))
-            : cm.downloadTools(mb(done), mb(total))}</span
-        >
-      {/if}
+      <button type="button" class="btn" onclick={() => bench.editor.replace(broken)}>{m.reset}</button>
+      <span>{bench.loading}</span>
     {/if}
   </div>
   {#if lacks.length > 0}

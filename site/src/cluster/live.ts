@@ -173,6 +173,7 @@ export class LiveSession {
     this.sealed = this.actions.length;
     this.past = [];
     this.future = [];
+    this.tell(false);
   }
 
   get undoable(): boolean {

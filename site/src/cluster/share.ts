@@ -2,6 +2,7 @@
 //
 //   #r1.<engine>.<hash, 16 hex digits>.<script, deflated, base64url>
 //   #t1.<trace file, deflated, base64url>
+//   #c1.<files by name, as JSON, deflated, base64url>
 //
 // The script says what was done; the engine's version and the hash say whether
 // the same run came of it. A trace is the run itself, with its own hash.
@@ -15,7 +16,6 @@ export interface Shared {
 /** The engine of this page: Engine in wasm/cluster/session/script.go. */
 export const ENGINE = '4';
 const PREFIX = 'r1.';
-const TRACE_PREFIX = 't1.';
 /** A script or a trace beyond this is not from us. */
 const MOST = 2 << 20;
 /** Characters of a trace's link: mail, chat and every browser still take so many. */
@@ -53,21 +53,40 @@ export async function decodeLink(fragment: string): Promise<Shared | null> {
 }
 
 /** The fragment that carries a trace file. Null: it does not fit into a link. */
-export async function encodeTraceLink(trace: Uint8Array): Promise<string | null> {
-  if (trace.length > MOST) return null;
-  const link = TRACE_PREFIX + toBase64(await pump(trace, new CompressionStream('deflate-raw')));
+export const encodeTraceLink = (trace: Uint8Array): Promise<string | null> => pack('t', trace);
+
+/** Reads the trace file in a fragment, without its #. Null: it is no such link. */
+export const decodeTraceLink = (fragment: string): Promise<Uint8Array | null> => unpack('t', fragment);
+
+/** The fragment that carries a learner's files. Null: they do not fit into a link. */
+export const encodeCodeLink = (files: Record<string, string>): Promise<string | null> =>
+  pack('c', new TextEncoder().encode(JSON.stringify(files)));
+
+/** Reads the files in a fragment, without its #. Null: it is no such link. */
+export async function decodeCodeLink(fragment: string): Promise<Record<string, string> | null> {
+  const bytes = await unpack('c', fragment);
+  if (!bytes) return null;
+  try {
+    const files = Object.entries(JSON.parse(new TextDecoder().decode(bytes)) as object);
+    if (files.every(([, text]) => typeof text === 'string')) return Object.fromEntries(files);
+  } catch {
+    // See below.
+  }
+  throw new LinkError('broken');
+}
+
+async function pack(kind: string, bytes: Uint8Array): Promise<string | null> {
+  if (bytes.length > MOST) return null;
+  const link = `${kind}1.${toBase64(await pump(bytes, new CompressionStream('deflate-raw')))}`;
   return link.length <= LONGEST ? link : null;
 }
 
-/** Reads the trace file in a fragment, without its #. Null: it is no such link. */
-export async function decodeTraceLink(fragment: string): Promise<Uint8Array | null> {
-  if (!/^t\d+\./.test(fragment)) return null;
-  if (!fragment.startsWith(TRACE_PREFIX)) throw new LinkError('newer');
+async function unpack(kind: string, fragment: string): Promise<Uint8Array | null> {
+  const [, letter, version, data = ''] = /^([a-z])(\d+)\.(.*)/s.exec(fragment) ?? [];
+  if (letter !== kind) return null;
+  if (version !== '1') throw new LinkError('newer');
   try {
-    return await pump(
-      fromBase64(fragment.slice(TRACE_PREFIX.length)),
-      new DecompressionStream('deflate-raw'),
-    );
+    return await pump(fromBase64(data), new DecompressionStream('deflate-raw'));
   } catch {
     throw new LinkError('broken');
   }

@@ -4,26 +4,20 @@
   import { MediaQuery } from 'svelte/reactivity';
   import { ProgressStore } from '../lesson/progress.ts';
   import type { Lang } from '../player/messages.ts';
-  import { Director } from '../stage/director.svelte.ts';
-  import type { Spotlight } from '../stage/model.ts';
-  import { type Edit, type Files, GraderError, type Lab } from './api.ts';
-  import { Checker } from './checker.svelte.ts';
+  import type { Edit, Files, Lab } from './api.ts';
   import { applied, bytes } from './columns.ts';
-  import { Downloads } from './downloads.svelte.ts';
   import EditorBar from './EditorBar.svelte';
-  import { Editor } from './editor.ts';
   import FileTabs from './FileTabs.svelte';
   import { accept, download, FolderError, fromZip, toZip, validPath } from './folder.ts';
-  import { Grading } from './grading.svelte.ts';
   import LiveCluster from './LiveCluster.svelte';
   import { LABS, labsOf, MAIN, PARTS, type Packages } from './labs.ts';
-  import { mb, missing } from './load.ts';
   import { codeMessages } from './messages.ts';
   import Problems from './Problems.svelte';
   import { Project } from './project.svelte.ts';
   import RunBar from './RunBar.svelte';
   import type { Choice, Subject } from './studio.ts';
   import Verdict from './Verdict.svelte';
+  import { Workbench } from './workbench.svelte.ts';
 
   /** Where this browser keeps which Raft a service stands on. */
   const RAFT = 'raftlab-raft';
@@ -49,24 +43,33 @@
     refresh();
     if (copies.length) tell(m.otherTab(copies.join(', ')));
   });
-  const downloads = new Downloads(() => m);
-  const grading = new Grading(() => m);
-  const checker = new Checker(
-    () => ({ files: project.files, version: project.version, lab: labName, raft: below }),
-    () => mark(),
-    (e) => tell(String(e)),
-  );
+  // svelte-ignore state_referenced_locally
+  const bench = new Workbench({
+    lang,
+    source: () => ({ files: project.files, version: project.version, lab: labName, raft: below }),
+    write: (file, text) => project.write(file, text),
+    run: () => void run(),
+    tell,
+    goTo: (file, line, focus) => void goTo(file, line, focus),
+    rename: (at) => void rename(at),
+    change,
+    ready: async (s) => {
+      lab = await s.lab(labName);
+    },
+    staged: true,
+    warns: true,
+  });
+  const { downloads, grading, checker, lacks } = bench;
+  const { director } = $derived(bench);
   const { studio } = $derived(downloads);
 
   let place: HTMLElement;
   let task: HTMLElement;
-  let editor: Editor | undefined;
   /** There is room for one pane at a time. */
   const narrow = new MediaQuery('max-width: 62rem');
   let chosenPane = $state<'code' | 'task' | 'result' | 'cluster'>('task');
   /** What stands next to the editor; with little room, the editor is a pane, too. */
   const pane = $derived(chosenPane === 'code' && !narrow.current ? 'task' : chosenPane);
-  let director = $state.raw<Director>();
   let cluster: LiveCluster;
   let hidden = $state(false);
   /** The cluster is below the task and the result, where there is room. Its own pane adds the details. */
@@ -76,11 +79,8 @@
   );
   /** A cluster that the learner has hidden follows neither edits nor tests. */
   const off = $derived(hidden && !narrow.current && pane !== 'cluster');
-  /** What the stage points at in this version of the folder. */
-  let lit: { light: Spotlight | undefined; version: number } | undefined;
   let comparing = $state(false);
   let dropping = $state(false);
-  let lacks = $state<string[]>([]);
   /** A message, perhaps with a way to undo what it tells of. */
   let told = $state.raw<{ text: string; undo?: () => void; bad?: boolean }>();
 
@@ -120,37 +120,18 @@
 
   function show(name: string): void {
     project.shown = name;
-    editor?.show(name, project.files[name] ?? '');
-    mark();
-    editor?.light(lit?.version === project.version ? lit.light : undefined);
-    if (comparing) editor?.compare(begun(name));
+    bench.show(name);
+    if (comparing) bench.editor.compare(begun(name));
   }
 
-  function mark(): void {
-    editor?.mark(
-      checker.problems.filter((p) => p.file === project.shown),
-      checker.findings.filter((f) => f.file === project.shown),
-      checker.fixes,
-      lang,
-    );
-  }
-
-  async function goTo(file: string, line: number): Promise<void> {
+  async function goTo(file: string, line: number, focus = true): Promise<void> {
     if (!(file in project.files)) return;
     show(file);
-    if (narrow.current) chosenPane = 'code';
-    await tick();
-    editor!.go(line);
-  }
-
-  function point(light: Spotlight | undefined, asked: boolean): void {
-    lit = { light, version: project.version };
-    if (!light) editor?.light(undefined);
-    else if (asked) void goTo(light.main.file, light.main.from);
-    else {
-      show(light.main.file);
-      editor!.go(light.main.from, false);
+    if (focus && narrow.current) {
+      chosenPane = 'code';
+      await tick();
     }
+    bench.editor.go(line, focus);
   }
 
   /** Opens the page's own file, at the first thing that its part asks for. */
@@ -158,7 +139,7 @@
     show(project.first());
     const lines = (project.files[project.shown] ?? '').split('\n');
     const own = lines.findIndex((l) => l.includes(`TODO part ${PARTS[home]!.indexOf(part) + 1}`));
-    editor!.go(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
+    bench.editor.go(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
   }
 
   /** Changes files; one undo takes back all of it. */
@@ -171,19 +152,13 @@
         edits.filter((e) => e.file === f),
       );
     const undo = project.replace(files);
-    editor!.change(edits.filter((e) => e.file === project.shown));
+    bench.editor.change(edits.filter((e) => e.file === project.shown));
     if (changed.size > 1 || !changed.has(project.shown)) replaced(m.changed(changed.size), undo);
     checker.soon(0);
   }
 
-  async function define(at: number): Promise<void> {
-    const text = project.files[project.shown]!;
-    const found = await studio?.ask('define', project.files, project.shown, bytes(text, at));
-    if (found) await goTo(found.file, found.line);
-  }
-
   async function rename(at: number): Promise<void> {
-    const word = editor!.word(at);
+    const word = bench.editor.word(at);
     const name = word && studio ? prompt(m.newName(word), word)?.trim() : undefined;
     if (!name || name === word) return;
     const { version, files, shown } = project;
@@ -193,21 +168,9 @@
     else tell(problem[lang]);
   }
 
-  async function format(): Promise<void> {
-    if (!studio || !project.shown.endsWith('.go')) return;
-    try {
-      editor!.replace(await studio.format(project.files[project.shown]!));
-    } catch (e) {
-      const problem = e instanceof GraderError ? e.failed.problems?.[0] : undefined;
-      if (!problem) return tell(String(e));
-      editor!.go(problem.line ?? 1);
-      tell(`${project.shown}:${problem.line}: ${problem.reason[lang]}`);
-    }
-  }
-
   function compare(): void {
     comparing = !comparing;
-    editor?.compare(comparing ? begun(project.shown) : null);
+    bench.editor.compare(comparing ? begun(project.shown) : null);
   }
 
   // The lab
@@ -259,16 +222,14 @@
 
   async function run(subject: Subject = { files: project.files }): Promise<void> {
     if (!begins()) return;
-    if (!(await grading.run(studio!, subject, choice(), project.version))) told = { text: m.cancelled };
-    if (grading.verdict && 'files' in subject) downloads.compiler = true;
+    if (!(await bench.grade(choice(), subject))) told = { text: m.cancelled };
     // A panic or an endless loop opens its line.
     const [, file, line] =
       /^(.+):(\d+)$/.exec(grading.verdict?.outcomes.find((o) => o.failure)?.failure?.code ?? '') ?? [];
     if (file && file in project.files && grading.graded?.version === project.version) {
       const main = { file, from: Number(line), to: Number(line) };
-      point({ spans: [main], notes: [], main }, false);
+      bench.point({ spans: [main], notes: [], main }, false);
     }
-    if (grading.trouble?.problems.length) checker.show(grading.trouble.problems);
   }
 
   /** Prepares the page for a run, unless there is one. */
@@ -321,7 +282,7 @@
   }
 
   function refresh(): void {
-    editor!.keep(project.files);
+    bench.editor.keep(project.files);
     show(project.shown);
     checker.soon(0);
   }
@@ -389,37 +350,11 @@
     }
   }
 
-  function load(): void {
-    void downloads.load(
-      async (s) => {
-        checker.studio = s;
-        director ??= new Director(s.worker(), lang);
-        checker.soon(0);
-        lab = await s.lab(labName);
-      },
-      () => project.files,
-      lang,
-    );
-  }
-
   onMount(() => {
     // The task's text stands in the page itself, for those without JavaScript.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
-    lacks = missing();
-    editor = new Editor(place, m.editor, {
-      changed: (path, text) => {
-        project.write(path, text);
-        checker.soon();
-      },
-      format: () => void format(),
-      run: () => void run(),
-      ask: async (question, text, at) =>
-        studio?.ask(question, { ...project.files, [project.shown]: text }, project.shown, at),
-      define: (at) => void define(at),
-      rename: (at) => void rename(at),
-      fix: (fix) => change(fix.edits),
-    });
+    const close = bench.mount(place);
     show(project.shown);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
@@ -429,9 +364,6 @@
         beginLab(); // other layouts may not fit its skeleton
       else checker.soon(0);
     });
-    if (lacks.length === 0) load();
-    const theme = new MutationObserver(() => editor!.recolour());
-    theme.observe(document.documentElement, { attributeFilter: ['data-theme'] });
     const leave = (): void => project.leave();
     const save = (): void => void project.flush();
     addEventListener('pagehide', leave);
@@ -439,11 +371,8 @@
     return () => {
       removeEventListener('pagehide', leave);
       document.removeEventListener('visibilitychange', save);
-      theme.disconnect();
       project.close();
-      studio?.close();
-      director?.close();
-      editor?.close();
+      close();
     };
   });
 </script>
@@ -541,7 +470,7 @@
         problems={checker.problems.length}
         warnings={checker.findings.length}
         {comparing}
-        onformat={() => void format()}
+        onformat={() => void bench.format()}
         oncompare={compare}
         onreset={startOver}
         onimport={(files) => void take(files)}
@@ -592,19 +521,16 @@
         <LiveCluster
           bind:this={cluster}
           {lang}
-          {director}
-          {downloads}
-          {checker}
+          {bench}
           files={project.files}
           waits={off || grading.stage !== '' || project.saving === 'opening'}
           details={pane === 'cluster'}
-          onlight={point}
         />
       </div>
       {#if downloads.fetching}
-        {@const { what: piece, done, total } = downloads.fetching}
+        {@const { done, total } = downloads.fetching}
         <p class="fetch">
-          {piece === 'editor' ? m.downloadEditor(mb(done), mb(total)) : m.downloadTools(mb(done), mb(total))}
+          {bench.loading}
           <progress max={total} value={done}></progress>
         </p>
       {:else if downloads.warming && !grading.stage}
@@ -614,7 +540,9 @@
         <p class="fetch"><small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small></p>
       {/if}
       {#if downloads.error}
-        <p class="told bad" role="alert">{downloads.error} <button onclick={load}>{m.retry}</button></p>
+        <p class="told bad" role="alert">
+          {downloads.error} <button onclick={() => bench.load()}>{m.retry}</button>
+        </p>
       {/if}
     </div>
   </div>

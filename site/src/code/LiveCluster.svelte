@@ -1,35 +1,33 @@
 <script lang="ts">
   // The learner's folder as a live cluster: compiles it after each edit, and hands it to the stage.
-  import { untrack } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
   import type { Lang } from '../player/messages.ts';
-  import type { Director } from '../stage/director.svelte.ts';
   import { stageMessages } from '../stage/messages.ts';
   import type { Spotlight } from '../stage/model.ts';
   import ProgramStage from '../stage/ProgramStage.svelte';
   import { type Files, GraderError } from './api.ts';
-  import type { Checked, Checker } from './checker.svelte.ts';
-  import type { Downloads } from './downloads.svelte.ts';
+  import type { Checked } from './checker.svelte.ts';
   import { codeMessages } from './messages.ts';
   import { Cancelled } from './remote.ts';
+  import type { Workbench } from './workbench.svelte.ts';
 
   /** Real ms between a check that finds no error and the compiler's start. */
   const PAUSE = 150;
 
   interface Props {
     lang: Lang;
-    director: Director | undefined;
-    downloads: Downloads;
-    checker: Checker;
+    bench: Workbench;
     /** What is in the editor. */
     files: Files;
     /** Nothing is compiled meanwhile. */
     waits: boolean;
-    details: boolean;
-    /** See ProgramStage. It isn't called for lines of a file that was edited since. */
-    onlight: (light: Spotlight | undefined, asked: boolean) => void;
+    /** See ProgramStage for these. */
+    details?: boolean;
+    onward?: Snippet;
   }
-  let { lang, director, downloads, checker, files, waits, details, onlight }: Props = $props();
+  let { lang, bench, files, waits, details, onward }: Props = $props();
 
+  const { director, downloads, checker } = $derived(bench);
   const m = $derived(codeMessages(lang));
   const show = $derived(director?.show);
   let stage: ProgramStage | undefined = $state();
@@ -76,13 +74,14 @@
     if (director?.error) return stageMessages(lang).failed(director.error);
     if (director?.busy) return stageMessages(lang).loading;
 
-    if (compiling) return `${m.stageCompile}…`;
+    if (compiling || (downloads.warming && onward)) return `${m.stageCompile}…`;
     return checker.problems.length > 0 ? m.clusterWaits : '';
   });
 
+  /** Leaves out the lines of files that were edited since. */
   function light(all: Spotlight | undefined, asked: boolean): void {
     const same = ({ file }: { file: string }): boolean => show?.built.order.files?.[file] === files[file];
-    onlight(
+    bench.point(
       all && same(all.main)
         ? { ...all, spans: all.spans.filter(same), notes: all.notes.filter(same) }
         : undefined,
@@ -96,20 +95,34 @@
   }
 </script>
 
-<div class="live" data-shows={director?.shows ?? 0} data-busy={Boolean(due || compiling || director?.busy)}>
+<div
+  class="live"
+  data-shows={director?.shows ?? 0}
+  data-busy={Boolean(due || compiling || director?.busy)}
+  data-current={show?.built.order.files === files}
+>
   {#if director && show}
     {#key show}
-      <ProgramStage bind:this={stage} {director} {show} {lang} {details} onlight={light} />
+      <ProgramStage bind:this={stage} {director} {show} {lang} {details} {onward} onlight={light} />
     {/key}
   {:else}
-    <p class="empty actions">
-      {m.clusterSoon}
+    <div class="empty actions">
+      <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
+      <p>{m.clusterSoon}</p>
+      {#if downloads.fetching && onward}
+        <progress
+          max={downloads.fetching.total}
+          value={downloads.fetching.done}
+          aria-label={bench.loading}
+        ></progress>
+        <small>{bench.loading}</small>
+      {/if}
       {#if downloads.studio && !downloads.compiler && !downloads.fetching}
-        <button type="button" onclick={() => downloads.fetchCompiler(() => files, lang)}>
+        <button type="button" class="btn" onclick={() => downloads.fetchCompiler(() => files, lang)}>
           {m.startCluster}
         </button>
       {/if}
-    </p>
+    </div>
   {/if}
   {#if status}
     <p class="status">{status}</p>
@@ -129,10 +142,34 @@
     block-size: 100%;
     margin: 0;
     padding: 1rem;
+    justify-items: center;
+    text-align: center;
+  }
+  .empty p {
+    margin: 0;
+  }
+  progress {
+    accent-color: var(--ink);
+  }
+  .ghosts {
+    display: flex;
+    gap: 1.5rem;
+    padding-block-end: 0.5rem;
+  }
+  .ghosts span {
+    display: grid;
+    place-items: center;
+    inline-size: 66px;
+    block-size: 66px;
+    color: var(--quiet);
+    border: 2px dashed var(--edge);
+    border-radius: 50%;
+    font-size: var(--s4);
+    font-weight: 750;
   }
   .status {
     position: absolute;
-    inset: auto 0.6rem 6rem auto;
+    inset: 0.9rem 0.6rem auto auto;
     max-inline-size: 90%;
     margin: 0;
     padding: 0.1rem 0.6rem;

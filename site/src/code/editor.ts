@@ -96,6 +96,9 @@ export class Editor {
   private readonly hooks: Hooks;
   private readonly theme = new Compartment();
   private readonly merge = new Compartment();
+  private readonly extra = new Compartment();
+  private extension: Extension = [];
+  private readonly themeWatcher = new MutationObserver(() => this.recolour());
   private original: string | null = null;
   private readonly label: string;
 
@@ -103,10 +106,22 @@ export class Editor {
     this.hooks = hooks;
     this.label = label;
     this.view = new EditorView({ parent: place });
+    this.themeWatcher.observe(document.documentElement, { attributeFilter: ['data-theme'] });
+  }
+
+  get text(): string {
+    return this.view.state.doc.toString();
+  }
+
+  /** Adds an extension to all files. It replaces the one that was added before. */
+  extend(extension: Extension): void {
+    this.extension = extension;
+    this.view.dispatch({ effects: this.extra.reconfigure(extension) });
   }
 
   private extensions(path: string): Extension[] {
     return [
+      this.extra.of([]),
       lineNumbers(),
       EditorView.lineWrapping,
       spotlight,
@@ -170,8 +185,7 @@ export class Editor {
     ];
   }
 
-  /** After the page has changed between light and dark. */
-  recolour(): void {
+  private recolour(): void {
     this.view.dispatch({ effects: this.theme.reconfigure(this.colours()) });
   }
 
@@ -185,6 +199,7 @@ export class Editor {
       state = EditorState.create({ doc: text, extensions: this.extensions(path) });
     this.view.setState(state);
     this.recolour();
+    this.extend(this.extension);
     if (this.original !== null) this.compare(this.original);
   }
 
@@ -278,17 +293,18 @@ export class Editor {
     this.view.dispatch({ effects: shine(light, this.path, this.view.state.doc) });
   }
 
-  go(line: number, focus = true): void {
+  go(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
     const at = doc.line(Math.min(Math.max(line, 1), doc.lines));
     this.view.dispatch({
-      selection: { anchor: at.from },
+      selection: { anchor: side === 'end' ? at.to : at.from },
       effects: EditorView.scrollIntoView(at.from, { y: 'center' }),
     });
     if (focus) this.view.focus();
   }
 
   close(): void {
+    this.themeWatcher.disconnect();
     this.view.destroy();
   }
 }

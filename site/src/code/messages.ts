@@ -93,8 +93,8 @@ const en = {
   downloadNote: (editor: string, tools: string) =>
     `To write: ${editor}. To compile: the Go compiler, linker and library, another ${tools}. Both are kept for the next time, and work offline.`,
   downloadEditor: (done: string, total: string) =>
-    `The checker is on its way: ${done} of ${total}. You can already write.`,
-  downloadTools: (done: string, total: string) => `The Go compiler is on its way: ${done} of ${total}.`,
+    `Loading the checker: ${done} of ${total}. You can already write.`,
+  downloadTools: (done: string, total: string) => `Loading the Go compiler: ${done} of ${total}.`,
   toolsReady: (go: string) => `${go} is here.`,
   warming: 'Getting the compiler up to speed…',
   loadFailed: (file: string) =>

@@ -25,6 +25,10 @@ export const spotlight = [
   }),
   EditorView.theme({
     '.cm-line.cm-lit': { backgroundColor: 'color-mix(in srgb, var(--now) 16%, transparent)' },
+    '.cm-content .cm-line.cm-wrong': {
+      backgroundColor: 'var(--broken-soft)',
+      boxShadow: 'inset 3px 0 var(--broken)',
+    },
     '.cm-note': {
       display: 'inline-block',
       marginLeft: '1em',
@@ -45,7 +49,7 @@ export function shine(light: Spotlight | undefined, file: string, doc: Text): St
     for (let n = s.from; s.file === file && n <= Math.min(s.to, doc.lines); n++) lines.add(n);
 
   const marks: Range<Decoration>[] = [...lines].map((n) =>
-    Decoration.line({ class: 'cm-lit' }).range(doc.line(n).from),
+    Decoration.line({ class: light?.wrong ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
   );
   for (const { line, text } of notes)
     marks.push(Decoration.widget({ widget: new Note(text), side: 1 }).range(doc.line(line).to));

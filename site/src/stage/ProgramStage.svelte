@@ -1,7 +1,7 @@
 <script lang="ts">
   // The lessons' bench with one show of the learner's program, and what has to be said about it.
   // Put it into {#key show}.
-  import { onMount, untrack } from 'svelte';
+  import { onMount, type Snippet, untrack } from 'svelte';
   import type { Failure } from '../code/api.ts';
   import { download } from '../code/folder.ts';
   import { describe } from '../player/describe.ts';
@@ -15,22 +15,25 @@
   import type { Director, Show } from './director.svelte.ts';
   import { stageMessages } from './messages.ts';
   import type { Spotlight } from './model.ts';
+  import Prompt from './Prompt.svelte';
   import Question from './Question.svelte';
 
   interface Props {
     director: Director;
     show: Show;
     lang: Lang;
-    /** The panel with variables, logs and events is shown. */
-    details?: boolean;
+    /** The panel with variables, logs and events is shown. If this is left out, a button opens it. */
+    details?: boolean | undefined;
+    /** The buttons for a learner who has finished a scene. */
+    onward?: Snippet | undefined;
     /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
     onlight: (light: Spotlight | undefined, asked: boolean) => void;
   }
-  let { director, show, lang, details = false, onlight }: Props = $props();
+  let { director, show, lang, details, onward, onlight }: Props = $props();
 
   const m = $derived(stageMessages(lang));
   // svelte-ignore state_referenced_locally
-  const { session, engine, model, test } = show;
+  const { session, engine, model, test, performance } = show;
   /** Commands of one letter have room in a log's cell. */
   const offers = model.clients > 0 ? [] : [...'abcdefghijklmnopqrstuvwxyz'].map((c) => `propose * 1 ${c}`);
 
@@ -38,7 +41,8 @@
   // svelte-ignore state_referenced_locally
   let playing = $state(show.plays);
   // svelte-ignore state_referenced_locally
-  let difference = $state.raw(show.difference);
+  let difference = $state.raw(director.script ? undefined : show.difference);
+  let opened = $state(false);
   let selected = $state(-1);
   let selectedMessage = $state(0);
   let at = $state(0);
@@ -57,9 +61,68 @@
     if (playing) untrack(() => onlight(undefined, false));
   });
 
+  const scripted = $derived(
+    performance !== undefined && performance.state !== 'left' && performance.state !== 'missed',
+  );
+  /** The moment at which the scene has something to say. */
+  const stop = $derived(
+    scripted &&
+      performance!.scene.shows &&
+      performance!.state !== 'running' &&
+      performance!.scene === director.script?.scene
+      ? performance!.stop
+      : Infinity,
+  );
+  const speaks = $derived(performance?.asks ? director.time >= stop : director.time === stop);
+  /** The server that the open question is about. */
+  const aim = $derived(
+    speaks
+      ? /^(?:crash|restart|propose|cut) S(\d)(?!.*\n(?:crash|restart))/.exec(
+          performance!.question?.lines ?? '',
+        )?.[1]
+      : undefined,
+  );
+  /** Time passes a stop only when the learner presses play there. */
+  let approaches = false;
+  $effect(() => {
+    if (approaches && director.time >= stop && playing) untrack(() => seek(stop));
+    approaches = director.time < stop;
+  });
+
+  /** Pauses at a moment, without pointing at code. */
+  function seek(t: number): void {
+    seeks = true;
+    bench.go(Math.max(0, model.countAt(t) - 1));
+    seeks = false;
+  }
+  let seeks = false;
+
+  /** Runs the scene on from its open question, and plays up to its next stop. */
+  async function proceed(from: number, run: () => Promise<void>): Promise<void> {
+    playing = false;
+    await run();
+    seek(from);
+    playing = from < stop;
+  }
+
+  function answer(): void {
+    void proceed(stop, () => performance!.answer());
+  }
+
+  function noteGesture(): void {
+    if (performance?.question) void proceed(session.actions.at(-1)!.at, () => performance.noteGesture());
+    else void performance?.noteGesture();
+  }
+
+  function replay(): void {
+    seek(performance!.begin ?? 0);
+    playing = true;
+  }
+
   const marks = $derived.by(() => {
     void version;
-    return test ? [] : model.marks.filter((k) => k.kind === 'broken' || k.kind === 'fault');
+    // A scene says itself what it breaks.
+    return test ? [] : model.marks.filter((k) => (k.kind === 'broken' && !scripted) || k.kind === 'fault');
   });
   const broken = $derived(marks.find((k) => k.kind === 'broken' && k.t <= director.time));
   const trouble = $derived(marks.findLast((k) => k.kind === 'fault' && k.at < at) ?? broken);
@@ -101,6 +164,7 @@
   }
 
   async function pick(picked: Picked): Promise<void> {
+    if (seeks) return;
     let step = -1;
     if ('record' in picked) {
       const { node, t } = model.record(picked.record)!;
@@ -124,7 +188,36 @@
   {#if test}
     <button type="button" onclick={() => director.takeOver()}>{m.takeOver}</button>
     <button type="button" onclick={() => director.leaveTest()}>{m.leave}</button>
-    <code class="name">{test.name}</code>
+    {#if !director.script}
+      <code class="name">{test.name}</code>
+    {/if}
+  {:else if director.script && !scripted}
+    <button type="button" onclick={() => director.direct(director.script!)}>{m.again}</button>
+  {/if}
+  {#if details === undefined}
+    <button type="button" aria-pressed={opened} onclick={() => (opened = !opened)}>{m.details}</button>
+  {/if}
+{/snippet}
+
+{#snippet news()}
+  {@const { question: asked, scene, asks } = performance!}
+  {#if asked}
+    <Prompt kind="question" text={performance!.named(asked.say[lang])}>
+      <button type="button" class="now" onclick={answer}>{performance!.named(asked.button[lang])}</button>
+    </Prompt>
+  {:else if asks}
+    <Prompt
+      kind="won"
+      title={scene.title?.[lang]}
+      lead={scene.succeeds ? '' : m.toFix}
+      text={performance!.named(scene.shows![lang])}
+    >
+      {@render onward?.()}
+    </Prompt>
+  {:else}
+    <Prompt kind="problem" text={performance!.named(scene.shows![lang])}>
+      <button type="button" onclick={replay}>{m.replay}</button>
+    </Prompt>
   {/if}
 {/snippet}
 
@@ -160,7 +253,7 @@
 {/snippet}
 
 {#snippet body(state: ClusterState, n: number)}
-  {#if testLine}
+  {#if testLine && !director.script}
     <p class="test">{m.testLine} <code>{testLine}</code></p>
   {/if}
   <Servers
@@ -182,6 +275,8 @@
   aria-label={m.label}
   inert={director.busy > 0 || director.error !== ''}
   data-test={test?.name}
+  data-scene={performance?.state}
+  data-aim={aim}
 >
   <div class="notes" aria-live="polite">
     {#if difference}
@@ -196,7 +291,7 @@
           <button type="button" class="link" onclick={() => go(model.countAt(t) - 1)}>{m.showIt}</button>
         {/if}
       </p>
-    {:else if !test && !trouble && version > 0 && director.time > 1e9 && !has(Kind.Send)}
+    {:else if !test && !director.script && !trouble && version > 0 && director.time > 1e9 && !has(Kind.Send)}
       <p>{m.quiet}</p>
     {:else if difference === null}
       <p class="same">{m.same}</p>
@@ -224,12 +319,15 @@
     bind:this={bench}
     {session}
     {lang}
-    {details}
+    details={details ?? opened}
     {offers}
     {before}
     {more}
     begin={show.begin}
-    rests={!test}
+    rests={!test && director.time >= (stop < Infinity ? stop : 0)}
+    until={stop}
+    news={speaks ? news : undefined}
+    onact={noteGesture}
     locked={test !== undefined}
     view={model.witness.size > 0 ? 'clients' : 'logs'}
     panel={{ label: runTexts(lang).servers, body }}
@@ -253,6 +351,13 @@
   }
   [inert] {
     opacity: 0.6;
+  }
+  [data-aim="0"] :global([data-node="0"] .halo),
+  [data-aim="1"] :global([data-node="1"] .halo),
+  [data-aim="2"] :global([data-node="2"] .halo),
+  [data-aim="3"] :global([data-node="3"] .halo),
+  [data-aim="4"] :global([data-node="4"] .halo) {
+    fill: var(--now-soft);
   }
   .notes {
     max-block-size: 7rem;
@@ -324,6 +429,12 @@
     font-size: var(--s2);
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  /* Only a phone lacks the room for a scene's text and the transport. */
+  @media (min-width: 45rem) {
+    .program-stage :global(.raftlab-player .dock.with-news > :is(.transport, .time)) {
+      display: flex;
+    }
   }
   .program-stage :global(.tools .menu) {
     position: static;

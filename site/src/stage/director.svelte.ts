@@ -1,4 +1,4 @@
-// Decides what is on the stage: a story with the learner's newest program, or the run of a test.
+// Decides what is on the stage: a story or a scene with the learner's newest program, or the run of a test.
 // It knows no page and no editor.
 
 import { type Done, LiveSession } from '../cluster/live.ts';
@@ -11,6 +11,7 @@ import { type Lang, messages } from '../player/messages.ts';
 import type { Mark, Model } from '../player/model.ts';
 import { ask, ProgramEngine } from './engine.ts';
 import { firstDifference, type ProgramModel, SAME_MOMENT } from './model.ts';
+import { Performance, type Scene } from './scene.svelte.ts';
 
 /** Where this browser keeps which variables the learner has named. */
 const ANSWERS = 'raftlab-variables';
@@ -35,6 +36,12 @@ export interface Difference {
   step: number;
 }
 
+/** A scene, and whether the learner acts in it. */
+export interface Script {
+  scene: Scene;
+  asks: boolean;
+}
+
 /** What is on the stage. */
 export interface Show {
   session: LiveSession;
@@ -45,6 +52,7 @@ export interface Show {
   begin: number;
   plays: boolean;
   test?: TestRun;
+  performance?: Performance;
   /** After an edit; null: the story goes as before. */
   difference?: Difference | null;
 }
@@ -59,6 +67,8 @@ export class Director {
   error = $state('');
   /** The moment shown, ns. */
   time = $state(0);
+  /** It plays instead of a story, until the learner goes their own way. */
+  script = $state.raw<Script>();
   private readonly worker: GraderWorker;
   private readonly lang: Lang;
   private latest: Built | undefined;
@@ -81,6 +91,15 @@ export class Director {
       const tested = this.show?.test && this.show.built;
       if (tested && tested.order.files === built.order.files && sameLab(tested, built)) return;
       if (built === this.latest) await this.repeat();
+    });
+  }
+
+  /** Plays a scene from its start, now or once these files are loaded. */
+  direct(script: Script, files = this.latest?.order.files): void {
+    this.script = script;
+    void this.change(async () => {
+      this.own = undefined;
+      if (this.latest?.order.files === files) await this.repeat();
     });
   }
 
@@ -168,6 +187,8 @@ export class Director {
     await this.open(built);
     if (this.own?.show && !sameLab(this.own.show.built, built)) this.own = undefined;
     const old = this.own?.show;
+    const scripted = !this.own || (old?.performance && old.performance.state !== 'left');
+    if (this.script && scripted) return this.perform(built, this.script);
     const story = this.story() ?? (await ask<Story>(this.worker, { op: 'new', servers: 5, seed: 1 }));
     const last = story.gestures.at(-1)?.at ?? 0;
     const until = Math.min(old?.model.end ?? last, last + AFTERMATH);
@@ -178,6 +199,18 @@ export class Director {
     // It begins one event earlier, so that the learner sees the cause.
     const before = difference && show.model.marks.findLast((k) => k.t < difference.t - SAME_MOMENT);
     this.present({ ...show, difference, begin: difference ? (before?.t ?? 0) : last });
+  }
+
+  /** Opens a scene at its result. If the learner acts, or the result doesn't come, it opens at its beginning. */
+  private async perform(built: Built, { scene, asks }: Script): Promise<void> {
+    const story = await ask<Story>(this.worker, { op: 'new', servers: scene.servers, seed: 1 });
+    const played = await this.play(built, story, 0);
+    const performance = new Performance(scene, asks, played.session, played.model);
+    const show = { ...played, performance };
+    this.own = { story, show };
+    await performance.run();
+    const plays = performance.state === 'missed' || !scene.shows;
+    this.present({ ...show, plays, begin: plays ? (performance.begin ?? 0) : performance.stop });
   }
 
   private compare(old: Model, now: ProgramModel, until: number): Difference | null {

@@ -21,6 +21,8 @@ export interface Spotlight {
   notes: { file: string; line: number; text: string }[];
   /** The line that matters most. */
   main: Span;
+  /** The lines have a mistake. */
+  wrong?: boolean;
 }
 
 export class ProgramModel extends Model {

@@ -1,33 +1,32 @@
 <script lang="ts">
-  // The steps: an editor, next to one task, the rules so far, and the live cluster.
-  import { onMount } from 'svelte';
-  import type { Failure, Files } from '../code/api.ts';
-  import { Checker } from '../code/checker.svelte.ts';
-  import { bytes } from '../code/columns.ts';
-  import { Downloads } from '../code/downloads.svelte.ts';
-  import { Editor } from '../code/editor.ts';
-  import { download, FolderError, fromZip, toZip } from '../code/folder.ts';
-  import { Grading } from '../code/grading.svelte.ts';
+  // One step at a time: its task, its gap in the editor with the verdict below, and the learner's cluster.
+  import { onMount, tick, untrack } from 'svelte';
+  import { decodeCodeLink, encodeCodeLink } from '../cluster/share.ts';
+  import type { Edit, Files as Folder } from '../code/api.ts';
+  import { accept, download, FolderError, fromZip, toZip } from '../code/folder.ts';
   import LiveCluster from '../code/LiveCluster.svelte';
   import { GOALS } from '../code/labs.ts';
-  import { mb, missing } from '../code/load.ts';
   import { codeMessages } from '../code/messages.ts';
   import Problems from '../code/Problems.svelte';
   import { isGiven } from '../code/project.svelte.ts';
-  import Results from '../code/Results.svelte';
-  import type { Choice, Verdict } from '../code/studio.ts';
-  import { nextOf, type Stop } from '../home/next.ts';
+  import { Workbench } from '../code/workbench.svelte.ts';
+  import { finished, nextOf, type Stop } from '../home/next.ts';
   import { inline } from '../lesson/inline.ts';
   import { ProgressStore } from '../lesson/progress.ts';
   import { persist } from '../persist.ts';
   import type { Lang } from '../player/messages.ts';
-  import { Director } from '../stage/director.svelte.ts';
-  import type { Spotlight } from '../stage/model.ts';
-  import { blame, hasLine, oddLine, untouched, withOwnCause } from './blame.ts';
+  import type { Script } from '../stage/director.svelte.ts';
+  import { type Blame, blame, type Failed, isOwn, untouched, withCause } from './blame.ts';
   import { Drafts } from './drafts.svelte.ts';
-  import { gapOf, grown, LATER, solvedFolder } from './folder.ts';
+  import Files from './Files.svelte';
+  import { gapOf, grown, LATER, solvedFolder, withRoom } from './folder.ts';
+  import { focusOn } from './gap.ts';
   import { stepMessages } from './messages.ts';
+  import { ACTS, FIRST, IDLE } from './scenes.ts';
   import { LAB, type Path, STEP_FILE, type Step } from './steps.ts';
+  import Task from './Task.svelte';
+  import Verdict from './Verdict.svelte';
+  import './steps.css';
 
   let { lang, path, route }: { lang: Lang; path: Path; route: Stop[] } = $props();
   const m = $derived(codeMessages(lang));
@@ -36,32 +35,35 @@
   // svelte-ignore state_referenced_locally
   const drafts = new Drafts(solvedFolder(path, 0));
   const progress = new ProgressStore(() => localStorage);
-  const downloads = new Downloads(() => m);
-  const grading = new Grading(() => m);
-  const checker = new Checker(
-    () => ({ files: drafts.files, version: drafts.version, lab: LAB, raft: '' }),
-    () => mark(),
-    (e) => (told = String(e)),
-  );
-  const { studio } = $derived(downloads);
+  // svelte-ignore state_referenced_locally
+  const bench = new Workbench({
+    lang,
+    source: () => ({ files: drafts.files, version: drafts.version, lab: LAB, raft: '' }),
+    write,
+    run: () => void check(),
+    tell: (text) => (told = text),
+    goTo,
+    change,
+    staged: true,
+  });
+  const { downloads, grading, checker } = bench;
 
+  let page: HTMLElement;
   let place: HTMLElement;
-  let reader: HTMLElement;
-  let picker: HTMLInputElement;
-  let editor: Editor;
-  let cluster: LiveCluster;
-  let director = $state.raw<Director>();
-  let shown = $state('');
+  let cluster: HTMLElement;
+  let result: HTMLElement;
   let told = $state('');
+  let link = $state('');
+  let whole = $state(false);
   let done = $state.raw(progress.all.done);
   // svelte-ignore state_referenced_locally
   const stops = route.filter((s) => s.step);
+  const last = stops.at(-1)!;
   let stop = $state.raw(stops[0]!);
-  let help = $state(0);
-  /** What the last grading was for. It isn't whole if it repeats a single test. */
-  let ran = $state.raw<{ stop: Stop; whole: boolean; files: Files }>();
-  /** The failure that is shown, once its cause is known. */
-  let explained = $state.raw<Failure>();
+  /** What the cluster plays. */
+  let script = $state.raw<Script>();
+  /** The last check of the open stop. It has passed unless it blames something. */
+  let checked = $state.raw<{ files: Folder; blamed?: Blame; searching?: boolean }>();
 
   const number = $derived(stop.step!);
   const exam = $derived(stop.kind === 'exam');
@@ -69,184 +71,211 @@
   const soFar = $derived(path.steps.slice(0, number));
   const solved = $derived(exam ? number : number - 1);
   const skipped = $derived(soFar.slice(0, solved).find((s) => untouched(s, drafts.files)));
-  const verdict = $derived(
-    ran?.stop === stop && grading.verdict ? withOwnCauses(grading.verdict) : undefined,
-  );
-  const fresh = $derived(grading.graded?.version === drafts.version);
-  const passed = $derived(fresh && ran?.whole && verdict?.result.status === 'passed');
-  const failed: string[] = $derived(
-    verdict?.result.parts.flatMap((p) =>
-      p.tests.filter((x) => x.status === 'failed').map((x) => `${p.name}/${x.name}`),
-    ) ?? [],
-  );
-  const lines = $derived((verdict && explained?.cause?.lines) ?? []);
-  /** The step whose rule is broken. In an exam, only a cause can tell. */
-  const broken: Step | undefined = $derived(
-    exam
-      ? lines.flatMap((l) => soFar.filter((s) => hasLine(s, ran!.files, l)))[0]
-      : ran && blame(soFar, failed, ran.files),
+  const [before, after] = $derived([-1, 1].map((by) => stops[stops.indexOf(stop) + by]));
+  /** An unread lesson between this stop and the next one. */
+  const lesson = $derived.by(() => {
+    const next = route[route.findIndex((s) => s.name === stop.name) + 1];
+    return next?.kind === 'lesson' && !isDone(next) ? next : undefined;
+  });
+  const fresh = $derived(checked?.files === drafts.files);
+  const passed = $derived(fresh && !checked?.blamed);
+  /** The step whose gap the editor shows. */
+  let focused = $state.raw<Step>();
+  const startFresh = $derived(
+    step.solution && solved > 0 ? () => add(solvedFolder(path, solved), stop) : undefined,
   );
 
-  function withOwnCauses(graded: Verdict): Verdict {
-    const withCause = async (i: number): Promise<Failure | undefined> => {
-      const failure = await graded.withCause(i);
-      if (graded !== grading.verdict) return failure;
-      explained = failure && broken && !exam ? withOwnCause(failure, broken, soFar, ran!.files) : failure;
-      return explained;
-    };
-    return { ...graded, withCause };
+  const over = $derived(finished(route, done));
+  const isDone = (s: Stop): boolean => over.has(s);
+
+  // The editor
+
+  function write(file: string, text: string): void {
+    if (text === drafts.files[file]) return;
+    told = file === LATER ? t.later : '';
+    if (file === LATER) queueMicrotask(() => bench.show(file));
+    else drafts.write(file, text);
   }
 
-  /** The line of the cause in a step's gap, or else the gap's first line. */
-  const lineOf = (s: Step): number =>
-    lines.find((l) => fresh && hasLine(s, drafts.files, l))?.line ?? gapOf(s, drafts.files)?.first ?? 1;
-  const isDone = (s: Stop): boolean => s.ids.every((id) => done.has(id));
-  const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
-
-  // The lab's warnings are for finished servers, so only errors are marked.
-  function mark(): void {
-    editor.mark(
-      checker.problems.filter((p) => p.file === shown),
-      [],
-      [],
-      lang,
-    );
+  function change(edits: readonly Edit[]): void {
+    const file = edits[0]?.file;
+    if (!file) return;
+    bench.show(file);
+    bench.editor.change(edits.filter((e) => e.file === file));
   }
 
-  function show(file: string, line = 0, focus = true): void {
-    shown = file;
-    editor.show(file, drafts.files[file] ?? '');
-    mark();
-    if (line) editor.go(line, focus);
+  function goTo(file: string, line: number, focus = true): void {
+    if (!(file in drafts.files)) return;
+    bench.show(file);
+    bench.editor.go(line, focus);
   }
 
-  function goTo(file: string, line: number): void {
-    if (file in drafts.files) show(file, line);
+  function showGap(of: Step, focus = false, line?: number): void {
+    focused = of;
+    const gap = gapOf(of, drafts.files);
+    if (!gap) told = t.noMarks(of.number, of.file);
+    bench.show(of.file);
+    bench.editor.go(line ?? (gap ? gap.last - 1 : 1), focus, 'end');
   }
 
-  function point(light: Spotlight | undefined, asked: boolean): void {
-    if (light && asked) goTo(light.main.file, light.main.from);
-    editor.light(asked ? light : undefined);
-  }
+  // The stops
 
   function readDraft(): void {
-    drafts.open((files) => grown(path, files, number));
-    editor.keep(drafts.files);
+    drafts.open((files) => withRoom(soFar, grown(path, files, number)));
+    bench.editor.keep(drafts.files);
   }
 
   function open(to: Stop): void {
-    if (to !== stop) help = 0;
     stop = to;
-    told = '';
+    told = link = '';
+    checked = undefined;
+    whole = false;
     history.replaceState(null, '', `#${stop.name}`);
     readDraft();
-    show(step.file, lineOf(step), false);
-    reader.scrollTop = 0;
-    // On a phone, the editor scrolls the task out of view in its next frame.
-    requestAnimationFrame(() => requestAnimationFrame(() => reader.parentElement?.scrollTo(0, 0)));
+    bench.point(undefined, false);
+    showGap(step);
+    script = { scene: exam ? IDLE : (ACTS[path.steps[number - 2]?.name ?? ''] ?? FIRST), asks: false };
+    for (const pane of [page, page.querySelector('.text')!]) pane.scrollTo(0, 0);
     checker.soon(0);
   }
 
   /** Opens the step in the address, or the one after the last that is done. */
-  function resume(): void {
-    open(stops.find((s) => `#${s.name}` === location.hash) ?? nextOf(stops, done) ?? stops.at(-1)!);
+  async function resume(): Promise<void> {
+    const hash = location.hash.slice(1);
+    open(stops.find((s) => s.name === hash) ?? nextOf(stops, done) ?? last);
+    try {
+      const files = await decodeCodeLink(hash);
+      if (!files) return;
+      add(accept({ ...path.skeleton, ...files }), last);
+      told = t.received;
+      script = { scene: ACTS[last.name]!, asks: true };
+    } catch {
+      told = t.badLink;
+    }
   }
 
-  function add(files: Files, to: Stop): void {
+  function add(files: Folder, to: Stop): void {
     drafts.add(files);
     open(to);
     if (drafts.at > 0) told = t.added;
   }
 
-  async function take(): Promise<void> {
-    const file = picker.files?.[0];
-    if (!file) return;
+  async function openZip(zip: File): Promise<void> {
     try {
-      if (file.size > 64 << 20) throw new FolderError('too-large');
-      const { [STEP_FILE]: at, ...files } = fromZip(new Uint8Array(await file.arrayBuffer()));
+      if (zip.size > 64 << 20) throw new FolderError('too-large');
+      const { [STEP_FILE]: at, ...files } = fromZip(new Uint8Array(await zip.arrayBuffer()));
       add(files, stops.find((s) => s.step === Number(at)) ?? stop);
     } catch (e) {
       told = e instanceof FolderError ? m.trouble[e.trouble] : String(e);
     }
-    picker.value = '';
   }
 
-  async function run(whole: boolean, what: Partial<Choice>): Promise<void> {
-    if (!studio || grading.stage) return;
-    const earned = whole ? stop.ids : [];
-    const lab = exam ? 'raft' : LAB;
-    ran = { stop, whole, files: drafts.files };
-    explained = undefined;
-    told = '';
-    await grading.run(
-      studio,
-      { files: drafts.files },
-      { lang, lab, seed: 1, seeds: 0, ...what },
-      drafts.version,
+  const save = (): void =>
+    download('raft.zip', toZip({ ...drafts.files, [STEP_FILE]: `${number}\n` }), 'application/zip');
+
+  async function share(): Promise<void> {
+    const own = Object.entries(drafts.files).filter(([name, text]) => path.skeleton[name] !== text);
+    const fragment = await encodeCodeLink(Object.fromEntries(own));
+    if (!fragment) {
+      told = t.tooLong;
+      return;
+    }
+    link = new URL(`#${fragment}`, location.href).href;
+    const copied = await navigator.clipboard?.writeText(link).then(
+      () => true,
+      () => false,
     );
-    if (grading.verdict) downloads.compiler = true;
-    if (grading.trouble?.problems.length) checker.show(grading.trouble.problems);
-    if (grading.verdict?.result.status !== 'passed') return;
-    progress.add(new Set(earned));
-    done = progress.all.done;
-    persist();
+    told = t.shared(copied);
+    await tick();
+    result.scrollIntoView({ block: 'nearest' });
   }
 
-  const check = (): void =>
-    void run(
-      true,
-      exam ? { parts: [...step.exam] } : { run: `^(${soFar.flatMap((s) => s.tests).join('|')})$` },
-    );
+  // The check
 
-  function load(): void {
-    void downloads.load(
-      async (s) => {
-        checker.studio = s;
-        director ??= new Director(s.worker(), lang);
-        checker.soon(0);
-      },
-      () => drafts.files,
-      lang,
+  async function check(): Promise<void> {
+    if (!downloads.studio || grading.stage) return;
+    const [{ files }, of, steps] = [drafts, stop, soFar];
+    const run = (tests: string[]) =>
+      bench.grade({ lang, seed: 1, lab: LAB, run: `^(${tests.join('|')})$` }, { files });
+    const tests = steps.flatMap((s) => s.tests);
+    told = link = '';
+    checked = undefined;
+    // An exam starts with the steps' own checks, because only they can name a step for sure.
+    await run(of.kind === 'exam' ? tests.filter(isOwn) : tests);
+    if (of.kind === 'exam' && grading.verdict?.result.status === 'passed')
+      await bench.grade({ lang, seed: 1, lab: 'raft', parts: [...steps.at(-1)!.exam] }, { files });
+    const { verdict, runs } = grading;
+    if (!verdict) return;
+    const failed = verdict.outcomes.flatMap(({ failure }, index) =>
+      failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
     );
+    if (verdict.result.status === 'passed') {
+      // A step's check includes those of all earlier steps.
+      progress.add(new Set(of.kind === 'exam' ? of.ids : steps.map((s) => `steps/${s.name}`)));
+      done = progress.all.done;
+      persist();
+      if (of === stop) await celebrate(files);
+    } else if (of === stop) await explain(blame(steps, failed, files), files);
+  }
+
+  async function celebrate(files: Folder): Promise<void> {
+    checked = { files };
+    if (files !== drafts.files) return;
+    bench.point(undefined, false);
+    const scene = ACTS[stop.name];
+    if (!scene) return;
+    script = { scene, asks: true };
+    await tick();
+    cluster.scrollIntoView({ block: 'nearest' });
+  }
+
+  async function explain(blamed: Blame, files: Folder): Promise<void> {
+    const { cluster: run } = blamed;
+    const asked = (checked = { files, blamed, searching: run !== undefined });
+    markMistake();
+    await tick();
+    result.scrollIntoView({ block: 'nearest' });
+    if (!run) return;
+    const failure = await grading.verdict!.withCause(run.index);
+    if (checked !== asked) return;
+    checked = { files, blamed: withCause(blamed, failure ?? run.failure, soFar, files) };
+    if (checked.blamed!.lines.length > 0) markMistake();
+  }
+
+  function markMistake(): void {
+    const { step: of, lines } = checked!.blamed!;
+    if (!of || !fresh) return;
+    const spans = lines.map(({ line }) => ({ file: of.file, from: line, to: line }));
+    bench.point(spans[0] && { spans, notes: [], main: spans[0], wrong: true }, false);
+    if (of !== focused || bench.shown !== of.file) showGap(of, false, spans[0]?.from);
+  }
+
+  function watch({ index, test }: Failed): void {
+    const { verdict } = grading;
+    void bench.director?.watch(verdict!, { name: test, index, outcome: verdict!.outcomes[index]! });
+    cluster.scrollIntoView({ block: 'nearest' });
   }
 
   onMount(() => {
-    editor = new Editor(place, m.editor, {
-      changed: (file, text) => {
-        if (file !== LATER) drafts.write(file, text);
-        else if (text !== drafts.files[file]) {
-          told = t.later;
-          queueMicrotask(() => show(file));
-        }
-        checker.soon();
-      },
-      run: check,
-      format: async () => {
-        const { version, files } = drafts;
-        const file = shown;
-        const text = await studio?.format(files[file]!).catch(() => ''); // the checker shows why
-        if (text && file === shown && version === drafts.version) editor.replace(text);
-      },
-      ask: async (question, text, at) => studio?.ask(question, { ...drafts.files, [shown]: text }, shown, at),
-      define: async (at) => {
-        const found = await studio?.ask('define', drafts.files, shown, bytes(drafts.files[shown]!, at));
-        if (found) goTo(found.file, found.line);
-      },
-      rename: () => undefined, // the tasks rely on the names
-      fix: () => undefined,
-    });
-    resume();
-    const lacks = missing();
-    if (lacks.length) told = m.missing(lacks.join(', '));
-    else load();
-    const theme = new MutationObserver(() => editor.recolour());
-    theme.observe(document.documentElement, { attributeFilter: ['data-theme'] });
-    return () => {
-      theme.disconnect();
-      studio?.close();
-      director?.close();
-      editor.close();
+    const close = bench.mount(place);
+    void resume();
+    return close;
+  });
+  $effect(() => {
+    if (!focused) return;
+    const refused = () => (told = whole ? t.keepMarks : t.onlyGap);
+    const focus = {
+      step: focused.number,
+      folded: !whole,
+      hidden: t.hidden,
+      unfold: () => (whole = true),
+      refused,
     };
+    untrack(() => bench.editor.extend(focusOn(focus)));
+  });
+  $effect(() => {
+    const [{ director }, now] = [bench, script];
+    if (now) untrack(() => director?.direct(now, drafts.files));
   });
 </script>
 
@@ -256,320 +285,188 @@
     if (!Drafts.concerns(e.key)) return;
     drafts.read();
     readDraft();
-    show(shown);
+    bench.show(bench.shown);
     checker.soon();
   }}
 />
 
-{#snippet links(s: Step)}
-  {@const line = lineOf(s)}
-  <button class="link" onclick={() => goTo(s.file, line)}>{s.file}:{line}</button>
-  · <a href="../lessons/{s.lesson}/">{t.lesson(s.lesson)}</a>
+{#snippet onward()}
+  {#if after}
+    <a class="now" href="#{after.name}">{t.next(after.label)}</a>
+  {:else}
+    <button type="button" class="now" onclick={share}>{t.share}</button>
+    <button type="button" onclick={save}>{t.download}</button>
+  {/if}
 {/snippet}
 
-<div class="stepper" data-ended={grading.ended}>
-  <div class="reader" bind:this={reader}>
+<div class="stepper" bind:this={page} data-ended={grading.ended}>
+  <nav class="stops" aria-label={t.title}>
+    <a class="btn" href={before && `#${before.name}`} aria-label={before && t.previous}>←</a>
     <select
-      class="title"
       aria-label={t.step}
       value={stop.name}
       onchange={(e) => open(stops[e.currentTarget.selectedIndex]!)}
     >
       {#each stops as s (s.name)}
         <option value={s.name}>
-          {s.kind === 'exam' ? `${s.label} ·` : `${s.step}/${path.steps.length}`} {s.title}{isDone(s)
-            ? ' ✓'
-            : ''}
+          {isDone(s) ? '✓ ' : ''}{s.kind === 'exam' ? `${s.label}:` : `${s.step}.`} {s.title}
         </option>
       {/each}
     </select>
+    <a class="btn" href={after && `#${after.name}`} aria-label={after && t.following}>→</a>
+  </nav>
+
+  <div class="cluster" bind:this={cluster}>
+    <LiveCluster {lang} {bench} files={drafts.files} waits={grading.stage !== ''} {onward} />
+  </div>
+
+  <div class="text">
+    <p class="kind">{exam ? stop.label : t.stepOf(number, path.steps.length)}{isDone(stop) ? ' ✓' : ''}</p>
+    <h2>{stop.title}</h2>
     {#if skipped}
-      <p class="bad">{t.skipped} <a href="#{skipped.name}">{skipped.number}. {skipped.title}</a></p>
+      <p class="skipped">
+        {t.skipped} <a href="#{skipped.name}">{skipped.number}. {skipped.title}</a>
+        {#if startFresh}
+          <button type="button" class="link" onclick={startFresh}>{t.fresh}</button>
+        {/if}
+      </p>
     {/if}
     {#if exam}
-      <p>{t.examTask}</p>
-      <p class="actions">
-        {#each step.exam as part (part)}
-          <a href="../code/{part}/">{GOALS[part]![lang]}</a>
-        {/each}
-      </p>
+      <p><b>{t.examProblem}</b> {t.examTask}</p>
+      {#each step.exam as part (part)}
+        <p><a href="../code/{part}/">{GOALS[part]![lang]}</a></p>
+      {/each}
     {:else}
-      <p>{@html inline(step.problem)}</p>
-      <p>{@html inline(step.task)}</p>
-      <p>{t.where(number)} {@render links(step)}</p>
+      {#key step}
+        <Task {lang} {step} />
+      {/key}
     {/if}
-    {#if help > 0}
-      {#each step.hints as hint (hint)}
-        <p>{@html inline(hint)}</p>
-      {/each}
-      {#each [step.pseudocode, step.solution].slice(0, help - 1) as code (code)}
-        <pre>{dedent(code)}</pre>
-      {/each}
-    {/if}
-    <p class="actions">
-      {#if !exam && help < (step.solution ? 3 : 2)}
-        <button onclick={() => help++}>{t.help[help]}</button>
-      {/if}
-      {#if step.solution && solved > 0}
-        <button onclick={() => add(solvedFolder(path, solved), stop)}>{t.fresh}</button>
-      {/if}
-    </p>
-    <details class="rules">
-      <summary>{t.rules} ({number})</summary>
-      <ol>
-        {#each soFar as s (s.name)}
-          <li>
-            {#if s === broken}
-              <strong class="bad">{t.fails}</strong>
-            {/if}
-            {s.rule} {@render links(s)}
-          </li>
-        {/each}
-      </ol>
-      <a href="https://raft.github.io/raft.pdf">{t.paper}</a>
-    </details>
-    {#if verdict}
-      <div class:pointless={!exam}>
-        <Results
-          {lang}
-          runs={grading.runs}
-          outcomes={grading.outcomes}
-          traces={grading.traces}
-          {verdict}
-          warnings={0}
-          titles={new Map()}
-          ongo={goTo}
-          onrun={(test, seed) => void run(false, { run: `^${test}$`, seed, seeds: 1 })}
-          {director}
-          onmoment={(record) => cluster.go(record)}
-        />
-      </div>
+    {#if solved > 0}
+      <details class="rules">
+        <summary>{t.rules}</summary>
+        <ol>
+          {#each soFar.slice(0, solved) as s (s.name)}
+            <li>
+              {@html inline(s.rule)}
+              <button type="button" class="link" onclick={() => showGap(s, true)}>
+                {s.file.replace('raft/', '')}
+              </button>
+            </li>
+          {/each}
+        </ol>
+        <a href="https://raft.github.io/raft.pdf">{t.paper}</a>
+      </details>
     {/if}
   </div>
+
   <div class="write">
-    <div class="actions tools">
-      {#if grading.stage}
-        <button class="main" onclick={() => studio?.cancel()}>{m.cancel}</button>
-      {:else}
-        <button class="main" onclick={check} disabled={!studio}>{t.check}</button>
-      {/if}
-      <select aria-label={t.file} value={shown} onchange={(e) => show(e.currentTarget.value)}>
+    <div class="bar">
+      <select aria-label={t.file} value={bench.shown} onchange={(e) => bench.show(e.currentTarget.value)}>
         {#each Object.keys(drafts.files).filter(
-          (f) => f === shown || (!isGiven(f) && f !== LATER),
+          (f) => f === bench.shown || (!isGiven(f) && f !== LATER),
         ) as file (file)}
-          <option>{file}</option>
+          <option value={file}>{file.replace('raft/', '')}</option>
         {/each}
       </select>
-      {#if drafts.all.length > 1}
-        <select
-          aria-label={t.draft}
-          value={drafts.at}
-          onchange={(e) => {
-            drafts.choose(Number(e.currentTarget.value));
-            open(stop);
-          }}
-        >
-          {#each drafts.all as _, i (i)}
-            <option value={i}>{t.draft} {i + 1}</option>
-          {/each}
-        </select>
+      {#if !exam && (focused !== step || bench.shown !== step.file)}
+        <button type="button" class="link" onclick={() => showGap(step, true)}>{t.back(number)}</button>
       {/if}
-      <button
-        onclick={() =>
-          download('raft.zip', toZip({ ...drafts.files, [STEP_FILE]: `${number}\n` }), 'application/zip')}
-      >
-        {t.save}
-      </button>
-      <button onclick={() => picker.click()}>{t.open}</button>
-      <input type="file" accept=".zip" hidden bind:this={picker} onchange={take}>
-    </div>
-    <div class="news" role="status">
-      {#if drafts.unsaved}
-        <p class="bad">{m.notSaved}</p>
-      {/if}
-      {#if told}
-        <p>{told}</p>
-      {:else if downloads.error}
-        <p class="actions bad">{downloads.error} <button onclick={load}>{m.retry}</button></p>
-      {:else if downloads.fetching}
-        {@const { what, done: got, total } = downloads.fetching}
-        <p>{(what === 'editor' ? m.downloadEditor : m.downloadTools)(mb(got), mb(total))}</p>
-      {:else if grading.stage}
-        <p>{grading.doing}</p>
-      {:else if grading.trouble && fresh}
-        <p class="bad">{grading.trouble.head} {grading.trouble.text}</p>
-      {:else if passed}
-        {@const next = route[route.findIndex((s) => s.name === stop.name) + 1]}
-        {@const here = stops[stops.indexOf(stop) + 1]}
-        {@const lesson = next?.kind === 'lesson' && !(here && isDone(next))}
-        <p class="actions">
-          <strong>✓ {!here ? t.complete : exam ? m.passed : t.passed}</strong>
-          {#if lesson}
-            <a class="main" href={next.href}>{t.nextStop(next.label)}</a>
-          {/if}
-          {#if here}
-            <button
-              class:main={!lesson}
-              onclick={() => {
-                open(here);
-                check();
-              }}
-            >
-              {lesson ? t.skipLesson : here.kind === 'exam' ? t.nextStop(here.label) : t.next}
-            </button>
-          {/if}
-        </p>
-      {:else if failed.length}
-        <p>
-          <strong class="bad">{t.fails}</strong>
-          {#if broken}
-            {@const line = oddLine(broken, ran!.files)}
-            {broken.rule} {@render links(broken)}
-            {#if line}
-              {t.oddLine(`${broken.file}:${line}`)}
-            {/if}
-          {:else}
-            {failed[0]}
-          {/if}
-        </p>
-      {/if}
+      <label><input type="checkbox" bind:checked={whole}> {t.whole}</label>
+      <Files
+        {lang}
+        {drafts}
+        onchoose={(draft) => {
+          drafts.choose(draft);
+          open(stop);
+        }}
+        onsave={save}
+        onopen={openZip}
+        onfresh={startFresh}
+      />
     </div>
     <div class="editor" bind:this={place}></div>
     <Problems
       {lang}
       problems={checker.problems}
       findings={[]}
-      fixes={[]}
-      onfix={() => undefined}
+      fixes={checker.fixes}
+      onfix={(fix) => change(fix.edits)}
       ongo={goTo}
     />
-  </div>
-  <div class="cluster">
-    <LiveCluster
-      bind:this={cluster}
-      {lang}
-      {director}
-      {downloads}
-      {checker}
-      files={drafts.files}
-      waits={grading.stage !== ''}
-      details={false}
-      onlight={point}
-    />
+    <div class="result" bind:this={result}>
+      <div class="go">
+        {#if grading.stage}
+          <button type="button" class="btn" onclick={() => downloads.studio?.cancel()}>{m.cancel}</button>
+          <span>{grading.stage === 'download' ? grading.doing : t.checking}</span>
+          <progress
+            max={grading.total}
+            value={grading.stage === 'run' ? grading.done : 0}
+            aria-label={t.checking}
+          ></progress>
+        {:else}
+          <button
+            type="button"
+            class="btn"
+            class:main={!passed}
+            title={m.runTitle}
+            onclick={check}
+            disabled={!downloads.studio}
+          >
+            {t.check}
+          </button>
+          {#if passed && after}
+            <a class="btn" class:main={!ACTS[stop.name]} href="#{after.name}">{t.next(after.label)}</a>
+          {/if}
+        {/if}
+      </div>
+      <div class="news" role="status">
+        {#if drafts.unsaved}
+          <p class="bad">{m.notSaved}</p>
+        {/if}
+        {#if bench.lacks.length > 0}
+          <p class="bad">{m.missing(bench.lacks.join(', '))}</p>
+        {:else if downloads.error}
+          <p class="bad">
+            {downloads.error}
+            <button type="button" class="link" onclick={() => bench.load()}>{m.retry}</button>
+          </p>
+        {/if}
+        {#if told}
+          <p>
+            {#if link}
+              <a href={link}>{t.link}</a>
+            {/if}
+            {told}
+          </p>
+        {/if}
+        {#if grading.trouble && grading.graded?.version === drafts.version}
+          <p class="bad">{grading.trouble.head} {grading.trouble.text}</p>
+        {:else if checked?.blamed}
+          {@const { blamed } = checked}
+          <Verdict
+            {lang}
+            {blamed}
+            open={exam ? 0 : number}
+            searching={checked.searching ?? false}
+            old={!fresh}
+            ongo={(line) => showGap(blamed.step!, true, line)}
+            onwatch={blamed.cluster && (() => watch(blamed.cluster!))}
+          />
+        {:else if passed}
+          <div class="passed">
+            <h2><span aria-hidden="true">✓</span> {exam ? t.examPassed : t.passed(number)}</h2>
+            {#if !exam}
+              <p>{@html inline(step.rule)}</p>
+            {/if}
+            {#if ACTS[stop.name]}
+              <p><b>{t.tryIt}</b></p>
+            {/if}
+            {#if lesson}
+              <p><a href={lesson.href}>{t.read(lesson.label, lesson.title)}</a></p>
+            {/if}
+          </div>
+        {/if}
+      </div>
+    </div>
   </div>
 </div>
-
-<style>
-  .stepper {
-    display: grid;
-    grid-template: "write reader" minmax(0, 1fr) "write cluster" minmax(0, 1fr) / minmax(0, 1fr) min(
-        39rem,
-        50%
-      );
-    block-size: 100%;
-    font-size: var(--s2);
-    line-height: 1.45;
-  }
-  .reader {
-    grid-area: reader;
-    overflow: auto;
-    padding: 0.6rem 1.25rem;
-  }
-  .write {
-    grid-area: write;
-    display: flex;
-    flex-direction: column;
-    min-block-size: 0;
-    border-inline-end: 1px solid var(--line);
-  }
-  .cluster {
-    grid-area: cluster;
-    border-block-start: 1px solid var(--line);
-  }
-  .editor {
-    flex: 1;
-    min-block-size: 0;
-    border-block-start: 1px solid var(--line);
-  }
-  .editor :global(.cm-editor) {
-    block-size: 100%;
-  }
-  p,
-  pre,
-  .rules {
-    margin: 0.4rem 0;
-  }
-  pre {
-    padding: 0.5rem;
-    background: var(--plate);
-    white-space: pre-wrap;
-    tab-size: 4;
-  }
-  .actions {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.35rem;
-    align-items: center;
-  }
-  .tools {
-    padding: 0.5rem 1rem;
-  }
-  .news {
-    padding-inline: 1rem;
-  }
-  select,
-  a.main,
-  .stepper :global(.actions button) {
-    max-inline-size: 100%;
-    min-block-size: 32px;
-    padding: 0.2rem 0.6rem;
-    color: var(--ink);
-    background: var(--plate);
-    border: 1px solid var(--edge);
-    border-radius: 8px;
-    font-size: 0.85rem;
-    cursor: pointer;
-  }
-  .stepper .actions .main {
-    color: var(--on-ink);
-    background: var(--ink);
-    font-weight: 650;
-    text-decoration: none;
-    align-content: center;
-  }
-  .stepper .actions .main:disabled {
-    opacity: 0.5;
-  }
-  .title {
-    font-size: var(--s3);
-    font-weight: 650;
-  }
-  a,
-  .link {
-    padding: 0;
-    color: inherit;
-    background: none;
-    border: 0;
-    font: inherit;
-    text-decoration: underline;
-    cursor: pointer;
-  }
-  .bad {
-    color: var(--broken);
-  }
-  .reader :global(.failure h2) {
-    font-size: var(--s3);
-  }
-  .pointless :global(:is(.verdict, .advice, .title + span)) {
-    display: none;
-  }
-  @media (max-width: 62rem) {
-    .stepper {
-      grid-template: "reader" max-content "write" 32rem "cluster" 28rem / minmax(0, 1fr);
-      overflow: auto;
-    }
-    .reader {
-      max-block-size: 22rem;
-    }
-  }
-</style>

@@ -1,46 +1,79 @@
 // Leads from a failure to a step and its lines. cmd/grade/internal/steps/blame.go has the same rules, with their reasons.
-import type { Failure, Files } from '../code/api.ts';
+import type { Failure, Files, Text } from '../code/api.ts';
 import { gapOf } from './folder.ts';
 import type { Step } from './steps.ts';
 
-export const untouched = (step: Step, files: Files): boolean =>
-  gapOf(step, files)?.code.trim() === step.given.trim();
-
-/** The only line in which a gap differs from the step's solution. A site without solutions knows none. */
-export function oddLine(step: Step, files: Files): number | undefined {
-  const gap = gapOf(step, files);
-  if (!gap || untouched(step, files)) return undefined;
-  const lines = (code: string) =>
-    [
-      ...code
-        .replace(/\/\/.*|[ \t\r]+/g, '')
-        .split('\n')
-        .entries(),
-    ].filter(([, text]) => text);
-  const [got, want] = [lines(gap.code), lines(step.solution)];
-  const odd = got.filter(([, text], i) => text !== want[i]?.[1]);
-  return got.length === want.length && odd.length === 1 ? gap.first + 1 + odd[0]![0] : undefined;
+/** A run that has failed, with its number among the runs of a check. */
+export interface Failed {
+  index: number;
+  test: string;
+  failure: Failure;
 }
 
-/** The step to fix, given the names of the tests that have failed. */
-export function blame(soFar: Step[], failed: string[], files: Files): Step | undefined {
-  const broken = soFar.filter((s) => s.tests.some((name) => failed.includes(name)));
-  const last = broken.at(-1);
-  return last === soFar.at(-1) && !broken.some((s) => untouched(s, files)) ? last : broken[0];
+export interface Blame {
+  /** Its message is the verdict. */
+  failure: Failure;
+  /** The first failure of a whole cluster. Only that can be watched, and can have a cause. */
+  cluster: Failed | undefined;
+  /** Missing if we aren't sure. */
+  step?: Step;
+  /** `probable`: only the cause points to the step. */
+  kind: 'unwritten' | 'wrong' | 'probable';
+  /** The lines of the step's gap that the failure points to. */
+  lines: Line[];
 }
 
-export function hasLine(step: Step, files: Files, { file, line }: { file: string; line: number }): boolean {
-  const gap = gapOf(step, files);
-  return file === step.file && gap !== undefined && gap.first < line && line < gap.last;
+interface Line {
+  line: number;
+  role?: Text;
 }
 
-/** Keeps only a cause's lines in the step's gap. Falls back to those in all gaps so far. */
-export function withOwnCause(failure: Failure, step: Step, soFar: Step[], files: Files): Failure {
-  const { cause, conclusion: _, hints: __, ...plain } = failure;
-  if (!cause?.lines || untouched(step, files)) return plain;
-  for (const steps of [[step], soFar]) {
-    const lines = cause.lines.filter((l) => steps.some((s) => hasLine(s, files, l)));
-    if (lines.length > 0) return { ...plain, cause: { ...cause, lines } };
+/** A step's own check calls its function on prepared states, so no other gap can break it. */
+export const isOwn = (test: string): boolean => test.startsWith('own/');
+
+export function untouched(step: Step, files: Files): boolean {
+  const code = gapOf(step, files)?.code.trim();
+  return code === '' || code === step.given.trim();
+}
+
+/** Names the first step whose own check fails, or that isn't written. Otherwise only `withCause` can tell. */
+export function blame(soFar: Step[], failed: Failed[], files: Files): Blame {
+  const cluster = failed.find((f) => !isOwn(f.test));
+  for (const step of soFar) {
+    const own = failed.find((f) => isOwn(f.test) && step.tests.includes(f.test));
+    const { failure } = own ?? failed[0]!;
+    if (untouched(step, files)) return { failure, cluster: undefined, step, kind: 'unwritten', lines: [] };
+    if (own) return { failure, cluster, step, kind: 'wrong', lines: linesIn(step, failure, files) };
   }
-  return plain;
+  return { failure: failed[0]!.failure, cluster, kind: 'probable', lines: [] };
+}
+
+/** Adds the lines of the cluster's failure, once its cause is known. If they lie in one gap, it names that step. */
+export function withCause(blamed: Blame, failure: Failure, soFar: Step[], files: Files): Blame {
+  if (blamed.step)
+    return blamed.lines.length > 0 ? blamed : { ...blamed, lines: linesIn(blamed.step, failure, files) };
+  const [step, other] = soFar.filter((s) => linesIn(s, failure, files).length > 0);
+  return step && !other ? { ...blamed, failure, step, lines: linesIn(step, failure, files) } : blamed;
+}
+
+/** The lines of a gap that a cause names, or at which the code has crashed. */
+function linesIn(step: Step, { cause, code, message }: Failure, files: Files): Line[] {
+  const gap = gapOf(step, files);
+  const [, file = '', line] = /([\w/]+\.go):(\d+)/.exec(code || message.en) ?? [];
+  const places = cause?.lines ?? (file ? [{ file, line: Number(line) }] : []);
+  return places
+    .filter((p) => `/${step.file}`.endsWith(`/${p.file}`) && gap && gap.first < p.line && p.line < gap.last)
+    .filter((p, i, all) => all.findIndex((o) => o.line === p.line) === i);
+}
+
+/** Rewrites a sentence of the grader with the stage's names for servers, and without the simulator's terms. */
+export function plain(sentence: string): string {
+  const text = sentence
+    .replace(/(?:servers |服务器 ?)\[([\d ]+)\]/gi, (_, list: string) =>
+      list.replace(/\d+/g, 'S$&').replaceAll(' ', ', '),
+    )
+    .replace(/(?:\bserver |服务器 )(\d+)/gi, 'S$1')
+    .replace(/ of virtual time|虚拟时间 ?| \(§[\d.]+\)|（§[\d.]+）/g, '');
+  const stop = /\p{Script=Han}/u.test(text) ? '。' : '.';
+  return text.charAt(0).toUpperCase() + text.slice(1) + (/[.。?？]$/.test(text) ? '' : stop);
 }

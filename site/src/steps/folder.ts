@@ -48,3 +48,12 @@ export function gapOf(step: Step, files: Files): { code: string; first: number; 
   const first = m.input.slice(0, m.index).split('\n').length;
   return { code: m[2]!, first, last: first + m[2]!.split('\n').length };
 }
+
+/** Gives each empty gap of the steps a line to type in. */
+export function withRoom(steps: Step[], old: Files): Files {
+  const files = { ...old };
+  for (const s of steps)
+    if (gapOf(s, files)?.code === '')
+      files[s.file] = files[s.file]!.replace(new RegExp(`^([ \\t]*)// END ${s.number}\\b`, 'm'), '$1\n$&');
+  return files;
+}

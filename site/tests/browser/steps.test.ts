@@ -4,15 +4,16 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
+import type { Page } from 'playwright-core';
 import { fromZip, toZip } from '../../src/code/folder.ts';
 import { nextOf } from '../../src/home/next.ts';
-import { oddLine } from '../../src/steps/blame.ts';
 import { grown, solvedFolder } from '../../src/steps/folder.ts';
 import { loadPath } from '../../src/steps/load.ts';
 import { GRADE } from '../tools.ts';
-import { openSite, saved } from './browser.ts';
+import { openSite, type Site } from './browser.ts';
 import { folder } from './coding.ts';
+import { onSteps } from './steps.ts';
 
 test('a build without solutions contains none', async () => {
   const without = JSON.stringify(await loadPath('en', false));
@@ -32,17 +33,6 @@ test('the page and the terminal have the same code at each step', async (t) => {
   }
 });
 
-test('only a single line that differs from the solution is named', async () => {
-  const path = await loadPath('en', true);
-  const step = path.steps[0]!;
-  const odd = (code: string) => code.split('\n')[(oddLine(step, { [step.file]: code }) ?? 0) - 1]?.trim();
-  const right = solvedFolder(path, 1)[step.file]!;
-  const wrong = right.replace('rf.currentTerm++', '\n// new term\nrf.currentTerm = 1');
-  assert.equal(odd(right), undefined);
-  assert.equal(odd(wrong), 'rf.currentTerm = 1');
-  assert.equal(odd(wrong.replace('= candidate', '= leader')), undefined);
-});
-
 test('Continue leads to no step that lacks the code before it', () => {
   const kinds = { l: 'lesson', s: 'step', e: 'exam' } as const;
   const route = 'l1 s1 l2 s2 e1 s3 l3'.split(' ').map((id) => ({ kind: kinds[id[0] as 'l'], ids: [id] }));
@@ -59,53 +49,105 @@ test('Continue leads to no step that lacks the code before it', () => {
     assert.equal(nextOf(route, new Set(done!.split(' ')))?.ids[0], next, done!);
 });
 
-test('a learner solves a step, skips ahead, and loses nothing', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
-  const dir = mkdtempSync(join(tmpdir(), 'steps-'));
-  t.after(() => rmSync(dir, { recursive: true }));
-  t.after(() => site.close());
-  const { page, errors } = await site.open('lessons/06-terms-and-elections/');
-  const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click();
-  const follow = (name: string) => page.getByRole('link', { name }).click();
-  const zip = async () => fromZip((await saved(page, () => press('Save as zip'))).bytes);
-  const own = 'rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
+describe('a learner on a laptop', () => {
+  let site: Site;
+  let page: Page;
+  let errors: string[];
+  let steps: ReturnType<typeof onSteps>;
+  const own = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
+  const verdict = () => page.locator('.failed h2').innerText();
 
-  await page.waitForSelector('[data-cluster=on]');
-  await page.locator('ol:has([aria-current=step]) a').last().click();
-  await follow('Code it');
-  await press('raft/election.go:10');
-  await page.keyboard.press('End');
-  await page.keyboard.insertText('\nrf.currentTerm += 1\nrf.role = leader');
-  await press('Check');
-  await page.locator('.news', { hasText: 'Check fails' }).waitFor();
-  await page.locator('.news').getByRole('button', { name: 'raft/election.go:12' }).first().click();
-  await page.keyboard.press('Shift+End');
-  await page.keyboard.insertText(own);
-  await press('Check');
-  await page.getByRole('link', { name: 'Next: Lesson 7' }).waitFor();
-  await press('Skip to the next step');
-  await page.locator('.news', { hasText: 'Check fails: Each timeout is random' }).waitFor();
-  for (const help of ['Hint', 'Pseudocode', 'Solution']) await press(help);
-  await page.locator('.reader pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
-
-  await page.getByLabel('Step', { exact: true }).selectOption('restrict');
-  await page.getByText('haven’t written yet: 2. Wait').waitFor();
-  await page.waitForFunction(() => {
-    const line = document.querySelector('.cm-activeLine');
-    return line?.textContent.includes('STEP 20') && line.getBoundingClientRect().bottom < innerHeight;
+  before(async () => {
+    site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+    ({ page, errors } = await site.open('steps/'));
+    steps = onSteps(page);
   });
-  await press('Start here from working code');
-  execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
-  const terminal = fromZip(toZip(folder(dir)));
-  assert.deepEqual(await zip(), terminal);
+  after(() => site?.close());
 
-  const buffer = Buffer.from(toZip({ ...terminal, 'raft-step.txt': '9\r\n' }));
-  await page
-    .locator('input[type=file]')
-    .setInputFiles({ name: 'raft.zip', mimeType: 'application/zip', buffer });
-  await page.waitForURL(/#follow$/);
-  assert.deepEqual(errors, []);
-  await page.reload();
-  await page.getByLabel('Draft').selectOption('0');
-  assert.ok((await zip())['raft/election.go']!.includes(own));
+  test('step 1 opens on its problem, and only its gap can be edited', async () => {
+    await page.locator('.prompt', { hasText: 'nothing happens' }).waitFor();
+    const [cluster, ...others] = await Promise.all(
+      ['.cluster', '.write', '.text'].map(async (pane) => (await page.locator(pane).boundingBox())!.width),
+    );
+    assert.ok(cluster! > Math.max(...others));
+
+    const code = () => page.locator('.cm-content').innerText();
+    assert.doesNotMatch(await code(), /timedOut/);
+    await page.locator('.cm-content').focus();
+    for (const key of ['Backspace', 'Backspace', 'Backspace', 'Delete', 'Delete'])
+      await page.keyboard.press(key);
+    await page.getByText('Write between the STEP and END lines').waitFor();
+    await page.getByLabel('Whole file').check();
+    await steps.write('');
+    await page.getByText('The STEP and END lines have to stay').waitFor();
+    assert.match(await code(), /timedOut.*STEP 1: Become a candidate\s+\/\/ END 1/s);
+    await page.getByLabel('Whole file').uncheck();
+    await steps.check();
+    assert.equal(await verdict(), 'Step 1 isn’t written yet');
+  });
+
+  test('a step fails, passes, and ends with an act', async () => {
+    await steps.write(own.replace('votes = 1', 'votes = 0'));
+    await steps.check();
+    assert.equal(await verdict(), 'Step 1 isn’t right yet');
+    await steps.write(own);
+    await steps.check();
+    await page.getByText('Step 1 works').waitFor();
+    assert.equal(await steps.act(), 'Your servers run for election');
+    await page.locator('.prompt').getByRole('link', { name: 'Next: Step 2' }).click();
+    await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
+    for (const help of ['Hint 1', 'Hint 2', 'Pseudocode', 'Solution']) await steps.press(help);
+    await page.locator('.text pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
+  });
+
+  test('a mistake in an earlier step is named and marked there', async () => {
+    await steps.open('vote');
+    await page.getByText('haven’t written yet: 2. Wait').waitFor();
+    await steps.fromWorkingCode();
+    const { steps: all } = await loadPath('en', true);
+    await steps.write(all[5]!.solution);
+    await steps.open('term');
+    await steps.write(all[3]!.solution.replace('term >', 'term >='));
+    await steps.open('vote');
+    await steps.check();
+    assert.equal(await verdict(), 'The mistake is in step 4');
+    assert.match(await page.locator('.cm-gap').first().innerText(), /STEP 4/);
+    assert.match(await page.locator('.cm-wrong').first().innerText(), /rf\.votedFor = nobody/);
+    assert.doesNotMatch(await page.locator('.stepper').innerText(), /\.star|seed|points|grade /);
+    const { y, height } = (await page.locator('.failed').boundingBox())!;
+    assert.ok(y + height <= 768);
+
+    await steps.write(all[3]!.solution);
+    await steps.check();
+    assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 6);
+  });
+
+  test('a selected message lights its lines', async () => {
+    await page.locator('.prompt.question', { hasText: 'Delay that vote' }).waitFor();
+    await page.locator('.message').first().dispatchEvent('click');
+    await page
+      .locator('.cm-lit', { hasText: /role: "candidate" → "leader"/ })
+      .first()
+      .waitFor();
+  });
+
+  test('zips go to the terminal and back, and no draft is lost', async (t) => {
+    const dir = mkdtempSync(join(tmpdir(), 'steps-'));
+    t.after(() => rmSync(dir, { recursive: true }));
+    await steps.open('restrict');
+    await steps.fromWorkingCode();
+    execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
+    const terminal = fromZip(toZip(folder(dir)));
+    assert.deepEqual(await steps.files(), terminal);
+
+    const buffer = Buffer.from(toZip({ ...terminal, 'raft-step.txt': '9\r\n' }));
+    await page
+      .locator('input[type=file]')
+      .setInputFiles({ name: 'raft.zip', mimeType: 'application/zip', buffer });
+    await page.waitForURL(/#follow$/);
+    assert.deepEqual(errors, []);
+    await page.reload();
+    await steps.draft(0);
+    assert.ok((await steps.files())['raft/election.go']!.includes(own));
+  });
 });

@@ -9,6 +9,7 @@ import { LATER } from '../../src/steps/folder.ts';
 import { draftsOf, progressOf, RELEASED, type Released, savedFile, unzipped } from '../released/released.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import { kept, TOOLCHAIN, withhold } from './coding.ts';
+import { onSteps } from './steps.ts';
 
 let site: Site;
 before(async () => {
@@ -170,13 +171,13 @@ describe('release 47a1d1d5', () => {
     const [complete, { [LATER]: _, ...begun } = {}] = draftsOf(r);
     const page = await stored(storageOf(r), 'steps/#install');
     await line(page, '// STEP 26');
-    assert.deepEqual(await openFiles(page), { ...complete, 'raft-step.txt': '26\n' });
+    assert.deepEqual(await onSteps(page).files(), { ...complete, 'raft-step.txt': '26\n' });
 
     await page.getByLabel('Step', { exact: true }).selectOption('term');
-    await page.getByLabel('Draft').selectOption('1');
+    await onSteps(page).draft(1);
     await line(page, 'fmt.Println("seeTerm"');
     // The page generates LATER, so a release may change it.
-    const { [LATER]: later, ...now } = await openFiles(page);
+    const { [LATER]: later, ...now } = await onSteps(page).files();
     assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);
     await page.close();
@@ -187,7 +188,7 @@ describe('release 47a1d1d5', () => {
     await page.locator('.cm-content').waitFor();
     await page.locator('input[type=file]').setInputFiles(savedFile('47a1d1d5/step-26.zip'));
     await page.waitForURL(/#install$/);
-    assert.deepEqual(await openFiles(page), unzipped('47a1d1d5/step-26.zip'));
+    assert.deepEqual(await onSteps(page).files(), unzipped('47a1d1d5/step-26.zip'));
     await page.close();
   });
 

@@ -1,22 +1,67 @@
-// The end of a chapter of the steps.
+// The scenes of all steps, the end of a chapter, and the end of the path.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { openSite } from '../browser/browser.ts';
+import { after, before, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { loadPath } from '../../src/steps/load.ts';
+import { openSite, type Site } from '../browser/browser.ts';
+import { onSteps } from '../browser/steps.ts';
 
-test('after a chapter’s exam, the home page continues with the next chapter', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block' });
-  t.after(() => site.close());
-  const { page, errors } = await site.open('steps/#exam-election');
-  page.setDefaultTimeout(240_000);
-  const button = (name: string) => page.getByRole('button', { name, exact: true });
+const path = await loadPath('en', true);
+let site: Site;
+let page: Page;
+let errors: string[];
+let steps: ReturnType<typeof onSteps>;
 
-  await button('Start here from working code').click();
-  await page.getByLabel('Step', { exact: true }).selectOption('follow');
-  await button('Check').click();
-  await button('Next: Exam').click();
-  await button('Next: see what still breaks').waitFor();
+before(async () => {
+  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+  ({ page, errors } = await site.open('steps/'));
+  steps = onSteps(page);
+});
+after(() => site?.close());
+
+for (const { number, name, solution } of path.steps)
+  test(`the cluster shows the problem of step ${number}, and no longer once it is solved`, async () => {
+    await steps.open(name);
+    assert.equal(await steps.scene(), 'done');
+    await page.locator('.prompt.problem').waitFor();
+    await steps.write(solution);
+    assert.equal(await steps.scene(), 'missed');
+  });
+
+test('after a chapter’s exam, the home page continues with the next chapter', async () => {
+  await steps.open('follow');
+  await steps.fromWorkingCode();
+  await steps.write(path.steps[8]!.solution);
+  await steps.check();
+  // The gesture can also be made on the server itself.
+  await page.locator('.prompt.question', { hasText: 'Crash it' }).waitFor();
+  await page.locator('.node.leader').click();
+  await steps.press('Crash');
+  await page.locator('.prompt.question', { hasText: 'has taken over' }).waitFor();
+  assert.equal(await steps.act(), 'Your cluster survives a crash');
+  await page.locator('.prompt').getByRole('link', { name: 'Next: Exam' }).click();
+  await steps.check();
+  await page.getByText('You passed the exam').waitFor();
+
+  const { page: home } = await site.open('');
+  await home.getByRole('link', { name: 'Continue: Step 10' }).first().waitFor();
+  await home.close();
+});
+
+test('the finished Raft survives everything, and its link runs the same code', async () => {
+  await steps.open('install');
+  await steps.draft(0);
+  await steps.check();
+  assert.equal(await steps.act(), 'You have written every step');
+  await steps.open('exam-compaction');
+  await steps.check();
+  assert.equal(await steps.act(), 'You have built Raft');
+  const files = await steps.files();
+
+  await steps.press('Share your Raft');
+  await page.getByRole('link', { name: 'This link' }).click();
+  await page.getByText('This Raft came from a link').waitFor();
+  await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
+  assert.deepEqual(await steps.files(), files);
   assert.deepEqual(errors, []);
-  await page.getByRole('link', { name: 'raftlab, home' }).click();
-  await page.getByRole('link', { name: 'Continue: Step 10' }).click();
-  await page.getByText('between STEP 10 and END 10').waitFor();
 });

@@ -1,0 +1,97 @@
+<script lang="ts">
+  // Says why a check has failed, and where.
+  import { inline } from '../lesson/inline.ts';
+  import type { Lang } from '../player/messages.ts';
+  import { type Blame, plain } from './blame.ts';
+  import { stepMessages } from './messages.ts';
+
+  interface Props {
+    lang: Lang;
+    blamed: Blame;
+    /** The number of the open step, or 0 in an exam. */
+    open: number;
+    /** The cause may still come. */
+    searching: boolean;
+    /** The code was edited since. */
+    old: boolean;
+    /** Opens the blamed step's gap, perhaps at a line. */
+    ongo: (line?: number) => void;
+    onwatch: (() => void) | undefined;
+  }
+  let { lang, blamed, open, searching, old, ongo, onwatch }: Props = $props();
+
+  const t = $derived(stepMessages(lang));
+  const { step, kind, failure, lines } = $derived(blamed);
+  const unwritten = $derived(kind === 'unwritten');
+  const head = $derived.by(() => {
+    if (!step) return searching ? t.searching : t.fails;
+    if (unwritten) return t.unwritten(step.number);
+    if (kind === 'probable') return t.probablyIn(step.number);
+    return step.number === open ? t.notYet(step.number) : t.mistakeIn(step.number);
+  });
+  /** Without a line, the cause may describe code that is right. */
+  const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
+</script>
+
+<div class="failed" class:unwritten class:old aria-busy={searching} data-step={step?.number}>
+  <h2>{head}</h2>
+  {#if unwritten}
+    <p>{t.writeIt(step!.number)}</p>
+  {:else}
+    <p>{plain(failure.message[lang])} {cause ? plain(cause[lang]) : ''}</p>
+  {/if}
+  {#each old ? [] : lines as { line, role } (line)}
+    <p class="line">
+      <button type="button" class="link" onclick={() => ongo(line)}>{t.line(line)}</button>
+      {role?.[lang]}
+    </p>
+  {/each}
+  {#if step && !unwritten}
+    <p class="rule"><b>{t.rule}</b> {@html inline(step.rule)}</p>
+  {:else if !step && !searching}
+    <p class="rule">{t.unsure}</p>
+  {/if}
+  <p class="links">
+    {#if step && step.number !== open}
+      <a href="#{step.name}">{t.openStep(step.number, step.title)}</a>
+    {/if}
+    {#if onwatch}
+      <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
+    {/if}
+  </p>
+</div>
+
+<style>
+  .failed {
+    padding: 0.6rem 0.9rem;
+    background: var(--broken-soft);
+    border-radius: 11px;
+  }
+  h2 {
+    margin: 0;
+    color: var(--broken);
+    font-size: var(--s3);
+    line-height: 1.3;
+  }
+  .unwritten,
+  .old {
+    background: var(--sunk);
+  }
+  :is(.unwritten, .old) h2 {
+    color: var(--ink);
+  }
+  p {
+    margin: 0.3rem 0 0;
+    overflow-wrap: anywhere;
+  }
+  .rule,
+  .line,
+  .links {
+    font-size: var(--s1);
+  }
+  .links {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 1rem;
+  }
+</style>

@@ -1,0 +1,47 @@
+// What a learner does on the English page of the steps.
+import type { Page } from 'playwright-core';
+import { fromZip } from '../../src/code/folder.ts';
+import { saved } from './browser.ts';
+
+export function onSteps(page: Page) {
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
+  const menu = () => page.getByLabel('Drafts and files').click();
+  const fromMenu = (name: string) => menu().then(() => press(name));
+  return {
+    press,
+    open: (name: string) => page.getByLabel('Step', { exact: true }).selectOption(name),
+    draft: (n: number) => menu().then(() => page.getByLabel('Draft', { exact: true }).selectOption(`${n}`)),
+    fromWorkingCode: () => fromMenu('Start here from working code'),
+    files: async () => fromZip((await saved(page, () => fromMenu('Save as zip'))).bytes),
+
+    /** Replaces the code in the gap. */
+    async write(code: string): Promise<void> {
+      await page.locator('.cm-content').press('ControlOrMeta+a');
+      await (code ? page.keyboard.insertText(code.trimEnd()) : page.keyboard.press('Delete'));
+    },
+
+    async check(): Promise<void> {
+      await press('Check');
+      await page.locator('.passed, .failed[aria-busy=false]').waitFor();
+    },
+
+    /** Waits for the cluster to run the present code, and returns the state of its scene. */
+    scene: () =>
+      page.locator('.live[data-busy=false][data-current=true] .program-stage').getAttribute('data-scene'),
+
+    /** Answers each question of the cluster, and returns the headline of its banner. */
+    async act(): Promise<string> {
+      for (;;) {
+        const prompt = await page.locator('.prompt:is(.question, .won)').elementHandle();
+        const headline = await prompt!.$('h2');
+        if (headline) return headline.innerText();
+        const asked = await prompt!.innerText();
+        await page.locator('.prompt button').click();
+        await page.waitForFunction(
+          (old) => document.querySelector<HTMLElement>('.prompt')?.innerText !== old,
+          asked,
+        );
+      }
+    },
+  };
+}

@@ -1,0 +1,52 @@
+// Which step a failure names.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Failure } from '../../src/code/api.ts';
+import { blame, plain, withCause } from '../../src/steps/blame.ts';
+import type { Step } from '../../src/steps/steps.ts';
+
+const file = 'raft/election.go';
+const steps = ['a', 'b', 'c'].map(
+  (name, i) => ({ number: i + 1, name, file, given: '', tests: [`steps/${name}`, `own/${name}`] }) as Step,
+);
+/** Step n has its code in line 3n-1. */
+const folder = (...gaps: string[]) => ({
+  [file]: gaps.map((code, i) => `// STEP ${i + 1}:\n${code}\n// END ${i + 1}\n`).join(''),
+});
+const written = folder('x', 'y', 'z');
+const failure = (en: string, ...lines: number[]) =>
+  ({
+    message: { en },
+    ...(lines.length > 0 && { cause: { lines: lines.map((line) => ({ file, line })) } }),
+  }) as Failure;
+const failed = (...tests: string[]) =>
+  tests.map((name, index) => ({ index, test: name, failure: failure(name) }));
+
+test('the first step whose own check fails has the mistake', () => {
+  const blamed = blame(steps, failed('steps/a', 'own/b', 'own/c'), written);
+  assert.deepEqual([blamed.step?.name, blamed.kind, blamed.failure.message.en], ['b', 'wrong', 'own/b']);
+  const { step, lines } = withCause(blamed, failure('', 2, 5, 5), steps, written);
+  assert.deepEqual([step?.name, lines.map((l) => l.line)], ['b', [5]]);
+});
+
+test('an empty gap is no mistake', () => {
+  const { step, kind } = blame(steps, failed('own/b', 'own/c'), folder('x', '', 'z'));
+  assert.deepEqual([step?.name, kind], ['b', 'unwritten']);
+});
+
+test('a crash marks its line', () => {
+  const crash = { index: 0, test: 'own/c', failure: failure('It crashes at election.go:8') };
+  assert.equal(blame(steps, [crash], written).lines[0]?.line, 8);
+});
+
+test('a failing cluster names a step only if its cause lies in one gap', () => {
+  const blamed = blame(steps, failed('steps/c'), written);
+  const named = (...lines: number[]) => withCause(blamed, failure('', ...lines), steps, written).step?.name;
+  assert.equal(blamed.step, undefined);
+  assert.deepEqual([named(), named(1), named(2, 20), named(2, 8)], [undefined, undefined, 'a', undefined]);
+});
+
+test('sentences use the stage’s names', () => {
+  assert.equal(plain('server 1 and servers [0 2] wait for 5s of virtual time'), 'S1 and S0, S2 wait for 5s.');
+  assert.equal(plain('服务器 1 没有投票'), 'S1 没有投票。');
+});
