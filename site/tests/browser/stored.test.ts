@@ -134,10 +134,11 @@ describe('release 47a1d1d5', () => {
       .getByLabel('Step', { exact: true })
       .locator('option', { hasText: '✓' })
       .evaluateAll((options) => options.map((o) => (o as HTMLOptionElement).value));
-    const steps = r.steps!.filter((name) => done.has(`steps/${name}`));
+    // The last step is done, and its check has covered all others.
+    assert.ok(done.has('steps/install'));
     assert.deepEqual(
       new Set(finished),
-      new Set([...steps, 'exam-election', 'exam-agreement', 'exam-compaction']),
+      new Set([...r.steps!, 'exam-election', 'exam-agreement', 'exam-compaction']),
     );
   }
 
