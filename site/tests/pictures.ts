@@ -5,8 +5,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
+import { loadPath } from '../src/steps/load.ts';
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
-import { folder, openCoding, stepTo } from './browser/coding.ts';
+import { onSteps } from './browser/steps.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const out = `${root}docs/students/pictures`;
@@ -107,28 +108,22 @@ try {
   rmSync(dir, { recursive: true, force: true });
 }
 
-// The learner's code next to its cluster: the leader has crashed, and a vote for the next one is selected.
+// A step that works, next to its cluster. A request for a vote is selected.
 const site = await openSite({
   serviceWorkers: 'block',
   viewport: { width: 1366, height: 768 },
   reducedMotion: 'reduce',
 });
 try {
-  const { page } = await openCoding(site, 'code/election/', folder(`${root}grader/testdata/correct`));
-  await page.getByRole('button', { name: 'Pause' }).click();
-  await stepTo(page, /elected/);
-  for (const [name, caption] of [
-    ['Propose a', /“a” is committed/],
-    ['Propose b', /“b” is committed/],
-    ['Crash', /candidate/],
-  ] as const) {
-    await page.locator('.node.leader').click();
-    await page.getByRole('button', { name, exact: true }).click();
-    await page.locator('.pop').waitFor({ state: 'detached' });
-    await stepTo(page, caption);
-  }
-  await stepTo(page, /votes/);
-  await page.getByRole('tab', { name: 'Cluster' }).click();
+  const { page } = await site.open('steps/#vote');
+  const steps = onSteps(page);
+  await steps.fromWorkingCode();
+  await steps.write((await loadPath('en')).steps[5]!.solution);
+  await steps.check();
+  await page.locator('.prompt.question').waitFor();
+  await page.locator('.raftlab-player').press('ArrowLeft');
+  await page.locator('.message').first().dispatchEvent('click');
+  await page.locator('.cm-gap .cm-note').first().waitFor();
   await page.waitForTimeout(500);
   await page.screenshot({ path: `${root}docs/live-cluster.png` });
 } finally {

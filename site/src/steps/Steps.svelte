@@ -134,10 +134,18 @@
     readDraft();
     bench.point(undefined, false);
     showGap(step);
-    script = { scene: exam ? IDLE : (ACTS[path.steps[number - 2]?.name ?? ''] ?? FIRST), asks: false };
+    script = opening();
     for (const pane of [page, page.querySelector('.text')!]) pane.scrollTo(0, 0);
     checker.soon(0);
   }
+
+  /** A step opens with the act of the step before it. The end of the path can be played again. */
+  function opening(): Script {
+    if (stop === last && isDone(last)) return finale();
+    return { scene: exam ? IDLE : (ACTS[path.steps[number - 2]?.name ?? ''] ?? FIRST), asks: false };
+  }
+
+  const finale = (): Script => ({ scene: ACTS[last.name]!, asks: true });
 
   /** Opens the step in the address, or the one after the last that is done. */
   async function resume(): Promise<void> {
@@ -146,9 +154,11 @@
     try {
       const files = await decodeCodeLink(hash);
       if (!files) return;
+      // A new visitor keeps an empty draft to start from.
+      if (drafts.all.length === 0) drafts.add(solvedFolder(path, 0));
       add(accept({ ...path.skeleton, ...files }), last);
       told = t.received;
-      script = { scene: ACTS[last.name]!, asks: true };
+      script = finale();
     } catch {
       told = t.badLink;
     }
@@ -416,6 +426,8 @@
           </button>
           {#if passed && after}
             <a class="btn" class:main={!ACTS[stop.name]} href="#{after.name}">{t.next(after.label)}</a>
+          {:else if !after && isDone(stop)}
+            <button type="button" class="btn" onclick={share}>{t.share}</button>
           {/if}
         {/if}
       </div>

@@ -38,14 +38,18 @@
   {#if unwritten}
     <p>{t.writeIt(step!.number)}</p>
   {:else}
-    <p>{plain(failure.message[lang])} {cause ? plain(cause[lang]) : ''}</p>
+    <p>{kind === 'wrong' ? t.tried : ''} {plain(failure.message[lang])} {cause ? plain(cause[lang]) : ''}</p>
   {/if}
-  {#each old ? [] : lines as { line, role } (line)}
+  {#if lines.length > 0 && !old}
     <p class="line">
-      <button type="button" class="link" onclick={() => ongo(line)}>{t.line(line)}</button>
-      {role?.[lang]}
+      {#each lines as { line, role } (line)}
+        <button type="button" class="link" onclick={() => ongo(line)}>{t.line(line)}</button>{role
+          ? ` ${role[lang]}`
+          : ''}{t.stop}
+      {/each}
+      {t.leadsTo}
     </p>
-  {/each}
+  {/if}
   {#if step && !unwritten}
     <p class="rule"><b>{t.rule}</b> {@html inline(step.rule)}</p>
   {:else if !step && !searching}

@@ -50,6 +50,9 @@ const en = {
   fails: 'Something isn’t right yet',
   unsure: 'We aren’t sure which step has the mistake. It may be this one or an earlier one.',
   line: (n: number) => `Line ${n}`,
+  stop: '. ',
+  tried: 'We tried this case:',
+  leadsTo: 'The mistake is there, or in the code that leads there.',
   rule: 'The rule:',
   openStep: (n: number, title: string) => `Open step ${n}: ${title}`,
   watch: 'Watch a cluster fail',
@@ -63,7 +66,7 @@ const en = {
     `${copied ? 'is in your clipboard. It ' : ''}contains your code, and runs it in any browser.`,
   tooLong: 'Your code doesn’t fit into a link. Download it instead.',
   badLink: 'This link is damaged, or it was made by a newer version of raftlab.',
-  received: 'This Raft came from a link. It is a separate draft, so your own code is unchanged.',
+  received: 'This Raft came from a link. Your own code is another draft, in the menu ⋯.',
 };
 
 const zh: typeof en = {
@@ -115,6 +118,9 @@ const zh: typeof en = {
   fails: '还有地方不对',
   unsure: '我们不确定错误在哪一步，可能是这一步，也可能是更早的步骤。',
   line: (n) => `第 ${n} 行`,
+  stop: '。',
+  tried: '我们试了这种情况：',
+  leadsTo: '错误就在那里，或在执行到那里之前的代码里。',
   rule: '规则：',
   openStep: (n, title) => `打开第 ${n} 步：${title}`,
   watch: '观看集群出错的过程',
@@ -127,7 +133,7 @@ const zh: typeof en = {
   shared: (copied) => `${copied ? '已复制到剪贴板。它' : ''}带有你的代码，在任何浏览器里都能运行。`,
   tooLong: '你的代码放不进一个链接，请改为下载。',
   badLink: '这个链接已损坏，或由更新版本的 raftlab 生成。',
-  received: '这份 Raft 来自链接。它是单独的草稿，你自己的代码没有变。',
+  received: '这份 Raft 来自链接。你自己的代码是另一份草稿，在菜单 ⋯ 里。',
 };
 
 export const stepMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);

@@ -21,6 +21,15 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   const fix = caseOf(name).fixes.find((f) => f.correct)!;
   const first = fix.code.split('\n')[0]!.trim();
   await page.locator('.repair .cm-line', { hasText: first }).waitFor();
+
+  // The editor follows the theme.
+  const colour = (theme: string) =>
+    page.evaluate(async (name) => {
+      document.documentElement.dataset['theme'] = name;
+      await new Promise(requestAnimationFrame);
+      return getComputedStyle(document.querySelector('.repair .cm-line span')!).color;
+    }, theme);
+  assert.notEqual(await colour('light'), await colour('dark'));
   assert.deepEqual(errors, []);
   await page.close();
 });

@@ -124,9 +124,9 @@ describe('a learner on a laptop', () => {
 
   test('a selected message lights its lines', async () => {
     await page.locator('.prompt.question', { hasText: 'Delay that vote' }).waitFor();
-    await page.locator('.message').first().dispatchEvent('click');
+    await page.locator('.message').last().dispatchEvent('click');
     await page
-      .locator('.cm-lit', { hasText: /role: "candidate" → "leader"/ })
+      .locator('.cm-lit', { hasText: /role: candidate → leader/ })
       .first()
       .waitFor();
   });

@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync } from 'node:zlib';
 import {
+  decodeCodeLink,
   decodeLink,
   decodeTraceLink,
+  encodeCodeLink,
   encodeLink,
   encodeTraceLink,
   LinkError,
@@ -95,4 +97,14 @@ test('a run in the page’s engine, its script replayed natively: the same hash'
   assert.equal(engine.now, 2e9);
   assert.notEqual(engine.hash(), hash);
   assert.ok(t > 2e9);
+});
+
+test('a link carries a learner’s files', async () => {
+  const files = { 'raft/raft.go': 'package raft // 领导者\n' };
+  const link = (await encodeCodeLink(files))!;
+  assert.deepEqual(await decodeCodeLink(link), files);
+  assert.equal(await decodeCodeLink('candidate'), null);
+  await assert.rejects(decodeCodeLink(link.slice(0, -8)), { code: 'broken' });
+  await assert.rejects(decodeCodeLink(link.replace('c1', 'c2')), { code: 'newer' });
+  await assert.rejects(decodeCodeLink(`c1.${deflateRawSync('{"a":1}').toString('base64url')}`), LinkError);
 });
