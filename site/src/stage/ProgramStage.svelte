@@ -69,7 +69,8 @@
     scripted &&
       performance!.scene.shows &&
       performance!.state !== 'running' &&
-      performance!.scene === director.script?.scene
+      performance!.scene === director.script?.scene &&
+      performance!.asks === director.script.asks
       ? performance!.stop
       : Infinity,
   );

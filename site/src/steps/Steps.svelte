@@ -242,8 +242,9 @@
   async function explain(blamed: Blame, files: Folder): Promise<void> {
     const { cluster: run } = blamed;
     const asked = (checked = { files, blamed, searching: run !== undefined });
+    await tick(); // the verdict takes room from the editor
+    if (checked !== asked) return;
     markMistake();
-    await tick();
     result.scrollIntoView({ block: 'nearest' });
     if (!run) return;
     const failure = await grading.verdict!.withCause(run.index);
@@ -257,7 +258,7 @@
     if (!of || !fresh) return;
     const spans = lines.map(({ line }) => ({ file: of.file, from: line, to: line }));
     bench.point(spans[0] && { spans, notes: [], main: spans[0], wrong: true }, false);
-    if (of !== focused || bench.shown !== of.file) showGap(of, false, spans[0]?.from);
+    showGap(of, false, spans[0]?.from);
   }
 
   function watch({ index, test }: Failed): void {
