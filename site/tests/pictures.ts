@@ -108,7 +108,7 @@ try {
   rmSync(dir, { recursive: true, force: true });
 }
 
-// A step that works, next to its cluster. A request for a vote is selected.
+// A step that works, next to its cluster. The lines of a vote are lit.
 const site = await openSite({
   serviceWorkers: 'block',
   viewport: { width: 1366, height: 768 },
@@ -121,8 +121,8 @@ try {
   await steps.write((await loadPath('en')).steps[5]!.solution);
   await steps.check();
   await page.locator('.prompt.question').waitFor();
-  await page.locator('.raftlab-player').press('ArrowLeft');
-  await page.locator('.message').first().dispatchEvent('click');
+  for (const key of ['ArrowLeft', 'ArrowRight']) await page.locator('.raftlab-player').press(key);
+  await page.locator('.raftlab-player').blur();
   await page.locator('.cm-gap .cm-note').first().waitFor();
   await page.waitForTimeout(500);
   await page.screenshot({ path: `${root}docs/live-cluster.png` });
