@@ -75,7 +75,7 @@ func (v *Vocabulary) Reply(q *Request, body []byte) *Reply {
 	limited := slices.ContainsFunc(r.Others, func(f Field) bool { return !m.explains(f) && mayLimit(f) })
 	r.Qualified = limited || hasData(flat) || !r.Term.Known()
 
-	if q.Kind == Snapshot && yes == nil && !slices.ContainsFunc(r.Others, isBool) {
+	if q.Kind == Snapshot && yes == nil {
 		r.Answer = Yes
 		if r.Term.Above(q.Term.value) {
 			r.Answer = No

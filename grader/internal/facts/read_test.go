@@ -84,6 +84,11 @@ func TestRepliesByTheirNames(t *testing.T) {
 		{"AppendEntries", limited{4, 0, true}, Yes, true},
 		{"InstallSnapshot", struct{ Term int }{4}, Yes, false},
 		{"InstallSnapshot", struct{ Term int }{5}, No, false},
+		{"InstallSnapshot", struct{ Term, Have int }{4, 6}, Yes, true},
+		{"InstallSnapshot", struct {
+			Term      int
+			Installed bool
+		}{4, false}, Yes, true},
 		{"Other", voteReply{4, true}, Unclear, false},
 	} {
 		var v *Vocabulary
