@@ -2,6 +2,9 @@ package acceptance
 
 import (
 	"fmt"
+	"io/fs"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -10,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/rename"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // A runWithVocabulary has a run with elections, lost messages and snapshots, and the vocabulary of its program.
@@ -68,6 +72,9 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 		if d := cmp.Diff(want, w.reading(w.vocabulary)); d != "" || w.vocabulary.Gaps() != nil {
 			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.vocabulary.Gaps(), d)
 		}
+		if name := w.vocabulary.EntryTerm(); name == "" || name == "Term" {
+			t.Errorf("with %s names, the term of an entry is in the field %q", style, name)
+		}
 		if testing.Short() {
 			break
 		}
@@ -113,5 +120,45 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// Earlier releases read messages by their names alone, so they aimed other faults at a server with unusual names.
+func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it loads a module three times")
+	}
+	files := source(func(t *testing.T) fs.FS { return programNamed(t, "bugs/append-answered-before-saved") })
+	p := setup{Dir: ".", Files: files.renamed(rename.Meaningless)(t)}.mustBuild(t)
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/acknowledged$"), Seeds: 1}))
+	if failed == nil {
+		t.Fatal("the bug isn't found")
+	}
+	r, err := p.Reproducer(failed)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// A program from NewProgram has no vocabulary.
+	run := grader.Run{Part: failed.Part, Test: failed.Name, Seed: r.Seed}
+	var servers sim.Factory
+	if _, err := p.WithServers(func(f sim.Factory) sim.Factory { servers = f; return f }).Run(t.Context(), run); err != nil {
+		t.Fatal(err)
+	}
+	byNames, err := grader.NewProgram(p.Lab(), submission.Edition{}, func(grader.Run) sim.Factory { return servers }).Run(t.Context(), run)
+	if err != nil || byNames.Run.Hash == r.Hash {
+		t.Fatalf("the vocabulary doesn't change the run (%v)", err)
+	}
+
+	for _, hash := range []string{r.Hash, byNames.Run.Hash} {
+		r.Grader, r.Hash = "an earlier one", hash
+		saved, err := r.Program(t.Context(), filepath.Join(cacheDir(t), "modules"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer saved.Close()
+		if out, err := saved.Run(t.Context(), run); err != nil || out.Run.Hash != hash {
+			t.Errorf("the run with the hash %s doesn't repeat (%v)", hash, err)
+		}
 	}
 }

@@ -103,6 +103,9 @@ func Among(watchers []sim.Watcher) *Vocabulary {
 // Gaps returns a sentence for each thing that can't be read. It names the checks that are therefore off.
 func (v *Vocabulary) Gaps() []i18n.Text { return v.orNames().gaps }
 
+// EntryTerm returns the name of the field that has the term of a log entry, or "" if no experiment has shown it.
+func (v *Vocabulary) EntryTerm() string { return v.orNames().entryTerm }
+
 // KindOf returns what the requests of a method, such as "Raft.RequestVote", are for. It returns Vote for a method
 // that serves both votes and polls.
 func (v *Vocabulary) KindOf(method string) Kind {
