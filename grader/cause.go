@@ -71,6 +71,9 @@ func FindCause(ctx context.Context, p *Program, r Run, out *Outcome) error {
 }
 
 func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
+	if !slices.ContainsFunc(failed, p.needsTape) { // there is time for only one module with probes
+		p.findServiceCauses(ctx, failed)
+	}
 	failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t) })
 	if len(failed) == 0 || len(p.Sources()) == 0 {
 		return
@@ -78,8 +81,7 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 	taper, err := p.taper(ctx)
 	if err != nil {
 		for _, t := range failed {
-			t.Failure.Unread = []i18n.Text{i18n.Sprintf("The run could not be followed line by line (%v), so no line is named.",
-				"无法逐行跟踪这次运行（%v），因此没有指出代码行。", err)}
+			t.Failure.Unread = notFollowed(err)
 		}
 		return
 	}

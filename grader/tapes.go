@@ -39,15 +39,18 @@ type taper struct {
 	program *Program
 	probed  *host.Module
 	code    *tape.Code
-	cost    int // of all runs so far: see tape.Recorder
+	service bool // the probes are in the service and its clients, and not in Raft
+	cost    int  // of all runs so far: see tape.Recorder
 }
 
 // fuelPerCost is how much fuel takes as long as one unit of a taper's cost.
 const fuelPerCost = 40
 
 // taper adds probes to the program's module. That can fail, for example with an unknown Go release.
-func (p *Program) taper(ctx context.Context) (*taper, error) {
-	wasm, code, err := withProbes(p.module)
+func (p *Program) taper(ctx context.Context) (*taper, error) { return p.taperOf(ctx, p.module) }
+
+func (p *Program) taperOf(ctx context.Context, m *build.Module) (*taper, error) {
+	wasm, code, err := withProbes(m)
 	if err != nil {
 		return nil, err
 	}
@@ -64,6 +67,10 @@ func (t *taper) close() { t.probed.Close() }
 func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape,
 	*sim.Recorder) {
 	rec, records := tape.NewRecorder(t.code, test.Servers, until, limit), sim.NewRecorder(false)
+	if t.service {
+		rec = tape.NewRecorder(t.code, test.Servers+test.Clients, until, limit)
+		rec.Maps = true
+	}
 	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
 	rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
 	t.program.watch(ctx, test, seed, rec.Wrap(factory), func(r *sim.Record) bool {

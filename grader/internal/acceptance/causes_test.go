@@ -82,6 +82,23 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 	}
 }
 
+func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a build")
+	}
+	t.Parallel()
+	p := setup{Dir: layCase(t, "raft-refuses-below-snapshot"), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/speed$"), FailFast: true}))
+	if failed == nil {
+		t.Fatal("the test passed")
+	}
+	findCauses(t, p, *failed)
+	if c := failed.Failure.Cause; c == nil || c.Rule != "raft-silent" || c.Lines != nil {
+		t.Fatalf("want the rule raft-silent without lines, got %+v", c)
+	}
+	checkCauses(t, p, failed, failed.Failure.Cause)
+}
+
 // programNamed returns a fixture, or else a case.
 func programNamed(t *testing.T, name string) fs.FS {
 	all := fixtures(t)
@@ -91,16 +108,19 @@ func programNamed(t *testing.T, name string) fs.FS {
 	return os.DirFS(layCase(t, name))
 }
 
-// checkNoCause searches some runs of a correct Raft server as if they had broken a safety property. FindCauses
+// checkNoCause searches some runs of a correct program as if they had broken a safety property. FindCauses
 // limits its work, so each program begins with other tests.
 func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.TestResult) {
-	if f.lab != "raft" || f.lacks != nil {
+	if f.lacks != nil {
 		return
 	}
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
 		reflect.Swapper(passed))
 	for i, x := range passed {
 		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
+		if f.lab != "raft" {
+			passed[i].Failure.Property = string(check.Linearizability)
+		}
 	}
 	findCauses(t, p, passed...)
 	for _, x := range passed {
@@ -115,42 +135,54 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	}
 }
 
-// A locator counts the safety and liveness bugs of the Raft lab whose reports name their line.
-type locator struct{ bugs, found atomic.Int64 }
+// A locator counts the safety and liveness bugs whose reports name their line.
+type locator struct{ raft, services tally }
+
+type tally struct{ bugs, found atomic.Int64 }
 
 func newLocator(t *testing.T) *locator {
 	l := new(locator)
 	t.Cleanup(func() {
-		if found, all := l.found.Load(), l.bugs.Load(); all > 0 {
-			fmt.Printf("the report names the line, within %d, for %d of %d safety and liveness bugs (%d %%)\n",
-				verdicts.Nearby, found, all, 100*found/all)
-		}
+		l.raft.print("")
+		l.services.print(" of services")
 	})
 	return l
 }
 
+func (n *tally) print(of string) {
+	if found, all := n.found.Load(), n.bugs.Load(); all > 0 {
+		fmt.Printf("the report names the line, within %d, for %d of %d safety and liveness bugs%s (%d %%)\n",
+			verdicts.Nearby, found, all, of, 100*found/all)
+	}
+}
+
 // line returns the Line for the row of a bug.
 func (l *locator) line(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
-	if f.lab != "raft" || failed == nil || failed.Failure == nil {
+	if f.base == nil || f.onReference || failed == nil || failed.Failure == nil {
 		return ""
 	}
 	if kind := failed.Failure.Kind; kind != check.Safety && kind != check.Liveness {
 		return ""
 	}
-	l.bugs.Add(1)
+	count := &l.raft
+	if f.lab != "raft" {
+		count = &l.services
+	}
+	count.bugs.Add(1)
 	findCauses(t, p, *failed)
 	cause := failed.Failure.Cause
 	if cause == nil || cause.Lines == nil {
 		return "no line"
 	}
 	for _, line := range cause.Lines {
+		t.Logf("%s: %s %s // %s", cause.Rule, line.Place(), line.Text, line.Role)
 		correct, err1 := fs.ReadFile(f.base(t), line.File)
 		wrong, err2 := fs.ReadFile(f.files(t), line.File)
 		if err := errors.Join(err1, err2); err != nil {
 			t.Fatal(err)
 		}
 		if verdicts.Near(string(correct), string(wrong), line.Line) {
-			l.found.Add(1)
+			count.found.Add(1)
 			return line.Place()
 		}
 	}

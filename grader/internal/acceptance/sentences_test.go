@@ -33,10 +33,11 @@ type causeSentence struct {
 	check any
 }
 
-var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences)
+var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
+	clientSentences)
 
 // rulesWithoutSentence only name lines, because the failure's message says the rest.
-var rulesWithoutSentence = []string{"stopped", "deadlock"}
+var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits"}
 
 var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,
@@ -94,7 +95,11 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 			args = append(args, reflect.ValueOf(word))
 		}
 	}
-	c.require(words[0] == strconv.Itoa(c.server), "it is about server %d", c.server)
+	subject := c.server
+	if strings.HasPrefix(c.text, "Client ") {
+		subject -= c.servers
+	}
+	c.require(words[0] == strconv.Itoa(subject), "it is about node %d", c.server)
 	check.Call(args)
 	return nil
 }

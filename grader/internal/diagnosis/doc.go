@@ -6,6 +6,8 @@
 // value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go
 // takes the one that explains the failure, and the files blame_*.go find its lines.
 //
+// [FindInService] does the same for a service and its clients, in the files service_*.go.
+//
 // A sentence states only what is established: package facts reads the messages, and package roles names the
 // variables. The choice of lines is a heuristic.
 package diagnosis

@@ -36,6 +36,9 @@ type rule struct {
 	called     condition[struct{}]  // the test calls it
 	ended      condition[struct{}]  // the run ends while it is up
 	observed   condition[wrongStep] // the observer has found a step with the rule's name
+
+	// served is the condition of a rule about a service. It looks at the whole run.
+	served func(r serviceJudge) *finding
 }
 
 type condition[T any] func(r judge, s *server, moment T)
@@ -69,7 +72,7 @@ var tapeRules = slices.Concat(wrongSteps, stalls)
 
 // ruleNamed returns a rule. An unknown one explains nothing.
 func ruleNamed(name string) *rule {
-	for _, r := range slices.Concat(tapeRules, faults) {
+	for _, r := range slices.Concat(tapeRules, faults, serviceRules) {
 		if r.name == name {
 			return r
 		}

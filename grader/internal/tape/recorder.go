@@ -13,6 +13,8 @@ import (
 type Recorder struct {
 	// OtherCost, unless it is nil, returns what the run itself has cost so far.
 	OtherCost func() int
+	// Maps makes it follow the maps of a service instead of the Variables. See Tape.Changes.
+	Maps bool
 
 	tape            Tape
 	until           sim.Time
@@ -142,6 +144,7 @@ type server struct {
 
 	address    uint64
 	cells      []*cell
+	maps       mapWatcher
 	goroutines map[uint32]int32 // by address
 	goroutine  int32            // at the last probe
 	ran        bool             // the student's code has run since the cells were read
@@ -169,7 +172,9 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 		return
 	}
 	m, r := memory{from}, s.r
-	if s.ran {
+	if r.Maps {
+		s.watchMaps(m, number, sp)
+	} else if s.ran {
 		s.readCells(m)
 	}
 	s.goroutine = s.goroutines[goroutine]
@@ -182,7 +187,7 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 		s.mark(Recorded, 0)
 	case number == instrument.ProbeExit:
 		delete(s.goroutines, goroutine)
-	case number == instrument.ProbeServer:
+	case number == instrument.ProbeServer && !r.Maps:
 		s.findCells(m, uint64(sp)+wordSize)
 	case 0 <= block && block < len(r.tape.blocks):
 		for _, statement := range r.tape.blocks[block] {

@@ -19,6 +19,7 @@ type Tape struct {
 
 	violated bool
 	records  []record
+	changes  []Change
 	history  map[variableOf][]Version
 }
 

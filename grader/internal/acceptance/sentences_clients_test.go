@@ -1,0 +1,154 @@
+package acceptance
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A clientCall is an operation of a client, as the test has recorded it.
+type clientCall struct {
+	client     int
+	name       string // in lower case
+	key, value string
+	begin      *runEvent
+	end        *runEvent // or nil
+	requests   []*rpcMessage
+}
+
+func (r *failedRun) clientCalls() (calls []*clientCall) {
+	for _, e := range r.events {
+		if e.Kind != sim.RecRequest || e.Node < r.servers {
+			continue
+		}
+		texts, _ := wire.ParseTexts(e.Data)
+		texts = append(texts, "", "")
+		o := &clientCall{client: e.Node - r.servers, name: e.Name, key: texts[0], value: texts[1], begin: e}
+		o.end = firstThat(r.events[e.position:], func(x *runEvent) bool { return x.Kind == sim.RecRespond && x.ID == e.ID })
+		o.requests = keepIf(r.requests(e.Node), func(m *rpcMessage) bool { return o.during(m.runEvent) })
+		calls = append(calls, o)
+	}
+	return calls
+}
+
+func (o *clientCall) during(e *runEvent) bool {
+	return o.begin.position < e.position && (o.end == nil || e.position < o.end.position)
+}
+
+// operation returns an operation of a client. An empty name stands for any.
+func (c *claim) operation(client int, name, what string, fits func(*clientCall) bool) *clientCall {
+	o := firstThat(c.clientCalls(), func(o *clientCall) bool {
+		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && fits(o)
+	})
+	c.require(o != nil, "client %d has an operation %s that %s", client, name, what)
+	return o
+}
+
+// serves returns the reply that the claim's server sends to an operation at its time.
+func (c *claim) serves(client int, name string) (reply *rpcMessage) {
+	c.operation(client, name, "gets a reply at that time", func(o *clientCall) bool {
+		reply = firstThat(c.messages, func(m *rpcMessage) bool {
+			return m.Node == c.server && m.T == c.time && slices.Contains(o.requests, m.request)
+		})
+		return reply != nil
+	})
+	return reply
+}
+
+// readsOf returns what the Gets of a key have returned from a time on.
+func (c *claim) readsOf(key string, from sim.Time) (values []string) {
+	for _, o := range c.clientCalls() {
+		if o.name == "get" && o.key == key && o.end != nil && o.end.T >= from {
+			texts, _ := wire.ParseTexts(o.end.Data)
+			values = append(values, texts[1])
+		}
+	}
+	return values
+}
+
+// holdsData requires the name that our services give the map with their values.
+func (c *claim) holdsData(field string) {
+	c.require(strings.EqualFold(field, "data"), "%s holds the values", field)
+}
+
+var clientSentences = []causeSentence{
+	{"raft-silent", "Server # calls Start, but Raft delivers nothing to its service in the last # s. " +
+		"The same holds for all # servers that client # reaches.",
+		func(c *claim, _, seconds, servers, client int) {
+			from := c.end - sim.Time(seconds)*sim.Second
+			o := c.operation(client, "", "waits all that time", func(o *clientCall) bool { return o.end == nil && o.begin.T <= from })
+			reached := func(server int) bool {
+				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.Peer == server && m.T >= from && m.arrivedBy(c.end) })
+			}
+			c.require(reached(c.server) && c.count(reached) == servers, "it reaches %d servers", servers)
+			commits := map[int]bool{}
+			for _, m := range c.messages {
+				if m.T >= from && m.request == nil && m.method == "AppendEntries" && reached(m.Node) {
+					commits[m.commit()] = true
+				}
+			}
+			c.require(len(commits) <= 1, "the commit index stays the same")
+		}},
+	{"no-reply", "Client # returns from NAME before any reply has arrived.",
+		func(c *claim, client int, name string) {
+			c.operation(client, name, "returns at that time without a reply", func(o *clientCall) bool {
+				return o.end != nil && o.end.T == c.time && !slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), o.during)
+			})
+		}},
+	{"wrong-restore", "Server # decodes a value for NAME that no server has had for that key.",
+		func(c *claim, _ int, field string) {
+			c.holdsData(field)
+			c.require(len(c.diskAt(c.server, c.time).snapshot) > 0, "the server has a snapshot")
+		}},
+	{"applied-twice", "Server # applies an Append of client # to NAME a second time.",
+		func(c *claim, _, client int, field string) {
+			c.holdsData(field)
+			c.operation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {
+				return o.begin.T <= c.time && slices.ContainsFunc(c.readsOf(o.key, c.time), func(value string) bool {
+					return strings.Count(value, o.value) > 1
+				})
+			})
+		}},
+	{"values-differ", "Server # stores a value in NAME that conflicts with an earlier one on server #. " +
+		"Clients only append to this key, but neither value begins with the other.",
+		func(c *claim, _ int, field string, other int) {
+			c.holdsData(field)
+			c.require(other < c.servers, "there is a server %d", other)
+			c.require(slices.ContainsFunc(c.clientCalls(), func(o *clientCall) bool {
+				return o.name == "append" && slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
+					m := firstThat(c.messages, func(m *rpcMessage) bool { return m.ID == e.ID })
+					return e.T <= c.time && bytes.Contains(m.Data, []byte(o.value))
+				})
+			}), "the server has received an Append")
+		}},
+	{"same-numbers", "Client # sends NAME with the same NAME and NAME as another operation, NAME of client #.",
+		func(c *claim, client int, name, a, b, otherName string, otherClient int) {
+			o := c.operation(client, name, "sends its first request at that time", func(o *clientCall) bool {
+				return o.requests != nil && o.requests[0].T == c.time
+			})
+			c.operation(otherClient, otherName, "has the same numbers", func(other *clientCall) bool {
+				same := func(field string) bool {
+					return o.requests[0].field(field).Kind != "" && o.requests[0].field(field).Text == other.requests[0].field(field).Text
+				}
+				return other.begin != o.begin && other.requests != nil && same(a) && same(b)
+			})
+		}},
+	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
+		func(c *claim, _, client int, name string) {
+			reply := c.serves(client, name)
+			c.require(reply.T-reply.asked() <= heldUp, "the server answers at once")
+			before := lastThat(c.events[:reply.position], func(e *runEvent) bool {
+				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
+			})
+			arrival := lastThat(c.events[:reply.position], func(e *runEvent) bool { return e.Node == c.server && e.Kind < sim.RecSend })
+			c.require(arrival.ID != reply.request.ID || before == arrival, "the request adds nothing to the saved log")
+		}},
+	{"not-awaited", "Server # calls Start, and answers client #'s NAME before Raft has delivered anything more.",
+		func(c *claim, _, client int, name string) {
+			reply := c.serves(client, name)
+			c.require(reply.T-reply.asked() <= heldUp, "the server answers at once")
+		}},
+}
