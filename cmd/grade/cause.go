@@ -80,5 +80,7 @@ func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 
 // eitherMayFail reports whether a failure of a service can come from Raft as well as from the service.
 func eitherMayFail(f *grader.Failure) bool {
-	return f.Servers > 1 && !f.Unfinished && (f.History != nil || f.Property == string(check.ClientProgress))
+	return f.Servers > 1 && !f.Unfinished && slices.Contains([]check.Property{
+		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,
+	}, check.Property(f.Property))
 }

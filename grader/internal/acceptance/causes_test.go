@@ -119,7 +119,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	for i, x := range passed {
 		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
 		if f.lab != "raft" {
-			passed[i].Failure.Property = string(check.Linearizability)
+			// No operation fits this history, so only wrong steps count, and not the way of a wrong answer.
+			passed[i].Failure.Property, passed[i].Failure.History = string(check.Linearizability), []check.Operation{{}}
 		}
 	}
 	findCauses(t, p, passed...)

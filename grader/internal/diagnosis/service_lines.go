@@ -61,7 +61,8 @@ func (r *serviceRun) origin(sent int, field string) []Line {
 // restored shows how a map has got into a snapshot and out of it. c is a change that the snapshot has made.
 func (r *serviceRun) restored(c tape.Change, field string) []Line {
 	encoded := -1
-	for _, ok := range []filter{func(s *statement) bool { return s.Call("Encode") != nil && s.Uses(field) }, calling("Encode")} {
+	encodesField := func(s *statement) bool { return s.Call("Encode") != nil && (s.Uses(field) || slices.Contains(s.Names, field)) }
+	for _, ok := range []filter{encodesField, calling("Encode")} {
 		for server := 0; server < r.symptom.Servers && encoded < 0; server++ {
 			encoded = r.Last(server, 0, c.At, ok)
 		}
@@ -144,9 +145,12 @@ func (r *serviceRun) remembered(o *clientOp, c *try) bool {
 // replySource shows the last write of a handler, and the condition before it.
 func (r *serviceRun) replySource(c *try) []Line {
 	last := r.own(c.answered, anything)
+	if last < c.arrived {
+		return nil
+	}
 	w := r.own(c.answered, func(s *statement) bool { return s.Stores() && s.Function == r.Statement(last).Function })
 	if w < c.arrived {
-		return r.show(roleReturns, last)
+		return r.show(roleLast, last)
 	}
 	return append(r.show(roleReply, w), r.show(roleCondition, r.guard(w))...)
 }
@@ -181,14 +185,37 @@ func (r *serviceRun) computed(o *clientOp, c *try) []Line {
 func (r *serviceRun) released(o *clientOp) []Line {
 	for _, other := range slices.Backward(r.operations) {
 		if other.name == "Release" && (o.end < 0 || other.begin < o.end) {
-			writes := r.lastIn(other, calling("Put", "TestAndSet"))
-			if writes < 0 {
-				writes = r.lastIn(other, anything)
+			if writes := r.lastIn(other, calling("Put", "TestAndSet")); writes >= 0 {
+				return r.show(roleReleases, writes)
 			}
-			return r.show(roleReleases, writes)
+			if at := r.lastIn(other, anything); at >= 0 {
+				return []Line{r.showPart(roleReleases, at, r.Statement(at).Function.Pos())}
+			}
 		}
 	}
 	return nil
+}
+
+// acquired shows how an Acquire has ended, the Release before it, and the conditions that have let it in.
+func (r *serviceRun) acquired(o *clientOp) []Line {
+	end := r.lastIn(o, anything)
+	if end < 0 {
+		return nil
+	}
+	var lines []Line
+	last := r.Statement(end)
+	if n, ok := last.Node.(*ast.ReturnStmt); ok && n.Results != nil {
+		lines = r.show(roleReturns, end)
+	}
+	for s := last; s != nil; s = s.Parent {
+		if s.Tests {
+			lines = append(lines, r.show(roleDecides, r.lastIn(o, func(c *statement) bool { return c == s }))...)
+		}
+	}
+	if len(lines) > 2 { // the one in between stands next to the first
+		lines = []Line{lines[0], lines[len(lines)-1]}
+	}
+	return slices.Concat(lines, r.released(o), r.lockName(o))
 }
 
 // lockName shows where a client's lock has got its key and its identity.

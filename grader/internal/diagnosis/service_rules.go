@@ -249,9 +249,7 @@ var lockTaken = &rule{
 		if r.suspects == nil || r.suspects[0].name != "Acquire" {
 			return nil
 		}
-		o := r.suspects[0]
-		end := r.lastIn(o, anything)
-		return r.found(o.end, i18n.Text{}, r.show(roleReturns, end), r.released(o), top(1, r.decided(r.guard(end))), r.lockName(o))
+		return r.found(r.suspects[0].end, i18n.Text{}, r.acquired(r.suspects[0]))
 	},
 }
 

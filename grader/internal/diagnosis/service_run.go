@@ -130,14 +130,26 @@ func newServiceRun(t *tape.Tape, s ServiceSymptom) *serviceRun {
 		}
 	}
 	for _, o := range r.operations {
-		if o.end >= 0 && slices.ContainsFunc(s.History, func(h check.Operation) bool {
-			return h.Client == "C"+strconv.Itoa(o.client) && h.Return == t.Time(o.end)
-		}) {
+		if r.shows(o) {
 			r.suspects = append(r.suspects, o)
 		}
 	}
 	slices.SortFunc(r.suspects, func(a, b *clientOp) int { return b.end - a.end })
 	return r
+}
+
+// shows reports whether an operation is in the failure's history. A test that rejects an answer itself gives no
+// history, and ends the run at once.
+func (r *serviceRun) shows(o *clientOp) bool {
+	if o.end < 0 || r.symptom.Property == check.ClientProgress {
+		return false
+	}
+	if r.symptom.History == nil {
+		return !r.Full && r.Time(o.end) == r.End
+	}
+	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
+		return h.Client == "C"+strconv.Itoa(o.client) && h.Return == r.Time(o.end)
+	})
 }
 
 func (o *clientOp) locks() bool { return o.name == "Acquire" || o.name == "Release" }
