@@ -61,7 +61,9 @@ func (r *serviceRun) origin(sent int, field string) []Line {
 // restored shows how a map has got into a snapshot and out of it. c is a change that the snapshot has made.
 func (r *serviceRun) restored(c tape.Change, field string) []Line {
 	encoded := -1
-	encodesField := func(s *statement) bool { return s.Call("Encode") != nil && (s.Uses(field) || slices.Contains(s.Names, field)) }
+	encodesField := func(s *statement) bool {
+		return s.Call("Encode") != nil && (s.Uses(field) || slices.Contains(s.Names, field))
+	}
 	for _, ok := range []filter{encodesField, calling("Encode")} {
 		for server := 0; server < r.symptom.Servers && encoded < 0; server++ {
 			encoded = r.Last(server, 0, c.At, ok)

@@ -147,14 +147,15 @@ var valuesDiffer = &rule{
 			"snapshot, and compute the change from nothing but the entry and the state.",
 		"所有服务器都要按相同的顺序做相同的修改。只在 Raft 交付条目或快照时修改状态，而且修改只能由条目和状态决定。"),
 	served: func(r serviceJudge) *finding {
-		longest, onlyGrows := map[string]tape.Change{}, map[string]bool{}
+		longest, appends := map[string]tape.Change{}, map[string][]*clientOp{}
 		for _, c := range r.stored() {
-			other, seen := longest[c.Key]
-			if !seen {
-				onlyGrows[c.Key] = r.appended(c.Key) != nil
+			if _, ok := appends[c.Key]; !ok {
+				appends[c.Key] = r.appended(c.Key)
 			}
-			switch {
-			case !onlyGrows[c.Key], strings.HasPrefix(other.New.Text, c.New.Text):
+			// The text may be something else than the value, such as the name of its writer.
+			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool { return strings.HasSuffix(c.New.Text, o.value) })
+			switch other := longest[c.Key]; {
+			case !isValue, strings.HasPrefix(other.New.Text, c.New.Text):
 			case strings.HasPrefix(c.New.Text, other.New.Text):
 				longest[c.Key] = c
 			default:

@@ -67,6 +67,8 @@ type serviceRun struct {
 	// suspects are the operations that show the failure, the one that has returned last first.
 	suspects []*clientOp
 	changes  []tape.Change
+	// firstSnapshot is the first position at which a server saves one, or -1.
+	firstSnapshot int
 }
 
 // A clientOp is a call of a clerk or a lock. Positions that the run hasn't reached are -1.
@@ -91,7 +93,7 @@ var operationNames = map[string]string{
 }
 
 func newServiceRun(t *tape.Tape, s ServiceSymptom) *serviceRun {
-	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes()}
+	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(), firstSnapshot: -1}
 	current, requests, tries := map[int]*clientOp{}, map[uint64]*clientOp{}, map[uint64]*try{}
 	for at := range t.Marks {
 		rec := t.Record(at)
@@ -100,6 +102,8 @@ func newServiceRun(t *tape.Tape, s ServiceSymptom) *serviceRun {
 		}
 		o, c := current[rec.Node], tries[rec.ID]
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
+		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
+			r.firstSnapshot = at
 		case rec.Kind == sim.RecCrash:
 			r.servers[rec.Node].crashes = append(r.servers[rec.Node].crashes, at)
 			delete(current, rec.Node)
@@ -237,14 +241,27 @@ func (r *serviceRun) writerOf(c tape.Change) int {
 	return r.before(c.At, (*statement).Stores)
 }
 
-// restores returns the statement that has decoded the value of a change, or -1.
+// restores returns the statement that has decoded the whole map of a change, or -1. A write to a single key doesn't
+// count, because a service may also decode its commands.
 func (r *serviceRun) restores(c tape.Change) int {
 	w := r.writerOf(c)
-	if w < 0 {
+	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
+		return -1
+	}
+	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, indexes) {
 		return -1
 	}
 	from := r.own(w, r.receives)
 	return r.Last(c.Server, max(from, r.bootOf(w)), w, calling("Decode"))
+}
+
+func indexes(e ast.Expr) (found bool) {
+	ast.Inspect(e, func(n ast.Node) bool {
+		_, ok := n.(*ast.IndexExpr)
+		found = found || ok
+		return !found
+	})
+	return found
 }
 
 // receives selects the statements that wait for a message from Raft.
