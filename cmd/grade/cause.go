@@ -62,8 +62,8 @@ func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 			return
 		}
 		if out.Failure != nil {
-			seen = i18n.Sprintf("Your service also fails this test on the reference Raft (%s, seed %d), so your Raft is not the only cause.",
-				"在参考 Raft 上，你的服务也没有通过这个测试（%s，种子 %d），所以原因不只在你的 Raft。", out.Failure.Property, seed)
+			seen = i18n.Sprintf("Your service also fails this test on the reference Raft (%s, seed %d), so check the service first.",
+				"在参考 Raft 上，你的服务也没有通过这个测试（%s，种子 %d），所以请先检查服务。", out.Failure.Property, seed)
 			break
 		}
 		passed, fuel = passed+1, fuel+out.Run.Fuel

@@ -69,7 +69,8 @@ func (r *serviceRun) restored(c tape.Change, field string) []Line {
 			encoded = r.Last(server, 0, c.At, ok)
 		}
 	}
-	return slices.Concat(r.written(c), r.show(roleEncodes, encoded), r.show(roleDecodes, r.restores(c)))
+	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", c.Field()), r.writerOf(c)), r.show(roleEncodes, encoded),
+		r.show(roleDecodes, r.restores(c)))
 }
 
 // repeated shows why a server has not recognized an operation that it applies again with a change.

@@ -242,7 +242,8 @@ var notAwaited = &rule{
 	},
 }
 
-// The remaining rules only name lines, because the failure's message says the rest.
+// The remaining rules only name lines, because the failure's message says the rest. With several groups, they say
+// nothing: an answer then mostly goes wrong when a shard moves, far from the lines that handle the request.
 
 var lockTaken = &rule{
 	name: "lock-taken",
@@ -257,7 +258,7 @@ var lockTaken = &rule{
 var answerSource = &rule{
 	name: "answer-source",
 	served: func(r serviceJudge) *finding {
-		if r.suspects == nil || r.suspects[0].answer() == nil {
+		if r.suspects == nil || r.suspects[0].answer() == nil || r.symptom.Groups > 1 {
 			return nil
 		}
 		o := r.suspects[0]
@@ -269,7 +270,7 @@ var clientWaits = &rule{
 	name: "client-waits",
 	served: func(r serviceJudge) *finding {
 		o := r.stuck()
-		if o == nil {
+		if o == nil || r.symptom.Groups > 1 {
 			return nil
 		}
 		at := r.lastIn(o, anything)

@@ -15,7 +15,7 @@ import (
 // A Slot is a key in one of a service's maps.
 type Slot struct {
 	Path string // of the map, such as "shards.3.data"
-	Key  string
+	Key  string // begins with # unless it is a string
 }
 
 // Field returns the name of the field that holds the map.
@@ -270,6 +270,9 @@ func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
 		var key, elem value
 		r.read(r.elem(t), keyAt, path, depth+1, &key)
 		name := strings.TrimSuffix(string(key.all), "\x00")
+		if r.kind(r.elem(t)) != reflect.String {
+			name = "#" + name
+		}
 		r.read(r.word(t+typeList), elemAt, path+".#"+strings.ReplaceAll(name, ".", ""), depth+1, &elem)
 		if !elem.unstable {
 			r.slots[Slot{path, name}] = Content{elem.text, string(elem.all) + "."}

@@ -85,6 +85,7 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 		s.findCells(memory{m}, wordSize)
 		scramble()
 		s.readCells(memory{m})
+		s.watchMaps(memory{m}, instrument.ProbeServer, 0)
 		if cells += len(s.cells); len(s.cells) > maxCells {
 			t.Fatalf("seed %d: %d variables", seed, len(s.cells))
 		}
