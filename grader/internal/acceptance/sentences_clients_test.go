@@ -139,7 +139,6 @@ var clientSentences = []causeSentence{
 	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
 		func(c *claim, _, client int, name string) {
 			reply := c.serves(client, name)
-			c.require(reply.T-reply.asked() <= heldUp, "the server answers at once")
 			before := lastThat(c.events[:reply.position], func(e *runEvent) bool {
 				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
 			})
@@ -149,6 +148,8 @@ var clientSentences = []causeSentence{
 	{"not-awaited", "Server # calls Start, and answers client #'s NAME before Raft has delivered anything more.",
 		func(c *claim, _, client int, name string) {
 			reply := c.serves(client, name)
-			c.require(reply.T-reply.asked() <= heldUp, "the server answers at once")
+			c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecSave), func(e *runEvent) bool {
+				return reply.asked() <= e.T && e.position < reply.position
+			}), "the server saves its log before it answers")
 		}},
 }

@@ -233,7 +233,7 @@ var notAwaited = &rule{
 	hint: hintThroughLog,
 	served: func(r serviceJudge) *finding {
 		for _, o := range r.suspects {
-			if c := o.answer(); c != nil && !o.locks() && r.started(c) >= 0 && r.idleApplier(c.Peer, c.arrived, c.answered) >= 0 {
+			if c := o.answer(); c != nil && !o.locks() && r.accepted(c) && r.idleApplier(c.Peer, c.arrived, c.answered) >= 0 {
 				return r.found(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
 					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.replySource(c))
 			}

@@ -294,5 +294,15 @@ func (r *serviceRun) started(c *try) int {
 	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
 }
 
+// accepted reports whether a try's server calls Start and then saves, before it replies. A refusal saves nothing.
+func (r *serviceRun) accepted(c *try) bool {
+	for at := r.started(c); 0 <= at && at < c.answered; at++ {
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == c.Peer {
+			return true
+		}
+	}
+	return false
+}
+
 // usesRaft reports whether the service calls Start anywhere.
 func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }
