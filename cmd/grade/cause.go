@@ -62,14 +62,14 @@ func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 			return
 		}
 		if out.Failure != nil {
-			seen = i18n.Sprintf("Your service also fails this test on the reference Raft (%s, seed %d), so check the service first.",
-				"在参考 Raft 上，你的服务也没有通过这个测试（%s，种子 %d），所以请先检查服务。", out.Failure.Property, seed)
+			seen = i18n.Sprintf("Your service also fails this test on the reference Raft (%s), so check the service first.",
+				"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", out.Failure.Property)
 			break
 		}
 		passed, fuel = passed+1, fuel+out.Run.Fuel
 		seen = i18n.Sprintf("On the reference Raft, your service passes this test in %d of %[1]d runs. The timing differs there, "+
 			"so that proves nothing, but check your Raft first.",
-			"在参考 Raft 上，你的服务在 %d 次运行中全部通过了这个测试。那里的时序不同，所以这不是证明，但请先检查你的 Raft。", passed)
+			"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次。那里的时序不同，所以这不是证明，但请先检查你的 Raft。", passed)
 	}
 	at := 0
 	if finding.Without(t) != t { // a finding of vet stays in front
