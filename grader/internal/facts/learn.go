@@ -168,7 +168,8 @@ func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	}
 	m := l.withNames(r.request, proven[0], meaningInRequest)
 	for _, f := range proven[0] {
-		if !m.explains(f) && inAll(proven, f) && (f.Bool || !inAll(rest, f)) {
+		mayBeSwitch := f.Bool || !inAll(rest, f) // a bool may be one that the experiments have never turned
+		if mayBeSwitch && inAll(proven, f) && !m.explains(f) {
 			r.when = append(r.when, f)
 		}
 	}
