@@ -27,7 +27,7 @@ func (p *Program) findServiceCauses(ctx context.Context, failed []*TestResult) {
 			continue
 		}
 		f.analyze(func() {
-			for _, run := range taper.repeatFailure(ctx, t) {
+			for _, run := range taper.repeatFailure(ctx, t, causesCost-taper.cost) {
 				p.fill(f, nil, diagnosis.FindInService(run.tape, diagnosis.ServiceSymptom{
 					Property: check.Property(f.Property), History: f.History, Servers: run.test.Servers, Groups: run.test.Groups(),
 				}))

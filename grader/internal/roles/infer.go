@@ -33,7 +33,7 @@ func Infer(tapes []*tape.Tape, v *facts.Vocabulary) *Roles {
 		}
 	}
 	r := &Roles{
-		Layout: inferLayout(all, seen.entries), SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
+		Layout: inferLayout(all, seen.entries, v.EntryTerm()), SameIndexes: seen.sameIndexes > 0 && seen.otherIndexes == 0,
 		commands: seen.commands,
 	}
 	n := &r.Named

@@ -57,9 +57,14 @@ type Layout struct {
 }
 
 // inferLayout finds the slice that holds the commands which leaders send, and the variable that turns their
-// places into their indexes.
-func inferLayout(all variables, sent []entrySample) (best Layout) {
-	for _, terms := range all.lists(EntryTermNames.likely...) {
+// places into their indexes. termField is the field that has an entry's term in messages, or "".
+func inferLayout(all variables, sent []entrySample, termField string) (best Layout) {
+	patterns := EntryTermNames.likely
+	if termField != "" {
+		field := `\[\]\.` + regexp.QuoteMeta(termField) + "$"
+		patterns = slices.Concat([]string{"log.*" + field, field}, patterns)
+	}
+	for _, terms := range all.lists(patterns...) {
 		element := "^" + regexp.QuoteMeta(string(terms.List())) + `\[\]`
 		bases := slices.Concat(all.numbers(baseIndex), all.lists(element+`.*(index|idx)$`), all.numbers(baseName), variables{""})
 		for _, commands := range all.lists(element) {
