@@ -183,7 +183,10 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		return nil, fmt.Errorf("grader: want the outcomes of %d runs, got %d", len(pl.runs), len(outcomes))
 	}
 	res := p.head()
-	res.Seed, res.Seeds, res.Unread = pl.spec.Seed, pl.spec.Seeds, p.vocabulary().Gaps()
+	res.Seed, res.Seeds = pl.spec.Seed, pl.spec.Seeds
+	if p.lab.Lab.Hints != 0 {
+		res.Unread = p.vocabulary().Gaps()
+	}
 	for _, part := range pl.parts {
 		part.Tests = []TestResult{}
 		res.Parts = append(res.Parts, part)

@@ -69,8 +69,10 @@ func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
 	if p.learned == nil || r.Grader == Version() || repeats(p) {
 		return p
 	}
-	if byNames := p.withVocabulary(nil); repeats(byNames) {
-		return byNames
+	for _, v := range []*facts.Vocabulary{nil, facts.Trusting} {
+		if byNames := p.withVocabulary(v); repeats(byNames) {
+			return byNames
+		}
 	}
 	return p
 }

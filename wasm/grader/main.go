@@ -37,6 +37,7 @@ type app struct {
 	program *grader.Program  // nil until open
 	spec    grader.Spec
 	runs    []grader.Run
+	verdict *grader.Result // of those runs, nil until there is one
 
 	stage      func(stageCall) (any, error) // nil unless the order asks for it
 	closeStage func()
@@ -319,7 +320,7 @@ func (a *app) open(args []js.Value) (any, error) {
 	}
 	if a.program != nil {
 		a.program.Close()
-		a.program = nil
+		a.program, a.verdict = nil, nil
 	}
 	m := build.NewModule(bytesFrom(args[1]), o.Go)
 	if o.Files != nil {
@@ -424,10 +425,27 @@ func (a *app) cause(args []js.Value) (any, error) {
 	if err := json.Unmarshal([]byte(args[1].String()), &out); err != nil {
 		return nil, fmt.Errorf("the outcome: %w", err)
 	}
+	out.Failure = cmp.Or(a.failureOf(r), out.Failure)
 	if err := grader.FindCause(context.Background(), a.program, r, &out); err != nil {
 		return nil, err
 	}
 	return text(out.Failure), nil
+}
+
+// failureOf returns a copy of the verdict's failure for a run, or nil. Only the verdict knows whether another run
+// has used the code that this one has missed.
+func (a *app) failureOf(r grader.Run) *grader.Failure {
+	if a.verdict == nil {
+		return nil
+	}
+	for _, part := range a.verdict.Parts {
+		for _, t := range part.Tests {
+			if t.Failure != nil && r == (grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}) {
+				return new(*t.Failure)
+			}
+		}
+	}
+	return nil
 }
 
 // result(outcomes) is the verdict.
@@ -443,6 +461,7 @@ func (a *app) result(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	a.verdict = res
 	return text(res), nil
 }
 

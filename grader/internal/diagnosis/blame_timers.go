@@ -43,14 +43,6 @@ func (r *replay) timeout(server, at int) []Line {
 
 // waitsForReply shows a call, and the loop in the same goroutine that has to wait for it.
 func (r *replay) waitsForReply(c *call) []Line {
-	inLoop := func(s *statement) bool {
-		for p := s.Parent; p != nil; p = p.Parent {
-			if isLoop(p.Node) {
-				return true
-			}
-		}
-		return false
-	}
 	return slices.Concat(r.show(roleCaller, r.own(r.sender(c), inLoop)), r.show(roleSends, r.sender(c)),
 		r.show(roleStarts, r.starter(c.Sent)))
 }

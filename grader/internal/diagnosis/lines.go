@@ -241,6 +241,16 @@ func inSmallHelper(s *statement) bool {
 	return s.Parent == nil && len(body) <= short && !slices.ContainsFunc(body, isLoop)
 }
 
+// inLoop reports whether a statement is within a loop, also through function literals.
+func inLoop(s *statement) bool {
+	for p := s.Parent; p != nil; p = p.Parent {
+		if isLoop(p.Node) {
+			return true
+		}
+	}
+	return false
+}
+
 func isLoop(s ast.Stmt) bool {
 	switch s.(type) {
 	case *ast.ForStmt, *ast.RangeStmt:

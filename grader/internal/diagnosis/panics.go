@@ -14,7 +14,7 @@ import (
 func IsBadIndex(message string) bool { return outOfRange.MatchString(message) }
 
 // BadIndex explains a panic with an index that is out of range. stop is the result of Stopped. If the server has
-// damaged its log before, that step is the cause. Otherwise, the result is stop with a line that has led to the index.
+// damaged its log before and panics while it reads that, the step is the cause. Otherwise, the result is stop with a line that has led to the index.
 func BadIndex(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, stop *Cause) *Cause {
 	r := newReplay(t, known, v, wrongSteps)
 	r.play()
@@ -25,7 +25,7 @@ func BadIndex(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, stop *Cause
 		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
 		return f.server != stop.Server || !damagesLog || r.harmless(f)
 	})
-	if len(damage) > 0 {
+	if len(damage) > 0 && r.firstUses(stop.Lines, nameOf(r.Named.Log)) {
 		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 		panics := stop.Lines[0]
 		panics.Role = i18n.New("later panics here", "之后在这里 panic")

@@ -19,22 +19,41 @@ func blocks(s *statement) bool {
 			receives = true
 		}
 	})
-	onChannel := receives || is[*ast.SendStmt](s)
+	// The tape doesn't show that a goroutine has ended, and many end with a send or a receive.
+	onChannel := (receives || is[*ast.SendStmt](s)) && repeats(s)
 	return onChannel || waits(s) || s.Call("Lock", "RLock") != nil
 }
 
-// leadingTo returns the functions from which a statement that target accepts can be reached.
-func (r *replay) leadingTo(target filter) (functions []string) {
-	for grown := true; grown; {
-		grown = false
-		for _, s := range r.Statements {
-			name := s.Function.Name.Name
-			if !slices.Contains(functions, name) && (target(s) || s.Call(functions...) != nil) {
-				functions, grown = append(functions, name), true
-			}
+// repeats reports whether a statement is within a loop of its own goroutine.
+func repeats(s *statement) bool {
+	for p := s.Parent; p != nil && !is[*ast.GoStmt](p); p = p.Parent {
+		if isLoop(p.Node) {
+			return true
 		}
 	}
-	return functions
+	return false
+}
+
+// leadingTo returns the functions from which a statement that target accepts can be reached, by their names.
+func (r *replay) leadingTo(target filter) map[string]bool {
+	callers := map[string][]string{}
+	var todo []string
+	for _, s := range r.Statements {
+		name := s.Function.Name.Name
+		for _, c := range s.Calls {
+			callers[tape.Callee(c)] = append(callers[tape.Callee(c)], name)
+		}
+		if target(s) {
+			todo = append(todo, name)
+		}
+	}
+	leads := map[string]bool{}
+	for i := 0; i < len(todo); i++ {
+		if name := todo[i]; !leads[name] {
+			leads[name], todo = true, append(todo, callers[name]...)
+		}
+	}
+	return leads
 }
 
 // waiter returns the statement at which a goroutine waits that should get to one which target accepts. It takes the
@@ -51,7 +70,7 @@ func (r *replay) waiter(server, from, to int, target filter) int {
 		seen[m.Goroutine] = true
 		waitsLong := blocks(s) && r.afterPause(at) <= to
 		newest := found < 0 || m.Goroutine > r.Marks[found].Goroutine
-		if waitsLong && newest && slices.Contains(functions, s.Function.Name.Name) {
+		if waitsLong && newest && functions[s.Function.Name.Name] {
 			found = at
 		}
 	}

@@ -3,6 +3,7 @@ package facts
 import (
 	"maps"
 	"slices"
+	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -15,6 +16,9 @@ const (
 	snapshotEvery = 5
 )
 
+// panicsEndTests is set in every test binary, so that no test passes because the experiments have failed.
+var panicsEndTests = testing.Testing()
+
 type learner struct {
 	*Vocabulary
 	factory   sim.Factory
@@ -25,11 +29,16 @@ type learner struct {
 // Learn finds out by experiment what the messages of a program mean. The result depends only on the program.
 func Learn(factory sim.Factory) (v *Vocabulary) {
 	defer func() { // the student still gets a verdict
+		if panicsEndTests {
+			return
+		}
 		if reason := recover(); reason != nil {
 			v = failed(reason)
 		}
 	}()
-	l := &learner{Vocabulary: &Vocabulary{rpcs: map[string]*rpc{}}, factory: factory, exchanges: map[string][]*exchange{}}
+	v = &Vocabulary{rpcs: map[string]*rpc{}}
+	factory = notingEngineFaults(factory, &v.err)
+	l := &learner{Vocabulary: v, factory: factory, exchanges: map[string][]*exchange{}}
 	var plain []*exchange
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
 		x := runExperiment(factory, seed, 0)

@@ -21,6 +21,8 @@ func learnFrom(f serverFunc) *Vocabulary {
 }
 
 func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
+	panicsEndTests = false
+	defer func() { panicsEndTests = true }()
 	send := func(to int) sim.Effect {
 		return sim.Effect{Kind: sim.Send, To: to, Msg: sim.Message{Kind: sim.MsgOneWay, Method: "Raft.Noise", Body: []byte{255}}}
 	}
@@ -46,6 +48,17 @@ func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
 		}
 		if q := v.Request("Raft.RequestVote", encoded(voteArgs{Term: 1})); q.Kind != Vote {
 			t.Errorf("%s: a usual request reads as %+v", x.name, q)
+		}
+	}
+}
+
+func TestFaultOfTheEngineIsAnError(t *testing.T) {
+	for fault, want := range map[string]bool{sim.FaultEngine: true, sim.FaultPanic: false} {
+		v := learnFrom(func(sim.Time) ([]sim.Effect, sim.Time) {
+			return []sim.Effect{{Kind: sim.Fault, Text: fault, Data: []byte("no memory")}}, sim.Never
+		})
+		if got := v.Err() != nil; got != want {
+			t.Errorf("after the fault %q, the error is %v", fault, v.Err())
 		}
 	}
 }

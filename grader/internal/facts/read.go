@@ -67,6 +67,9 @@ func (v *Vocabulary) Reply(q *Request, body []byte) *Reply {
 	r.Others = slices.DeleteFunc(others, func(f Field) bool { return hasName(yes, f.Name) })
 
 	mayLimit := func(f Field) bool {
+		if v.trusting {
+			return f.Value > 0 && (f.Bool || mentions(f.Name, "match", "next", "last"))
+		}
 		if q.rpc.idle != nil {
 			return !slices.Contains(q.rpc.idle, f.Name)
 		}

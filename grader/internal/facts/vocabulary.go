@@ -16,7 +16,9 @@ type Vocabulary struct {
 	entryTerm  string          // the field of an entry that has its term, if an experiment has shown it
 	misleading bool            // an experiment has contradicted a name, so no name counts
 	voteHidden bool            // the vote may be saved in another form than a plain number
+	trusting   bool            // see Trusting
 	gaps       []i18n.Text
+	err        error
 }
 
 // An rpc is what is known about a method.
@@ -87,6 +89,14 @@ func (v *Vocabulary) orNames() *Vocabulary {
 	return v
 }
 
+// Trusting relies on the usual names, and ignores strange fields in an AppendEntries and in replies. Release
+// 47a1d1d5 read messages in that way. It serves only to repeat that release's runs.
+var Trusting = &Vocabulary{trusting: true}
+
+// Err returns why the engine could not finish the experiments, or nil. With an error, tests may aim other faults,
+// so there must be no verdict.
+func (v *Vocabulary) Err() error { return v.orNames().err }
+
 // Watch does nothing. It lets a Vocabulary travel to a run among the run's watchers, where Among finds it.
 func (*Vocabulary) Watch(*sim.Record) {}
 
@@ -125,7 +135,7 @@ func (v *Vocabulary) rpc(method string) *rpc {
 	if kind == Unknown || v.misleading || v.hasLearned(kind) {
 		return nil
 	}
-	return &rpc{kind: kind}
+	return &rpc{kind: kind, seen: v.trusting && kind == Append}
 }
 
 func (v *Vocabulary) hasLearned(kind Kind) bool {
