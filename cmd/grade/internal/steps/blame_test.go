@@ -23,7 +23,7 @@ func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
 }
 
 // Each line of the file has a step, a piece of its solution, and a replacement. All other steps are solved,
-// so the mistake must break the own check of no earlier step.
+// so the verdict must name that step, alone or with the step that shares its function.
 func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	var own []string
 	for _, s := range All() {
@@ -38,7 +38,8 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 		t.Run(step.Name, func(t *testing.T) {
 			files := withMistake(t, len(All()), step, right, wrong)
 			res := grade(t, compile(t, LabName, files), own, 0)
-			if v := files.Blame(len(All()), res); v.Step != step.Number || !v.Sure {
+			v := files.Blame(len(All()), res)
+			if !v.Sure || v.Step != step.Number && SameFunction(All()[v.Step-1]) != step.Number {
 				failed, _ := failures(res)
 				t.Errorf("%q instead of %q names step %d: %q", wrong, right, v.Step, failed)
 			}

@@ -74,11 +74,11 @@ func except(step Step, code string) func(Step) string {
 const fatal = `go func() { panic("reached") }(); select {}`
 
 // sharesFunction has the steps whose gaps come after a later step's in the same function. Once that step is
-// written, their behavior doesn't always tell the two apart, and their checks leave such mistakes to it.
+// written, its mistakes can fail their checks too, so Blame names both.
 var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 
-// A wrong solution fails the own check of its step, and of no earlier step. Both hold when the learner has
-// just written it, and when all later steps are solved.
+// A wrong solution fails the own check of its step, and of no earlier step in another function. Both hold
+// when the learner has just written it, and when all later steps are solved.
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	mutants, equivalent := learnersMistakes(t), map[string]bool{}
 	written := len(mutants)
@@ -110,7 +110,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 		}
 		// An earlier check can fail only if it runs this gap.
 		earlier := slices.DeleteFunc(slices.Clone(All()[:s.Number-1]), func(e Step) bool {
-			return ownFailure(t, v.with(except(s, fatal)), e) == nil
+			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(except(s, fatal)), e) == nil
 		})
 		for _, m := range of(s) {
 			fresh, finished := v.with(solvedUpTo(s.Number, except(s, m.code))), v.with(except(s, m.code))
