@@ -26,6 +26,9 @@ func (c *cli) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints i
 	if err != nil || n == 0 || check.chooseStep(n) != nil {
 		return false, nil
 	}
+	if files, _ := steps.Read(g.source.Dir); files.Lacks(n) {
+		return c.gradeUngrown(ctx, g, n)
+	}
 	run := c.startQuietly()
 	program, res, err := check.gradeStep(ctx, n, run)
 	run.Stop()
@@ -67,6 +70,19 @@ func (c *cli) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints i
 	c.print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
 	c.print("Go on with %s. To see all of the lab's tests, add --verbose to this command.\n",
 		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.inFolder("grade watch"))
+	return true, verdict(failed)
+}
+
+// gradeUngrown is gradeSteps for a folder whose number was raised by hand. Only grade watch writes to it.
+func (c *cli) gradeUngrown(ctx context.Context, g *grading, n int) (done bool, _ error) {
+	run := c.startQuietly()
+	failed, err := g.firstFailedPart(ctx, n, nil, run)
+	run.Stop()
+	if err != nil || failed == nil {
+		return false, nil
+	}
+	c.print("This folder doesn't have the code for step %d yet. Run %s to add it and see the task.\n",
+		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, g.inFolder("grade watch"))
 	return true, verdict(failed)
 }
 

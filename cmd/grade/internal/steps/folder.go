@@ -98,6 +98,18 @@ func (files Files) grow(n int, lang string) {
 	}
 }
 
+// Lacks reports whether the folder lacks code that the first n steps bring.
+func (files Files) Lacks(n int) bool {
+	grown := maps.Clone(files)
+	grown.grow(n, "en")
+	for name, code := range grown {
+		if name != laterFile && code != files[name] {
+			return true
+		}
+	}
+	return false
+}
+
 // Read returns the Go files of the Raft in a folder.
 func Read(dir string) (Files, error) {
 	files, folder := Files{}, os.DirFS(dir)

@@ -205,6 +205,9 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 		if !strings.HasPrefix(files[file], start[file]) || !files.Untouched(All()[n-1]) {
 			t.Errorf("step %d:\n%s", n, files[file])
 		}
+		if files.Lacks(n) || old.Lacks(n) == maps.Equal(old, files) {
+			t.Errorf("step %d: Lacks is %v before Grow, and %v after it", n, old.Lacks(n), files.Lacks(n))
+		}
 		if old.Untouched(All()[n-1]) && !maps.Equal(old, files) {
 			t.Errorf("going back to step %d changes the folder", n)
 		}
