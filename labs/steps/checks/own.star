@@ -1,16 +1,21 @@
 # A step's own check tries each demand of its task on a prepared server. It may rely on earlier steps, but no
 # mistake in a later step may fail it. So the earliest step whose own check fails has a mistake.
+# The exceptions are store and commit, whose functions also have a later gap. Once that is written, a verdict names both steps.
 # The states are ones that a cluster can reach, so that every right solution passes.
 
-load("trial.star", "checker", "declares", "differs", "differs_for", "entries", "entries_differ", "fault_of", "its_log", "joined", "leader",
+load("trial.star", "checker", "differs", "differs_for", "entries", "entries_differ", "fault_of", "its_log", "joined", "leader",
      "log_differs", "misuses_lock", "role_name", "run", "sentences", "server", "some_entries", "unfinished", "whole_log", "wrong_state")
 
 part("own", title = text("Each step by itself", "单独检查每一步"), points = 26)
 
 NOBODY = -1
 
+def persist_fault(c, state):
+    # The rival changes the state if persist unlocks, even for a moment.
+    return fault_of(c, "persist", state, more = {"how": "rival"}, saves = True)
+
 def persist_is_wrong(c):
-    return lambda state, _: fault_of(c, "persist", state)
+    return lambda state, _: persist_fault(c, state)
 
 def in_term(state):
     return text("S%d is %v in term %d.", "S%d 是%v，任期为 %d。", state["me"], role_name(state["role"]), state["currentTerm"])
@@ -84,7 +89,7 @@ def count(c):
             server(servers = servers, role = "candidate", votedFor = 0, votes = votes), [dict(Term = 3, VoteGranted = granted)], sets = sets, also = unprepared)
 
 def vote(c):
-    check = checker(c, "Election Safety", "RequestVote", lambda state, args: fault_of(c, "persist", state) or fault_of(c, "upToDate", state, args, returns = [True]))
+    check = checker(c, "Election Safety", "RequestVote", lambda state, args: persist_fault(c, state) or fault_of(c, "upToDate", state, args, returns = [True]))
     for voted, asker in [(NOBODY, 2), (NOBODY, 0), (0, 2), (2, 0), (1, 2), (2, 2), (0, 0)]:
         grants = voted in [NOBODY, asker]
         before = text("S1 hasn't voted in this term.", "S1 在本任期还没有投票。") if voted == NOBODY else text("S1 has voted for S%d in this term.", "S1 在本任期已投票给 S%d。", voted)
@@ -189,19 +194,10 @@ def stored(index, term):
     return [index, dict(Term = term, Command = "c%dt%d" % (index, term))]
 
 def store(c):
-    # The code of step 19 runs first. Once it can be there, a crash or a lost entry counts for that step.
-    shared = declares(c, "deleteFrom")
     for covered, log, index, term in [(0, [], 1, 2), (0, [1, 2], 3, 2), (0, [1, 2], 2, 2), (0, [1, 2, 2], 1, 1), (10, [2], 12, 3), (10, [2, 3], 12, 3), (10, [2, 3], 11, 2)]:
         state = server(snapshotIndex = covered, log = log)
         want = log + [term] if index > covered + len(log) else log
-
-        def excused(state, args):
-            got = run(c, "store", state, args)
-            terms = got["rf.log"].split(",")[1:]
-            lost = len(terms) < len(log) or len(terms) == len(log) and ",".join(terms) != entries(covered + 1, log)
-            return shared and (lost or unfinished("store", got))
-
-        checker(c, "Log Matching", "store", excused).case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
+        checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
 def confirm(c):
     for match, next, index in [(0, 1, 1), (2, 3, 5), (0, 4, 3), (4, 5, 4), (4, 5, 3), (4, 5, 0)]:
@@ -225,21 +221,25 @@ def saved_state(state):
         "disk.Log": whole_log(state["snapshotIndex"], state["log"]), "diskSnapshot": state["snapshot"],
     }
 
-def commit(c):
-    # The code of step 23 runs first, and may return or crash before anything is counted. That looks like
-    # a mistake here, so it counts for step 23 once step 22 is written.
-    def excused(state, _):
-        if run(c, "", server(), more = saved_state(server())).get("rf.currentTerm") != "3":
-            return False
-        everywhere = dict(state, matchIndex = [0 if i == state["me"] else state["snapshotIndex"] + 3 for i in range(state["servers"])])
-        return run(c, "advanceCommit", everywhere)["rf.commitIndex"] == str(state["commitIndex"])
+def copies_checker(c, property):
+    """Returns a function that tries advanceCommit. If Start keeps the leader's own matchIndex, so do the states."""
+    keeps_own = run(c, "Start", leader(), ["c1t3"])["rf.matchIndex"].startswith("1,")
+    check = checker(c, property, "advanceCommit", persist_is_wrong(c)) # persist can end Start early
 
+    def case(state, commits):
+        if keeps_own and state["log"][-1] == state["currentTerm"]:
+            state["matchIndex"][state["me"]] = state["snapshotIndex"] + len(state["log"])
+        check.case(with_copies(state), state, sets = dict(commitIndex = commits))
+
+    return case
+
+def commit(c):
+    case = copies_checker(c, "Commit Without Majority")
     for me, covered, match, want in [
         (0, 0, [0, 3, 0], 3), (0, 0, [0, 0, 0], 0), (0, 0, [0, 0, 1], 1), (2, 0, [2, 0, 0], 2), (0, 0, [0, 3, 0, 0], 0), (1, 0, [3, 0, 0, 3], 3),
         (0, 0, [0, 3, 2, 1, 0], 2), (0, 0, [0, 0, 0, 0, 0], 0), (4, 0, [0, 0, 3, 0, 0], 0), (0, 0, [0, 3, 3, 2, 1, 0, 0], 2), (0, 10, [0, 12, 10], 12),
     ]:
-        state = leader(servers = len(match), me = me, snapshotIndex = covered, log = [3, 3, 3], matchIndex = match)
-        checker(c, "Commit Without Majority", "advanceCommit", excused).case(with_copies(state), state, sets = dict(commitIndex = want))
+        case(leader(servers = len(match), me = me, snapshotIndex = covered, log = [3, 3, 3], matchIndex = match), want)
 
 def learn(c):
     for covered, log, done, prev, new, leader_commit in [
@@ -250,7 +250,7 @@ def learn(c):
         prev_term = log[prev - covered - 1]
 
         def excused(state, _):
-            faults = [fault_of(c, "persist", state), fault_of(c, "has", state, [prev, prev_term], returns = [True])]
+            faults = [persist_fault(c, state), fault_of(c, "has", state, [prev, prev_term], returns = [True])]
             for i, term in enumerate(new):
                 faults.append(fault_of(c, "store", dict(state, log = log + new[:i]), stored(prev + 1 + i, term), sets = dict(log = log + new[:i + 1])))
             return any(faults)
@@ -326,6 +326,7 @@ def with_vote(state):
     return sentences(in_term(state), voted, its_log(state))
 
 def save(c):
+    check = checker(c, "Durable Term", "persist")
     for state in DURABLE:
         def wrong(got):
             if got.get("readable") != "true":
@@ -336,7 +337,13 @@ def save(c):
                      differs("snapshot", state["snapshot"], got["diskSnapshot"]))
             return fault and text("On the disk, %v", "磁盘上的 %v", fault)
 
-        checker(c, "Durable Term", "persist").case(sentences(with_vote(state), text("It calls persist.", "它调用了 persist。")), state, more = {"service": "yes"}, also = wrong)
+        check.case(sentences(with_vote(state), text("It calls persist.", "它调用了 persist。")), state, more = {"service": "yes"}, also = wrong)
+
+    check.report(
+        text("S0 calls persist, while another goroutine waits for rf.mu.", "S0 调用 persist 时，另一个 goroutine 正在等待 rf.mu。"), {},
+        run(c, "persist", server(), more = {"service": "yes", "how": "rival"})["rf.currentTerm"] != "3" and text(
+            "persist should keep rf.mu locked, but it lets the other goroutine change the state",
+            "persist 应让 rf.mu 一直锁着，实际却让另一个 goroutine 改变了状态"))
 
 def restore(c):
     for state in DURABLE:
@@ -345,10 +352,10 @@ def restore(c):
             state, more = saved_state(state), sets = dict(commitIndex = None, lastApplied = None))
 
 def figure8(c):
+    case = copies_checker(c, "Leader Completeness")
     for covered in [0, 10]:
         for log, copied, want in [([1, 2], 2, 0), ([1, 2], 1, 0), ([1, 2, 3], 2, 0), ([1, 2, 3], 3, 3), ([2, 3, 3], 2, 2), ([3, 3, 3], 3, 3), ([3, 3, 3], 1, 1)]:
-            state = leader(snapshotIndex = covered, log = log, matchIndex = [0, covered + copied, 0])
-            checker(c, "Leader Completeness", "advanceCommit").case(with_copies(state), state, sets = dict(commitIndex = covered + want))
+            case(leader(snapshotIndex = covered, log = log, matchIndex = [0, covered + copied, 0]), covered + want)
 
 def skip(c):
     for covered in [0, 10]:

@@ -62,9 +62,6 @@ def run(c, method, state, args = [], more = {}):
             c.fail("No Panic", text("The checks need the field rf.%s, but it is gone. Put it back into raft/raft.go", "检查需要字段 rf.%s，但它不见了。请把它放回 raft/raft.go", name))
     return got
 
-def declares(c, method):
-    return "missing" not in run(c, method, server(), [1])
-
 # Words
 
 def joined(items):
@@ -175,6 +172,9 @@ def wrong_state(state, sets, got):
         if value == None:
             continue
         found = got["rf." + name]
+        if name in ["nextIndex", "matchIndex"]: # the server may keep any number for itself
+            numbers = found.split(",")
+            value = [numbers[i] if i == state["me"] and i < len(numbers) else n for i, n in enumerate(value)]
         fault = log_differs("rf.log", want["snapshotIndex"] + 1, value, found) if name == "log" else differs("rf." + name, value, found)
         if fault:
             return afterwards(fault)

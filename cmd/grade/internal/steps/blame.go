@@ -41,12 +41,20 @@ func (files Files) Untouched(s Step) bool {
 }
 
 // SameFunction returns an earlier step whose gap follows that of s in the same function, or 0. The own
-// checks can't always tell their mistakes apart, and then count them for s.
+// checks can't tell their mistakes apart, so a verdict on s names that step too.
 func SameFunction(s Step) int {
 	_, rest, _ := strings.Cut(program()[s.File], "//gap "+s.Name+"\n")
 	rest, _, _ = strings.Cut(rest, "\n}\n")
 	return 1 + slices.IndexFunc(All()[:s.Number-1], func(earlier Step) bool {
 		return strings.Contains(rest, "//gap "+earlier.Name+"\n")
+	})
+}
+
+// writtenAbove returns a later step that has code above the gap of s in the same function, or 0.
+func (files Files) writtenAbove(s Step) int {
+	return 1 + slices.IndexFunc(All(), func(later Step) bool {
+		from, _ := files.span(later)
+		return from > 0 && !files.Untouched(later) && SameFunction(later) == s.Number
 	})
 }
 
@@ -58,7 +66,7 @@ const ownPart = "own"
 type Verdict struct {
 	Test  *grader.TestResult // the failure to show
 	Step  int                // 0 if we aren't sure
-	Sure  bool               // the step's own check has failed
+	Sure  bool               // the mistake is in Step or in its SameFunction
 	Cause *grader.Cause      // that has named the step, with only the lines in its gap
 }
 
@@ -66,11 +74,22 @@ type Verdict struct {
 //
 // It names the earliest step whose own check fails. Without one, it names a step only if the first
 // failure's cause has lines in that step's gap and in no other.
+//
+// If a later step has code in the same function, either step can have the mistake. The later one
+// comes first, because the learner wrote it last, unless it isn't among the first n.
 func (files Files) Blame(n int, res *grader.Result) Verdict {
 	for _, s := range All()[:n] {
 		t := firstFailure(res, func(t *grader.TestResult) bool { return t.Part == ownPart && t.Name == s.Name })
-		if t != nil {
+		if t == nil {
+			continue
+		}
+		switch later := files.writtenAbove(s); {
+		case later == 0 || files.Untouched(s):
 			return Verdict{Test: t, Step: s.Number, Sure: true}
+		case later <= n:
+			return Verdict{Test: t, Step: later, Sure: true}
+		default:
+			return Verdict{Test: t, Step: s.Number}
 		}
 	}
 	t := ClusterFailure(res)

@@ -119,3 +119,27 @@ func TestStepsInTheSameFunction(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
+	for first, second := range sharesFunction {
+		s, later := *named(All(), first), *named(All(), second)
+		tests := []grader.TestResult{{Part: ownPart, Name: s.Name, Failure: new(grader.Failure)}}
+		for _, c := range []struct {
+			code, laterCode string
+			n, step         int
+			sure            bool
+		}{
+			{"x\n", "y\n", later.Number, later.Number, true},
+			{"x\n", "y\n", s.Number, s.Number, false},
+			{"x\n", "", later.Number, s.Number, true},
+			{"", "y\n", later.Number, s.Number, true},
+		} {
+			files := Folder(later.Number, "en")
+			files.fill(s, c.code)
+			files.fill(later, c.laterCode)
+			if v := files.Blame(c.n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); v.Step != c.step || v.Sure != c.sure {
+				t.Errorf("%s: %+v gives %+v", first, c, v)
+			}
+		}
+	}
+}

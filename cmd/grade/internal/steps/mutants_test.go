@@ -123,8 +123,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			case failure != nil:
 				t.Logf("%v\n%s\n%s", m, failure.Message.En, failure.Message.Zh)
 				checkWords(t, m, failure)
-				later, shares := sharesFunction[s.Name]
-				if ownFailure(t, finished, s) == nil && (!shares || ownFailure(t, finished, *named(All(), later)) == nil) {
+				if ownFailure(t, finished, s) == nil {
 					t.Errorf("%v passes in the finished program", m)
 				}
 			}
