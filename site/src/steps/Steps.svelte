@@ -70,7 +70,9 @@
   const step = $derived(path.steps[number - 1]!);
   const soFar = $derived(path.steps.slice(0, number));
   const solved = $derived(exam ? number : number - 1);
-  const skipped = $derived(soFar.slice(0, solved).find((s) => untouched(s, drafts.files)));
+  const skipped = $derived(
+    soFar.slice(0, solved).find((s) => untouched(s, drafts.files) && !done.has(`steps/${s.name}`)),
+  );
   const [before, after] = $derived([-1, 1].map((by) => stops[stops.indexOf(stop) + by]));
   /** An unread lesson between this stop and the next one. */
   const lesson = $derived.by(() => {

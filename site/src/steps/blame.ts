@@ -17,7 +17,7 @@ export interface Blame {
   cluster: Failed | undefined;
   /** Missing if we aren't sure. */
   step?: Step;
-  /** `probable`: only the cause points to the step. */
+  /** `probable`: only the cause points to the step, or another step shares its function. */
   kind: 'unwritten' | 'wrong' | 'probable';
   /** The lines of the step's gap that the failure points to. */
   lines: Line[];
@@ -28,7 +28,7 @@ interface Line {
   role?: Text;
 }
 
-/** A step's own check calls its function on prepared states, so no other gap can break it. */
+/** A step's own check calls its function on prepared states, so no other function can break it. */
 export const isOwn = (test: string): boolean => test.startsWith('own/');
 
 export function untouched(step: Step, files: Files): boolean {
@@ -36,14 +36,30 @@ export function untouched(step: Step, files: Files): boolean {
   return code === '' || code === step.given.trim();
 }
 
-/** Names the first step whose own check fails, or that isn't written. Otherwise only `withCause` can tell. */
+/** The number of a later step that has code above this step's gap in the same function. */
+function writtenAbove({ number, file }: Step, files: Files): number | undefined {
+  const [above = ''] = (files[file] ?? '').split(`// STEP ${number}:`);
+  const [, later, code] =
+    /\/\/ STEP (\d+):.*([\s\S]*?)\/\/ END \1\b/.exec(above.split('\nfunc ').at(-1)!) ?? [];
+  return Number(later) > number && code?.trim() ? Number(later) : undefined;
+}
+
+/** Names the first step whose own check fails. Otherwise only `withCause` can tell. */
 export function blame(soFar: Step[], failed: Failed[], files: Files): Blame {
   const cluster = failed.find((f) => !isOwn(f.test));
   for (const step of soFar) {
-    const own = failed.find((f) => isOwn(f.test) && step.tests.includes(f.test));
-    const { failure } = own ?? failed[0]!;
+    const failure = failed.find((f) => isOwn(f.test) && step.tests.includes(f.test))?.failure;
+    if (!failure) continue;
     if (untouched(step, files)) return { failure, cluster: undefined, step, kind: 'unwritten', lines: [] };
-    if (own) return { failure, cluster, step, kind: 'wrong', lines: linesIn(step, failure, files) };
+    const later = writtenAbove(step, files);
+    if (!later) return { failure, cluster, step, kind: 'wrong', lines: linesIn(step, failure, files) };
+    const suspect = soFar.find((s) => s.number === later) ?? step;
+    const message = {
+      en: `${plain(failure.message.en)} Steps ${step.number} and ${later} share this function, so check both.`,
+      zh: `${plain(failure.message.zh)}第 ${step.number} 步和第 ${later} 步在同一个函数里，请两处都检查。`,
+    };
+    const lines = linesIn(suspect, failure, files);
+    return { failure: { ...failure, message }, cluster, step: suspect, kind: 'probable', lines };
   }
   return { failure: failed[0]!.failure, cluster, kind: 'probable', lines: [] };
 }

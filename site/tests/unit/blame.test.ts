@@ -16,7 +16,7 @@ const folder = (...gaps: string[]) => ({
 const written = folder('x', 'y', 'z');
 const failure = (en: string, ...lines: number[]) =>
   ({
-    message: { en },
+    message: { en, zh: '错' },
     ...(lines.length > 0 && { cause: { lines: lines.map((line) => ({ file, line })) } }),
   }) as Failure;
 const failed = (...tests: string[]) =>
@@ -32,6 +32,25 @@ test('the first step whose own check fails has the mistake', () => {
 test('an empty gap is no mistake', () => {
   const { step, kind } = blame(steps, failed('own/b', 'own/c'), folder('x', '', 'z'));
   assert.deepEqual([step?.name, kind], ['b', 'unwritten']);
+});
+
+test('an empty gap whose own check passes hides no failure', () => {
+  const files = folder('x', '', 'z');
+  const { step, kind, failure } = blame(steps, failed('steps/a', 'own/c'), files);
+  assert.deepEqual([step?.name, kind, failure.message.en], ['c', 'wrong', 'own/c']);
+  assert.equal(blame(steps, failed('steps/c'), files).step, undefined);
+});
+
+test('a function with two written gaps names both steps', () => {
+  const named = (soFar: Step[], later: string, between = '') => {
+    const text = `\nfunc f() {\n// STEP 3:\n${later}\n// END 3\n${between}\n// STEP 1:\nx\n// END 1\n}\n`;
+    const { step, kind, failure } = blame(soFar, failed('own/a'), { [file]: text });
+    return [step?.name, kind, /Steps 1 and 3/.test(failure.message.en)];
+  };
+  assert.deepEqual(named(steps, 'z'), ['c', 'probable', true]);
+  assert.deepEqual(named(steps.slice(0, 1), 'z'), ['a', 'probable', true]);
+  assert.deepEqual(named(steps, ''), ['a', 'wrong', false]);
+  assert.deepEqual(named(steps, 'z', '}\nfunc g() {'), ['a', 'wrong', false]);
 });
 
 test('a crash marks its line', () => {
