@@ -23,7 +23,7 @@ func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
 }
 
 // Each line of the file has a step, a piece of its solution, and a replacement. All other steps are solved,
-// so the mistake must break the own check of no earlier step.
+// so the verdict must name that step, alone or with the step that shares its function.
 func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	var own []string
 	for _, s := range All() {
@@ -38,7 +38,8 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 		t.Run(step.Name, func(t *testing.T) {
 			files := withMistake(t, len(All()), step, right, wrong)
 			res := grade(t, compile(t, LabName, files), own, 0)
-			if v := files.Blame(len(All()), res); v.Step != step.Number || !v.Sure {
+			v := files.Blame(len(All()), res)
+			if !v.Sure || v.Step != step.Number && SameFunction(All()[v.Step-1]) != step.Number {
 				failed, _ := failures(res)
 				t.Errorf("%q instead of %q names step %d: %q", wrong, right, v.Step, failed)
 			}
@@ -116,5 +117,29 @@ func TestStepsInTheSameFunction(t *testing.T) {
 	}
 	if !maps.Equal(got, sharesFunction) {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
+	for first, second := range sharesFunction {
+		s, later := *named(All(), first), *named(All(), second)
+		tests := []grader.TestResult{{Part: ownPart, Name: s.Name, Failure: new(grader.Failure)}}
+		for _, c := range []struct {
+			code, laterCode string
+			n, step         int
+			sure            bool
+		}{
+			{"x\n", "y\n", later.Number, later.Number, true},
+			{"x\n", "y\n", s.Number, s.Number, false},
+			{"x\n", "", later.Number, s.Number, true},
+			{"", "y\n", later.Number, s.Number, true},
+		} {
+			files := Folder(later.Number, "en")
+			files.fill(s, c.code)
+			files.fill(later, c.laterCode)
+			if v := files.Blame(c.n, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); v.Step != c.step || v.Sure != c.sure {
+				t.Errorf("%s: %+v gives %+v", first, c, v)
+			}
+		}
 	}
 }
