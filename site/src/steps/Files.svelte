@@ -40,12 +40,15 @@
 <details class="files" bind:open bind:this={menu}>
   <summary class="btn" aria-label={t.menu} title={t.menu}>⋯</summary>
   <div>
-    {#if drafts.all.length > 1}
+    {#if drafts.all.length > (drafts.received ? 0 : 1)}
       <select
         aria-label={t.draft}
-        value={drafts.at}
+        value={drafts.received ? -1 : drafts.at}
         onchange={({ currentTarget: { value } }) => choose(() => onchoose(Number(value)))}
       >
+        {#if drafts.received}
+          <option value={-1} disabled>{t.fromLink}</option>
+        {/if}
         {#each drafts.all as _, i (i)}
           <option value={i}>{t.draft} {i + 1}</option>
         {/each}

@@ -1,9 +1,8 @@
 <script lang="ts">
   // One step at a time: its task, its gap in the editor with the verdict below, and the learner's cluster.
   import { onMount, tick, untrack } from 'svelte';
-  import { decodeCodeLink, encodeCodeLink } from '../cluster/share.ts';
   import type { Edit, Files as Folder } from '../code/api.ts';
-  import { accept, download, FolderError, fromZip, toZip } from '../code/folder.ts';
+  import { download, FolderError, fromZip, toZip } from '../code/folder.ts';
   import LiveCluster from '../code/LiveCluster.svelte';
   import { GOALS } from '../code/labs.ts';
   import { codeMessages } from '../code/messages.ts';
@@ -21,6 +20,7 @@
   import Files from './Files.svelte';
   import { gapOf, grown, LATER, solvedFolder, withRoom } from './folder.ts';
   import { focusOn } from './gap.ts';
+  import { fromLink, LINK_LIMIT, toLink } from './link.ts';
   import { stepMessages } from './messages.ts';
   import { ACTS, FIRST, IDLE } from './scenes.ts';
   import { LAB, type Path, STEP_FILE, type Step } from './steps.ts';
@@ -92,7 +92,7 @@
 
   function write(file: string, text: string): void {
     if (text === drafts.files[file]) return;
-    told = file === LATER ? t.later : '';
+    told = file === LATER ? t.later : drafts.received ? t.added : '';
     if (file === LATER) queueMicrotask(() => bench.show(file));
     else drafts.write(file, text);
   }
@@ -152,21 +152,30 @@
     const hash = location.hash.slice(1);
     open(stops.find((s) => s.name === hash) ?? nextOf(stops, done) ?? last);
     try {
-      const files = await decodeCodeLink(hash);
+      const files = await fromLink(path.skeleton, hash);
       if (!files) return;
-      // A new visitor keeps an empty draft to start from.
-      if (drafts.all.length === 0) drafts.add(solvedFolder(path, 0));
-      add(accept({ ...path.skeleton, ...files }), last);
-      told = t.received;
+      drafts.received = files;
+      openDraft(last);
       script = finale();
-    } catch {
-      told = t.badLink;
+    } catch (e) {
+      told = e instanceof FolderError && e.trouble === 'too-large' ? t.largeLink(LINK_LIMIT) : t.badLink;
     }
+  }
+
+  /** Opens a stop after the draft has changed. Undo must not bring back the other draft's text. */
+  function openDraft(to: Stop): void {
+    bench.editor.keep({});
+    open(to);
+  }
+
+  function choose(draft: number, to = stop): void {
+    drafts.choose(draft);
+    openDraft(to);
   }
 
   function add(files: Folder, to: Stop): void {
     drafts.add(files);
-    open(to);
+    openDraft(to);
     if (drafts.at > 0) told = t.added;
   }
 
@@ -184,8 +193,7 @@
     download('raft.zip', toZip({ ...drafts.files, [STEP_FILE]: `${number}\n` }), 'application/zip');
 
   async function share(): Promise<void> {
-    const own = Object.entries(drafts.files).filter(([name, text]) => path.skeleton[name] !== text);
-    const fragment = await encodeCodeLink(Object.fromEntries(own));
+    const fragment = await toLink(path.skeleton, drafts.files);
     if (!fragment) {
       told = t.tooLong;
       return;
@@ -204,7 +212,7 @@
 
   async function check(): Promise<void> {
     if (!downloads.studio || grading.stage) return;
-    const [{ files }, of, steps] = [drafts, stop, soFar];
+    const [{ files, received }, of, steps] = [drafts, stop, soFar];
     const run = (tests: string[]) =>
       bench.grade({ lang, seed: 1, lab: LAB, run: `^(${tests.join('|')})$` }, { files });
     const tests = steps.flatMap((s) => s.tests);
@@ -220,10 +228,12 @@
       failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
     );
     if (verdict.result.status === 'passed') {
-      // A step's check includes those of all earlier steps.
-      progress.add(new Set(of.kind === 'exam' ? of.ids : steps.map((s) => `steps/${s.name}`)));
-      done = progress.all.done;
-      persist();
+      if (!received) {
+        // A step's check includes those of all earlier steps.
+        progress.add(new Set(of.kind === 'exam' ? of.ids : steps.map((s) => `steps/${s.name}`)));
+        done = progress.all.done;
+        persist();
+      }
       if (of === stop) await celebrate(files);
     } else if (of === stop) await explain(blame(steps, failed, files), files);
   }
@@ -383,17 +393,7 @@
         <button type="button" class="link" onclick={() => showGap(step, true)}>{t.back(number)}</button>
       {/if}
       <label><input type="checkbox" bind:checked={whole}> {t.whole}</label>
-      <Files
-        {lang}
-        {drafts}
-        onchoose={(draft) => {
-          drafts.choose(draft);
-          open(stop);
-        }}
-        onsave={save}
-        onopen={openZip}
-        onfresh={startFresh}
-      />
+      <Files {lang} {drafts} onchoose={choose} onsave={save} onopen={openZip} onfresh={startFresh} />
     </div>
     <div class="editor" bind:this={place}></div>
     <Problems
@@ -433,6 +433,14 @@
         {/if}
       </div>
       <div class="news" role="status">
+        {#if drafts.received}
+          <p>
+            {t.received}
+            <button type="button" class="link" onclick={() => choose(drafts.at, nextOf(stops, done))}>
+              {t.ownCode}
+            </button>
+          </p>
+        {/if}
         {#if drafts.unsaved}
           <p class="bad">{m.notSaved}</p>
         {/if}
@@ -459,6 +467,7 @@
           <Verdict
             {lang}
             {blamed}
+            steps={path.steps}
             open={exam ? 0 : number}
             searching={checked.searching ?? false}
             old={!fresh}
@@ -467,7 +476,10 @@
           />
         {:else if passed}
           <div class="passed">
-            <h2><span aria-hidden="true">✓</span> {exam ? t.examPassed : t.passed(number)}</h2>
+            <h2>
+              <span aria-hidden="true">✓</span>
+              {drafts.received ? t.receivedPassed : exam ? t.examPassed : t.passed(number)}
+            </h2>
             {#if !exam}
               <p>{@html inline(step.rule)}</p>
             {/if}

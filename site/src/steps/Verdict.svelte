@@ -4,10 +4,12 @@
   import type { Lang } from '../player/messages.ts';
   import { type Blame, plain } from './blame.ts';
   import { stepMessages } from './messages.ts';
+  import type { Step } from './steps.ts';
 
   interface Props {
     lang: Lang;
     blamed: Blame;
+    steps: Step[];
     /** The number of the open step, or 0 in an exam. */
     open: number;
     /** The cause may still come. */
@@ -18,15 +20,19 @@
     ongo: (line?: number) => void;
     onwatch: (() => void) | undefined;
   }
-  let { lang, blamed, open, searching, old, ongo, onwatch }: Props = $props();
+  let { lang, blamed, steps, open, searching, old, ongo, onwatch }: Props = $props();
 
   const t = $derived(stepMessages(lang));
   const { step, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
+  /** The checks can't tell a mistake in this step from one in the blamed step. */
+  const other = $derived(kind === 'wrong' ? steps.find((s) => s.number === step?.sameFunction) : undefined);
+  const suspects = $derived([step, other].filter((s) => s !== undefined));
   const head = $derived.by(() => {
     if (!step) return searching ? t.searching : t.fails;
     if (unwritten) return t.unwritten(step.number);
     if (kind === 'probable') return t.probablyIn(step.number);
+    if (other) return t.mistakeInEither(step.number, other.number);
     return step.number === open ? t.notYet(step.number) : t.mistakeIn(step.number);
   });
   /** Without a line, the cause may describe code that is right. */
@@ -51,14 +57,16 @@
     </p>
   {/if}
   {#if step && !unwritten}
-    <p class="rule"><b>{t.rule}</b> {@html inline(step.rule)}</p>
+    {#each suspects as s (s.name)}
+      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b> {@html inline(s.rule)}</p>
+    {/each}
   {:else if !step && !searching}
     <p class="rule">{t.unsure}</p>
   {/if}
   <p class="links">
-    {#if step && step.number !== open}
-      <a href="#{step.name}">{t.openStep(step.number, step.title)}</a>
-    {/if}
+    {#each suspects.filter((s) => s.number !== open) as s (s.name)}
+      <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
+    {/each}
     {#if onwatch}
       <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
     {/if}

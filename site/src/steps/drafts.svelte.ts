@@ -8,6 +8,8 @@ export class Drafts {
   at = $state(0);
   /** The open draft. What a step adds is stored only with the next edit, so looking ahead changes nothing. */
   files = $state.raw<Files>({});
+  /** Someone else's code. It is open instead of a draft, and becomes one only with the first edit. */
+  received = $state.raw<Files>();
   version = $state(0);
   /** The browser refuses to store. */
   unsaved = $state(false);
@@ -23,7 +25,7 @@ export class Drafts {
   }
 
   open(grow: (files: Files) => Files): void {
-    this.files = grow(this.all[this.at] ?? this.start);
+    this.files = grow(this.received ?? this.all[this.at] ?? this.start);
     this.version++;
   }
 
@@ -56,16 +58,22 @@ export class Drafts {
   }
 
   write(file: string, text: string): void {
-    if (this.files[file] !== text) this.put({ ...this.files, [file]: text });
+    if (this.files[file] === text) return;
+    const files = { ...this.files, [file]: text };
+    if (this.received) this.add(files);
+    else this.put(files);
   }
 
   add(files: Files): void {
+    // A new visitor keeps an empty draft to start from.
+    if (this.received && this.all.length === 0) this.put(this.start);
     this.choose(this.all.length);
     this.put(files);
   }
 
   choose(at: number): void {
     this.at = at;
+    this.received = undefined;
     this.version++;
     this.attempt(() => localStorage.setItem(KEY, String(at)));
   }

@@ -6,7 +6,7 @@ import type { Path, Step } from './steps.ts';
 export const LATER = 'raft/later.go';
 
 const declared = (code: string): string[] =>
-  [...code.matchAll(/^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
+  [...code.matchAll(/^[ \t]*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
 
 /** Adds the code that the steps up to a number bring. Except in LATER, it only appends. */
 export function grown(path: Path, old: Files, number: number): Files {
@@ -30,23 +30,36 @@ export function grown(path: Path, old: Files, number: number): Files {
   return files;
 }
 
-const marks = ({ number }: Step): RegExp =>
-  new RegExp(`(// STEP ${number}:.*?\n)(.*?)(?=[ \t]*// END ${number}\\b)`, 's');
+/** Where the code in a step's gap starts and ends. One pattern for both marks would take quadratic time. */
+function span({ number }: Step, text: string): { from: number; to: number } | undefined {
+  const mark = new RegExp(`// STEP ${number}:[^\n]*\n?`).exec(text);
+  if (!mark) return undefined;
+  const from = mark.index + mark[0].length;
+  let to = from + text.slice(from).search(new RegExp(`// END ${number}\\b`));
+  if (to < from) return undefined;
+  while (text[to - 1] === ' ' || text[to - 1] === '\t') to--;
+  return { from, to };
+}
 
 /** A folder in which the first steps are solved, and the next one is open. */
 export function solvedFolder(path: Path, solved: number): Files {
   const files = grown(path, { ...path.skeleton, [LATER]: '' }, solved + 1);
-  for (const s of path.steps.slice(0, solved))
-    files[s.file] = files[s.file]!.replace(marks(s), (_, mark: string) => mark + s.solution);
+  for (const s of path.steps.slice(0, solved)) {
+    const text = files[s.file]!;
+    const { from, to } = span(s, text)!;
+    files[s.file] = text.slice(0, from) + s.solution + text.slice(to);
+  }
   return files;
 }
 
 /** The code in a step's gap, and the lines of its marks, unless the learner has removed one. */
 export function gapOf(step: Step, files: Files): { code: string; first: number; last: number } | undefined {
-  const m = marks(step).exec(files[step.file] ?? '');
-  if (!m) return undefined;
-  const first = m.input.slice(0, m.index).split('\n').length;
-  return { code: m[2]!, first, last: first + m[2]!.split('\n').length };
+  const text = files[step.file] ?? '';
+  const gap = span(step, text);
+  if (!gap) return undefined;
+  const code = text.slice(gap.from, gap.to);
+  const first = text.slice(0, gap.from).split('\n').length - 1;
+  return { code, first, last: first + code.split('\n').length };
 }
 
 /** Gives each empty gap of the steps a line to type in. */

@@ -44,6 +44,7 @@ const en = {
   unwritten: (n: number) => `Step ${n} isn’t written yet`,
   notYet: (n: number) => `Step ${n} isn’t right yet`,
   mistakeIn: (n: number) => `The mistake is in step ${n}`,
+  mistakeInEither: (n: number, other: number) => `The mistake is in step ${n}, or in step ${other} below it`,
   probablyIn: (n: number) => `The mistake is probably in step ${n}`,
   writeIt: (n: number) => `Your code goes in the tinted lines, between STEP ${n} and END ${n}.`,
   searching: 'Looking for the mistake…',
@@ -54,6 +55,7 @@ const en = {
   tried: 'We tried this case:',
   leadsTo: 'The mistake is there, or in the code that leads there.',
   rule: 'The rule:',
+  ruleOf: (n: number) => `The rule of step ${n}:`,
   openStep: (n: number, title: string) => `Open step ${n}: ${title}`,
   watch: 'Watch a cluster fail',
   next: (label: string) => `Next: ${label}`,
@@ -66,7 +68,12 @@ const en = {
     `${copied ? 'is in your clipboard. It ' : ''}contains your code, and runs it in any browser.`,
   tooLong: 'Your code doesn’t fit into a link. Download it instead.',
   badLink: 'This link is damaged, or it was made by a newer version of raftlab.',
-  received: 'This Raft came from a link. Your own code is another draft, in the menu ⋯.',
+  largeLink: (most: { kb: number; lines: number }) =>
+    `This link wasn’t opened, because it has more than ${most.kb} KB or ${most.lines} lines of code. Ask for a zip instead.`,
+  received: 'This is someone else’s code, from a link. If you edit it, it is saved as a new draft.',
+  receivedPassed: 'This code passes. Your progress stays the same',
+  fromLink: 'From a link',
+  ownCode: 'Go to your own code',
 };
 
 const zh: typeof en = {
@@ -112,6 +119,7 @@ const zh: typeof en = {
   unwritten: (n) => `第 ${n} 步还没有写`,
   notYet: (n) => `第 ${n} 步还不对`,
   mistakeIn: (n) => `错误在第 ${n} 步`,
+  mistakeInEither: (n, other) => `错误在第 ${n} 步，或它下面的第 ${other} 步`,
   probablyIn: (n) => `错误很可能在第 ${n} 步`,
   writeIt: (n) => `代码写在带底色的地方，即 STEP ${n} 和 END ${n} 之间。`,
   searching: '正在查找错误…',
@@ -122,6 +130,7 @@ const zh: typeof en = {
   tried: '我们试了这种情况：',
   leadsTo: '错误就在那里，或在执行到那里之前的代码里。',
   rule: '规则：',
+  ruleOf: (n) => `第 ${n} 步的规则：`,
   openStep: (n, title) => `打开第 ${n} 步：${title}`,
   watch: '观看集群出错的过程',
   next: (label) => `接下来：${label}`,
@@ -133,7 +142,12 @@ const zh: typeof en = {
   shared: (copied) => `${copied ? '已复制到剪贴板。它' : ''}带有你的代码，在任何浏览器里都能运行。`,
   tooLong: '你的代码放不进一个链接，请改为下载。',
   badLink: '这个链接已损坏，或由更新版本的 raftlab 生成。',
-  received: '这份 Raft 来自链接。你自己的代码是另一份草稿，在菜单 ⋯ 里。',
+  largeLink: (most) =>
+    `这个链接里的代码超过了 ${most.kb} KB 或 ${most.lines} 行，所以没有打开。请让对方改发 zip。`,
+  received: '这是别人的代码，来自链接。编辑之后，它才会存为一份新草稿。',
+  receivedPassed: '这份代码通过了检查，你的进度不变',
+  fromLink: '来自链接',
+  ownCode: '回到自己的代码',
 };
 
 export const stepMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);

@@ -13,6 +13,9 @@ const leads = (n: NodeState): boolean => n.up && n.role === Role.Leader;
 const stands = (n: NodeState): boolean => n.up && n.role === Role.Candidate;
 /** A server's commands, such as "ab". */
 const log = (n: NodeState): string => n.log.map((e) => showEntry(e.data)).join('');
+/** Reports whether a server has got a kind of message since the last cue. */
+const got = (v: View, name: Name, method: string): boolean =>
+  v.got(name).some((m) => m.method.includes(method));
 
 const until = (holds: (v: View) => boolean): Cue => ({ until: holds });
 /** Waits for a few heartbeats. */
@@ -226,7 +229,10 @@ export const ACTS: Record<string, Scene> = {
         '$A has won, and nothing is broken. Will it stay leader?',
         '$A 当选了，一切正常。它能一直当下去吗？',
       ),
-      { find: 'B', who: (n, v) => leads(n) && v.got('B').every((m) => !m.method.includes('AppendEntries')) },
+      {
+        find: 'B',
+        who: (n, v) => leads(n) && !(['A', 'B', 'C'] as const).some((x) => got(v, x, 'AppendEntries')),
+      },
     ],
     text('$A sent nothing after it won, so $B has replaced it.', '$A 当选后什么也没发，于是 $B 取代了它。'),
   ),
@@ -257,8 +263,8 @@ export const ACTS: Record<string, Scene> = {
       until((v) => v.waited > 50 && log(v.B) === ''),
     ],
     text(
-      '$B leads, but it has refused the command. Its log is empty.',
-      '$B 是领导者，却拒绝了命令，日志还是空的。',
+      '$B leads and was given the command, but its log stays empty.',
+      '$B 是领导者，也收到了命令，日志却还是空的。',
     ),
   ),
   start: act(
@@ -458,7 +464,7 @@ export const ACTS: Record<string, Scene> = {
   ),
   snapshot: act(
     text('Your log gets shorter', '你的日志变短了'),
-    [...missedSnapshot, still((v) => v.got('C').some((m) => /Snapshot/.test(m.method)) && v.C.commit === 0)],
+    [...missedSnapshot, still((v) => got(v, 'C', 'Snapshot') && v.C.base === 0 && v.C.commit === 0)],
     text(
       '$A sends its snapshot, but $C ignores it and stays behind.',
       '$A 发来了快照，$C 却没有理会，依然落后。',

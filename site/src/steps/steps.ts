@@ -22,6 +22,8 @@ export interface Step {
   given: string;
   /** '' if the site is built without solutions. */
   solution: string;
+  /** An earlier step whose gap follows this one in the same function, or 0. */
+  sameFunction: number;
 }
 
 /** Declarations that join the learner's file together, at step `from`. Other code calls them from step `needed` on. */

@@ -6,9 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { encodeCodeLink } from '../../src/cluster/share.ts';
 import { fromZip, toZip } from '../../src/code/folder.ts';
 import { nextOf } from '../../src/home/next.ts';
 import { grown, solvedFolder } from '../../src/steps/folder.ts';
+import { toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
 import { GRADE } from '../tools.ts';
 import { openSite, type Site } from './browser.ts';
@@ -59,10 +61,17 @@ describe('a learner on a laptop', () => {
 
   before(async () => {
     site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
-    ({ page, errors } = await site.open('steps/'));
+    ({ page, errors } = await site.open('lessons/06-terms-and-elections/'));
     steps = onSteps(page);
   });
   after(() => site?.close());
+
+  test('a lesson leads to its step', async () => {
+    await page.waitForSelector('.scenes[data-ready]');
+    await page.locator('.scenes li a').last().click();
+    await page.getByRole('link', { name: 'Code it' }).click();
+    await page.waitForURL(/steps\/#candidate$/);
+  });
 
   test('step 1 opens on its problem, and only its gap can be edited', async () => {
     await page.locator('.prompt', { hasText: 'nothing happens' }).waitFor();
@@ -131,6 +140,19 @@ describe('a learner on a laptop', () => {
       .waitFor();
   });
 
+  test('a gap far down a file is in view when its step opens', async () => {
+    await steps.open('restrict');
+    for (const mark of ['STEP 20', 'END 20'])
+      await page.waitForFunction((text) => {
+        const line = [...document.querySelectorAll('.cm-gap')].find((l) => l.textContent.includes(text));
+        const box = line?.getBoundingClientRect();
+        // Finds nothing outside the window, and another element outside the editor.
+        return (
+          box && line!.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))
+        );
+      }, mark);
+  });
+
   test('zips go to the terminal and back, and no draft is lost', async (t) => {
     const dir = mkdtempSync(join(tmpdir(), 'steps-'));
     t.after(() => rmSync(dir, { recursive: true }));
@@ -149,5 +171,81 @@ describe('a learner on a laptop', () => {
     await page.reload();
     await steps.draft(0);
     assert.ok((await steps.files())['raft/election.go']!.includes(own));
+  });
+
+  test('undo brings back nothing from another draft', async () => {
+    await steps.open('timer');
+    await steps.write('// only in the first draft');
+    for (const change of [steps.fromWorkingCode, () => steps.draft(0)]) {
+      await change();
+      const drafts = await steps.stored();
+      await page.locator('.cm-content').press('ControlOrMeta+z');
+      assert.deepEqual(await steps.stored(), drafts);
+    }
+  });
+});
+
+describe('a visitor with a link', async () => {
+  const path = await loadPath('en', true);
+  const theirs = solvedFolder(path, path.steps.length);
+  const link = await toLink(path.skeleton, theirs);
+  let site: Site;
+  let page: Page;
+  let errors: string[];
+  let steps: ReturnType<typeof onSteps>;
+  const notice = () => page.getByText('This is someone else’s code');
+  const ticks = () => page.locator('.stops option', { hasText: '✓' }).count();
+  const follow = (fragment: string | null) => page.goto(`${site.url}steps/#${fragment}`);
+
+  before(async () => {
+    site = await openSite({ serviceWorkers: 'block' });
+    ({ page, errors } = await site.open(`steps/#${link}`));
+    steps = onSteps(page);
+  });
+  after(() => site?.close());
+
+  test('its code is not stored, and its check finishes no step', async () => {
+    await notice().waitFor();
+    await steps.open('candidate');
+    await steps.check();
+    await page.getByText('This code passes').waitFor();
+    assert.equal(await ticks(), 0);
+    assert.deepEqual(await steps.stored(), {});
+
+    await steps.press('Go to your own code');
+    await notice().waitFor({ state: 'detached' });
+    await steps.check();
+    await page.getByText('Step 1 isn’t written yet').waitFor();
+  });
+
+  test('a link with too much code is refused', async () => {
+    const drafts = await steps.stored();
+    await follow(await encodeCodeLink({ 'raft/election.go': `// STEP 1:${'\n'.repeat(1e6)}` }));
+    await page.getByText('more than 200 KB or 5000 lines').waitFor();
+    assert.equal(await notice().count(), 0);
+    assert.deepEqual(await steps.stored(), drafts);
+  });
+
+  test('the first edit makes a new draft, and keeps the first one', async () => {
+    await page.evaluate(() => localStorage.clear());
+    await page.reload();
+    await follow(link);
+    await notice().waitFor();
+    await steps.open('candidate');
+    await steps.write('// mine');
+    await page.getByText('This is a new draft').waitFor();
+    assert.equal(await notice().count(), 0);
+    const drafts = await steps.stored();
+    assert.equal(drafts['raftlab-steps'], '1');
+    assert.deepEqual(JSON.parse(drafts['raftlab-steps/0']!), solvedFolder(path, 0));
+    assert.match(drafts['raftlab-steps/1']!, /\/\/ mine/);
+
+    await follow(link);
+    await notice().waitFor();
+    assert.deepEqual(await steps.stored(), drafts);
+    await page.reload();
+    await steps.open('candidate');
+    await page.locator('.cm-gap', { hasText: '// mine' }).waitFor();
+    assert.deepEqual(errors, []);
   });
 });

@@ -13,6 +13,11 @@ export function onSteps(page: Page) {
     draft: (n: number) => menu().then(() => page.getByLabel('Draft', { exact: true }).selectOption(`${n}`)),
     fromWorkingCode: () => fromMenu('Start here from working code'),
     files: async () => fromZip((await saved(page, () => fromMenu('Save as zip'))).bytes),
+    /** What the browser has stored about drafts, by key. */
+    stored: (): Promise<Record<string, string>> =>
+      page.evaluate(() =>
+        Object.fromEntries(Object.entries(localStorage).filter(([key]) => key.startsWith('raftlab-steps'))),
+      ),
 
     /** Replaces the code in the gap. */
     async write(code: string): Promise<void> {

@@ -28,6 +28,23 @@ for (const { number, name, solution } of path.steps)
     assert.equal(await steps.scene(), 'missed');
   });
 
+/** A step, a part of its solution, what replaces that part, and what the scene may then say. */
+const MISTAKES: [string, string, string, RegExp?][] = [
+  ...[0, 1, 2].map((peer): [string, string, string] => ['heartbeat', 'peer != rf.me', `peer == ${peer}`]),
+  ['start', 'rf.log = append', '_ = append', /was given the command, but its log stays empty/],
+  ['install', 'rf.commitUpTo(index)', ''],
+];
+
+for (const [name, right, wrong, says] of MISTAKES)
+  test(`the scene of ${name} says only what happened, with “${wrong}” for “${right}”`, async () => {
+    const { solution } = path.steps.find((s) => s.name === name)!;
+    await steps.open(name);
+    await steps.fromWorkingCode();
+    await steps.write(solution.replace(right, wrong));
+    assert.equal(await steps.scene(), says ? 'done' : 'missed');
+    if (says) assert.match(await page.locator('.prompt.problem').innerText(), says);
+  });
+
 test('after a chapter’s exam, the home page continues with the next chapter', async () => {
   await steps.open('follow');
   await steps.fromWorkingCode();
@@ -60,7 +77,7 @@ test('the finished Raft survives everything, and its link runs the same code', a
 
   await steps.press('Share your Raft');
   await page.getByRole('link', { name: 'This link' }).click();
-  await page.getByText('This Raft came from a link').waitFor();
+  await page.getByText('This is someone else’s code').waitFor();
   await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
   assert.deepEqual(await steps.files(), files);
   assert.deepEqual(errors, []);

@@ -34,6 +34,8 @@ type step struct {
 	File       string   `json:"file"`
 	Given      string   `json:"given"`
 	Solution   string   `json:"solution"`
+
+	SameFunction int `json:"sameFunction"` // see steps.SameFunction
 }
 
 func main() {
@@ -53,6 +55,7 @@ func main() {
 			Title: text.Title, Problem: text.Problem, Task: text.Task, Rule: text.Rule,
 			Hints: text.Hints, Pseudocode: text.Pseudocode,
 			File: s.File, Given: s.Given, Solution: s.Solution,
+			SameFunction: steps.SameFunction(s),
 		})
 	}
 	if err := json.NewEncoder(os.Stdout).Encode(p); err != nil {
