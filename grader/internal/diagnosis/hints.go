@@ -25,7 +25,7 @@ func Hints(general []i18n.Text, x *Explanation, c *Cause) []i18n.Text {
 	return slices.Clone(general)
 }
 
-// HasHint reports whether a cause's rule has a hint of its own.
+// HasHint reports whether a cause's rule has a hint.
 func HasHint(c *Cause) bool { return !ruleNamed(c.Rule).hint.IsZero() }
 
 // A hint states a rule of Raft or of the lab, and never a fact about the run.
@@ -136,7 +136,7 @@ var (
 			"(§5.3).",
 		"拒绝时可以附上冲突的任期及其第一个索引，领导者就能一次跳过整个任期（§5.3）。")
 	hintDeferInLoop = i18n.New(
-		"In a loop, call Unlock at the end of each round, or move the loop's body into a function of its own.",
+		"In a loop, call Unlock at the end of each round, or move the loop's body into a separate function.",
 		"在循环里，要在每一轮结束时调用 Unlock，或者把循环体移到单独的函数里。")
 	hintUnlock = i18n.New(
 		"Every path out of a function must release its lock. A defer right after Lock covers them all.",

@@ -103,7 +103,8 @@ func (r *serviceRun) forgotten(o *clientOp, again tape.Change) []Line {
 	applying := r.own(first.At, r.receives)
 	for _, note := range r.changes {
 		near := note.Server == first.Server && applying < note.At && note.At <= r.StepEnd(first.At)
-		if !near || note.Field() == first.Field() || note.New.All == "" || r.own(note.At, r.receives) != applying {
+		notesElsewhere := note.Field() != first.Field() && note.New.All != ""
+		if !near || !notesElsewhere || r.own(note.At, r.receives) != applying {
 			continue
 		}
 		for _, c := range slices.Backward(r.changes) {
@@ -171,7 +172,11 @@ func (r *serviceRun) computed(o *clientOp, c *try) []Line {
 	}
 	applies := map[*ast.FuncDecl]bool{}
 	for _, s := range r.Statements {
-		if s.Parent != nil && s.Stores() && (stored == nil && s.Uses("Err") || stored != nil && s.Assigns("."+stored[0].Field()) != nil) {
+		setsResult := s.Uses("Err")
+		if stored != nil {
+			setsResult = s.Assigns("."+stored[0].Field()) != nil
+		}
+		if s.Parent != nil && s.Stores() && setsResult {
 			applies[s.Function] = true
 		}
 	}

@@ -44,7 +44,7 @@ var raftSilent = &rule{
 		"只有 Raft 提交并应用了命令，服务才能回答。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
 	served: func(r serviceJudge) *finding {
 		o, from, end := r.stuck(), r.Since(r.End-silence), len(r.Marks)-1
-		if o == nil || r.Full || r.symptom.Groups > 1 || o.begin > from {
+		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 {
 			return nil
 		}
 		start, waits, asked, reached := -1, -1, map[int]bool{}, map[int]bool{}
@@ -52,7 +52,8 @@ var raftSilent = &rule{
 			if c.sent < from {
 				continue
 			}
-			if asked[c.Peer] = true; c.arrived >= 0 {
+			asked[c.Peer] = true
+			if c.arrived >= 0 {
 				reached[c.Peer] = true
 			}
 		}
@@ -82,7 +83,9 @@ var noReply = &rule{
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回答。"),
 	served: func(r serviceJudge) *finding {
 		for _, o := range r.operations {
-			if o.end >= 0 && !o.heard && !o.locks() && o.tries != nil && !slices.Contains(o.result, "ErrMaybe") {
+			unanswered := o.tries != nil && !o.heard
+			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
+			if unanswered && claimsResult && !o.locks() {
 				return r.found(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.gaveUp(o))
 			}
@@ -127,7 +130,8 @@ var appliedTwice = &rule{
 			}
 			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
 			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
-			if !grows || i < 0 || !strings.Contains(c.Old.Text, added) || slices.ContainsFunc(r.operations, func(o *clientOp) bool {
+			again := grows && i >= 0 && strings.Contains(c.Old.Text, added)
+			if !again || slices.ContainsFunc(r.operations, func(o *clientOp) bool {
 				return o != appends[c.Key][i] && o.key == c.Key && strings.Contains(o.value, added)
 			}) {
 				continue
@@ -194,8 +198,9 @@ var sameNumbers = &rule{
 			c := o.tries[0]
 			numbers := c.numbers()
 			for _, other := range r.operations {
-				if len(numbers) == 2 && other != o && other.begin < o.end && other.tries != nil && other.name+o.name != "GetGet" &&
-					slices.Equal(numbers, other.tries[0].numbers()) {
+				sentEarlier := other != o && other.begin < o.end && other.tries != nil
+				sameNumbers := sentEarlier && len(numbers) == 2 && slices.Equal(numbers, other.tries[0].numbers())
+				if sameNumbers && other.name+o.name != "GetGet" {
 					return r.found(c.sent, i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
 						"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
 						o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
@@ -218,7 +223,8 @@ var notStarted = &rule{
 	served: func(r serviceJudge) *finding {
 		for _, o := range r.suspects {
 			c := o.answer()
-			if c == nil || o.locks() || !r.usesRaft() || r.started(c) >= 0 || r.remembered(o, c) {
+			needsRaft := c != nil && !o.locks() && r.usesRaft()
+			if !needsRaft || r.started(c) >= 0 || r.remembered(o, c) {
 				continue
 			}
 			return r.found(c.answered, i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
@@ -233,7 +239,8 @@ var notAwaited = &rule{
 	hint: hintThroughLog,
 	served: func(r serviceJudge) *finding {
 		for _, o := range r.suspects {
-			if c := o.answer(); c != nil && !o.locks() && r.accepted(c) && r.idleApplier(c.Peer, c.arrived, c.answered) >= 0 {
+			c := o.answer()
+			if inRaft := c != nil && !o.locks() && r.accepted(c); inRaft && r.idleApplier(c.Peer, c.arrived, c.answered) >= 0 {
 				return r.found(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
 					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.replySource(c))
 			}

@@ -122,13 +122,15 @@ func newServiceRun(t *tape.Tape, s ServiceSymptom) *serviceRun {
 			tries[rec.ID] = &try{rec, at, -1, -1, -1}
 			o.tries = append(o.tries, tries[rec.ID])
 		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
-			if c = tries[rec.Call]; c.answered < 0 {
+			c = tries[rec.Call]
+			if c.answered < 0 {
 				c.answered, tries[rec.ID] = at, c
 			}
 		case rec.Kind == sim.RecReceive && c != nil && c.ID == rec.ID && c.arrived < 0:
 			c.arrived = at
 		case rec.Kind == sim.RecReceive && o != nil:
-			if o.heard = true; c != nil && c.returned < 0 {
+			o.heard = true
+			if c != nil && c.returned < 0 {
 				c.returned = at
 			}
 		}
@@ -161,7 +163,7 @@ func (o *clientOp) locks() bool { return o.name == "Acquire" || o.name == "Relea
 // answer returns the try whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answer() (last *try) {
 	for _, c := range o.tries {
-		if 0 <= c.returned && c.returned < o.end && (last == nil || c.returned > last.returned) {
+		if inTime := 0 <= c.returned && c.returned < o.end; inTime && (last == nil || c.returned > last.returned) {
 			last = c
 		}
 	}
@@ -281,7 +283,8 @@ func (r *serviceRun) receives(s *statement) (found bool) {
 // idleApplier returns the statement at which a server's service waits for Raft from one position to another, or -1.
 func (r *serviceRun) idleApplier(server, from, to int) int {
 	waits := r.Last(server, 0, to, r.receives)
-	if waits < 0 || waits > from || r.latest(waits, to) != waits || slices.ContainsFunc(r.servers[server].crashes, func(at int) bool {
+	waitsThroughout := 0 <= waits && waits <= from && r.latest(waits, to) == waits
+	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, func(at int) bool {
 		return waits < at && at <= to
 	}) {
 		return -1

@@ -163,7 +163,8 @@ var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
 
 // read adds the value of type t at an address to v, and its maps to the slots.
 func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
-	if r.work++; r.work > maxMapWork || depth > 2*maxDepth || at == 0 {
+	r.work++
+	if r.work > maxMapWork || depth > 2*maxDepth || at == 0 {
 		return
 	}
 	switch k := r.kind(t); {
@@ -172,7 +173,8 @@ func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
 	case k == reflect.String, k == reflect.Slice && r.kind(r.elem(t)) == reflect.Uint8:
 		text := string(r.at(r.word(at), r.word(at+wordSize)))
 		r.work += len(text) >> 7
-		if v.add(text); len(text) > len(v.text) {
+		v.add(text)
+		if len(text) > len(v.text) {
 			v.text = text
 		}
 	case k == reflect.Pointer:
