@@ -42,7 +42,10 @@ const (
 // to its failure. It adds nothing if the service can't be built that way.
 func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 	t := report.FixFirst(res)
-	if t == nil || g.source.OnReference || g.lab.Lab.Hints == 0 || !eitherMayFail(t.Failure) {
+	if t == nil || g.source.OnReference || g.lab.Lab.Hints == 0 {
+		return
+	}
+	if !eitherMayFail(t.Failure) || showsCulprit(t) {
 		return
 	}
 	source := g.source
@@ -76,6 +79,16 @@ func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 		at = 1
 	}
 	f.Evidence = slices.Insert(slices.Clip(f.Evidence), at, seen)
+}
+
+// showsCulprit reports whether a failing run itself shows a wrong step of Raft or of the service. That says more
+// than runs with another timing.
+func showsCulprit(t *grader.TestResult) bool {
+	f := t.Failure
+	inService := f.Cause != nil && slices.Contains([]string{"no-reply", "wrong-restore", "applied-twice"}, f.Cause.Rule)
+	return inService || slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool {
+		return r.Seed == f.Seed && len(r.WrongSteps) > 0 && r.WrongSteps[0].Time <= f.Time
+	})
 }
 
 // eitherMayFail reports whether a failure of a service can come from Raft as well as from the service.

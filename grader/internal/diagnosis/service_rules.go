@@ -105,7 +105,7 @@ var wrongRestore = &rule{
 	served: func(r serviceJudge) *finding {
 		held := map[[2]string]bool{}
 		for _, c := range r.stored() {
-			value := [2]string{c.Key, c.New.All}
+			value := [2]string{c.Key, c.New.Text} // a service need not save the other fields of an entry
 			if !held[value] && r.restores(c) >= 0 {
 				return r.found(c.At, i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
 					"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.restored(c, c.Field()))
@@ -158,8 +158,11 @@ var valuesDiffer = &rule{
 			}
 			// The text may be something else than the value, such as the name of its writer.
 			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool { return strings.HasSuffix(c.New.Text, o.value) })
+			inPieces := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
+				return strings.Contains(c.New.All, o.value) && !strings.Contains(c.New.Text, o.value)
+			})
 			switch other := longest[c.Key]; {
-			case !isValue, strings.HasPrefix(other.New.Text, c.New.Text):
+			case !isValue, inPieces, strings.HasPrefix(other.New.Text, c.New.Text):
 			case strings.HasPrefix(c.New.Text, other.New.Text):
 				longest[c.Key] = c
 			default:

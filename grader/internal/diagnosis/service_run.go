@@ -178,7 +178,7 @@ func (o *clientOp) carries(c *try) bool {
 // stuck returns the operation that has waited longest when the run ends for lack of progress, or nil.
 func (r *serviceRun) stuck() *clientOp {
 	i := slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.end < 0 })
-	if i < 0 || r.symptom.Property != check.ClientProgress {
+	if i < 0 || r.Full || r.symptom.Property != check.ClientProgress {
 		return nil
 	}
 	return r.operations[i]
@@ -253,8 +253,15 @@ func (r *serviceRun) restores(c tape.Change) int {
 	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, indexes) {
 		return -1
 	}
-	from := r.own(w, r.receives)
-	return r.Last(c.Server, max(from, r.bootOf(w)), w, calling("Decode"))
+	if s := r.Statement(w); s.Assigns("."+c.Field()) == nil && s.Call("Decode") == nil {
+		return -1 // it changes one value through a pointer
+	}
+	const near = 1000 // marks: more than a function needs to restore a few fields
+	decode := r.Last(c.Server, max(w-near, r.bootOf(w)), w, calling("Decode"))
+	if decode < 0 || r.Last(c.Server, decode+1, w, r.receives) >= 0 {
+		return -1
+	}
+	return decode
 }
 
 func indexes(e ast.Expr) (found bool) {

@@ -124,7 +124,7 @@ func (s *server) readMaps(m memory, boot bool) {
 	}) {
 		s.wrote(&cell{name: changed, value: []int64{int64(len(t.changes))}})
 		t.changes = append(t.changes, Change{Slot: slot, Server: s.node, Old: old[slot], New: r.slots[slot], Boot: boot})
-		s.r.spend(len(r.slots[slot].All) / bytesPerCost)
+		s.r.spend(1 + len(r.slots[slot].All)/bytesPerCost)
 	}
 	s.maps.slots = r.slots
 }
@@ -163,7 +163,7 @@ var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
 
 // read adds the value of type t at an address to v, and its maps to the slots.
 func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
-	r.work++
+	r.work += 1 + len(path)>>6 // a key is part of the path of everything below it
 	if r.work > maxMapWork || depth > 2*maxDepth || at == 0 {
 		return
 	}
