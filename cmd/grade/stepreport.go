@@ -78,6 +78,8 @@ func (r *stepReport) unsolved(w io.Writer) {
 	text, unwritten := step.In(c.lang), r.files.Untouched(step)
 	if unwritten && step.Number < r.step.Number {
 		r.say(w, c.tr("First write step %d: %s.", "请先完成第 %d 步：%s。", step.Number, text.Title))
+	} else if unwritten && r.verdict.Test != nil {
+		r.say(w, c.tr("Step %d fails (%s), because it isn't written yet.", "第 %d 步还没有写，所以未通过（%s）。", step.Number, r.files.Place(step)))
 	}
 	if unwritten {
 		r.say(w, text.Problem)
