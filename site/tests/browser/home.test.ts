@@ -81,8 +81,13 @@ test('Continue follows the learner’s work in either language, but not their re
   const page = await having({});
   for (const place of ['steps/#vote', 'code/agreement/']) {
     await page.goto(site.url + place);
-    await page.locator('.cm-content').focus();
-    await page.keyboard.type('x');
+    const editor = page.locator('.cm-content');
+    // A key that comes before the editor has put its cursor into the gap types nothing.
+    for (let tries = 0; !(await editor.textContent())?.includes('@'); tries++) {
+      assert.ok(tries < 100, 'the editor takes no keys');
+      await editor.focus();
+      await page.keyboard.type('@');
+    }
     assert.equal(await onward(page, 'zh/'), `/zh/${place}`);
   }
   await page.goto(`${site.url}zh/lessons/03-majority/`);
