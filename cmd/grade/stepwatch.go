@@ -26,7 +26,7 @@ func (s *watchSession) findStep() (err error) {
 	return steps.Grow(s.g.source.Dir, s.step, s.c.lang)
 }
 
-// stepResult returns the result of the present step, or nil if there is none yet.
+// stepResult returns the result of the current step, or nil before its first grading.
 func (s *watchSession) stepResult() *grader.Result {
 	if s.last.step != s.step {
 		return nil

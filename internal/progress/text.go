@@ -20,7 +20,7 @@ var (
 	labelNew  = i18n.New("    new             ", "    新出现    ")
 )
 
-// Write describes the change, or writes nothing if there is none.
+// Write describes the change, or writes nothing if nothing has changed.
 func (c Change) Write(w io.Writer, o report.Options) {
 	from, to := math.Round(100*c.From)/100, math.Round(100*c.To)/100
 	if from == to && len(c.Gone)+len(c.New) == 0 {

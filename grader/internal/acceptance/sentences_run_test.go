@@ -171,7 +171,7 @@ func (m *rpcMessage) snapshot() []byte {
 	return data
 }
 
-// snapshotIndex returns the last index in a snapshot, or 0 if the data is none.
+// snapshotIndex returns the last index in a snapshot, or 0 if the data is not a snapshot.
 func snapshotIndex(data []byte) int {
 	digest, _ := wire.ParseDigest(data)
 	return int(digest.Index)

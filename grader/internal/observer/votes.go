@@ -12,7 +12,7 @@ type vote struct {
 	late bool
 }
 
-// wrongVote notes a wrong step of server n. A late vote is none, but a server that is careless with it may be
+// wrongVote notes a wrong step of server n. A late vote is allowed, but a server that is careless with it may be
 // careless with others. So it is still a good moment for a fault.
 func (o *Observer) wrongVote(rule Rule, n int, late bool, what i18n.Text) {
 	if late {

@@ -97,7 +97,7 @@ func (all variables) first() variable {
 	return all[0]
 }
 
-// confirm returns the first variable that agrees with one of the lists of samples, twice. If there is none, it
+// confirm returns the first variable that agrees with a list of samples as both results. If no variable agrees, it
 // returns "" and the first variable.
 func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named variable) {
 	for _, v := range all {
