@@ -252,8 +252,10 @@ var ruleCases = []struct {
 	{followerCommit, "Server 1, a follower, commits its entry 1 of term 1, which no leader has committed. Its last request has LeaderCommit 0, and reaches up to entry 1.",
 		func(s *script, wrong bool) {
 			s.start(0, 0)
+			if wrong { // an entry of the current term is safe on two of three servers
+				s.elect(0, 2, 2)
+			}
 			s.replicate(0, 1)
-			s.commit(0, either[int64](wrong, 0, 1))
 			s.commit(1, 1)
 		}},
 
