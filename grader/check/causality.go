@@ -16,6 +16,9 @@ type causality struct {
 	// means that it is not, because there were too many messages.
 	settled uint64
 	gaveUp  bool
+	// early has, for each server, the last index that it can have committed as a follower, before the leader did.
+	// Of three servers, the leader and one follower are a majority.
+	early map[int]uint64
 }
 
 // tracked is an uncommitted command. reached[s] is the set of servers that the command has
@@ -119,19 +122,34 @@ func (x *causality) allow(t *tracked) {
 	}
 }
 
-// settle raises settled by what a server with this term can commit. It must have started an entry in
-// its term and know that a majority has received it, or that all servers have received an entry of any
-// term.
+// settle notes what a server with this term can commit. It must know that a majority has received an entry of
+// its term, or that all servers have received an entry of any term.
 func (x *causality) settle(at int, term uint64) {
 	for i := range x.cmds {
 		t := &x.cmds[i]
 		know := bits.OnesCount64(t.reached[at])
 		for _, p := range t.promises {
-			if know == x.size || know > x.size/2 && p.server == at && p.term >= term {
+			safe := know > x.size/2 && p.term >= term
+			switch {
+			case know == x.size, safe && p.server == at:
 				x.settled = max(x.settled, p.index)
+			case safe:
+				x.early[at] = max(x.early[at], p.index)
 			}
 		}
 	}
+}
+
+// committable returns the last index that a server can know to be committed. A follower may have heard of another
+// server's early commit, because that server may lead by now.
+func (x *causality) committable(at int, leads bool) uint64 {
+	last := x.settled
+	for server, index := range x.early {
+		if server == at || !leads {
+			last = max(last, index)
+		}
+	}
+	return last
 }
 
 // reached returns the number of servers that the command has reached, as far as server at can

@@ -136,7 +136,8 @@ func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
 		n: n, size: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
 		starts: map[string]*command{}, promised: map[slot]string{}, pendingStarts: map[uint64]openStart{},
-		causal: causality{n: n, size: size}, votes: newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
+		causal: causality{n: n, size: size, early: map[int]uint64{}},
+		votes:  newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
 	}
 }
 
@@ -603,14 +604,14 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 	c.checkCommit(r, show)
 }
 
-// settle finds out what a leader can have committed after it has learned something.
+// settle finds out what a server can have committed after it has learned something.
 func (c *Checker) settle(n int) { c.causal.settle(n, c.servers[n].term) }
 
 // checkCommit checks that a leader can have committed the entry that a server is the first to apply. For
 // that, a majority must have confirmed this entry or a later one to the leader of the term in which
-// Start returned its index (§5.4.2).
+// Start returned its index (§5.4.2). A follower may know of that majority before the leader does.
 func (c *Checker) checkCommit(r *sim.Record, show string) {
-	settled := c.causal.settled
+	settled := c.causal.committable(r.Node, c.servers[r.Node].leader)
 	if len(c.pendingStarts) > 0 { // their indexes are not known yet
 		settled = max(settled, c.lastPromised+uint64(len(c.pendingStarts)))
 	}

@@ -210,6 +210,10 @@ var followerCommit = &rule{
 		if !ok || !r.commitsAsFollower(s, old, i) || r.mayBeCommitted(i, term) {
 			return
 		}
+		// Such an entry is safe, although its leader doesn't know that yet.
+		if term == s.term && r.majority(s, func(peer *server) bool { return peer.log.Term(i) == term }) {
+			return
+		}
 		var request i18n.Text
 		lines := r.wrote(s, r.Commit, whole)
 		if c := s.handled; c != nil && c.request.Commit.Known() && c.located() {
