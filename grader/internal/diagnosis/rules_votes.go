@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 var votesIgnored = &rule{
@@ -129,7 +130,12 @@ var voteForgotten = &rule{
 var secondVote = &rule{
 	name: string(observer.SecondVote), topics: votes, hint: hintOneVote, needsRival: true,
 	observed: func(r judge, s *server, w wrongStep) {
-		v, term := r.Named.Vote, w.call.term()
+		v, term := r.Named.Vote, int64(0)
+		if won := r.Record(r.now); won.Kind == sim.RecObserve { // only its victory shows its own vote
+			term = int64(won.Status.Term)
+		} else {
+			term = w.call.term()
+		}
 		f := r.noteText(s, r.now, r.wrote(s, v, whole), w.What)
 		f.term = term
 		if !s.votedTwice(term) {

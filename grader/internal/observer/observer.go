@@ -70,6 +70,8 @@ type server struct {
 
 	disk  disk
 	votes map[int64]vote // by term
+	// doubtful is its latest candidacy in a term in which it has voted for another server.
+	doubtful *doubleVote
 }
 
 // longestPause is longer than the simulation can keep GetState from answering.
@@ -138,6 +140,7 @@ func (o *Observer) Watch(r *sim.Record) {
 		s.leads = r.Status.Role == sim.Leader
 		if s.leads {
 			o.leaders[s.term] = r.Node
+			o.won(r.Node)
 		}
 	case sim.RecRequest:
 		if r.Name == "start" {

@@ -89,6 +89,14 @@ func (s *scene) vote(candidate int, args voteArgs, savedAs int) {
 	s.enter(1, 6, sim.Follower)
 }
 
+// campaign lets server 1 ask for a vote in term 6.
+func (s *scene) campaign() {
+	s.enter(1, 6, sim.Follower)
+	id := uint64(len(s.records))
+	s.play(sim.Record{Kind: sim.RecSend, Node: 1, Peer: 2, ID: id, Term: uint64(sim.MsgCall), Name: "Raft.RequestVote", Data: encoded(newestLog)})
+	s.play(sim.Record{Kind: sim.RecReceive, Node: 2, Peer: 1, ID: id})
+}
+
 func (s *scene) applies(index int) {
 	s.play(sim.Record{Kind: sim.RecApply, Index: uint64(index), Data: wire.AppendCommand(nil, index)})
 }
@@ -139,6 +147,22 @@ var scenes = []struct {
 	{"a cleared vote", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 6, -1, 1, 2) }, VoteForgotten, &Risk{Server: 1}},
 	{"the next term", func(s *scene) { s.vote(0, newestLog, 0); s.save(1, 7, -1, 1, 2) }, "", nil},
 	{"two votes", func(s *scene) { s.vote(0, newestLog, 0); s.vote(2, newestLog, 2) }, SecondVote, &Risk{Server: 1}},
+	{"a candidate's vote for a rival", func(s *scene) { s.campaign(); s.vote(0, newestLog, 0) }, "", &Risk{Server: 1}},
+	{"the same before it wins", func(s *scene) {
+		s.campaign()
+		s.vote(0, newestLog, 0)
+		s.enter(1, 6, sim.Leader)
+	}, SecondVote, &Risk{Server: 1}},
+	{"the same after it has won", func(s *scene) {
+		s.campaign()
+		s.enter(1, 6, sim.Leader)
+		s.vote(0, newestLog, 0)
+	}, SecondVote, &Risk{Server: 1}},
+	{"a candidate's votes for two rivals", func(s *scene) {
+		s.campaign()
+		s.vote(0, newestLog, 0)
+		s.vote(2, newestLog, 2)
+	}, SecondVote, &Risk{Server: 1}},
 	{"a late vote for the leader", func(s *scene) {
 		s.vote(2, newestLog, 2)
 		s.enter(0, 6, sim.Leader)

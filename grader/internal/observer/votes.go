@@ -28,7 +28,7 @@ func (o *Observer) hasWon(n int, term int64) bool {
 	return led && leader == n || o.servers[n].actedAsLeader.Is(term)
 }
 
-// asked notes that a candidate has voted for itself. A request for a term that it had not begun yet
+// asked notes that a candidate has probably voted for itself. A request for a term that it had not begun yet
 // is for a pre-vote.
 func (o *Observer) asked(c *facts.Call) {
 	s, request := &o.servers[c.From], o.message(c.ID)
@@ -45,12 +45,54 @@ func (o *Observer) cast(n int, term int64, v vote) vote {
 		o.servers[n].votes[term] = v
 		return v
 	}
-	if first.candidate != v.candidate {
-		o.wrongVote(SecondVote, n, first.late || v.late, i18n.Sprintf(
-			"Server %d votes twice in term %d: for server %d and for server %d.",
-			"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, term, first.candidate, v.candidate))
+	if first.candidate == v.candidate {
+		return first
+	}
+	both, s := doubleVote{term, first, v}, &o.servers[n]
+	forOthers := first.candidate != n && v.candidate != n
+	if forOthers || o.neededOwnVote(n, term) {
+		o.votedTwice(n, both)
+		return first
+	}
+	o.suspect(n, nil)
+	s.doubtful = &both
+	if first.candidate == n {
+		s.votes[term] = v
 	}
 	return first
+}
+
+// A doubleVote has two votes of a server for different candidates.
+type doubleVote struct {
+	term          int64
+	first, second vote
+}
+
+func (o *Observer) votedTwice(n int, d doubleVote) {
+	o.wrongVote(SecondVote, n, d.first.late || d.second.late, i18n.Sprintf(
+		"Server %d votes twice in term %d: for server %d and for server %d.",
+		"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, d.term, d.first.candidate, d.second.candidate))
+}
+
+// neededOwnVote reports whether server n has won a term without a majority of other servers' votes. Only that
+// establishes its own vote: a candidate may keep it back until it decides the election, or give it to a rival.
+func (o *Observer) neededOwnVote(n int, term int64) bool {
+	others := 0
+	for voter := range o.servers {
+		if v, voted := o.servers[voter].votes[term]; voted && voter != n && v.candidate == n {
+			others++
+		}
+	}
+	return o.hasWon(n, term) && 2*others <= len(o.servers)
+}
+
+// won checks whether a new leader has counted a vote that it has also given to a rival.
+func (o *Observer) won(n int) {
+	s := &o.servers[n]
+	if d := s.doubtful; d != nil && d.term == s.term && o.neededOwnVote(n, s.term) {
+		s.doubtful = nil
+		o.votedTwice(n, *d)
+	}
 }
 
 // voted checks a reply that grants a vote.
