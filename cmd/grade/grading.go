@@ -90,6 +90,10 @@ func (c *cli) readArgs(g *grading, args []string) (err error) {
 	return nil
 }
 
+// memoryPerWorker is the size of the heap at which Go collects garbage earlier. Each server reserves 12 MiB, which
+// count although most stay untouched. Only programs that need much memory come near it.
+const memoryPerWorker = 400 << 20
+
 // build makes the program to grade, and shows the progress.
 func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.Program, error) {
 	if err := g.spec.Check(g.lab); err != nil {
@@ -98,8 +102,7 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 	if g.reference {
 		return grader.Reference(g.lab), nil
 	}
-	// Only programs that need much memory come near 800 MiB. Then Go collects garbage earlier.
-	debug.SetMemoryLimit(800 << 20)
+	debug.SetMemoryLimit(memoryPerWorker * int64(max(2, cmp.Or(g.workers, runtime.GOMAXPROCS(0)))))
 	return grader.Build(ctx, g.lab, g.source, build.Options{
 		ModuleDir: moduleDir(),
 		Progress:  func(s build.Stage) { run.Progress(grader.Progress{Stage: string(s)}) },

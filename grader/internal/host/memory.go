@@ -15,9 +15,9 @@ const (
 	// memoryReserve is the initial capacity of a memory. Most servers never need more, so
 	// their memory is never copied.
 	memoryReserve = 12 << 20
-	// maxPooled limits the number of unused memories and instances. It is enough for large
-	// clusters on a few workers.
-	maxPooled = 24
+	// maxPooled limits the number of unused memories and instances. There are never more
+	// than have run at the same time, so it only matters with very many workers.
+	maxPooled = 512
 )
 
 // allocate returns an empty memory that can grow to most bytes.
