@@ -16,7 +16,11 @@ import (
 // *submission.Error.
 func Warm(ctx context.Context, o build.Options) error {
 	o.SelfTest = selfTest
-	return build.Warm(ctx, o)
+	if err := build.Warm(ctx, o); err != nil {
+		return err
+	}
+	keepRuntimeCode(ctx, o)
+	return nil
 }
 
 // selfTest returns an error if the grader can't judge what a Go release compiles. It

@@ -54,7 +54,7 @@ func (p *Program) taperOf(ctx context.Context, m *build.Module) (*taper, error) 
 	if err != nil {
 		return nil, err
 	}
-	probed, err := host.Compile(ctx, wasm, host.Options{CacheDir: p.cacheDir})
+	probed, err := host.Compile(ctx, wasm, host.Options{CacheDir: p.compiling.CacheDir, Functions: p.compiling.Functions})
 	if err != nil {
 		return nil, err
 	}

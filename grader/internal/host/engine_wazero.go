@@ -66,7 +66,7 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 		e, err = newWazero(ctx, wazero.NewRuntimeConfig(), wasm, &o)
 		return err
 	}
-	if opt.CacheDir == "" || withMachineCode(opt.CacheDir, wasm, compile) != nil {
+	if c := codeCacheFor(opt, wasm); c == nil || c.use(compile) != nil {
 		err = compile("")
 	}
 	return e, err

@@ -24,18 +24,41 @@ import (
 // functionsPrefix begins the name of the file in which fastwazero keeps functions for the next module.
 const functionsPrefix = "0000000000000000"
 
-// withMachineCode calls compile with a folder for wazero's cache, and keeps in dir what it adds.
-func withMachineCode(dir string, wasm []byte, compile func(tmp string) error) error {
+// A codeCache names our files for one compilation.
+type codeCache struct {
+	read []string // wazero gets the first one that is whole
+	// module and functions get what wazero adds; "" drops it.
+	module, functions string
+}
+
+// codeCacheFor returns nil if the options name no cache.
+func codeCacheFor(opt *Options, wasm []byte) *codeCache {
+	switch {
+	case opt.CacheDir != "":
+		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
+		functions := filepath.Join(opt.CacheDir, "last.functions")
+		return &codeCache{read: []string{module, functions}, module: module, functions: functions}
+	case opt.Functions != "" && opt.Trusted:
+		return &codeCache{functions: opt.Functions}
+	case opt.Functions != "":
+		return &codeCache{read: []string{opt.Functions}}
+	}
+	return nil
+}
+
+// use calls compile with a folder for wazero's cache.
+func (c *codeCache) use(compile func(tmp string) error) error {
 	tmp, err := os.MkdirTemp("", "raftlab-code-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	module, functions := filepath.Join(dir, fmt.Sprintf("%x.code", sha256.Sum256(wasm))), filepath.Join(dir, "last.functions")
 	copied := time.Unix(1e9, 0) // tells our copy from the files that wazero writes
-	kept := cache.Read(module)
-	if kept == nil {
-		kept = cache.Read(functions)
+	var kept []byte
+	for _, file := range c.read {
+		if kept == nil {
+			kept = cache.Read(file)
+		}
 	}
 	if name, code, ok := bytes.Cut(kept, []byte("\n")); ok && filepath.IsLocal(string(name)) {
 		file := filepath.Join(tmp, string(name))
@@ -51,17 +74,19 @@ func withMachineCode(dir string, wasm []byte, compile func(tmp string) error) er
 	files := os.DirFS(tmp)
 	names, _ := fs.Glob(files, "*/*")
 	for _, name := range names {
-		if info, err := fs.Stat(files, name); err != nil || info.ModTime().Equal(copied) {
-			continue
-		}
-		to := module
+		to := c.module
 		if strings.HasPrefix(path.Base(name), functionsPrefix) {
-			to = functions
+			to = c.functions
+		}
+		if info, err := fs.Stat(files, name); to == "" || err != nil || info.ModTime().Equal(copied) {
+			continue
 		}
 		if code, err := fs.ReadFile(files, name); err == nil {
 			cache.Write(to, append([]byte(name+"\n"), code...))
 		}
 	}
-	cache.Trim(dir, cache.MaxSize())
+	if c.functions != "" {
+		cache.Trim(filepath.Dir(c.functions), cache.MaxSize())
+	}
 	return nil
 }

@@ -3,6 +3,8 @@
 package host
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,18 +12,23 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
+// storing returns a module with two pages, whose function f stores a number at that address.
+func storing(at uint32) []byte {
+	address := []byte{0x42, byte(at) | 0x80, byte(at>>7) | 0x80, byte(at>>14) | 0x80, byte(at>>21) | 0x80, byte(at >> 28)}
+	body := slices.Concat([]byte{0}, address, []byte{0xa7}, address, []byte{0x37, 0, 0, 0x0b})
+	return slices.Concat([]byte("\x00asm\x01\x00\x00\x00"),
+		[]byte{1, 4, 1, 0x60, 0, 0}, []byte{3, 2, 1, 0}, // one function
+		[]byte{5, 3, 1, 0, 2},         // the memory
+		[]byte{7, 5, 1, 1, 'f', 0, 0}, // the export
+		[]byte{10, byte(len(body) + 2), 1, byte(len(body))}, body)
+}
+
 // These modules differ only in an address, so fastwazero compiles their function once.
 func TestReusedCodeChecksBounds(t *testing.T) {
 	const size = 2 * wasmPage
 	dir := t.TempDir()
 	for _, at := range []uint32{wasmPage, size - 8, size - 7, size, 1<<31 - 1, 1 << 31, 1<<32 - 1, wasmPage + 1} {
-		address := []byte{0x42, byte(at) | 0x80, byte(at>>7) | 0x80, byte(at>>14) | 0x80, byte(at>>21) | 0x80, byte(at >> 28)}
-		body := slices.Concat([]byte{0}, address, []byte{0xa7}, address, []byte{0x37, 0, 0, 0x0b}) // stores at in at
-		wasm := slices.Concat([]byte("\x00asm\x01\x00\x00\x00"),
-			[]byte{1, 4, 1, 0x60, 0, 0}, []byte{3, 2, 1, 0}, // one function
-			[]byte{5, 3, 1, 0, size / wasmPage}, // the memory
-			[]byte{7, 5, 1, 1, 'f', 0, 0},       // the export
-			[]byte{10, byte(len(body) + 2), 1, byte(len(body))}, body)
+		wasm := storing(at)
 		e, err := newEngine(t.Context(), [32]byte{}, func() ([]byte, error) { return wasm, nil }, &Options{CacheDir: dir, MemoryPages: 2})
 		if err != nil {
 			t.Fatal(err)
@@ -37,5 +44,36 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 			t.Errorf("address %#x has %#x, and the error is %v", at, got, err)
 		}
 		e.close()
+	}
+}
+
+func TestOnlyTrustedModulesWriteSharedFunctions(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "runtime.functions")
+	compile := func(trusted bool) (content string) {
+		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{Functions: file, Trusted: trusted, MemoryPages: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.close()
+		if all, _ := os.ReadDir(dir); len(all) != 1 {
+			t.Fatalf("the folder has %v", all)
+		}
+		b, _ := os.ReadFile(file)
+		return string(b)
+	}
+	if err := os.WriteFile(file, []byte("damaged"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if got := compile(false); got != "damaged" {
+		t.Errorf("an untrusted module has written %q", got)
+	}
+	written := compile(true)
+	if written == "damaged" {
+		t.Skip("this wazero keeps no functions")
+	}
+	if !strings.Contains(written, functionsPrefix) || compile(false) != written {
+		t.Errorf("the trusted module's functions are not kept: %q", written)
 	}
 }

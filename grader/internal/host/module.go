@@ -19,6 +19,10 @@ import (
 type Options struct {
 	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
 	CacheDir string
+	// Functions is for modules without a CacheDir. It names a file with the machine code of another module, whose
+	// equal functions then need no compiling. Only a Trusted module writes that file.
+	Functions string
+	Trusted   bool
 	// Workers is the number of goroutines that compile; default 2.
 	Workers int
 	// MemoryPages limits a server's memory, in pages of 64 KiB; default 512, about twice what the
