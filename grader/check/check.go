@@ -29,6 +29,8 @@ type Settings struct {
 	// LeaderTerm returns the term for which a call claims that its sender leads it. ok is false for
 	// calls that other servers send too. nil means that messages can't be read.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
+	// NoUsurper makes it a broken rule to act as leader of a term that another server leads.
+	NoUsurper bool
 	// GroupSize divides the servers into groups of this size, which are judged apart; 0: one group.
 	GroupSize int
 }
@@ -189,8 +191,7 @@ func (c *Checker) violate(r *sim.Record, p Property, peer int, message i18n.Text
 func (c *Checker) Busy() []*Violation { return c.busy }
 
 // Usurper returns the first call by which a server acted as leader of a term that another server led,
-// or nil. It violates Election Safety only in a test that says so. Otherwise, one mistake would fail many
-// tests, mostly without consequences.
+// or nil. It violates Election Safety with Settings.NoUsurper, or in a test that says so.
 func (c *Checker) Usurper() *Violation { return c.usurper }
 
 // Committed returns the number of indexes that at least one server has applied.
@@ -355,7 +356,10 @@ func (c *Checker) call(r *sim.Record, s *server) {
 
 // actsAsLeader notes a call that only the leader of its term may send.
 func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
-	if s.leader || c.usurper != nil || c.settings.LeaderTerm == nil {
+	// GetState answers only at the end of a step, so an old leader may have stepped down already. Labs without
+	// NoUsurper overlook that, or else their saved failures would name another call.
+	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
+	if s.leader && !mayBeDeposed || c.usurper != nil || c.settings.LeaderTerm == nil {
 		return
 	}
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
@@ -367,6 +371,9 @@ func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
 				"服务器 %d 在任期 %[3]d 发送了 %[2]s，但该任期的领导者是服务器 %[4]d", r.Node, r.Name, term, leader),
 			Expected: i18n.Sprintf("only server %d sends %s in term %d", "只有服务器 %d 在任期 %[3]d 发送 %[2]s", leader, r.Name, term),
 			Found:    i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
+		}
+		if c.settings.NoUsurper {
+			c.breakRule(c.usurper)
 		}
 	}
 }

@@ -1,0 +1,35 @@
+package check
+
+import (
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Server 0 has led term 1, and GetState still says so. Server 1 leads term 2.
+func TestOldLeaderSendsInNewTerm(t *testing.T) {
+	for _, x := range []struct {
+		name      string
+		noUsurper bool
+		term      byte // of server 0's request
+		want      bool
+	}{
+		{"in the new term", true, 2, true},
+		{"in its own term", true, 1, false},
+		{"in a term that it may just have won", true, 3, false},
+		{"in a lab without the check", false, 2, false},
+	} {
+		c := New(3, Settings{
+			NoUsurper:  x.noUsurper,
+			LeaderTerm: func(_ string, body []byte) (uint64, bool) { return uint64(body[0]), true },
+		}, nil)
+		for n := range 2 {
+			term := uint64(n + 1)
+			c.servers[n], c.leaders[term], c.maxTerm = server{term: term, leader: true, observed: true}, n, term
+		}
+		c.Watch(&sim.Record{Kind: sim.RecSend, Node: 0, Peer: 2, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
+		if v := c.BrokenRule(); (v != nil) != x.want || v != nil && (v.Property != ElectionSafety || v.Server != 0 || v.Peer != 1) {
+			t.Errorf("%s: the broken rule is %+v", x.name, v)
+		}
+	}
+}
