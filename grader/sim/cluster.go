@@ -67,6 +67,7 @@ type Cluster struct {
 	ev           Event // the event being delivered, reused
 	fx           []Effect
 	stepping     bool
+	interrupted  bool // see Interrupt
 	joining      bool // see joinMessage
 }
 
@@ -330,6 +331,10 @@ func (p *CrashPoint) hit(fx []Effect) (int, bool) {
 	return 0, false
 }
 
+// Interrupt crashes the node that is taking a step, right after its current effect. Only a watcher can
+// call it at such a moment. Between steps, it does nothing.
+func (c *Cluster) Interrupt() { c.interrupted = c.stepping }
+
 // Request asks node n for an operation and returns the request's number, or 0 if n is down.
 // done, which may be nil, is called with the Respond effect. It is never called if the
 // server crashes first or does not answer.
@@ -362,7 +367,7 @@ func (c *Cluster) step(n int, ev *Event) {
 
 	nd.stats.Steps++
 	c.stepping = true
-	defer func() { c.stepping = false }()
+	defer func() { c.stepping, c.interrupted = false, false }()
 	fx, deadline := nd.server.Step(c.now, ev, c.fx[:0])
 
 	happen, cut := len(fx), false
@@ -376,6 +381,9 @@ func (c *Cluster) step(n int, ev *Event) {
 		c.effect(n, &fx[i])
 		if !nd.up || nd.incarnation != incarnation {
 			break // one of its effects stopped the server
+		}
+		if c.interrupted {
+			happen, cut = i+1, true
 		}
 	}
 

@@ -234,6 +234,34 @@ func (c *crashes) Watch(r *sim.Record) {
 	}
 }
 
+type interrupter struct {
+	cluster *sim.Cluster
+	at      sim.RecordKind
+}
+
+func (i *interrupter) Watch(r *sim.Record) {
+	if r.Node == 0 && r.Kind == i.at {
+		i.cluster.Interrupt()
+	}
+}
+
+func TestInterruptEndsOnlyAStep(t *testing.T) {
+	for _, at := range []sim.RecordKind{sim.RecSave, sim.RecReceive} {
+		var all []*echo
+		c := &crashes{}
+		w := sim.New(sim.Config{Servers: 2, Seed: 3, New: newEcho(&all)}, c)
+		w.AddWatcher(&interrupter{w, at})
+		w.BootAll()
+		w.RunUntil(sim.Second)
+		if isEffect := at == sim.RecSave; w.Up(0) == isEffect || !w.Up(1) {
+			t.Fatalf("at records of kind %d: servers 0 and 1 are up: %v and %v", at, w.Up(0), w.Up(1))
+		}
+		if last := c.recs[len(c.recs)-2:]; !w.Up(0) && (last[0].Kind != sim.RecSave || !last[1].Flag) {
+			t.Errorf("the last records are %+v, want a save and a crash during the step", last)
+		}
+	}
+}
+
 func TestCrashPointSeparatesTwoEffects(t *testing.T) {
 	for _, before := range []bool{true, false} {
 		var all []*echo
