@@ -144,6 +144,9 @@ type RunResult struct {
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
 	// WrongSteps has the first step of each kind that Raft forbids. They alone cost no points.
 	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
+	// Strike is set if the test itself passed, and this run is the repetition that has turned one of its
+	// wrong steps into a violation.
+	Strike *script.Strike `json:"strike,omitempty"`
 }
 
 // WrongStep is something that a server has done although Raft forbids it.

@@ -32,7 +32,10 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *stage
 			return values
 		},
 		Run: func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error {
-			_, err := p.runOnce(ctx, t, seed, runOptions{adjust: adjust})
+			strike, err := p.strikeOf(ctx, t, seed)
+			if err == nil {
+				_, err = p.runOnce(ctx, t, seed, runOptions{strike: strike, adjust: adjust})
+			}
 			return err
 		},
 	}), nil

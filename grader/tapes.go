@@ -66,6 +66,12 @@ func (t *taper) close() { t.probed.Close() }
 // record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
 func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape,
 	*sim.Recorder) {
+	return t.recordRun(ctx, test, &RunResult{Seed: seed}, until, limit)
+}
+
+// recordRun is like record, and also repeats the run's strike.
+func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, until sim.Time, limit int) (*tape.Tape,
+	*sim.Recorder) {
 	rec, records := tape.NewRecorder(t.code, test.Servers, until, limit), sim.NewRecorder(false)
 	if t.service {
 		rec = tape.NewRecorder(t.code, test.Servers+test.Clients, until, limit)
@@ -73,7 +79,7 @@ func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, unti
 	}
 	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
 	rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
-	t.program.watch(ctx, test, seed, rec.Wrap(factory), func(r *sim.Record) bool {
+	t.program.watch(ctx, test, run, rec.Wrap(factory), func(r *sim.Record) bool {
 		rec.Watch(r)
 		records.Watch(r)
 		return !rec.Full()
@@ -84,14 +90,14 @@ func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, unti
 
 // repeat returns the tape of a run that had this result, or nil if the probes have changed it.
 func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, until sim.Time, limit int) *tape.Tape {
-	taped, records := t.record(ctx, test, run.Seed, until, limit)
+	taped, records := t.recordRun(ctx, test, run, until, limit)
 	if records.Hash().String() == run.Hash {
 		return taped
 	}
 	// The tape ends elsewhere, so compare it with as many records of the program itself.
 	want := sim.NewRecorder(false)
 	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, 0)
-	t.program.watch(ctx, test, run.Seed, factory, func(r *sim.Record) bool {
+	t.program.watch(ctx, test, run, factory, func(r *sim.Record) bool {
 		want.Watch(r)
 		return want.Records() < records.Records()
 	})
@@ -101,11 +107,11 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, u
 	return taped
 }
 
-// watch runs a test for as long as see, which gets each record, returns true.
-func (p *Program) watch(ctx context.Context, t *script.Test, seed uint64, factory sim.Factory, see func(*sim.Record) bool) {
+// watch repeats a run for as long as see, which gets each record, returns true.
+func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record) bool) {
 	w := &watcher{see: see}
 	p.runTest(t, script.RunConfig{
-		Seed: seed, Factory: factory, Watch: []sim.Watcher{w}, LeaderTerm: p.leaderTerm,
+		Seed: run.Seed, Strike: run.Strike, Factory: factory, Watch: []sim.Watcher{w},
 		Cancelled: func() bool { return w.done || ctx.Err() != nil },
 	})
 }

@@ -41,6 +41,7 @@ func (p *Program) withVocabulary(v *facts.Vocabulary) *Program {
 // runTest runs a test with the program's vocabulary. Tests aim their faults with it, so p.lab.Run alone may give
 // another run.
 func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
+	c.LeaderTerm = p.leaderTerm
 	if v := p.vocabulary(); v != nil {
 		c.Watch = append(slices.Clip(c.Watch), v)
 	}

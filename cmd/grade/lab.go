@@ -133,9 +133,15 @@ func (c *cli) labInit(dir, from string) error {
 		fmt.Fprintf(&parts, "        %q,\n", from+"/"+p.File)
 		fmt.Fprintf(&points, "        %q: %g,\n", p.Name, math.Round(p.Points*100)/100)
 	}
-	limit := ""
+	checks := ""
 	if base.MaxLog > 0 {
-		limit = fmt.Sprintf("    max_log = %d,\n", base.MaxLog)
+		checks = fmt.Sprintf("    max_log = %d,\n", base.MaxLog)
+	}
+	if base.NoUsurper {
+		checks += "    no_usurper = True,\n"
+	}
+	if base.StrikeFile != "" {
+		checks += fmt.Sprintf("    strikes = %q,\n", from+"/"+base.StrikeFile)
 	}
 	text := c.tr(`# This lab has the tests of the lab %s. docs/lab-authors explains how to write your own.
 lab(
@@ -168,7 +174,7 @@ lab(
     points = {
 %s    },
 )
-`, from, filepath.Base(abs), from, parts.String(), limit, points.String())
+`, from, filepath.Base(abs), from, parts.String(), checks, points.String())
 	file := filepath.Join(dir, "lab.star")
 	if err = os.MkdirAll(dir, 0o777); err == nil {
 		err = os.WriteFile(file, []byte(text), 0o666)

@@ -162,7 +162,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	}
 	return starlark.NewBuiltin(name, func(st *starlark.Thread, b *starlark.Builtin, args starlark.Tuple,
 		kw []starlark.Tuple) (starlark.Value, error) {
-		if r.violated() {
+		if r.ended() {
 			return nil, errEnded
 		}
 		r.setLine(st)
@@ -183,7 +183,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 			value, _ := n.Int64()
 			r.readings = append(r.readings, reading{r.cluster.Now(), r.callText(a), value})
 		}
-		if err == nil && r.violated() {
+		if err == nil && r.ended() {
 			err = errEnded
 		}
 		return v, err

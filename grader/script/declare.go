@@ -44,6 +44,7 @@ func (ld *loader) predeclared() starlark.StringDict {
 	d["lab"] = starlark.NewBuiltin("lab", ld.labCall)
 	d["part"] = starlark.NewBuiltin("part", ld.partCall)
 	d["test"] = starlark.NewBuiltin("test", ld.testCall)
+	d["on_wrong_step"] = starlark.NewBuiltin("on_wrong_step", ld.strikeCall)
 	return d
 }
 
@@ -89,7 +90,7 @@ func (ld *loader) labCall(
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
 		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first,
-		"work_per_follower?", &l.workPerFollower); err != nil {
+		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile); err != nil {
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)

@@ -36,11 +36,16 @@ type Lab struct {
 	// MaxLog limits the size in bytes of each server's saved state without the snapshot. Every
 	// test with snapshots checks it. 0 means no limit.
 	MaxLog int
+	// NoUsurper makes every test fail if a server acts as leader of a term that another server leads.
+	NoUsurper bool
+	// StrikeFile declares the lab's strikes. It is "" if the lab has none.
+	StrikeFile string
 	// First lists the tests that run before the others, as part/test. No verdict depends on it.
 	First []string
 
 	sources         map[string][]string // file -> lines
 	workPerFollower bool                // see Test.WorkLimit
+	strikes         []*labStrike
 }
 
 // Service describes what a lab's servers offer to clients. It is zero in a lab without clients.

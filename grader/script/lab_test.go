@@ -35,6 +35,8 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 // Every mistake in a lab is told with its place.
 func TestLabErrors(t *testing.T) {
 	const head = "part(\"p\", points = 10)\ndef t(c):\n    pass\n"
+	const strike = head + "test(t)\ndef hit(c, step): pass\n"
+	const withStrikes = `lab(name="x", parts=["p.star"], strikes="p.star")`
 	for _, x := range []struct{ name, lab, part, pos, msg string }{
 		{"no call of lab", ``, ``, "lab.star", "expected a call of lab"},
 		{"syntax", `lab(`, ``, "lab.star:1:5", "got end of file"},
@@ -63,6 +65,12 @@ func TestLabErrors(t *testing.T) {
 		{"endless", `lab(name="x", parts=["p.star"])`, "l = []\nwhile True:\n    l.clear()\n", "p.star",
 			"too many steps"},
 		{"circle", `lab(name="x", parts=["p.star"])`, "load(\"p.star\", \"x\")", "p.star", "circle"},
+		{"no strike", `lab(name="x", parts=["p.star"], strikes="p.star")`, head + "test(t)", "p.star", "call of on_wrong_step"},
+		{"strike not named", `lab(name="x", parts=["p.star"])`, strike + `on_wrong_step(hit, ["log-gap"])`, "lab.star",
+			"lab(strikes ="},
+		{"rule", withStrikes, strike + `on_wrong_step(hit, ["gap"])`, "p.star:6:14", `found "gap"`},
+		{"strike without step", withStrikes, strike + `on_wrong_step(t, ["log-gap"])`, "p.star:6:14", "two arguments"},
+		{"strike twice", withStrikes, strike + "on_wrong_step(hit, [])\non_wrong_step(hit, [])", "p.star:7:14", "its own name"},
 		{"title", `lab(name="x", parts=["p.star"], title = {"zh": "x"})`, head + "test(t)", "lab.star:1:4",
 			"text(en, zh)"},
 	} {

@@ -64,6 +64,9 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 				len(l.Parts)-before)}
 		}
 	}
+	if err := ld.loadStrikes(); err != nil {
+		return nil, err
+	}
 	if err := ld.moveTests(); err != nil {
 		return nil, err
 	}

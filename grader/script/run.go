@@ -30,6 +30,8 @@ type RunConfig struct {
 	Cancelled func() bool
 	// Reseed, if not nil, changes the seed during the run.
 	Reseed *Reseed
+	// Strike, if not nil, ends the test at a wrong step, and goes on with one of the lab's strikes.
+	Strike *Strike
 	// Recorder, if not nil, records what the test does.
 	Recorder CallRecorder
 	// LeaderTerm is that of check.Settings.
@@ -81,6 +83,10 @@ type Outcome struct {
 	Earlier bool
 	// WrongSteps has the first step of each kind that Raft forbids. They need not have done harm.
 	WrongSteps []observer.WrongStep
+	// Strikes lists what may turn the wrong steps of this run into a violation, the most promising first.
+	Strikes []Strike
+	// Struck is the wrong step at which RunConfig.Strike has begun, or nil.
+	Struck *observer.WrongStep
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.
 	Err error
 	// Line is the position that the test had reached, such as "election.star:12". Source is its
@@ -133,6 +139,8 @@ type runner struct {
 	cluster     *sim.Cluster
 	checker     *check.Checker
 	observer    *observer.Observer
+	striker     striker
+	timeLimit   sim.Time
 	requests    sentRequests
 	rng         *sim.RNG
 	threads     []*thread
@@ -209,13 +217,13 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 // Run runs a test once.
 func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	seed := t.ClusterSeed(o.Seed)
-	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), reference: o.Reference,
+	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), reference: o.Reference, timeLimit: t.TimeLimit,
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
 		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}}
 	config := t.ServerConfig(o.Seed)
-	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.LeaderTerm, GroupSize: config.GroupSize}
+	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.LeaderTerm, NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses
 		settings.Pause = sim.Microsecond
 	}
@@ -246,27 +254,42 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 			r.rng = sim.NewRNG(t.Seed, 3)
 		})
 	}
+	if err := r.watchWrongSteps(o.Strike); err != nil {
+		r.outcome.Err = err
+		return r.outcome
+	}
 	r.allow(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
 	main := r.spawn(t.Name, r.body(o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
-	if l.MaxLog > 0 && r.checker.Violation() == nil && r.outcome.Err == nil {
+	if l.MaxLog > 0 && r.checker.Violation() == nil && r.outcome.Err == nil && !r.striker.due {
 		r.emitLine(t.Pos)
 		check, _ := (&clusterValue{r}).Attr("short_log")
 		r.loop(r.spawn("short_log", check.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
 			o.Cancelled)
 	}
-	for _, th := range r.threads {
-		th.stop()
+	r.stopThreads()
+	if r.striker.due {
+		r.strike(o.Cancelled)
 	}
 	r.finish()
 	return r.outcome
 }
 
+func (r *runner) stopThreads() {
+	for _, th := range r.threads {
+		th.stop()
+	}
+	r.threads = nil
+}
+
+// ended reports whether the threads must stop, because of a violation or because a strike takes over.
+func (r *runner) ended() bool { return r.violated() || r.striker.due }
+
 // loop alternates between the test's threads and the simulation until main or the run has ended.
 func (r *runner) loop(main *thread, cancelled func() bool) {
 	for n := 0; ; n++ {
-		if r.violated() || r.outcome.Err != nil || main.done {
+		if r.ended() || r.outcome.Err != nil || main.done {
 			return
 		}
 		if cancelled != nil && n%1024 == 0 && cancelled() {
@@ -282,7 +305,7 @@ func (r *runner) loop(main *thread, cancelled func() bool) {
 				"anything left to do"}
 			return
 		}
-		if r.cluster.Now() > r.test.TimeLimit {
+		if r.cluster.Now() > r.timeLimit {
 			r.outOfTime()
 			return
 		}
@@ -333,7 +356,7 @@ func (r *runner) resume(th *thread) {
 	r.running = th
 	th.next()
 	r.running = nil
-	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil {
+	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.striker.due {
 		r.outcome.Err = labError(r.test.Pos, th.err)
 	}
 }
@@ -442,6 +465,7 @@ func (r *runner) finish() {
 		r.checker.Report(v)
 	}
 	o.Violation, o.WrongSteps = r.checker.Violation(), r.observer.WrongSteps()
+	o.Strikes = r.possibleStrikes()
 	if v := o.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
 		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}

@@ -364,6 +364,11 @@ var statements = []statement{
 	say("N printed: ANY", func(w *witness) bool {
 		return w.any(sim.RecPrint, w.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), w.words[1]) })
 	}),
+	say("The test's own faults did no harm. But N took a wrong step at ANY s, so grade repeated the run and caused other faults from there.",
+		func(w *witness) bool {
+			i := slices.IndexFunc(w.records, func(r sim.Record) bool { return r.Kind == sim.RecLine && strings.Contains(r.Name, "strike.star:") })
+			return i >= 0 && secondsText(w.records[i].T) == w.words[1]
+		}),
 	say("The loop at ANY runs again and again without waiting.", func(w *witness) bool {
 		return slices.ContainsFunc(w.records, func(r sim.Record) bool { return r.Kind == sim.RecBusy })
 	}),

@@ -24,6 +24,9 @@ const (
 	VoteForOldLog Rule = "vote-for-old-log"
 )
 
+// Rules lists the rules after which a fault can cause a violation.
+var Rules = []Rule{EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog}
+
 // A WrongStep is something that a server has done although Raft forbids it.
 type WrongStep struct {
 	Rule   Rule      `json:"rule"`
@@ -36,12 +39,15 @@ type WrongStep struct {
 type Observer struct {
 	// OnWrongStep, unless it is nil, gets every wrong step, and the index of its entry or 0.
 	OnWrongStep func(step WrongStep, index int64)
+	// OnTarget, unless it is nil, gets every wrong step with what a strike has to know about it.
+	OnTarget func(Target)
 
 	vocabulary *facts.Vocabulary
 	calls      *facts.Calls
 	records    int // so far
 
 	now      sim.Time
+	peer     int // of the current record
 	servers  []server
 	leaders  map[int64]int // by term
 	messages []message     // by ID
@@ -110,6 +116,9 @@ func (o *Observer) wrong(rule Rule, n int, e *entry, what i18n.Text) {
 	if o.OnWrongStep != nil {
 		o.OnWrongStep(WrongStep{rule, o.now, n, what}, cmp.Or(e, new(entry)).index)
 	}
+	if o.OnTarget != nil {
+		o.OnTarget(o.target(WrongStep{rule, o.now, n, what}, e))
+	}
 	if !slices.ContainsFunc(o.steps, func(s WrongStep) bool { return s.Rule == rule }) {
 		o.steps = append(o.steps, WrongStep{rule, o.now, n, what})
 	}
@@ -124,7 +133,7 @@ func (o *Observer) Watch(r *sim.Record) {
 	if o.stopped || !amongServers || len(o.messages) >= maxMessages {
 		return
 	}
-	o.now = r.T
+	o.now, o.peer = r.T, r.Peer
 	o.records++
 	s := &o.servers[r.Node]
 	switch r.Kind {

@@ -40,3 +40,27 @@ func (o *Observer) TakeRisk() *Risk {
 	}
 	return nil
 }
+
+// A Target is a wrong step with its circumstances.
+type Target struct {
+	WrongStep
+	// Peer gets the server's reply. In a step without one, it has the server's vote, or else it is the server itself.
+	Peer int
+	// Index is the entry at risk, or 0. Without lists the servers whose disks lack it.
+	Index   int64
+	Without []int
+}
+
+func (o *Observer) target(step WrongStep, e *entry) Target {
+	t := Target{WrongStep: step, Peer: o.peer}
+	if s := &o.servers[step.Server]; t.Peer < 0 || t.Peer == step.Server {
+		t.Peer = step.Server
+		if v, voted := s.votes[s.term]; voted {
+			t.Peer = v.candidate
+		}
+	}
+	if e != nil {
+		t.Index, t.Without = e.index, o.without(e)
+	}
+	return t
+}

@@ -344,3 +344,18 @@ func TestStories(t *testing.T) {
 func sends(records []sim.Record) []sim.Record {
 	return slices.DeleteFunc(records, func(r sim.Record) bool { return r.Kind != sim.RecSend })
 }
+
+// A run that fails by a strike goes the same way on the stage.
+func TestWatchFollowsAStrike(t *testing.T) {
+	p, s, _ := open(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
+	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "unreliable_agree", Seed: 1}))
+	if out.Run.Strike == nil {
+		t.Fatalf("want a strike, got %+v", out.Failure)
+	}
+	check(s.Watch("persistence", "unreliable_agree", 1, 0, out.Failure.Time))
+	check(s.Advance(out.Failure.Time, always))
+	records := s.Take().Trace.Records
+	if !slices.ContainsFunc(records, func(r sim.Record) bool { return r.Kind == sim.RecViolation && r.T == out.Failure.Time }) {
+		t.Errorf("the stage shows no violation at %d", out.Failure.Time)
+	}
+}

@@ -1,0 +1,193 @@
+package acceptance
+
+import (
+	"bytes"
+	"io/fs"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// quietTests let servers take wrong steps, but cause no fault that would punish them.
+const quietTests = `
+load("raft/aim.star", "hide", "next_scene", "offer", "propose")
+
+part("quiet", points = 1, uses = USES)
+
+def commits(c):
+    for _ in range(3):
+        c.commit()
+
+def old_request(c):
+    l, f, third = next_scene(c)
+    hide(c, third)
+    for _ in range(2):
+        offer(c, l, f)
+    for back in range(4):
+        c.repeat(l, f, back)
+        c.sleep(5 * ms)
+
+def old_leader(c):
+    old = next_scene(c)[0]
+    c.isolate(old)
+    for _ in range(6):
+        propose(c, old)
+    c.commit()
+    next_scene(c)
+
+def old_log(c):
+    l, f, third = next_scene(c)
+    c.isolate(third)
+    c.commit()
+    c.block([l, f], range(3), "call")
+    c.rejoin(third)
+    c.sleep(2 * s)
+
+def rivals(c):
+    l, a, b = next_scene(c, commit = False)
+    term = c.term(l)
+    hide(c, range(3))
+    c.wait_until(lambda: min(c.term(a), c.term(b)) > term)
+    for candidate in [a, b]:
+        c.deliver(candidate, l, "call", newest = True)
+    c.sleep(20 * ms)
+
+def snapshots(c):
+    commits(c)
+    for i in range(3):
+        c.snapshot(i)
+    c.sleep(20 * ms)
+
+[test(t, seeds = 3, preempt = 0) for t in [commits, old_request, old_leader, old_log, rivals, snapshots]]
+`
+
+// quietLab has quietTests and the Raft lab's persistence. settings are further arguments of lab.
+func quietLab(uses, settings string) fs.FS {
+	return fstest.MapFS{
+		"lab.star":   {Data: []byte(`lab(name = "quiet", parts = ["quiet.star", "raft/persistence.star"], ` + settings + `)`)},
+		"quiet.star": {Data: []byte(strings.Replace(quietTests, "USES", uses, 1))},
+	}
+}
+
+const (
+	withStrikes = `strikes = "raft/strike.star"`
+	beforeDisk  = `["log"]`
+	everything  = `["log", "disk", "snapshots"]`
+)
+
+// gradeQuietly returns the program and its result in one of quietTests.
+func gradeQuietly(t *testing.T, program, test string, lab fs.FS) (*grader.Program, *grader.TestResult) {
+	p := setup{Dir: ".", Files: programNamed(t, program), Lab: lab}.mustBuild(t)
+	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^quiet/" + test + "$"), FailFast: true})
+	return p, &res.Parts[0].Tests[0]
+}
+
+func TestEachStrikeShowsHarm(t *testing.T) {
+	t.Parallel()
+	for i, x := range []struct{ program, test, strike string }{
+		{"bugs/repair-not-saved", "old_leader", "rely_on_server"},
+		{"bugs/always-truncates", "old_request", "lose_entry"},
+		{"bugs/append-answered-before-saved", "commits", "lose_memory"},
+		{"bugs/snapshot-saved-after-state", "snapshots", "lose_memory"},
+		{"bugs/vote-not-saved", "commits", "ask_again"},
+		{"bugs-beginner/votes-twice", "rivals", "let_both_win"},
+		{"bugs/vote-without-log-check", "old_log", "let_old_log_win"},
+	} {
+		t.Run(x.program, func(t *testing.T) {
+			if testing.Short() && i > 0 {
+				t.Skip("a build for each case")
+			}
+			t.Parallel()
+			p, res := gradeQuietly(t, x.program, x.test, quietLab(everything, withStrikes))
+			if run := res.Runs[len(res.Runs)-1]; run.Strike == nil || run.Strike.Name != x.strike {
+				t.Fatalf("want a failure by %s, got %+v with %+v", x.strike, res.Failure, run.Strike)
+			}
+			for _, wrong := range checkStatements(t, p, res) {
+				t.Error(wrong)
+			}
+		})
+	}
+}
+
+// A wrong step stays advice in a lab without strikes, such as one that an earlier release has stored. It also does
+// if only a restart would show the harm, and neither the part nor the program is ready for restarts.
+func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
+	t.Parallel()
+	for _, x := range []struct {
+		name, program, test string
+		lab                 fs.FS
+		fails               bool
+	}{
+		{"no strikes", "bugs/repair-not-saved", "old_leader", quietLab(everything, ""), false},
+		{"persistence works", "bugs/repair-not-saved", "old_leader", quietLab(beforeDisk, withStrikes), true},
+		{"persistence is unfinished", "bugs/append-not-saved", "commits", quietLab(beforeDisk, withStrikes), false},
+		{"the part needs it", "bugs/append-not-saved", "commits", quietLab(everything, withStrikes), true},
+	} {
+		_, res := gradeQuietly(t, x.program, x.test, x.lab)
+		if run := res.Runs[len(res.Runs)-1]; (res.Failure != nil) != x.fails || len(run.WrongSteps) == 0 {
+			t.Errorf("%s: the failure is %+v, and the wrong steps are %v", x.name, res.Failure, run.WrongSteps)
+		}
+	}
+}
+
+// Whatever repeats a failure repeats its strike.
+func TestStrikesAreRepeated(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	p, res := gradeQuietly(t, "bugs/append-answered-before-saved", "commits", quietLab(everything, withStrikes))
+	failed := res.Runs[len(res.Runs)-1]
+	if failed.Strike == nil {
+		t.Fatalf("want a strike, got %+v", res.Failure)
+	}
+	same := func(how string, run grader.RunResult) {
+		t.Helper()
+		if run.Hash != failed.Hash || run.Strike == nil || *run.Strike != *failed.Strike {
+			t.Errorf("%s gives the run %.8s with %+v, want %.8s with %+v", how, run.Hash, run.Strike, failed.Hash, failed.Strike)
+		}
+	}
+
+	which := grader.Run{Part: res.Part, Test: res.Name, Seed: failed.Seed}
+	out, err := p.Run(ctx, which)
+	must(err)
+	same("Run", out.Run)
+	out, err = p.Repeat(ctx, which, out)
+	must(err)
+	same("Repeat", out.Run)
+	recording, err := p.Record(ctx, which, 0)
+	must(err)
+	same("Record", recording.Outcome.Run)
+
+	r, err := p.Reproducer(res)
+	must(err)
+	var file bytes.Buffer
+	_, err = r.WriteTo(&file)
+	must(err)
+	r, err = grader.ReadReproducer(file.Bytes())
+	must(err)
+	replayed, _, err := grader.Replay(ctx, p, r)
+	must(err)
+	same("Replay", replayed.Runs[0])
+	if c := replayed.Failure.Cause; c == nil || len(c.Lines) == 0 {
+		t.Errorf("the cause is %+v, want lines. Unread: %v", c, replayed.Failure.Unread)
+	}
+
+	point, err := grader.FindPointOfNoReturn(ctx, p, r, grader.Options{})
+	must(err)
+	if point.Time >= r.Time {
+		t.Errorf("no schedule fails from an earlier time on: %+v", point)
+	}
+	small, err := grader.Shrink(ctx, p, r, grader.Options{})
+	must(err)
+	if f := small.Test.Failure; f == nil || f.Property != r.Property {
+		t.Errorf("the scenario ends with %+v, want %s", f, r.Property)
+	}
+}

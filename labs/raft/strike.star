@@ -1,0 +1,58 @@
+# If a test passes although a server has taken a wrong step, the grader repeats the run up to that step, and goes on
+# with one of these functions. Only a safety violation or a panic counts.
+
+load("aim.star", "elect", "go_on_alone", "strike", "under_load")
+load("work.star", "others")
+
+def lose(c, step, restart):
+    c.calm()
+    without = step.without if len(step.without) >= c.majority else []
+    strike(c, struct(server = step.server, index = step.index, without = without), restart)
+
+def lose_entry(c, step):
+    """The entry is committed, and a majority that lacks it goes on."""
+    lose(c, step, restart = False)
+
+def lose_memory(c, step):
+    """The same, after that majority has restarted. If there is none, only the server restarts."""
+    lose(c, step, restart = True)
+
+def rely_on_server(c, step):
+    """Others may have this entry. So the next entries go to a bare majority that includes the server."""
+    c.calm()
+    under_load(c, step.server, 6, lambda: None, restart = True)
+
+def ask_again(c, step):
+    """The server restarts. Its candidate wins with one half of the others, and the other half asks for the same vote."""
+    x, term = step.server, c.term(step.peer)
+    rivals = sorted(others(c, x, step.peer), key = c.term)[:c.majority - 1]
+    rest = others(c, x, *rivals)
+    c.calm()
+    c.crash(x)
+    c.block(rest, rivals + [x])
+    c.block(rivals, rest + [x])
+    c.wait_until(lambda: [i for i in rivals if c.term(i) >= term], within = 3 * s)
+    c.restart(x)
+    c.sleep(15 * ms)
+    c.unblock(rivals, x)
+    c.sleep(100 * ms)
+
+def let_both_win(c, step):
+    """Both candidates get their votes, and neither hears of the other."""
+    term = c.term(step.server)
+    c.calm()
+    c.block(range(c.servers), [i for i in range(c.servers) if c.term(i) >= term], "call")
+    c.sleep(100 * ms)
+
+def let_old_log_win(c, step):
+    """The candidate wins, and replaces the voter's entries."""
+    c.calm()
+    elect(c, step.peer, within = 1 * s)
+    go_on_alone(c, [step.peer, step.server] + others(c, step.peer, step.server)[:c.majority - 2])
+
+on_wrong_step(lose_entry, ["entry-dropped", "applied-early"])
+on_wrong_step(lose_memory, ["entry-dropped", "applied-early", "entry-unsaved", "log-gap"], crash = True)
+on_wrong_step(rely_on_server, ["entry-dropped", "entry-unsaved"], restart = True)
+on_wrong_step(ask_again, ["vote-unsaved", "vote-forgotten"], crash = True)
+on_wrong_step(let_both_win, ["second-vote"])
+on_wrong_step(let_old_log_win, ["vote-for-old-log"])
