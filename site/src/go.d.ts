@@ -169,6 +169,12 @@ export interface WrongStep {
   what: Text;
 }
 
+export interface Strike {
+  step: number;
+  name: string;
+  restart?: boolean;
+}
+
 export interface RunResult {
   seed: number;
   status: 'passed' | 'failed' | 'skipped' | 'absent' | 'not graded';
@@ -187,6 +193,7 @@ export interface RunResult {
   busyLoops?: string[];
   undeclared?: Text;
   wrongSteps?: WrongStep[];
+  strike?: Strike;
 }
 
 export interface TestResult {
