@@ -4,8 +4,14 @@
 load("aim.star", "elect", "go_on_alone", "strike", "under_load")
 load("work.star", "others")
 
+def open_links(c):
+    """Unlike c.calm, this leaves a server down that has just crashed."""
+    c.heal()
+    c.unblock(range(c.servers), range(c.servers))
+    c.network(reliable)
+
 def lose(c, step, restart):
-    c.calm()
+    open_links(c)
     without = step.without if len(step.without) >= c.majority else []
     strike(c, struct(server = step.server, index = step.index, without = without), restart)
 
@@ -27,8 +33,7 @@ def ask_again(c, step):
     x, term = step.server, c.term(step.peer)
     rivals = sorted(others(c, x, step.peer), key = c.term)[:c.majority - 1]
     rest = others(c, x, *rivals)
-    c.calm()
-    c.crash(x)
+    open_links(c)
     c.block(rest, rivals + [x])
     c.block(rivals, rest + [x])
     c.wait_until(lambda: [i for i in rivals if c.term(i) >= term], within = 3 * s)
