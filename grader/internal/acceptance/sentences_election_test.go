@@ -107,6 +107,17 @@ var electionSentences = []causeSentence{
 		c.requireOlder(c.logsAt(reply))
 		c.restartsTimer(reply)
 	}},
+	{"timer-kept", "Server # votes for server # without restarting its election timer. It starts an election # ms later, " +
+		"while the servers of this run wait at least # ms after they confirm a leader's request.",
+		func(c *claim, server, candidate, ms, wait int) {
+			reply := c.answersCandidate(candidate, true)
+			before, after := c.state(server, reply.asked()-1), c.state(server, reply.T)
+			c.require(before.timer != "" && before.timer == after.timer, "its timer stays as it is")
+			next := firstThat(c.requests(server), func(m *rpcMessage) bool { return m.position > reply.position })
+			c.require(next != nil && next.forVote() && next.term() > reply.term(), "its next request starts an election")
+			c.require(wholeMilliseconds(next.T-reply.T) == ms, "that is so much later")
+			c.require(wholeMilliseconds(c.shortestTimeout()) == wait, "the shortest wait is that long")
+		}},
 	{"vote-refused", "Server # refuses server # its vote in term #, although it has not voted in that term.",
 		func(c *claim, _, candidate, term int) { c.refusesFreeVote(candidate, term) }},
 	{"vote-refused", "Server # refuses server # its vote in term #, although it has not voted in that term." + bothLogsEnd,
@@ -181,6 +192,23 @@ func (c *claim) endsWith(s *serverState, index, term int) {
 func (c *claim) restartsTimer(reply *rpcMessage) {
 	before := c.state(c.server, reply.asked()-1)
 	c.handling(reply, "restarts its timer", func(s *serverState) bool { return s.timer != before.timer })
+}
+
+// shortestTimeout returns the least time from a server's confirmation to its next election, without a restart.
+func (c *claim) shortestTimeout() sim.Time {
+	shortest := c.end
+	for _, m := range c.messages {
+		if m.request != nil || !m.forVote() || c.ballot(m.Node, m.Node, m.term()) != m {
+			continue
+		}
+		heard := lastThat(c.messages, func(h *rpcMessage) bool {
+			return h.Node == m.Node && h.position < m.position && h.accepts() && h.request.fromLeader()
+		})
+		if heard != nil && c.incarnation(m.Node, heard.T) == c.incarnation(m.Node, m.T) {
+			shortest = min(shortest, m.T-heard.T)
+		}
+	}
+	return shortest
 }
 
 // refusesFreeVote checks that the claim's server has no reason to refuse a candidate. It returns their logs.

@@ -55,6 +55,8 @@ type Observer struct {
 	steps    []WrongStep
 	suspects []suspect
 	stopped  bool
+
+	timers timers
 }
 
 type server struct {
@@ -101,8 +103,13 @@ func For(servers int, v *facts.Vocabulary) *Observer {
 	return o
 }
 
-// WrongSteps returns the first wrong step for each rule, in their order.
-func (o *Observer) WrongSteps() []WrongStep { return o.steps }
+// WrongSteps returns the first wrong step for each rule, in their order. A TimerKept comes last.
+func (o *Observer) WrongSteps() []WrongStep {
+	if o.stopped {
+		return o.steps
+	}
+	return slices.Concat(o.steps, o.timers.steps())
+}
 
 // wrong notes a wrong step of server n. e is the entry that it endangers, or nil.
 func (o *Observer) wrong(rule Rule, n int, e *entry, what i18n.Text) {
@@ -157,6 +164,7 @@ func (o *Observer) Watch(r *sim.Record) {
 	case sim.RecApply:
 		o.apply(r)
 	}
+	o.watchTimers(r)
 }
 
 // inTerm reports whether a server is certain to know of no leader after term.
