@@ -25,18 +25,21 @@ const (
 )
 
 // FindCauses repeats failing runs with probes, and adds the first wrong step and its lines to their failures.
-// It changes no verdict, and does nothing if all tests pass. Its work is limited: of many failures, it takes each
-// distinct symptom before any comes twice. The only error is that of ctx.
+// It then does the same for advice: see RunResult.Causes. It changes no verdict, and does nothing if all tests pass
+// without advice. Its work is limited: of many failures, it takes each distinct symptom before any comes twice.
+// The only error is that of ctx.
 func FindCauses(ctx context.Context, p *Program, res *Result) error {
-	var failed []*TestResult
+	var failed, passed []*TestResult
 	for _, part := range res.Parts {
 		for i, t := range part.Tests {
 			if t.Failure != nil {
 				failed = append(failed, &part.Tests[i])
+			} else if t.Status == Passed {
+				passed = append(passed, &part.Tests[i])
 			}
 		}
 	}
-	p.findCauses(ctx, slices.Clone(failed)...)
+	p.findCauses(ctx, slices.Clone(failed), p.advisedRuns(passed))
 	for _, t := range failed {
 		p.lab.addTestHints(t)
 	}
@@ -78,12 +81,12 @@ func FindCause(ctx context.Context, p *Program, r Run, out *Outcome) error {
 	return FindCauses(ctx, p, &Result{Parts: []PartResult{{Tests: []TestResult{t}}}})
 }
 
-func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
+func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
 	if !slices.ContainsFunc(failed, p.needsTape) { // there is time for only one module with probes
 		p.findServiceCauses(ctx, failed)
 	}
 	failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t) })
-	if len(failed) == 0 || len(p.Sources()) == 0 {
+	if len(failed)+len(advised) == 0 || len(p.Sources()) == 0 {
 		return
 	}
 	taper, err := p.taper(ctx)
@@ -94,18 +97,22 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 		return
 	}
 	defer taper.close()
+	taper.explainAdvice(ctx, advised, taper.explainFailures(ctx, failed))
+}
 
+// explainFailures adds causes to the failures. It returns the roles that their runs show, or nil without any run.
+func (t *taper) explainFailures(ctx context.Context, failed []*TestResult) *roles.Roles {
 	var runs []tapedRun
 	failed, symptoms := bySymptom(failed)
-	for i, t := range failed {
-		limit := costLimit(i, symptoms, taper.cost)
-		t.Failure.analyze(func() { runs = append(runs, taper.repeatFailure(ctx, t, limit)...) })
+	for i, test := range failed {
+		limit := costLimit(i, symptoms, t.cost)
+		test.Failure.analyze(func() { runs = append(runs, t.repeatFailure(ctx, test, limit)...) })
 	}
 	if len(runs) == 0 {
-		return
+		return nil
 	}
-	known := new(roles.Roles)
-	runs[0].failure.analyze(func() { known = taper.inferRoles(ctx, runs) })
+	p, known := t.program, new(roles.Roles)
+	runs[0].failure.analyze(func() { known = t.inferRoles(ctx, runs) })
 	for _, run := range runs {
 		f := run.failure
 		f.analyze(func() {
@@ -121,16 +128,18 @@ func (p *Program) findCauses(ctx context.Context, failed ...*TestResult) {
 			p.fill(f, nil, diagnosis.Find(run.tape, known, p.vocabulary(), f.symptom()))
 		})
 	}
+	return known
 }
 
 func (f *Failure) symptom() diagnosis.Symptom {
 	return diagnosis.Symptom{Property: check.Property(f.Property), Server: f.Server}
 }
 
-// A tapedRun is a failing run that was repeated with probes.
+// A tapedRun is a run that was repeated with probes.
 type tapedRun struct {
 	test    *script.Test
-	failure *Failure
+	seed    uint64
+	failure *Failure // nil if it has passed
 	tape    *tape.Tape
 }
 
@@ -151,10 +160,10 @@ func (t *taper) repeatFailure(ctx context.Context, failed *TestResult, limit int
 			"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
 		return nil
 	}
-	return []tapedRun{{test, f, taped}}
+	return []tapedRun{{test, f.Seed, f, taped}}
 }
 
-// inferRoles names the program's variables. If the failing runs don't suffice, it records further ones.
+// inferRoles names the program's variables. If the runs don't suffice, it records further ones.
 func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
 	var tapes []*tape.Tape
 	for _, run := range runs {
@@ -165,7 +174,7 @@ func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
 	failing, simplest := runs[0].test, runs[0].test.Part.Tests[0]
 	for i, test := range []*script.Test{failing, simplest, simplest, failing} {
 		if !known.Complete() {
-			taped, _ := t.record(ctx, test, runs[0].failure.Seed+uint64(i)+1, sim.Never, sampleCost)
+			taped, _ := t.record(ctx, test, runs[0].seed+uint64(i)+1, sim.Never, sampleCost)
 			tapes = append(tapes, taped)
 			known = roles.Infer(tapes, t.program.vocabulary())
 		}
@@ -173,13 +182,18 @@ func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
 	return known
 }
 
-// WithoutLines returns the result without the lines of its failure's cause, for a course that withholds them.
+// WithoutLines returns the result without the lines of its causes, for a course that withholds them.
 func (t *TestResult) WithoutLines() *TestResult {
-	if t.Failure == nil || t.Failure.Cause == nil {
-		return t
+	out := *t
+	out.Runs = slices.Clone(t.Runs)
+	for i := range out.Runs {
+		out.Runs[i].Causes = nil
 	}
-	out, f, c := *t, *t.Failure, *t.Failure.Cause
-	out.Failure, f.Cause, c.Lines = &f, &c, nil
+	if t.Failure == nil || t.Failure.Cause == nil {
+		return &out
+	}
+	f, c := *t.Failure, *t.Failure.Cause
+	out.Failure, f.Cause, c.Lines, c.Others = &f, &c, nil, nil
 	if c.What.IsZero() {
 		f.Cause = nil
 	}

@@ -139,7 +139,7 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 // FindLines repeats the run with probes. It adds the line that wrote each value, as far as it is known, and the
 // cause of the failure.
 func (r *Recording) FindLines(ctx context.Context) {
-	r.program.findCauses(ctx, r.Test)
+	r.program.findCauses(ctx, []*TestResult{r.Test}, nil)
 	if len(r.program.Sources()) == 0 {
 		return
 	}

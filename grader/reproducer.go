@@ -215,7 +215,7 @@ func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace
 		return nil, nil, err
 	}
 	res := testResult(t, out)
-	p.findCauses(ctx, res)
+	p.findCauses(ctx, []*TestResult{res}, nil)
 	return res, out.Trace, nil
 }
 

@@ -144,6 +144,9 @@ type RunResult struct {
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
 	// WrongSteps has the first step of each kind that Raft forbids. They alone cost no points.
 	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
+	// Causes has lines for the advice of a run that has passed: for some of its WrongSteps, and for a step that
+	// wastes messages. Only FindCauses sets it.
+	Causes []Cause `json:"causes,omitempty"`
 }
 
 // WrongStep is something that a server has done although Raft forbids it.

@@ -12,11 +12,14 @@ import (
 	"github.com/raftlab/raftlab/internal/finding"
 )
 
-// findCauses adds the first wrong steps to a result's failures. The one to fix first also gets a finding of vet,
-// if one matches.
+// findCauses adds the first wrong steps to a result's failures, and lines to its advice. The failure to fix first
+// also gets a finding of vet, if one matches.
 func (g *grading) findCauses(ctx context.Context, p *grader.Program, res *grader.Result, run *report.LiveProgress) error {
-	if res.Status != grader.Failed || g.reference {
+	if g.reference {
 		return nil
+	}
+	if res.Status != grader.Failed {
+		return grader.FindCauses(ctx, p, res)
 	}
 	if shown, _ := g.shown(res); shown.Status == grader.Failed {
 		run.FindingCauses(shown)

@@ -19,7 +19,21 @@ func (r *Report) cause(f *grader.Failure) {
 		r.text("    ", fmt.Sprintf(r.m.inFunction, clean(l.Place()), cmp.Or(clean(l.Function), "package"), r.in(l.Role)), r.p.accent)
 		r.quote(l.Line, clean(l.Text))
 	}
+	r.otherPlaces(f.Cause)
 	r.causePrints(f)
+}
+
+// otherPlaces names the other lines at which a run shows the mistake of its cause.
+func (r *Report) otherPlaces(c *grader.Cause) {
+	var places []string
+	for _, other := range c.Others {
+		if len(other.Lines) > 0 {
+			places = append(places, other.Lines[0].Place())
+		}
+	}
+	if places != nil {
+		r.text("    ", clean(fmt.Sprintf(r.m.sameStep, strings.Join(places, r.m.comma))), r.p.plain)
+	}
 }
 
 func (r *Report) causeHead(c *grader.Cause) {
@@ -42,6 +56,7 @@ func (r *Report) briefCause(f *grader.Failure, d detail) {
 	for _, l := range lines {
 		r.sourceLine(pad(clean(l.Place()), places), clean(l.Text), r.in(l.Role), d.roles)
 	}
+	r.otherPlaces(f.Cause)
 }
 
 // sourceLine writes a place and its code. The role follows as a comment if it fits on the last line, or with always.

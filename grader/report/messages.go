@@ -41,6 +41,8 @@ type messages struct {
 	moreAt     string // count, places
 	afterStep  string // time, place
 	panicAfter string // test, place
+	seeLine    string // place, function
+	sameStep   string // places
 	stageCause string // points, of
 
 	// Points.
@@ -128,6 +130,8 @@ var english = messages{
 	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
 	afterStep:  "Before that, at %.3f s, its run shows the same kind of wrong step as %s.",
 	panicAfter: "In %s, a panic at %s follows such a step.",
+	seeLine:    " See %s, in %s.",
+	sameStep:   "The run also has such a step at %s.",
 	moreCauses: "and %d more", moreAt: "and %d more: %s", stageCause: "FAILED  %s of %s points. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
@@ -225,6 +229,8 @@ var chinese = messages{
 	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
 	afterStep:  "在那次运行中，更早的 %.3f s 处出现过与 %s 同类的错误步骤。",
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
+	seeLine:    "请看 %s（%s 中）。",
+	sameStep:   "这次运行在 %s 也有这样的步骤。",
 	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", stageCause: "未通过  %s 分（满分 %s）。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",

@@ -75,63 +75,6 @@ func (r *Report) remarks(res *grader.Result) {
 	r.busyLoops(res)
 }
 
-// advice lists the waste that passing tests have measured, and each kind of wrong step that no failure shows.
-// It ends with the failures that cost no points.
-func (r *Report) advice(res *grader.Result) {
-	var tests []grader.TestResult
-	for _, p := range res.Parts {
-		tests = append(tests, p.Tests...)
-	}
-	tests = append(tests, res.Further...)
-
-	var seen []grader.WrongStep
-	for _, t := range tests {
-		for _, run := range t.Runs {
-			if run.Status == grader.Failed {
-				seen = append(seen, run.WrongSteps...)
-			}
-		}
-	}
-	first := true
-	for _, t := range tests {
-		for _, line := range newAdvice(&t, r.o.Lang, &seen) {
-			if first {
-				r.section(r.m.adviceHead, "")
-				first = false
-			}
-			r.text("    ", t.Part+"/"+t.Name+": "+line, r.p.plain)
-		}
-	}
-	r.further(res)
-}
-
-// Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
-// each kind of wrong step in its runs.
-func Advice(t *grader.TestResult, lang string) []string {
-	return newAdvice(t, lang, new([]grader.WrongStep))
-}
-
-// newAdvice is Advice without the kinds of wrong steps in seen. It adds the others to seen.
-func newAdvice(t *grader.TestResult, lang string, seen *[]grader.WrongStep) []string {
-	if t.Status != grader.Passed {
-		return nil
-	}
-	var lines []string
-	for _, m := range t.Advice() {
-		line := fmt.Sprintf(messagesIn(lang).adviceLine, m.Name.In(lang), number(m.Used), m.Unit.In(lang), number(m.Limit))
-		lines = append(lines, clean(line))
-	}
-	for _, run := range t.Runs {
-		for _, step := range run.WrongSteps {
-			if !slices.ContainsFunc(*seen, func(s grader.WrongStep) bool { return s.Rule == step.Rule }) {
-				*seen = append(*seen, step)
-				lines = append(lines, clean(fmt.Sprintf(messagesIn(lang).harmlessStep, step.What.In(lang), clock(step.Time))))
-			}
-		}
-	}
-	return lines
-}
-
 // partsDone names the first part that fails, and the parts before it.
 func (r *Report) partsDone(res *grader.Result) {
 	var done []string

@@ -54,6 +54,7 @@ export interface Cause {
   what?: Text;
   lines?: CauseLine[];
   prints?: string[];
+  others?: Cause[];
 }
 
 export interface TimelineEvent {
@@ -187,6 +188,7 @@ export interface RunResult {
   busyLoops?: string[];
   undeclared?: Text;
   wrongSteps?: WrongStep[];
+  causes?: Cause[];
 }
 
 export interface TestResult {

@@ -175,6 +175,18 @@ func (l *locator) line(t *testing.T, f fixture, p *grader.Program, failed *grade
 	if cause == nil || cause.Lines == nil {
 		return "no line"
 	}
+	line := f.nearBug(t, cause)
+	if line != "elsewhere" {
+		count.found.Add(1)
+	}
+	return line
+}
+
+// nearBug returns the place of a cause's first line that is near the planted bug, or "elsewhere".
+func (f fixture) nearBug(t *testing.T, cause *grader.Cause) string {
+	for _, other := range cause.Others {
+		t.Logf("also at %s: %s", other.Lines[0].Place(), other.What)
+	}
 	for _, line := range cause.Lines {
 		t.Logf("%s: %s %s // %s", cause.Rule, line.Place(), line.Text, line.Role)
 		correct, err1 := fs.ReadFile(f.base(t), line.File)
@@ -183,7 +195,6 @@ func (l *locator) line(t *testing.T, f fixture, p *grader.Program, failed *grade
 			t.Fatal(err)
 		}
 		if verdicts.Near(string(correct), string(wrong), line.Line) {
-			count.found.Add(1)
 			return line.Place()
 		}
 	}

@@ -40,6 +40,9 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 			if strings.Count(shown.String(), "\n") > 35 || strings.Contains(shown.String(), "…") {
 				t.Errorf("want at most 35 lines, and none cut:\n%s", &shown)
 			}
+			if strings.Contains(shown.String(), "have both been candidates") {
+				t.Errorf("no case has timeouts that split the votes:\n%s", &shown)
+			}
 			rest, found := strings.Join(strings.Fields(shown.String()), " "), false
 			for _, want := range c.want {
 				if _, rest, found = strings.Cut(rest, want); !found {

@@ -18,6 +18,13 @@ var diskSentences = []causeSentence{
 		c.require(reply.request.term() == term, "the vote is for that term")
 		c.require(!keptVote(candidate, term)(c.disk(server, reply.position), nil), "its disk lacks the vote")
 	}},
+	{"term-unsaved", "Server # sends a message in term #, but it has not saved that term.", func(c *claim, server, term int) {
+		m := firstThat(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time })
+		c.require(m != nil, "the server sends a message at that time")
+		c.require(slices.ContainsFunc(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.term == term }),
+			"it is in that term")
+		c.require(c.disk(server, m.position).term < term, "its disk has an older term")
+	}},
 	{"vote-forgotten", "Server # has voted for server # in term #, but now it saves that term without the vote.",
 		func(c *claim, server, candidate, term int) {
 			vote := c.ballot(server, candidate, term)

@@ -49,6 +49,9 @@ var stallSentences = []causeSentence{
 	{"split-votes", "Servers # and # have both been candidates in term #. They start the next election # ms apart.",
 		func(c *claim, server, rival, term, ms int) {
 			c.require(server != rival && c.ballot(server, server, term) != nil && c.ballot(rival, rival, term) != nil, "both are candidates")
+			c.require(slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+				return m.Node == rival && m.Peer == server && m.request != nil && m.forVote() && m.request.term() == term
+			}), "the rival answers it in that term")
 			theirs := c.ballot(rival, rival, term+1)
 			c.require(c.startsElection() == term+1 && theirs != nil, "both start the next election")
 			c.require(wholeMilliseconds(c.time-theirs.T) == ms, "they are that far apart")

@@ -145,6 +145,9 @@ func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes
 	run, result := repeatFailure(t, p, failed)
 	for _, c := range causes {
 		claims = append(claims, claim{run, c.Rule, c.Server, c.Time, c.What.En})
+		for _, other := range c.Others {
+			claims = append(claims, claim{run, other.Rule, other.Server, other.Time, other.What.En})
+		}
 	}
 	for _, s := range result.WrongSteps {
 		claims = append(claims, claim{run, string(s.Rule), s.Server, s.Time, s.What.En})

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/hunt"
 	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -184,7 +185,7 @@ func repeat(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResul
 		return nil
 	}
 	failed, advised := findings(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
-	if failed == nil {
+	if failed == nil && row.Result == verdicts.Advice {
 		return advised
 	}
 	return failed
@@ -218,7 +219,7 @@ func findings(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *
 				for _, wrong := range checkStatements(t, p, &x) {
 					t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, wrong)
 				}
-			} else if len(x.Advice()) > 0 {
+			} else if report.Advice(&x, "en") != nil {
 				advised = &x
 			}
 		}
@@ -233,6 +234,11 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 		return row
 	}
 	row.Result = verdicts.Fails
+	if found.Failure == nil && found.Advice() == nil {
+		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
+		row.Result, row.Detail = verdicts.Advice, verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
+		return row
+	}
 	if found.Failure == nil {
 		row.Result, found = verdicts.Advice, p.Lab().EnforceAdvice(found)
 	}
@@ -247,8 +253,11 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 // judgeCause returns the Line and the Rule for the row of a bug. It compares what the report says about the cause
 // with the run, both before and after the search with probes.
 func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, located *locator) (line, rule string) {
-	if found == nil || found.Failure == nil {
+	if found == nil {
 		return "", ""
+	}
+	if found.Failure == nil {
+		return f.judgeAdvice(t, p, found)
 	}
 	evident := found.Failure.Cause
 	if line = located.line(t, f, p, found); line == "" { // otherwise, it has searched already

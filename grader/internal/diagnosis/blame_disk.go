@@ -39,6 +39,9 @@ func (r *replay) restored(s *server, v variable, at int) []Line {
 		return r.show(roleReads, r.Last(s.id, r.bootOf(at), at, calling("ReadRaftState")))
 	}
 	end := r.latest(reads, at)
+	if without := r.leftOut(s.id, reads, end, v); without != nil {
+		return append(without, r.show(roleReads, reads)...)
+	}
 	if w := r.Last(s.id, reads, end, r.setting(v)); w >= 0 {
 		return append(r.showWrite(v, w), r.show(roleReads, reads)...)
 	}
@@ -67,7 +70,8 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 		restored := r.restored(s, r.Named.Snapshot, at)
 		return restored[len(restored)-1:]
 	}
-	return r.show(i18n.New("takes over a snapshot", "采用快照"), r.outside(w))
+	return append(r.dropped(s.id, r.Since(r.Time(w)), r.StepEnd(w), r.setting(r.Named.Snapshot)),
+		r.show(i18n.New("takes over a snapshot", "采用快照"), r.outside(w))...)
 }
 
 // keptTerm shows where a server has noted the term of the last entry in its snapshot, which should be want.

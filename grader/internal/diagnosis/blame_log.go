@@ -72,6 +72,7 @@ func (r *replay) movedNext(c *call) blame {
 		if lines == nil {
 			lines = append(r.decided(r.missed(c.From, c.Returned, end, r.setting(next))), r.show(roleSends, r.sender(c))...)
 		}
+		lines = append(r.dropped(c.From, c.Returned, end, r.setting(next)), lines...)
 		var hints []Line // where the follower has said how to go on
 		for _, hint := range c.Reply().Others {
 			w := r.Last(c.To, c.Arrived, c.Answered, r.filling(hint.Name))

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/tape"
 )
 
-var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|update).*(time|deadline|elect|heard|beat)`)
+var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|update|with).*(time|deadline|elect|heard|beat)`)
 
 // setsTimer reports whether a statement restarts a timer, or notes the time in a field.
 func setsTimer(s *statement) bool {
@@ -56,6 +56,10 @@ func (r *replay) restartedTimer(at int) blame {
 func (r *replay) timedOutEarly(h, c *call) blame {
 	return func() []Line {
 		if reset := r.timerReset(h.To, h.Arrived, h.Answered); reset >= 0 {
+			inHelper := func(s *statement) bool { return timerFunction.MatchString(s.Function.Name.Name) }
+			if dropped := r.dropped(h.To, h.Arrived, h.Answered, inHelper); dropped != nil {
+				return dropped
+			}
 			return append(top(2, r.timeout(h.To, c.Sent)), r.show(roleTimer, reset)...)
 		}
 		return slices.Concat(r.show(i18n.Sprintf("handles %s", "处理 %s", h.Method), r.readsTerm(h)),

@@ -26,6 +26,8 @@ type Cause struct {
 	Lines  []Line    `json:"lines,omitempty"` // at most three, the most telling one first
 	// Prints are the last lines that the server had printed at the end of the step.
 	Prints []string `json:"prints,omitempty"`
+	// Others are steps of the same kind in the same run that come from other functions.
+	Others []Cause `json:"others,omitempty"`
 }
 
 // VetChecks returns the checks of grade vet that look for this kind of mistake.
@@ -90,16 +92,19 @@ type Symptom struct {
 func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cause {
 	r := newReplay(t, known, v, tapeRules)
 	r.play()
-	switch f, sure := r.choose(s); {
+	f, sure := r.choose(s)
+	title := titleUnrelated
+	switch {
 	case f == nil:
 		return nil
 	case f.rule.isStall():
-		return r.causeOf(f, titleStall, f.lines())
+		title = titleStall
 	case sure:
-		return r.causeOf(f, titleWrong, f.lines())
-	default:
-		return r.causeOf(f, titleUnrelated, f.lines())
+		title = titleWrong
 	}
+	c := r.causeOf(f, title, f.lines())
+	c.Others = r.others(c, f)
+	return c
 }
 
 func (r *replay) causeOf(f *finding, title i18n.Text, lines []Line) *Cause {

@@ -70,7 +70,7 @@ func (r *replay) longAgo(at int) bool { return r.End-r.Time(at) > lately }
 // but nothing that links it to the failure.
 func (r *replay) choose(s Symptom) (f *finding, sure bool) {
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
-	found := slices.DeleteFunc(r.findings, r.harmless)
+	found := slices.DeleteFunc(slices.Clone(r.findings), r.harmless)
 	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.linked(f, s, found) })
 	topics := topicsOf(s.Property, r.led())
 	if f := first(linked, topics); f != nil {

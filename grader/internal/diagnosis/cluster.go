@@ -35,6 +35,7 @@ type server struct {
 	votes    map[int64][]*call // that it has given, by term; to itself with a request
 	voters   map[int64]uint64  // that have said yes to it, by term, as a bit mask
 	granted  map[int64]uint64  // those of them that are certain not to have answered a poll
+	spent    map[int64]uint64  // servers that have answered it after voting, for it or for a rival, likewise
 	led      map[int64]bool    // the terms for which GetState has said so
 	acted    map[int64]bool    // the terms in which it has sent a leader's request
 	promised *call             // its highest confirmation in its latest term

@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"cmp"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -77,13 +76,17 @@ func (r *replay) setting(v variable) filter {
 }
 
 // valueFor returns the value that a statement gives to v, or nil. The fields of a log's entries have common names,
-// so only its slice counts. Copying the server's whole state sets no variable.
+// so only its slice counts. Copying the server's whole state sets no variable, and neither does copying a field into
+// another struct.
 func (r *replay) valueFor(s *statement, v variable) ast.Expr {
 	if ast.IsExported(v.Field()) {
 		v = v.List()
 	}
 	if field, ok := strings.CutPrefix(string(v), r.stateStruct); ok && r.stateStruct != "" {
-		return cmp.Or(s.Sets(variable(field)), r.fieldValue(s, v.Field()))
+		if value := s.Sets(variable(field)); value != nil || !r.buildsState(s) {
+			return value
+		}
+		return r.fieldValue(s, v.Field())
 	}
 	return s.Sets(v)
 }
@@ -322,9 +325,14 @@ func (r *replay) skipped(c *call, target filter) []Line {
 	return nil
 }
 
-// decided shows a condition, and where its values come from.
+// decided shows a condition, and where its values come from. If a loop has ended without a match, that is the last
+// condition in its body.
 func (r *replay) decided(at int) []Line {
 	if s := r.Statement(at); s != nil {
+		last := r.own(at, func(c *statement) bool { return c != s && c.Function == s.Function })
+		if inner := r.Statement(last); isLoop(s.Node) && inner != nil && inner.Parent == s && is[*ast.IfStmt](inner) {
+			return append(r.decided(last), r.show(roleDecides, at)...)
+		}
 		if n, ok := s.Node.(*ast.IfStmt); ok {
 			return append(r.show(roleDecides, at), r.sources(at, n.Cond)...)
 		}
@@ -335,11 +343,11 @@ func (r *replay) decided(at int) []Line {
 // replied shows what has decided a reply.
 func (r *replay) replied(c *call) []Line {
 	yes := c.Reply().AnswerName
-	sets := r.Last(c.To, c.Arrived, c.Answered, r.setting(variable(yes)))
+	sets := r.Last(c.To, c.Arrived, c.Answered, r.filling(yes))
 	if c.Accepted() && sets >= 0 {
 		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.guard(sets))...)
 	}
-	return r.decided(r.missed(c.To, c.Arrived, c.Answered, r.setting(variable(yes))))
+	return r.decided(r.missed(c.To, c.Arrived, c.Answered, r.filling(yes)))
 }
 
 // sender returns the statement that makes a call, outside of helpers such as sendRequestVote.

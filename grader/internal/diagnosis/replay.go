@@ -35,6 +35,7 @@ type replay struct {
 	committed   map[int64]int64   // terms by index, as the leaders see it
 	snapshots   bool              // the run has some
 	stateStruct string            // see roles.Roles.StateStruct
+	stateType   string            // the name of its type, or ""
 	renumbers   bool              // the service gets other indexes than the log has
 	// unreadable means that some messages can't be read. They may hold confirmations or, unless their method
 	// is known to be a leader's, votes.
@@ -75,13 +76,13 @@ func newReplay(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, rules []*r
 		Tape: t, Roles: known, rules: rules, vocabulary: v,
 		observer: observer.For(t.Servers, v), calls: facts.NewCalls(v), starts: roles.NewStarts(),
 		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: roles.HasSnapshots(t),
-		stateStruct: known.StateStruct(),
+		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
 	}
 	r.observer.OnWrongStep = r.observed
 	for id := range t.Servers {
 		r.servers = append(r.servers, &server{
 			id: id, votes: map[int64][]*call{}, voters: map[int64]uint64{}, granted: map[int64]uint64{}, led: map[int64]bool{},
-			acted: map[int64]bool{},
+			acted: map[int64]bool{}, spent: map[int64]uint64{},
 		})
 	}
 	return r
@@ -265,13 +266,22 @@ func (r *replay) sent(s *server, c *call) {
 		s.votes[c.term()], s.calm = append(s.votes[c.term()], c), r.now
 		judgeAll(r, s, c, func(x *rule) condition[*call] { return x.campaigned })
 	}
-	s.links[c.To].sent, s.told = c, max(s.told, min(s.term, c.term()))
+	s.links[c.To].sent = c
+	r.tell(s, c.term())
+}
+
+// tell notes that a server's message stands for a term.
+func (r *replay) tell(s *server, term int64) {
+	if term = min(term, s.term); term > s.told {
+		s.told = term
+		judgeAll(r, s, term, func(x *rule) condition[int64] { return x.told })
+	}
 }
 
 func (r *replay) answered(s *server, c *call) {
-	s.told = max(s.told, min(s.term, c.Reply().Term.Or(0)))
+	r.tell(s, c.Reply().Term.Or(0))
 	if c.Confirmed() || c.Granted() { // whatever term the reply names
-		s.told = max(s.told, min(s.term, c.term()))
+		r.tell(s, c.term())
 	}
 	switch {
 	case c.isVote() && c.Accepted():
@@ -285,6 +295,9 @@ func (r *replay) answered(s *server, c *call) {
 		s.calm = r.now
 	case c.Refused():
 		s.rejected = c
+	}
+	if c.isVote() && len(s.votes[c.term()]) > 0 {
+		r.servers[c.From].spent[c.term()] |= 1 << s.id
 	}
 	judgeAll(r, s, c, func(x *rule) condition[*call] { return x.answered })
 }

@@ -20,6 +20,9 @@ type rule struct {
 	// needsRestart means that it does harm only if a server restarts, and needsRival that it does harm only
 	// if its term gets a second leader.
 	needsRestart, needsRival bool
+	// recurs means that each handler or caller must avoid the mistake by itself, so a program can have it in
+	// several places.
+	recurs bool
 
 	// The replay calls these conditions at their moments. A condition changes nothing. If it holds, it
 	// calls note with its sentence.
@@ -29,6 +32,7 @@ type rule struct {
 	claimed    condition[claim]     // GetState says that it leads
 	campaigned condition[*call]     // it asks for the first vote of a term
 	sent       condition[*call]     // it sends entries or a snapshot
+	told       condition[int64]     // it first sends a message in this term
 	answered   condition[*call]     // it replies
 	returned   condition[*call]     // it gets a reply
 	accepted   condition[*start]    // Start has accepted a command
@@ -57,7 +61,7 @@ var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
 	followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote, voteForOldLog, applyOrder,
-	wrongCommand, startResult,
+	wrongCommand, startResult, termUnsaved,
 }
 
 // stalls explain only a lack of progress, because a correct server may do each of them for a while. Each one can
@@ -89,9 +93,12 @@ type finding struct {
 	server, at int
 	term       int64 // of the server, or 0 if it is unknown
 	what       i18n.Text
+	sentence   string // the English format of what, or "" if the observer has written it
 	lines      blame
 	// healed, unless it is nil, reports at the end of the run whether the step has done no harm.
 	healed func() bool
+	// latent, unless it is nil, is the rule that finds the same mistake where it has done no harm.
+	latent *rule
 }
 
 // never is the healed of a finding that counts however old it is.
@@ -114,7 +121,9 @@ func (r judge) note(s *server, at int, lines blame, en, zh string, args ...any) 
 	if len(r.findings) >= maxFindings {
 		return new(finding)
 	}
-	return r.noteText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
+	f := r.noteText(s, at, lines, i18n.Sprintf(en, zh, append([]any{s.id}, args...)...))
+	f.sentence = en
+	return f
 }
 
 // noteText is note for a finished sentence.

@@ -34,7 +34,26 @@ var termLost = &rule{
 	name: "term-lost", topics: terms, hint: hintSave,
 	restarted: func(r judge, s *server, c crash) {
 		if s.term < s.told {
-			r.noteLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.told), c.saved.term >= s.told, nil)
+			wasSaved := c.saved.term >= s.told
+			if f := r.noteLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.told), wasSaved, nil); !wasSaved {
+				f.latent = termUnsaved
+			}
+		}
+	},
+}
+
+// termUnsaved has no topics, because only a crash makes it do harm. It finds the other places of a termLost.
+var termUnsaved = &rule{
+	name: "term-unsaved", hint: hintSave,
+	told: func(r judge, s *server, term int64) {
+		at, saved := r.now, int64(0)
+		if n := len(s.saves); n > 0 {
+			saved = r.Number(s.id, r.Term, s.saves[n-1])
+		}
+		if saved < term {
+			r.note(s, at, func() []Line { return r.unsaved(s, r.Term, at) },
+				"Server %d sends a message in term %d, but it has not saved that term.",
+				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term)
 		}
 	},
 }
@@ -97,8 +116,10 @@ var entryLost = &rule{
 			confirmed = p
 		}
 		wasSaved := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
-		r.noteLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed).
-			healed = r.regains(s, l.index, l.term)
+		f := r.noteLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
+		if f.healed = r.regains(s, l.index, l.term); !wasSaved {
+			f.latent = entryUnsaved
+		}
 	},
 }
 

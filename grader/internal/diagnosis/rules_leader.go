@@ -129,7 +129,7 @@ func (r *replay) miscounts(s *server, old state) (found []miscount) {
 }
 
 var matchTooHigh = &rule{
-	name: "match-too-high", topics: logs, hint: hintMatchIndex, vet: []string{"replyreuse"},
+	name: "match-too-high", topics: logs, hint: hintMatchIndex, vet: []string{"replyreuse"}, recurs: true,
 	changed: func(r judge, s *server, old state) {
 		at := s.at
 		for _, m := range r.miscounts(s, old) {
@@ -157,7 +157,7 @@ func confirmedText(index int64) i18n.Text {
 }
 
 var oldReply = &rule{
-	name: "old-reply", topics: logs, hint: hintOldReply, vet: []string{"staleterm"},
+	name: "old-reply", topics: logs, hint: hintOldReply, vet: []string{"staleterm"}, recurs: true,
 	changed: func(r judge, s *server, old state) {
 		at := r.Version(s.id, r.Match, s.at).At
 		for _, m := range r.miscounts(s, old) {

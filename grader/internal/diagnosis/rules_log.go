@@ -138,8 +138,9 @@ var noMatch = &rule{
 		q := c.request
 		regains := r.regains(s, c.index(), c.logTerm())
 		r.note(s, c.Arrived, func() []Line {
-			tests := func(n facts.Number) []Line { return top(1, r.tests(s.id, c.Arrived, c.Answered, n.Name())) }
-			return slices.Concat(tests(q.LogTerm), top(1, r.replied(c)), tests(q.Index), r.replied(c))
+			tests := func(n facts.Number) []Line { return r.tests(s.id, c.Arrived, c.Answered, n.Name()) }
+			// A handler may leave the comparison to a helper.
+			return slices.Concat(top(2, tests(q.LogTerm)), top(1, r.replied(c)), top(1, tests(q.Index)), r.replied(c))
 		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
 		).healed = func() bool { return len(q.Entries) == 0 && (regains() || !r.reliedOn(c)) }

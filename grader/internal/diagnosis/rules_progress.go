@@ -97,8 +97,10 @@ func (r judge) noteUncommitted(s *server, wait int) {
 		r.note(s, at, func() []Line {
 			counts, match := r.decided(r.missed(s.id, at, now, r.setting(v))), r.Named.Match
 			for _, p := range []int{peer, s.id} {
-				if r.Version(s.id, match, now).Element(p) < i {
-					return slices.Concat(top(2, counts), r.assigned(match, r.writer(s.id, match, p, now)))
+				w := r.writer(s.id, match, p, now)
+				onlyInitializes := w >= 0 && r.buildsState(r.Statement(w))
+				if r.Version(s.id, match, now).Element(p) < i && !onlyInitializes {
+					return slices.Concat(top(2, counts), r.assigned(match, w))
 				}
 			}
 			return counts

@@ -5,7 +5,7 @@ package diagnosis
 import "slices"
 
 var termFalls = &rule{
-	name: "term-falls", topics: terms, hint: hintTerms,
+	name: "term-falls", topics: terms, hint: hintTerms, recurs: true,
 	changed: func(r judge, s *server, old state) {
 		if s.term < old.term {
 			r.note(s, s.at, r.wrote(s, r.Term, whole),
@@ -38,7 +38,7 @@ var stepsDown = &rule{
 }
 
 var oldRequest = &rule{
-	name: "old-request", topics: votes | leaderless, hint: hintTerms,
+	name: "old-request", topics: votes | leaderless, hint: hintTerms, recurs: true,
 	answered: func(r judge, s *server, c *call) {
 		if r.acceptsOld(c) {
 			r.note(s, r.now, r.comparedTerms(c), "Server %d is in term %d, but it accepts server %d's %s of term %d.",
@@ -56,7 +56,7 @@ func (r *replay) isOld(c *call) bool {
 func (r *replay) acceptsOld(c *call) bool { return r.isOld(c) && c.isAppend() && c.Accepted() }
 
 var termIgnored = &rule{
-	name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, times: 3,
+	name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, times: 3, recurs: true,
 	answered: func(r judge, s *server, c *call) {
 		// A server may ignore a candidate's term while it hears from a leader (§6).
 		if r.Term == "" || c.asksForVote() || r.acceptsOld(c) {
@@ -148,7 +148,7 @@ var oldVote = &rule{
 }
 
 var notLeader = &rule{
-	name: "not-leader", topics: votes, hint: hintStillLeader,
+	name: "not-leader", topics: votes, hint: hintStillLeader, recurs: true,
 	sent: func(r judge, s *server, c *call) {
 		if r.unelected(s, c.term()) {
 			r.note(s, r.now, r.builtRequest(c, s.links[c.To].returned),

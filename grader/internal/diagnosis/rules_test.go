@@ -29,6 +29,12 @@ var ruleCases = []struct {
 	{termFalls, "Server 2 lowers its term from 1 to 0.", func(s *script, wrong bool) {
 		s.set(2, func(v *variables) { v.term = either[int64](wrong, 0, 2) })
 	}},
+	{termUnsaved, "Server 1 sends a message in term 1, but it has not saved that term.", func(s *script, wrong bool) {
+		q := s.send(0, 1, appendArgs{Term: 1})
+		s.deliver(q)
+		either(wrong, s.set, s.store)(1, votesFor(-1, 1))
+		s.reply(q, answer{1, true})
+	}},
 	{stepsDown, "Server 0 stops leading term 1, but stays in that term.", func(s *script, wrong bool) {
 		s.set(0, func(v *variables) { v.role, v.term = follower, either[int64](wrong, 1, 2) })
 	}},
@@ -129,14 +135,11 @@ var ruleCases = []struct {
 		s.send(1, 2, s.stand(1, 3))
 	}},
 	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
-		for term := int64(2); term <= 3; term++ {
-			for _, n := range []int{1, 2} {
-				args := s.stand(n, term)
-				s.send(n, 0, args)
-				s.send(n, 3-n, args)
-				s.wait(either(wrong, 1, 100))
-			}
-		}
+		s.campaignTwice(either(wrong, 1, 100), true)
+	}},
+	// Rivals that can't reach each other take no votes from each other.
+	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
+		s.campaignTwice(1, wrong)
 	}},
 	{silentLeader, "Server 0 leads term 1, but it has sent nothing to server 1 for 403 ms.", func(s *script, wrong bool) {
 		s.wait(400)

@@ -86,10 +86,16 @@ var splitVotes = &rule{
 		if own == nil || r.unasked(s, own) >= 0 {
 			return
 		}
+		// A candidate that is cut off, or that is refused for another reason, would also lose without a rival.
+		spent := s.spent[own.term()]
+		if 2*count(spent, s) <= r.Servers {
+			return
+		}
 		i := slices.IndexFunc(r.servers, func(rival *server) bool {
 			next := rival.candidacy(c.term())
 			ranBoth := next != nil && rival.candidacy(own.term()) != nil
-			return rival != s && ranBoth && r.age(next.Sent) < sameMoment
+			reached := spent&(1<<rival.id) != 0
+			return rival != s && ranBoth && reached && r.age(next.Sent) < sameMoment
 		})
 		if i >= 0 {
 			r.note(s, r.now, func() []Line { return r.timeout(s.id, c.Sent) },

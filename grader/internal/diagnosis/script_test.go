@@ -234,6 +234,24 @@ func (s *script) elect(n, voter int, term int64) {
 	s.lead(n)
 }
 
+// campaignTwice lets servers 1 and 2 stand in the terms 2 and 3, some milliseconds apart. Server 0 hears nothing.
+func (s *script) campaignTwice(apart int, connected bool) {
+	for term := int64(2); term <= 3; term++ {
+		var toRival []sim.Record
+		for _, n := range []int{1, 2} {
+			args := s.stand(n, term)
+			s.send(n, 0, args)
+			toRival = append(toRival, s.send(n, 3-n, args))
+			s.wait(apart)
+		}
+		for _, q := range toRival {
+			if connected {
+				s.handle(q, nil, false)
+			}
+		}
+	}
+}
+
 // callStart calls Start with the command for the next index.
 func (s *script) callStart(n int) (id uint64, index int64) {
 	v := s.vars[n]

@@ -56,6 +56,9 @@ func (r *replay) writerAt(v variable, changed int) int {
 	if w >= 0 && (changed-w <= few || toCopy) {
 		return w
 	}
+	if near := r.own(changed, r.inCopyOf(v)); near > before {
+		return near // the tape lacks the assignment itself
+	}
 	for next := changed; next < min(changed+few, len(r.Marks)); next++ {
 		if s := r.Statement(next); s != nil && r.Marks[next].Goroutine == r.Marks[changed].Goroutine && r.setting(v)(s) {
 			return next // the compiler has moved it forward
@@ -243,8 +246,26 @@ func (r *replay) tests(server, from, to int, fields ...string) []Line {
 			}
 		}
 	}
+	if found == nil {
+		return r.inlinedTest(server, from, to, fields)
+	}
 	slices.Reverse(found)
 	return top(maxLines, r.show(roleDecides, found...))
+}
+
+// inlinedTest shows the first comparison of some fields in a function that a condition between two positions calls
+// with a whole message. The compiler can merge such a function into the condition, and then the tape lacks it.
+func (r *replay) inlinedTest(server, from, to int, fields []string) []Line {
+	for _, inner := range r.Statements {
+		if !inner.Tests || inner.Parent != nil || !inner.Uses(fields...) {
+			continue
+		}
+		at := r.Last(server, from, to, func(s *statement) bool { return s.Tests && s.Call(inner.Function.Name.Name) != nil })
+		if at >= 0 {
+			return []Line{r.showPart(roleDecides, at, inner.Node.Pos())}
+		}
+	}
+	return nil
 }
 
 // fieldValue returns the value that a statement gives to a field, in an assignment or a literal, or nil.

@@ -1,0 +1,81 @@
+package acceptance
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// judgeAdvice returns the Line and the Rule for the row of a bug that only gets advice. It compares the sentences of
+// the advice with the run.
+func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.TestResult) (line, rule string) {
+	findCauses(t, p, *passed)
+	for _, run := range passed.Runs {
+		if run.Causes != nil {
+			whole := *passed
+			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}
+			checkCauses(t, p, &whole, &run.Causes[0])
+			return f.nearBug(t, &run.Causes[0]), run.Causes[0].Rule
+		}
+	}
+	return "", ""
+}
+
+func TestAdviceNamesItsLine(t *testing.T) {
+	t.Parallel()
+	for i, c := range []struct{ program, test, want string }{
+		{"bugs/vote-not-saved", "election/initial", `has not saved this vote.* See raft/election.go:\d+, in RequestVote\.`},
+		{"bugs/append-not-saved", "agreement/basic", `confirms entry.* See raft/replication.go:\d+, in AppendEntries\.`},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			if testing.Short() && i > 0 {
+				t.Skip("a build for each case")
+			}
+			t.Parallel()
+			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$")})
+			passed, before := &res.Parts[0].Tests[0], string(res.JSON())
+			findCauses(t, p, *passed)
+
+			var shown strings.Builder
+			report.New(&shown, report.Options{}).Result(res)
+			if text := strings.Join(strings.Fields(shown.String()), " "); !regexp.MustCompile(c.want).MatchString(text) {
+				t.Errorf("want %q:\n%s", c.want, &shown)
+			}
+			if *passed = *passed.WithoutLines(); string(res.JSON()) != before || res.Status != grader.Passed {
+				t.Error("the search has changed more than the lines")
+			}
+		})
+	}
+}
+
+func TestCauseNamesOtherPlaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a build")
+	}
+	t.Parallel()
+	p := setup{Dir: layCase(t, "term-unsaved-twice")}.mustBuild(t)
+	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/(learned_term|crash_points)$"), FailFast: true})
+	findCauses(t, p, res.Parts[0].Tests...)
+	i := slices.IndexFunc(res.Parts[0].Tests, func(x grader.TestResult) bool {
+		return x.Failure != nil && x.Failure.Cause != nil && x.Failure.Cause.Others != nil
+	})
+	if i < 0 {
+		t.Fatal("no cause has another place")
+	}
+	failed := &res.Parts[0].Tests[i]
+	cause := failed.Failure.Cause
+	checkCauses(t, p, failed, cause)
+	var shown strings.Builder
+	report.New(&shown, report.Options{}).Brief(failed)
+	if want := "also has such a step at " + cause.Others[0].Lines[0].Place(); !strings.Contains(shown.String(), want) {
+		t.Errorf("want %q:\n%s", want, &shown)
+	}
+	if c := failed.WithoutLines().Failure.Cause; c.Others != nil {
+		t.Errorf("a course that hides lines shows %+v", c.Others)
+	}
+}

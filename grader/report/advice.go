@@ -1,0 +1,100 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// advice lists the waste that passing tests have measured, and each kind of wrong step that no failure shows.
+// It ends with the failures that cost no points.
+func (r *Report) advice(res *grader.Result) {
+	var tests []grader.TestResult
+	for _, p := range res.Parts {
+		tests = append(tests, p.Tests...)
+	}
+	tests = append(tests, res.Further...)
+
+	a := newAdviser(r.o.Lang, tests...)
+	for _, t := range tests {
+		for _, run := range t.Runs {
+			for _, step := range run.WrongSteps {
+				if run.Status == grader.Failed {
+					a.said[string(step.Rule)] = true
+				}
+			}
+		}
+	}
+	first := true
+	for _, t := range tests {
+		for _, line := range a.advise(&t) {
+			if first {
+				r.section(r.m.adviceHead, "")
+				first = false
+			}
+			r.text("    ", t.Part+"/"+t.Name+": "+line, r.p.plain)
+		}
+	}
+	r.further(res)
+}
+
+// Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
+// each kind of wrong step in its runs.
+func Advice(t *grader.TestResult, lang string) []string { return newAdviser(lang, *t).advise(t) }
+
+// An adviser mentions each kind of step once, with the run that has its lines if there is one.
+type adviser struct {
+	lang          string
+	said, located map[string]bool // by rule
+}
+
+func newAdviser(lang string, tests ...grader.TestResult) *adviser {
+	a := &adviser{lang, map[string]bool{}, map[string]bool{}}
+	for _, t := range tests {
+		for _, run := range t.Runs {
+			for _, c := range run.Causes {
+				a.located[c.Rule] = a.located[c.Rule] || t.Status == grader.Passed
+			}
+		}
+	}
+	return a
+}
+
+func (a *adviser) advise(t *grader.TestResult) (lines []string) {
+	if t.Status != grader.Passed {
+		return nil
+	}
+	m := messagesIn(a.lang)
+	for _, b := range t.Advice() {
+		lines = append(lines, clean(fmt.Sprintf(m.adviceLine, b.Name.In(a.lang), number(b.Used), b.Unit.In(a.lang), number(b.Limit))))
+	}
+	say := func(rule, text string) {
+		if !a.said[rule] {
+			a.said[rule], lines = true, append(lines, clean(text))
+		}
+	}
+	for _, run := range t.Runs {
+		for _, step := range run.WrongSteps {
+			rule, text := string(step.Rule), fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), clock(step.Time))
+			if i := slices.IndexFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == rule }); i >= 0 {
+				say(rule, text+m.see(run.Causes[i]))
+			} else if !a.located[rule] {
+				say(rule, text)
+			}
+		}
+		for _, c := range run.Causes { // the others are about waste
+			say(c.Rule, c.What.In(a.lang)+m.see(c))
+		}
+	}
+	return lines
+}
+
+// see returns a sentence with the first line of a cause, to follow another sentence.
+func (m *messages) see(c grader.Cause) string {
+	if len(c.Lines) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(m.seeLine, c.Lines[0].Place(), cmp.Or(c.Lines[0].Function, "package"))
+}
