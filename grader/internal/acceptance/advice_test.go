@@ -1,13 +1,17 @@
 package acceptance
 
 import (
+	"fmt"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // judgeAdvice returns the Line and the Rule for the row of a bug that only gets advice. It compares the sentences of
@@ -77,5 +81,29 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 	}
 	if c := failed.WithoutLines().Failure.Cause; c.Others != nil {
 		t.Errorf("a course that hides lines shows %+v", c.Others)
+	}
+}
+
+// TestCostOfCauses prints the CPU time of the search after a whole grading. Without a cache, that includes compiling
+// the module with probes.
+func TestCostOfCauses(t *testing.T) {
+	soakOnly(t)
+	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }) {
+		lab := labNamed(t, f.lab)
+		p, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: f.files(t), OnReference: f.onReference}, build.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		res, failed := mustGrade(t, p, grader.Spec{Seeds: *seedsFlag}), 0
+		for _, part := range res.Parts {
+			failed += len(keepIf(part.Tests, func(x grader.TestResult) bool { return x.Failure != nil }))
+		}
+		runtime.GC()
+		begin := cpuTime()
+		if err := grader.FindCauses(t.Context(), p, res); err != nil {
+			t.Fatal(err)
+		}
+		fmt.Printf("%-44s %2d tests fail, %.3f s\n", f.name, failed, (cpuTime() - begin).Seconds())
+		p.Close()
 	}
 }
