@@ -16,36 +16,78 @@ import (
 const maxCauses = 3
 
 var (
-	labelGone = i18n.New("    no longer seen  ", "    不再出现  ")
-	labelNew  = i18n.New("    new             ", "    新出现    ")
+	labelGone = i18n.New("no longer seen", "不再出现")
+	labelNew  = i18n.New("new", "新出现")
+	alignNew  = i18n.Text{En: "           ", Zh: "  "} // makes labelNew as wide as labelGone
 )
 
-// Write describes the change, or writes nothing if nothing has changed.
-func (c Change) Write(w io.Writer, o report.Options) {
+// A Summary is a Change in the words of one language, for a terminal or a page.
+type Summary struct {
+	Head string `json:"head"`
+	Rows []Row  `json:"rows"`
+	Note string `json:"note,omitempty"`
+}
+
+// A Row is a cause that is gone or new, or the number of further ones.
+type Row struct {
+	Gone  bool   `json:"gone"`
+	Label string `json:"label"`
+	Place string `json:"place,omitempty"`
+	Text  string `json:"text"`
+}
+
+// Summary describes the change. It returns nil if nothing has changed.
+func (c Change) Summary(lang string) *Summary {
 	from, to := math.Round(100*c.From)/100, math.Round(100*c.To)/100
 	if from == to && len(c.Gone)+len(c.New) == 0 {
-		return
+		return nil
 	}
-	r := report.New(w, o)
 	head := i18n.New("Since your last change", "与上次改动之前相比")
 	if from != to {
 		head = i18n.Sprintf("%v: from %v to %v points", "%v：从 %v 分变为 %v 分", head, from, to)
 	}
-	fmt.Fprintln(w)
-	r.Text("  ", head.In(o.Lang))
+	s := &Summary{Head: head.In(lang), Rows: []Row{}}
 	list := func(label i18n.Text, tests []grader.TestResult, place func(grader.TestResult) string) {
+		add := func(place, text string) {
+			s.Rows = append(s.Rows, Row{label == labelGone, label.In(lang), place, text})
+		}
 		for _, t := range tests[:min(len(tests), maxCauses)] {
-			r.Text(label.In(o.Lang), place(t)+": "+sentence(t.Failure, o.Lang))
+			add(place(t), sentence(t.Failure, lang))
 		}
 		if more := len(tests) - maxCauses; more > 0 {
-			r.Text(label.In(o.Lang), i18n.Sprintf("%d more", "另有 %d 个", more).In(o.Lang))
+			add("", i18n.Sprintf("%d more", "另有 %d 个", more).In(lang))
 		}
 	}
 	list(labelGone, c.Gone, oldPlace)
 	list(labelNew, c.New, func(t grader.TestResult) string { return cmp.Or(report.Place(t.Failure), name(t)) })
 	if to < from && len(c.Gone) > 0 {
-		r.Text("    ", i18n.New("A correct fix can uncover another bug and cost points. Read the report before you undo it.",
-			"正确的修复也可能暴露另一个缺陷，使得分下降。撤销之前，请先看下面的报告。").In(o.Lang))
+		s.Note = i18n.New("A correct fix can uncover another bug and cost points. Read the report before you undo it.",
+			"正确的修复也可能暴露另一个缺陷，使得分下降。撤销之前，请先看下面的报告。").In(lang)
+	}
+	return s
+}
+
+// Write describes the change, or writes nothing if nothing has changed.
+func (c Change) Write(w io.Writer, o report.Options) {
+	s := c.Summary(o.Lang)
+	if s == nil {
+		return
+	}
+	r := report.New(w, o)
+	fmt.Fprintln(w)
+	r.Text("  ", s.Head)
+	for _, row := range s.Rows {
+		label, text := "    "+row.Label+"  ", row.Text
+		if !row.Gone {
+			label += alignNew.In(o.Lang)
+		}
+		if row.Place != "" {
+			text = row.Place + ": " + text
+		}
+		r.Text(label, text)
+	}
+	if s.Note != "" {
+		r.Text("    ", s.Note)
 	}
 }
 

@@ -38,13 +38,14 @@ type app struct {
 	spec    grader.Spec
 	runs    []grader.Run
 	verdict *grader.Result // of those runs, nil until there is one
+	seen    trackers
 
 	stage      func(stageCall) (any, error) // nil unless the order asks for it
 	closeStage func()
 }
 
 func main() {
-	a := &app{labs: make(map[string]*grader.Lab)}
+	a := &app{labs: make(map[string]*grader.Lab), seen: trackers{}}
 	js.Global().Call("raftlabReady", map[string]any{
 		"version": grader.Version(),
 		"lab":     call(a.parts),
@@ -60,6 +61,7 @@ func main() {
 		"run":     call(a.run),
 		"result":  call(a.result),
 		"cause":   call(a.cause),
+		"review":  call(a.review),
 		"hunt":    call(a.hunt),
 		"decoded": call(decoded),
 		"stage":   call(a.onStage),
@@ -450,19 +452,24 @@ func (a *app) failureOf(r grader.Run) *grader.Failure {
 
 // result(outcomes) is the verdict.
 func (a *app) result(args []js.Value) (any, error) {
-	if a.program == nil {
-		return nil, errNotOpen
-	}
-	var outcomes []*grader.Outcome
-	if err := json.Unmarshal([]byte(args[0].String()), &outcomes); err != nil {
-		return nil, fmt.Errorf("the outcomes: %w", err)
-	}
-	res, err := a.program.Verdict(a.spec, outcomes)
+	res, err := a.verdictOf(args[0].String())
 	if err != nil {
 		return nil, err
 	}
 	a.verdict = res
 	return text(res), nil
+}
+
+// verdictOf returns the verdict for the outcomes of all runs, as a JSON list.
+func (a *app) verdictOf(list string) (*grader.Result, error) {
+	if a.program == nil {
+		return nil, errNotOpen
+	}
+	var outcomes []*grader.Outcome
+	if err := json.Unmarshal([]byte(list), &outcomes); err != nil {
+		return nil, fmt.Errorf("the outcomes: %w", err)
+	}
+	return a.program.Verdict(a.spec, outcomes)
 }
 
 // hunt(i, shrinking) runs the random scenario with that index. If it fails, hunt shrinks it and

@@ -4,7 +4,9 @@
   // that is looked at.
   import type { Lang } from '../player/messages.ts';
   import type { Director } from '../stage/director.svelte.ts';
-  import type { Outcome, Run, TestResult, Text } from './api.ts';
+  import Advice from './Advice.svelte';
+  import type { Outcome, Review, Run, TestResult, Text } from './api.ts';
+  import Change from './Change.svelte';
   import Failure from './Failure.svelte';
   import { codeMessages } from './messages.ts';
   import type { Verdict } from './studio.ts';
@@ -89,29 +91,13 @@
     if (verdict) untrack(watch);
   });
   const failure = $derived(shown && outcomes[shown.failed]?.failure);
-  /** Waste that passing tests have measured, with the highest value of each kind. */
-  const waste = $derived(
-    rows.flatMap(({ name, result }) => {
-      const over = (result?.status === 'passed' ? result.runs : [])
-        .flatMap((run) => run.budgets ?? [])
-        .filter((b) => b.advice && b.used > b.limit)
-        .sort((a, b) => a.used - b.used);
-      return [...new Map(over.map((b) => [b.name.en, b])).values()].map((b) => ({
-        test: name,
-        text: m.adviceLine(b.name[lang], number(b.used), b.unit[lang], number(b.limit)),
-      }));
-    }),
-  );
-  /** The first wrong step of each kind. While a test fails, its failure matters more. */
-  const wrongSteps = $derived(
-    (verdict?.result.status === 'passed' ? rows : [])
-      .flatMap(({ name, result }) =>
-        (result?.runs ?? []).flatMap((run) => run.wrongSteps ?? []).map((step) => ({ test: name, ...step })),
-      )
-      .filter((step, i, all) => all.findIndex((s) => s.rule === step.rule) === i)
-      .map(({ test, what, time }) => ({ test, text: m.harmlessStep(what[lang], (time / 1e9).toFixed(3)) })),
-  );
-  const advice = $derived([...wrongSteps, ...waste]);
+  /** Comes some time after the verdict. */
+  let reviewed = $state.raw<{ verdict: Verdict; review: Review | undefined }>();
+  $effect(() => {
+    const of = verdict;
+    void of?.review().then((review) => (reviewed = { verdict: of, review }));
+  });
+  const review = $derived(reviewed?.verdict === verdict ? reviewed?.review : undefined);
 
   const SIGNS = { passed: '✓', failed: '✕', running: '' };
   const number = (n: number): string => String(Math.round(n * 100) / 100);
@@ -134,6 +120,7 @@
     {/if}
     <small>{m.took(seconds(time.total), seconds(time.compile), seconds(time.run + time.prepare))}</small>
   </p>
+  <Change change={review?.change} busy={reviewed?.verdict !== verdict} {ongo} />
 {/if}
 {#if !failure}
   {@render advised()}
@@ -200,16 +187,8 @@
 {/if}
 
 {#snippet advised()}
-  {#if advice.length}
-    <div class="advice">
-      <strong>{m.advice}</strong>
-      {#each advice as a (a)}
-        <p>
-          <code>{a.test}</code>
-          {a.text}
-        </p>
-      {/each}
-    </div>
+  {#if verdict}
+    <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
   {/if}
 {/snippet}
 
@@ -226,11 +205,6 @@
   }
   .verdict small {
     color: var(--quiet);
-  }
-  .advice,
-  .advice p {
-    margin: 0 0 0.4rem;
-    font-size: var(--s1);
   }
   summary {
     cursor: pointer;

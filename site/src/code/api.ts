@@ -1,6 +1,6 @@
 // What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
 
-import type { CodePlace, Edit, Hover, Item, Problem, Text } from '../go.d.ts';
+import type { CodePlace, Edit, Hover, Item, Problem, Result, Text } from '../go.d.ts';
 
 export type * from '../go.d.ts';
 
@@ -40,6 +40,21 @@ export interface Answers {
   hover: Hover | null;
   define: CodePlace | null;
   rename: { edits: Edit[] | null; problem: Text };
+}
+
+/** The Summary of package internal/progress. */
+export interface ChangeSummary {
+  head: string;
+  rows: { gone: boolean; label: string; place?: string; text: string }[];
+  note?: string;
+}
+
+/** What the search for all causes of a grading has found. */
+export interface Review {
+  /** A copy of the verdict, with the causes. */
+  result: Result;
+  /** Since the gradings of earlier code, unless nothing has changed. */
+  change: ChangeSummary | null;
 }
 
 /** What a function of the grader answers when it fails. */

@@ -14,6 +14,7 @@ import {
   type Outcome,
   type Problem,
   type Result,
+  type Review,
   type Run,
 } from './api.ts';
 import { GraderWorker } from './grader.ts';
@@ -41,6 +42,8 @@ export interface Verdict extends Built {
   outcomes: Outcome[];
   /** The failure of a run with its cause, which takes further runs. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
+  /** Looks for all causes, and compares them with the gradings that were reviewed before. Never rejects. */
+  review(): Promise<Review | undefined>;
   /** Wall ms of the stages. */
   time: { compile: number; prepare: number; run: number; total: number };
 }
@@ -75,6 +78,9 @@ export class Studio {
   private readonly stock: Stock;
   private readonly editor: GraderWorker;
   private readonly graders: GraderWorker[] = [];
+  /** Remembers the causes of earlier gradings. It has a separate worker, so that it delays no grading. */
+  private reviewer: GraderWorker | undefined;
+  private reviews: Promise<unknown> = Promise.resolve();
   private compiler: Remote | undefined;
   private tools: Promise<Tools> | undefined;
   private readonly extra = new Map<string, Uint8Array>();
@@ -345,9 +351,11 @@ export class Studio {
     const causes: Promise<Failure | undefined>[] = [];
     const find = async (i: number): Promise<Failure | undefined> =>
       first.order === opened.order ? first.json<Failure>('cause', i, texts[i]) : undefined;
+    let review: Promise<Review | undefined> | undefined;
     return {
       result,
       outcomes,
+      review: () => (review ??= this.review(opened, `[${texts.join()}]`)),
       withCause: (i) => (causes[i] ??= find(i).catch(() => undefined)),
       wasm: opened.wasm,
       order: opened.order,
@@ -358,6 +366,19 @@ export class Studio {
         total: end - begin,
       },
     };
+  }
+
+  /** Reviews one grading after another, because each is compared with those before it. */
+  private review({ order, wasm, hash, module }: Opened, outcomes: string): Promise<Review | undefined> {
+    const work = async (): Promise<Review | undefined> => {
+      if (order.scenario) return undefined;
+      const g = (this.reviewer ??= this.worker());
+      await g.open(order, wasm, { hash, module });
+      return g.json<Review>('review', outcomes, order.lang);
+    };
+    const review = this.reviews.then(work).catch(() => undefined);
+    this.reviews = review;
+    return review;
   }
 
   private grader(n: number): GraderWorker {
@@ -396,5 +417,6 @@ export class Studio {
   close(): void {
     this.cancel();
     this.editor.remote.end();
+    this.reviewer?.remote.end();
   }
 }

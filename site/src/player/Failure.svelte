@@ -65,6 +65,11 @@
           <span class="quiet">{l.role[lang]}</span>
         </p>
       {/each}
+      {#each f.cause.others ?? [] as other (other)}
+        {#each other.lines?.slice(0, 1) ?? [] as l (l)}
+          <p class="line" title={other.what?.[lang]}>{w.sameStep} {@render place(l.file, l.line)}</p>
+        {/each}
+      {/each}
     </div>
   {/if}
   {#each hints.slice(0, hinted) as h, i (i)}

@@ -57,6 +57,27 @@ test('a wasteful server passes with advice', async () => {
   assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
 });
 
+test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
+  const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
+  await use(page, planted(correct, 'vote-not-saved').files);
+  await choose('election/initial');
+  assert.match(await run(page), /PASSED/);
+  await page.locator('.advice button', { hasText: 'raft/election.go' }).click();
+  await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
+
+  await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
+  assert.match(await run(page), /FAILED/);
+  assert.match(
+    await change(),
+    /from [\d.]+ to 0 points\s+new raft\/replication\.go:\d+ Server \d starts an election/,
+  );
+  await use(page, correct);
+  assert.match(await run(page), /PASSED/);
+  const before = (await submission()).text;
+  assert.match(await change(), /no longer seen AppendEntries Server \d starts an election/);
+  assert.equal((await submission()).text, before, 'the comparison changes no result');
+});
+
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
   const { files } = planted(correct, 'vote-not-saved');
   await use(page, files);

@@ -1,0 +1,39 @@
+<script lang="ts">
+  // What passing tests have seen, although it costs no points.
+  import type { Lang } from '../player/messages.ts';
+  import { adviceOf } from './advice.ts';
+  import type { Result } from './api.ts';
+  import { codeMessages } from './messages.ts';
+  import Place from './Place.svelte';
+
+  interface Props {
+    lang: Lang;
+    result: Result;
+    ongo: (file: string, line: number) => void;
+  }
+  let { lang, result, ongo }: Props = $props();
+  const advice = $derived(adviceOf(result, lang));
+</script>
+
+{#if advice.length}
+  <div class="advice">
+    <strong>{codeMessages(lang).advice}</strong>
+    {#each advice as a (a)}
+      <p>
+        <code>{a.test}</code>
+        {a.text}
+        {#if a.line}
+          <Place place="{a.line.file}:{a.line.line}" {ongo} />
+        {/if}
+      </p>
+    {/each}
+  </div>
+{/if}
+
+<style>
+  .advice,
+  .advice p {
+    margin: 0 0 0.4rem;
+    font-size: var(--s1);
+  }
+</style>

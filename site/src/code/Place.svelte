@@ -1,0 +1,30 @@
+<script lang="ts">
+  // A place in the learner's code. One with a line, such as raft/raft.go:12, leads into the editor.
+  interface Props {
+    place: string;
+    ongo: (file: string, line: number) => void;
+  }
+  let { place, ongo }: Props = $props();
+  const at = $derived(/^(.+):(\d+)$/.exec(place));
+</script>
+
+{#if at}
+  <button type="button" onclick={() => ongo(at[1]!, Number(at[2]))}>{place}</button>
+{:else}
+  <code>{place}</code>
+{/if}
+
+<style>
+  button {
+    min-block-size: 24px;
+    padding: 0;
+    color: inherit;
+    background: none;
+    border: 0;
+    font-family: var(--mono);
+    font-size: inherit;
+    text-decoration: underline;
+    overflow-wrap: anywhere;
+    cursor: pointer;
+  }
+</style>
