@@ -147,6 +147,9 @@ type RunResult struct {
 	// Strike is set if the test itself passed, and this run is the repetition that has turned one of its
 	// wrong steps into a violation.
 	Strike *script.Strike `json:"strike,omitempty"`
+	// Causes has lines for the advice of a run that has passed: for some of its WrongSteps, and for a step that
+	// wastes messages. Only FindCauses sets it.
+	Causes []Cause `json:"causes,omitempty"`
 }
 
 // WrongStep is something that a server has done although Raft forbids it.

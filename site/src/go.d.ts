@@ -54,6 +54,7 @@ export interface Cause {
   what?: Text;
   lines?: CauseLine[];
   prints?: string[];
+  others?: Cause[];
 }
 
 export interface TimelineEvent {
@@ -194,6 +195,7 @@ export interface RunResult {
   undeclared?: Text;
   wrongSteps?: WrongStep[];
   strike?: Strike;
+  causes?: Cause[];
 }
 
 export interface TestResult {
