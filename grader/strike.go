@@ -2,8 +2,6 @@ package grader
 
 import (
 	"context"
-	"slices"
-	"sync"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -14,17 +12,12 @@ import (
 // tryStrikes repeats a run that has passed with each strike, and returns the first outcome that shows harm, or nil.
 // It stops when the repetitions together have done the work that one run may do by default.
 func (p *Program) tryStrikes(ctx context.Context, t *script.Test, seed uint64, strikes []script.Strike, record bool) (*Outcome, error) {
-	mayRestart := sync.OnceValues(func() (bool, error) { return p.mayRestartIn(ctx, t.Part) })
+	// Students may work on the first parts while their persistence is unfinished.
+	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
 	fuel := Spec{}.runFuel(t)
 	for _, s := range strikes {
-		if s.Restart {
-			ok, err := mayRestart()
-			if err != nil {
-				return nil, err
-			}
-			if !ok {
-				continue
-			}
+		if s.Restart && !mayRestart {
+			continue
 		}
 		out, err := p.runToFailure(ctx, t, seed, runOptions{record: record, strike: &s})
 		if err != nil || out.showsHarm() {
@@ -38,23 +31,10 @@ func (p *Program) tryStrikes(ctx context.Context, t *script.Test, seed uint64, s
 }
 
 // showsHarm reports whether a strike has led to a safety violation or a panic. Time and work don't count, because
-// the test's limits were not made for a longer run.
+// the test's limits were not made for a longer run. Nor does a strike that needs the code of a later part.
 func (o *Outcome) showsHarm() bool {
-	return o.Run.Strike != nil && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
-}
-
-// mayRestartIn reports whether a strike may restart the program's servers in a part. Students may work on the first
-// parts while their persistence is unfinished. So in those, the program must pass the lab's first test with a disk.
-func (p *Program) mayRestartIn(ctx context.Context, part *script.Part) (bool, error) {
-	i := slices.IndexFunc(p.lab.Parts, (*script.Part).UsesDisk)
-	if i < 0 || p.isAbsent(p.lab.Parts[i]) {
-		return false, nil
-	}
-	if part.UsesDisk() {
-		return true, nil
-	}
-	out, err := p.runOnce(ctx, p.lab.Parts[i].Tests[0], 1, runOptions{})
-	return err == nil && out.Failure == nil, err
+	fair := o.Run.Strike != nil && o.Run.Undeclared == i18n.Text{}
+	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
 }
 
 // strikeOf returns the strike with which a run fails, or nil.

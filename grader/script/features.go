@@ -46,7 +46,7 @@ func featureList(v starlark.Value) ([]feature, error) {
 
 // boot starts a server again, from its disk.
 func (r *runner) boot(n int) {
-	if r.cluster.Stats(n).Steps > 0 && !r.striker.mayRestart() {
+	if r.cluster.Stats(n).Steps > 0 {
 		r.reliesOn(featureDisk)
 	}
 	r.cluster.Boot(n)

@@ -88,8 +88,6 @@ type striker struct {
 	begun   bool
 }
 
-func (s *striker) mayRestart() bool { return s.begun && s.planned.restart }
-
 // maxTargets limits the memory for a program that takes wrong steps all the time.
 const maxTargets = 4096
 

@@ -45,7 +45,7 @@ def ask_again(c, step):
 def let_both_win(c, step):
     """Both candidates get their votes, and neither hears of the other."""
     term = c.term(step.server)
-    c.calm()
+    open_links(c)
     c.block(range(c.servers), [i for i in range(c.servers) if c.term(i) >= term], "call")
     c.sleep(100 * ms)
 

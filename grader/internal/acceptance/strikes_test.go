@@ -113,7 +113,7 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 }
 
 // A wrong step stays advice in a lab without strikes, such as one that an earlier release has stored. It also does
-// if only a restart would show the harm, and neither the part nor the program is ready for restarts.
+// if only a restart would show the harm, and the part has no restarts.
 func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -122,8 +122,7 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 		fails               bool
 	}{
 		{"no strikes", "bugs/repair-not-saved", "old_leader", quietLab(everything, ""), false},
-		{"persistence works", "bugs/repair-not-saved", "old_leader", quietLab(beforeDisk, withStrikes), true},
-		{"persistence is unfinished", "bugs/append-not-saved", "commits", quietLab(beforeDisk, withStrikes), false},
+		{"an earlier part", "bugs/append-not-saved", "commits", quietLab(beforeDisk, withStrikes), false},
 		{"the part needs it", "bugs/append-not-saved", "commits", quietLab(everything, withStrikes), true},
 	} {
 		_, res := gradeQuietly(t, x.program, x.test, x.lab)
