@@ -107,8 +107,8 @@ var electionSentences = []causeSentence{
 		c.requireOlder(c.logsAt(reply))
 		c.restartsTimer(reply)
 	}},
-	{"timer-kept", "Server # votes for server # without restarting its election timer. It starts an election # ms later, " +
-		"while the servers of this run wait at least # ms after they confirm a leader's request.",
+	{"timer-kept", "Server # votes for server #, and starts an election only # ms later. The servers of this run " +
+		"wait at least # ms after they confirm a leader's request. A vote must restart the election timer too.",
 		func(c *claim, server, candidate, ms, wait int) {
 			reply := c.answersCandidate(candidate, true)
 			before, after := c.state(server, reply.asked()-1), c.state(server, reply.T)

@@ -62,11 +62,12 @@ func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) bl
 	return nil
 }
 
-// grantAt blames the reply with which a server grants a vote at a time. It returns nil if there is none.
+// grantAt blames the reply with which a server grants a vote at a time. It returns nil without such a reply, and
+// if the handler has set a timer.
 func (r *replay) grantAt(server int, time sim.Time) blame {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
-			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() {
+			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.timerReset(server, c.Arrived, at) < 0 {
 				return func() []Line { return append(top(1, r.replied(c)), r.changed(server, r.Named.Vote, at)...) }
 			}
 		}

@@ -64,6 +64,8 @@ func (o *Observer) watchTimers(r *sim.Record) {
 		t.term = c.Request().Term.Or(0)
 	case c.Granted():
 		t.term, t.grant = c.Request().Term.Or(0), &grant{voter: r.Node, candidate: r.Peer, asked: t.asked, given: r.T}
+	default: // it refuses a newer candidate, and may stand itself for that reason
+		t.grant = nil
 	}
 }
 
@@ -96,7 +98,7 @@ func (all *timers) steps() []WrongStep {
 		return nil
 	}
 	return []WrongStep{{TimerKept, g.given, g.voter, i18n.Sprintf(
-		"Server %d votes for server %d without restarting its election timer. It starts an election %d ms later, while the servers of this run wait at least %d ms after they confirm a leader's request.",
-		"服务器 %d 投票给服务器 %d，却没有重置选举定时器。它在 %d ms 之后就发起了选举，而这次运行中，各服务器确认领导者的请求之后至少会等待 %d ms。",
+		"Server %d votes for server %d, and starts an election only %d ms later. The servers of this run wait at least %d ms after they confirm a leader's request. A vote must restart the election timer too.",
+		"服务器 %d 投票给服务器 %d，仅 %d ms 之后就发起了选举。这次运行中，各服务器确认领导者的请求之后至少会等待 %d ms。投出选票时同样要重置选举定时器。",
 		g.voter, g.candidate, int((g.election-g.given)/sim.Millisecond), int(all.shortestWait/sim.Millisecond))}}
 }

@@ -53,6 +53,9 @@ func TestTimerKept(t *testing.T) {
 		"a refusal in between": {timeout: 400, wait: 80, want: true, between: func(s *timedScene) {
 			s.answer(s.ask(0, 1, 2), answer{2, false})
 		}},
+		"a refusal of a newer candidate": {timeout: 400, wait: 80, between: func(s *timedScene) {
+			s.answer(s.ask(0, 1, 3), answer{3, false})
+		}},
 		"a whole timeout":            {timeout: 400, wait: 150, between: nothing},
 		"a timer that fires at once": {timeout: 400, wait: 20, between: nothing},
 		"short timeouts":             {timeout: 120, wait: 80, between: nothing},
