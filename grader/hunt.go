@@ -231,7 +231,7 @@ const (
 
 // FindPointOfNoReturn repeats a run up to 60 times with different network schedules
 // after some moment, to find when the failure became certain. It returns nil for
-// failures without such a moment, such as something that didn't happen in time.
+// failures without such a moment, such as something that didn't happen in time, and for strikes.
 func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Options) (*PointOfNoReturn, error) {
 	if kind := check.KindOf(check.Property(r.Property)); kind != check.Safety && kind != check.Fault {
 		return nil, nil
@@ -241,7 +241,7 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		return nil, err
 	}
 	strike, err := p.strikeOf(ctx, t, r.Seed)
-	if err != nil {
+	if err != nil || strike != nil { // another schedule has other wrong steps
 		return nil, err
 	}
 
@@ -249,7 +249,7 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		failed := make([]bool, schedules)
 		err := inParallel(o.workers(), schedules, func(k int) error {
 			out := p.runTest(t, script.RunConfig{
-				Seed: r.Seed, Strike: strike, Factory: p.factories(ctx)(),
+				Seed: r.Seed, Factory: p.factories(ctx)(),
 				Reseed:    &script.Reseed{At: at, Seed: sim.NewRNG(r.Seed, 500+uint64(k)).Uint64()},
 				Cancelled: func() bool { return ctx.Err() != nil },
 			})

@@ -172,8 +172,8 @@ func (c *cli) replayFile(ctx context.Context, f *replayFlags, file string, dirs 
 	}
 	run.Stop()
 	if errors.Is(err, grader.ErrNoScript) {
-		return i18n.Errorf("%s can't become a short script, because the failure depends on a comparison in the test or on a time limit",
-			"%s 不能变成简短的脚本，因为这个失败取决于测试中的比较或时间限制", file)
+		return i18n.Errorf("%s can't become a short script, because the failure depends on a check of the test or the lab, or on a time limit",
+			"%s 不能变成简短的脚本，因为这个失败取决于测试或实验中的检查，或者时间限制", file)
 	}
 	if err != nil {
 		return noVerdict{err}

@@ -181,8 +181,8 @@ func TestStrikesAreRepeated(t *testing.T) {
 
 	point, err := grader.FindPointOfNoReturn(ctx, p, r, grader.Options{})
 	must(err)
-	if point.Time >= r.Time {
-		t.Errorf("no schedule fails from an earlier time on: %+v", point)
+	if point != nil {
+		t.Errorf("a strike belongs to one schedule, but others were counted: %+v", point)
 	}
 	small, err := grader.Shrink(ctx, p, r, grader.Options{})
 	must(err)
