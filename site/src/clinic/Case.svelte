@@ -39,7 +39,7 @@
 
   let info = $state.raw<RunInfo & { trace: string }>();
   let failure = $state('');
-  let view = $state<View>('events');
+  let view = $state<View>('logs');
   let time = $state(0);
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
