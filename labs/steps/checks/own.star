@@ -278,7 +278,7 @@ def match(c):
         state = server(snapshotIndex = covered, log = [1, 2, 3])
         for index, term in asked:
             checker(c, "Log Matching", "has").case(
-                sentences(with_log(state), text("has gets index %d and term %d.", "has 的参数是索引 %d 和任期 %d。", index, term)),
+                sentences(with_log(state), text("rf.has gets index %d and term %d.", "rf.has 的参数是索引 %d 和任期 %d。", index, term)),
                 state, [index, term], returns = [index - covered == term and term <= 3])
 
 def retry(c):

@@ -128,19 +128,26 @@ def differs_for(peer, name, want, got):
 
 def entries_differ(name, want, got):
     if terms_of(want) != terms_of(got):
-        return text("%s should have %v, but it has %v", "%s 应有 %v，实际有 %v", name, some_entries(terms_of(want)), some_entries(terms_of(got)))
+        return text("%v should have %v, but it has %v", "%v 应有 %v，实际有 %v", name, some_entries(terms_of(want)), some_entries(terms_of(got)))
     if want != got:
-        return text("%s should have each entry with its command, but only the terms are right", "%s 中每个条目都应带着自己的命令，实际只有任期是对的", name)
+        return text("%v should have each entry with its command, but only the terms are right", "%v 中每个条目都应带着自己的命令，实际只有任期是对的", name)
     return None
 
 def log_differs(name, first, terms, got):
     placeholder, _, rest = got.partition(",")
     if not placeholder:
         return text("%s should begin with a placeholder, but it is empty", "%s 应以占位条目开头，实际却是空的", name)
+    if first > 1: # a learner who has just made the placeholder would count it
+        name = text("%s[1:], the part after the placeholder,", "占位条目之后的 %s[1:]", name)
     return entries_differ(name, entries(first, terms), rest)
+
+def method_name(method):
+    """Without "rf.", names such as still and has read as English words."""
+    return "rf." + method if method else "Make"
 
 def unfinished(method, got):
     """The call didn't return, or not at once."""
+    method = method_name(method)
     if "crash" in got:
         return text("%s should return, but it crashed at %s: %s", "%s 应当正常返回，却在 %s 崩溃了：%s", method, got.get("crashAt", "raft/raft.go"), got["crash"])
     if "stuck" in got and got["sent"]:
@@ -153,9 +160,9 @@ def unfinished(method, got):
 
 def misuses_lock(method, got):
     if got.get("locked") == "true" and method in UNLOCKED:
-        return text("rf.mu should be unlocked when %s returns, but it is still locked", "%s 返回时 rf.mu 应已解锁，实际仍锁着", method)
+        return text("rf.mu should be unlocked when %s returns, but it is still locked", "%s 返回时 rf.mu 应已解锁，实际仍锁着", method_name(method))
     if got.get("locked") == "false" and method not in UNLOCKED:
-        return text("rf.mu should be locked when %s returns, because its caller unlocks it. But it is unlocked", "%s 返回时 rf.mu 应仍锁着，因为要由调用者来解锁。实际却已解锁", method)
+        return text("rf.mu should be locked when %s returns, because its caller unlocks it. But it is unlocked", "%s 返回时 rf.mu 应仍锁着，因为要由调用者来解锁。实际却已解锁", method_name(method))
     if "raced" in got:
         return text("The request should be built while rf.mu is locked, but a new goroutine builds it without the lock", "请求应在 rf.mu 锁着时构造，实际却是新的 goroutine 在不持有锁时构造的")
     if "shared" in got:
@@ -210,12 +217,12 @@ def unsaved(c, got):
 
 def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = None, saves = False, also = None):
     """returns has the results, asks has the servers that get a request, and also finds one more fault. None allows anything."""
-    fault = unfinished(method or "Make", got) or misuses_lock(method, got)
+    fault = unfinished(method, got) or misuses_lock(method, got)
     for i, want in enumerate(returns):
         if not fault and want != None and got["result%d" % i] != encoded(want):
             found = ", ".join([got["result%d" % k] for k in range(len(returns))])
             wanted = ", ".join([got["result%d" % k] if w == None else encoded(w) for k, w in enumerate(returns)])
-            fault = text("%s should return %s, but it returns %s", "%s 应返回 %s，实际返回 %s", method, wanted, found)
+            fault = text("%s should return %s, but it returns %s", "%s 应返回 %s，实际返回 %s", method_name(method), wanted, found)
     return (fault or also and also(got) or wrong_state(state, sets, got) or wrong_timer(timer, state, got) or
             wrong_requests(asks, got) or saves and unsaved(c, got) or None)
 

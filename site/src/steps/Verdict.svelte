@@ -50,7 +50,7 @@
     <p class="line">
       {#each lines as { line, role } (line)}
         <button type="button" class="link" onclick={() => ongo(line)}>{t.line(line)}</button>{role
-          ? ` ${role[lang]}`
+          ? t.role(role[lang])
           : ''}{t.stop}
       {/each}
       {t.leadsTo}

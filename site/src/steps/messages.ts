@@ -51,6 +51,7 @@ const en = {
   fails: 'Something isn’t right yet',
   unsure: 'We aren’t sure which step has the mistake. It may be this one or an earlier one.',
   line: (n: number) => `Line ${n}`,
+  role: (role: string) => `: ${role}`,
   stop: '. ',
   tried: 'We tried this case:',
   leadsTo: 'The mistake is there, or in the code that leads there.',
@@ -59,7 +60,7 @@ const en = {
   openStep: (n: number, title: string) => `Open step ${n}: ${title}`,
   watch: 'Watch a cluster fail',
   next: (label: string) => `Next: ${label}`,
-  read: (label: string, title: string) => `Read first: ${label}, ${title}`,
+  read: (label: string, title: string) => `Before you go on, read ${label}: ${title}`,
 
   share: 'Share your Raft',
   download: 'Download it',
@@ -126,6 +127,7 @@ const zh: typeof en = {
   fails: '还有地方不对',
   unsure: '我们不确定错误在哪一步，可能是这一步，也可能是更早的步骤。',
   line: (n) => `第 ${n} 行`,
+  role: (role) => `：${role}`,
   stop: '。',
   tried: '我们试了这种情况：',
   leadsTo: '错误就在那里，或在执行到那里之前的代码里。',
@@ -134,7 +136,7 @@ const zh: typeof en = {
   openStep: (n, title) => `打开第 ${n} 步：${title}`,
   watch: '观看集群出错的过程',
   next: (label) => `接下来：${label}`,
-  read: (label, title) => `建议先读${label}：${title}`,
+  read: (label, title) => `继续之前，建议先读${label}：${title}`,
 
   share: '分享你的 Raft',
   download: '下载代码',
