@@ -60,7 +60,16 @@ const look = EditorView.theme({
   '.cm-activeLine, .cm-activeLineGutter': {
     backgroundColor: 'color-mix(in srgb, var(--sl-color-accent) 10%, transparent)',
   },
-  '&.cm-focused': { outline: '2px solid var(--sl-color-accent)', outlineOffset: '-2px' },
+  // The gutter and tinted lines would cover two sides of the editor's own outline.
+  '&.cm-focused': { outline: 'none' },
+  '&.cm-focused::after': {
+    content: '""',
+    position: 'absolute',
+    inset: 0,
+    zIndex: 201,
+    border: '2px solid var(--sl-color-accent)',
+    pointerEvents: 'none',
+  },
   '.cm-cursor': { borderLeftColor: 'var(--sl-color-text)' },
   '.cm-tooltip': {
     backgroundColor: 'var(--sl-color-bg-nav)',
