@@ -65,12 +65,16 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await home.close();
 });
 
-test('the finished Raft survives everything, and its link runs the same code', async () => {
+test('the code that was written step by step passes the last step', async () => {
   await steps.open('install');
   await steps.draft(0);
   await steps.check();
   assert.equal(await steps.act(), 'You have written every step');
+});
+
+test('the finished Raft survives everything, and its link runs the same code', async () => {
   await steps.open('exam-compaction');
+  await steps.fromWorkingCode();
   await steps.check();
   assert.equal(await steps.act(), 'You have built Raft');
   const files = await steps.files();
