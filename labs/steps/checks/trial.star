@@ -138,7 +138,7 @@ def log_differs(name, first, terms, got):
     if not placeholder:
         return text("%s should begin with a placeholder, but it is empty", "%s 应以占位条目开头，实际却是空的", name)
     if first > 1: # a learner who has just made the placeholder would count it
-        name = text("%s[1:], the part after the placeholder,", "占位条目之后的 %s[1:]", name)
+        name = text("%s[1:], the part after the placeholder,", "%s[1:]（不含占位条目）", name)
     return entries_differ(name, entries(first, terms), rest)
 
 def method_name(method):
