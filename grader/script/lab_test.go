@@ -103,3 +103,22 @@ func TestRemovedTestsKeepTheirNames(t *testing.T) {
 		t.Errorf("got %g points, expected %g", got, share+5)
 	}
 }
+
+// A lab can take the parts of any built-in lab, also those that load files of a third one.
+func TestPartsOfBuiltInLabsCanBeReused(t *testing.T) {
+	for _, name := range labs.Names {
+		files, _ := labs.Named(name)
+		base, err := script.Load(files, labs.Named)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var parts []string
+		for _, p := range base.Parts {
+			parts = append(parts, `"`+name+"/"+p.File+`"`)
+		}
+		src := `lab(name = "own", extends = "` + name + `", parts = [` + strings.Join(parts, ", ") + `])`
+		if _, err := script.Load(fstest.MapFS{"lab.star": {Data: []byte(src)}}, labs.Named); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

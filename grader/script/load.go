@@ -288,6 +288,9 @@ func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
 		Name:  file,
 		Print: func(*starlark.Thread, string) {},
 		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
+			if strings.Contains(m, "/") && ld.from[file] != "" { // built-in labs have no folders, so m names a lab
+				return ld.load(m)
+			}
 			return ld.load(path.Join(ld.from[file], m))
 		},
 	}
