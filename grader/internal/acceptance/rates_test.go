@@ -30,12 +30,14 @@ func TestRates(t *testing.T) {
 	for _, f := range selected(t, safetyBugs(t, table), func(f fixture) string { return f.name }) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: f.files(t)}.mustBuild(t)
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)
+			runs, err := p.Runs(grader.Spec{Seeds: 1}) // without the parts that the program's year lacks
+			if err != nil {
+				t.Fatal(err)
+			}
 			var tests []string
-			for _, part := range p.Lab().Parts {
-				for _, x := range part.Tests {
-					tests = append(tests, x.Names()[0])
-				}
+			for _, run := range runs {
+				tests = append(tests, run.Part+"/"+run.Test)
 			}
 			// The order only saves time.
 			prefer := func(prefix string) {
@@ -75,13 +77,13 @@ func TestRates(t *testing.T) {
 
 const withPreVote = "+prevote"
 
-// safetyBugs returns the Raft lab's planted bugs that can break a safety property, except for data races.
-// Those in the plain server are also planted in the one with PreVote, if their lines exist there.
+// safetyBugs returns the planted bugs that can break a safety property, except for data races.
+// Those in the plain Raft server are also planted in the one with PreVote, if their lines exist there.
 func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 	unsafe := func(p check.Property) bool { return check.KindOf(p) == check.Safety }
 	preVote := design("prevote")(t)
 	for _, f := range plantedBugs(t) {
-		if f.lab != "raft" || !slices.ContainsFunc(f.labelled, unsafe) || strings.Contains(table.Row(f.name).Reason, "data race") {
+		if !slices.ContainsFunc(f.labelled, unsafe) || strings.Contains(table.Row(f.name).Reason, "data race") {
 			continue
 		}
 		list = append(list, f)
