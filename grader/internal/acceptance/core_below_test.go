@@ -47,7 +47,7 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	raft := fstest.MapFS{"raft/raft.go": {Data: []byte("package raft // and nothing else\n"), Mode: 0o444}}
 	for i, files := range []fs.FS{without(t, correctKV(t), "raft"), correctKV(t), over(t, labNamed(t, "kv").Files(), without(t, correctKV(t), "raft"), raft)} {
 		r := grade(t, setup{
-			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/left_behind)$"),
+			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/walk)$"),
 			Seed: 7, Workers: 1 + i%2,
 		})
 		allPass(t, r)

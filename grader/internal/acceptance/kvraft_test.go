@@ -119,6 +119,31 @@ var courseBugs = []courseBug{
 	{"2024", "what was done is not in the snapshot", []string{
 		"src/kvraft/server.go", "e.Encode(kv.clients)", "e.Encode(map[int64]done{})",
 	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "the snapshot has no table of clients", []string{
+		"src/kvraft/server.go", "\te.Encode(kv.clients)\n", "",
+		"src/kvraft/server.go", " || d.Decode(&clients) != nil", "",
+	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "a snapshot leaves known clients as they are", []string{
+		"src/kvraft/server.go", "\tkv.data, kv.clients, kv.applied = data, clients, applied\n", `	kv.data, kv.applied = data, applied
+	for client, d := range clients {
+		if _, known := kv.clients[client]; !known {
+			kv.clients[client] = d
+		}
+	}
+`,
+	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "silent clients are forgotten", []string{
+		"src/kvraft/server.go", "\tapplied int\n", "\tseen    map[int64]time.Time\n\tapplied int\n",
+		"src/kvraft/server.go", "\tkv.restore(persister.", "\tkv.seen = make(map[int64]time.Time)\n\tkv.restore(persister.",
+		"src/kvraft/server.go", "= done{args.Serial, reply}\n", "= done{args.Serial, reply}\n\tkv.seen[args.Client] = time.Now()\n",
+		"src/kvraft/server.go", "\t\tfor index, w := range kv.waiting {\n", `		for client, at := range kv.seen {
+			if time.Since(at) > 3*time.Second {
+				delete(kv.clients, client)
+			}
+		}
+		for index, w := range kv.waiting {
+`,
+	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2024", "the log is never cut", []string{
 		"src/kvraft/server.go", "if kv.maxraftstate > 0 &&", "if kv.maxraftstate < -1 &&",
 	}, "snapshots", []check.Property{"Log Size"}},

@@ -237,7 +237,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 	for _, set := range sets {
 		for _, b := range bugsOf(t, set.dir) {
 			base := set.base
-			if b.Part == "recovery" || b.Part == "fencing" { // controllers can crash only since 2025
+			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") { // the folder since 2025
 				base = correctShards2025
 			}
 			files := func(t *testing.T) fs.FS {
@@ -261,15 +261,21 @@ func plantedBugs(t *testing.T) (list []fixture) {
 			return os.DirFS(y.lay(t))
 		}
 		name := "bugs-kvraft/" + b.year + "-" + strings.ReplaceAll(b.name, " ", "-")
-		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: &corpus.Bug{Part: b.part, Properties: b.properties}})
+		bug := &corpus.Bug{Part: b.part, Properties: b.properties}
+		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, labelled: b.properties})
 	}
 	for _, b := range []struct{ name, part, old, new string }{
 		{"clerk-hides-the-doubt", "faults", "if again && reply", "if again && false && reply"},
+		{"clerk-keeps-the-doubt", "faults", `(?s)(\tserver string\n)(.*)again := false; ; again = true(.*)if again &&`,
+			"$1\tagain  bool\n$2; ; ck.again = true${3}if ck.again &&"},
 		{"versions-ignored", "basic", "e.version != args.Version", "e.version > args.Version"},
 		{"clerk-gives-up", "faults", `(reply.Version, reply.Err\s+\}\s+)time.Sleep.*`, `${1}return "", 0, rpc.ErrNoKey`},
 	} {
 		files := source(correctLock).with(b.old, b.new)
-		list = append(list, fixture{name: "bugs-kvsrv/" + b.name, lab: "kvsrv", files: files, bug: &corpus.Bug{Part: b.part}})
+		list = append(list, fixture{
+			name: "bugs-kvsrv/" + b.name, lab: "kvsrv", files: files, bug: &corpus.Bug{Part: b.part},
+			labelled: []check.Property{check.Linearizability},
+		})
 	}
 	return list
 }

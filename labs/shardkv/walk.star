@@ -1,0 +1,77 @@
+# The random walk of the sharded service. kv/walk.star explains how it compares replicas.
+
+load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
+load("work.star", "KEYS", "gid", "group", "joins", "leaves", "owner")
+
+def leader_of(c, number):
+    """Returns a group's leader. Without one, any server will do, because the next operation fails anyway."""
+    c.wait_until(lambda: c.leader(among = group(number)) != None)
+    return c.leader(among = group(number), otherwise = group(number)[0])
+
+def key_in(c, number, suffix):
+    """Returns a key of the group, or any key if the group has no shard."""
+    for k in range(30):
+        key = "%d%s" % (k, suffix)
+        if owner(c, key) == gid(number):
+            break
+    return key
+
+def append_all(c, keys, tag):
+    for key in keys:
+        c.append(0, key, "<%s>" % tag)
+
+def random_walk(c):
+    """In each round, one server of each group misses a move. It catches up, leads, and gets the retries.
+
+    Client 0 keeps working. Client 1 keeps an old configuration. The replies to the other clients get lost.
+    """
+    old, new = 1, 2
+    joins(c, old)
+    append_all(c, KEYS, "first")
+    for i in range(1, c.clients):
+        c.append(i, KEYS[i], "<known>")
+
+    for n, leaving in enumerate(c.shuffle(["old", "new"])):
+        c.sleep(200 * ms) # every server has applied the last write
+        heirs = [c.pick(others(group(number), leader_of(c, number))) for number in [1, 2]]
+        requests = [
+            request(i, kind, c.pick(KEYS) + ("" if kind == "get" else ".%d.%d" % (n, i)))
+            for i, kind in enumerate(c.shuffle(kinds_of_mit(c)), 2)
+        ]
+        for i in heirs:
+            c.isolate(i)
+        lose_replies(c, requests, group(old))
+        joins(c, new)
+        stayed, moved = key_in(c, old, ""), key_in(c, new, "")
+        append_all(c, [stayed, moved], "missed%d" % n)
+        for number in [1, 2]:
+            force_snapshot(c, key_in(c, number, ".filler"))
+
+        # The next writes need the heirs for their majorities. The other servers crash instead of being cut
+        # off, because a call from another group could wait at such a server for ever.
+        behind, witnesses = zip(*[c.shuffle(others(group(number), *heirs)) for number in [1, 2]])
+        for i in behind:
+            c.crash(i)
+        for i in heirs:
+            c.rejoin(i)
+        silence(c, requests)
+        append_all(c, [stayed, moved], "seen%d" % n)
+
+        # Either the shards come back, or the others follow them.
+        if leaving == "old":
+            old, new = new, old
+        leaves(c, new)
+        append_all(c, [stayed, moved], "left%d" % n)
+
+        # Without the witnesses, only the heirs can win elections.
+        for i in witnesses:
+            c.crash(i)
+        for i in list(behind) + c.pick([[], [], heirs]):
+            c.restart(i)
+        c.wait_until(lambda: all([c.leader(among = [i]) == i for i in heirs]))
+        c.get(1, moved)
+        retry(c, requests, list(group(0)) + heirs, range(c.servers))
+        for key in KEYS:
+            c.get(0, key)
+        for i in witnesses:
+            c.restart(i)
