@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -28,10 +29,10 @@ import (
 type batchFlags struct {
 	bookFlags
 	shard, cache, regrade string
-	explain               string
+	explain, erase        string
 	workers               int
 	player, only          bool
-	remove                []string
+	remove, withdraw      []string
 	queue                 queueFlags
 }
 
@@ -55,6 +56,10 @@ gets points, or the reason why there are none.
 The results folder keeps every attempt, table and course file, so later commands need
 only what is new. If a batch is interrupted, run the same command again to continue.
 
+attempts.csv in that folder lists every attempt, and inputs.csv every file. To take a
+file back, name it with --withdraw. To correct a class list, edit it and pass it again.
+The course file can correct the time, the team or the part of a single attempt.
+
 A result stays, even if the lab, the course file or grade has changed since then. New
 submissions are graded with the same tests. To grade everyone again, add --regrade. It
 shows which grades would change. To use the new grades, run it with --regrade=accept.`,
@@ -69,6 +74,9 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 
 结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
 命令就会继续。
+
+该文件夹里的 attempts.csv 列出所有提交，inputs.csv 列出所有文件。要撤回文件，请用 --withdraw。
+要更正学生名单，修改后再给出一次即可。单次提交的时间、小组和计入的部分可以在课程文件里更正。
 
 即使实验、课程文件或 grade 后来有变化，已有的结果也会保留，新的提交使用相同的测试。要重新为
 所有人评分，请加上 --regrade，它会列出哪些成绩会改变。要采用新成绩，请用 --regrade=accept。`),
@@ -87,7 +95,11 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 				return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
 					"--explain 只读取结果文件夹，不需要其他文件，却给了 %s", args[0])
 			}
-			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || err == nil && !f.only {
+			if f.erase != "" && (len(args) > 0 || f.course != "" || f.regrade != "" || f.explain != "") {
+				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
+					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
+			}
+			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || f.withdraw != nil && !f.only || err == nil && !f.only {
 				return nil
 			}
 			return c.args(1, -1)(cmd, args)
@@ -112,6 +124,10 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 		"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
 	fl.BoolVar(&f.only, "only-these", false, c.tr("remove students of earlier batches who aren't in these files",
 		"删除之前批次中不在这些文件里的学生"))
+	fl.StringArrayVar(&f.withdraw, "withdraw", nil, c.tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
+		"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
+	fl.StringVar(&f.erase, "erase", "", c.tr("erase `STUDENT` from every file of the results folder, after asking",
+		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
 	c.queueFlags(cmd, &f.queue)
 	fl.SortFlags = false
 	return cmd
@@ -187,6 +203,14 @@ func (c *cli) batch(ctx context.Context, f *batchFlags, args []string) error {
 	if err := c.recall(r, &f.bookFlags); err != nil {
 		return err
 	}
+	if f.erase != "" {
+		if err := r.store.Erase(f.erase, r.lab, c.askYes); err != nil {
+			return err
+		}
+		if err := c.recall(r, &f.bookFlags); err != nil { // the course file has changed, too
+			return err
+		}
+	}
 	self, err := os.Executable()
 	if err != nil {
 		return noVerdict{err}
@@ -196,7 +220,8 @@ func (c *cli) batch(ctx context.Context, f *batchFlags, args []string) error {
 	show.say(strings.Join(c.systems(class), "\n"))
 	o := batch.Options{
 		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.only,
-		Command: []string{self, gradingName}, Workers: f.workers, Shard: shard, Shards: shards,
+		Withdraw: f.withdraw,
+		Command:  []string{self, gradingName}, Workers: f.workers, Shard: shard, Shards: shards,
 		GoCache: f.cache, Player: f.player, Progress: show.progress, Regrade: regrade,
 		Tell: func(m i18n.Text) { show.say(printable(m.In(c.lang))) },
 	}
@@ -228,6 +253,15 @@ func (c *cli) batch(ctx context.Context, f *batchFlags, args []string) error {
 		return c.batchError(err)
 	}
 	return c.batchReport(r, summary)
+}
+
+// askYes shows a warning, and reports whether the user types yes.
+func (c *cli) askYes(warning i18n.Text) bool {
+	fmt.Fprintln(c.stderr, printable(warning.In(c.lang)))
+	c.note("Type yes to continue: ", "输入 yes 继续：")
+	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n') // no answer is no
+	fmt.Fprintln(c.stderr)
+	return strings.EqualFold(strings.TrimSpace(answer), "yes")
 }
 
 // explainGrade shows how a student's grade follows from their attempts. It writes nothing.
@@ -351,12 +385,13 @@ func (c *cli) batchReport(r *results, s *batch.Summary) error {
 		return writeJSON(c.stdout, struct {
 			Out string `json:"out"`
 			*batch.Summary
-			Class   batch.Class     `json:"class"`
-			Missing []string        `json:"missing,omitempty"`
-			Notes   []i18n.Text     `json:"notes,omitempty"`
-			Uploads []*batch.Upload `json:"uploads,omitempty"`
-			Files   []string        `json:"files"` // in Out; students/*/ stands for each student's
-		}{store.Dir(), s, class, book.Missing, book.Notes, book.Uploads, book.Files})
+			Class      batch.Class     `json:"class"`
+			Missing    []string        `json:"missing,omitempty"`
+			Notes      []i18n.Text     `json:"notes,omitempty"`
+			Unresolved []i18n.Text     `json:"unresolved,omitempty"`
+			Uploads    []*batch.Upload `json:"uploads,omitempty"`
+			Files      []string        `json:"files"` // in Out; students/*/ stands for each student's
+		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
 	}
 	if s.Changes != nil {
 		c.printChanges(s)
@@ -383,9 +418,12 @@ func (c *cli) batchReport(r *results, s *batch.Summary) error {
 	fmt.Fprintln(c.stdout)
 	c.printUnused(book.Class)
 	for _, n := range book.Notes {
-		fmt.Fprintf(c.stdout, "%s\n\n", printable(n.In(c.lang)))
+		if !slices.Contains(book.Unresolved, n) {
+			fmt.Fprintf(c.stdout, "%s\n\n", printable(n.In(c.lang)))
+		}
 	}
 	c.printUploads(book)
+	c.printUnresolved(book)
 	if s.OtherShards > 0 {
 		c.print("%d students belong to other shards\n", "%d 名学生属于别的份额\n", s.OtherShards)
 	} else if n := len(book.Missing); n > 0 {

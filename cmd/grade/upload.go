@@ -18,7 +18,7 @@ import (
 // bookFlags are the flags of the commands that write a grade book.
 type bookFlags struct {
 	out, course, formats string
-	replace              []string
+	replace, confirm     []string
 }
 
 func (c *cli) bookFlags(cmd *cobra.Command, f *bookFlags) {
@@ -31,6 +31,8 @@ func (c *cli) bookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.tr("let an upload replace grades in the grade book; for only some `STUDENTS`, write --replace-grades=ada,bob",
 		"上传时替换成绩册里已有的成绩；只替换部分学生 `STUDENTS` 时写成 --replace-grades=ada,bob"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
+	fl.StringSliceVar(&f.confirm, "confirm", nil, c.tr("confirm that the grades of these `STUDENTS` have fallen correctly (separated by commas, or all)",
+		"确认这些学生 `STUDENTS` 的成绩下降无误（用逗号分隔，或写 all）"))
 }
 
 // results is a locked results folder, with the course and the lab that apply to it.
@@ -87,6 +89,7 @@ func (c *cli) recall(r *results, f *bookFlags) (err error) {
 			r.course.ReplaceOnly = append(r.course.ReplaceOnly, name)
 		}
 	}
+	r.course.Confirm = f.confirm
 	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
 	return err
 }
@@ -138,4 +141,16 @@ func (c *cli) printUploads(book *batch.GradeBook) {
 		}
 		fmt.Fprintln(c.stdout)
 	}
+}
+
+// printUnresolved lists the grades that may be wrong.
+func (c *cli) printUnresolved(book *batch.GradeBook) {
+	if len(book.Unresolved) == 0 {
+		return
+	}
+	c.print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
+	for _, n := range book.Unresolved {
+		fmt.Fprintf(c.stdout, "  %s\n", printable(n.In(c.lang)))
+	}
+	fmt.Fprintln(c.stdout)
 }

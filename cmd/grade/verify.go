@@ -27,10 +27,15 @@ func (c *cli) mergeCommand() *cobra.Command {
 		Short: c.tr("Combine results from several machines", "合并多台机器的结果"),
 		Long: c.tr(`Copy the results of other results folders into the folder --out and write the grade
 book. The other folders come from grade batch --shard or from assistants. merge rejects
-results that were graded with other settings, and results that contradict each other.`,
+results that were graded with other settings, and results that contradict each other.
+
+The folder --out keeps its own course file and removals, and merge names what differs. A
+new folder takes those that the others agree on.`,
 			`把别的结果文件夹里的结果复制到 --out 文件夹，并写出成绩册。那些文件夹来自助教或
 grade batch --shard。如果测试或评分设置不同，或结果互相矛盾，merge 会拒绝；grade 的
-版本可以不同。`),
+版本可以不同。
+
+--out 文件夹保留自己的课程文件和删除记录，merge 会列出不同之处。新文件夹则采用各文件夹一致的设置。`),
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return c.merge(cmd.Context(), &f, args) },
 	}

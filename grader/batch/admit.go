@@ -22,15 +22,19 @@ func (b *batch) admit(ctx context.Context) error {
 			return err
 		}
 	}
-	if b.old.log.IsNew(in) {
-		b.fact.Input = in
-	}
 	var err error
+	if b.fact.Withdrawn, err = b.withdrawals(); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
 	if b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course); err != nil {
 		return err
 	}
 
-	named := o.Course.roll(append(slices.Clip(b.old.log), &ledger.Fact{Input: in}))
+	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
+	named := o.Course.roll(append(log, &ledger.Fact{Input: in}))
+	if named.Revives || !log.Repeats(in) {
+		b.fact.Input = in
+	}
 	gone, err := leaving(named, o.Remove, o.OnlyThese)
 	if err = cmp.Or(named.Twice, err); err != nil {
 		return &InputError{i18n.Message(err)}
@@ -41,6 +45,8 @@ func (b *batch) admit(ctx context.Context) error {
 		leaves := slices.Contains(gone, s) ||
 			slices.ContainsFunc(o.Class.removed, func(p ledger.Person) bool { return p.Key() == s.Ref.Key() })
 		switch {
+		case leaves && !s.Removed && o.OnlyThese && !s.InLast:
+			b.fact.LeftOut = append(b.fact.LeftOut, s.Ref)
 		case leaves && !s.Removed:
 			b.fact.Removed = append(b.fact.Removed, s.Ref)
 		case !leaves && s.Removed && s.InLast:
@@ -56,6 +62,14 @@ func (b *batch) admit(ctx context.Context) error {
 		return &InputError{i18n.Message(err)}
 	}
 	b.tellReplaced(passed)
+	b.tellCorrected()
+	if named.Overruled != nil {
+		b.tell(i18n.Sprintf("These files were passed before, and a later table overrules them: %s. To go back to them, add --withdraw with the later one",
+			"这些文件之前已经给出过，现在以更晚的表格为准：%s。要恢复使用它们，请用 --withdraw 撤回更晚的表格", few(named.Overruled)))
+	}
+	if t := newTeams(b.old, b.now); !t.IsZero() && b.fact.Input != nil {
+		b.tell(t)
+	}
 	return nil
 }
 
@@ -76,8 +90,8 @@ func (f *folder) unanswered() error {
 	if len(f.Questions) > 0 {
 		return &InputError{i18n.Join(f.Questions[:min(5, len(f.Questions))], i18n.Verbatim("\n"))}
 	}
-	for _, name := range f.course.ReplaceOnly {
-		if _, err := findStudent(f.Roll, name); err != nil {
+	for _, name := range slices.Concat(f.course.ReplaceOnly, f.course.Confirm) {
+		if _, err := findStudent(f.Roll, name); err != nil && name != everyone {
 			return &InputError{i18n.Message(err)}
 		}
 	}
@@ -128,4 +142,30 @@ func (b *batch) tellReplaced(passed map[string][]string) {
 		b.tell(i18n.Sprintf("These files have an attempt that another one replaces: %s. To see all attempts: --explain STUDENT",
 			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", few(names)))
 	}
+}
+
+// newTeams names the students who gain or lose a teammate in an attempt that the folder already had. The
+// text is zero if there are none.
+func newTeams(old, now *folder) i18n.Text {
+	before := make(map[string]string)
+	for _, s := range old.Students {
+		for _, a := range s.Attempts {
+			before[a.Work()+a.Label] = ids(a.Team)
+		}
+	}
+	var names []string
+	for _, s := range enrolled(now.Roll) {
+		if slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool {
+			was, known := before[a.Work()+a.Label]
+			return known && !a.TeamSet && was != ids(a.Team)
+		}) {
+			names = append(names, s.ID)
+		}
+	}
+	if names == nil {
+		return i18n.Text{}
+	}
+	return i18n.Sprintf(
+		"Earlier attempts now have other teams: %s. If these teams are only for future work, take the list back with --withdraw, and pass it together with the next download",
+		"之前的提交换了小组：%s。如果新的分组只适用于以后的作业，请用 --withdraw 撤回名单，再和下一次下载的文件一起给出", few(names))
 }

@@ -31,6 +31,8 @@ type GradeBook struct {
 	Class   *Class   `json:"-"` // where the submissions come from; nil if unknown
 	// Notes say what the instructor should check.
 	Notes []i18n.Text `json:"notes,omitempty"`
+	// Unresolved are those Notes that name grades which may be wrong. They stay until someone acts.
+	Unresolved []i18n.Text `json:"unresolved,omitempty"`
 	// Uploads are the files with grades for learning management systems.
 	Uploads []*Upload `json:"uploads,omitempty"`
 	// Files are the files that Report has written. students/*/ stands for each student's folder.

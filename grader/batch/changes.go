@@ -129,6 +129,27 @@ func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
 	return i18n.Verbatim(a.Path)
 }
 
+func ids(all []*roll.Student) string {
+	var names []string
+	for _, s := range all {
+		names = append(names, s.ID)
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
+}
+
+// timeOf formats the time of one of a grade's attempts. It returns "" if that is unknown.
+func (b *GradeBook) timeOf(g *Grade, a *roll.Attempt) string {
+	switch at, ok := b.folder.course.place(a.When(), g.dues...); {
+	case !ok:
+		return at.Format("2006-01-02 15:04")
+	case at.IsZero():
+		return ""
+	default:
+		return b.folder.course.clock(at)
+	}
+}
+
 // Explain returns lines for the instructor with all attempts of a student, and each step from the points
 // of the tests to the final grade. b must come from MakeGradeBook or Report.
 func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
@@ -138,11 +159,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	}
 	lines := []i18n.Text{i18n.Verbatim(s.ID)}
 	if len(s.Mates) > 1 {
-		var ids []string
-		for _, m := range s.Mates {
-			ids = append(ids, m.ID)
-		}
-		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, strings.Join(ids, ", ")))
+		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, ids(s.Mates)))
 	}
 	g := &Grade{Verdict: Ungraded}
 	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
@@ -151,21 +168,22 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	lines = append(lines, i18n.Sprintf("Attempts: %d (* counts)", "提交次数：%d（* 表示计分）", len(s.Attempts)))
 	for i, a := range s.Attempts {
 		mark, when, worth := " ", i18n.New("time unknown", "时间未知"), Ungraded.Text()
-		if slices.Contains(g.counted, a) {
+		if g.partsOf(a) != nil {
 			mark = "*"
 		}
-		if at, ok := b.folder.course.place(a.When(), g.dues...); !ok {
-			when = i18n.Verbatim(at.Format("2006-01-02 15:04"))
-		} else if !at.IsZero() {
-			when = i18n.Verbatim(b.folder.course.clock(at))
+		if text := b.timeOf(g, a); text != "" {
+			when = i18n.Verbatim(text)
 		}
 		if x := b.score(s, a); x != nil && x.Verdict == Graded {
 			worth = i18n.Sprintf("%s points", "%s 分", twoDecimals(x.Points))
 		} else if x != nil {
 			worth = x.Verdict.Text()
 		}
-		head := i18n.Verbatim(fmt.Sprintf("%s %d  %.8s", mark, i+1, a.Submission))
-		lines = append(lines, i18n.Join([]i18n.Text{head, when, worth, origin(s, a)}, i18n.Verbatim("  ")))
+		cells := []i18n.Text{i18n.Verbatim(fmt.Sprintf("%s %d  %s", mark, i+1, a.Label)), when, worth, origin(s, a)}
+		if len(a.Team) > 1 {
+			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", ids(a.Team)))
+		}
+		lines = append(lines, i18n.Join(cells, i18n.Verbatim("  ")))
 	}
 	switch {
 	case s.Removed:
@@ -189,8 +207,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		lines = append(lines, i18n.Verbatim("  ").Add(step))
 	}
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
-	for _, m := range s.Mates {
-		if r := b.folder.rules[m]; r != nil {
+	for _, m := range b.folder.Students {
+		shared := slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool { return slices.Contains(a.Team, m) })
+		if r := b.folder.rules[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
 			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", m.ID, r.Reason))
 		}
 	}

@@ -47,8 +47,12 @@ var tables = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 func FindStudents(args []string) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
 	downloads := areDownloads(args)
-	for _, arg := range args {
+	for i, arg := range args {
+		if slices.ContainsFunc(args[:i], func(x string) bool { return absolute(x) == absolute(arg) }) {
+			continue
+		}
 		info, err := os.Stat(arg)
+		before := len(c.attempts) + len(c.tables)
 		switch {
 		case err != nil:
 			return nil, i18n.Errorf(
@@ -67,6 +71,9 @@ func FindStudents(args []string) (*Class, error) {
 		}
 		if err != nil {
 			return nil, err
+		}
+		if len(c.attempts)+len(c.tables) == before {
+			c.Unused = append(c.Unused, lms.Unused{Path: arg, Reason: i18n.New("it has no submissions", "里面没有提交")})
 		}
 	}
 	c.Students, c.found = []Student{}, []Student{}
@@ -230,7 +237,8 @@ func (c *Class) table(name string) error {
 			"%s is not in UTF-8. It was read as %s, with texts such as %q. If that is wrong, save it as UTF-8",
 			"%s 不是 UTF-8，已按 %s 读取，例如 %q。如果不对，请另存为 UTF-8", filepath.Base(name), t.CodePage, t.Sample))
 	}
-	empty := i18n.Errorf("there are no students in the table", "表格里没有学生")
+	empty := i18n.Errorf("there are no students in the table. To take back an earlier version, use --withdraw",
+		"表格里没有学生。要撤回它之前的版本，请使用 --withdraw")
 	if book != nil {
 		if len(book.People()) == 0 {
 			return fail(empty)
@@ -251,7 +259,7 @@ func (c *Class) table(name string) error {
 
 // list adds the students of a class list.
 func (c *Class) list(t *table.Table, all []Student, source string) {
-	list := ledger.Table{Source: source}
+	list := ledger.Table{Source: source, List: true}
 	for _, key := range []string{"email", "number", "login", "student"} {
 		if t.Column(key) >= 0 {
 			list.KeyColumn = key

@@ -111,9 +111,9 @@ func onePerTeam(grades []*Grade) (all []*Grade) {
 	}
 	seen := make(map[work]bool)
 	for _, g := range grades {
-		if g.Group == "" {
+		if g.attempt == nil || len(g.attempt.Team) < 2 {
 			all = append(all, g)
-		} else if w := (work{g.student.Mates[0], g.Submission}); !seen[w] {
+		} else if w := (work{g.attempt.Team[0], g.Submission}); !seen[w] {
 			all, seen[w] = append(all, g), true
 		}
 	}

@@ -74,6 +74,10 @@ type Course struct {
 	// ReplaceOnly does the same for some students, who also get a separate file for upload.
 	ReplaceOnly []string `toml:"-"`
 
+	// Confirm names the students whose lower grades are right, so that Report no longer lists them.
+	// "all" means everyone.
+	Confirm []string `toml:"-"`
+
 	// Renamed has a hint for each old name in the file.
 	Renamed []i18n.Text `toml:"-"`
 
@@ -227,7 +231,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err != nil {
 		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
-	b = []byte(fences.ReplaceAllString(strings.ReplaceAll(text, "\u00a0", " "), ""))
+	b = plainTOML(text)
 	var file struct {
 		Course
 		OldProfile string `toml:"profile"`
@@ -271,6 +275,17 @@ var quotedNumber = regexp.MustCompile(`TOML string into .*\b(u?int|float)\d*$`)
 // fences are the lines around a file that was copied from Markdown.
 var fences = regexp.MustCompile("(?m)^```.*$")
 
+// plainTOML removes what copying from a web page adds to a course file.
+func plainTOML(text string) []byte {
+	return []byte(fences.ReplaceAllString(strings.ReplaceAll(text, "\u00a0", " "), ""))
+}
+
+// decodeCourse returns the settings in a course file without checking them.
+func decodeCourse(text string) (all map[string]any, err error) {
+	err = toml.Unmarshal(plainTOML(text), &all)
+	return all, err
+}
+
 func courseError(name string, err error) error {
 	var missing *toml.StrictMissingError
 	var decode *toml.DecodeError
@@ -300,7 +315,7 @@ func siblingKeys(key []string) string {
 			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",
 		"safety": "part_cap, total_cap", "seeds": "first, first_env, count",
 		"limits": "work, cpu, time, memory", "late": "grace, per_day, max_days, free_days", "feedback": "lang, hints, hidden, hide_seeds, hide_lines",
-		"tests": "drop, full_marks, enforce_advice, further", "students": "due, deadlines, attempt, points, adjust, reason",
+		"tests": "drop, full_marks, enforce_advice, further", "students": "due, deadlines, attempt, attempts, submitted, team, same_as, points, adjust, reason",
 	}
 	if len(key) > 1 {
 		if s := tables[key[0]]; s != "" {

@@ -11,7 +11,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/policy"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -55,14 +54,15 @@ func (c *Course) readTime(when any) (time.Time, error) {
 	return parseTime(text)
 }
 
-// fitDeadlines checks that each deadline names a part, and that each graded part has a deadline.
+// fitDeadlines checks that each deadline and each choice of an attempt names a part, and that each graded part has a deadline.
 func (c *Course) fitDeadlines(file string, lab *grader.Lab) error {
-	tables := map[string]map[string]time.Time{"deadlines": c.deadlines}
+	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(c.deadlines))}
 	for id, s := range c.Students {
-		tables["students."+id+".deadlines"] = s.deadlines
+		tables["students."+id+".deadlines"] = slices.Sorted(maps.Keys(s.deadlines))
+		tables["students."+id+".attempts"] = slices.Sorted(maps.Keys(s.Attempts))
 	}
 	for _, key := range slices.Sorted(maps.Keys(tables)) {
-		for _, name := range slices.Sorted(maps.Keys(tables[key])) {
+		for _, name := range tables[key] {
 			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(name) }) {
 				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf("the lab %s has no part %q", "实验 %s 没有部分 %q", lab.Name, name)}
 			}
@@ -98,37 +98,6 @@ func ofPart(times map[string]time.Time, p *script.Part) time.Time {
 
 func (c *Course) deadline(p *script.Part) time.Time {
 	return cmp.Or(ofPart(c.deadlines, p), c.Due.Time)
-}
-
-// extends reports whether an extension that names no part moves a deadline. It moves the last one before it.
-func (c *Course) extends(due, until time.Time) bool {
-	return !due.IsZero() && until.After(due) &&
-		!slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return t.After(due) && t.Before(until) })
-}
-
-// dueFor returns a student's deadline for a part. A team has the latest one of its members.
-func (f *folder) dueFor(s *roll.Student, p *script.Part) (latest time.Time) {
-	c, regular := f.course, f.course.deadline(p)
-	for _, m := range s.Mates {
-		due := regular
-		if r := f.rules[m]; r != nil {
-			if !r.due.IsZero() && (len(c.deadlines) == 0 || c.extends(regular, r.due)) {
-				due = r.due
-			}
-			due = cmp.Or(ofPart(r.deadlines, p), due)
-		}
-		var granted time.Time
-		for _, stamp := range m.Extensions {
-			// A system has one extension for each student. The next one leaves that of an earlier part alone.
-			if until, _ := c.place(stamp); c.extends(regular, until) {
-				granted = until
-			} else if len(c.deadlines) == 0 {
-				granted = time.Time{}
-			}
-		}
-		latest = later(latest, later(due, granted))
-	}
-	return latest
 }
 
 func later(a, b time.Time) time.Time {

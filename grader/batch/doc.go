@@ -4,9 +4,11 @@
 //
 //	class.go, roster.go      find the submissions and tables in a command's arguments
 //	admit.go, run.go         add them to the folder, and grade what has no record
+//	withdraw.go, erase.go    take back a file, and erase a student
 //	facts.go                 derives the state of the folder
-//	grades.go, final.go      apply the course file
+//	grades.go, final.go      apply the course file, with corrections.go and extensions.go
 //	report.go                writes the files
+//	notes.go, falls.go       say what the instructor should check
 //
 // Its internal packages read untrusted archives (intake), limit processes (confine), store facts (ledger),
 // decide who is who (roll), count late days (policy) and find copies (similar). None of them builds or runs

@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -37,6 +36,14 @@ type StudentRules struct {
 	Deadlines map[string]any `toml:"deadlines"` // extensions for single parts
 	Attempt   string         `toml:"attempt"`   // the beginning of the hash of the submission that counts
 
+	// These correct single attempts, which they name as attempts.csv does.
+	Attempts  map[string]string   `toml:"attempts"`  // the one that counts, by part
+	Submitted map[string]any      `toml:"submitted"` // times, written like When
+	Team      map[string][]string `toml:"team"`      // everyone whom an attempt counts for
+	// SameAs names another account of the student.
+	SameAs string `toml:"same_as"`
+
+	submitted map[string]time.Time
 	due       time.Time
 	deadlines map[string]time.Time
 }
@@ -56,7 +63,13 @@ func (c *Course) readExceptions() error {
 		if s.deadlines, err = c.readTimes(key+".deadlines", s.Deadlines); err != nil {
 			return err
 		}
+		if s.submitted, err = c.readTimes(key+".submitted", s.Submitted); err != nil {
+			return err
+		}
 		switch {
+		case len(s.Attempts) > 0 && len(c.deadlines) == 0:
+			return &CourseError{Key: key, Msg: i18n.New("the course has no [deadlines], so choose one attempt for all parts with attempt",
+				"课程没有 [deadlines]，请用 attempt 为所有部分选择同一次提交")}
 		case len(s.deadlines) > 0 && len(c.deadlines) == 0:
 			return &CourseError{Key: key, Msg: i18n.New("the course has no [deadlines], so write the extension as due", "课程没有 [deadlines]，请用 due 写延期")}
 		case !s.due.IsZero() && len(c.deadlines) > 0 && !s.due.After(c.allDeadlines()[0]):
@@ -121,34 +134,19 @@ func (f *folder) findExceptions() {
 			f.nobodys = append(f.nobodys, name)
 		case f.rules[s] != nil:
 			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
-		case r.Attempt != "" && len(s.Attempts) > 0 && r.choose(s) == nil:
-			err = i18n.Errorf("%s has no attempt %s. --explain lists the attempts", "%s 没有提交 %s。--explain 会列出所有提交", s.ID, r.Attempt)
 		default:
 			f.rules[s] = r
 		}
-		if err != nil {
-			f.Questions = append(f.Questions, (&CourseError{Key: "students." + name, Msg: i18n.Message(err)}).Message())
-		}
+		f.ask("students."+name, err)
 	}
+	f.findCorrections()
 }
 
-// choose returns the first attempt that the exception names, or nil.
-func (r *StudentRules) choose(s *roll.Student) *roll.Attempt {
-	for _, a := range s.Attempts {
-		if r != nil && r.Attempt != "" && strings.HasPrefix(a.Submission, r.Attempt) {
-			return a
-		}
+// ask adds an error about a setting, unless it is nil, to the questions that stop a command.
+func (f *folder) ask(key string, err error) {
+	if err != nil {
+		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())
 	}
-	return nil
-}
-
-// chosen returns the attempt that the instructor has chosen for a student or a teammate, or nil.
-func (f *folder) chosen(s *roll.Student) *roll.Attempt {
-	a := f.rules[s].choose(s)
-	for _, m := range s.Mates {
-		a = cmp.Or(a, f.rules[m].choose(s))
-	}
-	return a
 }
 
 // except applies a student's personal points, and lists all their exceptions with the reason.
@@ -165,6 +163,9 @@ func (f *folder) except(g *Grade) {
 	}
 	if r.Attempt != "" {
 		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
+	}
+	for _, t := range r.corrections(f.course) {
+		note(t)
 	}
 	var step i18n.Text
 	switch before := g.Final; {

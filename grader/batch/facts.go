@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,7 +33,7 @@ func (e *InputError) Message() i18n.Text { return e.Msg }
 
 // Lock waits until no other command uses the folder, and returns a Store to use until unlock. Run, Merge
 // and Report lock the folder themselves, so only a sequence of them needs Lock. A lock ends with its
-// process. tell may be nil.
+// process. tell gets the messages of Lock and Merge, and may be nil.
 func (s *Store) Lock(ctx context.Context, tell func(i18n.Text)) (locked *Store, unlock func(), err error) {
 	if s.records != nil {
 		return s, func() {}, nil
@@ -53,7 +54,7 @@ func (s *Store) Lock(ctx context.Context, tell func(i18n.Text)) (locked *Store, 
 			return nil, nil, err
 		}
 	}
-	return &Store{dir: s.dir, records: new(sync.Map)}, func() { lock.Close() }, nil
+	return &Store{dir: s.dir, records: new(sync.Map), tell: tell}, func() { lock.Close() }, nil
 }
 
 func (s *Store) factsDir() string { return filepath.Join(s.dir, "facts") }
@@ -70,6 +71,9 @@ func (s *Store) facts() (ledger.Log, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if m.Derived {
+		return nil, ledger.Missing(s.factsDir())
 	}
 	f := m.fact()
 	if slices.ContainsFunc(log, func(x *ledger.Fact) bool { return x.Imported == f.Imported }) {
@@ -98,8 +102,9 @@ type folder struct {
 	spec   *Spec               // nil before the first batch
 	keys   map[string][]string // see ledger.Log.Results
 
-	rules   map[*roll.Student]*StudentRules
-	nobodys []string // names in the course file that fit no student
+	rules    map[*roll.Student]*StudentRules
+	forParts map[*roll.Student][]choice // see findCorrections
+	nobodys  []string                   // names in the course file that fit no student
 }
 
 // open derives the state of the folder from its stored facts.
@@ -127,7 +132,13 @@ func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 }
 
 func (c *Course) roll(log ledger.Log) *roll.Roll {
-	return roll.Build(log, roll.Options{Groups: c.Groups, Time: func(s ledger.Stamp) time.Time {
+	var same [][2]string
+	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
+		if other := c.Students[name].SameAs; other != "" {
+			same = append(same, [2]string{name, other})
+		}
+	}
+	return roll.Build(log, roll.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
 		at, _ := c.place(s)
 		return at
 	}})
@@ -185,7 +196,7 @@ func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
 	switch chosen := f.chosen(s); {
 	case len(s.Attempts) == 0:
 		return []*roll.Attempt{nil}
-	case chosen != nil:
+	case chosen != nil && f.forParts[s] == nil:
 		return []*roll.Attempt{chosen}
 	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
 		return s.Attempts
@@ -197,10 +208,8 @@ func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
 func (f *folder) manifest() *Manifest {
 	m := &Manifest{Format: RecordFormat, Derived: true, Course: f.course.Title, Lab: f.spec.Lab, LabHash: f.spec.Hash,
 		Spec: *f.spec, Class: &Class{}}
-	for _, fact := range f.log {
-		if in := fact.Input; in != nil {
-			m.Class = &Class{Systems: in.Systems, Unused: in.Unused, Notes: in.Notes}
-		}
+	if in := f.Last; in != nil {
+		m.Class = &Class{Systems: in.Systems, Unused: in.Unused, Notes: in.Notes}
 	}
 	for _, system := range uploadSystems {
 		for _, b := range slices.Backward(booksOf(f.Roll, system)) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
@@ -91,18 +92,27 @@ func (s *Store) addFeedback(w *lms.FeedbackWriter, g *Grade, v view) error {
 	if g.attempt.Author() == nil {
 		name, number = g.attempt.ID, g.attempt.Number
 	}
-	if g.attempt.Author() == nil || g.System == lms.Canvas && len(g.student.Mates) > 1 { // all members get this file
+	if g.attempt.Author() == nil || g.System == lms.Canvas && len(g.attempt.Team) > 1 { // all members get this file
 		team := *g
-		team.ID, team.Final, team.Steps, team.deductedDays = cmp.Or(g.Group, name), g.teamFinal, g.Steps[:g.teamSteps], 0
+		team.ID, team.Final, team.Steps, team.deductedDays = cmp.Or(g.attempt.TeamName, g.Group, name), g.teamFinal, g.Steps[:g.teamSteps], 0
+		team.student = nil
 		text = team.text(v)
 	}
 	return w.Add(name, number, files, text, page)
 }
 
+// heading returns the name that the student reads. An ID never changes, so it may spell a former name.
+func (g *Grade) heading() string {
+	if g.student != nil && g.student.Renamed {
+		return roll.SafeID(g.Name)
+	}
+	return g.ID
+}
+
 // text returns the feedback as plain text.
 func (g *Grade) text(v view) []byte {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s\n", g.ID)
+	fmt.Fprintf(&b, "%s\n", g.heading())
 	if g.Verdict != Ungraded {
 		b.WriteString(i18n.Sprintf("%s of %s points", "%s 分（满分 %s）", twoDecimals(g.Final), twoDecimals(g.Max)).In(v.lang))
 		if g.deductedDays > 0 {

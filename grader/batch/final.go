@@ -13,17 +13,29 @@ import (
 
 // A stage is the parts that a student has to submit by one deadline.
 type stage struct {
-	parts        []string
-	regular, due time.Time // without and with an extension
+	parts   []string
+	regular time.Time
+	dues    []time.Time   // for each attempt, with the extensions of its team
+	chosen  *roll.Attempt // by the instructor, or nil
 }
 
-func (f *folder) stages(s *roll.Student, g *Grade) (all []stage) {
-	for _, p := range g.lab.Parts {
-		if !slices.ContainsFunc(g.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
+func (f *folder) stages(s *roll.Student, attempts []*Grade) (all []stage) {
+	last := attempts[len(attempts)-1]
+	for _, p := range last.lab.Parts {
+		if !slices.ContainsFunc(last.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
 			continue
 		}
-		next := stage{regular: f.course.deadline(p), due: f.dueFor(s, p)}
-		i := slices.IndexFunc(all, func(x stage) bool { return x.regular.Equal(next.regular) && x.due.Equal(next.due) })
+		next := stage{regular: f.course.deadline(p), chosen: f.chosenFor(s, p)}
+		for _, a := range attempts {
+			team := s.Mates
+			if a.attempt != nil {
+				team = a.attempt.Team
+			}
+			next.dues = append(next.dues, f.dueFor(team, p))
+		}
+		i := slices.IndexFunc(all, func(x stage) bool {
+			return x.regular.Equal(next.regular) && slices.EqualFunc(x.dues, next.dues, time.Time.Equal) && x.chosen == next.chosen
+		})
 		if i < 0 {
 			i, all = len(all), append(all, next)
 		}
@@ -41,34 +53,19 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	if r := f.rules[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
 	}
-	stages := f.stages(s, last)
-	var dues []time.Time
-	for _, st := range stages {
-		dues = append(dues, st.due)
-	}
-	for _, a := range attempts {
-		if at, ok := c.place(a.stamp(), dues...); ok {
+	stages := f.stages(s, attempts)
+	for k, a := range attempts {
+		for _, st := range stages {
+			a.dues = append(a.dues, st.dues[k])
+		}
+		if at, ok := c.place(a.stamp(), a.dues...); ok {
 			a.Submitted = at
 		}
-		if a.student, a.dues = s, dues; a.Verdict == Ungraded { // it could be the one that counts
+		if a.student = s; a.Verdict == Ungraded { // it could be the one that counts
 			return a
 		}
 	}
-	options := make([][]policy.Option, len(stages))
-	for i, st := range stages {
-		for k, a := range attempts {
-			points, _ := c.capped(a.Tests, st.parts)
-			o := policy.Option{Attempt: k, Points: points, Days: c.late().Days(st.due, a.Submitted)}
-			if o.Days == 0 && c.Attempts != bestAttempt { // it replaces the earlier ones
-				options[i] = nil
-			}
-			if len(stages) == 1 {
-				o.Points, _ = c.cappedTotal(a.Tests, o.Points, a.Max)
-			}
-			options[i] = append(options[i], o)
-		}
-	}
-	choices := c.late().Choose(options)
+	choices := c.choose(stages, attempts)
 	g := combine(attempts, stages, choices)
 	for i, choice := range choices {
 		c.count(g, stages[i], choice, attempts[choice.Attempt], len(stages) > 1)
@@ -85,6 +82,54 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 		g.deductedDays = g.LateDays
 	}
 	return g
+}
+
+// options returns the attempts that can count for a stage, with their points after the caps.
+func (c *Course) options(st stage, attempts []*Grade, only bool) (all []policy.Option) {
+	for k, a := range attempts {
+		points, _ := c.capped(a.Tests, st.parts)
+		if only {
+			points, _ = c.cappedTotal(a.Tests, points, a.Max)
+		}
+		o := policy.Option{Attempt: k, Points: points, Days: c.late().Days(st.dues[k], a.Submitted)}
+		if st.chosen != nil && st.chosen == a.attempt {
+			return []policy.Option{o}
+		}
+		if o.Days == 0 && c.Attempts != bestAttempt { // it replaces the earlier ones
+			all = nil
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// choose returns the attempt that counts for each stage. One unsafe attempt can cap the total, so the best
+// choice is either the best of all attempts, or the best of the safe ones.
+func (c *Course) choose(stages []stage, attempts []*Grade) []policy.Choice {
+	var all, safe [][]policy.Option
+	for _, st := range stages {
+		options := c.options(st, attempts, len(stages) == 1)
+		all = append(all, options)
+		safe = append(safe, slices.DeleteFunc(slices.Clone(options), func(o policy.Option) bool {
+			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool { return t.unsafe() && slices.Contains(st.parts, t.Part) })
+		}))
+	}
+	best := c.late().Choose(all)
+	if c.Safety.TotalCap == nil || len(stages) == 1 || slices.ContainsFunc(safe, func(o []policy.Option) bool { return len(o) == 0 }) {
+		return best
+	}
+	total := func(choices []policy.Choice) (sum float64) {
+		for _, choice := range choices {
+			sum += choice.Final
+		}
+		g := combine(attempts, stages, choices)
+		sum, _ = c.cappedTotal(g.Tests, round(sum), g.Max)
+		return sum
+	}
+	if other := c.late().Choose(safe); total(other) > total(best) {
+		return other
+	}
+	return best
 }
 
 // combine returns the latest attempt that counts, with each stage's tests from the attempt chosen for it.
@@ -115,7 +160,10 @@ func combine(attempts []*Grade, stages []stage, choices []policy.Choice) *Grade 
 // count adds the points of a stage to a grade, and explains them. a is the attempt that was chosen.
 func (c *Course) count(g *Grade, st stage, choice policy.Choice, a *Grade, several bool) {
 	g.Final, g.LateDays = round(g.Final+choice.Final), g.LateDays+choice.Days
-	g.counted = append(g.counted, a.attempt)
+	for _, part := range st.parts {
+		points, _ := c.capped(a.Tests, []string{part})
+		g.counted = append(g.counted, countedPart{part, a.attempt, round(points * c.late().Kept(choice.Days))})
+	}
 	step := func(t i18n.Text) {
 		if several {
 			t = i18n.Sprintf("%s: %s", "%s：%s", strings.Join(st.parts, ", "), t)
@@ -132,9 +180,9 @@ func (c *Course) count(g *Grade, st stage, choice policy.Choice, a *Grade, sever
 	if _, caps = c.cappedTotal(a.Tests, points, a.Max); !several {
 		g.Steps = append(g.Steps, caps...)
 	}
-	if !st.due.Equal(st.regular) {
-		g.Extension = later(g.Extension, st.due)
-		step(i18n.Sprintf("extension until %s", "延期至 %s", c.clock(st.due)))
+	if due := st.dues[choice.Attempt]; !due.Equal(st.regular) {
+		g.Extension = later(g.Extension, due)
+		step(i18n.Sprintf("extension until %s", "延期至 %s", c.clock(due)))
 	}
 	if choice.Free > 0 {
 		step(i18n.Sprintf("free late days used: %d of %d", "已使用免罚迟交天数：%d 天，共 %d 天", choice.Free, c.Late.FreeDays))

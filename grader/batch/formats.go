@@ -110,6 +110,7 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	for _, g := range b.Students {
 		all = append(all, g.sheet(title, v.open()))
 		seen := g.sheet(title, v)
+		seen.Student = g.heading()
 		g.dropRecords()
 		for f, pattern := range perStudent {
 			if err := s.put(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {

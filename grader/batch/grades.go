@@ -40,9 +40,9 @@ type Grade struct {
 	further []TestGrade
 
 	student  *roll.Student
-	attempt  *roll.Attempt   // that Entry describes; nil if there is none
-	counted  []*roll.Attempt // for each deadline
-	rejected *Grade          // the last attempt, if it didn't run and an earlier one counts
+	attempt  *roll.Attempt // that Entry describes; nil if there is none
+	counted  []countedPart
+	rejected *Grade // the last attempt, if it didn't run and an earlier one counts
 
 	record *Record
 	lab    *grader.Lab // with its tests
@@ -51,6 +51,28 @@ type Grade struct {
 	// interview is the page with questions for the examiner, or "".
 	interview string
 	before    *float64 // Final in the last batch; nil if it had no grade
+}
+
+// countedPart is a part with the attempt that counts for it, which is nil if the student has none.
+type countedPart struct {
+	name    string
+	attempt *roll.Attempt
+	points  float64 // after the late penalty, as if there were no free days
+}
+
+// partsOf returns the parts that an attempt counts for.
+func (g *Grade) partsOf(a *roll.Attempt) (names []string) {
+	for _, p := range g.counted {
+		if p.attempt == a {
+			names = append(names, p.name)
+		}
+	}
+	return names
+}
+
+// restsOn reports whether one of the attempts that count meets a condition.
+func (g *Grade) restsOn(condition func(*roll.Attempt) bool) bool {
+	return slices.ContainsFunc(g.counted, func(p countedPart) bool { return p.attempt != nil && condition(p.attempt) })
 }
 
 // TestGrade is one test of a Grade.

@@ -4,66 +4,174 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Merge adds the facts and records of other results folders, and returns how many records were new. The
-// folders can come from different versions of grade, but must have the same tests and settings. Final
-// records with the same key must be equal, because the same input always has the same verdict.
+// Merge adds the attempts, tables and records of other results folders, and returns how many records were
+// new. The folders can come from different versions of grade, but must have the same tests and settings.
+// Final records with the same key must be equal, because the same input always has the same verdict.
+//
+// s keeps its own course file and removals. Only an empty folder takes those that the others agree on. The
+// function that was passed to Lock hears what differs.
 func Merge(s *Store, dirs []string) (int, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return 0, err
 	}
 	defer unlock()
-	f, err := s.open(&Course{})
+	old, err := s.open(s.courseOrNone())
 	if err != nil {
 		return 0, err
 	}
-	if len(dirs) == 0 && f.spec == nil {
+	if len(dirs) == 0 && old.spec == nil {
 		return 0, i18n.Errorf("name at least one results folder to merge", "请至少给出一个要合并的结果文件夹")
 	}
-	n, log, spec, first := 0, f.log, f.spec, s.dir
+	var others []*folder
+	var taken ledger.Log
+	spec, first, empty := old.spec, s.dir, len(old.log) == 0
 	for _, dir := range dirs {
 		// Its files never change, and a fact is written after its code. So reading needs no lock.
-		other, err := ReadStore(dir).openGraded(&Course{})
+		from := ReadStore(dir)
+		other, err := from.openGraded(from.courseOrNone())
 		if err != nil {
-			return n, err
+			return 0, err
 		}
 		if spec == nil {
 			spec, first = other.spec, dir
 		}
 		if a, b := spec.settings(), other.spec.settings(); a.Key("") != b.Key("") {
-			return n, i18n.Errorf(
+			return 0, i18n.Errorf(
 				"%s was graded in another way than the other folders. Different: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				dir, i18n.Join(a.changes(&b), i18n.New(", ", "、")), dir, first)
 		}
-		taken, err := s.take(other.store)
-		if n += taken; err != nil {
+		others, taken = append(others, other), append(taken, slices.Concat(old.log, taken).Take(other.log, absolute(dir), empty)...)
+	}
+
+	log, n := old.log.Hold(ledger.Fact{}, taken, time.Now()), 0
+	for _, other := range others {
+		added, err := s.take(other.store, referenced(log, other.spec))
+		if n += added; err != nil {
 			return n, err
 		}
-		if log, err = log.Union(other.log, other.store.factsDir()); err != nil {
-			return n, err
-		}
+	}
+	if empty {
+		log = old.log.Hold(ledger.Fact{Removed: removedEverywhere(new(Course).roll(log), others)}, taken, time.Now())
 	}
 	if err := log.Save(s.factsDir()); err != nil {
 		return n, err
 	}
-	if f, err = s.derive(log, s.courseOrNone()); err != nil {
+	now, err := s.derive(log, s.courseOrNone())
+	if err != nil {
 		return n, err
 	}
-	return n, f.save()
+	for _, other := range others {
+		now.tellDifferences(other)
+	}
+	if t := newTeams(old, now); !t.IsZero() {
+		s.tell(t)
+	}
+	return n, now.save()
 }
 
-// take copies the files of another results folder.
-func (s *Store) take(from *Store) (int, error) {
+// removedEverywhere returns the students of a merged class who are enrolled in none of the folders.
+func removedEverywhere(merged *roll.Roll, folders []*folder) (all []ledger.Person) {
+	stays := make(map[*roll.Student]bool)
+	for _, f := range folders {
+		for _, s := range enrolled(f.Roll) {
+			stays[merged.Of(&s.Ref)] = true
+		}
+	}
+	for _, f := range folders {
+		for _, s := range f.Students {
+			if !stays[merged.Of(&s.Ref)] {
+				all = append(all, s.Ref)
+			}
+		}
+	}
+	return all
+}
+
+// tellDifferences names the decisions of another folder that a merge has not taken.
+func (f *folder) tellDifferences(other *folder) {
+	tell := func(en, zh string, names []string) {
+		if names != nil {
+			f.store.tell(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
+		}
+	}
+	removed := make(map[bool][]string)
+	for _, theirs := range other.Students {
+		if s := f.Of(&theirs.Ref); s != nil && s.Removed != theirs.Removed {
+			removed[theirs.Removed] = append(removed[theirs.Removed], s.ID)
+		}
+	}
+	tell("has removed students who stay here", "删除了一些学生，这里仍然保留", removed[true])
+	tell("has students who stay removed here", "里有一些学生，这里仍然是已删除", removed[false])
+
+	ours, theirs, withdrawn := withdrawnFiles(f.log), withdrawnFiles(other.log), make(map[bool][]string)
+	for _, g := range other.log.Given() {
+		if gone := theirs[g.ID()]; gone != ours[g.ID()] {
+			withdrawn[gone] = append(withdrawn[gone], g.Source)
+		}
+	}
+	tell("has withdrawn files that count here", "撤回了一些文件，这里仍然使用", withdrawn[true])
+	tell("uses files that stay withdrawn here", "使用了一些文件，这里仍然是已撤回", withdrawn[false])
+
+	if courses, _ := f.log.Courses(); len(courses) < 2 { // otherwise the instructor has to choose
+		tell("has other settings in its course file, which don't apply here", "的课程文件里有不同的设置，在这里不生效",
+			differences("", settingsOf(f.course), settingsOf(other.course)))
+	}
+}
+
+// withdrawnFiles reports for the ID of each file whether it is withdrawn wherever it came from.
+func withdrawnFiles(log ledger.Log) map[string]bool {
+	all := make(map[string]bool)
+	for _, g := range log.Given() {
+		others, known := all[g.ID()]
+		all[g.ID()] = g.Status == ledger.Withdrawn && (others || !known)
+	}
+	return all
+}
+
+// settingsOf returns the contents of a stored course file, or nil.
+func settingsOf(c *Course) map[string]any {
+	if c.stored == nil {
+		return nil
+	}
+	all, _ := decodeCourse(c.stored.Text) // it has been parsed before
+	return all
+}
+
+// differences returns the keys whose values differ between two tables of a course file.
+func differences(prefix string, a, b map[string]any) (keys []string) {
+	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(all)
+	for _, key := range slices.Compact(all) {
+		x, isTable := a[key].(map[string]any)
+		y, isTableToo := b[key].(map[string]any)
+		if prefix == "" && (isTable || isTableToo) {
+			keys = append(keys, differences(key+".", x, y)...)
+		} else if fmt.Sprint(a[key]) != fmt.Sprint(b[key]) {
+			keys = append(keys, prefix+key)
+		}
+	}
+	return keys
+}
+
+// take copies the labs of another results folder, and its files with the wanted names.
+func (s *Store) take(from *Store, wanted map[string]bool) (int, error) {
 	n := 0
 	for _, kind := range []string{"submissions", "traces", "costs", "labs", "records"} { // records last: see Put
 		dir := filepath.Join(from.dir, kind)
@@ -76,7 +184,7 @@ func (s *Store) take(from *Store) (int, error) {
 		}
 		for _, e := range entries {
 			key, ext, _ := strings.Cut(e.Name(), ".")
-			if !isKey(key) || !e.Type().IsRegular() {
+			if !isKey(key) || !e.Type().IsRegular() || kind != "labs" && !wanted[key] {
 				continue
 			}
 			b, err := os.ReadFile(filepath.Join(dir, e.Name()))

@@ -15,38 +15,67 @@ import (
 func (b *GradeBook) noteInput() {
 	b.Notes = slices.Concat(b.Notes, b.Class.Notes, b.folder.Notes)
 	for _, system := range uploadSystems {
-		if slices.ContainsFunc(booksOf(b.folder.Roll, system), func(x book) bool { return !x.recent }) {
+		books := booksOf(b.folder.Roll, system)
+		if books != nil && !books[0].recent {
 			b.Notes = append(b.Notes, i18n.Sprintf(
 				"The grade book of %s is from an earlier batch. If grades have changed there since, export it again and pass it, too",
 				"%s 的成绩册来自之前的批次。如果之后那里的成绩有变化，请重新导出，并同时给出", system))
 		}
+		var names []string
+		for _, x := range books {
+			for _, s := range x.students {
+				if !x.recent && x.GradeBook != books[0].GradeBook {
+					names = append(names, s.ID)
+				}
+			}
+		}
+		if names != nil {
+			b.Notes = append(b.Notes, i18n.Sprintf(
+				"Not in the newest grade book of %s, so the upload has their rows from an older one: %s. If they have left the course, use --remove",
+				"不在 %s 最新的成绩册里，所以上传文件沿用较早成绩册里的行：%s。如果他们已经退课，请使用 --remove", system, few(names)))
+		}
 	}
 }
 
-// noteWho adds a note that ends with everyone it applies to, unless that is nobody.
-func (b *GradeBook) noteWho(note i18n.Text, applies func(*Grade) bool) {
-	var ids []string
+// who returns the students whose grades meet a condition.
+func (b *GradeBook) who(applies func(*Grade) bool) (ids []string) {
 	for _, g := range b.Students {
-		if g.attempt != nil && applies(g) {
+		if applies(g) {
 			ids = append(ids, g.ID)
 		}
 	}
-	if len(ids) > 0 {
-		b.Notes = append(b.Notes, i18n.Sprintf("%s: %s", "%s：%s", note, strings.Join(ids, ", ")))
+	return ids
+}
+
+// noteAll adds a note that ends with some names, unless there are none.
+func (b *GradeBook) noteAll(note i18n.Text, names []string) {
+	if len(names) > 0 {
+		b.Notes = append(b.Notes, i18n.Sprintf("%s: %s", "%s：%s", note, strings.Join(names, ", ")))
 	}
+}
+
+// noteWho adds a note about the students with an attempt to whom it applies.
+func (b *GradeBook) noteWho(note i18n.Text, applies func(*Grade) bool) {
+	b.noteAll(note, b.who(func(g *Grade) bool { return g.attempt != nil && applies(g) }))
 }
 
 // noteAttempts says what to check about the attempts that count.
 func (b *GradeBook) noteAttempts() {
+	b.noteWho(i18n.New("The order of the last two attempts is unknown. To decide it, set their times or attempt in the course file",
+		"无法确定最后两次提交的先后。要自己决定，请在课程文件里设置提交时间或 attempt"),
+		func(g *Grade) bool { return g.student.UnknownOrder() && b.folder.chosen(g.student) == nil })
 	b.noteWho(i18n.New("Graded with a teammate's submission", "按队友的提交评分"),
 		func(g *Grade) bool { return g.attempt.Author() != nil && g.attempt.Author() != g.student })
 	b.noteWho(i18n.New("Graded with the submission of a former team. If that team was a mistake, pass the download with the new list",
 		"按以前小组的提交评分。如果原来的分组有误，请同时给出下载的文件和新名单"),
-		func(g *Grade) bool { return g.student.OfFormerTeam(g.attempt) })
+		func(g *Grade) bool { return g.restsOn(g.student.OfFormerTeam) })
 	b.noteWho(i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		func(g *Grade) bool { return g.student.Draft })
-	b.noteWho(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"),
-		func(g *Grade) bool { return g.student.Outdated })
+	b.noteAll(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"),
+		b.who(func(g *Grade) bool { return g.student.Outdated }))
+	b.noteWho(i18n.New("The last attempt has a new time, but the same code. If the download is older than the table, pass the new one with it",
+		"最后一次提交的时间是新的，代码却没有变。如果下载的文件比表格旧，请同时给出新的下载文件和表格"),
+		func(g *Grade) bool { return g.student.Redated() })
 	b.noteWho(i18n.New(
 		"Not graded, because the layout is unknown. Ask for another submission, set the student's points, or set folder and add --regrade",
 		"无法识别目录结构，所以没有评分。请让学生重新提交，或为其设置 points，或设置 folder 并加上 --regrade"),
@@ -92,6 +121,16 @@ func (b *GradeBook) noteExceptions(c *Course) {
 			"Only the tests that %s has too cost points. Further tests are advice",
 			"只有 %s 也有的测试计分，额外的测试只作为建议", c.Profile))
 	}
+	if len(c.deadlines) > 0 {
+		b.noteWho(i18n.New("attempt in the course file counts for all parts, also later ones. For one part, set attempts.PART",
+			"课程文件里的 attempt 对所有部分生效，包括之后的部分。只针对一个部分时，请设置 attempts.PART"),
+			func(g *Grade) bool { return b.folder.chosen(g.student) != nil })
+		b.noteAll(i18n.New("points in the course file replaces the total, so later parts add nothing. To add points, set adjust",
+			"课程文件里的 points 会替换总分，之后的部分不再加分。要加分，请设置 adjust"),
+			b.who(func(g *Grade) bool {
+				return b.folder.rules[g.student] != nil && b.folder.rules[g.student].Points != nil
+			}))
+	}
 	if nobody := b.folder.nobodys; len(nobody) > 0 {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"The course file has exceptions for students who are not in the grade book: %s. Write the names as in grades.csv",
@@ -101,7 +140,7 @@ func (b *GradeBook) noteExceptions(c *Course) {
 
 // noteLateness says who loses points for lateness, and whose lateness can't be judged.
 func (b *GradeBook) noteLateness(c *Course) {
-	if !c.hasDeadline() || c.Late.PerDay == 0 && c.Late.MaxDays == 0 {
+	if len(c.deadlines) == 0 && (!c.hasDeadline() || c.Late.PerDay == 0 && c.Late.MaxDays == 0) {
 		return
 	}
 	b.noteWho(i18n.New("Late penalty", "迟交扣分"), func(g *Grade) bool { return g.penalized })
@@ -114,29 +153,33 @@ func (b *GradeBook) noteLateness(c *Course) {
 				return otherSeason(due, g.Submitted) && c.late().Days(due, shifted) != c.late().Days(due, g.Submitted)
 			})
 		})
-	var unknown, late []string
-	for _, g := range b.Students {
-		switch {
-		case !g.Submitted.IsZero() || g.Path == "":
-		case g.Late:
-			late = append(late, g.ID)
-		default:
-			unknown = append(unknown, g.ID)
-		}
+	b.noteAll(i18n.New("A table has a time that fits no attempt, so it is not used. Pass the table together with its download",
+		"表格里的时间与任何一次提交都对不上，所以没有使用。请同时给出该表格和对应的下载文件"),
+		b.who(func(g *Grade) bool { return g.student.StrayTime }))
+	b.noteWho(i18n.New("The code and its time come from separate commands. To confirm that they belong together, pass both files at once",
+		"代码和提交时间来自不同的命令。要确认它们对应，请同时给出这两个文件"),
+		func(g *Grade) bool { return g.restsOn(func(a *roll.Attempt) bool { return a.Apart }) })
+
+	// Canvas marks late files, which is enough if there is only one deadline.
+	unmarked := func(a *roll.Attempt) bool { return a.System != lms.Canvas || len(c.deadlines) > 0 }
+	undated := func(late bool) []string {
+		return b.who(func(g *Grade) bool {
+			return g.restsOn(func(a *roll.Attempt) bool { return a.When().IsZero() && a.Late == late && (late || unmarked(a)) })
+		})
 	}
-	if len(late) > 0 {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Marked as late, but without a time, so there is no late penalty: %s. Add the times in a class list",
-			"标记为迟交，但没有提交时间，所以没有扣分：%s。请在学生名单里写上时间", few(late)))
+	advice := i18n.New("Pass the download together with a table of its times, or set submitted in the course file",
+		"请同时给出下载的文件和写有提交时间的表格，或在课程文件里设置 submitted")
+	if names := undated(true); names != nil {
+		b.unresolved(i18n.Sprintf("Marked as late, but without a time, so there is no late penalty: %s. %s",
+			"标记为迟交，但没有提交时间，所以没有扣分：%s。%s", strings.Join(names, ", "), advice))
 	}
-	if len(unknown) > 0 && (!b.marksLate() || len(c.deadlines) > 0) {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Without a submission time, there is no late penalty: %s. Add the times in a class list",
-			"没有提交时间，所以无法判断是否迟交：%s。请在学生名单里写上时间", few(unknown)))
+	if names := undated(false); names != nil {
+		b.unresolved(i18n.Sprintf("Without a submission time, there is no late penalty: %s. %s",
+			"没有提交时间，所以无法判断是否迟交：%s。%s", strings.Join(names, ", "), advice))
 	}
 }
 
-// marksLate reports whether all submissions come from Canvas, which marks late ones.
-func (b *GradeBook) marksLate() bool {
-	return !slices.ContainsFunc(b.Students, func(g *Grade) bool { return g.Path != "" && g.System != lms.Canvas })
+// unresolved adds a note about grades that may be wrong.
+func (b *GradeBook) unresolved(note i18n.Text) {
+	b.Notes, b.Unresolved = append(b.Notes, note), append(b.Unresolved, note)
 }

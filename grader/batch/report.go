@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/report/export"
 )
@@ -45,7 +46,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	var extended time.Time
 	for _, student := range enrolled(f.Roll) { // also those without a grade
 		for _, p := range lab.Parts {
-			extended = later(extended, f.dueFor(student, p))
+			extended = later(extended, f.dueFor([]*roll.Student{student}, p))
 		}
 	}
 	v := c.viewOf(now, extended)
@@ -55,7 +56,11 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	}
 	b.noteExceptions(c)
 	b.noteLateness(c)
+	b.noteExtensions(lab)
 	b.noteAttempts()
+	if err := s.noteFalls(b, past); err != nil {
+		return nil, err
+	}
 	if err := s.compare(b, past); err != nil {
 		return nil, err
 	}
@@ -70,6 +75,9 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []export.Format) error {
 	b.wrote("grades.csv")
 	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
+		return err
+	}
+	if err := s.writeLists(b); err != nil {
 		return err
 	}
 	if err := s.similar(b, b.folder.course, lab); err != nil {

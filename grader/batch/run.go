@@ -44,6 +44,9 @@ type Options struct {
 	// Remove names students to remove from the results. OnlyThese removes those who are not in Class.
 	Remove    []string
 	OnlyThese bool
+	// Withdraw names files of earlier batches that no longer count: by their path, by their ID in inputs.csv,
+	// or by the folder that they were merged from.
+	Withdraw []string
 	// Tell, if not nil, is called with messages for the instructor.
 	Tell func(i18n.Text)
 }

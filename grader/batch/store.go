@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -31,10 +32,12 @@ import (
 //	costs/KEY.json         what the grading took
 //	labs/HASH.zip          the tests of these results
 //	batch.json             the students and their submissions, derived from the facts
+//	highest.json           the best grade that each student has had
 //	the rest               written by Report from these files
 type Store struct {
 	dir     string
-	records *sync.Map // those read so far, by key; nil unless the folder is locked
+	records *sync.Map       // those read so far, by key; nil unless the folder is locked
+	tell    func(i18n.Text) // see Lock
 }
 
 var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
@@ -103,6 +106,28 @@ func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error 
 	}
 	w.Write(around[len(items)])
 	return w.Flush()
+}
+
+// referenced returns the hashes of the submissions and the keys of the records that facts need.
+func referenced(log ledger.Log, spec *Spec) map[string]bool {
+	all := make(map[string]bool)
+	_, keys := log.Results()
+	for submission, records := range keys {
+		for _, name := range append(records, submission) {
+			all[name] = true
+		}
+	}
+	for _, f := range log {
+		if f.Course != nil {
+			all[f.Course.Given] = true
+		}
+		for _, file := range f.Input.Files() {
+			for _, a := range file.Attempts {
+				all[a.Submission], all[spec.Key(a.Submission)] = true, true
+			}
+		}
+	}
+	return all
 }
 
 func (s *Store) path(kind, key, ext string) string { return filepath.Join(s.dir, kind, key+ext) }

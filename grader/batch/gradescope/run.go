@@ -192,7 +192,8 @@ func courseIn(file string, meta *metadata) (*batch.Course, error) {
 	course.Limits.Time.Duration = cmp.Or(course.Limits.Time.Duration, defaultTime)
 	course.Given, course.Groups = "", "teams"
 	for _, s := range course.Students {
-		s.Attempt = "" // there, instructors activate a submission instead
+		// These name attempts of a results folder. On Gradescope, instructors activate a submission instead.
+		s.Attempt, s.Attempts, s.Submitted, s.Team = "", nil, nil, nil
 	}
 	return course, nil
 }

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,26 +10,45 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Format is the version of a Fact's JSON form.
-const Format = 1
+// Format is the version of a Fact's JSON form. Format 1 has fewer fields, and is read as it is.
+const Format = 2
 
 // A Fact is what one command added to a results folder.
 type Fact struct {
 	Format   int       `json:"format"`
 	Received time.Time `json:"received,omitzero"` // orders the facts
+	// After names the latest facts before this one, so that Read notices a missing file.
+	After []string `json:"after,omitempty"`
+	// From has the folders through which merges have brought the fact, the last one first.
+	From []string `json:"from,omitempty"`
 	// Imported is the hash of the batch.json of an earlier release that the fact was made from.
 	Imported string `json:"imported,omitempty"`
 	// LostCourse means that its grades followed a course file, which that release did not store.
 	LostCourse bool `json:"lostCourse,omitempty"`
 
-	Input    *Input   `json:"input,omitempty"`
-	Course   *Course  `json:"course,omitempty"`
-	Results  *Results `json:"results,omitempty"`
-	Removed  []Person `json:"removed,omitempty"`
-	Restored []Person `json:"restored,omitempty"`
+	Input   *Input   `json:"input,omitempty"`
+	Course  *Course  `json:"course,omitempty"`
+	Results *Results `json:"results,omitempty"`
+	Removed []Person `json:"removed,omitempty"`
+	// Restored and LeftOut follow from Input: it names the former again, and lacks the latter.
+	Restored  []Person `json:"restored,omitempty"`
+	LeftOut   []Person `json:"leftOut,omitempty"`
+	Withdrawn []Ref    `json:"withdrawn,omitempty"`
+	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
+	// erasure changes many facts by writing one file.
+	Holds map[string]*Fact `json:"holds,omitempty"`
 
-	id   string // the hash of its file
+	id   string // its name: the hash of the file that it had first
 	data []byte // its file, until it is saved
+}
+
+// Legacy reports whether the fact has format 1. That release gave some inputs another meaning, which they keep.
+func (f *Fact) Legacy() bool { return f.Format == 1 }
+
+// Ref names a File in a fact.
+type Ref struct {
+	Fact   string `json:"fact"`
+	Source string `json:"source"`
 }
 
 // Input is what the arguments of a command contained.
@@ -38,6 +58,8 @@ type Input struct {
 	Systems  map[lms.System]int `json:"systems,omitempty"`
 	Unused   []lms.Unused       `json:"unused,omitempty"`
 	Notes    []i18n.Text        `json:"notes,omitempty"`
+
+	files []*File // see Files
 }
 
 // Person is a student or a team as one file names them.
@@ -81,9 +103,10 @@ type Attempt struct {
 	Own bool `json:"own,omitempty"`
 	// Failed means that the code couldn't be read, through no fault of the student.
 	Failed bool `json:"failed,omitempty"`
-	// Reverted means that Source has changed back to code that the folder already knows.
-	Reverted bool `json:"reverted,omitempty"`
 }
+
+// Work is equal for attempts with the same code under the same name.
+func (a *Attempt) Work() string { return a.ID + "\x00" + a.Number + "\x00" + a.Submission }
 
 // Grouping says what a table means by a group.
 type Grouping string
@@ -105,8 +128,8 @@ type Table struct {
 	KeyColumn string `json:"keyColumn,omitempty"`
 	// UploadOnly means that the grade book adds nobody to the class.
 	UploadOnly bool `json:"uploadOnly,omitempty"`
-	// Reverted means that Source has changed back to a table that the folder already knows.
-	Reverted bool `json:"reverted,omitempty"`
+	// List means that Source is a class list, which the instructor can correct.
+	List bool `json:"list,omitempty"`
 
 	hash string
 }
@@ -115,10 +138,25 @@ type Table struct {
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
-		contents.Source, contents.Reverted = "", false
+		contents.Source, contents.List = "", false
 		t.hash = Hash(encode(contents))
 	}
 	return t.hash
+}
+
+// HasTimes reports whether the table says when anyone submitted.
+func (t *Table) HasTimes() bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Submitted.IsZero() })
+}
+
+// without returns a copy of the table that lacks some rows.
+func (t Table) without(gone func(*Person) bool) Table {
+	rows := t.Rows
+	if t.Book != nil {
+		t.Book = t.Book.Only(func(i int) bool { return i >= len(rows) || !gone(&rows[i].Person) })
+	}
+	t.Rows, t.hash = slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return gone(&r.Person) }), ""
+	return t
 }
 
 // Row is what a table says about a student.
@@ -128,6 +166,9 @@ type Row struct {
 	Submitted Stamp  `json:"submitted,omitzero"`
 	Extension Stamp  `json:"extension,omitzero"`
 	Draft     bool   `json:"draft,omitempty"`
+
+	// Corrected is the index of a later fact that has set Submitted, or 0. See Log.InForce.
+	Corrected int `json:"-"`
 }
 
 // Course is a version of the course file.

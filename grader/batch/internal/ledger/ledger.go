@@ -1,6 +1,8 @@
 // Package ledger stores what a results folder was given. Each command adds at most one file, which never
-// changes and is named by its hash. So a command takes effect completely or not at all, and the union of
-// two folders is the union of their files.
+// changes and is named by its hash. So a command takes effect completely or not at all.
+//
+// A later fact can withdraw or correct an input. [Log.InForce] returns what is left, and grades depend only
+// on that and on the course file.
 //
 // It must not know who is who, or what anything is worth.
 package ledger
@@ -12,8 +14,10 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -39,17 +43,54 @@ func encode(v any) []byte {
 	return b
 }
 
-// Read reads the facts in a folder, which needn't exist. A damaged fact is an error, because skipping it
-// would change grades.
+// latestFile names the facts that no other one names in After.
+const latestFile = "latest.txt"
+
+// Read reads the facts in a folder, which needn't exist. A damaged or missing fact is an error, because
+// skipping it would change grades.
 func Read(dir string) (Log, error) {
+	// This comes first, because another command may add facts in the meantime.
+	latest, err := os.ReadFile(filepath.Join(dir, latestFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	files, err := readFiles(dir)
+	if err != nil {
+		return nil, err
+	}
+	byID, needed := make(map[string]*Fact), strings.Fields(string(latest))
+	for _, f := range files {
+		byID[f.id] = f
+	}
+	for _, f := range files {
+		for id, held := range f.Holds {
+			held.id, byID[id] = id, held
+		}
+		needed = append(needed, f.After...)
+	}
+	for _, id := range needed {
+		if byID[id] == nil {
+			return nil, Missing(filepath.Join(dir, id+".json"))
+		}
+	}
+	return slices.SortedFunc(maps.Values(byID), compare), nil
+}
+
+// Missing returns the error for a file or folder of facts that is gone.
+func Missing(name string) error {
+	return i18n.Errorf(
+		"%s is missing, and grades depend on it. Restore it from a backup, or pass all files again with a new folder for the results",
+		"缺少 %s，而成绩依赖于它。请从备份中恢复，或换一个结果文件夹，重新给出所有文件", name)
+}
+
+func readFiles(dir string) (files Log, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	var log Log
 	for _, e := range entries {
 		id, ok := strings.CutSuffix(e.Name(), ".json")
-		if !ok || len(id) != 2*sha256.Size {
+		if !ok || !isName(id) {
 			continue
 		}
 		name := filepath.Join(dir, e.Name())
@@ -58,16 +99,28 @@ func Read(dir string) (Log, error) {
 			return nil, err
 		}
 		f := &Fact{id: id}
-		if Hash(b) != id {
+		readable := json.Unmarshal(b, f) == nil && f.Format >= 1 && f.Format <= Format
+		if Hash(b) != id || !holdsFacts(f) {
 			return nil, i18n.Errorf("%s is damaged or was edited. Restore it from a backup", "%s 已损坏或被改动过。请从备份中恢复", name)
 		}
-		if json.Unmarshal(b, f) != nil || f.Format != Format {
+		if !readable {
 			return nil, i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", name)
 		}
-		log = append(log, f)
+		files = append(files, f)
 	}
-	slices.SortFunc(log, compare)
-	return log, nil
+	slices.SortFunc(files, compare)
+	return files, nil
+}
+
+var isName = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
+
+func holdsFacts(f *Fact) bool {
+	for id, held := range f.Holds {
+		if held == nil || !isName(id) {
+			return false
+		}
+	}
+	return true
 }
 
 func compare(a, b *Fact) int { return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id)) }
@@ -75,10 +128,11 @@ func compare(a, b *Fact) int { return cmp.Or(a.Received.Compare(b.Received), cmp
 // Add returns the log with one more fact, unless that is empty. The fact is the last one even if a clock
 // was wrong.
 func (l Log) Add(f Fact, now time.Time) Log {
-	if f.Input == nil && f.Course == nil && f.Results == nil && len(f.Removed)+len(f.Restored) == 0 {
+	if f.Input == nil && f.Course == nil && f.Results == nil &&
+		len(f.Removed)+len(f.Restored)+len(f.LeftOut)+len(f.Withdrawn)+len(f.Holds) == 0 {
 		return l
 	}
-	f.Format, f.Received = Format, now.UTC()
+	f.Format, f.Received, f.After = Format, now.UTC(), l.latest()
 	if n := len(l); n > 0 && !f.Received.After(l[n-1].Received) {
 		f.Received = l[n-1].Received.Add(1)
 	}
@@ -87,27 +141,78 @@ func (l Log) Add(f Fact, now time.Time) Log {
 	return append(slices.Clip(l), &f)
 }
 
-// Union returns the facts of both logs. other was read from dir.
-func (l Log) Union(other Log, dir string) (Log, error) {
-	all := slices.Clone(l)
-	for _, f := range other {
-		i, known := slices.BinarySearchFunc(all, f, compare)
-		if known {
-			continue
+func (l Log) latest() (ids []string) {
+	named := make(map[string]bool)
+	for _, f := range slices.Backward(l) {
+		if !named[f.id] {
+			ids = append(ids, f.id)
 		}
-		if f.data == nil {
-			var err error
-			if f.data, err = os.ReadFile(filepath.Join(dir, f.id+".json")); err != nil {
-				return nil, err
-			}
+		for _, id := range f.After {
+			named[id] = true
 		}
-		all = slices.Insert(all, i, f)
 	}
-	return all, nil
+	return ids
 }
 
-// Save writes the facts that Add and Union have added.
+// Hold is like Add for a fact that holds others. They replace the facts with the same names.
+func (l Log) Hold(f Fact, facts Log, now time.Time) Log {
+	f.Holds = make(map[string]*Fact)
+	for _, held := range facts {
+		held.Holds, held.data, f.Holds[held.id] = nil, nil, held
+	}
+	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Fact) bool { return f.Holds[x.id] != nil }), facts...)
+	slices.SortFunc(all, compare)
+	return all.Add(f, now)
+}
+
+// Rewrite returns the log after edit has changed a copy of each fact. edit must replace what the copy
+// points to, and not change it. Save then removes all earlier files.
+func (l Log) Rewrite(edit func(*Fact), now time.Time) Log {
+	var all Log
+	for _, f := range l {
+		g := *f
+		edit(&g)
+		all = append(all, &g)
+	}
+	stored := make(map[Ref]bool)
+	for _, f := range all {
+		for _, file := range f.Input.Files() {
+			stored[Ref{f.id, file.Source}] = true
+		}
+	}
+	for _, f := range all { // a path can contain a name
+		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(r Ref) bool { return !stored[r] })
+	}
+	return l.Hold(Fact{}, all, now)
+}
+
+// Take returns the facts of another folder that l lacks, for Hold. They keep their inputs and results, and
+// their course files if courses is set. They lose their removals, and withdrawals of l's own inputs.
+func (l Log) Take(other Log, from string, courses bool) (taken Log) {
+	known, own := make(map[string]bool), make(map[string]bool)
+	for _, f := range l {
+		known[f.id], own[f.id] = true, f.From == nil
+		if f.Imported != "" {
+			known[f.Imported] = true
+		}
+	}
+	for _, f := range other {
+		if known[f.id] || known[f.Imported] {
+			continue
+		}
+		g := &Fact{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
+			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(r Ref) bool { return own[r.Fact] })}
+		if courses {
+			g.Course, g.LostCourse = f.Course, f.LostCourse
+		}
+		taken = append(taken, g)
+	}
+	return taken
+}
+
+// Save writes the facts that are new, and removes the files that they replace.
 func (l Log) Save(dir string) error {
+	held := make(map[string]bool)
 	for _, f := range l {
 		if f.data != nil {
 			if err := disk.Write(filepath.Join(dir, f.id+".json"), f.data); err != nil {
@@ -115,48 +220,19 @@ func (l Log) Save(dir string) error {
 			}
 			f.data = nil
 		}
-	}
-	return nil
-}
-
-// each calls visit for each attempt and table, with the place where it was found and its contents.
-func (in *Input) each(visit func(place, contents string, reverted *bool)) {
-	for i := range in.Attempts {
-		if a := &in.Attempts[i]; !a.Failed {
-			who := a.ID + "\x00" + a.Number
-			visit(a.Source+"\x00"+who, who+a.Submission, &a.Reverted)
+		for id := range f.Holds {
+			held[id] = true
 		}
 	}
-	for i := range in.Tables {
-		t := &in.Tables[i]
-		visit(t.Source, t.Hash(), &t.Reverted)
-	}
-}
-
-// IsNew reports whether an input adds anything. Passing an old file again doesn't, but changing a file
-// back does. IsNew marks those parts of the input as Reverted.
-func (l Log) IsNew(in *Input) bool {
-	known := make(map[string]bool)
-	last := make(map[string][]string) // contents by place
-	plain, isNew := string(encode(in)), len(in.Attempts)+len(in.Tables) > 0
-	for _, f := range l {
-		if f.Input == nil {
-			continue
+	for id := range held {
+		if err := disk.Remove(filepath.Join(dir, id+".json")); err != nil {
+			return err
 		}
-		old := *f.Input
-		old.Attempts, old.Tables = slices.Clone(old.Attempts), slices.Clone(old.Tables)
-		now := make(map[string][]string)
-		old.each(func(place, contents string, reverted *bool) {
-			now[place] = append(now[place], contents)
-			known[contents], last[place], *reverted = true, now[place], false
-		})
-		isNew = isNew && string(encode(old)) != plain
 	}
-	in.each(func(place, contents string, reverted *bool) {
-		*reverted = known[contents] && last[place] != nil && !slices.Contains(last[place], contents)
-		isNew = isNew || *reverted
-	})
-	return isNew
+	if len(l) == 0 {
+		return nil
+	}
+	return disk.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.latest(), "\n")+"\n"))
 }
 
 // Courses returns the course files in use, and the names of their facts for Course.Replaces. There are

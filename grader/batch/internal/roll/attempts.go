@@ -2,6 +2,7 @@ package roll
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"path/filepath"
 	"slices"
@@ -11,19 +12,19 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// An offer is an attempt in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
+// An offer is code in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
 type offer struct {
 	*ledger.Attempt
-	fact   int
-	passed int      // the last fact with the same code from the same person
-	serial uint64   // Canvas numbers files in the order of their upload; 0 elsewhere
-	by     *mention // nil if it is named after a team
-	author *Student
-	group  *group
-	owners []*Student // whom it counts for
+	fact     int
+	download string   // the contents of its file
+	serial   uint64   // Canvas numbers files in the order of their upload; 0 elsewhere
+	reverted bool     // its file has changed back to code that the folder already knows
+	by       *mention // nil if it is named after a team
+	author   *Student
+	group    *group    // at the time of the fact
+	claim    statement // the time that its command gives it
 }
 
 func serial(a *ledger.Attempt) (n uint64) {
@@ -43,45 +44,34 @@ func serial(a *ledger.Attempt) (n uint64) {
 	return n
 }
 
-// A statement says when something was submitted.
-type statement struct {
-	stamp  ledger.Stamp
-	at     time.Time // zero if nobody said
-	source string
-	listed bool // by a class list, which can correct a time; a system only reports one
-	stale  bool // by a table that was passed before
-}
+// A work is the offers with the same code from the same author. It is one attempt, unless the author
+// submitted it again.
+type work struct{ offers []*offer }
 
-func (b *builder) statement(stamp ledger.Stamp, t *sheet) statement {
-	if stamp.IsZero() {
-		return statement{}
-	}
-	st := statement{stamp: stamp, at: b.Time(stamp)}
-	if t != nil {
-		st.source, st.listed, st.stale = t.Source, t.Book == nil, !t.fresh
-	}
-	return st
-}
-
-func (s statement) known() bool { return !s.at.IsZero() }
-
-// beats reports whether s counts rather than another statement of the same command.
-func (s statement) beats(other statement) bool {
-	if s.known() && other.known() && s.listed != other.listed {
-		return s.listed
-	}
-	return s.at.After(other.at)
-}
-
-// Attempt is one of a student's attempts.
+// Attempt is code that a student or a team submitted at one time. Teammates share it.
 type Attempt struct {
-	*offer
-	Received time.Time
-	when     statement
+	*offer // see builder.home
+	// Label names it in the course file: the beginning of the code's hash, and a number if that isn't unique.
+	Label    string
+	Team     []*Student // who made it; only the author without a team
+	TeamName string
+	TeamSet  bool // by SetTeam
+	// Apart means that the time comes from another command than the code, and was the only one that fits.
+	Apart bool
+
+	offers  []*offer
+	arrived int // the fact that brought it
+	when    statement
 }
 
-// When returns the time of the submission, from whichever file knows it.
+// When returns the time of the submission, which is zero if it is unknown.
 func (a *Attempt) When() ledger.Stamp { return a.when.stamp }
+
+// TimeSource returns the file that has the time.
+func (a *Attempt) TimeSource() string { return a.when.source }
+
+// Fact returns the index of the fact that decides the attempt's team.
+func (a *Attempt) Fact() int { return a.fact }
 
 // Author returns who submitted the attempt, or nil if it carries the name of a team.
 func (a *Attempt) Author() *Student { return a.author }
@@ -89,7 +79,7 @@ func (a *Attempt) Author() *Student { return a.author }
 // order compares when two attempts were submitted. It returns 0 if that is unknown.
 func order(a, b *Attempt) int {
 	switch {
-	case a.serial != 0 && b.serial != 0:
+	case a.serial != 0 && b.serial != 0 && !a.when.final && !b.when.final:
 		return cmp.Compare(a.serial, b.serial)
 	case a.when.known() && b.when.known():
 		return a.when.at.Compare(b.when.at)
@@ -109,166 +99,209 @@ func sorted(arrived []*Attempt) (all []*Attempt) {
 	return all
 }
 
-// timeIn returns what the tables of a fact say about the time of an attempt. A team has one time.
-func (o *offer) timeIn(fact int) (st statement) {
-	if o.author != nil && o.author.times[fact].known() {
-		return o.author.times[fact]
+// joinAttempts gives the students their attempts.
+func (b *builder) joinAttempts() {
+	groups := b.groups()
+	for _, o := range b.offers {
+		if o.by == nil {
+			o.group = named(o, groups[groupKey(o.ID)])
+			continue
+		}
+		o.author = o.by.root().student
+		o.group, o.author.offers = o.author.groupAt(o.fact), append(o.author.offers, o)
+		o.author.InLast = o.author.InLast || o.fact == b.last
 	}
-	for _, s := range o.owners {
-		if (len(o.owners) == 1 || s.groupAt(fact) == o.group) && s.times[fact].beats(st) {
-			st = s.times[fact]
+	works := b.findWorks()
+	all := b.findTeams(groups, works)
+	b.claimTimes()
+	settle(works)
+
+	var attempts []*Attempt
+	for _, w := range works {
+		attempts = append(attempts, w.attempts()...)
+	}
+	slices.SortStableFunc(attempts, func(x, y *Attempt) int { return x.arrived - y.arrived })
+	for _, a := range attempts {
+		b.share(a)
+	}
+	for _, o := range slices.Backward(b.offers) { // a wrong path replaces no result, and is no zero
+		if o.Failed && !slices.ContainsFunc(o.team(), func(s *Student) bool { return s.Attempts != nil }) {
+			b.share(&Attempt{offers: []*offer{o}, arrived: o.fact, when: b.statement(o.Submitted, o.Source, o.fact)})
 		}
 	}
-	return st
+	b.setMates(all)
+	for _, s := range b.Students {
+		b.matchLooseTimes(s)
+	}
+	for _, s := range b.Students {
+		own := func(a *Attempt) int { // it counts if a teammate's arrived with it, in no known order
+			if a.author == s {
+				return 1
+			}
+			return 0
+		}
+		slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.arrived-y.arrived, own(x)-own(y)) })
+		s.Attempts = sorted(s.Attempts)
+		b.noteStrayTimes(s)
+	}
 }
 
-// replay determines a student's attempts.
-func (b *builder) replay(s *Student) {
-	offers := slices.DeleteFunc(slices.Clone(s.offers), func(o *offer) bool { return o.Failed })
-	if n := len(s.offers); len(offers) == 0 && n > 0 { // a wrong path replaces no result, and is no zero
-		offers = s.offers[n-1:]
+// findWorks groups the offers that could be read.
+func (b *builder) findWorks() (all []*work) {
+	type key struct {
+		author           *Student
+		team, submission string
 	}
-	var h history
-	for fact := range b.log {
-		n := 0
-		for n < len(offers) && offers[n].fact == fact {
-			n++
+	similar := make(map[key][]*work)
+	for _, o := range b.offers {
+		if o.Failed {
+			continue
 		}
-		for _, a := range b.dated(s, offers[:n]) {
-			h.add(a)
+		k := key{author: o.author, submission: o.Submission}
+		if o.author == nil {
+			k.team = groupKey(o.ID)
 		}
-		if last := h.last(); n == 0 && last != nil {
-			h.restate(last, last.timeIn(fact))
-		} else if n == 0 && s.times[fact].beats(h.next) {
-			h.next = s.times[fact]
+		i := slices.IndexFunc(similar[k], func(w *work) bool { return o.repeats(w.offers[0]) })
+		if i < 0 {
+			w := &work{}
+			i, all, similar[k] = len(similar[k]), append(all, w), append(similar[k], w)
 		}
-		offers = offers[n:]
-	}
-	s.Attempts, s.Outdated = sorted(h.arrived), h.next.known() && !h.next.listed
-	if n := len(s.Attempts); n > 1 && !s.Removed {
-		x, y := s.Attempts[n-2], s.Attempts[n-1]
-		if order(x, y) == 0 && x.Received.Equal(y.Received) && x.Submission != y.Submission {
-			b.Notes = append(b.Notes, i18n.Sprintf(
-				"The order of the last two attempts of %s is unknown, so %.8s is taken as the later one. To choose, set attempt in the course file",
-				"无法确定 %s 最后两次提交的先后，所以把 %.8s 当作较晚的一次。要自己选择，请在课程文件里设置 attempt", s.ID, y.Submission))
-		}
-	}
-}
-
-// dated returns a student's offers of one fact with their times. The student's own come last.
-func (b *builder) dated(s *Student, offers []*offer) []*Attempt {
-	var all, own []*Attempt
-	for _, o := range offers {
-		var list *sheet
-		for _, t := range b.sheets {
-			if t.fact == o.fact && t.Source == o.Source && o.System != lms.Gradescope && b.log[o.fact].Imported == "" {
-				list = t
-			}
-		}
-		a := &Attempt{o, b.log[o.fact].Received, b.statement(o.Submitted, list)}
-		if o.author == s {
-			own = append(own, a)
-		} else {
-			all = append(all, a)
-		}
-	}
-	all = sorted(append(all, own...))
-	for i, a := range all {
-		k := slices.IndexFunc(all[i+1:], func(x *Attempt) bool { return x.author == a.author })
-		if k < 0 { // tables have the time of the last one
-			if st := a.timeIn(a.fact); st.listed || !a.when.known() {
-				a.when = st
-			}
-		} else if x := all[i+1+k]; order(a, x) == 0 && a.Submission != x.Submission && a.fact == b.last {
-			b.Twice = i18n.Errorf(
-				"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
-				"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
-		}
+		similar[k][i].offers = append(similar[k][i].offers, o)
 	}
 	return all
 }
 
-// history pairs a student's code with its times, which can arrive before it, with it or after it.
-type history struct {
-	arrived []*Attempt
-	// next is a time that may belong to code that hasn't arrived yet. If it was taken as a correction in
-	// the meantime, corrected had the time before.
-	next, before statement
-	corrected    *Attempt
-}
-
-func (h *history) last() *Attempt {
-	if len(h.arrived) == 0 {
-		return nil
+// repeats reports whether two offers with the same name and code can be the same submission.
+func (o *offer) repeats(old *offer) bool {
+	if o.serial != 0 && old.serial != 0 {
+		return o.serial == old.serial
 	}
-	return sorted(h.arrived)[len(h.arrived)-1]
+	otherSection := o.author == nil && o.group != nil && old.group != nil && o.group != old.group && o.Source != old.Source
+	return !otherSection
 }
 
-// isNews reports whether a statement has a time that no attempt has.
-func (h *history) isNews(st statement) bool {
-	return st.known() && !slices.ContainsFunc(h.arrived, func(a *Attempt) bool { return a.when.at.Equal(st.at) })
-}
-
-// add adds an attempt, unless it repeats one.
-func (h *history) add(a *Attempt) {
-	var same *Attempt
-	for _, x := range h.arrived {
-		if x.Submission == a.Submission && (x.serial == a.serial || x.serial == 0 || a.serial == 0) {
-			same = x
+// attempts splits a work by the times of its offers.
+func (w *work) attempts() (all []*Attempt) {
+	for _, o := range w.offers {
+		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.claim.known() && a.when.at.Equal(o.claim.at) })
+		if i < 0 {
+			if i = len(all) - 1; i < 0 || o.resubmits(all[i]) {
+				i, all = i+1, append(all, &Attempt{arrived: o.fact})
+			}
+			if o.claim.corrects(all[i].when) {
+				all[i].when = o.claim
+			}
 		}
+		all[i].offers = append(all[i].offers, o)
 	}
-	if same != nil && !h.resubmitted(same, a) {
-		if same.Own { // an earlier release didn't keep the name and number of the team
-			same.offer = a.offer
-		}
-		if last := h.last(); same.when.known() && a.when.at.After(same.when.at) && a.when.at.After(last.when.at) {
-			same = last // an old download with a new table
-		}
-		h.restate(same, a.when)
-		return
-	}
-	if !a.when.known() {
-		a.when = h.next
-	}
-	if h.corrected != nil && a.when.at.Equal(h.next.at) {
-		h.corrected.when = h.before
-	}
-	if !a.when.at.Before(h.next.at) {
-		h.next, h.corrected = statement{}, nil
-	}
-	h.arrived = append(h.arrived, a)
+	return all
 }
 
-// resubmitted reports whether a is another attempt than old, although the code is the same.
-func (h *history) resubmitted(old, a *Attempt) bool {
-	switch {
-	case a.Reverted && old != h.last():
-		return true
-	case a.serial != 0:
+// resubmits reports whether an offer is another attempt than a, although the code is the same.
+func (o *offer) resubmits(a *Attempt) bool {
+	switch first := a.offers[0]; {
+	case o.serial != 0:
 		return false
-	case !old.when.known() || !h.last().when.known() || !h.isNews(a.when) || a.when.stale:
-		return false
-	case !a.when.listed:
-		return !old.when.listed
+	case !o.claim.known() || !a.when.known():
+		return o.reverted
+	case !o.claim.listed:
+		return !a.when.listed
+	case o.claim.source == a.when.source && o.Source == first.Source && o.fact != first.fact: // the list was edited
+		return o.reverted
 	}
-	edited := old.fact != a.fact && old.when.source == a.when.source && old.Source == a.Source
-	return a.when.at.After(old.when.at) && !edited
+	return !o.claim.stale && o.claim.at.After(a.when.at)
 }
 
-// restate applies a time that arrived without new code.
-func (h *history) restate(a *Attempt, st statement) {
-	switch {
-	case !h.isNews(st):
-	case !a.when.known():
-		a.when = st
-	case st.stale:
-	case st.listed:
-		h.next, h.corrected = statement{}, nil
-		if st.at.After(a.when.at) {
-			h.next, h.before, h.corrected = st, a.when, a
-		}
-		a.when = st
-	case st.at.After(a.when.at) && !a.when.listed:
-		h.next, h.corrected = st, nil
+// share gives an attempt its team, and adds it to the attempts of the members.
+func (b *builder) share(a *Attempt) {
+	a.offer = b.home(a.offers)
+	if a.Team = a.team(); a.group != nil && a.group.team {
+		a.TeamName = a.group.name
 	}
+	owners := a.Team
+	if a.Own {
+		owners = []*Student{a.author}
+	}
+	n := 0
+	for _, s := range owners {
+		if i := slices.IndexFunc(s.Attempts, a.isTwin); i < 0 {
+			s.Attempts = append(s.Attempts, a)
+		} else if twin := s.Attempts[i]; twin.Own && !a.Own || !twin.when.known() && a.when.known() {
+			s.Attempts[i], a.when = a, cmp.Or(a.when, twin.when)
+		}
+		same := 0
+		for _, x := range s.Attempts {
+			if x.Submission == a.Submission {
+				same++
+			}
+		}
+		if n = max(n, same); !s.Removed && a.offers[len(a.offers)-1].fact == b.last {
+			s.InLast, s.Passed = true, append(s.Passed, a.Submission)
+		}
+	}
+	if a.Label = fmt.Sprintf("%.8s", a.Submission); n > 1 {
+		a.Label += "-" + strconv.Itoa(n)
+	}
+}
+
+// isTwin reports whether x is the same submission as a, under the name of a teammate.
+func (a *Attempt) isTwin(x *Attempt) bool {
+	otherTime := a.when.known() && x.when.known() && !a.when.at.Equal(x.when.at)
+	return a.Submission == x.Submission && a.author != x.author && (!otherTime || x.Own && !a.Own)
+}
+
+// Attempt returns the student's attempt with a label, or with a hash that begins with it, or nil.
+func (s *Student) Attempt(label string) *Attempt {
+	label = strings.ToLower(label)
+	for _, fits := range []func(*Attempt) bool{
+		func(a *Attempt) bool { return a.Label == label },
+		func(a *Attempt) bool { return len(label) >= 8 && strings.HasPrefix(a.Submission, label) },
+	} {
+		if i := slices.IndexFunc(s.Attempts, fits); i >= 0 {
+			return s.Attempts[i]
+		}
+	}
+	return nil
+}
+
+// copies calls visit for each member of the team, with the index of the attempt. Some systems give each
+// member a copy.
+func (a *Attempt) copies(visit func(s *Student, i int)) {
+	for _, s := range a.Team {
+		if i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x == a || x.Label == a.Label }); i >= 0 {
+			visit(s, i)
+		}
+	}
+}
+
+// SetTime corrects the time of an attempt, for all members of its team. source is the file that says so.
+func (a *Attempt) SetTime(t time.Time, source string) {
+	a.copies(func(s *Student, i int) {
+		x := s.Attempts[i]
+		x.when, x.Apart = statement{stamp: ledger.Stamp{Time: t}, at: t, source: source, final: true}, false
+		s.Attempts, s.StrayTime = sorted(s.Attempts), false
+	})
+}
+
+// SetTeam corrects whom an attempt counts for.
+func (a *Attempt) SetTeam(team []*Student) {
+	a.copies(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
+	a.Team, a.TeamName, a.TeamSet = team, "", true
+	for _, s := range team {
+		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.arrived > a.arrived })
+		if i < 0 {
+			i = len(s.Attempts)
+		}
+		s.Attempts = sorted(slices.Insert(s.Attempts, i, a))
+	}
+}
+
+// UnknownOrder reports whether nothing says which of the student's last two attempts is the later one.
+func (s *Student) UnknownOrder() bool {
+	n := len(s.Attempts)
+	if n < 2 {
+		return false
+	}
+	x, y := s.Attempts[n-2], s.Attempts[n-1]
+	return order(x, y) == 0 && x.arrived == y.arrived && x.Submission != y.Submission
 }

@@ -23,6 +23,7 @@ type mention struct {
 	// Only a root's fields below are valid.
 	files   []int             // that mention the student; a file mentions nobody twice
 	handles map[string]string // such as the number in Moodle; a student has one of each kind
+	account string            // the SIS ID and login in Canvas, which stay if it merges two accounts
 	removed bool
 	student *Student
 }
@@ -86,7 +87,8 @@ func (l level) distinct(a, b *mention) bool {
 	}
 	for kind, x := range a.handles {
 		// Moodle numbers people anew in each assignment, so an identifier overrules it. Canvas doesn't.
-		if y, ok := b.handles[kind]; ok && x != y && (l > byIdentifier || kind == string(lms.Canvas)) {
+		final := kind == string(lms.Canvas) && (a.account == "" || a.account != b.account)
+		if y, ok := b.handles[kind]; ok && x != y && (l > byIdentifier || final) {
 			return true
 		}
 	}
@@ -184,14 +186,70 @@ func (l level) join(all []*mention) (settled bool) {
 	for _, m := range all {
 		for _, x := range same[m] {
 			if same[x] != nil && m.parent == nil && x.parent == nil {
-				x.parent, m.removed = m, m.removed || x.removed
-				m.files = append(m.files, x.files...)
-				maps.Copy(m.handles, x.handles)
-				x.files, x.handles = nil, nil
+				m.adopt(x)
 			}
 		}
 	}
 	return len(same) == len(all)
+}
+
+// adopt makes two students one. Both are roots, and m is the older one.
+func (m *mention) adopt(x *mention) {
+	x.parent, m.removed, m.account = m, m.removed || x.removed, cmp.Or(x.account, m.account)
+	m.files = append(m.files, x.files...)
+	maps.Copy(m.handles, x.handles)
+	x.files, x.handles = nil, nil
+}
+
+// lookUp returns the students who fit a person on the strongest level, beginning with from, that has any.
+func (r *registry) lookUp(p *ledger.Person, from level, enrolled bool) (found []*mention) {
+	for l := from; l < levels && found == nil; l++ {
+		for _, key := range l.keys(p) {
+			for _, m := range r.with(l, key) {
+				if !slices.Contains(found, m) && (!enrolled || m.student != nil && !m.removed) {
+					found = append(found, m)
+				}
+			}
+		}
+	}
+	return found
+}
+
+// joinAccounts makes one student of each pair in Options.Same. The names are those of the class without any
+// joining, and stay valid.
+func (b *builder) joinAccounts() {
+	roots := make(map[*Student]*mention)
+	for _, m := range b.people.all {
+		roots[m.root().student] = m.root()
+	}
+	var pairs [][2]*mention
+	former := make(map[string]*mention)
+	for _, names := range b.Same {
+		one, _ := b.Find(names[0]) // the caller reports ambiguous names
+		other, _ := b.Find(names[1])
+		if one != nil && other != nil {
+			pairs = append(pairs, [2]*mention{roots[one], roots[other]})
+			former[idKey(one.ID)], former[idKey(other.ID)] = roots[one], roots[other]
+		}
+	}
+	for _, pair := range pairs {
+		x, y := pair[0].root(), pair[1].root()
+		if x.index > y.index {
+			x, y = y, x
+		}
+		if removed := x.removed && y.removed; x != y {
+			x.adopt(y)
+			x.removed = removed
+		}
+	}
+	for _, m := range b.people.all {
+		m.student = nil
+	}
+	b.enroll()
+	b.aliases = make(map[string]*Student)
+	for id, m := range former {
+		b.aliases[id] = m.root().student
+	}
 }
 
 // questions asks about each name that still fits several students.
@@ -227,22 +285,36 @@ func (r *Roll) Find(name string) (*Student, error) {
 	if s := r.byID[idKey(name)]; s != nil {
 		return s, nil
 	}
-	for l := byIdentifier; l < levels; l++ {
-		var found *Student
-		for _, key := range l.keys(&ledger.Person{ID: name}) {
-			for _, m := range present(r.people.with(l, key)) {
-				if found != nil && m.student != nil && m.student != found {
-					return nil, i18n.Errorf("%q could be %q or %q. Write the name as in grades.csv",
-						"%q 可能是 %q，也可能是 %q。请使用 grades.csv 里的名称", name, found.ID, m.student.ID)
-				}
-				found = cmp.Or(found, m.student)
-			}
-		}
-		if found != nil {
-			return found, nil
+	if s := r.aliases[idKey(name)]; s != nil {
+		return s, nil
+	}
+	switch found := r.people.lookUp(&ledger.Person{ID: name}, byIdentifier, true); len(found) {
+	case 0:
+		return nil, nil
+	case 1:
+		return found[0].student, nil
+	default:
+		return nil, i18n.Errorf("%q could be %q or %q. Write the name as in grades.csv",
+			"%q 可能是 %q，也可能是 %q。请使用 grades.csv 里的名称", name, found[0].student.ID, found[1].student.ID)
+	}
+}
+
+// Of returns the student whom a file names in exactly this way, or nil.
+func (r *Roll) Of(p *ledger.Person) *Student {
+	if m := r.first[p.Key()]; m != nil {
+		return m.root().student
+	}
+	return nil
+}
+
+// Persons returns a student as each file names them.
+func (r *Roll) Persons(s *Student) (all []ledger.Person) {
+	for _, m := range r.people.all {
+		if m.root().student == s {
+			all = append(all, m.Person)
 		}
 	}
-	return nil, nil
+	return all
 }
 
 // Resembles reports whether a text, such as the name of a file, begins with a person's name.

@@ -1,11 +1,13 @@
-// Package roll derives a class from the facts of a results folder: who the students are (identity.go), who
-// works in a team (teams.go), and which attempts each one has, in which order (attempts.go).
+// Package roll derives a class from the facts of a results folder: who the students are (identity.go), what
+// the tables say about them (tables.go), and who works in a team (teams.go). It joins code, times (times.go)
+// and teams into attempts (attempts.go).
 //
 // [Build] is a pure function. The package must not know results, points or deadlines.
 package roll
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,20 +23,29 @@ import (
 type Options struct {
 	Groups string                       // "teams" or "sections"; "" lets the files decide
 	Time   func(ledger.Stamp) time.Time // places a time without a zone
+	// Same has pairs of names that mean one student. Pairs with an unknown name are ignored.
+	Same [][2]string
 }
 
 // Roll is a class.
 type Roll struct {
-	Students []*Student // by ID, including removed ones
-	Books    []*Book    // the newest first
+	Students []*Student    // by ID, including removed ones
+	Books    []*Book       // the newest first
+	Last     *ledger.Input // the last one in force, or nil
 	// Questions are ambiguities that the instructor must resolve. Until then, nothing is shared or matched.
 	Questions []i18n.Text
 	// Twice is an error if the last input has two submissions of a student in no known order.
 	Twice error
 	Notes []i18n.Text
+	// Revives means that the last input brings back a file that a later one had replaced.
+	Revives bool
+	// Overruled are the tables of the last input that were passed before, and that a later one overrules.
+	Overruled []string
 
-	people registry
-	byID   map[string]*Student
+	people  registry
+	first   map[string]*mention // by Person.Key
+	byID    map[string]*Student
+	aliases map[string]*Student // by the IDs of joined accounts
 }
 
 // Student is one person, with everything that the files say about them.
@@ -43,77 +54,71 @@ type Student struct {
 	Numbers       map[lms.System]string // the latest in each system
 	Ref           ledger.Person         // names the student in Fact.Removed and Fact.Restored
 	Removed       bool
+	Renamed       bool     // the student's system has shown another name before
 	InLast        bool     // the last input names the student, or has an attempt for them
 	Passed        []string // the submissions for them in the last input
 
-	Team     string     // "" without one
-	Mates    []*Student // the team including the student, or only the student
-	Attempts []*Attempt // the oldest first
-	// Extensions are those that tables have granted, the oldest first. Zero means that one was taken back.
-	Extensions []ledger.Stamp
-	Draft      bool // according to the newest grade book
-	Outdated   bool // a grade book knows of a later attempt
+	Team       string      // the current one; "" without one
+	Mates      []*Student  // the team including the student, or only the student
+	Attempts   []*Attempt  // the oldest first
+	Extensions []Extension // in the order of the tables
+	Draft      bool        // according to the newest grade book
+	Outdated   bool        // a grade book knows of a later attempt
+	StrayTime  bool        // a table has a time that fits none of the attempts
 
-	extendedBy  string
 	memberships []membership
-	times       map[int]statement // by fact
-	offers      []*offer
-}
-
-// Book is a grade book with the student of each of its People, or nil.
-type Book struct {
-	*ledger.Table
-	Students []*Student
-	InLast   bool // it is part of the last input
-}
-
-// sheet is a table in one fact.
-type sheet struct {
-	*ledger.Table
-	fact  int
-	rows  []*mention
-	fresh bool // false if it only repeats an earlier one
+	times       []statement // in the order of the facts
+	explained   []time.Time // those of times that belong to code, or that a class list overrules
+	offers      []*offer    // that the student is the author of
 }
 
 // builder is the state of Build.
 type builder struct {
 	*Roll
 	Options
-	log    ledger.Log
-	last   int // the last fact with an input
-	sheets []*sheet
-	offers []*offer
+	log      ledger.Log // in force
+	last     int        // the last fact with an input
+	commands []command  // by fact
+	sheets   []*sheet
+	offers   []*offer
 
-	files     int                   // counts tables and downloads
-	tables    map[string][]*mention // by hash
-	authors   map[string]*mention   // by Person.Key
-	first     map[string]*mention   // by Person.Key
+	files     int                 // counts tables and downloads
+	tables    map[string]*sheet   // the latest fresh one, by hash
+	authors   map[string]*mention // by Person.Key
+	works     map[string]bool     // by Attempt.Work
+	atPlace   map[string][]string // the latest contents, by path
 	teamNames map[string]bool
 }
 
-// Build replays the facts.
+// command is what matters about a fact as a whole.
+type command struct {
+	newCode  bool
+	hasTeams bool      // it has a table of groups that no later one overrules
+	latest   time.Time // of the submissions in its tables
+}
+
+// Build derives the class from the facts that are in force.
 func Build(log ledger.Log, o Options) *Roll {
+	log = log.InForce()
 	b := &builder{
-		Roll: &Roll{byID: make(map[string]*Student)}, Options: o, log: log, teamNames: teamNames(log),
-		tables: make(map[string][]*mention), authors: make(map[string]*mention), first: make(map[string]*mention),
+		Roll: &Roll{first: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
+		tables: make(map[string]*sheet), authors: make(map[string]*mention),
+		works: make(map[string]bool), atPlace: make(map[string][]string), teamNames: teamNames(log),
 	}
 	for i, f := range log {
 		if f.Input != nil {
-			b.last = i
-			b.read(f.Input)
+			b.last, b.Last, b.Revives = i, f.Input, false
+			b.read(f)
 		}
 		b.setRemoved(f.Restored, false)
-		b.setRemoved(f.Removed, true)
+		b.setRemoved(slices.Concat(f.Removed, f.LeftOut), true)
+	}
+	if b.enroll(); o.Same != nil {
+		b.joinAccounts()
 	}
 	b.Questions = b.people.questions()
-	b.enroll()
-	for _, t := range b.sheets {
-		b.apply(t)
-	}
-	b.share()
-	for _, s := range b.Students {
-		b.replay(s)
-	}
+	b.applyTables()
+	b.joinAttempts()
 	b.noteLists()
 	return b.Roll
 }
@@ -122,6 +127,8 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	for _, p := range all {
 		if m := b.first[p.Key()]; m != nil {
 			m.root().removed = removed
+		} else if found := b.people.lookUp(&p, byNumber, false); len(found) == 1 { // the file with this spelling is gone
+			found[0].removed = removed
 		}
 	}
 }
@@ -134,14 +141,23 @@ func (b *builder) mention(p ledger.Person) *mention {
 }
 
 // read registers the people in an input. Attempts come first, because the first mention provides the ID.
-func (b *builder) read(in *ledger.Input) {
+func (b *builder) read(f *ledger.Fact) {
 	var given []*mention
+	in, downloads, places := f.Input, make(map[string]string), make(map[string][]string)
+	for _, file := range in.Files() {
+		downloads[file.Source] = file.Contents
+	}
 	files := make(map[string]int)
 	authors := make(map[string]*mention) // by source and person
 	for i := range in.Attempts {
 		a := &in.Attempts[i]
-		o := &offer{Attempt: a, fact: b.last, serial: serial(a)}
+		o := &offer{Attempt: a, fact: b.last, download: downloads[a.Source], serial: serial(a)}
 		b.offers = append(b.offers, o)
+		if work, place := a.Work(), placeOf(f, a.Source)+"\x00"+a.ID+"\x00"+a.Number; !a.Failed {
+			o.reverted = b.works[work] && b.changed(place, a.Submission)
+			b.commands[b.last].newCode = b.commands[b.last].newCode || !b.works[work]
+			b.works[work], places[place], b.Revives = true, append(places[place], a.Submission), b.Revives || o.reverted
+		}
 		if !a.Own && b.teamNames[table.Fold(a.ID)] {
 			continue
 		}
@@ -164,15 +180,33 @@ func (b *builder) read(in *ledger.Input) {
 	}
 	for i := range in.Tables {
 		t := &in.Tables[i]
-		rows, known := b.tables[t.Hash()]
-		if !known {
-			rows = b.readTable(t, authors)
-			b.tables[t.Hash()] = rows
+		place, known := placeOf(f, t.Source), b.tables[t.Hash()]
+		s := &sheet{Table: t, fact: b.last, since: b.last, fresh: true}
+		switch {
+		case known == nil:
+			s.rows = b.readTable(t, authors)
+		case b.changed(place, t.Hash()) && (t.Book != nil || b.commands[b.last].newCode), b.displaced(known):
+			s.rows, b.Revives = known.rows, true
+		default:
+			s.rows, s.since, s.fresh = known.rows, known.fact, false
 		}
-		b.sheets = append(b.sheets, &sheet{t, b.last, rows, !known || t.Reverted})
-		given = append(given, rows...)
+		if s.fresh {
+			b.tables[t.Hash()] = s
+		}
+		b.sheets, given, places[place] = append(b.sheets, s), append(given, s.rows...), append(places[place], t.Hash())
 	}
+	maps.Copy(b.atPlace, places)
 	b.people.link(given)
+}
+
+// placeOf returns a path together with its folder, because merged folders may have used the same paths.
+func placeOf(f *ledger.Fact, source string) string {
+	return strings.Join(append([]string{source}, f.From...), "\x00")
+}
+
+// changed reports whether a file had other contents when it was last passed.
+func (b *builder) changed(place, contents string) bool {
+	return b.atPlace[place] != nil && !slices.Contains(b.atPlace[place], contents)
 }
 
 func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows []*mention) {
@@ -189,6 +223,9 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 		}
 		root := m.root()
 		root.files = append(root.files, b.files)
+		if t.Book != nil && row.System == lms.Canvas {
+			root.account = strings.Join(row.Names, "\x00")
+		}
 		if t.KeyColumn != "" && row.Name != "" {
 			if ids := identifiers(append(slices.Clip(row.Names), row.Email)); len(ids) > 0 {
 				root.handles[t.KeyColumn] = ids[0]
@@ -206,6 +243,7 @@ func (b *builder) enroll() {
 		fact int
 	}
 	var firsts []*mention
+	b.Students, b.byID = nil, make(map[string]*Student)
 	arrivals := make(map[arrival]int)
 	for _, m := range b.people.all {
 		if root := m.root(); m.enrolls && root.student == nil {
@@ -215,9 +253,16 @@ func (b *builder) enroll() {
 			arrivals[arrival{idKey(m.ID), m.fact}]++
 		}
 	}
+	spelled := make(map[*Student]*mention) // by the last grade book, or else by the last download
 	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), func(x, y *mention) int { return x.rank - y.rank }) {
-		if s := m.root().student; s != nil {
-			s.describe(&m.Person)
+		s := m.root().student
+		if s == nil {
+			continue
+		}
+		if s.describe(&m.Person); m.Number != "" && m.Name != "" {
+			was := spelled[s]
+			s.Renamed = s.Renamed || was != nil && was.rank == m.rank && was.System == m.System && !SameName(was.Name, m.Name)
+			spelled[s] = m
 		}
 	}
 	// Namesakes get their number as a suffix, except for one who was there before the others.
@@ -249,47 +294,6 @@ func (s *Student) describe(p *ledger.Person) {
 		if !slices.Contains(s.Names, name) {
 			s.Names = append(s.Names, name)
 		}
-	}
-}
-
-// apply gives the students what a table says about them.
-func (b *builder) apply(t *sheet) {
-	book := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows))}
-	for i, row := range t.Rows {
-		s := t.rows[i].root().student
-		if book.Students[i] = s; s == nil || t.UploadOnly {
-			continue
-		}
-		s.InLast = s.InLast || t.fact == b.last
-		if st := b.statement(row.Submitted, t); st.beats(s.times[t.fact]) {
-			if s.times == nil {
-				s.times = make(map[int]statement)
-			}
-			s.times[t.fact] = st
-		}
-		if t.fresh && t.Book != nil {
-			s.Draft = row.Draft
-		}
-		if t.fresh {
-			s.extend(row.Extension, t)
-		}
-	}
-	if t.Book != nil && t.fresh {
-		b.Books = slices.Insert(b.Books, 0, book)
-	}
-	for _, x := range b.Books {
-		x.InLast = x.InLast || t.fact == b.last && x.Hash() == t.Hash()
-	}
-}
-
-// extend records an extension. Only a newer version of the table that granted it can take it back.
-func (s *Student) extend(until ledger.Stamp, t *sheet) {
-	from := t.Source
-	if t.Book != nil {
-		from = string(t.Book.System)
-	}
-	if !until.IsZero() || s.Extensions != nil && s.extendedBy == from {
-		s.Extensions, s.extendedBy = append(s.Extensions, until), from
 	}
 }
 

@@ -3,7 +3,6 @@ package roll
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
@@ -27,12 +26,14 @@ type membership struct {
 	fact  int
 	group *group
 	weak  bool // from a list that probably names sections
+	// belated means that the list came without new code. As the first one, it also applies to earlier facts.
+	belated bool
 }
 
-// groupAt returns the student's group at the time of a fact. The first one also applies to earlier facts.
+// groupAt returns the student's group at the time of a fact.
 func (s *Student) groupAt(fact int) (g *group) {
 	for i, m := range s.memberships {
-		if m.fact <= fact || i == 0 {
+		if m.fact <= fact || i == 0 && m.belated {
 			g = m.group
 		}
 	}
@@ -88,7 +89,13 @@ func (b *builder) groups() map[string][]*group {
 				all[key] = append(all[key], here[key])
 			}
 			if t.fresh {
-				t.rows[i].root().student.join(membership{t.fact, here[key], t.Grouping == ledger.LikelySections})
+				belated := !b.commands[t.fact].newCode || b.log[t.fact].Legacy()
+				t.rows[i].root().student.join(membership{t.fact, here[key], t.Grouping == ledger.LikelySections, belated})
+			}
+		}
+		for _, s := range t.gone {
+			if g := s.groupAt(t.fact); g != nil && here[groupKey(g.name)] == g && !b.log[t.fact].Legacy() {
+				s.join(membership{fact: t.fact})
 			}
 		}
 		for _, g := range here {
@@ -116,53 +123,71 @@ func (s *Student) join(m membership) {
 	}
 }
 
-// share decides whom each attempt counts for: the team as it was when the attempt was last passed. So new
-// teams leave earlier work alone, and passing a download with a corrected list corrects it.
-func (b *builder) share() {
-	groups := b.groups()
-	passed := make(map[string]int)
-	for _, o := range b.offers {
-		passed[o.Key()+o.Submission] = o.fact
-	}
-	for _, o := range b.offers {
-		o.passed = passed[o.Key()+o.Submission]
-		if o.by == nil {
-			o.group = b.named(o, groups[groupKey(o.ID)])
-			continue
+// home returns the offer whose team made an attempt: the first one, because later downloads only repeat it.
+// Another one counts if it comes with a table of teams, and its download is the same or an older one.
+func (b *builder) home(offers []*offer) *offer {
+	h := offers[0]
+	for _, o := range offers[1:] {
+		was, c := b.commands[h.fact], b.commands[o.fact]
+		corrects := o.download == h.download && !c.newCode && (c.hasTeams || b.log[o.fact].Legacy())
+		older := c.hasTeams && !c.latest.IsZero() && c.latest.Before(was.latest) && o.download != h.download
+		if corrects || older || h.Own && !o.Own { // an earlier release didn't keep the name of the team
+			h = o
 		}
-		o.author = o.by.root().student
-		if o.group = o.author.groupAt(o.passed); o.group != nil {
-			if _, ok := o.group.authors[o.author]; !ok {
-				o.group.authors[o.author] = o.fact
+	}
+	return h
+}
+
+// team returns the members of the team that made an offer, or only its author.
+func (o *offer) team() []*Student {
+	switch {
+	case o.author == nil && o.group == nil:
+		return nil
+	case o.author == nil:
+		return o.group.membersAt(max(o.fact, o.group.facts[0]))
+	case o.group != nil && o.group.team:
+		return o.group.membersAt(o.fact)
+	}
+	return []*Student{o.author}
+}
+
+// findTeams decides which groups are teams, and returns all groups.
+func (b *builder) findTeams(groups map[string][]*group, works []*work) (all []*group) {
+	for _, w := range works {
+		switch h := b.home(w.offers); {
+		case h.author == nil && h.group == nil:
+			b.Questions = append(b.Questions, i18n.Sprintf(
+				"%s is named after a group, but %d groups have that name. Pass it with one class list that names all its members",
+				"%s 以小组命名，但叫这个名字的小组有 %d 个。请同时给出一份列有该小组全部成员的学生名单", h.ID, len(inUse(groups[groupKey(h.ID)], h.fact))))
+		case h.author == nil:
+			h.group.team = true
+		case h.group != nil:
+			if _, ok := h.group.authors[h.author]; !ok {
+				h.group.authors[h.author] = w.offers[0].fact
 			}
 		}
 	}
-	var all []*group
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		all = append(all, groups[key]...)
 	}
 	b.classify(all)
+	return all
+}
 
-	for _, o := range b.offers {
-		if o.group != nil && o.group.team && !o.Own {
-			o.owners = o.group.membersAt(o.passed)
-		} else if o.author != nil {
-			o.owners = []*Student{o.author}
-		}
-		for _, s := range o.owners {
-			if s.offers = append(s.offers, o); o.fact == b.last && !s.Removed {
-				s.InLast, s.Passed = true, append(s.Passed, o.Submission)
-			}
-		}
-		if o.author != nil && o.fact == b.last {
-			o.author.InLast = true
-		}
-	}
+// setMates gives the students their current teams. A group whose members have each submitted the same code
+// is a team, too.
+func (b *builder) setMates(all []*group) {
 	for _, g := range all {
 		members := g.membersAt(len(b.log))
-		if g.team || b.Groups == "" && g.grouping == ledger.LikelyTeams && sameCode(members) {
-			for _, s := range members {
-				s.Team, s.Mates = g.name, members
+		if !g.team && (b.Groups != "" || g.grouping != ledger.LikelyTeams || !sameCode(members)) {
+			continue
+		}
+		for _, s := range members {
+			s.Team, s.Mates = g.name, members
+			for _, a := range s.Attempts {
+				if !g.team && a.group == g {
+					a.Team, a.TeamName = g.membersAt(a.offer.fact), g.name
+				}
 			}
 		}
 	}
@@ -180,22 +205,22 @@ func sameCode(all []*Student) bool {
 	return len(code) == 1
 }
 
-// named returns the group that a submission is named after. That makes it a team.
-func (b *builder) named(o *offer, all []*group) *group {
-	all = slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return len(g.membersAt(o.passed)) == 0 })
+// inUse returns the groups that have members at the time of a fact, or get their first ones later.
+func inUse(all []*group, fact int) []*group {
+	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return len(g.membersAt(max(fact, g.facts[0]))) == 0 })
+}
+
+// named returns the one of some groups that a submission is named after, or nil if that is unclear.
+func named(o *offer, all []*group) *group {
 	for _, fits := range []func(*group) bool{
 		func(g *group) bool { return slices.Contains(g.facts, o.fact) },
 		func(g *group) bool { return g.facts[0] <= o.fact },
 		func(*group) bool { return true },
 	} {
-		if found := slices.DeleteFunc(slices.Clone(all), func(g *group) bool { return !fits(g) }); len(found) == 1 {
-			found[0].team = true
+		if found := slices.DeleteFunc(inUse(all, o.fact), func(g *group) bool { return !fits(g) }); len(found) == 1 {
 			return found[0]
 		}
 	}
-	b.Questions = append(b.Questions, i18n.Sprintf(
-		"%s is named after a group, but %d groups have that name. Pass it with one class list that names all its members",
-		"%s 以小组命名，但叫这个名字的小组有 %d 个。请同时给出一份列有该小组全部成员的学生名单", o.ID, len(all)))
 	return nil
 }
 
@@ -233,7 +258,7 @@ func (b *builder) classify(all []*group) {
 	}
 }
 
-// OfFormerTeam reports whether the student has left the team with which they share an attempt.
+// OfFormerTeam reports whether the student now has other teammates than for an attempt.
 func (s *Student) OfFormerTeam(a *Attempt) bool {
-	return len(a.owners) > 1 && a.group != s.groupAt(math.MaxInt)
+	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, func(m *Student) bool { return !slices.Contains(s.Mates, m) }))
 }

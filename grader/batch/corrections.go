@@ -1,0 +1,154 @@
+package batch
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// A choice is an attempt that the instructor has chosen for a part.
+type choice struct {
+	part    string
+	attempt *roll.Attempt
+}
+
+// findCorrections applies what the course file says about single attempts. An attempt is one record, so a
+// correction for one member of a team applies to all.
+func (f *folder) findCorrections() {
+	times, teams := make(map[*roll.Attempt]time.Time), make(map[*roll.Attempt][]*roll.Student)
+	var corrected []*roll.Attempt
+	f.eachRule(func(s *roll.Student, r *StudentRules, key string) {
+		if r.SameAs != "" {
+			if other, err := f.Find(r.SameAs); other != s { // the other account may not have arrived yet
+				f.ask(key+".same_as", err)
+				f.nobodys = append(f.nobodys, r.SameAs)
+			}
+		}
+		for _, label := range slices.Sorted(maps.Keys(r.Submitted)) {
+			if a := f.findAttempt(s, label, key+".submitted"); a != nil {
+				if other, ok := times[a]; ok && !other.Equal(r.submitted[label]) {
+					f.ask(key+".submitted", contradiction(label))
+				}
+				times[a], corrected = r.submitted[label], append(corrected, a)
+			}
+		}
+		for _, label := range slices.Sorted(maps.Keys(r.Team)) {
+			if a := f.findAttempt(s, label, key+".team"); a != nil {
+				team := f.findTeam(r.Team[label], key+".team")
+				if other, ok := teams[a]; ok && ids(other) != ids(team) {
+					f.ask(key+".team", contradiction(label))
+				}
+				teams[a], corrected = team, append(corrected, a)
+			}
+		}
+	})
+	for _, a := range corrected {
+		if t, ok := times[a]; ok {
+			a.SetTime(t, "course file")
+		}
+		if team, ok := teams[a]; ok {
+			a.SetTeam(team)
+		}
+	}
+
+	f.forParts = make(map[*roll.Student][]choice)
+	f.eachRule(func(s *roll.Student, r *StudentRules, key string) {
+		if r.Attempt != "" && len(s.Attempts) > 0 {
+			f.findAttempt(s, r.Attempt, key)
+		}
+		for _, part := range slices.Sorted(maps.Keys(r.Attempts)) {
+			if a := f.findAttempt(s, r.Attempts[part], key+".attempts"); a != nil {
+				f.chooseFor(part, a, key)
+			}
+		}
+	})
+}
+
+func contradiction(label string) error {
+	return i18n.Errorf("a teammate's exception says something else about the attempt %s. Keep one of them",
+		"队友的例外对提交 %s 有不同的设置。请只保留一个", label)
+}
+
+// eachRule calls visit for each student with exceptions. key is their table in the course file.
+func (f *folder) eachRule(visit func(s *roll.Student, r *StudentRules, key string)) {
+	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
+		if s, _ := f.Find(name); s != nil && f.rules[s] == f.course.Students[name] { // findExceptions reports errors
+			visit(s, f.rules[s], "students."+name)
+		}
+	}
+}
+
+// findAttempt returns the attempt that a setting names. If there is none, it adds a question.
+func (f *folder) findAttempt(s *roll.Student, label, key string) *roll.Attempt {
+	a := s.Attempt(label)
+	if a == nil {
+		f.ask(key, i18n.Errorf("%s has no attempt %s. --explain lists the attempts", "%s 没有提交 %s。--explain 会列出所有提交", s.ID, label))
+	}
+	return a
+}
+
+func (f *folder) findTeam(names []string, key string) (team []*roll.Student) {
+	for _, name := range names {
+		s, err := findStudent(f.Roll, name)
+		if f.ask(key, err); s != nil && !slices.Contains(team, s) {
+			team = append(team, s)
+		}
+	}
+	return team
+}
+
+// chooseFor lets an attempt count for a part, for all members of its team.
+func (f *folder) chooseFor(part string, a *roll.Attempt, key string) {
+	for _, m := range a.Team {
+		theirs := a
+		if !slices.Contains(m.Attempts, a) { // some systems give each member a copy
+			theirs = m.Attempt(a.Label)
+		}
+		if slices.ContainsFunc(f.forParts[m], func(c choice) bool { return c.part == part && c.attempt != theirs }) {
+			f.ask(key+".attempts", contradiction(a.Label))
+		} else if theirs != nil {
+			f.forParts[m] = append(f.forParts[m], choice{part, theirs})
+		}
+	}
+}
+
+// chosen returns the attempt that the instructor has chosen for all parts of a student or a teammate, or nil.
+func (f *folder) chosen(s *roll.Student) (a *roll.Attempt) {
+	for _, m := range append([]*roll.Student{s}, s.Mates...) {
+		if r := f.rules[m]; r != nil && r.Attempt != "" {
+			a = cmp.Or(a, s.Attempt(r.Attempt))
+		}
+	}
+	return a
+}
+
+// chosenFor is like chosen, for one part.
+func (f *folder) chosenFor(s *roll.Student, p *script.Part) *roll.Attempt {
+	if i := slices.IndexFunc(f.forParts[s], func(c choice) bool { return p.HasName(c.part) }); i >= 0 {
+		return f.forParts[s][i].attempt
+	}
+	return f.chosen(s)
+}
+
+// corrections describes the corrections for the grade book.
+func (r *StudentRules) corrections(c *Course) (all []i18n.Text) {
+	for _, part := range slices.Sorted(maps.Keys(r.Attempts)) {
+		all = append(all, i18n.Sprintf("submission %s for %s", "提交 %s 计入 %s", r.Attempts[part], part))
+	}
+	for _, label := range slices.Sorted(maps.Keys(r.Submitted)) {
+		all = append(all, i18n.Sprintf("submission %s dated %s", "提交 %s 的时间为 %s", label, c.clock(r.submitted[label])))
+	}
+	for _, label := range slices.Sorted(maps.Keys(r.Team)) {
+		all = append(all, i18n.Sprintf("submission %s by [%s]", "提交 %s 属于 [%s]", label, strings.Join(r.Team[label], ", ")))
+	}
+	if r.SameAs != "" {
+		all = append(all, i18n.Sprintf("same student as %s", "与 %s 是同一名学生", r.SameAs))
+	}
+	return all
+}

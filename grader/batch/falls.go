@@ -1,0 +1,104 @@
+package batch
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// everyone stands for all students in Course.Confirm.
+const everyone = "all"
+
+// A peak is the most points that a student has had since the instructor last confirmed a fall. With several
+// deadlines it also has each part, so that a new part can't hide the loss of an earlier one.
+type peak struct {
+	Final float64            `json:"final"`
+	Parts map[string]float64 `json:"parts,omitempty"`
+}
+
+func (s *Store) peaksFile() string { return filepath.Join(s.dir, "highest.json") }
+
+// peaks reads the peaks by student.
+func (s *Store) peaks() (all map[string]peak, err error) {
+	data, err := os.ReadFile(s.peaksFile())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil && json.Unmarshal(data, &all) != nil {
+		err = i18n.Errorf("%s is damaged. Restore it from a backup, or delete it to forget which grades have fallen",
+			"%s 已损坏。请从备份中恢复；删除它也可以，但会丢失哪些成绩下降过的记录", s.peaksFile())
+	}
+	return all, err
+}
+
+func (s *Store) writePeaks(all map[string]peak) error {
+	data, err := json.Marshal(all)
+	if err != nil {
+		return err
+	}
+	return disk.Write(s.peaksFile(), append(data, '\n'))
+}
+
+// noteFalls lists the grades that are below their peaks, and stores the new peaks. past is the last grade
+// book, which is all that an earlier release has left.
+func (s *Store) noteFalls(b *GradeBook, past *pastBook) error {
+	old, err := s.peaks()
+	if err != nil {
+		return err
+	}
+	c, peaks, before := b.folder.course, make(map[string]peak), past.graded()
+	for _, student := range b.folder.Students {
+		if p, ok := old[student.ID]; ok {
+			peaks[student.ID] = p
+		} else if was := before[student.ID]; was != nil {
+			peaks[student.ID] = peak{Final: was.Final}
+		}
+	}
+	for _, name := range c.Confirm {
+		if student, _ := b.folder.Find(name); student != nil { // unanswered has checked it
+			delete(peaks, student.ID)
+		}
+	}
+	if slices.Contains(c.Confirm, everyone) {
+		clear(peaks)
+	}
+	var falls []i18n.Text
+	for _, g := range b.Students {
+		if g.Verdict == Ungraded {
+			continue
+		}
+		var lost []i18n.Text
+		if peaks[g.ID], lost = peaks[g.ID].after(g, len(c.deadlines) > 0); lost != nil {
+			falls = append(falls, i18n.Sprintf("%s (%s)", "%s（%s）", g.ID, i18n.Join(lost, i18n.New("; ", "；"))))
+		}
+	}
+	if falls != nil {
+		b.unresolved(i18n.Sprintf("Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
+			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(falls, i18n.New(", ", "、"))))
+	}
+	return s.writePeaks(peaks)
+}
+
+// after returns the peak with a new grade, and where that grade is below it.
+func (p peak) after(g *Grade, byPart bool) (next peak, lost []i18n.Text) {
+	if next.Final = max(p.Final, g.Final); g.Final < p.Final {
+		lost = append(lost, i18n.Verbatim(number(p.Final)+" → "+number(g.Final)))
+	}
+	if !byPart {
+		return next, lost
+	}
+	next.Parts = make(map[string]float64)
+	for _, part := range g.counted {
+		was := p.Parts[part.name]
+		if next.Parts[part.name] = max(was, part.points); part.points < was {
+			lost = append(lost, arrow(i18n.Verbatim(part.name), was, part.points))
+		}
+	}
+	return next, lost
+}

@@ -1,0 +1,322 @@
+package ledger
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+// A File is what one argument of a command contained: a download, a student's archive or a table.
+type File struct {
+	Source   string
+	Contents string // a hash, which doesn't depend on Source
+	Attempts []*Attempt
+	Tables   []*Table
+}
+
+// ID identifies the path and the contents of a file for the instructor.
+func (f *File) ID() string { return Hash([]byte(f.Source + "\x00" + f.Contents))[:8] }
+
+// Files splits an input, which may be nil, into its files. The input must not change afterwards.
+func (in *Input) Files() []*File {
+	if in == nil {
+		return nil
+	}
+	if in.files != nil {
+		return in.files
+	}
+	bySource := make(map[string]*File)
+	file := func(source string) *File {
+		if bySource[source] == nil {
+			bySource[source] = &File{Source: source}
+			in.files = append(in.files, bySource[source])
+		}
+		return bySource[source]
+	}
+	for i := range in.Attempts {
+		f := file(in.Attempts[i].Source)
+		f.Attempts = append(f.Attempts, &in.Attempts[i])
+	}
+	for i := range in.Tables {
+		f := file(in.Tables[i].Source)
+		f.Tables = append(f.Tables, &in.Tables[i])
+	}
+	for _, f := range in.files {
+		f.Contents = f.hash()
+	}
+	return in.files
+}
+
+func (f *File) hash() string {
+	h := sha256.New()
+	for _, a := range f.Attempts {
+		fmt.Fprintln(h, a.Key(), a.Submission, a.Submitted.Time.Unix(), a.Submitted.Local, a.Late, a.Commit)
+		if len(a.Files) == 0 {
+			fmt.Fprintln(h, filepath.Base(a.Path))
+		}
+		for _, file := range a.Files {
+			fmt.Fprintln(h, file.Path)
+		}
+	}
+	for _, t := range f.Tables {
+		fmt.Fprintln(h, t.Hash())
+	}
+	return hex.EncodeToString(h.Sum(nil))
+}
+
+func (f *File) isList() bool { return len(f.Tables) == 1 && f.Tables[0].List }
+
+func (f *File) hasTimes() bool {
+	return slices.ContainsFunc(f.Tables, (*Table).HasTimes) ||
+		slices.ContainsFunc(f.Attempts, func(a *Attempt) bool { return !a.Submitted.IsZero() })
+}
+
+// describesCode reports whether a file has attempts, or their times or teams.
+func (f *File) describesCode() bool {
+	return f.Attempts != nil || f.hasTimes() || slices.ContainsFunc(f.Tables, func(t *Table) bool { return t.Grouping != "" })
+}
+
+func (in *Input) file(source string) *File {
+	if i := slices.IndexFunc(in.Files(), func(f *File) bool { return f.Source == source }); i >= 0 {
+		return in.files[i]
+	}
+	return nil
+}
+
+// downloads returns the contents of the files with code, except class lists.
+func (in *Input) downloads() (all []string) {
+	for _, f := range in.Files() {
+		if f.Attempts != nil && !f.isList() {
+			all = append(all, f.Contents)
+		}
+	}
+	return all
+}
+
+// with returns the input with other contents for one of its files, or nil if nothing is left.
+func (in *Input) with(f *File) *Input {
+	out := *in
+	out.Attempts = replace(in.Attempts, func(a Attempt) bool { return a.Source == f.Source }, f.Attempts)
+	out.Tables = replace(in.Tables, func(t Table) bool { return t.Source == f.Source }, f.Tables)
+	if out.files = nil; len(out.Attempts)+len(out.Tables) == 0 {
+		return nil
+	}
+	return &out
+}
+
+// Without returns a copy of the input that lacks the attempts and rows of some persons.
+func (in *Input) Without(gone func(*Person) bool) *Input {
+	out := *in
+	out.Attempts = slices.DeleteFunc(slices.Clone(in.Attempts), func(a Attempt) bool { return gone(&a.Person) })
+	out.Tables, out.files = nil, nil
+	for _, t := range in.Tables {
+		if t = t.without(gone); len(t.Rows) > 0 {
+			out.Tables = append(out.Tables, t)
+		}
+	}
+	return &out
+}
+
+// replace returns a copy of all, in which others take the place of the old elements.
+func replace[T any](all []T, old func(T) bool, others []*T) []T {
+	i := slices.IndexFunc(all, old)
+	if i < 0 {
+		i = len(all)
+	}
+	out := slices.Clone(all[:i])
+	for _, x := range others {
+		out = append(out, *x)
+	}
+	return append(out, slices.DeleteFunc(slices.Clone(all[i:]), old)...)
+}
+
+// Status says whether a file counts.
+type Status string
+
+const (
+	InUse     Status = "in use"
+	Corrected Status = "corrected" // a later version replaces it
+	Withdrawn Status = "withdrawn"
+)
+
+// InForce returns the log as if the withdrawn files had never been given, and as if each corrected class
+// list had been right in the first place. The result is for reading only.
+func (l Log) InForce() Log { return l.resolve().log }
+
+// Everything returns a log for reading, in which no file is withdrawn or corrected.
+func (l Log) Everything() (all Log) {
+	for _, f := range l {
+		if f.Input == nil {
+			continue
+		}
+		in := f.Input.Without(func(*Person) bool { return false })
+		for i := range in.Tables {
+			in.Tables[i].List = false
+		}
+		all = append(all, &Fact{Input: in})
+	}
+	return all
+}
+
+// resolution is the state of InForce.
+type resolution struct {
+	log       Log
+	status    map[Ref]Status // of the files that are not in use
+	corrected bool           // by the last input
+}
+
+func (l Log) resolve() *resolution {
+	r := &resolution{status: make(map[Ref]Status)}
+	for _, f := range l {
+		for _, ref := range f.Withdrawn {
+			r.status[ref] = Withdrawn
+		}
+	}
+	known := make(map[string]bool)
+	undated := false // the latest new code came without times
+	for _, stored := range l {
+		f := *stored
+		for _, file := range stored.Input.Files() {
+			if r.status[Ref{f.id, file.Source}] != Withdrawn {
+				continue
+			}
+			if f.Input = f.Input.with(&File{Source: file.Source}); f.Input == nil {
+				f.Restored, f.LeftOut = nil, nil
+			}
+		}
+		if f.Input != nil {
+			newCode := false
+			for _, a := range f.Input.Attempts {
+				if work := a.Work(); !a.Failed && !known[work] {
+					known[work], newCode = true, true
+				}
+			}
+			r.corrected = false
+			for _, file := range f.Input.Files() {
+				if file.isList() {
+					r.correct(&f, file, newCode, undated)
+				}
+			}
+			undated = (undated || newCode) && !slices.ContainsFunc(f.Input.Files(), (*File).hasTimes)
+		}
+		r.log = append(r.log, &f)
+	}
+	return r
+}
+
+// correct puts a class list of the next fact in the place of its earlier version, unless the list is about
+// other code than that version. Instructors overwrite the same file each week.
+func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) {
+	var old *File
+	var places []*Fact
+	downloads := next.Input.downloads()
+	found := false // a version that came with one of the downloads
+	for _, f := range slices.Backward(r.log) {
+		file := f.Input.file(list.Source)
+		sameFolder := len(f.From) >= len(next.From) && slices.Equal(f.From[:len(next.From)], next.From)
+		if file == nil || !sameFolder {
+			continue
+		}
+		theirs := f.Input.downloads()
+		together := slices.ContainsFunc(theirs, func(d string) bool { return slices.Contains(downloads, d) })
+		if (list.describesCode() || file.describesCode()) && downloads != nil && theirs != nil && !together {
+			continue
+		}
+		if old = cmp.Or(old, file); file.Contents == old.Contents {
+			places, found = append(places, f), found || together
+		}
+	}
+	switch {
+	case old == nil || old.Contents == list.Contents:
+		return
+	case list.describesCode() || old.describesCode():
+		if newCode || undated && list.hasTimes() || downloads != nil && !found {
+			return
+		}
+	case newCode && isOtherSection(old, list):
+		return
+	}
+	for _, f := range places {
+		f.Input = f.Input.with(corrected(f.Input.file(list.Source), list, len(r.log)))
+		r.status[Ref{f.id, list.Source}], r.corrected = Corrected, true
+	}
+}
+
+// isOtherSection reports whether two versions of a plain list of names have nobody in common.
+func isOtherSection(old, list *File) bool {
+	ids := make(map[string]bool)
+	for _, row := range list.Tables[0].Rows {
+		ids[row.ID] = true
+	}
+	return !slices.ContainsFunc(old.Tables, func(t *Table) bool {
+		return slices.ContainsFunc(t.Rows, func(r Row) bool { return ids[r.ID] || !r.Extension.IsZero() })
+	})
+}
+
+// corrected returns a copy of a list, in which each time that differs from the old one names the fact.
+func corrected(old, list *File, fact int) *File {
+	before := make(map[string]Row)
+	for _, t := range old.Tables {
+		for _, row := range t.Rows {
+			before[row.Key()] = row
+		}
+	}
+	t := *list.Tables[0]
+	t.Rows = slices.Clone(t.Rows)
+	for i, row := range t.Rows {
+		t.Rows[i].Corrected = fact
+		if was := before[row.Key()]; was.Submitted.Local == row.Submitted.Local && was.Submitted.Time.Equal(row.Submitted.Time) {
+			t.Rows[i].Corrected = was.Corrected
+		}
+	}
+	return &File{Source: list.Source, Attempts: list.Attempts, Tables: []*Table{&t}}
+}
+
+// Repeats reports whether an earlier command had the same input, and passing it again corrects nothing.
+func (l Log) Repeats(in *Input) bool {
+	r := append(slices.Clip(l), &Fact{Input: in}).resolve()
+	return in.Files() == nil || !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Fact) bool {
+		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
+		return slices.EqualFunc(f.Input.Files(), in.Files(), sameFile) &&
+			slices.Equal(f.Input.Unused, in.Unused) && slices.Equal(f.Input.Notes, in.Notes)
+	})
+}
+
+// Given is a version of a file that the folder was given.
+type Given struct {
+	*File
+	Received time.Time // the first time
+	From     string    // the folder that it was merged from, or ""
+	Status   Status
+	Refs     []Ref // the times that it was given, except withdrawn ones
+}
+
+// Given lists the files of all facts, the oldest first.
+func (l Log) Given() (all []*Given) {
+	status, byID := l.resolve().status, make(map[string]*Given)
+	for _, f := range l {
+		from := ""
+		if f.From != nil {
+			from = f.From[0]
+		}
+		for _, file := range f.Input.Files() {
+			ref, key := Ref{f.id, file.Source}, file.ID()+from
+			g := byID[key]
+			if g == nil {
+				g = &Given{File: file, Received: f.Received, From: from, Status: Withdrawn}
+				all, byID[key] = append(all, g), g
+			}
+			if status[ref] == Withdrawn {
+				continue
+			}
+			if g.Refs = append(g.Refs, ref); g.Status != InUse {
+				g.Status = cmp.Or(status[ref], InUse)
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,174 @@
+package roll
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+)
+
+// Book is a grade book with the student of each of its People, or nil.
+type Book struct {
+	*ledger.Table
+	Students []*Student
+	InLast   bool // it is part of the last input
+}
+
+// An Extension is what a version of a table says about a student's extension.
+type Extension struct {
+	Until ledger.Stamp // zero if it no longer has one
+	From  string       // the table's path, or its system
+	// Resubmitted means that the table may be about a later submission than its version before.
+	Resubmitted bool
+
+	submitted time.Time
+}
+
+// sheet is a table in one fact.
+type sheet struct {
+	*ledger.Table
+	fact  int
+	rows  []*mention
+	fresh bool       // false if it only repeats an earlier one
+	since int        // the fact in which it was last fresh
+	gone  []*Student // whom the class list had in its version before
+}
+
+// displaced reports whether the newest grade book of a sheet's system belongs to another assignment. Only
+// then may an old export count again, because it lacks the grades that were entered since.
+func (b *builder) displaced(t *sheet) bool {
+	if t.Book == nil {
+		return false
+	}
+	for _, newest := range slices.Backward(b.sheets) {
+		if newest.fresh && newest.Book != nil && newest.Book.System == t.Book.System {
+			return newest != t && newest.fact != b.last && otherAssignment(t, newest)
+		}
+	}
+	return false
+}
+
+// otherAssignment reports whether a later grade book has other numbers for the same students, as Moodle does in each
+// assignment, or lacks a column, as that of another course in Canvas does.
+func otherAssignment(old, later *sheet) bool {
+	if old.Book.System == lms.Canvas {
+		return slices.ContainsFunc(old.Book.Rows[0], func(h string) bool { return !slices.Contains(later.Book.Rows[0], h) })
+	}
+	names, numbers := make(map[string]bool), make(map[string]bool)
+	for _, row := range old.Rows {
+		names[row.Name], numbers[row.Number] = true, true
+	}
+	return !slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return numbers[r.Number] }) &&
+		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
+}
+
+// applyTables gives the students what the tables say about them.
+func (b *builder) applyTables() {
+	versions := make(map[string]*sheet) // the last one of each class list
+	for i, t := range b.sheets {
+		if place := placeOf(b.log[t.fact], t.Source); t.fresh && t.Book == nil && t.KeyColumn != "" {
+			t.gone, versions[place] = t.lacks(versions[place]), t
+		}
+		b.apply(t)
+		overruled := !t.fresh && slices.ContainsFunc(b.sheets[:i], func(x *sheet) bool { return x.fresh && x.fact > t.since && x.overrules(t) })
+		if overruled && t.fact == b.last {
+			b.Overruled = append(b.Overruled, t.Source)
+		}
+		if t.Grouping != "" && !overruled {
+			b.commands[t.fact].hasTeams = true
+		}
+	}
+}
+
+func (t *sheet) students() map[*Student]bool {
+	all := make(map[*Student]bool)
+	for _, m := range t.rows {
+		if s := m.root().student; s != nil {
+			all[s] = true
+		}
+	}
+	return all
+}
+
+// lacks returns the students of an old version, which may be nil, who are not in t. Without a common
+// student, the old one is a list of another section.
+func (t *sheet) lacks(old *sheet) (gone []*Student) {
+	if old == nil {
+		return nil
+	}
+	here := t.students()
+	for _, m := range old.rows {
+		if s := m.root().student; !here[s] {
+			gone = append(gone, s)
+		}
+	}
+	if len(gone) == len(old.rows) {
+		return nil
+	}
+	return gone
+}
+
+// overrules reports whether t is the same kind of table as an older one, and about some of the same students.
+func (t *sheet) overrules(old *sheet) bool {
+	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
+	if !sameSystem && (t.Grouping == "" || old.Grouping == "") {
+		return false
+	}
+	here := t.students()
+	return slices.ContainsFunc(old.rows, func(m *mention) bool { return here[m.root().student] })
+}
+
+func (b *builder) apply(t *sheet) {
+	book, from := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows))}, t.Source
+	if t.Book != nil {
+		from = string(t.Book.System)
+	}
+	for i, row := range t.Rows {
+		s := t.rows[i].root().student
+		if book.Students[i] = s; s == nil || t.UploadOnly {
+			continue
+		}
+		s.InLast = s.InLast || t.fact == b.last
+		st := b.statement(row.Submitted, t.Source, t.fact)
+		if st.known() {
+			st.number, st.listed, st.stale, st.since = row.Number, t.Book == nil, !t.fresh, max(t.since, row.Corrected)
+			s.times = append(s.times, st)
+		}
+		if c := &b.commands[t.fact]; st.at.After(c.latest) {
+			c.latest = st.at
+		}
+		if t.fresh && t.Book != nil {
+			s.Draft = row.Draft
+		}
+		if t.fresh {
+			s.extend(Extension{Until: row.Extension, From: from, submitted: st.at})
+		}
+	}
+	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
+		for _, s := range t.gone {
+			s.extend(Extension{From: from, Resubmitted: b.log[t.fact].Legacy()})
+		}
+	}
+	if t.Book != nil && t.fresh {
+		b.Books = slices.Insert(b.Books, 0, book)
+	}
+	for _, x := range b.Books {
+		x.InLast = x.InLast || t.fact == b.last && x.Hash() == t.Hash()
+	}
+}
+
+// extend records an extension, or that the table which granted one no longer has it.
+func (s *Student) extend(e Extension) {
+	var before Extension
+	for _, x := range s.Extensions {
+		if x.From == e.From {
+			before = x
+		}
+	}
+	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)
+	if !e.Until.IsZero() || !before.Until.IsZero() && !olderExport {
+		e.Resubmitted = e.Resubmitted || !e.submitted.IsZero() && !e.submitted.Equal(before.submitted)
+		s.Extensions = append(s.Extensions, e)
+	}
+}

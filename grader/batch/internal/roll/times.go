@@ -1,0 +1,303 @@
+package roll
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Most tables say when a student submitted, but not what. This file finds the code of each time:
+//
+//  1. claimTimes gives code the time that its download or a table of the same command has.
+//  2. settle leaves a time with only one program, if several claim it.
+//  3. matchLooseTimes pairs a time without code and code without a time, if there is only one way to do so.
+//
+// All other times stay unknown.
+
+// A statement says when something was submitted.
+type statement struct {
+	stamp  ledger.Stamp
+	at     time.Time // zero if nobody said
+	source string
+	number string // of the account that it is about, or ""
+	fact   int
+	since  int  // the fact in which it was first made
+	listed bool // by a class list, which can correct a time; a system only reports one
+	stale  bool // by a table that was passed before
+	firm   bool // by the download itself
+	final  bool // by the course file
+}
+
+func (b *builder) statement(stamp ledger.Stamp, source string, fact int) statement {
+	if stamp.IsZero() {
+		return statement{}
+	}
+	return statement{stamp: stamp, at: b.Time(stamp), source: source, fact: fact, since: fact}
+}
+
+func (s statement) known() bool { return !s.at.IsZero() }
+
+// beats reports whether s counts rather than another statement of the same command.
+func (s statement) beats(other statement) bool {
+	if s.known() && other.known() && s.listed != other.listed {
+		return s.listed
+	}
+	return s.at.After(other.at)
+}
+
+// corrects reports whether s counts rather than the time that an attempt has.
+func (s statement) corrects(old statement) bool {
+	return s.known() && (!old.known() || s.listed && !s.stale && (s.since >= old.since || !old.listed))
+}
+
+func (s *Student) explains(t time.Time) bool {
+	return slices.ContainsFunc(s.explained, t.Equal) ||
+		slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.when.at.Equal(t) })
+}
+
+// said returns the statement about a student that counts in a fact. number, if not "", chooses among accounts.
+func (s *Student) said(fact int, number string) (best statement) {
+	var all []statement
+	for _, st := range s.times {
+		if st.fact == fact {
+			all = append(all, st)
+		}
+	}
+	if number != "" && slices.ContainsFunc(all, func(st statement) bool { return st.number == number }) {
+		all = slices.DeleteFunc(all, func(st statement) bool { return st.number != number && st.number != "" })
+	}
+	anyFresh := slices.ContainsFunc(all, func(st statement) bool { return !st.stale })
+	for _, st := range all {
+		aboutEarlierCode := st.stale && s.offers != nil && s.offers[0].fact <= st.since
+		if !(anyFresh && aboutEarlierCode) && st.beats(best) {
+			best = st
+		}
+	}
+	return best
+}
+
+// claimTimes sets the claims of the offers. Tables have the time of an author's last submission.
+func (b *builder) claimTimes() {
+	type key struct {
+		fact   int
+		author *Student
+		group  *group
+	}
+	var keys []key
+	together := make(map[key][]*Attempt)
+	for _, o := range b.offers {
+		k := key{fact: o.fact, author: o.author}
+		if o.author == nil {
+			k.group = o.group
+		}
+		if o.Failed || o.team() == nil {
+			continue
+		}
+		if o.claim = b.ownTime(o); together[k] == nil {
+			keys = append(keys, k)
+		}
+		together[k] = append(together[k], &Attempt{offer: o, when: o.claim})
+	}
+	for _, k := range keys {
+		all := sorted(together[k])
+		for i, a := range all {
+			next := slices.IndexFunc(all[i+1:], func(x *Attempt) bool { return x.Number == a.Number || x.Number == "" || a.Number == "" })
+			if next < 0 {
+				a.claimTableTime()
+			} else if x := all[i+1+next]; order(a, x) == 0 && a.Submission != x.Submission && k.fact == b.last {
+				b.Twice = i18n.Errorf(
+					"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
+					"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
+			}
+			for _, s := range a.team() {
+				s.explained = append(s.explained, a.claim.at)
+			}
+		}
+	}
+}
+
+// ownTime returns the time that the file of an offer gives it.
+func (b *builder) ownTime(o *offer) statement {
+	st := b.statement(o.Submitted, o.Source, o.fact)
+	if !st.known() {
+		return st
+	}
+	for _, t := range b.sheets {
+		if t.fact == o.fact && t.Source == o.Source && o.System != lms.Gradescope && b.log[o.fact].Imported == "" {
+			st.listed, st.stale = true, !t.fresh
+		}
+	}
+	st.firm = !st.listed
+	return st
+}
+
+// claimTableTime gives an offer the time of its author in the tables of its fact. A team has one time, so
+// the row of a member who submitted nothing will do.
+func (o *offer) claimTableTime() {
+	var st statement
+	var about []*Student
+	for _, s := range o.team() {
+		if s == o.author || !slices.ContainsFunc(s.offers, func(x *offer) bool { return x.fact == o.fact && !x.Failed }) {
+			if about = append(about, s); s.said(o.fact, "").beats(st) {
+				st = s.said(o.fact, "")
+			}
+		}
+	}
+	if o.author != nil {
+		st = cmp.Or(o.author.said(o.fact, o.Number), st)
+	}
+	if st.listed || !o.claim.known() {
+		o.claim = st
+	}
+	for _, s := range about {
+		for _, x := range s.times {
+			if overruled := !x.listed && (o.claim.listed || o.claim.firm); x.fact == o.fact && (overruled || s != o.author) {
+				s.explained = append(s.explained, x.at)
+			}
+		}
+	}
+}
+
+// settle takes a time away from code if other code of the same team has a better claim to it. That happens
+// if a download is passed with the table of another week.
+func settle(works []*work) {
+	type moment struct {
+		student *Student
+		unix    int64
+	}
+	type claim struct {
+		*work
+		*offer
+	}
+	var contested [][]claim
+	at := make(map[moment][]claim)
+	var moments []moment
+	for _, w := range works {
+		for _, o := range w.offers {
+			if !o.claim.known() {
+				continue
+			}
+			for _, s := range o.team() {
+				m := moment{s, o.claim.at.Unix()}
+				if at[m] == nil {
+					moments = append(moments, m)
+				}
+				at[m] = append(at[m], claim{w, o})
+			}
+		}
+	}
+	for _, m := range moments {
+		if all := at[m]; slices.ContainsFunc(all, func(c claim) bool { return c.Submission != all[0].Submission }) {
+			contested = append(contested, all)
+		}
+	}
+	// drop removes the claims that lose against a rival, and reports whether there were any.
+	drop := func(loses func(c, rival claim) bool) (changed bool) {
+		for _, all := range contested {
+			for _, c := range all {
+				beaten := slices.ContainsFunc(all, func(r claim) bool { return r.Submission != c.Submission && r.claim.known() && loses(c, r) })
+				if c.claim.known() && !c.claim.firm && beaten {
+					c.offer.claim, changed = statement{}, true
+				}
+			}
+		}
+		return changed
+	}
+	hasOtherTime := func(c claim) bool {
+		return slices.ContainsFunc(c.offers, func(o *offer) bool { return o.claim.known() && !o.claim.at.Equal(c.claim.at) })
+	}
+	for drop(func(c, rival claim) bool { return hasOtherTime(c) && !hasOtherTime(rival) }) {
+	}
+	drop(func(c, rival claim) bool {
+		first := slices.IndexFunc(c.offers, func(o *offer) bool { return o.claim.at.Equal(c.claim.at) })
+		return c.author == rival.author && first >= 0 && rival.fact < c.offers[first].fact
+	})
+}
+
+// looseTimes returns the statements about a student that belong to no code so far, each time once.
+func (s *Student) looseTimes() (all []statement) {
+	for _, st := range s.times {
+		overruled := !st.listed && s.said(st.fact, st.number).listed
+		if !overruled && !s.explains(st.at) && !slices.ContainsFunc(all, func(x statement) bool { return x.at.Equal(st.at) }) {
+			all = append(all, st)
+		}
+	}
+	return all
+}
+
+// matchLooseTimes dates a student's attempts with the times that came in other commands.
+func (b *builder) matchLooseTimes(s *Student) {
+	loose := s.looseTimes()
+	if loose == nil {
+		return
+	}
+	// mine returns the attempts up to a fact that the student's row can be about.
+	mine := func(fact int) []*Attempt {
+		return slices.DeleteFunc(slices.Clone(s.Attempts), func(a *Attempt) bool {
+			return a.arrived > fact || a.author != nil && a.author != s && a.author.times != nil
+		})
+	}
+	use := func(a *Attempt, st statement) {
+		for _, m := range a.Team {
+			m.explained = append(m.explained, st.at, a.when.at)
+		}
+		if st.corrects(a.when) {
+			a.when, a.Apart = st, !a.when.known() || a.Apart
+		}
+	}
+	for fact := range b.log {
+		undated := slices.DeleteFunc(mine(fact), func(a *Attempt) bool { return a.when.known() })
+		for _, a := range undated {
+			times := slices.DeleteFunc(slices.Clone(loose), func(st statement) bool { return st.fact > fact || s.explains(st.at) || !s.fits(a, st) })
+			if len(times) == 1 && !slices.ContainsFunc(undated, func(x *Attempt) bool { return x != a && s.fits(x, times[0]) }) {
+				use(a, times[0])
+			}
+		}
+	}
+	for _, st := range loose { // a class list corrects the time of the only attempt
+		all := sorted(mine(st.fact))
+		n := len(all)
+		// Release 47a1d1d5 corrected the last one. That stays if it leaves the order alone.
+		legacy := n > 1 && b.log[st.fact].Legacy() && st.at.After(all[n-2].when.at)
+		if st.listed && !s.explains(st.at) && (n == 1 || legacy) {
+			use(all[n-1], st)
+		}
+	}
+}
+
+// fits reports whether a time keeps an attempt in its place among the others of its author.
+func (s *Student) fits(a *Attempt, st statement) bool {
+	return !slices.ContainsFunc(s.Attempts, func(x *Attempt) bool {
+		place := cmp.Or(order(a, x), cmp.Compare(a.arrived, x.arrived))
+		return x.author == a.author && x.when.known() && place != 0 && place != st.at.Compare(x.when.at)
+	})
+}
+
+// noteStrayTimes notes the times that are left over. The attempts are in order.
+func (b *builder) noteStrayTimes(s *Student) {
+	for _, st := range s.looseTimes() {
+		n := len(s.Attempts)
+		switch {
+		case n > 0 && s.Attempts[n-1].Failed:
+		case !st.listed && (n == 0 || s.Attempts[n-1].when.known() && st.at.After(s.Attempts[n-1].when.at)):
+			s.Outdated = true
+		case st.listed || st.fact == b.last: // a worksheet may know of an attempt that was never downloaded
+			s.StrayTime = true
+		}
+	}
+}
+
+// Redated reports whether the student's last attempt has the code of an earlier one, and only a table says
+// that it was submitted again.
+func (s *Student) Redated() bool {
+	n := len(s.Attempts)
+	if n < 2 {
+		return false
+	}
+	last, before := s.Attempts[n-1], s.Attempts[n-2]
+	return last.Submission == before.Submission && last.serial == 0 && last.when.known() && !last.when.firm && !last.when.final
+}

@@ -1,0 +1,78 @@
+package batch
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+)
+
+// writeLists writes the files in which an instructor finds a mistake, and the IDs for correcting it.
+func (s *Store) writeLists(b *GradeBook) error {
+	if err := s.put(b, "attempts.csv", "", true, b.writeAttempts); err != nil {
+		return err
+	}
+	if err := s.put(b, "inputs.csv", "", true, b.writeInputs); err != nil {
+		return err
+	}
+	return s.put(b, "unresolved.txt", "", b.Unresolved != nil, func(w *bytes.Buffer) error {
+		for _, note := range b.Unresolved {
+			fmt.Fprintln(w, note.In(b.folder.course.Feedback.Lang))
+		}
+		return nil
+	})
+}
+
+func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
+	grades := make(map[*roll.Student]*Grade)
+	for _, g := range b.Students {
+		grades[g.student] = g
+	}
+	w := csv.NewWriter(buf)
+	w.Write([]string{"student", "number", "attempt", "counts_for", "points", "submitted", "time_from", "team", "source"})
+	for _, s := range enrolled(b.folder.Roll) {
+		g := grades[s]
+		if g == nil {
+			g = &Grade{Verdict: Ungraded}
+		}
+		for i, a := range s.Attempts {
+			x, worth, team := g, string(Ungraded), ""
+			if len(s.Attempts) > 1 {
+				x = b.score(s, a)
+			}
+			if x != nil && x.Verdict == Graded {
+				worth = number(x.Points)
+			} else if x != nil {
+				worth = string(x.Verdict)
+			}
+			if len(a.Team) > 1 {
+				team = ids(a.Team)
+			}
+			w.Write([]string{cell(s.ID), strconv.Itoa(i + 1), a.Label, cell(strings.Join(g.partsOf(a), " ")), worth,
+				b.timeOf(g, a), cell(a.TimeSource()), cell(team), cell(origin(s, a).En)})
+		}
+	}
+	w.Flush()
+	return w.Error()
+}
+
+func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
+	w := csv.NewWriter(buf)
+	w.Write([]string{"id", "file", "status", "passed", "submissions", "rows", "merged_from"})
+	for _, g := range b.folder.log.Given() {
+		rows, passed := 0, ""
+		for _, t := range g.Tables {
+			rows = max(rows, len(t.Rows))
+		}
+		if g.Received.Year() > 1 { // earlier releases didn't store it
+			passed = g.Received.Format(time.RFC3339)
+		}
+		w.Write([]string{g.ID(), cell(g.Source), string(g.Status), passed, strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), cell(g.From)})
+	}
+	w.Flush()
+	return w.Error()
+}

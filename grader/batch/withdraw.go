@@ -1,0 +1,83 @@
+package batch
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// withdrawals returns the files that Options.Withdraw names, each time that they were given.
+func (b *batch) withdrawals() (refs []ledger.Ref, err error) {
+	if b.o.Withdraw == nil {
+		return nil, nil
+	}
+	all := b.old.log.Given()
+	for _, name := range b.o.Withdraw {
+		found, err := findGiven(all, name)
+		if err != nil {
+			return nil, err
+		}
+		for _, g := range found {
+			if g.Status == ledger.Withdrawn {
+				b.tell(i18n.Sprintf("Already withdrawn: %s", "此前已撤回：%s", describeGiven(g)))
+			} else {
+				b.tell(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeGiven(g)))
+			}
+			refs = append(refs, g.Refs...)
+		}
+	}
+	return refs, nil
+}
+
+// findGiven returns the files that an instructor means by an ID, a merged folder, a path or a file name.
+// It is an error if a path had several contents, unless all but one are withdrawn.
+func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
+	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
+		return slices.DeleteFunc(slices.Clone(all), func(g *ledger.Given) bool { return !fits(g) })
+	}
+	path := absolute(name)
+	if found := where(func(g *ledger.Given) bool { return g.ID() == name || g.From == path }); len(found) > 0 {
+		return found, nil
+	}
+	found := where(func(g *ledger.Given) bool { return g.Source == path })
+	if len(found) == 0 { // the files may have moved, or come from another machine
+		found = where(func(g *ledger.Given) bool { return g.Source != "" && filepath.Base(g.Source) == filepath.Base(path) })
+	}
+	if len(found) == 0 {
+		return nil, i18n.Errorf("--withdraw: the results folder has no input %q. inputs.csv lists them all. To replace a course file, pass another one with --course",
+			"--withdraw：结果文件夹里没有输入 %q。完整列表在 inputs.csv 中。要更换课程文件，请用 --course 给出另一个", name)
+	}
+	var versions []string
+	for _, g := range found {
+		if g.Status != ledger.Withdrawn && !slices.ContainsFunc(versions, func(v string) bool { return strings.HasPrefix(v, g.ID()) }) {
+			versions = append(versions, g.ID()+" ("+g.Received.Format("2006-01-02 15:04 UTC")+")")
+		}
+	}
+	if len(versions) > 1 {
+		return nil, i18n.Errorf("--withdraw: %s was passed with different contents. Name one version by its ID. The oldest comes first: %s",
+			"--withdraw：%s 先后有过不同的内容。请用 ID 指定一个版本，从早到晚依次是：%s", name, strings.Join(versions, ", "))
+	}
+	return found, nil
+}
+
+func describeGiven(g *ledger.Given) string { return g.Source + " (" + g.ID() + ")" }
+
+// tellCorrected names the class lists that this batch replaces.
+func (b *batch) tellCorrected() {
+	if b.fact.Input == nil || b.old.Last == nil {
+		return
+	}
+	inUse := make(map[string]bool)
+	for _, g := range b.old.log.Given() {
+		inUse[g.ID()+g.From] = g.Status == ledger.InUse
+	}
+	for _, g := range b.now.log.Given() {
+		if g.Status == ledger.Corrected && inUse[g.ID()+g.From] {
+			b.tell(i18n.Sprintf("The new version replaces everything that %s said. If you meant to add to it, withdraw the new version and pass it under another name",
+				"新版本取代了 %s 的全部内容。如果你只是想补充，请撤回新版本，换一个文件名再给出", describeGiven(g)))
+		}
+	}
+}
