@@ -132,7 +132,7 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 				cells[col] = c.New
 			}
 			if k := t.Column("comments"); k >= 0 && grade.Comment != "" &&
-				(c.Outcome == Changed && ourComment.MatchString(cells[k]) || c.Outcome != Kept && strings.TrimSpace(cells[k]) == "") {
+				c.Outcome != Kept && (ourComment.MatchString(cells[k]) || strings.TrimSpace(cells[k]) == "") {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
