@@ -3,9 +3,13 @@ package batch
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -15,60 +19,144 @@ import (
 )
 
 // TestHistories plays the short semesters in testdata/histories.txtar, which explains their form.
-func TestHistories(t *testing.T) {
+func TestHistories(t *testing.T) { playHistories(t, "testdata/histories.txtar") }
+
+// TestMistakes plays semesters in which the instructor makes a mistake, and finds the way back.
+func TestMistakes(t *testing.T) { playHistories(t, "testdata/mistakes.txtar") }
+
+func playHistories(t *testing.T, file string) {
 	t.Parallel()
-	all, err := txtar.ParseFile("testdata/histories.txtar")
+	all, err := txtar.ParseFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, h := range all.Files {
 		t.Run(h.Name, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			out := filepath.Join(dir, "results")
+			p := &player{T: t, dir: t.TempDir(), out: "results"}
 			for line := range strings.Lines(strings.TrimSpace(string(h.Data))) {
-				left, right, _ := strings.Cut(strings.TrimSpace(line), ": ")
-				switch words := strings.Fields(left); {
-				case words[0] == "$":
-					for i, arg := range words {
-						words[i] = filepath.Join(dir, arg)
-					}
-					got := gradesOrError(t, out, words[1:])
-					if got != right && !strings.Contains(got, "error: "+strings.TrimPrefix(right, "error: ")) {
-						t.Fatalf("%sgot %s", line, got)
-					}
-				case words[0] == "?":
-					if b, err := os.ReadFile(filepath.Join(out, words[1])); !bytes.Contains(b, []byte(right)) {
-						t.Fatalf("%sgot %s, %v", line, b, err)
-					}
-				case strings.HasSuffix(left, ".zip"):
-					put(t, filepath.Join(dir, left), lab(t, right))
-				default:
-					put(t, filepath.Join(dir, left), []byte(abbreviations.Replace(right)))
-				}
+				p.play(strings.TrimSpace(line))
 			}
 		})
 	}
 }
 
-var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
-	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
-	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
+// player is the state of a history.
+type player struct {
+	*testing.T
+	dir, out string
+	said     string // by the last command
+}
 
-func gradesOrError(t *testing.T, out string, args []string) string {
-	b, err := command(out, args...)
+func (p *player) path(name string) string { return filepath.Join(p.dir, name) }
+
+func (p *player) play(line string) {
+	left, right, _ := strings.Cut(line, ": ")
+	switch words := strings.Fields(left); words[0] {
+	case "$":
+		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
+			p.Fatalf("%s\ngot %s\n%s", line, got, p.said)
+		}
+	case "?", "!":
+		text := p.said
+		if len(words) > 1 {
+			text = p.read(words[1])
+		}
+		if regexp.MustCompile(right).MatchString(text) != (words[0] == "?") {
+			p.Fatalf("%s\ngot %.3000s", line, text)
+		}
+	case "out":
+		p.out = right
+	case "lose":
+		p.lose(right)
+	default:
+		if strings.HasSuffix(left, ".zip") {
+			put(p.T, p.path(left), lab(p.T, right))
+		} else {
+			put(p.T, p.path(left), []byte(p.expand(right)))
+		}
+	}
+}
+
+// run runs a command, and returns the grades or the error.
+func (p *player) run(args []string) string {
+	for i, arg := range args {
+		name, value, isFlag := strings.Cut(arg, "=")
+		if !isFlag {
+			args[i] = p.path(arg)
+		} else if name == "--merge" || name == "--withdraw" && !strings.HasPrefix(value, "#") {
+			args[i] = name + "=" + p.path(value)
+		} else if name == "--withdraw" {
+			n, _ := strconv.Atoi(value[1:])
+			args[i] = name + "=" + strings.Split(p.read("inputs.csv"), "\n")[n][:8]
+		}
+	}
+	b, err := command(p.path(p.out), args...)
 	if err != nil {
 		return "error: " + err.Error()
-	}
-	if file, err := os.ReadFile(filepath.Join(out, "grades.json")); !bytes.Equal(file, b.JSON()) {
-		t.Errorf("grades.json differs from GradeBook.JSON: %v\n%s", err, file)
 	}
 	var all []string
 	for _, g := range b.Students {
 		all = append(all, fmt.Sprint(g.ID, "=", g.Final))
 	}
+	var stored GradeBook
+	file := p.read("grades.json")
+	p.said = i18n.Join(b.Notes, i18n.Verbatim("\n")).En
+	if err := json.Unmarshal([]byte(file), &stored); err != nil {
+		p.Fatal(err)
+	}
+	if b.Notes = stored.Notes; file != string(b.JSON()) {
+		p.Errorf("grades.json differs from GradeBook.JSON:\n%s", file)
+	}
 	return strings.Join(all, " ")
 }
+
+// read returns a file of the results. For *, it returns the names and the unpacked contents of all.
+func (p *player) read(name string) string {
+	if name != "*" {
+		b, _ := os.ReadFile(p.path(filepath.Join(p.out, name))) // a missing file has no text
+		return string(b)
+	}
+	var all strings.Builder
+	for name, data := range snapshot(p.T, p.path(p.out)) {
+		all.WriteString(name + "\n" + string(data))
+		if files, err := zipFS(data); err == nil {
+			fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
+				data, _ := fs.ReadFile(files, name) // folders have none
+				all.Write(data)
+				return nil
+			})
+		}
+	}
+	return strings.ReplaceAll(all.String(), p.dir, "")
+}
+
+// lose deletes the facts that contain a text.
+func (p *player) lose(text string) {
+	for name, data := range snapshot(p.T, p.path(p.out+"/facts")) {
+		if bytes.Contains(data, []byte(text)) {
+			os.Remove(name)
+		}
+	}
+}
+
+var codeOf = regexp.MustCompile(`<(.*?\.zip)>`)
+
+// expand writes out the abbreviations.
+func (p *player) expand(text string) string {
+	return codeOf.ReplaceAllStringFunc(abbreviations.Replace(text), func(name string) string {
+		files, err := ReadSubmission(p.path(strings.Trim(name, "<>")))
+		if err != nil {
+			p.Fatal(err)
+		}
+		return files.Hash()[:8]
+	})
+}
+
+var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
+	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
+	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
+	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 
 // A folder warns when the Go release changes, and refuses to go on without one of its facts.
 func TestChangesUnderAFolder(t *testing.T) {

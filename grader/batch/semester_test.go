@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 var semesters = flag.Int("semesters", 6, "play this many random semesters")
@@ -73,59 +74,87 @@ func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, err
 	return nil
 }
 
-// command does what grade batch does, with marks. An argument that ends in .toml is the course file.
+// command does what grade batch does, with marks. An argument that ends in .toml is the course file. Flags
+// have the form --name=value, and --merge merges a folder. The book's Notes begin with the command's messages.
 func command(out string, args ...string) (*GradeBook, error) {
 	store, err := OpenStore(out)
 	if err != nil {
 		return nil, err
 	}
-	store, unlock, err := store.Lock(context.Background(), nil)
+	var told []i18n.Text
+	tell := func(m i18n.Text) { told = append(told, m) }
+	store, unlock, err := store.Lock(context.Background(), tell)
 	if err != nil {
 		return nil, err
 	}
 	defer unlock()
-	o := Options{Store: store, Executor: marks{}}
-	if i := slices.IndexFunc(args, func(a string) bool { return strings.HasSuffix(a, ".toml") }); i >= 0 {
-		o.Course, err = ReadCourse(args[i])
-		args = slices.Concat(args[:i], args[i+1:])
-	} else {
+	flags := make(map[string][]string)
+	for _, arg := range args {
+		name, value, _ := strings.Cut(arg, "=")
+		if strings.HasSuffix(arg, ".toml") {
+			name, value = "--course", arg
+		} else if !strings.HasPrefix(arg, "--") {
+			name, value = "", arg
+		}
+		flags[name] = append(flags[name], value)
+	}
+	o := Options{Store: store, Executor: marks{}, Tell: tell, Withdraw: flags["--withdraw"], Remove: flags["--remove"], OnlyThese: flags["--only-these"] != nil}
+	o.Lab, err = tinyLab()
+	if err == nil && flags["--merge"] != nil {
+		_, err = Merge(store, flags["--merge"])
+	}
+	if err == nil && flags["--erase"] != nil {
+		err = store.Erase(flags["--erase"][0], o.Lab, func(i18n.Text) bool { return true })
+	}
+	if err == nil && flags["--course"] != nil {
+		o.Course, err = ReadCourse(flags["--course"][0])
+	} else if err == nil {
 		o.Course, err = store.Course()
 	}
-	if err == nil && len(args) > 0 {
-		o.Class, err = FindStudents(args)
+	if err == nil && flags[""] != nil {
+		o.Class, err = FindStudents(flags[""])
 	}
 	if err == nil {
-		o.Lab, err = tinyLab()
-	}
-	if err == nil {
+		o.Course.Confirm = flags["--confirm"]
 		_, err = Run(context.Background(), o)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return Report(store, o.Course, o.Lab, time.Time{}, nil)
+	b, err := Report(store, o.Course, o.Lab, time.Time{}, nil)
+	if err == nil {
+		b.Notes = append(told, b.Notes...)
+	}
+	return b, err
 }
 
 // The model. Students are numbers, and a team is named by its first member.
 type (
-	modelAttempt struct{ student, hour, a, b int } // hour counts from the first deadline; a and b are points
+	// hour counts from the first deadline, a and b are points, and half is that of the semester.
+	modelAttempt struct{ student, hour, a, b, half int }
 	model        struct {
-		team     []int
-		extended int // this student has two more days for the last deadline
+		team     [2][]int // in each half
+		extended int      // this student has two more days for the last deadline
 		best     bool
 		due      [2]int // of the parts, in hours
 	}
 )
 
+// made reports whether a student was in the team that made an attempt.
+func (m *model) made(student int, x modelAttempt) bool {
+	return m.team[x.half][student] == m.team[x.half][x.student]
+}
+
 // grade returns a student's final points and number of attempts. given is in the order of submission.
 func (m *model) grade(student int, given []modelAttempt) (final float64, attempts int) {
-	given = slices.DeleteFunc(slices.Clone(given), func(x modelAttempt) bool { return m.team[x.student] != m.team[student] })
+	given = slices.DeleteFunc(slices.Clone(given), func(x modelAttempt) bool { return !m.made(student, x) })
 	worth := func(due int, points func(modelAttempt) int) (most float64) {
-		if m.team[student] == m.team[m.extended] && due == m.due[1] {
-			due += 48
-		}
 		for _, x := range given {
-			days := max(0, (x.hour-due+23)/24)
+			late := x.hour - due
+			if m.made(m.extended, x) && due == m.due[1] {
+				late -= 48
+			}
+			days := max(0, (late+23)/24)
 			if !m.best && (days == 0 || m.due[0] == m.due[1]) {
 				most = 0
 			}
@@ -143,11 +172,12 @@ func (m *model) grade(student int, given []modelAttempt) (final float64, attempt
 type semester struct {
 	model
 	start    []string   // the course file and the class list
-	commands [][]string // a download and its times
+	commands [][]string // a download, its times, and perhaps a list of new teams
 	attempts [][]modelAttempt
 }
 
-func newSemester(t *testing.T, r *rand.Rand) *semester {
+// newSemester returns a semester. With regroup, its second half has other teams.
+func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	const students = 6
 	s := &semester{model: model{extended: r.IntN(students), best: r.IntN(2) == 0, due: [2]int{0, 72 * r.IntN(2)}}}
 	dir, moodle := t.TempDir(), r.IntN(2) == 0
@@ -165,14 +195,19 @@ func newSemester(t *testing.T, r *rand.Rand) *semester {
 	if s.due[0] != s.due[1] {
 		course += "deadlines.a = " + at(0)
 	}
-	list := "student,name,email,team,section\n"
-	for i := range students {
-		if s.team = append(s.team, i); i > 0 && r.IntN(3) == 0 {
-			s.team[i] = s.team[r.IntN(i)]
+	list := func(half int) string {
+		text := "student,name,email,team,section\n"
+		var team []int
+		for i := range students {
+			if team = append(team, i); i > 0 && r.IntN(3) == 0 {
+				team[i] = team[r.IntN(i)]
+			}
+			text += fmt.Sprintf("%d,%s,%d@example.org,t%d,Monday\n", 100+i, name(i), i, team[i])
 		}
-		list += fmt.Sprintf("%d,%s,%d@example.org,t%d,Monday\n", 100+i, name(i), i, s.team[i])
+		s.team[half], s.team[1] = team, team
+		return file(fmt.Sprint("class", half, ".csv"), text)
 	}
-	s.start = []string{file("grade.toml", course), file("class.csv", list)}
+	s.start = []string{file("grade.toml", course), list(0)}
 
 	latest, hour := make(map[int]modelAttempt), -40
 	for n := range 6 {
@@ -181,7 +216,7 @@ func newSemester(t *testing.T, r *rand.Rand) *semester {
 		for k, i := range r.Perm(students) {
 			if k < 2 {
 				hour += 1 + r.IntN(30)
-				latest[i] = modelAttempt{i, hour, 25 * r.IntN(3), 25 * r.IntN(3)}
+				latest[i] = modelAttempt{i, hour, 25 * r.IntN(3), 25 * r.IntN(3), n / 3}
 			}
 			if x, ok := latest[i]; ok && (k < 2 || whole) {
 				all = append(all, x)
@@ -199,24 +234,30 @@ func newSemester(t *testing.T, r *rand.Rand) *semester {
 			times += row + "," + at(x.hour) + "\n"
 		}
 		s.commands = append(s.commands, []string{filepath.Join(dir, fmt.Sprint(n)), file(fmt.Sprint(n, ".csv"), times)})
-		s.attempts = append(s.attempts, all)
+		if s.attempts = append(s.attempts, all); regroup && n == 3 {
+			s.commands[n] = append(s.commands[n], list(1))
+		}
 	}
 	return s
 }
 
 // compare compares a grade book with the model after some of the commands.
 func (s *semester) compare(b *GradeBook, done []int) error {
+	return s.compareSome(b, done, func(*Grade) bool { return true })
+}
+
+func (s *semester) compareSome(b *GradeBook, done []int, matters func(*Grade) bool) error {
 	var given []modelAttempt
 	for _, n := range done {
 		given = append(given, s.attempts[n]...)
 	}
 	slices.SortFunc(given, func(x, y modelAttempt) int { return x.hour - y.hour })
 	given = slices.Compact(given)
-	if len(b.Students) != len(s.team) {
-		return fmt.Errorf("%d students, expected %d", len(b.Students), len(s.team))
+	if len(b.Students) != len(s.team[0]) {
+		return fmt.Errorf("%d students, expected %d", len(b.Students), len(s.team[0]))
 	}
 	for i, g := range b.Students {
-		if final, n := s.grade(i, given); g.Final != final || len(g.student.Attempts) != n {
+		if final, n := s.grade(i, given); matters(g) && (g.Final != final || len(g.student.Attempts) != n) {
 			return fmt.Errorf("after the commands %v, %s has %g points and %d attempts, expected %g and %d\n%+v\n%v",
 				done, g.ID, g.Final, len(g.student.Attempts), final, n, s.model, given)
 		}
@@ -226,18 +267,20 @@ func (s *semester) compare(b *GradeBook, done []int) error {
 
 // Commands in any order, repeated, at the same time, killed, or in another folder give the grades of the
 // model. There, a grade depends only on the set of the team's attempts.
-func TestRandomSemesters(t *testing.T) {
+func TestRandomSemesters(t *testing.T) { eachSeed(t, playSemester) }
+
+func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {
 	t.Parallel()
 	for seed := range uint64(*semesters) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			playSemester(t, rand.New(rand.NewPCG(seed, 1)))
+			play(t, rand.New(rand.NewPCG(seed, 1)))
 		})
 	}
 }
 
 func playSemester(t *testing.T, r *rand.Rand) {
-	s, out := newSemester(t, r), t.TempDir()
+	s, out := newSemester(t, r, false), t.TempDir()
 	must := func(b *GradeBook, err error) *GradeBook {
 		t.Helper()
 		if err != nil {

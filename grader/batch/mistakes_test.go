@@ -1,0 +1,134 @@
+package batch
+
+import (
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A semester with new teams and random mistakes has the grades of the model as soon as each mistake is taken
+// back. In the model, an attempt and its extension belong to the team that made it.
+func TestRandomMistakes(t *testing.T) { eachSeed(t, playMistakes) }
+
+func playMistakes(t *testing.T, r *rand.Rand) {
+	s, wrong, out := newSemester(t, r, true), newSemester(t, r, true), t.TempDir()
+	run := func(args ...string) *GradeBook {
+		t.Helper()
+		b, err := command(out, args...)
+		if err != nil {
+			t.Fatal(args, err)
+		}
+		return b
+	}
+	run(s.start...)
+	var done []int
+	for n, files := range s.commands {
+		switch mistake := r.IntN(4); {
+		case mistake == 0 && n > 0: // the table of the week before
+			run(append([]string{files[0], s.commands[n-1][1]}, files[2:]...)...)
+		case mistake == 1 && n > 0: // the download of the week before
+			run(s.commands[n-1][0], files[1])
+		case mistake == 2 && !isWorksheet(t, files[1]): // a list with other times, which is corrected later
+			right := read(t, files[1])
+			put(t, files[1], []byte(strings.ReplaceAll(right, ":00:00", ":30:00")+"9@example.org,2026-10-01 10:00\n"))
+			run(files...)
+			put(t, files[1], []byte(right))
+			files = files[1:2]
+		}
+		b := run(files...)
+		if done = append(done, n); s.compare(b, done) != nil {
+			t.Fatal(s.compare(b, done), b.Notes)
+		}
+
+		// Some files of another course come in, and are withdrawn.
+		before, others := gradeFiles(t, out), slices.Clone(wrong.commands[r.IntN(len(wrong.commands))])
+		if others = others[r.IntN(2):]; r.IntN(2) == 0 {
+			others = others[:1]
+		}
+		if _, err := command(out, others...); err != nil {
+			continue // it was refused, and so changed nothing
+		}
+		for i, name := range others {
+			others[i] = "--withdraw=" + name
+		}
+		if run(others...); !maps.Equal(gradeFiles(t, out), before) {
+			t.Fatalf("%v leaves\n%v\nexpected\n%v", others, gradeFiles(t, out), before)
+		}
+	}
+}
+
+func read(t *testing.T, name string) string {
+	b, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+func isWorksheet(t *testing.T, name string) bool {
+	return strings.HasPrefix(read(t, name), "Identifier")
+}
+
+// gradeFiles returns the files with grades, attempts and uploads.
+func gradeFiles(t *testing.T, out string) map[string]string {
+	all := make(map[string]string)
+	names, _ := filepath.Glob(filepath.Join(out, "*.csv")) // the pattern is valid
+	for _, name := range names {
+		if filepath.Base(name) != "inputs.csv" {
+			all[name] = read(t, name)
+		}
+	}
+	return all
+}
+
+// Downloads and tables that come apart and in any order give each student the grade of the model, or a note
+// about the times that names the student or a teammate. Passing the files together then repairs all grades.
+func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
+
+var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|fits no attempt|shows a newer attempt`)
+
+func playApart(t *testing.T, r *rand.Rand) {
+	s, out := newSemester(t, r, false), t.TempDir()
+	commands := [][]string{s.start}
+	for _, files := range s.commands {
+		if r.IntN(3) == 0 {
+			commands = append(commands, files)
+		} else {
+			commands = append(commands, files[:1], files[1:])
+		}
+	}
+	if rest := commands[1:]; r.IntN(2) == 0 {
+		r.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
+	}
+	play := func(commands [][]string) (b *GradeBook) {
+		for _, args := range commands {
+			var err error
+			if b, err = command(out, args...); err != nil {
+				t.Fatal(args, err)
+			}
+		}
+		return b
+	}
+	b, all := play(commands), []int{0, 1, 2, 3, 4, 5}
+	unnamed := func(g *Grade) bool {
+		for _, note := range b.Notes {
+			for _, m := range g.student.Mates {
+				if aboutTimes.MatchString(note.En) && strings.Contains(note.En, m.ID) {
+					return false
+				}
+			}
+		}
+		return true
+	}
+	if err := s.compareSome(b, all, unnamed); err != nil {
+		t.Fatal(err, commands, b.Notes)
+	}
+	if err := s.compare(play(s.commands), all); err != nil {
+		t.Fatal(err, commands)
+	}
+}
