@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -39,6 +38,8 @@ type Table struct {
 	// CodePage is the encoding that was guessed, and Sample a cell that depends on it. They are ""
 	// for Unicode.
 	CodePage, Sample string
+	// Notes name the parts of the file that were not used, or whose meaning was guessed.
+	Notes []i18n.Text
 
 	columns map[string]int
 }
@@ -57,10 +58,13 @@ func (t *Table) Column(key string) int {
 	return -1
 }
 
-// Get returns the clean text of a cell, or "" if the table has no such column.
+// Get returns the clean text of a cell. It returns "" if the table has no such column, or if the cell has a
+// placeholder such as "-" or "#N/A".
 func (t *Table) Get(r Row, key string) string {
 	if i, ok := t.columns[key]; ok {
-		return Clean(r.Cells[i])
+		if cell := Clean(r.Cells[i]); !placeholder(cell) {
+			return cell
+		}
 	}
 	return ""
 }
@@ -97,10 +101,8 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 		var separator rune
 		line := 0
 		for _, sep := range separators {
-			for _, row := range records(text, sep, headerRows) {
-				if t := kind.header(row); t != nil && (best == nil || len(t.columns) > len(best.columns)) {
-					best, separator, line = t, sep, row.Line
-				}
+			if t, at := kind.bestHeader(records(text, sep, headerRows)); t.beats(best) {
+				best, separator, line = t, sep, at
 			}
 		}
 		if best != nil {
@@ -109,7 +111,7 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 				return nil, err
 			}
 			best.CodePage = codePage
-			return best, best.read(rows[slices.IndexFunc(rows, func(r Row) bool { return r.Line == line }):])
+			return best, best.load(rows, line)
 		}
 	}
 	return nil, missing(records(text, separators[0], headerRows), kinds[len(kinds)-1])
@@ -138,6 +140,22 @@ func missing(rows []Row, kind *Kind) error {
 	return i18n.Errorf(
 		"no row names the columns of a class list or grade book: the column %q is missing, and the first columns are %s",
 		"没有一行是学生名单或成绩册的列名：缺少列 %q，前几列是 %s", kind.Columns[0].Names[0], strings.Join(found, ", "))
+}
+
+// bestHeader returns a table with the columns of the row that names the most, and the row's line. The table
+// is nil if no row is a header of this kind.
+func (k *Kind) bestHeader(rows []Row) (best *Table, line int) {
+	for _, row := range rows {
+		if t := k.header(row); t.beats(best) {
+			best, line = t, row.Line
+		}
+	}
+	return best, line
+}
+
+// beats reports whether t has more known columns than other. Either may be nil.
+func (t *Table) beats(other *Table) bool {
+	return t != nil && (other == nil || len(t.columns) > len(other.columns))
 }
 
 // header returns a table with the columns of a row, or nil if the row is no header of this kind.
@@ -186,12 +204,12 @@ func (t *Table) read(rows []Row) error {
 	header := rows[0]
 	for i, name := range t.Header {
 		first := slices.IndexFunc(t.Header, func(h string) bool { return Fold(h) == Fold(name) })
-		if first < i && slices.Contains(slices.Collect(maps.Values(t.columns)), first) {
+		if first < i && t.uses(first) {
 			return i18n.Errorf("line %d: the column %q appears twice", "第 %d 行：列 %q 出现了两次", header.Line, name)
 		}
 	}
 	for _, r := range rows[1:] {
-		if r.blank() || r.total() {
+		if r.blank() || r.total() || len(r.Cells) > 1 && slices.Equal(r.Cells, header.Cells) { // joined files repeat the header
 			continue
 		}
 		if n := len(t.Header); len(r.Cells) > n {
@@ -223,9 +241,10 @@ func (t *Table) read(rows []Row) error {
 	return nil
 }
 
-// blank reports whether a row has neither letters nor digits. It can be a line below the header.
+// blank reports whether a row has neither letters nor digits, apart from lookups that found nothing. It can be
+// a line below the header.
 func (r Row) blank() bool {
-	return !slices.ContainsFunc(r.Cells, func(c string) bool { return Fold(c) != "" })
+	return !slices.ContainsFunc(r.Cells, func(c string) bool { return Fold(c) != "" && !slices.Contains(notFound, c) })
 }
 
 var totals = []string{"total", "totals", "grandtotal", "sum", "average", "mean", "count", "summe", "gesamt",

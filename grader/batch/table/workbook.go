@@ -3,7 +3,6 @@ package table
 import (
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"regexp"
 	"strconv"
@@ -33,30 +32,41 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 	var found *Table
 	var foundIn string
 	var first error
-	for _, sheet := range f.GetSheetList() {
-		if visible, err := f.GetSheetVisible(sheet); err != nil || !visible {
+	var others []string
+	for _, name := range f.GetSheetList() {
+		if visible, err := f.GetSheetVisible(name); err != nil || !visible {
+			others = append(others, strconv.Quote(name))
 			continue
 		}
-		text, err := sheetText(f, sheet)
+		s, err := readSheet(f, name)
 		if err != nil {
 			return nil, errWorkbook(err)
 		}
-		switch t, err := readText(text, "", []rune{','}, kinds); {
+		switch t, err := s.table(kinds); {
 		case t == nil:
-			first = cmp.Or(first, err)
+			if first = cmp.Or(first, err); !s.empty() {
+				others = append(others, strconv.Quote(name))
+			}
 		case err != nil:
 			return nil, err
 		case found != nil:
 			return nil, i18n.Errorf("the sheets %q and %q both list students. Hide one, or save each as a file",
-				"工作表 %q 和 %q 都列有学生。请隐藏其中一个，或分别另存为文件", foundIn, sheet)
+				"工作表 %q 和 %q 都列有学生。请隐藏其中一个，或分别另存为文件", foundIn, name)
 		default:
-			found, foundIn = t, sheet
+			found, foundIn = t, name
 		}
 	}
 	if found == nil {
 		return nil, cmp.Or(first, errWorkbook(errors.New("no sheets")))
 	}
+	if others != nil {
+		found.Notes = append(found.Notes, i18n.Sprintf("sheets not used: %s", "没有使用的工作表：%s", strings.Join(others, ", ")))
+	}
 	return found, nil
+}
+
+func errTooLarge(sheet string) error {
+	return i18n.Errorf("the sheet %q is too large", "工作表 %q 太大", sheet)
 }
 
 func errWorkbook(err error) error {
@@ -64,24 +74,26 @@ func errWorkbook(err error) error {
 		"无法按 .xlsx 读取这个电子表格（%v）。请另存为“CSV UTF-8”", err)
 }
 
-// sheetText returns a sheet as CSV. It has the stored values, because formats hide digits and seconds.
-func sheetText(f *excelize.File, sheet string) (string, error) {
-	all, err := sheetCells(f, sheet)
+// readSheet returns a sheet with its stored values, because formats hide digits and seconds.
+func readSheet(f *excelize.File, name string) (*sheet, error) {
+	all, err := sheetCells(f, name)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	props, err := f.GetWorkbookProps()
 	if err != nil {
-		return "", err
+		return nil, err
 	}
+	s := &sheet{file: f, name: name, rows: make([]Row, len(all))}
 	for y, cells := range all {
+		s.rows[y] = Row{y + 1, cells}
 		for x, cell := range cells {
 			days, err := strconv.ParseFloat(cell, 64)
 			if err != nil || !(days > 30_000 && days < 100_000) { // from 1982 to 2173
 				continue
 			}
 			at, err := excelize.ExcelDateToTime(days, props.Date1904 != nil && *props.Date1904)
-			switch date, clock := dateFormat(f, sheet, x, y); {
+			switch date, clock := dateFormat(f, name, x, y); {
 			case err != nil || !date:
 			case clock || strings.Contains(cell, "."):
 				cells[x] = at.Round(time.Second).Format(time.DateTime)
@@ -90,9 +102,7 @@ func sheetText(f *excelize.File, sheet string) (string, error) {
 			}
 		}
 	}
-	var text strings.Builder
-	err = csv.NewWriter(&text).WriteAll(all)
-	return text.String(), err
+	return s, nil
 }
 
 func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
@@ -110,7 +120,7 @@ func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
 			size += len(c) // many cells can share one long text
 		}
 		if count += 1 + len(cells); count > maxCells || size > MaxSize {
-			return nil, i18n.Errorf("the sheet %q is too large", "工作表 %q 太大", sheet)
+			return nil, errTooLarge(sheet)
 		}
 		all = append(all, cells)
 	}

@@ -1,0 +1,139 @@
+package table
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A sheet is one page of a workbook.
+type sheet struct {
+	file *excelize.File
+	name string
+	rows []Row // all of them, so line n is rows[n-1]
+}
+
+// table returns the table in the sheet. If there is none, the table is nil and the error says why.
+func (s *sheet) table(kinds []*Kind) (*Table, error) {
+	var top []Row
+	for _, r := range s.rows {
+		if len(r.Cells) > 0 && len(top) < headerRows {
+			top = append(top, r)
+		}
+	}
+	for _, kind := range kinds {
+		t, line := kind.bestHeader(top)
+		if t == nil {
+			continue
+		}
+		if err := s.checkFormulas(t, line); err != nil {
+			return t, err
+		}
+		if err := s.fillMerged(t, line); err != nil {
+			return t, err
+		}
+		return t, t.load(s.rows, line)
+	}
+	return nil, missing(top, kinds[len(kinds)-1])
+}
+
+// fillMerged gives each row below the header the value that a merged cell shows in it. A file stores that
+// value only in the first cell of the range.
+func (s *sheet) fillMerged(t *Table, header int) error {
+	if !s.mentions("mergeCell") {
+		return nil
+	}
+	ranges, err := s.file.GetMergeCells(s.name, true)
+	if err != nil {
+		return errWorkbook(err)
+	}
+	var wide []int
+	size := 0
+	for _, m := range ranges {
+		left, top, err := excelize.CellNameToCoordinates(m.GetStartAxis())
+		if err != nil {
+			return errWorkbook(err)
+		}
+		right, bottom, err := excelize.CellNameToCoordinates(m.GetEndAxis())
+		if err != nil {
+			return errWorkbook(err)
+		}
+		if top <= header || top > len(s.rows) {
+			continue
+		}
+		value := ""
+		if cells := s.rows[top-1].Cells; left <= len(cells) {
+			value = cells[left-1]
+		}
+		if right > left && value != "" {
+			wide = append(wide, top)
+		}
+		for y := top; y < min(bottom, len(s.rows)); y++ {
+			r := &s.rows[y]
+			if r.blank() {
+				continue
+			}
+			if size += len(value) + left; size > MaxSize {
+				return errTooLarge(s.name)
+			}
+			r.Cells = append(r.Cells, make([]string, max(0, left-len(r.Cells)))...)
+			r.Cells[left-1] = value
+		}
+	}
+	t.Note(wide, i18n.New("a merged cell spans several columns, and counts only for the first",
+		"合并的单元格跨了多列，只算作第一列的内容"))
+	return nil
+}
+
+// checkFormulas finds formulas without a stored result, which scripts write. They would look empty.
+func (s *sheet) checkFormulas(t *Table, header int) error {
+	if !s.mentions("</f>") && !s.mentions(":f>") {
+		return nil
+	}
+	// excelize can't tell the result "" from a missing one. A program that leaves out one result has computed none.
+	computed := !s.mentions("</f></c>")
+	var unused []int
+	for _, r := range s.rows[header:] {
+		for x, cell := range r.Cells { // they include the last formula of the row
+			if cell != "" {
+				continue
+			}
+			name, err := excelize.CoordinatesToCellName(x+1, r.Line)
+			if err != nil {
+				return errWorkbook(err)
+			}
+			formula, _ := s.file.GetCellFormula(s.name, name) // an unreadable sheet has failed before
+			kind, _ := s.file.GetCellType(s.name, name)
+			stored, _ := s.file.GetCellValue(s.name, name, excelize.Options{RawCellValue: true}) // of a merged range
+			switch emptyText := kind == excelize.CellTypeFormula && computed; {
+			case formula == "" || stored != "" || emptyText:
+			case t.uses(x):
+				return i18n.Errorf("cell %s: the formula =%s has no stored result. Open the file in a spreadsheet program, and save it again",
+					"单元格 %s：公式 =%s 没有保存计算结果。请用电子表格软件打开文件，再重新保存", name, strings.TrimPrefix(formula, "="))
+			default:
+				unused = append(unused, r.Line)
+			}
+		}
+	}
+	t.Note(unused, i18n.New("a formula has no stored result, and counts as empty", "公式没有保存计算结果，按空白处理"))
+	return nil
+}
+
+// mentions reports whether the workbook's XML contains a text. Most workbooks have neither formulas nor
+// merged cells, and asking excelize for them loads the whole sheet.
+func (s *sheet) mentions(text string) (found bool) {
+	for _, part := range s.file.Pkg.Range {
+		b, _ := part.([]byte)
+		found = found || bytes.Contains(b, []byte(text))
+	}
+	return found
+}
+
+// empty reports whether the sheet has no text.
+func (s *sheet) empty() bool {
+	return !slices.ContainsFunc(s.rows, func(r Row) bool { return !r.blank() })
+}
