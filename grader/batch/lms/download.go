@@ -78,8 +78,9 @@ var (
 	canvasFile = regexp.MustCompile(`^(.+?)(_LATE)?_(\d+)_(\d+)_(.+)$`)
 	canvasText = regexp.MustCompile(`^(.+?)(_LATE)?_(\d+)()_((?:text|link)\.html)$`)
 	canvasAnon = regexp.MustCompile(`^(?:(LATE)_)?anon_([^_]+)_(\d+)_(.+)$`)
-	// Ada Lovelace_812345_assignsubmission_file: a folder, or the start of a file's name.
-	moodleEntry = regexp.MustCompile(`^(.+?)_(\d+)_assignsubmission_[a-z]+_?(.*)$`)
+	// Ada Lovelace_812345_assignsubmission_file: a folder, or the start of a file's name. The default
+	// group has no number.
+	moodleEntry = regexp.MustCompile(`^(.+?)(?:_(\d+))?_assignsubmission_[a-z]+_?(.*)$`)
 	// Raft lab_ada_attempt_2026-10-01-21-40-00_lab.zip; the receipt ends after the time.
 	blackboardFile = regexp.MustCompile(`^(.+?)_attempt_(\d{4}(?:-\d\d){5})(?:_(.+)|\.txt)$`)
 	// clones matches the folder in which GitHub Classroom and Classroom 50 put the students' repositories:
@@ -223,15 +224,17 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string) {
 		return
 	}
 	if m := blackboardFile.FindStringSubmatch(name); m != nil && !dir {
-		user := m[1][strings.LastIndex(m[1], "_")+1:]
-		s := d.of(Submission{System: Blackboard, ID: user, Number: user, attempt: m[2]})
+		called, user := readReceipt(fsys, path.Join(path.Dir(p), m[1]+"_attempt_"+m[2]+".txt"))
+		if user == "" || !strings.HasSuffix(m[1], "_"+user) {
+			// Both the assignment and the user can have underscores, so this may be only the end of the user.
+			called, user = "", m[1][strings.LastIndex(m[1], "_")+1:]
+		}
+		s := d.of(Submission{System: Blackboard, ID: user, Name: called, Number: user, attempt: m[2]})
 		if at, err := time.Parse("2006-01-02-15-04-05", m[2]); err == nil {
 			s.LocalTime = at.Format(table.Local)
 		}
 		if m[3] != "" {
 			s.Files = append(s.Files, File{p, m[3], false})
-		} else {
-			s.Name = cmp.Or(s.Name, receiptName(fsys, p, user))
 		}
 		return
 	}
@@ -262,26 +265,27 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string) {
 	}
 }
 
-// receiptName returns the student's name in a receipt of Blackboard. It begins with a line such as
-// "Name: Ada Lovelace (ada)", in any language.
-func receiptName(fsys fs.FS, name, user string) string {
+// readReceipt returns the student's name and user name in a receipt of Blackboard, or "" without one. It begins
+// with a line such as "Name: Ada Lovelace (ada)", in any language.
+func readReceipt(fsys fs.FS, name string) (called, user string) {
 	if fsys == nil {
-		return ""
+		return "", ""
 	}
 	f, err := fsys.Open(name)
 	if err != nil {
-		return ""
+		return "", ""
 	}
 	defer f.Close()
 	b, _ := io.ReadAll(io.LimitReader(f, 4096)) // without a name, the user name is enough
 	text, _, _ := table.Text(b)
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	_, line, _ = strings.Cut(strings.Replace(line, "：", ":", 1), ":")
-	called, ok := strings.CutSuffix(table.Clean(line), "("+user+")")
-	if !ok {
-		return ""
+	line, ok := strings.CutSuffix(table.Clean(line), ")")
+	i := strings.LastIndex(line, "(")
+	if !ok || i < 0 {
+		return "", ""
 	}
-	return strings.TrimSpace(called)
+	return strings.TrimSpace(line[:i]), line[i+1:]
 }
 
 // of returns the submission of the same student and attempt, and adds it if it is new.

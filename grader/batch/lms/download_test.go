@@ -143,3 +143,14 @@ func TestIsClass(t *testing.T) {
 		}
 	}
 }
+
+func TestBlackboardUsersWithUnderscores(t *testing.T) {
+	d, err := Read(folder(
+		"Lab_2_ada_l_attempt_2026-10-01-21-40-00.txt=Name: Ada Lovelace (ada_l)\n", "Lab_2_ada_l_attempt_2026-10-01-21-40-00_lab.zip",
+		"Lab_2_bob_l_attempt_2026-10-02-09-05-00.txt=Name: Bob (Rob) Li (bob_l)\n", "Lab_2_bob_l_attempt_2026-10-02-09-05-00_lab.zip",
+	), "")
+	const want = "Blackboard|ada_l|Ada Lovelace|ada_l||lab.zip\nBlackboard|bob_l|Bob (Rob) Li|bob_l||lab.zip"
+	if err != nil || show(d) != want {
+		t.Errorf("%v\n%s\nexpected\n%s", err, show(d), want)
+	}
+}

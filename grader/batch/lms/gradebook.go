@@ -28,22 +28,32 @@ type Person struct {
 	Group  string
 	// Submitted is the time of the submission as the system shows it; "" if it is unknown.
 	Submitted string
-	// Extension is the end of an extension as the system shows it, or "".
+	// Extension is the end of an extension or a later due date as the system shows it, or "".
 	Extension string
 	Draft     bool // the student has uploaded files, but not submitted them
 
 	row table.Row
 }
 
-// ReadTable reads a grade book or a class list. For a class list, the grade book is nil.
+// ReadTable reads a grade book or a class list. For a class list, the grade book is nil. The table's Notes
+// name what was not used.
 func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	t, err := table.Read(b, canvasTable, moodleTable, classroomTable, ClassList)
-	if err != nil || t.Kind == ClassList {
+	if err != nil {
 		return nil, t, err
+	}
+	noteColumns(t)
+	if t.Kind == ClassList {
+		return nil, t, nil
 	}
 	g := &GradeBook{System: System(t.Kind.Name), Comma: ",", Rows: [][]string{t.Header}}
 	for _, r := range t.Rows {
 		g.Rows = append(g.Rows, r.Cells)
+	}
+	all := people(g.System, t)
+	noteRows(t, all)
+	if g.System == Moodle {
+		noteWorksheet(t, all)
 	}
 	return g, t, nil
 }
@@ -76,6 +86,9 @@ func people(system System, t *table.Table) []Person {
 			all = append(all, *p)
 		}
 	}
+	if system == Moodle {
+		applyOverrides(t, all)
+	}
 	return all
 }
 
@@ -97,44 +110,49 @@ func headed(t *table.Table, name string) int {
 	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
 }
 
-// person returns the student of a row, or nil if it is not a student's.
+// person returns the student of a row, or nil if it is not a student's. Results folders refer to the students
+// of a stored grade book by position, so every release must find them in the same rows. That is why
+// placeholders count as text until the row is accepted.
 func person(system System, t *table.Table, r table.Row) *Person {
-	get := func(key string) string { return t.Get(r, key) }
-	p := &Person{row: r, Email: get("email"), Group: get("group"), Submitted: get("submitted")}
+	get := func(key string) string {
+		if i := t.Column(key); i >= 0 {
+			return table.Clean(r.Cells[i])
+		}
+		return ""
+	}
+	value := func(key string) string { return t.Get(r, key) }
+	p := &Person{row: r, Email: value("email"), Group: moodleGroup(value("group")), Submitted: value("submitted")}
 	switch system {
 	case Canvas:
 		p.Name, p.Number = get("name"), table.ID(get("id"))
 		if p.Name == "" && get("last")+get("first") != "" {
 			p.Name = strings.TrimPrefix(get("last")+", "+get("first"), ", ")
 		}
-		p.Names = []string{get("sis"), get("login"), get("integration")}
+		p.Names = []string{value("sis"), value("login"), value("integration")}
 		p.ID = cmp.Or(canvasID(p.Name), get("login"), p.Number)
 		if p.Name == "Student, Test" || notNumber.MatchString(p.Number) { // the teacher's preview, or no student
 			return nil
 		}
-		if p.Number == "" && get("id") == "" && strings.Join(p.Names, "") == "" { // "Points Possible"
+		if get("id")+get("sis")+get("login")+get("integration") == "" { // "Points Possible"
 			return nil
 		}
 	case Moodle:
 		// "Participant 812345", in any language
 		p.Name, p.Number = get("name"), lastNumber.FindString(table.ID(get("id")))
 		p.ID = cmp.Or(p.Name, get("id")) // without a name for blind marking
-		p.Names = []string{get("number"), get("login")}
-		if i := headed(t, "Status"); i >= 0 {
+		p.Names = []string{value("number"), value("login")}
+		if i := headed(t, statusColumn); i >= 0 {
 			status := table.Clean(r.Cells[i])
 			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
 			p.Extension, _, _ = strings.Cut(p.Extension, " -")
 			p.Draft = strings.HasPrefix(status, "Draft")
 		}
-		if p.Group == "Default group" { // everyone who is in none
-			p.Group = ""
-		}
 		if p.Number == "" {
 			return nil
 		}
 	case Classroom:
-		p.Name, p.Number = cmp.Or(get("name"), get("id")), get("login")
-		p.ID = cmp.Or(p.Number, get("id")) // without a number before accepting the assignment
+		p.Name, p.Number = cmp.Or(value("name"), get("id")), value("login")
+		p.ID = cmp.Or(p.Number, get("id"), get("login")) // without a number before accepting the assignment
 		p.Names = []string{get("id")}
 	}
 	if p.ID == "" {

@@ -48,3 +48,20 @@ Participant 9813,Bob Smith,bob@x.edu,,100,Yes,-
 		t.Error("a class list was taken for a grade book")
 	}
 }
+
+// Canvas exports N/A for a student who doesn't have the assignment (lib/gradebook_exporter.rb in
+// https://github.com/instructure/canvas-lms, at commit 0140a2ef). #N/A comes from a spreadsheet.
+func TestOnlyAFailedLookupIsNoGrade(t *testing.T) {
+	g := ParseGradeBook([]byte("Student,ID,Section,Raft (77)\nPoints Possible,,,100\nAda,812,A,N/A\nBob,813,A,#N/A\n"))
+	out, _, err := g.Fill([]string{"raft"}, []*Points{{90, 100}, {80, 100}})
+	if err != nil || !strings.HasSuffix(string(out), "Ada,812,A,N/A\nBob,813,A,80\n") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestPlaceholdersIdentifyNobody(t *testing.T) {
+	g := ParseGradeBook([]byte("Identifier,Full name,ID number,Email address,Group,Grade\nParticipant 5,Ada,-,#N/A,-,\n"))
+	if p := g.People()[0]; p.Email+p.Group+p.Names[0] != "" {
+		t.Errorf("%+v", p)
+	}
+}

@@ -169,7 +169,7 @@ func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, 
 		c.Outcome = Unchanged
 	case locked:
 		c.Outcome, c.Final = Kept, true
-	case slices.Contains([]string{"", "-", "nan"}, strings.ToLower(c.Old)):
+	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
 		c.Outcome = New
 	case !isNumber || !grade.Submitted: // "EX", or graded by hand
 		c.Outcome, c.Final = Kept, true

@@ -1,0 +1,135 @@
+package lms
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Columns of Moodle's worksheet that we read, but don't upload again.
+const (
+	statusColumn = "Status"
+	dueColumn    = "Due date" // only if the assignment has overrides
+)
+
+// defaultGroup has everyone who is in no group or in several. They all share one submission.
+const defaultGroup = "Default group"
+
+// cannotSubmit is how the column "Group" begins for those students if the assignment requires a group.
+var cannotSubmit = []string{"Not a member of any group", "Member of more than one group"}
+
+// moodleGroup returns the group with which a student submits, or "".
+func moodleGroup(cell string) string {
+	if slices.ContainsFunc(cannotSubmit, func(text string) bool { return strings.HasPrefix(cell, text) }) {
+		return ""
+	}
+	return cell
+}
+
+// dueDates sorts the students of a worksheet by their due dates.
+//
+// The worksheet doesn't say which date is the assignment's and which are overrides, so the most common one
+// counts as the assignment's. It must never become an extension: with a deadline for each part, it would move
+// the deadline of the part before it for the whole class.
+type dueDates struct {
+	regular string // as in the worksheet; "" if no row has a date
+
+	later, earlier, unreadable []*Person
+	// without are students whose override either keeps the assignment's date or turns it off.
+	without []*Person
+}
+
+func readDueDates(t *table.Table, people []Person) (d dueDates) {
+	col := headed(t, dueColumn)
+	if col < 0 {
+		return d
+	}
+	byText := make(map[string][]*Person)
+	for i := range people {
+		text := table.Clean(people[i].row.Cells[col])
+		byText[text] = append(byText[text], &people[i])
+	}
+	byTime := make(map[string][]*Person) // in the layout table.Local, which sorts by time
+	for _, text := range slices.Sorted(maps.Keys(byText)) {
+		switch at, local, err := table.Time(text); {
+		case table.Fold(text) == "":
+			d.without = append(d.without, byText[text]...)
+		case err != nil:
+			d.unreadable = append(d.unreadable, byText[text]...)
+		default:
+			if local == "" {
+				local = at.UTC().Format(table.Local)
+			}
+			byTime[local] = append(byTime[local], byText[text]...)
+		}
+	}
+	times := slices.Sorted(maps.Keys(byTime))
+	if len(times) == 0 {
+		d.without = nil // the assignment has no due date
+		return d
+	}
+	regular := slices.MaxFunc(times, func(a, b string) int { return len(byTime[a]) - len(byTime[b]) }) // the earliest of a tie
+	d.regular = table.Clean(byTime[regular][0].row.Cells[col])
+	for _, at := range times {
+		if at > regular {
+			d.later = append(d.later, byTime[at]...)
+		} else if at < regular {
+			d.earlier = append(d.earlier, byTime[at]...)
+		}
+	}
+	return d
+}
+
+// applyOverrides turns later due dates into extensions. As in Moodle, a granted extension takes precedence.
+func applyOverrides(t *table.Table, people []Person) {
+	col := headed(t, dueColumn)
+	for _, p := range readDueDates(t, people).later {
+		if p.Extension == "" {
+			p.Extension = table.Clean(p.row.Cells[col])
+		}
+	}
+}
+
+// noteWorksheet says how the due dates and the default group were read.
+func noteWorksheet(t *table.Table, people []Person) {
+	d := readDueDates(t, people)
+	if d.regular != "" {
+		t.Notes = append(t.Notes, i18n.Sprintf(
+			"the most common due date (%s) counts as the assignment's, and gives no extension",
+			"最常见的截止时间（%s）视为作业本身的截止时间，不算延期", d.regular))
+	}
+	t.Note(lines(d.later), i18n.New(
+		"the later due date counts as an extension, unless the status names another one",
+		"较晚的截止时间算作延期，除非状态里另有延期"))
+	t.Note(lines(d.earlier), i18n.New(
+		"the earlier due date was not used. If it is the assignment's, write the other students' extensions in the course file",
+		"较早的截止时间没有使用。如果它才是作业本身的截止时间，请在课程文件里写上其他学生的延期"))
+	t.Note(lines(d.without), i18n.New(
+		"there is no due date, so the course's deadline applies",
+		"没有截止时间，所以使用课程的截止时间"))
+	t.Note(lines(d.unreadable), i18n.New(
+		"the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
+		"截止时间无法读取，没有使用。请把 Moodle 切换成英文，再重新下载评分表"))
+
+	var ungrouped []int
+	for _, p := range people {
+		if p.Group == defaultGroup {
+			ungrouped = append(ungrouped, p.row.Line)
+		}
+	}
+	if len(ungrouped) > 1 {
+		t.Note(ungrouped, i18n.New(
+			"these students are in Moodle's default group, so they share one submission",
+			"这些学生在 Moodle 的默认小组里，所以共用一份提交"))
+	}
+}
+
+func lines(people []*Person) (all []int) {
+	for _, p := range people {
+		all = append(all, p.row.Line)
+	}
+	return all
+}

@@ -1,0 +1,76 @@
+package lms
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// likeExtension matches the folded names that people give to a column of extensions.
+var likeExtension = regexp.MustCompile(`exten|due|deadline|延期|截止`)
+
+// noteColumns names the columns that have contents, but no meaning for us.
+func noteColumns(t *table.Table) {
+	var names []string
+	extensions := false
+	for col, name := range t.Header {
+		filled := slices.ContainsFunc(t.Rows, func(r table.Row) bool { return table.Fold(r.Cells[col]) != "" })
+		switch {
+		case !filled || known(t, col):
+		case name == "":
+			names = append(names, "#"+strconv.Itoa(col+1))
+		default:
+			names = append(names, strconv.Quote(name))
+			extensions = extensions || likeExtension.MatchString(table.Fold(name))
+		}
+	}
+	if names == nil {
+		return
+	}
+	note := i18n.Sprintf("columns not used: %s", "没有使用的列：%s", strings.Join(names, ", "))
+	if extensions && t.Column("extension") < 0 {
+		note = i18n.Sprintf("%s. Extensions need a class list with the column %q", "%s。延期要写在学生名单的 %q 列里", note, "extended until")
+	}
+	t.Notes = append(t.Notes, note)
+}
+
+// known reports whether we read a column. Canvas's assignments and totals count, too, because the upload
+// names the only assignment that it fills.
+func known(t *table.Table, col int) bool {
+	switch {
+	case slices.ContainsFunc(t.Kind.Columns, func(c table.Column) bool { return t.Column(c.Key) == col }):
+		return true
+	case t.Kind == moodleTable:
+		return col == headed(t, statusColumn) || col == headed(t, dueColumn)
+	case t.Kind == canvasTable:
+		return assignmentColumn.MatchString(norm.NFKC.String(t.Header[col])) || readOnly(t, col)
+	}
+	return false
+}
+
+// noteRows names the rows of a grade book that belong to no student, except those that Canvas adds.
+func noteRows(t *table.Table, people []Person) {
+	var unused []int
+	for _, r := range t.Rows {
+		switch {
+		case len(people) > 0 && people[0].row.Line == r.Line:
+			people = people[1:]
+		case t.Kind == canvasTable && addedByCanvas(t, r):
+		default:
+			unused = append(unused, r.Line)
+		}
+	}
+	t.Note(unused, i18n.New("not used, because the student's ID is missing or invalid", "学生的编号缺失或无效，没有使用"))
+}
+
+// addedByCanvas reports whether a row is the teacher's preview, or describes the assignments.
+func addedByCanvas(t *table.Table, r table.Row) bool {
+	name := table.Fold(t.Get(r, "name") + t.Get(r, "last") + t.Get(r, "first"))
+	return name == "studenttest" || name == "pointspossible" || name == "" && t.Get(r, "id") == ""
+}
