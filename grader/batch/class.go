@@ -225,6 +225,7 @@ func (c *Class) table(name string) error {
 	if err != nil {
 		return fail(err)
 	}
+	defer c.noteTable(name, t) // reading the rows adds notes
 	if t.Sample != "" {
 		c.Notes = append(c.Notes, i18n.Sprintf(
 			"%s is not in UTF-8. It was read as %s, with texts such as %q. If that is wrong, save it as UTF-8",

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
@@ -45,7 +44,7 @@ func studentOf(s *roll.Student, a *roll.Attempt) Student {
 // bookTable returns what a grade book says about its students, and the times in it that can't be read.
 func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	stamp := func(text string) (s ledger.Stamp) {
-		if strings.ContainsAny(text, "0123456789") {
+		if text != "" {
 			var err error
 			if s.Time, s.Local, err = table.Time(text); err != nil {
 				unknown = append(unknown, text)

@@ -93,6 +93,7 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 	}
 	var all []Student
 	seen := make(map[[3]string]int) // a student can have a row for each section or attempt
+	var rows listRows
 	for _, r := range t.Rows {
 		s, err := listed(t, r, dir)
 		if err != nil {
@@ -101,9 +102,14 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 		p := s.person()
 		key := [3]string{p.Key(), s.Path, s.Commit}
 		i, again := seen[key]
+		if again {
+			rows.repeat(&all[i], &s, r.Line)
+		}
 		switch {
 		case s.ID == "":
+			rows.nobody = append(rows.nobody, r.Line)
 		case !again:
+			rows.add(&s, r.Line)
 			seen[key], all = len(all), append(all, s)
 		case s.LocalTime != "" && !all[i].Submitted.IsZero() || all[i].LocalTime != "" && !s.Submitted.IsZero():
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
@@ -112,7 +118,7 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 			all[i].Submitted, all[i].LocalTime = s.Submitted, s.LocalTime
 		}
 	}
-	return all, nil
+	return all, rows.report(t)
 }
 
 // typo returns an error if a column looks like a misspelled one. Without it, the times of submissions
@@ -123,6 +129,9 @@ func typo(t *table.Table) error {
 			if t.Column(name) < 0 && oneOff(table.Fold(h), name) {
 				return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, name)
 			}
+		}
+		if t.Column("extension") < 0 && oneOff(table.Fold(h), "extendeduntil") {
+			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, "extended until")
 		}
 	}
 	return nil
@@ -160,7 +169,7 @@ func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 		return s, nil
 	}
 	s = Student{Name: get("name"), Email: get("email"), Path: get("path"), Commit: get("commit"),
-		Folder: filepath.ToSlash(get("folder")), Group: get("group")}
+		Folder: filepath.ToSlash(get("folder")), Group: teamIn(get("group"))}
 	if s.Name == "" {
 		s.Name = table.Clean(get("first") + " " + get("last"))
 	}
@@ -188,10 +197,10 @@ func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 	if s.Folder != "" && (s.Commit == "" || !filepath.IsLocal(s.Folder)) {
 		return s, i18n.Errorf("expected a folder inside a commit, found %q", "应为提交（commit）中的文件夹，实为 %q", s.Folder)
 	}
-	if at := get("submitted"); at != "" && at != "-" {
+	if at := get("submitted"); at != "" {
 		s.Submitted, s.LocalTime, err = table.Time(at)
 	}
-	if at := get("extension"); at != "" && at != "-" && err == nil {
+	if at := get("extension"); at != "" && err == nil {
 		s.Extension, s.localExtension, err = table.Time(at)
 	}
 	return s, err

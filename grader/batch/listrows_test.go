@@ -1,0 +1,108 @@
+package batch
+
+import (
+	"bytes"
+	"cmp"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// gradeWithTable grades a correct submission of ana and a buggy one of ben.
+func gradeWithTable(t *testing.T, name string, list []byte) string {
+	t.Helper()
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, "week1", "ana.zip"), lab(t, "package raft\n"))
+	put(t, filepath.Join(dir, "week1", "ben.zip"), lab(t, "package raft // bug\n"))
+	put(t, filepath.Join(dir, name), list)
+	return gradeClass(t, &Course{}, t.TempDir(), filepath.Join(dir, "week1"), filepath.Join(dir, name))
+}
+
+func TestPlaceholdersJoinNoStudents(t *testing.T) {
+	for _, column := range []string{"team", "email", "student id", "username", "path", "commit"} {
+		for _, none := range []string{"-", "—", "#N/A", "n/a", "?"} {
+			list := "student," + column + "\nana," + none + "\nben," + none + "\n"
+			students, err := ReadRoster(strings.NewReader(list), ".")
+			if err != nil || len(students) != 2 {
+				t.Fatalf("%q: %v, %v", list, students, err)
+			}
+			if s := students[0]; s.Group+s.Email+s.Path+s.Commit != "" || len(s.Names) != 1 {
+				t.Errorf("%q: %+v", list, s)
+			}
+		}
+	}
+	for _, none := range []string{"-", "#N/A", "No team"} {
+		got := gradeWithTable(t, "list.csv", []byte("student,team\nana,"+none+"\nben,"+none+"\n"))
+		if !strings.HasPrefix(got, "ana: , graded, 100 points\nben: , graded, 96.28 points\n") {
+			t.Errorf("%s:\n%s", none, got)
+		}
+	}
+}
+
+func TestMergedTeamCountsForAllMembers(t *testing.T) {
+	f := excelize.NewFile()
+	var b bytes.Buffer
+	if err := cmp.Or(
+		f.SetSheetCol("Sheet1", "A1", &[]string{"team", "red", "", "blue"}),
+		f.SetSheetCol("Sheet1", "B1", &[]string{"student", "ana", "cyd", "ben", "dev"}),
+		f.MergeCell("Sheet1", "A2", "A3"), f.MergeCell("Sheet1", "A4", "A5"), f.Write(&b),
+	); err != nil {
+		t.Fatal(err)
+	}
+	got := gradeWithTable(t, "teams.xlsx", b.Bytes())
+	if !strings.Contains(got, "cyd: , graded, 100 points\ndev: , graded, 96.28 points\n") {
+		t.Error(got)
+	}
+}
+
+func TestTablesNameWhatIsNotUsed(t *testing.T) {
+	const (
+		canvas = "Student,ID,Section,Raft lab (77),Homework (78),Final Score"
+		moodle = "Identifier,Full name,Status,Grade,Last modified (submission)"
+	)
+	for table, want := range map[string]string{
+		"student,team,submitted,notes\nana,red,-,\nben,red,,-\n,,,\n": "",
+		"student,extension\nana,2026-10-05 23:59":                     `columns not used: "extension". Extensions need a class list with the column "extended until"`,
+		"student,extended untill\nana,2026-10-05 23:59":               `unknown column "extended untill". Did you mean "extended until"?`,
+		"student,team,group,\nana,red,A,x":                            `columns not used: "group", #4`,
+		"Autumn\n\nstudent,team\nana,\nstudent,team\nTotal,1":         "lines 1, 5-6: not used, because it looks like a title or a total",
+		"student,team\nana,#N/A\n#N/A,#N/A":                           `line 2: #N/A in the column "team" counts as empty`,
+		"student,team\nana,#REF!":                                     `line 2: the column "team" has the spreadsheet error #REF!. Correct or empty the cell`,
+		"student,team\nana,none\nben,None":                            `lines 2 and 3: can't tell whether "none" is a team or means no team. Empty these cells, or write "team none"`,
+		"student,team\nana,0\nben,0":                                  `lines 2-3: "0" counts as the name of a team. If it means no team, empty these cells`,
+		"student,team\nana,red\nben,\ncyd,blue\ndev,":                 "lines 3, 5: there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
+		"student,team,role\nana,,\n,red,\ngrace,,teacher":             "lines 3-4: not used, because it names no student or has a staff role",
+		"student,team\nana,red\nana,blue":                             "line 3: an earlier row gives the student another team, extension or folder, and that row counts",
+
+		canvas + "\n,,,Manual Posting,,\nPoints Possible,,,50,10,(read only)\nAna,812,A,,9,90\n\"Student, Test\",9,A,,,": "",
+		canvas + ",Notes\nAna,812,A,,9,,ill":                         `columns not used: "Notes"`,
+		canvas + "\nAna,812,A,,,\nBen,#N/A,A,,,":                     `line 3: #N/A in the column "ID" counts as empty; line 3: not used, because the student's ID is missing or invalid`,
+		moodle + "\nParticipant 5,Ana,No submission,,-":              "",
+		moodle + ",Cut-off date\nParticipant 5,Ana,,,-,5 Oct 2026":   `columns not used: "Cut-off date"`,
+		moodle + ",Due date\nParticipant 5,Ana,,,-,5. Okt 2026 9:00": "line 2: the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
+		moodle + "\nParticipant 5,Ana,,,yesterday":                   `1 times of submissions can't be read, such as "yesterday". Switch the system to English and download the file again`,
+	} {
+		name := filepath.Join(t.TempDir(), "list.csv")
+		put(t, name, []byte(table))
+		var got []string
+		if class, err := FindStudents([]string{name}); err != nil {
+			got = append(got, strings.TrimPrefix(err.Error(), name+": "))
+		} else {
+			for _, note := range class.Notes {
+				got = append(got, strings.TrimPrefix(note.En, "list.csv: "))
+			}
+		}
+		if strings.Join(got, "; ") != want {
+			t.Errorf("%q:\n%s\nexpected\n%s", table, strings.Join(got, "; "), want)
+		}
+	}
+}
+
+func TestFurtherRowCompletesAStudent(t *testing.T) {
+	all, err := ReadRoster(strings.NewReader("student,team,extended until\nana,,\nana,red,2026-10-05T23:59:00Z\n"), ".")
+	if err != nil || len(all) != 1 || all[0].Group != "red" || !all[0].Extension.Equal(evening(5)) {
+		t.Errorf("%+v, %v", all, err)
+	}
+}

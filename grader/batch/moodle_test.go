@@ -1,0 +1,239 @@
+package batch
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// mockMoodle is an assignment in an English Moodle. It follows these files of https://github.com/moodle/moodle:
+//
+//   - mod/assign/gradingtable.php, at commit 0ade5ccf: the worksheet. Overrides add three columns of dates, which
+//     show the assignment's dates for everyone else, and nothing for a date that an override doesn't set. An
+//     extension is part of the status, and takes precedence. Students without exactly one group are in the
+//     default group, unless the assignment requires a group.
+//   - mod/assign/classes/downloader.php: the download has one folder for each student or group. Its name has
+//     their number, except for the default group.
+//   - mod/assign/locallib.php, in releases without that class: each member of a group has a copy of its files.
+//   - mod/assign/lang/en/assign.php: the names of columns and groups.
+type mockMoodle struct {
+	due                  time.Time
+	groups, requireGroup bool
+	flat                 bool // the download has no folders
+	copies               bool // as in older releases
+	users                []moodleUser
+}
+
+type moodleUser struct {
+	name      string
+	groups    []string
+	submitted time.Time // zero unless this user uploaded the files
+	code      string    // see passing
+
+	override  *time.Time // of the due date; zero if the override sets only other dates
+	extension time.Time
+}
+
+// evening returns 23:59 on a day of October 2026.
+func evening(day int) time.Time { return time.Date(2026, 10, day, 23, 59, 0, 0, time.UTC) }
+
+func moodleDate(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.Format("Monday, 2 January 2006, 3:04 PM")
+}
+
+// group returns what the worksheet says about a user's group, and whether the user can submit.
+func (m *mockMoodle) group(u moodleUser) (string, bool) {
+	switch {
+	case len(u.groups) == 1:
+		return u.groups[0], true
+	case !m.requireGroup:
+		return "Default group", true
+	case len(u.groups) == 0:
+		return "Not a member of any group, so unable to make submissions.", false
+	}
+	return "Member of more than one group, so unable to make submissions.", false
+}
+
+// author returns the user who uploaded the submission that counts for u.
+func (m *mockMoodle) author(u moodleUser) moodleUser {
+	group, ok := m.group(u)
+	for _, x := range m.users {
+		if other, _ := m.group(x); m.groups && ok && other == group && !x.submitted.IsZero() {
+			return x
+		}
+	}
+	return u
+}
+
+func (m *mockMoodle) worksheet(t *testing.T) []byte {
+	overrides := slices.ContainsFunc(m.users, func(u moodleUser) bool { return u.override != nil })
+	var rows [][]string
+	row := func(start, dates []string, group string, end ...string) {
+		if overrides {
+			start = append(start, dates...)
+		}
+		if m.groups {
+			start = append(start, group)
+		}
+		rows = append(rows, append(start, end...))
+	}
+	row([]string{"Identifier", "Full name", "Status"}, []string{"Allow submissions from", "Due date", "Cut-off date"}, "Group",
+		"Grade", "Maximum grade", "Grade can be changed", "Last modified (submission)", "Last modified (grade)")
+	for i, u := range m.users {
+		at, status := m.author(u).submitted, "Submitted for grading"
+		if at.IsZero() {
+			status = "No submission"
+		}
+		if !u.extension.IsZero() {
+			status += " - Extension granted until: " + moodleDate(u.extension)
+		}
+		group, _ := m.group(u)
+		row([]string{fmt.Sprint("Participant ", 501+i), u.name, status + " -  - "}, []string{"", moodleDate(*cmp.Or(u.override, &m.due)), ""},
+			group, "", "100.00", "Yes", cmp.Or(moodleDate(at), "-"), "-")
+	}
+	b := bytes.NewBufferString("\ufeff")
+	if err := csv.NewWriter(b).WriteAll(rows); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+func (m *mockMoodle) download(t *testing.T, dir string) {
+	for i, u := range m.users {
+		author := m.author(u)
+		group, _ := m.group(u)
+		group = strings.ReplaceAll(group, "_", " ")
+		prefix := fmt.Sprintf("%s_%d", u.name, 501+i)
+		switch {
+		case author.submitted.IsZero():
+			continue
+		case !m.groups:
+		case m.copies:
+			prefix = group + "-" + prefix
+		case author.name != u.name:
+			continue
+		case len(u.groups) == 1:
+			prefix = fmt.Sprintf("%s_%d", group, 502+i) // a group's number can also be a participant's
+		default:
+			prefix = group
+		}
+		name := prefix + "_assignsubmission_file/lab_1.zip"
+		if m.flat {
+			name = strings.Replace(name, "/", "_", 1)
+		}
+		put(t, filepath.Join(dir, name), lab(t, "package raft // "+author.name+" "+author.code+"\n"))
+	}
+}
+
+// expect grades the assignment, and compares the grades in the upload. notes are parts of the output.
+func (m *mockMoodle) expect(t *testing.T, deadlines, want string, notes ...string) {
+	t.Helper()
+	dir := t.TempDir()
+	download, worksheet := filepath.Join(dir, "download"), filepath.Join(dir, "worksheet.csv")
+	m.download(t, download)
+	put(t, worksheet, m.worksheet(t))
+	course, err := ParseCourse("grade.toml", []byte("time_zone = \"America/New_York\"\nlate = {per_day = 20}\n"+deadlines))
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := gradeClass(t, course, t.TempDir(), download, worksheet)
+	var got []string
+	for line := range strings.Lines(out) {
+		if cells := strings.Split(line, ","); strings.HasPrefix(line, "Participant ") {
+			got = append(got, cells[1]+"="+cells[slices.Index(cells, "Yes")-2])
+		}
+	}
+	if strings.Join(got, " ") != want {
+		t.Errorf("grades: %s, expected %s\n%s", got, want, out)
+	}
+	for _, note := range notes {
+		if !strings.Contains(out, note) {
+			t.Errorf("%q is missing:\n%s", note, out)
+		}
+	}
+}
+
+const dueFirstOctober = "due = 2026-10-01T23:59:59\n"
+
+func TestMoodleOverrides(t *testing.T) {
+	user := func(name string, override *time.Time) moodleUser {
+		return moodleUser{name: name, submitted: evening(4), override: override} // three days late
+	}
+	extended := user("Ana", new(evening(5)))
+	extended.extension = evening(3)
+	for name, c := range map[string]struct {
+		users      []moodleUser
+		want, note string
+	}{
+		"a later date": {[]moodleUser{user("Ana", new(evening(5))), user("Ben", nil)},
+			"Ana=100 Ben=40", "worksheet.csv: line 2: the later due date counts as an extension"},
+		"an earlier date": {[]moodleUser{user("Ana", new(evening(0))), user("Ben", nil), user("Cyd", nil)},
+			"Ana=40 Ben=40 Cyd=40", "line 2: the earlier due date was not used"},
+		"an extension takes precedence": {[]moodleUser{extended, user("Ben", nil)},
+			"Ana=80 Ben=40", "unless the status names another one"},
+		"no date": {[]moodleUser{user("Ana", new(time.Time)), user("Ben", nil)},
+			"Ana=40 Ben=40", "line 2: there is no due date"},
+		"most of the class": {[]moodleUser{user("Ana", new(evening(5))), user("Ben", new(evening(5))), user("Cyd", nil)},
+			"Ana=40 Ben=40 Cyd=40", "write the other students' extensions in the course file"},
+		"a worksheet with one student": {[]moodleUser{user("Ana", new(evening(5)))},
+			"Ana=40", "(Monday, 5 October 2026, 11:59 PM) counts as the assignment's, and gives no extension"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			(&mockMoodle{due: evening(1), users: c.users}).expect(t, dueFirstOctober, c.want, c.note)
+		})
+	}
+}
+
+// Moodle has one due date, which may be that of a later part. One student's override must not move
+// everyone's deadline to it.
+func TestMoodleDueDateIsNoExtension(t *testing.T) {
+	m := &mockMoodle{due: evening(15), users: []moodleUser{
+		{name: "Ana", submitted: evening(4), override: new(evening(16))},
+		{name: "Ben", submitted: evening(4)},
+	}}
+	m.expect(t, dueFirstOctober, "Ana=100 Ben=40")
+}
+
+func TestMoodleDefaultGroup(t *testing.T) {
+	users := []moodleUser{
+		{name: "Ana", groups: []string{"red_team"}, submitted: evening(1)},
+		{name: "Ben", submitted: evening(2)},
+		{name: "Cyd", groups: []string{"red_team", "blue"}},
+		{name: "Dev", groups: []string{"red_team"}},
+		{name: "Eva", groups: []string{"blue"}},
+	}
+	for name, m := range map[string]*mockMoodle{"folders": {}, "files": {flat: true}, "copies": {copies: true}} {
+		t.Run(name, func(t *testing.T) {
+			m.groups, m.users = true, users
+			m.expect(t, dueFirstOctober, "Ana=100 Ben=80 Cyd=80 Dev=100 Eva=0", "lines 3-4: these students are in Moodle's default group")
+		})
+	}
+}
+
+func TestStudentsWhoCannotSubmitInMoodleAreNoTeam(t *testing.T) {
+	m := &mockMoodle{groups: true, requireGroup: true, users: []moodleUser{
+		{name: "Ana", groups: []string{"red"}}, {name: "Ben"}, {name: "Cyd", groups: []string{"red", "blue"}},
+	}}
+	name := filepath.Join(t.TempDir(), "worksheet.csv")
+	put(t, name, m.worksheet(t))
+	class, err := FindStudents([]string{name})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var groups []string
+	for _, p := range class.Books[0].People() {
+		groups = append(groups, p.Group)
+	}
+	if want := []string{"red", "", ""}; !slices.Equal(groups, want) {
+		t.Errorf("groups %q, expected %q", groups, want)
+	}
+}
