@@ -62,13 +62,13 @@ func (b *batch) admit(ctx context.Context) error {
 		return &InputError{i18n.Message(err)}
 	}
 	b.tellReplaced(passed)
-	b.tellCorrected()
+	if b.fact.Input != nil && b.old.Last != nil {
+		b.tellCorrected()
+		tellNewTeams(b.old, b.now, b.tell)
+	}
 	if named.Overruled != nil {
 		b.tell(i18n.Sprintf("These files were passed before, and a later table overrules them: %s. To go back to them, add --withdraw with the later one",
 			"这些文件之前已经给出过，现在以更晚的表格为准：%s。要恢复使用它们，请用 --withdraw 撤回更晚的表格", few(named.Overruled)))
-	}
-	if t := newTeams(b.old, b.now); !t.IsZero() && b.fact.Input != nil {
-		b.tell(t)
 	}
 	return nil
 }
@@ -144,9 +144,8 @@ func (b *batch) tellReplaced(passed map[string][]string) {
 	}
 }
 
-// newTeams names the students who gain or lose a teammate in an attempt that the folder already had. The
-// text is zero if there are none.
-func newTeams(old, now *folder) i18n.Text {
+// tellNewTeams names the students who gain or lose a teammate in an attempt that the folder already had.
+func tellNewTeams(old, now *folder, tell func(i18n.Text)) {
 	before := make(map[string]string)
 	for _, s := range old.Students {
 		for _, a := range s.Attempts {
@@ -163,9 +162,9 @@ func newTeams(old, now *folder) i18n.Text {
 		}
 	}
 	if names == nil {
-		return i18n.Text{}
+		return
 	}
-	return i18n.Sprintf(
+	tell(i18n.Sprintf(
 		"Earlier attempts now have other teams: %s. If these teams are only for future work, take the list back with --withdraw, and pass it together with the next download",
-		"之前的提交换了小组：%s。如果新的分组只适用于以后的作业，请用 --withdraw 撤回名单，再和下一次下载的文件一起给出", few(names))
+		"之前的提交换了小组：%s。如果新的分组只适用于以后的作业，请用 --withdraw 撤回名单，再和下一次下载的文件一起给出", few(names)))
 }

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -67,6 +68,8 @@ func (p *player) play(line string) {
 		}
 	case "out":
 		p.out = right
+	case "format":
+		p.downgrade()
 	case "lose":
 		p.lose(right)
 	default:
@@ -137,6 +140,21 @@ func (p *player) lose(text string) {
 		if bytes.Contains(data, []byte(text)) {
 			os.Remove(name)
 		}
+	}
+}
+
+// downgrade rewrites the facts as release 47a1d1d5 wrote them.
+func (p *player) downgrade() {
+	dir := p.path(p.out + "/facts")
+	log, err := ledger.Read(dir)
+	if err := cmp.Or(err, os.RemoveAll(dir), os.Remove(p.path(p.out+"/highest.json"))); err != nil {
+		p.Fatal(err)
+	}
+	for _, f := range log {
+		f.Format, f.After = 1, nil
+		data, _ := json.Marshal(f) // it was JSON before
+		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
+		put(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
 	}
 }
 

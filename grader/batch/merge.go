@@ -80,9 +80,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 	for _, other := range others {
 		now.tellDifferences(other)
 	}
-	if t := newTeams(old, now); !t.IsZero() {
-		s.tell(t)
-	}
+	tellNewTeams(old, now, s.tell)
 	return n, now.save()
 }
 

@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -249,5 +251,45 @@ func TestNewerResults(t *testing.T) {
 	}
 	if b, err := os.ReadFile(filepath.Join(dir, "batch.json")); err != nil || !bytes.Equal(b, newer) {
 		t.Errorf("%s, %v", b, err)
+	}
+}
+
+// The facts of release 47a1d1d5 have format 1. They give the same grades, and each way back works on them.
+func TestFactsOfFormat1(t *testing.T) {
+	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
+	want := store.pastGrades("grades.json").graded()
+	run := func(withdraw ...string) *GradeBook {
+		t.Helper()
+		var err error
+		if course, err = store.Course(); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Run(t.Context(), Options{Course: course, Lab: lab, Store: store, Executor: nothingToGrade{t}, Withdraw: withdraw}); err != nil {
+			t.Fatal(err)
+		}
+		b, err := Report(store, course, lab, time.Now(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || b.Unresolved != nil {
+		t.Errorf("%v, %v", b.Changes, b.Unresolved)
+	}
+	if err := store.Erase("Eve", lab, func(i18n.Text) bool { return true }); err != nil {
+		t.Fatal(err)
+	}
+	delete(want, "Eve")
+	if got := run().finals(); !maps.EqualFunc(got, want, func(final float64, g *pastGrade) bool { return final == g.Final }) {
+		t.Errorf("without Eve: %v", got)
+	}
+	for name, data := range snapshot(t, store.dir) {
+		if regexp.MustCompile(`(?i)\beve\b`).Match(data) && !strings.HasSuffix(name, ".zip") {
+			t.Errorf("%s still names Eve", name)
+		}
+	}
+	// Without his worksheet, Gil's second attempt has no time.
+	if b := run("w2.csv"); !strings.Contains(fmt.Sprint(b.Unresolved), "Gil") {
+		t.Error(b.Unresolved)
 	}
 }

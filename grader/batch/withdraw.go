@@ -67,9 +67,6 @@ func describeGiven(g *ledger.Given) string { return g.Source + " (" + g.ID() + "
 
 // tellCorrected names the class lists that this batch replaces.
 func (b *batch) tellCorrected() {
-	if b.fact.Input == nil || b.old.Last == nil {
-		return
-	}
 	inUse := make(map[string]bool)
 	for _, g := range b.old.log.Given() {
 		inUse[g.ID()+g.From] = g.Status == ledger.InUse

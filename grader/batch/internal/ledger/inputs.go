@@ -70,6 +70,8 @@ func (f *File) hash() string {
 
 func (f *File) isList() bool { return len(f.Tables) == 1 && f.Tables[0].List }
 
+func (f *File) isBook() bool { return len(f.Tables) == 1 && f.Tables[0].Book != nil }
+
 func (f *File) hasTimes() bool {
 	return slices.ContainsFunc(f.Tables, (*Table).HasTimes) ||
 		slices.ContainsFunc(f.Attempts, func(a *Attempt) bool { return !a.Submitted.IsZero() })
@@ -176,7 +178,7 @@ func (l Log) resolve() *resolution {
 			r.status[ref] = Withdrawn
 		}
 	}
-	known := make(map[string]bool)
+	known := make(map[string]bool) // by Attempt.Work and File.Contents
 	undated := false // the latest new code came without times
 	for _, stored := range l {
 		f := *stored
@@ -197,9 +199,10 @@ func (l Log) resolve() *resolution {
 			}
 			r.corrected = false
 			for _, file := range f.Input.Files() {
-				if file.isList() {
+				if file.isList() || file.isBook() && !f.Legacy() && !known[file.Contents] {
 					r.correct(&f, file, newCode, undated)
 				}
+				known[file.Contents] = true
 			}
 			undated = (undated || newCode) && !slices.ContainsFunc(f.Input.Files(), (*File).hasTimes)
 		}
@@ -208,8 +211,9 @@ func (l Log) resolve() *resolution {
 	return r
 }
 
-// correct puts a class list of the next fact in the place of its earlier version, unless the list is about
-// other code than that version. Instructors overwrite the same file each week.
+// correct puts a table of the next fact in the place of its earlier version, unless it is about other code
+// than that version. Instructors overwrite the same file each week. A new export of a grade book corrects
+// nothing, but one that was edited does.
 func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) {
 	var old *File
 	var places []*Fact
@@ -231,7 +235,7 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) {
 		}
 	}
 	switch {
-	case old == nil || old.Contents == list.Contents:
+	case old == nil || old.Contents == list.Contents || list.isBook() && !backdates(old, list):
 		return
 	case list.describesCode() || old.describesCode():
 		if newCode || undated && list.hasTimes() || downloads != nil && !found {
@@ -244,6 +248,26 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) {
 		f.Input = f.Input.with(corrected(f.Input.file(list.Source), list, len(r.log)))
 		r.status[Ref{f.id, list.Source}], r.corrected = Corrected, true
 	}
+}
+
+// backdates reports whether a table has an earlier time for someone than its old version. No export does.
+func backdates(old, table *File) bool {
+	before := old.rows()
+	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
+		now, was := r.Submitted, before[r.Key()].Submitted
+		return now.Local != "" && now.Local < was.Local || !now.Time.IsZero() && now.Time.Before(was.Time)
+	})
+}
+
+// rows returns the rows of a file by Person.Key.
+func (f *File) rows() map[string]Row {
+	all := make(map[string]Row)
+	for _, t := range f.Tables {
+		for _, row := range t.Rows {
+			all[row.Key()] = row
+		}
+	}
+	return all
 }
 
 // isOtherSection reports whether two versions of a plain list of names have nobody in common.
@@ -259,13 +283,7 @@ func isOtherSection(old, list *File) bool {
 
 // corrected returns a copy of a list, in which each time that differs from the old one names the fact.
 func corrected(old, list *File, fact int) *File {
-	before := make(map[string]Row)
-	for _, t := range old.Tables {
-		for _, row := range t.Rows {
-			before[row.Key()] = row
-		}
-	}
-	t := *list.Tables[0]
+	before, t := old.rows(), *list.Tables[0]
 	t.Rows = slices.Clone(t.Rows)
 	for i, row := range t.Rows {
 		t.Rows[i].Corrected = fact

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -66,6 +67,14 @@ func teamNames(log ledger.Log) map[string]bool {
 
 func groupKey(name string) string { return cmp.Or(table.Fold(name), name) }
 
+// teamKey is the groupKey of a cell. Release 47a1d1d5 stored placeholders as the names of groups.
+func teamKey(cell string) string {
+	if slices.Contains([]string{"-", "n/a", "#n/a"}, strings.ToLower(cell)) {
+		return ""
+	}
+	return groupKey(cell)
+}
+
 // groups reads the groups of all tables, and returns them by their groupKey.
 func (b *builder) groups() map[string][]*group {
 	all := make(map[string][]*group)
@@ -75,7 +84,7 @@ func (b *builder) groups() map[string][]*group {
 		}
 		here := make(map[string]*group)
 		for i, row := range t.Rows {
-			key := groupKey(row.Group)
+			key := teamKey(row.Group)
 			for _, g := range all[key] {
 				if slices.Contains(g.members, t.rows[i].root().student) {
 					here[key] = g
@@ -83,7 +92,7 @@ func (b *builder) groups() map[string][]*group {
 			}
 		}
 		for i, row := range t.Rows {
-			key := groupKey(row.Group)
+			key := teamKey(row.Group)
 			if here[key] == nil && key != "" {
 				here[key] = &group{name: row.Group, grouping: t.Grouping, authors: make(map[*Student]int)}
 				all[key] = append(all[key], here[key])

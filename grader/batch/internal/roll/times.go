@@ -49,6 +49,12 @@ func (s statement) beats(other statement) bool {
 	return s.at.After(other.at)
 }
 
+// ofOtherAssignment reports whether a statement about the author of an offer comes from a worksheet that gives
+// them another number. Moodle numbers people anew in each assignment.
+func (s statement) ofOtherAssignment(o *offer) bool {
+	return !s.listed && o.System == lms.Moodle && s.number != "" && o.Number != "" && s.number != o.Number
+}
+
 // corrects reports whether s counts rather than the time that an attempt has.
 func (s statement) corrects(old statement) bool {
 	return s.known() && (!old.known() || s.listed && !s.stale && (s.since >= old.since || !old.listed))
@@ -148,7 +154,10 @@ func (o *offer) claimTableTime() {
 		}
 	}
 	if o.author != nil {
-		st = cmp.Or(o.author.said(o.fact, o.Number), st)
+		own := o.author.said(o.fact, o.Number)
+		if st = cmp.Or(own, st); own.ofOtherAssignment(o) {
+			st = statement{}
+		}
 	}
 	if st.listed || !o.claim.known() {
 		o.claim = st
@@ -271,6 +280,9 @@ func (b *builder) matchLooseTimes(s *Student) {
 
 // fits reports whether a time keeps an attempt in its place among the others of its author.
 func (s *Student) fits(a *Attempt, st statement) bool {
+	if a.author == s && st.ofOtherAssignment(a.offer) {
+		return false
+	}
 	return !slices.ContainsFunc(s.Attempts, func(x *Attempt) bool {
 		place := cmp.Or(order(a, x), cmp.Compare(a.arrived, x.arrived))
 		return x.author == a.author && x.when.known() && place != 0 && place != st.at.Compare(x.when.at)
