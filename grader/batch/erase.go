@@ -25,7 +25,7 @@ const erased = "(erased)"
 
 // Erase removes a student's names, rows, exceptions, code and results from every file of the folder, if ask
 // agrees to a warning. Code that counts for teammates stays theirs. Erase fails if another grade would
-// change. It also removes the files that Report writes, so call that next.
+// change. It also removes the reports on the class, so call Report next.
 func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) bool) error {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
@@ -55,7 +55,7 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 		return &InputError{i18n.New("nothing was erased, because the answer was not yes", "回答不是 yes，所以没有抹除任何内容")}
 	}
 	// The facts come last. Until then, the same command finds the student again.
-	if err := s.removeUnreferenced(now, e.student.ID); err != nil {
+	if err := s.removeFiles(now, e.student.ID); err != nil {
 		return err
 	}
 	return now.save()
@@ -256,8 +256,8 @@ func (e *eraser) warning() i18n.Text {
 	return text
 }
 
-// removeUnreferenced removes everything but what the facts of f need, and the files that the instructor has added.
-func (s *Store) removeUnreferenced(f *folder, student string) error {
+// removeFiles removes the code and the records that the facts of f don't need, and each report that can name a student.
+func (s *Store) removeFiles(f *folder, student string) error {
 	peaks, err := s.peaks()
 	if delete(peaks, student); err == nil && peaks != nil {
 		err = s.writePeaks(peaks)
@@ -274,6 +274,9 @@ func (s *Store) removeUnreferenced(f *folder, student string) error {
 			}
 		}
 	}
+	for _, name := range []string{"students/" + student, "gradescope/" + student + ".json", "interviews/" + student + ".html"} {
+		err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, filepath.FromSlash(name))))
+	}
 	entries, failure := os.ReadDir(s.dir)
 	for _, e := range entries {
 		if isReport(e.Name()) || isUpload(e.Name()) {
@@ -283,6 +286,6 @@ func (s *Store) removeUnreferenced(f *folder, student string) error {
 	return cmp.Or(err, failure)
 }
 
-// isReport matches the files and folders that Report writes, except uploads.
-var isReport = regexp.MustCompile(`^(students|gradescope|interviews|jplag|(grades|attempts|inputs)\.csv|(grades|grades\.previous|similar)\.json|` +
+// isReport matches the files and folders that Report writes about the whole class, except uploads.
+var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|(grades|grades\.previous|similar)\.json|` +
 	`feedback-(canvas|moodle)\.zip|report\.html|junit\.xml|summary\.md|(annotations|unresolved)\.txt)$`).MatchString

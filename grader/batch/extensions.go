@@ -121,7 +121,7 @@ func (b *GradeBook) noteUnmoved(g *Grade) {
 				continue
 			}
 			had, _ := c.capped(g.Tests, []string{q.Name})
-			if could, _ := c.capped(tests, []string{q.Name}); could > had || earlier.attempt == a && could > earlier.points {
+			if could, _ := c.capped(tests, []string{q.Name}); could > had || earlier.attempt == a && could > earlier.points.Unfree {
 				b.Notes = append(b.Notes, i18n.Sprintf(
 					"The extension of %s moves only the deadline of %s, so the attempt is still late for %s. To move that deadline too, set deadlines.%[3]s in the course file",
 					"%s 的延期只推迟 %s 的截止时间，所以这次提交对 %s 仍算迟交。要一并推迟，请在课程文件里设置 deadlines.%[3]s", g.ID, p.Name, q.Name))

@@ -18,8 +18,8 @@ const everyone = "all"
 // A peak is the most points that a student has had since the instructor last confirmed a fall. With several
 // deadlines it also has each part, so that a new part can't hide the loss of an earlier one.
 type peak struct {
-	Final float64            `json:"final"`
-	Parts map[string]float64 `json:"parts,omitempty"`
+	Final float64               `json:"final"`
+	Parts map[string]partPoints `json:"parts,omitempty"`
 }
 
 func (s *Store) peaksFile() string { return filepath.Join(s.dir, "highest.json") }
@@ -93,12 +93,13 @@ func (p peak) after(g *Grade, byPart bool) (next peak, lost []i18n.Text) {
 	if !byPart {
 		return next, lost
 	}
-	next.Parts = make(map[string]float64)
+	next.Parts = make(map[string]partPoints)
 	for _, part := range g.counted {
-		was := p.Parts[part.name]
-		if next.Parts[part.name] = max(was, part.points); part.points < was {
-			lost = append(lost, arrow(i18n.Verbatim(part.name), was, part.points))
+		was, now := p.Parts[part.name], part.points
+		if now.Final < was.Final && now.Unfree < was.Unfree { // free days may move to another part
+			lost, now = append(lost, arrow(i18n.Verbatim(part.name), was.Final, now.Final)), was
 		}
+		next.Parts[part.name] = now
 	}
 	return next, lost
 }

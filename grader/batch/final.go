@@ -162,7 +162,8 @@ func (c *Course) count(g *Grade, st stage, choice policy.Choice, a *Grade, sever
 	g.Final, g.LateDays = round(g.Final+choice.Final), g.LateDays+choice.Days
 	for _, part := range st.parts {
 		points, _ := c.capped(a.Tests, []string{part})
-		g.counted = append(g.counted, countedPart{part, a.attempt, round(points * c.late().Kept(choice.Days))})
+		kept := partPoints{round(points * c.late().Kept(choice.Days-choice.Free)), round(points * c.late().Kept(choice.Days))}
+		g.counted = append(g.counted, countedPart{part, a.attempt, kept})
 	}
 	step := func(t i18n.Text) {
 		if several {

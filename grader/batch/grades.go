@@ -57,7 +57,13 @@ type Grade struct {
 type countedPart struct {
 	name    string
 	attempt *roll.Attempt
-	points  float64 // after the late penalty, as if there were no free days
+	points  partPoints
+}
+
+// partPoints are the points of a part after the late penalty.
+type partPoints struct {
+	Final  float64 `json:"final"`
+	Unfree float64 `json:"unfree"` // as if there were no free days
 }
 
 // partsOf returns the parts that an attempt counts for.

@@ -61,8 +61,9 @@ func Merge(s *Store, dirs []string) (int, error) {
 	}
 
 	log, n := old.log.Hold(ledger.Fact{}, taken, time.Now()), 0
+	wanted := referenced(log, spec)
 	for _, other := range others {
-		added, err := s.take(other.store, referenced(log, other.spec))
+		added, err := s.take(other.store, wanted)
 		if n += added; err != nil {
 			return n, err
 		}
@@ -77,8 +78,9 @@ func Merge(s *Store, dirs []string) (int, error) {
 	if err != nil {
 		return n, err
 	}
+	withdrawn := withdrawnFiles(log)
 	for _, other := range others {
-		now.tellDifferences(other)
+		now.tellDifferences(other, withdrawn)
 	}
 	tellNewTeams(old, now, s.tell)
 	return n, now.save()
@@ -102,8 +104,9 @@ func removedEverywhere(merged *roll.Roll, folders []*folder) (all []ledger.Perso
 	return all
 }
 
-// tellDifferences names the decisions of another folder that a merge has not taken.
-func (f *folder) tellDifferences(other *folder) {
+// tellDifferences names the decisions of another folder that a merge has not taken. ours are the
+// withdrawnFiles of f.
+func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 	tell := func(en, zh string, names []string) {
 		if names != nil {
 			f.store.tell(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
@@ -118,7 +121,7 @@ func (f *folder) tellDifferences(other *folder) {
 	tell("has removed students who stay here", "删除了一些学生，这里仍然保留", removed[true])
 	tell("has students who stay removed here", "里有一些学生，这里仍然是已删除", removed[false])
 
-	ours, theirs, withdrawn := withdrawnFiles(f.log), withdrawnFiles(other.log), make(map[bool][]string)
+	theirs, withdrawn := withdrawnFiles(other.log), make(map[bool][]string)
 	for _, g := range other.log.Given() {
 		if gone := theirs[g.ID()]; gone != ours[g.ID()] {
 			withdrawn[gone] = append(withdrawn[gone], g.Source)

@@ -164,6 +164,9 @@ func (b *GradeBook) noteLateness(c *Course) {
 	unmarked := func(a *roll.Attempt) bool { return a.System != lms.Canvas || len(c.deadlines) > 0 }
 	undated := func(late bool) []string {
 		return b.who(func(g *Grade) bool {
+			if r := b.folder.rules[g.student]; r != nil && r.Points != nil {
+				return false
+			}
 			return g.restsOn(func(a *roll.Attempt) bool { return a.When().IsZero() && a.Late == late && (late || unmarked(a)) })
 		})
 	}

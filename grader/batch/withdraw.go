@@ -32,7 +32,7 @@ func (b *batch) withdrawals() (refs []ledger.Ref, err error) {
 	return refs, nil
 }
 
-// findGiven returns the files that an instructor means by an ID, a merged folder, a path or a file name.
+// findGiven returns the files that an instructor means by an ID, a merged folder, a path or the end of one.
 // It is an error if a path had several contents, unless all but one are withdrawn.
 func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
 	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
@@ -44,7 +44,8 @@ func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
 	}
 	found := where(func(g *ledger.Given) bool { return g.Source == path })
 	if len(found) == 0 { // the files may have moved, or come from another machine
-		found = where(func(g *ledger.Given) bool { return g.Source != "" && filepath.Base(g.Source) == filepath.Base(path) })
+		end := "/" + filepath.ToSlash(filepath.Clean(name))
+		found = where(func(g *ledger.Given) bool { return strings.HasSuffix(filepath.ToSlash(g.Source), end) })
 	}
 	if len(found) == 0 {
 		return nil, i18n.Errorf("--withdraw: the results folder has no input %q. inputs.csv lists them all. To replace a course file, pass another one with --course",

@@ -179,7 +179,7 @@ func (l Log) resolve() *resolution {
 		}
 	}
 	known := make(map[string]bool) // by Attempt.Work and File.Contents
-	undated := false // the latest new code came without times
+	undated := false               // the latest new code came without times
 	for _, stored := range l {
 		f := *stored
 		for _, file := range stored.Input.Files() {

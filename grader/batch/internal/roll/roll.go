@@ -127,7 +127,11 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	for _, p := range all {
 		if m := b.first[p.Key()]; m != nil {
 			m.root().removed = removed
-		} else if found := b.people.lookUp(&p, byNumber, false); len(found) == 1 { // the file with this spelling is gone
+			continue
+		}
+		// The file that named the student in this way is withdrawn or corrected. A namesake has another number.
+		found := b.people.lookUp(&p, byNumber, false)
+		if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].handles[string(p.System)], p.Number) == p.Number) {
 			found[0].removed = removed
 		}
 	}
