@@ -134,16 +134,21 @@ func (b *builder) joinAttempts() {
 		b.matchLooseTimes(s)
 	}
 	for _, s := range b.Students {
-		own := func(a *Attempt) int { // it counts if a teammate's arrived with it, in no known order
-			if a.author == s {
-				return 1
-			}
-			return 0
-		}
-		slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.arrived-y.arrived, own(x)-own(y)) })
-		s.Attempts = sorted(s.Attempts)
+		s.sortAttempts()
 		b.noteStrayTimes(s)
 	}
+}
+
+// sortAttempts orders the attempts. If nothing else decides, the student's own comes after a teammate's.
+func (s *Student) sortAttempts() {
+	own := func(a *Attempt) int {
+		if a.author == s {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.arrived-y.arrived, own(x)-own(y)) })
+	s.Attempts = sorted(s.Attempts)
 }
 
 // findWorks groups the offers that could be read.
@@ -176,8 +181,9 @@ func (o *offer) repeats(old *offer) bool {
 	if o.serial != 0 && old.serial != 0 {
 		return o.serial == old.serial
 	}
-	otherSection := o.author == nil && o.group != nil && old.group != nil && o.group != old.group && o.Source != old.Source
-	return !otherSection
+	// Each section may have its own "team 1", but a system's number stays with a team whose members change.
+	otherMembers := o.author == nil && o.group != nil && old.group != nil && o.group != old.group
+	return !otherMembers || o.Source == old.Source || o.Number != "" && o.Number == old.Number
 }
 
 // attempts splits a work by the times of its offers.
