@@ -2,6 +2,7 @@ package batch
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -23,8 +24,9 @@ func (f *folder) dueFor(team []*roll.Student, p *script.Part) (latest time.Time)
 	for _, s := range team {
 		set := f.setDue(s, p)
 		if latest = later(latest, cmp.Or(set, regular)); set.IsZero() || set.After(regular) { // otherwise it takes them back
-			granted, _ := f.course.granted(s, regular)
-			latest = later(latest, granted)
+			for _, g := range f.course.grants(s, regular) {
+				latest = later(latest, g.until)
+			}
 		}
 	}
 	return latest
@@ -42,25 +44,38 @@ func (f *folder) setDue(s *roll.Student, p *script.Part) (due time.Time) {
 	return cmp.Or(ofPart(r.deadlines, p), due)
 }
 
-// granted returns the end of the extension that tables give a student for a deadline, or zero.
+// A grant is the extension that one table gives a student for a deadline.
+type grant struct {
+	until  time.Time
+	shown  bool // the table still has it
+	lapsed bool // its cell is empty by now
+}
+
+// grants returns the extensions of a student for a deadline, at most one from each table.
 //
 // A table has one extension for each student. So with several deadlines, the next extension leaves that of
-// an earlier part alone, and so does an empty cell after the student has submitted again. lapsed reports the
-// latter.
-func (c *Course) granted(s *roll.Student, regular time.Time) (until time.Time, lapsed bool) {
-	from, current := "", false // whether that table still shows it
+// an earlier part alone, and so does an empty cell after the student has submitted again.
+func (c *Course) grants(s *roll.Student, regular time.Time) []grant {
+	all := make(map[string]grant)
 	for _, e := range s.Extensions {
 		switch t, _ := c.place(e.Until); {
 		case c.extends(regular, t):
-			until, from, current, lapsed = t, e.From, true, false
-		case e.From != from || !current:
-		case len(c.deadlines) == 0 || !e.Resubmitted && t.Before(until):
-			until, current = time.Time{}, false
+			if e.Legacy { // in release 47a1d1d5, the last table decided
+				clear(all)
+			}
+			all[e.From] = grant{until: t, shown: true}
+		case !all[e.From].shown:
+		case len(c.deadlines) == 0 || !e.Resubmitted && t.Before(all[e.From].until):
+			delete(all, e.From)
 		default:
-			current, lapsed = false, t.IsZero()
+			all[e.From] = grant{until: all[e.From].until, lapsed: t.IsZero()}
 		}
 	}
-	return until, lapsed
+	var list []grant
+	for _, from := range slices.Sorted(maps.Keys(all)) {
+		list = append(list, all[from])
+	}
+	return list
 }
 
 // noteExtensions names the extensions that may not do what the instructor meant.
@@ -80,15 +95,15 @@ func (b *GradeBook) noteExtensions(lab *grader.Lab) {
 		"表格里已经没有这次延期，但它对之前的部分仍然有效。要取消，请把 deadlines.PART 设为原来的截止时间"),
 		b.who(func(g *Grade) bool {
 			return g.student.Extensions != nil && anyPart(func(p *script.Part) bool {
-				_, lapsed := c.granted(g.student, c.deadline(p))
+				lapsed := slices.ContainsFunc(c.grants(g.student, c.deadline(p)), func(x grant) bool { return x.lapsed })
 				return lapsed && f.setDue(g.student, p).IsZero()
 			})
 		}))
-	b.noteAll(i18n.New("A table has a longer extension than the course file, and the longer one counts", "表格里的延期比课程文件里的更长，以更长的为准"),
+	b.noteAll(i18n.New("There are several extensions for one deadline, and the longest one counts", "同一个截止时间有多个延期，以最长的为准"),
 		b.who(func(g *Grade) bool {
-			return f.rules[g.student] != nil && anyPart(func(p *script.Part) bool {
-				set := f.setDue(g.student, p)
-				return !set.IsZero() && f.dueFor([]*roll.Student{g.student}, p).After(set)
+			return g.student.Extensions != nil && anyPart(func(p *script.Part) bool {
+				set, due := f.setDue(g.student, p), f.dueFor([]*roll.Student{g.student}, p)
+				return !set.IsZero() && set.Before(due) || slices.ContainsFunc(c.grants(g.student, c.deadline(p)), func(x grant) bool { return x.until.Before(due) })
 			})
 		}))
 	for _, g := range b.Students {

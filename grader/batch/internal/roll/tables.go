@@ -21,6 +21,7 @@ type Extension struct {
 	From  string       // the table's path, or its system
 	// Resubmitted means that the table may be about a later submission than its version before.
 	Resubmitted bool
+	Legacy      bool // see ledger.Fact.Legacy
 
 	submitted time.Time
 }
@@ -142,7 +143,7 @@ func (b *builder) apply(t *sheet) {
 			s.Draft = row.Draft
 		}
 		if t.fresh {
-			s.extend(Extension{Until: row.Extension, From: from, submitted: st.at})
+			s.extend(Extension{Until: row.Extension, From: from, Legacy: b.log[t.fact].Legacy(), submitted: st.at})
 		}
 	}
 	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
