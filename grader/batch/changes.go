@@ -39,13 +39,31 @@ type pastGrade struct {
 }
 
 // pastGrades reads a grade book of the folder. It returns nil if there is none that this version can read.
+// The file is large, so it decodes one student at a time.
 func (s *Store) pastGrades(name string) *pastBook {
-	var b pastBook
-	data, err := os.ReadFile(filepath.Join(s.dir, name))
-	if err != nil || json.Unmarshal(data, &b) != nil {
+	file, err := os.Open(filepath.Join(s.dir, name))
+	if err != nil {
 		return nil
 	}
-	return &b
+	defer file.Close()
+	d := json.NewDecoder(file)
+	if open, _ := d.Token(); open != json.Delim('{') {
+		return nil
+	}
+	for key, err := d.Token(); key != "students"; key, err = d.Token() {
+		if err != nil || d.Decode(new(json.RawMessage)) != nil {
+			return nil
+		}
+	}
+	b := &pastBook{}
+	for open, _ := d.Token(); open == json.Delim('[') && d.More(); { // null has no students
+		var g pastGrade
+		if d.Decode(&g) != nil {
+			return nil
+		}
+		b.Students = append(b.Students, g)
+	}
+	return b
 }
 
 func (b *GradeBook) past() *pastBook {

@@ -1,10 +1,12 @@
 package batch
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -65,6 +67,9 @@ func (s *Store) facts() (ledger.Log, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(log) > 0 && s.hasOurManifest() {
+		return log, nil
+	}
 	m, err := s.Manifest()
 	if errors.Is(err, fs.ErrNotExist) || err == nil && m.Derived && len(log) > 0 {
 		return log, nil
@@ -82,6 +87,12 @@ func (s *Store) facts() (ledger.Log, error) {
 	f.Results.Regrade = len(log) > 0
 	f.LostCourse = m.Spec.Seed > 1 || s.hadRules()
 	return log.Add(f, time.Time{}), nil
+}
+
+// hasOurManifest reports whether batch.json looks exactly as save writes it. That is much faster than parsing it.
+func (s *Store) hasOurManifest() bool {
+	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Manifest reports errors
+	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) && bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
 
 // fact converts the manifest of an earlier release.

@@ -121,7 +121,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		return nil, err
 	}
 	b.tellKept()
-	if o.Regrade == KeepResults { // a regrade takes effect only when it is complete
+	if o.Regrade == KeepResults && len(todo) > 0 { // a regrade takes effect only when it is complete
 		if err := b.now.save(); err != nil {
 			return nil, err
 		}
