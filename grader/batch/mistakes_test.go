@@ -106,7 +106,13 @@ func playApart(t *testing.T, r *rand.Rand) {
 		r.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 	}
 	play := func(commands [][]string) (b *GradeBook) {
+		var refused [][]string // with a message, so the instructor tries again later
 		for _, args := range commands {
+			if _, err := command(out, args...); err != nil {
+				refused = append(refused, args)
+			}
+		}
+		for _, args := range append(refused, nil) {
 			var err error
 			if b, err = command(out, args...); err != nil {
 				t.Fatal(args, err)
