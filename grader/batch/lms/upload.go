@@ -132,7 +132,7 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 				cells[col] = c.New
 			}
 			if k := t.Column("comments"); k >= 0 && grade.Comment != "" &&
-				(c.Outcome == Changed && ourComment.MatchString(cells[k]) || c.Outcome != Kept && strings.TrimSpace(cells[k]) == "") {
+				c.Outcome != Kept && (ourComment.MatchString(cells[k]) || strings.TrimSpace(cells[k]) == "") {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
@@ -169,7 +169,7 @@ func change(t *table.Table, row table.Row, col int, grade *Grade, most float64, 
 		c.Outcome = Unchanged
 	case locked:
 		c.Outcome, c.Final = Kept, true
-	case slices.Contains([]string{"", "-", "nan"}, strings.ToLower(c.Old)):
+	case slices.Contains([]string{"", "-", "nan", "#n/a"}, strings.ToLower(c.Old)):
 		c.Outcome = New
 	case !isNumber || !grade.Submitted: // "EX", or graded by hand
 		c.Outcome, c.Final = Kept, true
