@@ -47,10 +47,13 @@ var tables = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 func FindStudents(args []string) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
 	downloads := areDownloads(args)
-	for i, arg := range args {
-		if slices.ContainsFunc(args[:i], func(x string) bool { return absolute(x) == absolute(arg) }) {
+	seen := make(map[string]bool)
+	for _, arg := range args {
+		path := absolute(arg)
+		if seen[path] {
 			continue
 		}
+		seen[path] = true
 		info, err := os.Stat(arg)
 		before := len(c.attempts) + len(c.tables)
 		switch {

@@ -41,6 +41,18 @@ func TestPlaceholdersJoinNoStudents(t *testing.T) {
 	}
 }
 
+func TestDotsArePaths(t *testing.T) {
+	for cell, want := range map[string]string{".": "a/b", "./": "a/b", "..": "a", "../..": ".", "...": ""} {
+		all, err := ReadRoster(strings.NewReader("student,path,team\nana,"+cell+","+cell+"\n"), "a/b")
+		if err != nil || len(all) != 1 || filepath.ToSlash(all[0].Path) != want || all[0].Group != "" {
+			t.Errorf("%s: %+v, %v", cell, all, err)
+		}
+	}
+	if _, err := ReadRoster(strings.NewReader("student,path,commit,folder\nana,.,main,..\n"), "."); err == nil {
+		t.Error("a folder outside the commit was accepted")
+	}
+}
+
 func TestMergedTeamCountsForAllMembers(t *testing.T) {
 	f := excelize.NewFile()
 	var b bytes.Buffer

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -162,14 +163,25 @@ func oneOff(a, b string) bool {
 // staff are words in the roles of people who aren't students.
 var staff = []string{"teacher", "instructor", "assistant", "staff", "admin", "manager", "designer", "observer", "owner", "教师", "老师", "助教", "管理员"}
 
+// onlyDots matches paths such as "." and "../..", which are placeholders in other columns.
+var onlyDots = regexp.MustCompile(`^\.\.?(/\.\.?)*/?$`)
+
+// pathIn is like Table.Get for a column of paths.
+func pathIn(t *table.Table, r table.Row, key string) string {
+	if i := t.Column(key); i >= 0 && onlyDots.MatchString(table.Clean(r.Cells[i])) {
+		return table.Clean(r.Cells[i])
+	}
+	return t.Get(r, key)
+}
+
 // listed returns the student of a row, without an ID if the row is nobody's.
 func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 	get := func(key string) string { return t.Get(r, key) }
 	if slices.ContainsFunc(staff, func(role string) bool { return strings.Contains(table.Fold(get("role")), role) }) {
 		return s, nil
 	}
-	s = Student{Name: get("name"), Email: get("email"), Path: get("path"), Commit: get("commit"),
-		Folder: filepath.ToSlash(get("folder")), Group: teamIn(get("group"))}
+	s = Student{Name: get("name"), Email: get("email"), Path: pathIn(t, r, "path"), Commit: get("commit"),
+		Folder: filepath.ToSlash(pathIn(t, r, "folder")), Group: teamIn(get("group"))}
 	if s.Name == "" {
 		s.Name = table.Clean(get("first") + " " + get("last"))
 	}
