@@ -118,14 +118,37 @@ func (f *folder) chooseFor(part string, a *roll.Attempt, key string) {
 	}
 }
 
-// chosen returns the attempt that the instructor has chosen for all parts of a student or a teammate, or nil.
-func (f *folder) chosen(s *roll.Student) (a *roll.Attempt) {
-	for _, m := range append([]*roll.Student{s}, s.Mates...) {
-		if r := f.rules[m]; r != nil && r.Attempt != "" {
-			a = cmp.Or(a, s.Attempt(r.Attempt))
+// chosen returns the attempt that the instructor has chosen for all parts of a student or of another member of
+// that attempt's team, or nil.
+func (f *folder) chosen(s *roll.Student) *roll.Attempt {
+	return cmp.Or(f.chosenBy(s), f.chosenByMate(s, func(*roll.Student) bool { return true }))
+}
+
+// chosenBy returns the attempt that a student's own exceptions choose for all parts, or nil.
+func (f *folder) chosenBy(s *roll.Student) *roll.Attempt {
+	if r := f.rules[s]; r != nil && r.Attempt != "" {
+		return s.Attempt(r.Attempt)
+	}
+	return nil
+}
+
+// chosenByMate returns an attempt of s that is chosen for a member of its team whom counts accepts, or nil.
+func (f *folder) chosenByMate(s *roll.Student, counts func(*roll.Student) bool) *roll.Attempt {
+	for _, a := range s.Attempts {
+		for _, m := range a.Team {
+			if r := f.rules[m]; r != nil && r.Attempt != "" && s.Attempt(r.Attempt) == a && counts(m) {
+				return a
+			}
 		}
 	}
-	return a
+	return nil
+}
+
+// choosesAll reports whether the attempt that chosen returns counts for every part. A teammate's choice may
+// not, if the student has had other teams.
+func (f *folder) choosesAll(s *roll.Student, chosen *roll.Attempt) bool {
+	otherTeam := func(a *roll.Attempt) bool { return ids(a.Team) != ids(chosen.Team) }
+	return f.forParts[s] == nil && (len(f.course.deadlines) == 0 || f.chosenBy(s) != nil || !slices.ContainsFunc(s.Attempts, otherTeam))
 }
 
 // chosenFor is like chosen, for one part.
@@ -133,7 +156,7 @@ func (f *folder) chosenFor(s *roll.Student, p *script.Part) *roll.Attempt {
 	if i := slices.IndexFunc(f.forParts[s], func(c choice) bool { return p.HasName(c.part) }); i >= 0 {
 		return f.forParts[s][i].attempt
 	}
-	return f.chosen(s)
+	return cmp.Or(f.chosenBy(s), f.chosenByMate(s, func(m *roll.Student) bool { return f.course.didTogether(s, m, p) }))
 }
 
 // corrections describes the corrections for the grade book.

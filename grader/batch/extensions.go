@@ -106,6 +106,16 @@ func (b *GradeBook) noteExtensions(lab *grader.Lab) {
 				return !set.IsZero() && set.Before(due) || slices.ContainsFunc(c.grants(g.student, c.deadline(p)), func(x grant) bool { return x.until.Before(due) })
 			})
 		}))
+	b.noteWho(i18n.New("A teammate's extension doesn't count for a part that they did in different teams. To let it count, set deadlines.PART for the student",
+		"两人做某个部分时不在同一个小组，所以队友在该部分的延期不生效。要让它生效，请为该学生设置 deadlines.PART"),
+		func(g *Grade) bool {
+			return len(c.deadlines) > 0 && slices.ContainsFunc(g.student.Attempts, func(a *roll.Attempt) bool {
+				at, _ := c.place(a.When())
+				return len(a.Team) > 1 && anyPart(func(p *script.Part) bool {
+					return !at.After(f.dueFor(a.Team, p)) && at.After(f.dueOf(g.student, a, p))
+				})
+			})
+		})
 	for _, g := range b.Students {
 		if len(c.deadlines) > 0 && !g.Extension.IsZero() {
 			b.noteUnmoved(g)
@@ -122,7 +132,7 @@ func (b *GradeBook) noteUnmoved(g *Grade) {
 	}
 	for _, moved := range g.counted {
 		a, p := moved.attempt, part(moved.name)
-		if a == nil || !f.dueFor(a.Team, p).After(c.deadline(p)) {
+		if a == nil || !f.dueOf(g.student, a, p).After(c.deadline(p)) {
 			continue
 		}
 		named := func(p *script.Part) bool {
@@ -132,7 +142,7 @@ func (b *GradeBook) noteUnmoved(g *Grade) {
 		for _, earlier := range g.counted {
 			q := part(earlier.name)
 			at, _ := c.place(a.When())
-			if named(p) || named(q) || !c.deadline(q).Before(c.deadline(p)) || c.late().Days(f.dueFor(a.Team, q), at) == 0 {
+			if named(p) || named(q) || !c.deadline(q).Before(c.deadline(p)) || c.late().Days(f.dueOf(g.student, a, q), at) == 0 {
 				continue
 			}
 			had, _ := c.capped(g.Tests, []string{q.Name})

@@ -207,7 +207,7 @@ func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
 	switch chosen := f.chosen(s); {
 	case len(s.Attempts) == 0:
 		return []*roll.Attempt{nil}
-	case chosen != nil && f.forParts[s] == nil:
+	case chosen != nil && f.choosesAll(s, chosen):
 		return []*roll.Attempt{chosen}
 	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
 		return s.Attempts

@@ -27,11 +27,7 @@ func (f *folder) stages(s *roll.Student, attempts []*Grade) (all []stage) {
 		}
 		next := stage{regular: f.course.deadline(p), chosen: f.chosenFor(s, p)}
 		for _, a := range attempts {
-			team := s.Mates
-			if a.attempt != nil {
-				team = a.attempt.Team
-			}
-			next.dues = append(next.dues, f.dueFor(team, p))
+			next.dues = append(next.dues, f.dueOf(s, a.attempt, p))
 		}
 		i := slices.IndexFunc(all, func(x stage) bool {
 			return x.regular.Equal(next.regular) && slices.EqualFunc(x.dues, next.dues, time.Time.Equal) && x.chosen == next.chosen

@@ -134,7 +134,8 @@ type (
 	modelAttempt struct{ student, hour, a, b, half int }
 	model        struct {
 		team     [2][]int // in each half
-		extended int      // this student has two more days for the last deadline
+		extended int      // this student has until two days after the last deadline
+		allParts bool     // the extension is also for the first part
 		best     bool
 		due      [2]int // of the parts, in hours
 	}
@@ -145,14 +146,30 @@ func (m *model) made(student int, x modelAttempt) bool {
 	return m.team[x.half][student] == m.team[x.half][x.student]
 }
 
+// sharesExtension reports whether a student did the part with a deadline together with the extended student.
+// An attempt is for the part whose deadline is closest.
+func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
+	middle, apart := (m.due[0]+m.due[1])/2, false
+	for _, x := range given {
+		if due == m.due[0] && x.hour <= middle || due == m.due[1] && x.hour >= middle {
+			if m.made(student, x) && m.made(m.extended, x) {
+				return true
+			}
+			apart = apart || m.made(student, x) || m.made(m.extended, x)
+		}
+	}
+	return !apart
+}
+
 // grade returns a student's final points and number of attempts. given is in the order of submission.
 func (m *model) grade(student int, given []modelAttempt) (final float64, attempts int) {
-	given = slices.DeleteFunc(slices.Clone(given), func(x modelAttempt) bool { return !m.made(student, x) })
+	all := given
+	given = slices.DeleteFunc(slices.Clone(all), func(x modelAttempt) bool { return !m.made(student, x) })
 	worth := func(due int, points func(modelAttempt) int) (most float64) {
 		for _, x := range given {
 			late := x.hour - due
-			if m.made(m.extended, x) && due == m.due[1] {
-				late -= 48
+			if m.made(m.extended, x) && (due == m.due[1] || m.allParts) && m.sharesExtension(student, due, all) {
+				late = x.hour - m.due[1] - 48
 			}
 			days := max(0, (late+23)/24)
 			if !m.best && (days == 0 || m.due[0] == m.due[1]) {
@@ -187,8 +204,12 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	}
 	at := func(hour int) string { return time.Date(2026, 10, 1, hour, 0, 0, 0, time.UTC).Format(table.Local) }
 	name := func(i int) string { return []string{"Wei Zhang", "Ana Arden", "Ben Brook", "Cy Cole"}[i%4] } // with namesakes
-	course := fmt.Sprintf("time_zone = 'UTC'\ndue = %s\nlate.per_day = 20\nstudents.'%d@example.org' = {due = %s, reason = 'ill'}\n",
-		at(s.due[1]), s.extended, at(s.due[1]+48))
+	extension := "due = " + at(s.due[1]+48)
+	if s.allParts = s.due[0] != s.due[1] && s.extended%3 > 0; s.allParts {
+		extension += ", deadlines.a = " + at(s.due[1]+48)
+	}
+	course := fmt.Sprintf("time_zone = 'UTC'\ndue = %s\nlate.per_day = 20\nstudents.'%d@example.org' = {%s, reason = 'ill'}\n",
+		at(s.due[1]), s.extended, extension)
 	if s.best {
 		course += "attempts = 'best'\n"
 	}

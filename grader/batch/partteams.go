@@ -1,0 +1,49 @@
+package batch
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// Every attempt is graded for all parts, also those that its members did in earlier teams. This file decides
+// whose exceptions reach a student's part.
+
+// madeFor reports whether an attempt can be meant for a part: no other deadline is closer to its time.
+func (c *Course) madeFor(a *roll.Attempt, p *script.Part) bool {
+	at, _ := c.place(a.When())
+	distance := at.Sub(c.deadline(p)).Abs()
+	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return at.Sub(t).Abs() < distance })
+}
+
+// didTogether reports whether two students who share an attempt are teammates for a part. They are, unless one
+// of them has made attempts for that part, and they share none of these.
+func (c *Course) didTogether(s, mate *roll.Student, p *script.Part) bool {
+	apart := false
+	for _, a := range slices.Concat(s.Attempts, mate.Attempts) {
+		if !c.madeFor(a, p) {
+			continue
+		}
+		if slices.Contains(a.Team, s) && slices.Contains(a.Team, mate) {
+			return true
+		}
+		apart = true
+	}
+	return !apart
+}
+
+// dueOf returns a student's deadline for a part in one of their attempts, which may be nil.
+func (f *folder) dueOf(s *roll.Student, a *roll.Attempt, p *script.Part) time.Time {
+	if a == nil {
+		return f.dueFor(s.Mates, p)
+	}
+	regular := f.course.deadline(p)
+	if due := f.dueFor(a.Team, p); !due.After(regular) {
+		return due
+	}
+	return f.dueFor(slices.DeleteFunc(slices.Clone(a.Team), func(m *roll.Student) bool {
+		return m != s && !f.course.didTogether(s, m, p)
+	}), p)
+}
