@@ -32,28 +32,27 @@ func (b *batch) admit(ctx context.Context) error {
 
 	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
 	named := o.Course.roll(append(log, &ledger.Fact{Input: in}))
-	if named.Revives || !log.Repeats(in) {
-		b.fact.Input = in
-	}
 	gone, err := leaving(named, o.Remove, o.OnlyThese)
 	if err = cmp.Or(named.Twice, err); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
-	passed := make(map[string][]string)
+	byName, _ := leaving(named, o.Remove, false) // it fails only if the call above does
+	passed, matters := make(map[string][]string), named.Revives || !log.Repeats(in)
 	for _, s := range named.Students {
 		passed[s.ID] = s.Passed
-		leaves := slices.Contains(gone, s) ||
-			slices.ContainsFunc(o.Class.removed, func(p ledger.Person) bool { return p.Key() == s.Ref.Key() })
 		switch {
-		case leaves && !s.Removed && o.OnlyThese && !s.InLast:
-			b.fact.LeftOut = append(b.fact.LeftOut, s.Ref)
-		case leaves && !s.Removed:
-			b.fact.Removed = append(b.fact.Removed, s.Ref)
-		case !leaves && s.Removed && s.InLast:
-			b.fact.Restored = append(b.fact.Restored, s.Ref)
+		case slices.Contains(byName, s) || hasPerson(o.Class.removed, s.Ref):
+			b.fact.Removed = append(b.fact.Removed, s.Refs()...)
+		case s.Restored || slices.Contains(gone, s):
+			matters = true
 		case !s.Removed && !s.InLast && len(o.Class.Students) > 0:
 			b.kept++
 		}
+	}
+	if matters {
+		b.fact.Input, b.fact.OnlyThese = in, o.OnlyThese
+	} else if n := len(b.old.log); n > 0 { // a repeated command adds no fact
+		b.fact.Removed = slices.DeleteFunc(b.fact.Removed, func(p ledger.Person) bool { return hasPerson(b.old.log[n-1].Removed, p) })
 	}
 	if b.now, err = o.Store.derive(b.old.log.Add(b.fact, time.Now()), o.Course); err != nil {
 		return err
@@ -71,6 +70,10 @@ func (b *batch) admit(ctx context.Context) error {
 			"这些文件之前已经给出过，现在以更晚的表格为准：%s。要恢复使用它们，请用 --withdraw 撤回更晚的表格", few(named.Overruled)))
 	}
 	return nil
+}
+
+func hasPerson(all []ledger.Person, p ledger.Person) bool {
+	return slices.ContainsFunc(all, func(x ledger.Person) bool { return x.Key() == p.Key() })
 }
 
 // check returns an error if the input is ambiguous, so that nobody hears it after hours of grading.

@@ -136,7 +136,7 @@ func (e *eraser) result() (*folder, error) {
 			results.Keys, f.Results = maps.Clone(results.Keys), &results
 			maps.DeleteFunc(results.Keys, func(submission, _ string) bool { return gone[submission] })
 		}
-		for _, list := range []*[]ledger.Person{&f.Removed, &f.Restored, &f.LeftOut} {
+		for _, list := range []*[]ledger.Person{&f.Removed, &f.Restored} {
 			*list = slices.DeleteFunc(slices.Clone(*list), func(p ledger.Person) bool { return e.isStudent(&p) })
 		}
 		index++

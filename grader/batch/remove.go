@@ -33,7 +33,7 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 	}
 	var ids []string
 	for _, st := range gone {
-		ids, class.removed = append(ids, st.ID), append(class.removed, st.Ref)
+		ids, class.removed = append(ids, st.ID), append(class.removed, st.Refs()...)
 	}
 	out := func(st Student) bool {
 		found, _ := both.Find(st.ID) // a name that fits several students stays

@@ -30,9 +30,10 @@ type Fact struct {
 	Course  *Course  `json:"course,omitempty"`
 	Results *Results `json:"results,omitempty"`
 	Removed []Person `json:"removed,omitempty"`
-	// Restored and LeftOut follow from Input: it names the former again, and lacks the latter.
-	Restored  []Person `json:"restored,omitempty"`
-	LeftOut   []Person `json:"leftOut,omitempty"`
+	// Restored are the removed students whom a command of format 1 named again. Now that follows from Input.
+	Restored []Person `json:"restored,omitempty"`
+	// OnlyThese removes the students whom Input doesn't name.
+	OnlyThese bool `json:"onlyThese,omitempty"`
 	Withdrawn []Ref    `json:"withdrawn,omitempty"`
 	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.

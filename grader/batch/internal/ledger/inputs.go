@@ -187,7 +187,7 @@ func (l Log) resolve() *resolution {
 				continue
 			}
 			if f.Input = f.Input.with(&File{Source: file.Source}); f.Input == nil {
-				f.Restored, f.LeftOut = nil, nil
+				f.Restored = nil
 			}
 		}
 		if f.Input != nil {

@@ -129,7 +129,7 @@ func compare(a, b *Fact) int { return cmp.Or(a.Received.Compare(b.Received), cmp
 // was wrong.
 func (l Log) Add(f Fact, now time.Time) Log {
 	if f.Input == nil && f.Course == nil && f.Results == nil &&
-		len(f.Removed)+len(f.Restored)+len(f.LeftOut)+len(f.Withdrawn)+len(f.Holds) == 0 {
+		len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Holds) == 0 {
 		return l
 	}
 	f.Format, f.Received, f.After = Format, now.UTC(), l.latest()

@@ -242,13 +242,15 @@ func (b *builder) joinAccounts() {
 			x.removed = removed
 		}
 	}
+	accounts := b.byID
 	for _, m := range b.people.all {
 		m.student = nil
 	}
 	b.enroll()
 	b.aliases = make(map[string]*Student)
-	for id, m := range former {
-		b.aliases[id] = m.root().student
+	for _, id := range slices.Sorted(maps.Keys(former)) {
+		s := former[id].root().student
+		b.aliases[id], s.Joined = s, append(s.Joined, accounts[id].Ref)
 	}
 }
 

@@ -1,6 +1,6 @@
 // Package roll derives a class from the facts of a results folder: who the students are (identity.go), what
 // the tables say about them (tables.go), and who works in a team (teams.go). It joins code, times (times.go)
-// and teams into attempts (attempts.go).
+// and teams into attempts (attempts.go). removals.go decides who has left.
 //
 // [Build] is a pure function. The package must not know results, points or deadlines.
 package roll
@@ -52,8 +52,10 @@ type Roll struct {
 type Student struct {
 	ledger.Person                       // with an ID that is unique in the class
 	Numbers       map[lms.System]string // the latest in each system
-	Ref           ledger.Person         // names the student in Fact.Removed and Fact.Restored
+	Ref           ledger.Person         // names the student in a fact
+	Joined        []ledger.Person       // the Ref of each account that Options.Same joins
 	Removed       bool
+	Restored      bool     // was removed until the last input
 	Renamed       bool     // the student's system has shown another name before
 	InLast        bool     // the last input names the student, or has an attempt for them
 	Passed        []string // the submissions for them in the last input
@@ -81,6 +83,7 @@ type builder struct {
 	commands []command  // by fact
 	sheets   []*sheet
 	offers   []*offer
+	restored []*mention // by the last input
 
 	files     int                 // counts tables and downloads
 	tables    map[string]*sheet   // the latest fresh one, by hash
@@ -98,8 +101,10 @@ type command struct {
 }
 
 // Build derives the class from the facts that are in force.
-func Build(log ledger.Log, o Options) *Roll {
-	log = log.InForce()
+func Build(log ledger.Log, o Options) *Roll { return build(log.InForce(), o) }
+
+// build is Build for a result of InForce, which it changes.
+func build(log ledger.Log, o Options) *Roll {
 	b := &builder{
 		Roll: &Roll{first: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
 		tables: make(map[string]*sheet), authors: make(map[string]*mention),
@@ -108,33 +113,24 @@ func Build(log ledger.Log, o Options) *Roll {
 	for i, f := range log {
 		if f.Input != nil {
 			b.last, b.Last, b.Revives = i, f.Input, false
-			b.read(f)
+			named := b.read(f)
+			b.restore(f, named)
+			b.leaveOut(f, named)
 		}
 		b.setRemoved(f.Restored, false)
-		b.setRemoved(slices.Concat(f.Removed, f.LeftOut), true)
+		b.setRemoved(f.Removed, true)
 	}
 	if b.enroll(); o.Same != nil {
 		b.joinAccounts()
+	}
+	for _, m := range b.restored {
+		m.root().student.Restored = true
 	}
 	b.Questions = b.people.questions()
 	b.applyTables()
 	b.joinAttempts()
 	b.noteLists()
 	return b.Roll
-}
-
-func (b *builder) setRemoved(all []ledger.Person, removed bool) {
-	for _, p := range all {
-		if m := b.first[p.Key()]; m != nil {
-			m.root().removed = removed
-			continue
-		}
-		// The file that named the student in this way is withdrawn or corrected. A namesake has another number.
-		found := b.people.lookUp(&p, byNumber, false)
-		if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].handles[string(p.System)], p.Number) == p.Number) {
-			found[0].removed = removed
-		}
-	}
 }
 
 func (b *builder) mention(p ledger.Person) *mention {
@@ -144,8 +140,9 @@ func (b *builder) mention(p ledger.Person) *mention {
 	return m
 }
 
-// read registers the people in an input. Attempts come first, because the first mention provides the ID.
-func (b *builder) read(f *ledger.Fact) {
+// read registers the people in an input, and returns those whom it enrolls. Attempts come first, because the
+// first mention provides the ID.
+func (b *builder) read(f *ledger.Fact) (named []*mention) {
 	var given []*mention
 	in, downloads, places := f.Input, make(map[string]string), make(map[string][]string)
 	for _, file := range in.Files() {
@@ -180,7 +177,7 @@ func (b *builder) read(f *ledger.Fact) {
 		if a.System == lms.Plain {
 			root.handles["folder"] = idKey(a.ID)
 		}
-		given = append(given, o.by)
+		given, named = append(given, o.by), append(named, o.by)
 	}
 	for i := range in.Tables {
 		t := &in.Tables[i]
@@ -197,10 +194,14 @@ func (b *builder) read(f *ledger.Fact) {
 		if s.fresh {
 			b.tables[t.Hash()] = s
 		}
+		if !t.UploadOnly {
+			named = append(named, s.rows...)
+		}
 		b.sheets, given, places[place] = append(b.sheets, s), append(given, s.rows...), append(places[place], t.Hash())
 	}
 	maps.Copy(b.atPlace, places)
 	b.people.link(given)
+	return named
 }
 
 // placeOf returns a path together with its folder, because merged folders may have used the same paths.
