@@ -39,6 +39,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 		return 0, i18n.Errorf("name at least one results folder to merge", "请至少给出一个要合并的结果文件夹")
 	}
 	var others []*folder
+	var logs []ledger.Log
 	var taken ledger.Log
 	spec, first, empty := old.spec, s.dir, len(old.log) == 0
 	for _, dir := range dirs {
@@ -57,8 +58,10 @@ func Merge(s *Store, dirs []string) (int, error) {
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				dir, i18n.Join(a.changes(&b), i18n.New(", ", "、")), dir, first)
 		}
-		others, taken = append(others, other), append(taken, slices.Concat(old.log, taken).Take(other.log, absolute(dir), empty)...)
+		others, logs = append(others, other), append(logs, other.log)
+		taken = append(taken, slices.Concat(old.log, taken).Take(other.log, absolute(dir), empty)...)
 	}
+	taken = append(taken, old.log.Retake(logs)...)
 
 	log, n := old.log.Hold(ledger.Fact{}, taken, time.Now()), 0
 	wanted := referenced(log, spec)

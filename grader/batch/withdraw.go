@@ -10,7 +10,7 @@ import (
 )
 
 // withdrawals returns the files that Options.Withdraw names, each time that they were given.
-func (b *batch) withdrawals() (refs []ledger.Ref, err error) {
+func (b *batch) withdrawals() (list []ledger.Withdrawal, err error) {
 	if b.o.Withdraw == nil {
 		return nil, nil
 	}
@@ -26,10 +26,12 @@ func (b *batch) withdrawals() (refs []ledger.Ref, err error) {
 			} else {
 				b.tell(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeGiven(g)))
 			}
-			refs = append(refs, g.Refs...)
+			for _, ref := range g.Refs {
+				list = append(list, ledger.Withdrawal{Ref: ref, Folder: g.From == absolute(name)})
+			}
 		}
 	}
-	return refs, nil
+	return list, nil
 }
 
 // findGiven returns the files that an instructor means by an ID, a merged folder, a path or the end of one.

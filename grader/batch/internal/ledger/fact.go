@@ -34,7 +34,7 @@ type Fact struct {
 	Restored []Person `json:"restored,omitempty"`
 	// OnlyThese removes the students whom Input doesn't name.
 	OnlyThese bool `json:"onlyThese,omitempty"`
-	Withdrawn []Ref    `json:"withdrawn,omitempty"`
+	Withdrawn []Withdrawal    `json:"withdrawn,omitempty"`
 	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.
 	Holds map[string]*Fact `json:"holds,omitempty"`
@@ -50,6 +50,13 @@ func (f *Fact) Legacy() bool { return f.Format == 1 }
 type Ref struct {
 	Fact   string `json:"fact"`
 	Source string `json:"source"`
+}
+
+// A Withdrawal takes a file back.
+type Withdrawal struct {
+	Ref
+	// Folder means that the instructor withdrew the whole merge. Another merge undoes that.
+	Folder bool `json:"folder,omitempty"`
 }
 
 // Input is what the arguments of a command contained.

@@ -174,8 +174,8 @@ type resolution struct {
 func (l Log) resolve() *resolution {
 	r := &resolution{status: make(map[Ref]Status)}
 	for _, f := range l {
-		for _, ref := range f.Withdrawn {
-			r.status[ref] = Withdrawn
+		for _, w := range f.Withdrawn {
+			r.status[w.Ref] = Withdrawn
 		}
 	}
 	known := make(map[string]bool) // by Attempt.Work and File.Contents

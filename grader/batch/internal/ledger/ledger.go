@@ -181,7 +181,7 @@ func (l Log) Rewrite(edit func(*Fact), now time.Time) Log {
 		}
 	}
 	for _, f := range all { // a path can contain a name
-		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(r Ref) bool { return !stored[r] })
+		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
 	}
 	return l.Hold(Fact{}, all, now)
 }
@@ -201,13 +201,34 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 			continue
 		}
 		g := &Fact{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
-			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(r Ref) bool { return own[r.Fact] })}
+			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.Fact] })}
 		if courses {
 			g.Course, g.LostCourse = f.Course, f.LostCourse
 		}
 		taken = append(taken, g)
 	}
 	return taken
+}
+
+// Retake returns, for Hold, the facts of l that have withdrawn a whole merge. They no longer withdraw the
+// files that one of the other folders uses.
+func (l Log) Retake(others []Log) (changed Log) {
+	used := make(map[Ref]bool)
+	for _, other := range others {
+		for _, g := range other.Given() {
+			for _, ref := range g.Refs {
+				used[ref] = true
+			}
+		}
+	}
+	for _, f := range l {
+		g := *f
+		g.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return w.Folder && used[w.Ref] })
+		if len(g.Withdrawn) < len(f.Withdrawn) {
+			changed = append(changed, &g)
+		}
+	}
+	return changed
 }
 
 // Save writes the facts that are new, and removes the files that they replace.
