@@ -68,8 +68,12 @@ func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
 
 func describeGiven(g *ledger.Given) string { return g.Source + " (" + g.ID() + ")" }
 
-// tellCorrected names the class lists that this batch replaces.
+// tellCorrected names the class lists that this batch replaces, and those that it may have meant to replace.
 func (b *batch) tellCorrected() {
+	for _, old := range b.now.log.Uncorrected() {
+		b.tell(i18n.Sprintf("%s has new times, which may belong to the submissions that came without any. So its earlier version still counts, with its extensions and teams. To replace it: --withdraw %s",
+			"%s 里有新的时间，可能属于之前没有时间的提交，所以它的上一个版本仍然有效，包括其中的延期和小组。要取代上一个版本：--withdraw %s", old.Source, old.ID()))
+	}
 	inUse := make(map[string]bool)
 	for _, g := range b.old.log.Given() {
 		inUse[g.ID()+g.From] = g.Status == ledger.InUse

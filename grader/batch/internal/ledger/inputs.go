@@ -169,6 +169,7 @@ type resolution struct {
 	log       Log
 	status    map[Ref]Status // of the files that are not in use
 	corrected bool           // by the last input
+	kept      []*File        // see Log.Uncorrected
 }
 
 func (l Log) resolve() *resolution {
@@ -197,14 +198,14 @@ func (l Log) resolve() *resolution {
 					known[work], newCode = true, true
 				}
 			}
-			r.corrected = false
+			r.corrected, r.kept = false, nil
+			dated := false
 			for _, file := range f.Input.Files() {
-				if file.isList() || file.isBook() && !f.Legacy() && !known[file.Contents] {
-					r.correct(&f, file, newCode, undated)
-				}
-				known[file.Contents] = true
+				correctable := file.isList() || file.isBook() && !f.Legacy() && !known[file.Contents]
+				corrects := correctable && r.correct(&f, file, newCode, undated)
+				known[file.Contents], dated = true, dated || file.hasTimes() && !corrects
 			}
-			undated = (undated || newCode) && !slices.ContainsFunc(f.Input.Files(), (*File).hasTimes)
+			undated = (undated || newCode) && !dated
 		}
 		r.log = append(r.log, &f)
 	}
@@ -213,8 +214,8 @@ func (l Log) resolve() *resolution {
 
 // correct puts a table of the next fact in the place of its earlier version, unless it is about other code
 // than that version. Instructors overwrite the same file each week. A new export of a grade book corrects
-// nothing, but one that was edited does.
-func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) {
+// nothing, but one that was edited does. correct reports whether the table was a correction.
+func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool {
 	var old *File
 	var places []*Fact
 	downloads := next.Input.downloads()
@@ -236,18 +237,36 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) {
 	}
 	switch {
 	case old == nil || old.Contents == list.Contents || list.isBook() && !backdates(old, list):
-		return
+		return false
 	case list.describesCode() || old.describesCode():
-		if newCode || undated && list.hasTimes() || downloads != nil && !found {
-			return
+		if newCode || downloads != nil && !found {
+			return false
+		}
+		if undated && postdates(old, list) { // it may be about the code that has no times yet
+			r.kept = append(r.kept, old)
+			return false
 		}
 	case newCode && isOtherSection(old, list):
-		return
+		return false
 	}
 	for _, f := range places {
 		f.Input = f.Input.with(corrected(f.Input.file(list.Source), list, len(r.log)))
 		r.status[Ref{f.id, list.Source}], r.corrected = Corrected, true
 	}
+	return true
+}
+
+// Uncorrected returns the tables that the last input has edited, but doesn't replace: their new times may
+// belong to code that came without any.
+func (l Log) Uncorrected() []*File { return l.resolve().kept }
+
+// postdates reports whether a table has a time for someone that its old version lacks, or a later one.
+func postdates(old, table *File) bool {
+	before := old.rows()
+	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
+		now, was := r.Submitted, before[r.Key()].Submitted
+		return now.Local > was.Local || now.Time.After(was.Time)
+	})
 }
 
 // backdates reports whether a table has an earlier time for someone than its old version. No export does.
