@@ -27,15 +27,18 @@ type Change struct {
 
 // pastBook is as much of an earlier grade book as explains a change.
 type pastBook struct {
-	Students []pastGrade
+	Students []pastGrade `json:"students"`
 }
 
 type pastGrade struct {
-	ID, Key, Submission string
-	Verdict             Verdict
-	Submitted           time.Time
-	Points, Final       float64
-	Steps               []i18n.Text
+	ID         string      `json:"id"`
+	Key        string      `json:"key"`
+	Submission string      `json:"submission"`
+	Verdict    Verdict     `json:"verdict"`
+	Submitted  time.Time   `json:"submitted,omitzero"`
+	Points     float64     `json:"points"`
+	Final      float64     `json:"final"`
+	Steps      []i18n.Text `json:"steps,omitempty"`
 }
 
 // pastGrades reads a grade book of the folder. It returns nil if there is none that this version can read.

@@ -14,14 +14,13 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
-
-// erased stands for a name or a path that is gone.
-const erased = "(erased)"
 
 // Erase removes a student's names, rows, exceptions, code and results from every file of the folder, if ask
 // agrees to a warning. Code that counts for teammates stays theirs. Erase fails if another grade would
@@ -55,7 +54,7 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 		return &InputError{i18n.New("nothing was erased, because the answer was not yes", "回答不是 yes，所以没有抹除任何内容")}
 	}
 	// The facts come last. Until then, the same command finds the student again.
-	if err := s.removeFiles(now, e.student.ID); err != nil {
+	if err := cmp.Or(e.removePastGrades(), s.removeFiles(now, e.student.ID)); err != nil {
 		return err
 	}
 	return now.save()
@@ -67,44 +66,73 @@ type eraser struct {
 	everything *roll.Roll      // with the files that are withdrawn or corrected
 	student    *roll.Student   // of the folder if it has them, or else of everything
 	keys       map[string]bool // each Person.Key that means the student
-	names      *regexp.Regexp  // matches them in free text
+	names      *redactor
 	shared     []*roll.Attempt // which the student submitted for a team
+	alone      map[string]bool // the groupWork of the groups with no other member
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
-	e := &eraser{folder: f, everything: f.course.roll(f.log.Everything()), keys: make(map[string]bool)}
+	e := &eraser{folder: f, everything: f.course.roll(f.log.Everything()), keys: make(map[string]bool), alone: make(map[string]bool)}
 	var err error
-	if e.student, err = f.Find(name); e.student == nil && err == nil {
-		e.student, err = findStudent(e.everything, name)
-	}
-	if err != nil {
+	if e.student, err = e.find(name); err != nil {
 		return nil, err
 	}
-	persons := f.Persons(e.student)
-	if e.everything.Of(&e.student.Ref) != nil {
-		persons = append(persons, e.everything.Persons(e.everything.Of(&e.student.Ref))...)
+	persons, attempts := f.Persons(e.student), e.student.Attempts
+	if s := e.everything.Of(&e.student.Ref); s != nil {
+		persons, attempts = append(persons, e.everything.Persons(s)...), slices.Concat(attempts, s.Attempts)
 	}
-	names := []string{regexp.QuoteMeta(e.student.ID)}
+	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool { // a wrong table may have linked them to others
+		return f.Of(&p) != nil && f.Of(&p) != e.student
+	})
 	for _, p := range persons {
-		if other := f.Of(&p); other != nil && other != e.student { // a wrong table has linked them
-			continue
-		}
 		e.keys[p.Key()] = true
-		for _, name := range append([]string{p.ID, p.Name, p.Email}, p.Names...) {
-			if name != "" {
-				names = append(names, regexp.QuoteMeta(name))
-			}
-		}
 	}
-	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) })
-	e.names = regexp.MustCompile(`(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`)
+	e.names = newRedactor(e.student.ID, persons, f.store.dir)
 	for _, a := range e.student.Attempts {
 		if a.Author() == e.student && !a.Own && len(a.Team) > 1 && f.Of(&e.student.Ref) == e.student {
 			e.shared = append(e.shared, a)
 		}
 	}
+	for _, a := range attempts {
+		if a.Author() == nil && len(a.Team) == 1 {
+			e.alone[groupWork(a.Attempt)] = true
+		}
+	}
+	for _, s := range f.Students {
+		for _, a := range s.Attempts {
+			if s != e.student {
+				delete(e.alone, groupWork(a.Attempt))
+			}
+		}
+	}
 	return e, nil
 }
+
+// find returns the student with a name, who may be removed, or be only in files that no longer count.
+func (e *eraser) find(name string) (*roll.Student, error) {
+	for _, find := range []func(string) (*roll.Student, error){e.Find, e.FindRemoved} {
+		if s, err := find(name); s != nil || err != nil {
+			return s, err
+		}
+	}
+	s, err := findStudent(e.everything, name)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range e.everything.Persons(s) {
+		if other := e.Of(&p); other != nil {
+			return nil, i18n.Errorf("%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
+				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %[2]q", name, other.ID)
+		}
+	}
+	return s, nil
+}
+
+// groupWork is equal for attempts with the same code under the name of the same group.
+func groupWork(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
+
+// owns reports whether an attempt has the name of the student, or of a group with no other member.
+func (e *eraser) owns(a ledger.Attempt) bool { return e.isStudent(&a.Person) || e.alone[groupWork(&a)] }
 
 func (e *eraser) isStudent(p *ledger.Person) bool { return e.keys[p.Key()] }
 
@@ -120,16 +148,37 @@ func (e *eraser) means(name any) bool {
 
 // result returns the folder without the student.
 func (e *eraser) result() (*folder, error) {
-	index, gone := 0, e.ownSubmissions()
-	var failure error
-	log := e.log.Rewrite(func(f *ledger.Fact) {
-		if f.Input != nil {
-			f.Input = e.input(f.Input, index)
+	now, err := e.rewrite(ledger.Fact{})
+	if err != nil {
+		return nil, err
+	}
+	// Exceptions and files go by IDs, so no namesake may take over that of the student.
+	namesakes := make(map[string]ledger.Person)
+	for _, s := range e.Students {
+		if after := now.Of(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
+			namesakes[s.ID] = s.Ref
 		}
+	}
+	if len(namesakes) == 0 {
+		return now, nil
+	}
+	return e.rewrite(ledger.Fact{Namesakes: namesakes})
+}
+
+// rewrite returns the folder without the student, and with one more fact.
+func (e *eraser) rewrite(next ledger.Fact) (*folder, error) {
+	index, gone, sources := 0, e.ownSubmissions(), e.names.sources(e.log, e.owns)
+	var failure error
+	log := e.log.Rewrite(next, func(f *ledger.Fact) {
+		if f.Input != nil {
+			e.removeFromInput(f, index)
+		}
+		e.names.redact(f, sources)
 		if f.Course != nil {
 			course := *f.Course
 			text, err := e.courseText(course.Text)
-			course.Text, f.Course, failure = text, &course, cmp.Or(failure, err)
+			course.Text, course.Source = text, e.names.path(course.Source, "")
+			f.Course, failure = &course, cmp.Or(failure, err)
 		}
 		if f.Results != nil {
 			results := *f.Results
@@ -139,6 +188,8 @@ func (e *eraser) result() (*folder, error) {
 		for _, list := range []*[]ledger.Person{&f.Removed, &f.Restored} {
 			*list = slices.DeleteFunc(slices.Clone(*list), func(p ledger.Person) bool { return e.isStudent(&p) })
 		}
+		f.Namesakes = maps.Clone(f.Namesakes)
+		maps.DeleteFunc(f.Namesakes, func(_ string, p ledger.Person) bool { return e.isStudent(&p) })
 		index++
 	}, time.Now())
 	if failure != nil {
@@ -160,7 +211,7 @@ func (e *eraser) ownSubmissions() map[string]bool {
 		for _, file := range f.Input.Files() {
 			for _, a := range file.Attempts {
 				if before, known := own[a.Submission]; before || !known {
-					own[a.Submission] = e.isStudent(&a.Person)
+					own[a.Submission] = e.owns(*a)
 				}
 			}
 		}
@@ -171,26 +222,26 @@ func (e *eraser) ownSubmissions() map[string]bool {
 	return own
 }
 
-// input returns the input of a fact without the student. A teammate becomes the author of a shared attempt.
-func (e *eraser) input(in *ledger.Input, fact int) *ledger.Input {
-	out := in.Without(e.isStudent)
-	out.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool { return e.names.MatchString(u.Path + " " + u.Reason.En) })
-	out.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
+// removeFromInput removes the student from the input of a fact. A teammate becomes the author of a shared attempt.
+func (e *eraser) removeFromInput(f *ledger.Fact, index int) {
+	in := f.Input.Without(e.isStudent)
+	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
+	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool { return e.names.MatchString(u.Path + " " + u.Reason.En) })
+	in.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
 	for _, a := range slices.Backward(e.shared) {
-		if a.Fact() != fact {
+		if a.Fact() != index {
 			continue
 		}
 		heir := a.Team[slices.IndexFunc(a.Team, func(s *roll.Student) bool { return s != e.student })]
-		kept := ledger.Attempt{Person: heir.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erased}
-		if e.names.MatchString(a.Source) {
-			kept.Source = erased
+		in.Attempts = slices.Insert(in.Attempts, 0,
+			ledger.Attempt{Person: heir.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erased})
+		if heir.Removed { // an attempt would bring them back
+			f.Removed = append(slices.Clip(f.Removed), heir.Ref)
 		}
-		out.Attempts = slices.Insert(out.Attempts, 0, kept)
 	}
-	if len(out.Attempts)+len(out.Tables) == 0 {
-		return nil
+	if f.Input = in; len(in.Attempts)+len(in.Tables) == 0 {
+		f.Input = nil
 	}
-	return out
 }
 
 // courseText returns a course file without the student. If it changes, it loses its comments.
@@ -222,8 +273,16 @@ func (e *eraser) courseText(text string) (string, error) {
 	return string(data), err
 }
 
-// check returns an error if another student's grade is different in the folder without the student.
+// check returns an error if another student's grade is different in the folder without the student, or if it
+// has a new student.
 func (e *eraser) check(now *folder, lab *grader.Lab) error {
+	for _, s := range enrolled(now.Roll) {
+		if before := e.Of(&s.Ref); before == nil || before.Removed {
+			return &InputError{i18n.Sprintf(
+				"erasing %s would add %s to the grades. First withdraw the files with that name, or pass a class list that has its members",
+				"抹除 %s 会让 %s 出现在成绩里。请先撤回含有这个名称的文件，或给出列有其成员的学生名单", e.student.ID, s.ID)}
+		}
+	}
 	after := make(map[*roll.Student]float64)
 	for _, g := range now.gradeBook(lab).Students {
 		after[g.student] = g.Final
@@ -256,12 +315,28 @@ func (e *eraser) warning() i18n.Text {
 	return text
 }
 
-// removeFiles removes the code and the records that the facts of f don't need, and each report that can name a student.
-func (s *Store) removeFiles(f *folder, student string) error {
+// removePastGrades removes the student from the grades that the next Report compares with. It drops all else
+// in those files, because notes and paths can name the student.
+func (e *eraser) removePastGrades() error {
+	s := e.store
 	peaks, err := s.peaks()
-	if delete(peaks, student); err == nil && peaks != nil {
+	if maps.DeleteFunc(peaks, func(id string, _ peak) bool { return e.means(id) }); err == nil && peaks != nil {
 		err = s.writePeaks(peaks)
 	}
+	for _, name := range []string{"grades.json", "grades.previous.json"} {
+		past := s.pastGrades(name)
+		if past == nil {
+			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, name)))
+			continue
+		}
+		past.Students = slices.DeleteFunc(past.Students, func(g pastGrade) bool { return e.means(g.ID) })
+		err = cmp.Or(err, disk.Write(filepath.Join(s.dir, name), indented(past)))
+	}
+	return err
+}
+
+// removeFiles removes the code and the records that the facts of f don't need, and each report that can name a student.
+func (s *Store) removeFiles(f *folder, student string) (err error) {
 	s.sweep(0)
 	needed := referenced(f.log, f.spec)
 	for _, kind := range []string{"records", "submissions", "traces", "costs"} {
@@ -286,6 +361,7 @@ func (s *Store) removeFiles(f *folder, student string) error {
 	return cmp.Or(err, failure)
 }
 
-// isReport matches the files and folders that Report writes about the whole class, except uploads.
-var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|(grades|grades\.previous|similar)\.json|` +
+// isReport matches the files and folders that Report writes about the whole class, except uploads and
+// those of removePastGrades.
+var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|similar\.json|` +
 	`feedback-(canvas|moodle)\.zip|report\.html|junit\.xml|summary\.md|(annotations|unresolved)\.txt)$`).MatchString

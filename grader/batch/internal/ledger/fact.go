@@ -33,8 +33,10 @@ type Fact struct {
 	// Restored are the removed students whom a command of format 1 named again. Now that follows from Input.
 	Restored []Person `json:"restored,omitempty"`
 	// OnlyThese removes the students whom Input doesn't name.
-	OnlyThese bool `json:"onlyThese,omitempty"`
-	Withdrawn []Withdrawal    `json:"withdrawn,omitempty"`
+	OnlyThese bool         `json:"onlyThese,omitempty"`
+	Withdrawn []Withdrawal `json:"withdrawn,omitempty"`
+	// Namesakes are students, by their IDs, who keep that ID although the others with their name are erased.
+	Namesakes map[string]Person `json:"namesakes,omitempty"`
 	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.
 	Holds map[string]*Fact `json:"holds,omitempty"`

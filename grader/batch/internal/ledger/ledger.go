@@ -165,9 +165,9 @@ func (l Log) Hold(f Fact, facts Log, now time.Time) Log {
 	return all.Add(f, now)
 }
 
-// Rewrite returns the log after edit has changed a copy of each fact. edit must replace what the copy
-// points to, and not change it. Save then removes all earlier files.
-func (l Log) Rewrite(edit func(*Fact), now time.Time) Log {
+// Rewrite returns the log after edit has changed a copy of each fact, and with next added. edit must replace
+// what the copy points to, and not change it. Save then removes all earlier files.
+func (l Log) Rewrite(next Fact, edit func(*Fact), now time.Time) Log {
 	var all Log
 	for _, f := range l {
 		g := *f
@@ -183,7 +183,7 @@ func (l Log) Rewrite(edit func(*Fact), now time.Time) Log {
 	for _, f := range all { // a path can contain a name
 		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
 	}
-	return l.Hold(Fact{}, all, now)
+	return l.Hold(next, all, now)
 }
 
 // Take returns the facts of another folder that l lacks, for Hold. They keep their inputs and results, and

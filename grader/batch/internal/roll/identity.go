@@ -202,11 +202,12 @@ func (m *mention) adopt(x *mention) {
 }
 
 // lookUp returns the students who fit a person on the strongest level, beginning with from, that has any.
-func (r *registry) lookUp(p *ledger.Person, from level, enrolled bool) (found []*mention) {
+// It considers only those whom among accepts.
+func (r *registry) lookUp(p *ledger.Person, from level, among func(*mention) bool) (found []*mention) {
 	for l := from; l < levels && found == nil; l++ {
 		for _, key := range l.keys(p) {
 			for _, m := range r.with(l, key) {
-				if !slices.Contains(found, m) && (!enrolled || m.student != nil && !m.removed) {
+				if !slices.Contains(found, m) && among(m) {
 					found = append(found, m)
 				}
 			}
@@ -290,11 +291,25 @@ func (r *Roll) Find(name string) (*Student, error) {
 	if s := r.aliases[idKey(name)]; s != nil {
 		return s, nil
 	}
-	switch found := r.people.lookUp(&ledger.Person{ID: name}, byIdentifier, true); len(found) {
+	return r.find(name, func(m *mention) bool { return m.student != nil && !m.removed })
+}
+
+// FindRemoved is like Find for the removed students, whom Find knows only by their IDs.
+func (r *Roll) FindRemoved(name string) (*Student, error) {
+	return r.find(name, func(m *mention) bool { return m.student != nil && m.removed })
+}
+
+func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
+	switch found := r.people.lookUp(&ledger.Person{ID: name}, byIdentifier, among); len(found) {
 	case 0:
 		return nil, nil
 	case 1:
-		return found[0].student, nil
+		s := found[0].student
+		if s.erasedNamesake && (SameName(name, s.Ref.ID) || SameName(name, s.Name)) {
+			return nil, i18n.Errorf("%q could be %q or a student who was erased. Delete it, or write the name as in grades.csv",
+				"%q 可能是 %q，也可能是一名已被抹除的学生。请删除它，或使用 grades.csv 里的名称", name, s.ID)
+		}
+		return s, nil
 	default:
 		return nil, i18n.Errorf("%q could be %q or %q. Write the name as in grades.csv",
 			"%q 可能是 %q，也可能是 %q。请使用 grades.csv 里的名称", name, found[0].student.ID, found[1].student.ID)

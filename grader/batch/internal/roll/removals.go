@@ -24,7 +24,7 @@ func (b *builder) rootOf(p *ledger.Person) *mention {
 		return m.root()
 	}
 	// The file that named the student in this way is withdrawn or corrected. A namesake has another number.
-	found := b.people.lookUp(p, byNumber, false)
+	found := b.people.lookUp(p, byNumber, func(*mention) bool { return true })
 	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].handles[string(p.System)], p.Number) == p.Number) {
 		return found[0]
 	}

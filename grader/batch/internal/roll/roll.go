@@ -68,6 +68,8 @@ type Student struct {
 	Outdated   bool        // a grade book knows of a later attempt
 	StrayTime  bool        // a table has a time that fits none of the attempts
 
+	erasedNamesake bool // so the name alone may mean someone else
+
 	memberships []membership
 	times       []statement // in the order of the facts
 	explained   []time.Time // those of times that belong to code, or that a class list overrules
@@ -271,11 +273,13 @@ func (b *builder) enroll() {
 		}
 	}
 	// Namesakes get their number as a suffix, except for one who was there before the others.
-	taken := make(map[string]bool)
+	taken, kept := make(map[string]bool), b.keptIDs()
 	for i, m := range firsts {
 		s := b.Students[i]
 		s.ID = cmp.Or(SafeID(m.ID), "_")
-		if taken[idKey(s.ID)] || arrivals[arrival{idKey(m.ID), m.fact}] > 1 {
+		if id := kept[m.root()]; strings.HasPrefix(id, s.ID) {
+			taken[idKey(s.ID)], s.ID, s.erasedNamesake = true, id, true
+		} else if taken[idKey(s.ID)] || arrivals[arrival{idKey(m.ID), m.fact}] > 1 {
 			taken[idKey(s.ID)] = true
 			s.ID = SafeID(s.ID + " " + cmp.Or(m.Number, m.Email))
 		}
@@ -285,6 +289,18 @@ func (b *builder) enroll() {
 		taken[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
 	}
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
+}
+
+// keptIDs returns the IDs in Fact.Namesakes.
+func (b *builder) keptIDs() map[*mention]string {
+	kept := make(map[*mention]string)
+	for _, f := range b.log {
+		for _, id := range slices.Sorted(maps.Keys(f.Namesakes)) {
+			p := f.Namesakes[id]
+			kept[b.rootOf(&p)] = id
+		}
+	}
+	return kept
 }
 
 // idKey is equal for IDs that name the same folder on some file system.

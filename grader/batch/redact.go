@@ -1,0 +1,112 @@
+package batch
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+)
+
+// erased stands for a name or a path that is gone.
+const erased = "(erased)"
+
+// A redactor finds the names of one student in free text, and removes them from paths.
+type redactor struct {
+	*regexp.Regexp        // its two groups are the characters around a name
+	home           string // the results folder
+}
+
+func newRedactor(id string, persons []ledger.Person, results string) *redactor {
+	var names []string
+	for _, p := range persons {
+		names = append(append(names, p.ID, p.Name, p.Email), p.Names...)
+		if p.Number != "" { // as in the downloads of Canvas and Moodle
+			names = append(names, p.ID+"_"+p.Number, p.ID+"_late_"+p.Number)
+		}
+	}
+	names = slices.DeleteFunc(append(names, id), func(name string) bool { return name == "" })
+	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) })
+	for i, name := range names {
+		names[i] = regexp.QuoteMeta(name)
+	}
+	return &redactor{regexp.MustCompile(`(?i)(^|[^\p{Latin}\d])(?:` + strings.Join(names, "|") + `)($|[^\p{Latin}\d])`), absolute(results)}
+}
+
+// path returns a path without the names. It keeps the folders that also contain the results, and own, which
+// is the name of the file's author. That may be a namesake.
+func (r *redactor) path(path, own string) string {
+	at := 0
+	for i := 0; i < min(len(path), len(r.home)) && path[i] == r.home[i]; i++ {
+		if path[i] == filepath.Separator {
+			at = i + 1
+		}
+	}
+	out := path[:at]
+	for m := r.FindStringSubmatchIndex(path[at:]); m != nil; m = r.FindStringSubmatchIndex(path[at:]) {
+		start, end, replacement := at+m[3], at+m[4], erased
+		if end-start <= len(own) && strings.Contains(path[max(0, end-len(own)):min(len(path), start+len(own))], own) {
+			replacement = path[start:end]
+		}
+		out, at = out+path[at:start]+replacement, end
+	}
+	return out + path[at:]
+}
+
+// sources returns a path without the names for each file and each merged folder of a log. Different paths
+// stay different, or else one list would correct another. gone reports whether an attempt is being erased.
+func (r *redactor) sources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
+	var paths []string
+	authors, taken := make(map[string]string), make(map[string]bool)
+	for _, f := range log {
+		paths = append(paths, f.From...)
+		for _, file := range f.Input.Files() {
+			if paths = append(paths, file.Source); len(file.Attempts) == 1 && !gone(*file.Attempts[0]) {
+				authors[file.Source] = file.Attempts[0].ID
+			}
+		}
+	}
+	for _, path := range paths {
+		taken[path] = true
+	}
+	all := make(map[string]string)
+	for _, path := range paths {
+		if _, known := all[path]; known {
+			continue
+		}
+		short := r.path(path, authors[path])
+		all[path] = short
+		for n := 2; short != path && taken[all[path]]; n++ {
+			all[path] = fmt.Sprint(short, " ", n)
+		}
+		taken[all[path]] = true
+	}
+	return all
+}
+
+// redact removes the names from the paths in a copy of a fact, whose Input must be a copy too.
+func (r *redactor) redact(f *ledger.Fact, sources map[string]string) {
+	f.From, f.Withdrawn = slices.Clone(f.From), slices.Clone(f.Withdrawn)
+	for i, dir := range f.From {
+		f.From[i] = sources[dir]
+	}
+	for i, w := range f.Withdrawn {
+		f.Withdrawn[i].Source = sources[w.Source]
+	}
+	if f.Input == nil {
+		return
+	}
+	for i, t := range f.Input.Tables {
+		f.Input.Tables[i].Source = sources[t.Source]
+	}
+	for i := range f.Input.Attempts {
+		a := &f.Input.Attempts[i]
+		a.Source, a.Path, a.Files = sources[a.Source], r.path(a.Path, a.ID), slices.Clone(a.Files)
+		a.Commit, a.Folder = r.path(a.Commit, a.ID), r.path(a.Folder, a.ID)
+		for k, file := range a.Files {
+			a.Files[k].Path, a.Files[k].Name = r.path(file.Path, a.ID), r.path(file.Name, a.ID)
+		}
+	}
+}
