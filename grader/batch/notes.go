@@ -124,7 +124,10 @@ func (b *GradeBook) noteExceptions(c *Course) {
 	if len(c.deadlines) > 0 {
 		b.noteWho(i18n.New("attempt in the course file counts for all parts, also later ones. For one part, set attempts.PART",
 			"课程文件里的 attempt 对所有部分生效，包括之后的部分。只针对一个部分时，请设置 attempts.PART"),
-			func(g *Grade) bool { return b.folder.chosen(g.student) != nil })
+			func(g *Grade) bool {
+				a := b.folder.chosen(g.student)
+				return b.folder.chosenBy(g.student) != nil || a != nil && b.folder.choosesAll(g.student, a)
+			})
 		b.noteAll(i18n.New("points in the course file replaces the total, so later parts add nothing. To add points, set adjust",
 			"课程文件里的 points 会替换总分，之后的部分不再加分。要加分，请设置 adjust"),
 			b.who(func(g *Grade) bool {
