@@ -30,10 +30,13 @@ type Fact struct {
 	Course  *Course  `json:"course,omitempty"`
 	Results *Results `json:"results,omitempty"`
 	Removed []Person `json:"removed,omitempty"`
-	// Restored and LeftOut follow from Input: it names the former again, and lacks the latter.
-	Restored  []Person `json:"restored,omitempty"`
-	LeftOut   []Person `json:"leftOut,omitempty"`
-	Withdrawn []Ref    `json:"withdrawn,omitempty"`
+	// Restored are the removed students whom a command of format 1 named again. Now that follows from Input.
+	Restored []Person `json:"restored,omitempty"`
+	// OnlyThese removes the students whom Input doesn't name.
+	OnlyThese bool         `json:"onlyThese,omitempty"`
+	Withdrawn []Withdrawal `json:"withdrawn,omitempty"`
+	// Namesakes are students, by their IDs, who keep that ID although the others with their name are erased.
+	Namesakes map[string]Person `json:"namesakes,omitempty"`
 	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.
 	Holds map[string]*Fact `json:"holds,omitempty"`
@@ -49,6 +52,13 @@ func (f *Fact) Legacy() bool { return f.Format == 1 }
 type Ref struct {
 	Fact   string `json:"fact"`
 	Source string `json:"source"`
+}
+
+// A Withdrawal takes a file back.
+type Withdrawal struct {
+	Ref
+	// Folder means that the instructor withdrew the whole merge. Another merge undoes that.
+	Folder bool `json:"folder,omitempty"`
 }
 
 // Input is what the arguments of a command contained.

@@ -129,7 +129,7 @@ func compare(a, b *Fact) int { return cmp.Or(a.Received.Compare(b.Received), cmp
 // was wrong.
 func (l Log) Add(f Fact, now time.Time) Log {
 	if f.Input == nil && f.Course == nil && f.Results == nil &&
-		len(f.Removed)+len(f.Restored)+len(f.LeftOut)+len(f.Withdrawn)+len(f.Holds) == 0 {
+		len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Holds) == 0 {
 		return l
 	}
 	f.Format, f.Received, f.After = Format, now.UTC(), l.latest()
@@ -165,9 +165,9 @@ func (l Log) Hold(f Fact, facts Log, now time.Time) Log {
 	return all.Add(f, now)
 }
 
-// Rewrite returns the log after edit has changed a copy of each fact. edit must replace what the copy
-// points to, and not change it. Save then removes all earlier files.
-func (l Log) Rewrite(edit func(*Fact), now time.Time) Log {
+// Rewrite returns the log after edit has changed a copy of each fact, and with next added. edit must replace
+// what the copy points to, and not change it. Save then removes all earlier files.
+func (l Log) Rewrite(next Fact, edit func(*Fact), now time.Time) Log {
 	var all Log
 	for _, f := range l {
 		g := *f
@@ -181,9 +181,9 @@ func (l Log) Rewrite(edit func(*Fact), now time.Time) Log {
 		}
 	}
 	for _, f := range all { // a path can contain a name
-		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(r Ref) bool { return !stored[r] })
+		f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
 	}
-	return l.Hold(Fact{}, all, now)
+	return l.Hold(next, all, now)
 }
 
 // Take returns the facts of another folder that l lacks, for Hold. They keep their inputs and results, and
@@ -201,13 +201,34 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 			continue
 		}
 		g := &Fact{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
-			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(r Ref) bool { return own[r.Fact] })}
+			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.Fact] })}
 		if courses {
 			g.Course, g.LostCourse = f.Course, f.LostCourse
 		}
 		taken = append(taken, g)
 	}
 	return taken
+}
+
+// Retake returns, for Hold, the facts of l that have withdrawn a whole merge. They no longer withdraw the
+// files that one of the other folders uses.
+func (l Log) Retake(others []Log) (changed Log) {
+	used := make(map[Ref]bool)
+	for _, other := range others {
+		for _, g := range other.Given() {
+			for _, ref := range g.Refs {
+				used[ref] = true
+			}
+		}
+	}
+	for _, f := range l {
+		g := *f
+		g.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return w.Folder && used[w.Ref] })
+		if len(g.Withdrawn) < len(f.Withdrawn) {
+			changed = append(changed, &g)
+		}
+	}
+	return changed
 }
 
 // Save writes the facts that are new, and removes the files that they replace.
