@@ -78,6 +78,11 @@ func (v *Vocabulary) Reply(q *Request, body []byte) *Reply {
 	limited := slices.ContainsFunc(r.Others, func(f Field) bool { return !m.explains(f) && mayLimit(f) })
 	r.Qualified = limited || hasData(flat) || !r.Term.Known()
 
+	// Nobody gives a part of a vote. If experiments show that another field counts, the vote may be somebody else's.
+	alsoDecides := limited && q.rpc.idle != nil
+	if alsoDecides && q.Kind.AsksForVotes() && r.Answer == Yes {
+		r.Answer, r.AnswerName = Unclear, ""
+	}
 	if q.Kind == Snapshot && yes == nil {
 		r.Answer = Yes
 		if r.Term.Above(q.Term.value) {
