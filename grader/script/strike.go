@@ -23,7 +23,8 @@ type labStrike struct {
 	fn      *starlark.Function
 	rules   []string
 	restart bool
-	crash   bool // the server crashes before its step can repair anything
+	crash   bool   // the server crashes before its step can repair anything
+	test    string // the name of the tests to which it is limited, or ""
 }
 
 func (ld *loader) strikeCall(
@@ -31,7 +32,8 @@ func (ld *loader) strikeCall(
 ) (starlark.Value, error) {
 	s := new(labStrike)
 	var rules starlark.Value
-	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &s.fn, "rules", &rules, "restart?", &s.restart, "crash?", &s.crash)
+	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &s.fn, "rules", &rules, "restart?", &s.restart, "crash?", &s.crash,
+		"test?", &s.test)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +101,8 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 			return &Error{"lab.star", fmt.Sprintf("the lab has no strike named %q", plan.Name)}
 		}
 	}
-	if len(r.lab.strikes) == 0 {
+	// A course may count only its own tests. Those must not demand more than their namesakes.
+	if len(r.lab.strikes) == 0 || r.test.CourseTest != "" {
 		return nil
 	}
 	r.observer.OnTarget = func(t observer.Target) {
@@ -166,7 +169,7 @@ func (r *runner) possibleStrikes() (list []Strike) {
 			taken[rule] += n
 			for k := range n {
 				for _, s := range r.lab.strikes {
-					if slices.Contains(s.rules, string(rule)) {
+					if slices.Contains(s.rules, string(rule)) && (s.test == "" || s.test == r.test.Name) {
 						list = append(list, Strike{steps[k*len(steps)/n], s.fn.Name(), s.restart})
 					}
 				}

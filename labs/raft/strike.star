@@ -58,6 +58,8 @@ def let_old_log_win(c, step):
 on_wrong_step(lose_entry, ["entry-dropped", "applied-early"])
 on_wrong_step(lose_memory, ["entry-dropped", "applied-early", "entry-unsaved", "log-gap"], crash = True)
 on_wrong_step(rely_on_server, ["entry-dropped", "entry-unsaved"], restart = True)
-on_wrong_step(ask_again, ["vote-unsaved", "vote-forgotten"], crash = True)
 on_wrong_step(let_both_win, ["second-vote"])
 on_wrong_step(let_old_log_win, ["vote-for-old-log"])
+
+# Every test has an election, so a single missing save would cost all of them.
+on_wrong_step(ask_again, ["vote-unsaved", "vote-forgotten"], crash = True, test = "walk")

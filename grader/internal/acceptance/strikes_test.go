@@ -62,6 +62,8 @@ def snapshots(c):
     c.sleep(20 * ms)
 
 [test(t, seeds = 3, preempt = 0) for t in [commits, old_request, old_leader, old_log, rivals, snapshots]]
+test(commits, name = "walk", seeds = 3, preempt = 0)
+test(commits, name = "mirrored", like = "TestBasicAgreeB", seeds = 3, preempt = 0)
 `
 
 // quietLab has quietTests and the Raft lab's persistence. settings are further arguments of lab.
@@ -92,7 +94,7 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 		{"bugs/always-truncates", "old_request", "lose_entry"},
 		{"bugs/append-answered-before-saved", "commits", "lose_memory"},
 		{"bugs/snapshot-saved-after-state", "snapshots", "lose_memory"},
-		{"bugs/vote-not-saved", "commits", "ask_again"},
+		{"bugs/vote-not-saved", "walk", "ask_again"},
 		{"bugs-beginner/votes-twice", "rivals", "let_both_win"},
 		{"bugs/vote-without-log-check", "old_log", "let_old_log_win"},
 	} {
@@ -113,7 +115,7 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 }
 
 // A wrong step stays advice in a lab without strikes, such as one that an earlier release has stored. It also does
-// if only a restart would show the harm, and the part has no restarts.
+// if only a restart would show the harm, and the part has no restarts, or if the strike is not for the test.
 func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -123,6 +125,8 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	}{
 		{"no strikes", "bugs/repair-not-saved", "old_leader", quietLab(everything, ""), false},
 		{"an earlier part", "bugs/append-not-saved", "commits", quietLab(beforeDisk, withStrikes), false},
+		{"a test of the course", "bugs/append-not-saved", "mirrored", quietLab(everything, withStrikes), false},
+		{"a strike for other tests", "bugs/vote-not-saved", "commits", quietLab(everything, withStrikes), false},
 		{"the part needs it", "bugs/append-not-saved", "commits", quietLab(everything, withStrikes), true},
 	} {
 		_, res := gradeQuietly(t, x.program, x.test, x.lab)
