@@ -24,7 +24,7 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	o := options(t, class.Students, out)
 	o.Player = true
 	o.Course.Due.Time = time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
-	o.Course.Feedback = FeedbackRules{Lang: "zh", Hidden: []string{"election/two_cand*", "election/voter_*", "persistence/copies"}}
+	o.Course.Feedback = FeedbackRules{Lang: "zh", Hidden: []string{"election/two_cand*", "election/voter_*", "persistence/copies", "persistence/walk"}}
 	o.Course.Parts, o.Course.Points = []string{"persistence"}, map[string]float64{"persistence": 40}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
