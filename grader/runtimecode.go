@@ -53,7 +53,7 @@ func keepRuntimeCode(ctx context.Context, o build.Options) {
 }
 
 func compileSkeleton(ctx context.Context, o build.Options, file string) error {
-	lab, err := OpenLab("raft")
+	lab, err := ReadLab(labs.Raft())
 	if err != nil {
 		return err
 	}
