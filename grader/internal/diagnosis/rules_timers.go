@@ -79,6 +79,18 @@ var notAsked = &rule{
 	},
 }
 
+// anyReply reports whether some server has got a reply.
+func (r *replay) anyReply() bool {
+	for _, s := range r.servers {
+		for _, l := range s.links {
+			if l.returned != nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 var splitVotes = &rule{
 	name: "split-votes", topics: leaderless, hint: hintRandom, times: 3,
 	campaigned: func(r judge, s *server, c *call) {
@@ -87,14 +99,15 @@ var splitVotes = &rule{
 			return
 		}
 		// A candidate that is cut off, or that is refused for another reason, would also lose without a rival.
-		spent := s.spent[own.term()]
-		if 2*count(spent, s) <= r.Servers {
+		// But a run that loses every message can only be about the timers.
+		spent, onlyTimers := s.spent[own.term()], !r.anyReply()
+		if !onlyTimers && 2*count(spent, s) <= r.Servers {
 			return
 		}
 		i := slices.IndexFunc(r.servers, func(rival *server) bool {
 			next := rival.candidacy(c.term())
 			ranBoth := next != nil && rival.candidacy(own.term()) != nil
-			reached := spent&(1<<rival.id) != 0
+			reached := onlyTimers || spent&(1<<rival.id) != 0
 			return rival != s && ranBoth && reached && r.age(next.Sent) < sameMoment
 		})
 		if i >= 0 {
