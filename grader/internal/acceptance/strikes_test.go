@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io/fs"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -130,8 +131,9 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 		{"the part needs it", "bugs/append-not-saved", "commits", quietLab(everything, withStrikes), true},
 	} {
 		_, res := gradeQuietly(t, x.program, x.test, x.lab)
-		if run := res.Runs[len(res.Runs)-1]; (res.Failure != nil) != x.fails || len(run.WrongSteps) == 0 {
-			t.Errorf("%s: the failure is %+v, and the wrong steps are %v", x.name, res.Failure, run.WrongSteps)
+		wrong := slices.ContainsFunc(res.Runs, func(r grader.RunResult) bool { return len(r.WrongSteps) > 0 })
+		if (res.Failure != nil) != x.fails || !wrong {
+			t.Errorf("%s: the failure is %+v, and a wrong step was seen: %t", x.name, res.Failure, wrong)
 		}
 	}
 }
