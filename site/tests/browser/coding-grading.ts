@@ -59,6 +59,11 @@ test('a wasteful server passes with advice', async () => {
 
 test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
+  // The page remembers what earlier tests have seen fail in this part, and would not call that new.
+  await use(page, correct);
+  await choose('part');
+  assert.match(await run(page), /PASSED/);
+
   await use(page, planted(correct, 'vote-not-saved').files);
   await choose('election/initial');
   assert.match(await run(page), /PASSED/);
