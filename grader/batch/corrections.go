@@ -84,7 +84,7 @@ func (f *folder) eachRule(visit func(s *roll.Student, r *StudentRules, key strin
 	}
 }
 
-// findAttempt returns the attempt that a setting names. If there is none, it adds a question.
+// findAttempt returns the attempt that a setting names. For an unknown attempt, it adds a question.
 func (f *folder) findAttempt(s *roll.Student, label, key string) *roll.Attempt {
 	a := s.Attempt(label)
 	if a == nil {

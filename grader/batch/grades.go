@@ -40,7 +40,7 @@ type Grade struct {
 	further []TestGrade
 
 	student  *roll.Student
-	attempt  *roll.Attempt // that Entry describes; nil if there is none
+	attempt  *roll.Attempt // the one that Entry describes, or nil
 	counted  []countedPart
 	rejected *Grade // the last attempt, if it didn't run and an earlier one counts
 

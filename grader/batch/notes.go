@@ -47,7 +47,7 @@ func (b *GradeBook) who(applies func(*Grade) bool) (ids []string) {
 	return ids
 }
 
-// noteAll adds a note that ends with some names, unless there are none.
+// noteAll adds a note that ends with some names. Without names, it adds nothing.
 func (b *GradeBook) noteAll(note i18n.Text, names []string) {
 	if len(names) > 0 {
 		b.Notes = append(b.Notes, i18n.Sprintf("%s: %s", "%s：%s", note, strings.Join(names, ", ")))

@@ -20,7 +20,7 @@ def lose_entry(c, step):
     lose(c, step, restart = False)
 
 def lose_memory(c, step):
-    """The same, after that majority has restarted. If there is none, only the server restarts."""
+    """The same, after that majority has restarted. Without such a majority, only the server restarts."""
     lose(c, step, restart = True)
 
 def rely_on_server(c, step):

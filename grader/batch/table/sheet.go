@@ -17,7 +17,7 @@ type sheet struct {
 	rows []Row // all of them, so line n is rows[n-1]
 }
 
-// table returns the table in the sheet. If there is none, the table is nil and the error says why.
+// table returns the table in the sheet, or nil and an error that says why the sheet has no table.
 func (s *sheet) table(kinds []*Kind) (*Table, error) {
 	var top []Row
 	for _, r := range s.rows {

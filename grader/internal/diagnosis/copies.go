@@ -66,7 +66,7 @@ func ignoredCall(s *statement) string {
 }
 
 // stateTypeOf returns the type of the struct at a path in the server: the one with the fewest fields that has all of
-// its variables. It returns "" if there is none.
+// its variables. Without such a struct, it returns "".
 func stateTypeOf(t *tape.Tape, path string) (found string) {
 	for _, name := range slices.Sorted(maps.Keys(t.Structs)) {
 		lacks := func(v variable) bool {
