@@ -348,11 +348,11 @@ func sends(records []sim.Record) []sim.Record {
 // A run that fails by a strike goes the same way on the stage.
 func TestWatchFollowsAStrike(t *testing.T) {
 	p, s, _ := open(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
-	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "unreliable_agree", Seed: 1}))
+	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))
 	if out.Run.Strike == nil {
 		t.Fatalf("want a strike, got %+v", out.Failure)
 	}
-	check(s.Watch("persistence", "unreliable_agree", 1, 0, out.Failure.Time))
+	check(s.Watch("persistence", "confirmed", 1, 0, out.Failure.Time))
 	check(s.Advance(out.Failure.Time, always))
 	records := s.Take().Trace.Records
 	if !slices.ContainsFunc(records, func(r sim.Record) bool { return r.Kind == sim.RecViolation && r.T == out.Failure.Time }) {
