@@ -79,11 +79,10 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 	}
 	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
 	rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
-	t.program.watch(ctx, test, run, rec.Wrap(factory), func(r *sim.Record) bool {
+	t.program.watch(ctx, test, run, rec.Wrap(factory), func(r *sim.Record) {
 		rec.Watch(r)
 		records.Watch(r)
-		return !rec.Full()
-	})
+	}, rec.Full)
 	t.cost += rec.Cost()
 	return rec.Tape(), records
 }
@@ -97,28 +96,30 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, u
 	// The tape ends elsewhere, so compare it with as many records of the program itself.
 	want := sim.NewRecorder(false)
 	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, 0)
-	t.program.watch(ctx, test, run, factory, func(r *sim.Record) bool {
-		want.Watch(r)
-		return want.Records() < records.Records()
-	})
+	t.program.watch(ctx, test, run, factory, want.Watch, func() bool { return want.Records() >= records.Records() })
 	if t.cost += int(fuel() / fuelPerCost); want.Hash() != records.Hash() {
 		return nil
 	}
 	return taped
 }
 
-// watch repeats a run for as long as see, which gets each record, returns true.
-func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record) bool) {
-	w := &watcher{see: see}
+// watch repeats a run, and passes its records to see, until it has seen enough. It also asks for that between records,
+// because a server can compute for a long time without causing one.
+func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool) {
+	w := &watcher{see: see, enough: enough}
 	p.runTest(t, script.RunConfig{
 		Seed: run.Seed, Strike: run.Strike, Factory: factory, Watch: []sim.Watcher{w},
-		Cancelled: func() bool { return w.done || ctx.Err() != nil },
+		Cancelled: func() bool { return enough() || ctx.Err() != nil },
 	})
 }
 
 type watcher struct {
-	see  func(*sim.Record) bool
-	done bool
+	see    func(*sim.Record)
+	enough func() bool
 }
 
-func (w *watcher) Watch(r *sim.Record) { w.done = w.done || !w.see(r) }
+func (w *watcher) Watch(r *sim.Record) {
+	if !w.enough() {
+		w.see(r)
+	}
+}

@@ -26,7 +26,7 @@ type RunConfig struct {
 	Factory sim.Factory
 	// Watch sees every record before the checks do.
 	Watch []sim.Watcher
-	// Cancelled, if not nil, is called regularly and returns true to cancel the run.
+	// Cancelled, if not nil, is called before each step, and returns true to cancel the run.
 	Cancelled func() bool
 	// Reseed, if not nil, changes the seed during the run.
 	Reseed *Reseed
@@ -288,11 +288,11 @@ func (r *runner) ended() bool { return r.violated() || r.striker.due }
 
 // loop alternates between the test's threads and the simulation until main or the run has ended.
 func (r *runner) loop(main *thread, cancelled func() bool) {
-	for n := 0; ; n++ {
+	for {
 		if r.ended() || r.outcome.Err != nil || main.done {
 			return
 		}
-		if cancelled != nil && n%1024 == 0 && cancelled() {
+		if cancelled != nil && cancelled() {
 			r.outcome.Err = ErrCancelled
 			return
 		}
