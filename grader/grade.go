@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"math"
 	"runtime"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/build"
@@ -111,67 +109,6 @@ func (p *Program) Verdict(s Spec, outcomes []*Outcome) (*Result, error) {
 	return p.verdict(pl, outcomes)
 }
 
-// runAll runs the plan on several workers and adds the outcomes, except for those that are
-// already known. An outcome stays nil if the verdict doesn't depend on it.
-func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
-	var (
-		mu     sync.Mutex
-		ended  = make(map[int]int)            // by test: the first run that made the later ones pointless
-		stops  = make([]func(), len(pl.runs)) // of the runs that have begun
-		failed = make([]bool, len(pl.tests))
-		order  = slices.DeleteFunc(pl.order(), func(i int) bool { return outcomes[i] != nil })
-		done   = len(pl.runs) - len(order)
-	)
-	o.progress(Progress{Stage: StageTest, Done: done, Total: len(pl.runs)})
-	err := inParallel(o.workers(), len(order), func(n int) error {
-		i := order[n]
-		r := pl.runs[i]
-		needed, stop := context.WithCancel(ctx)
-		defer stop()
-		mu.Lock()
-		stops[i] = stop
-		first, ok := ended[r.test]
-		mu.Unlock()
-		var out *Outcome
-		if !ok || i < first {
-			var err error
-			t := pl.tests[r.test].Test
-			out, err = p.run(needed, t, r.seed, runOptions{fuel: pl.spec.runFuel(t)})
-			if needed.Err() != nil {
-				out, err = nil, ctx.Err()
-			}
-			if err != nil {
-				return err
-			}
-		}
-
-		mu.Lock()
-		defer mu.Unlock()
-		outcomes[i] = out
-		if first, ok := ended[r.test]; out != nil && pl.spec.skipsRest(out) && (!ok || i < first) {
-			ended[r.test] = i
-			for k := i + 1; k < len(stops) && pl.runs[k].test == r.test; k++ {
-				if stops[k] != nil {
-					stops[k]()
-				}
-			}
-		}
-		done++
-		progress := Progress{Stage: StageTest, Done: done, Total: len(pl.runs)}
-		if out != nil && out.Failure != nil && !failed[r.test] {
-			t := pl.tests[r.test]
-			failed[r.test] = true
-			progress.Failed = &TestResult{
-				Name: t.Name, Part: t.Part.Name, Title: t.Title, Status: Failed, Max: t.Points,
-				Runs: []RunResult{out.Run}, Failure: out.Failure,
-			}
-		}
-		o.progress(progress)
-		return nil
-	})
-	return cmp.Or(ctx.Err(), err)
-}
-
 // tooMuchWork reports whether the run was stopped because it used up its fuel.
 func (o *Outcome) tooMuchWork() bool {
 	return o.Failure != nil && o.Failure.Property == string(check.Work)
@@ -192,11 +129,15 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		res.Parts = append(res.Parts, part)
 	}
 	inCourse := p.courseTests()
-	outcomes = p.withoutFalseGaps(pl, outcomes)
+	judged := pl.testsToRun(outcomes)
+	outcomes = p.withoutFalseGaps(pl, judged, outcomes)
 	for i, t := range pl.tests {
-		test, err := pl.testResult(i, outcomes)
-		if err != nil {
-			return nil, err
+		test := t.result(Skipped)
+		if i < judged {
+			var err error
+			if test, err = pl.testResult(i, outcomes); err != nil {
+				return nil, err
+			}
 		}
 		if len(inCourse) > 0 {
 			test.InCourse = new(inCourse[t.Test])
@@ -212,7 +153,8 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 // a replicated log that works most of the time isn't one. Nothing depends on other tests.
 func (pl *plan) testResult(i int, outcomes []*Outcome) (*TestResult, error) {
 	t := pl.tests[i]
-	res := &TestResult{Name: t.Name, Part: t.Part.Name, Title: t.Title, Status: Passed, Points: t.Points, Max: t.Points}
+	res := t.result(Passed)
+	res.Points = t.Points
 	for k := range t.seeds {
 		seed, out := pl.runs[t.first+k].seed, outcomes[t.first+k]
 		if out == nil || out.Run.Seed != seed || out.Run.Status != Passed && out.Run.Status != Failed {
@@ -229,6 +171,11 @@ func (pl *plan) testResult(i int, outcomes []*Outcome) (*TestResult, error) {
 		}
 	}
 	return res, nil
+}
+
+// result returns a TestResult that still has neither points nor runs.
+func (t plannedTest) result(s Status) *TestResult {
+	return &TestResult{Name: t.Name, Part: t.Part.Name, Title: t.Title, Status: s, Max: t.Points}
 }
 
 // head returns a Result that says what is graded, still without tests.
@@ -265,7 +212,11 @@ func (r *Result) sum() {
 		for _, t := range p.Tests {
 			p.Points += t.Points
 			p.Max += t.Max
-			if t.Status != Passed {
+			switch {
+			case t.Status == Passed:
+			case t.Status == Skipped && p.Status != Failed:
+				p.Status, r.Status = Skipped, Failed
+			default:
 				p.Status, r.Status = Failed, Failed
 			}
 			for _, run := range t.Runs {

@@ -22,7 +22,7 @@ type Status string
 const (
 	Passed  Status = "passed"
 	Failed  Status = "failed"
-	Skipped Status = "skipped" // not asked for
+	Skipped Status = "skipped" // not asked for, or see Spec.StopEarly
 	// Absent is a part that the year's lab does not have: no points, for nor against.
 	Absent Status = "absent"
 	// NotGraded means that the grader itself could not finish: nobody's points.

@@ -27,6 +27,10 @@ type Spec struct {
 	// FailFast skips a test's remaining runs after its first failure. Otherwise only
 	// slow failures do that, and only if Seeds is 0.
 	FailFast bool
+	// StopEarly skips the remaining tests as soon as a test has failed, and the tests up to there have taken
+	// much more work than a whole grading of a correct server. Such a Result has Skipped tests, so its
+	// points are not the grade.
+	StopEarly bool
 }
 
 // DefaultFuel lets each run use four times what the most wasteful solution that we know needs.
@@ -109,6 +113,8 @@ type plan struct {
 	parts []PartResult // still without tests
 	tests []plannedTest
 	runs  []plannedRun
+
+	patience uint64 // see testsToRun
 }
 
 type plannedTest struct {
@@ -130,7 +136,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 		return nil, err
 	}
 	s.Seed, s.Fuel = cmp.Or(s.Seed, 1), cmp.Or(s.Fuel, DefaultFuel)
-	pl := &plan{spec: s, first: p.lab.First}
+	pl := &plan{spec: s, first: p.lab.First, patience: p.lab.patience()}
 	otherYear := false // some names are those of another year
 	var absent []string
 	for _, part := range p.lab.Parts {

@@ -7,19 +7,13 @@ import (
 )
 
 // withoutFalseGaps returns the outcomes without any claim that a part of Raft is unwritten, if another run has
-// seen that part at work.
-func (p *Program) withoutFalseGaps(pl *plan, outcomes []*Outcome) []*Outcome {
+// seen that part at work. Only the plan's first tests count.
+func (p *Program) withoutFalseGaps(pl *plan, tests int, outcomes []*Outcome) []*Outcome {
 	var seen diagnosis.Parts
-	for _, t := range pl.tests {
-		// Whether the runs after a decisive failure have finished depends on the workers, so they don't count.
-		for _, out := range outcomes[t.first : t.first+t.seeds] {
-			if out == nil {
-				break
-			}
+	for test := range tests {
+		decisive, _ := pl.decisive(test, outcomes)
+		for _, out := range decisive {
 			seen |= out.Work.Seen
-			if pl.spec.skipsRest(out) {
-				break
-			}
 		}
 	}
 	outcomes = slices.Clone(outcomes)

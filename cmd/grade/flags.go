@@ -33,6 +33,7 @@ type gradeFlags struct {
 	runFlags
 	show       report.Options
 	html, save string
+	all        bool
 }
 
 func (c *cli) gradeFlags(cmd *cobra.Command, f *gradeFlags) {
@@ -46,6 +47,10 @@ func (c *cli) gradeFlags(cmd *cobra.Command, f *gradeFlags) {
 	c.htmlFlag(cmd, &f.html)
 	fl.StringVar(&f.save, "save", "", c.tr("save each failing test's first failure to folder `DIR` for grade replay",
 		"把每项测试的第一次失败存入文件夹 `DIR`，供 grade replay 使用"))
+}
+
+func (c *cli) allFlag(cmd *cobra.Command, f *gradeFlags) {
+	cmd.Flags().BoolVar(&f.all, "all", false, c.tr("run every test, even if a failing server makes that slow", "运行每一项测试，即使有错误的服务器会让这很慢"))
 }
 
 // commonFlags returns the flags of all commands.

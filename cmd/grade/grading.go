@@ -27,6 +27,8 @@ type grading struct {
 	edition   string        // --edition
 	reference bool          // run the reference Raft instead
 	course    *batch.Course // nil without a course file
+	// showCause, unless it is nil, gets a failure with its lines while the other tests go on.
+	showCause func(*grader.TestResult)
 
 	// The rest comes from the arguments. See readArgs.
 	lab      *grader.Lab
@@ -125,7 +127,9 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 	if err != nil {
 		return nil, nil, err
 	}
-	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
+	o, stop := g.withFirstCause(ctx, program, g.options(run))
+	res, err := grader.Grade(ctx, program, g.spec, o)
+	stop()
 	if err != nil {
 		program.Close()
 		return nil, nil, err

@@ -147,6 +147,7 @@ func (c *cli) gradesFolder(cmd *cobra.Command, dir ...string) {
 		return c.grade(cmd.Context(), g, &f.gradeFlags, f.formats, course)
 	}
 	c.gradeFlags(cmd, &f.gradeFlags)
+	c.allFlag(cmd, &f.gradeFlags)
 	c.workersFlag(cmd, &f.workers)
 	c.editionFlag(cmd, &f.edition)
 	c.raftFlag(cmd, &f.raft)
@@ -164,8 +165,13 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 	}
 	f.show.Replay = g.replay
 	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
+	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
 	run := c.start(f.show)
 	defer run.Stop()
+	if !c.json {
+		run.Log()
+		g.showCause = run.FirstCause
+	}
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		run.Stop()
@@ -205,6 +211,11 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 		return exitWith(exitFailed)
 	}
 	return verdict(res)
+}
+
+// mayStopEarly reports whether the flags ask only for what to fix next, and not for the outcome of every test.
+func (c *cli) mayStopEarly(f *gradeFlags) bool {
+	return !f.all && !c.json && f.seeds == 0 && f.save == ""
 }
 
 // keepFailures writes the result as JSON, and the failures to files, as the flags say.

@@ -56,6 +56,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 		},
 	}
 	c.gradeFlags(cmd, &f.gradeFlags)
+	c.allFlag(cmd, &f.gradeFlags)
 	c.workersFlag(cmd, &f.workers)
 	c.editionFlag(cmd, &f.edition)
 	c.raftFlag(cmd, &f.raft)

@@ -99,9 +99,19 @@ func (s *watchSession) replace(r watchResult) {
 func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
 	s.mu.Lock()
 	c, g, step, verbose := s.c, *s.g, s.step, s.f.show.Verbose
+	showsFailure := only == nil && s.last.retried && s.last.failed() != nil // of this very code
 	s.mu.Unlock()
 	g.spec.Match = cmp.Or(only, g.spec.Match)
+	g.spec.StopEarly = step == 0 && c.mayStopEarly(s.f)
 	run := c.report(s.stdout, report.Options{}).Start(c.stderr, s.screen != nil || isTerminal(c.stderr))
+	switch {
+	case c.json || step > 0:
+	case s.screen == nil:
+		run.Log()
+		g.showCause = run.FirstCause
+	case !showsFailure:
+		g.showCause = s.showCause
+	}
 	r := g.gradeAndExplain(ctx, step, verbose, run)
 	r.step, r.retried = step, only != nil
 	program, res, err := r.program, r.res, r.err
@@ -130,6 +140,15 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		return nil, nil
 	}
 	return res, c.keepFailures(ctx, program, res, s.f)
+}
+
+// showCause replaces the report of earlier code by the first cause in this one.
+func (s *watchSession) showCause(t *grader.TestResult) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var b bytes.Buffer
+	report.New(&b, s.options()).FirstCause(t)
+	s.screen.Show(screen.Page{Head: s.c.tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.tr("q quit", "q 退出")}, screen.Top)
 }
 
 // gradeAndExplain grades a step or, if step is 0, an ordinary folder.
@@ -216,13 +235,16 @@ func (s *watchSession) headline() string {
 	} else if res == nil {
 		return "grade watch"
 	}
-	passed, all := 0, 0
+	count, all := map[grader.Status]int{}, 0
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
-			if all++; t.Status == grader.Passed {
-				passed++
-			}
+			count[t.Status]++
+			all++
 		}
+	}
+	passed := count[grader.Passed]
+	if skipped := count[grader.Skipped]; skipped > 0 {
+		return c.tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止", all-skipped, all)
 	}
 	if s.last.retried {
 		return c.tr("Tests that still fail: %d of %d", "仍然失败的测试：%d/%d", all-passed, all)

@@ -59,6 +59,16 @@ func (r *Report) briefCause(f *grader.Failure, d detail) {
 	r.otherPlaces(f.Cause)
 }
 
+// FirstCause writes the cause of a failure in a few lines, for a reader who waits for the other tests.
+func (r *Report) FirstCause(t *grader.TestResult) {
+	r.text("", fmt.Sprintf(r.m.firstCause, t.Part+"/"+t.Name), r.p.bad)
+	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
+		r.text("  ", r.sentence(t, nil), r.p.plain)
+	}
+	r.briefCause(t.Failure, r.fullDetail(t.Failure, 0))
+	r.printf("\n")
+}
+
 // sourceLine writes a place and its code. The role follows as a comment if it fits on the last line, or with always.
 func (r *Report) sourceLine(place, code, role string, always bool) {
 	head, indent := "    "+r.p.accent(place)+"  ", strings.Repeat(" ", 6+width(place))

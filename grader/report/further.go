@@ -16,7 +16,7 @@ func Tally(res *grader.Result, lang string) string {
 	var course, further count
 	add := func(tests []grader.TestResult) {
 		for _, t := range tests {
-			if t.InCourse == nil {
+			if t.InCourse == nil || t.Status == grader.Skipped {
 				continue
 			}
 			c := &further

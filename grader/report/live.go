@@ -27,6 +27,8 @@ type LiveProgress struct {
 	named  bool // a failure has been printed
 	shown  bool // a line stands on the terminal and must be erased
 	tick   int
+	logs   bool      // see Log
+	logged time.Time // when Log wrote its last line, or the stage began
 }
 
 // Start starts to show a grading's progress. live says that status is a terminal.
@@ -55,12 +57,22 @@ func (u *LiveProgress) turn() {
 	}
 }
 
+// logPause is the time between the lines of Log.
+const logPause = 5 * time.Second
+
+// Log shows the progress of the tests also if status is no terminal, as a new line every few seconds.
+func (u *LiveProgress) Log() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.logs = !u.live
+}
+
 // Progress updates the line.
 func (u *LiveProgress) Progress(p grader.Progress) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if p.Stage != u.at.Stage {
-		u.since = time.Now()
+		u.since, u.logged = time.Now(), time.Now()
 		if p.Stage == string(build.StageLibrary) {
 			u.erase()
 			fmt.Fprintln(u.status, strings.Join(wrap(u.r.m.libraryNote, u.r.o.Width), "\n"))
@@ -78,6 +90,22 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 			fmt.Fprintln(u.status, cut(line, u.r.o.Width-2))
 		}
 	}
+	if u.logs && p.Done < p.Total && time.Since(u.logged) >= logPause {
+		u.logged = time.Now()
+		fmt.Fprintln(u.status, u.line())
+	}
+	u.draw()
+}
+
+// FirstCause shows the cause of a failure above the line. See Report.FirstCause.
+func (u *LiveProgress) FirstCause(t *grader.TestResult) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	o := u.r.o
+	o.Color = o.Color && u.live
+	u.erase()
+	New(u.status, o).FirstCause(t)
+	u.named = true
 	u.draw()
 }
 
@@ -96,6 +124,13 @@ func (u *LiveProgress) draw() {
 	if u.r.o.ASCII {
 		spin = []string{"|", "/", "-", "\\"}
 	}
+	u.erase()
+	fmt.Fprintf(u.status, "%s %s", u.r.p.accent(spin[u.tick%len(spin)]), cut(u.line(), u.r.o.Width-4))
+	u.shown = true
+}
+
+// line says how far the work is.
+func (u *LiveProgress) line() string {
 	line := u.r.stage(u.at)
 	switch {
 	case u.at.Total > 0:
@@ -109,10 +144,7 @@ func (u *LiveProgress) draw() {
 	if d := time.Since(u.since); d >= time.Second {
 		line += fmt.Sprintf("  %.0f s", d.Seconds())
 	}
-	line = cut(line, u.r.o.Width-4)
-	u.erase()
-	fmt.Fprintf(u.status, "%s %s", u.r.p.accent(spin[u.tick%len(spin)]), line)
-	u.shown = true
+	return line
 }
 
 // stage returns a stage's name in the report's language.
@@ -140,7 +172,7 @@ func (r *Report) stage(p grader.Progress) string {
 
 // FindingCauses shows the verdict while grader.FindCauses runs, so that nobody has to wait for it.
 func (u *LiveProgress) FindingCauses(res *grader.Result) {
-	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.r.m.stageCause, number(res.Points), number(res.Max))})
+	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.r.m.stageCause, u.r.failed(res))})
 }
 
 // Stop erases the line. It may be called more than once.

@@ -43,7 +43,7 @@ type messages struct {
 	panicAfter string // test, place
 	seeLine    string // place, function
 	sameStep   string // places
-	stageCause string // points, of
+	stageCause string // the verdict
 
 	// Points.
 	part, tests, points, total    string
@@ -55,6 +55,8 @@ type messages struct {
 	tookParts                     string
 	known                         string // runs that were not repeated
 	showAll                       string
+	stopped, notRun               string // tests that ran, all; instead of a part's tests
+	stoppedWhy, firstCause        string // -; test
 	sameReason                    string // failing tests, their names
 	andMore                       string // names, how many more
 	closer, others, variables     string
@@ -132,7 +134,7 @@ var english = messages{
 	panicAfter: "In %s, a panic at %s follows such a step.",
 	seeLine:    " See %s, in %s.",
 	sameStep:   "The run also has such a step at %s.",
-	moreCauses: "and %d more", moreAt: "and %d more: %s", stageCause: "FAILED  %s of %s points. Looking for the cause",
+	moreCauses: "and %d more", moreAt: "and %d more: %s", stageCause: "%s. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:    "PASSED  %s of %s points",
@@ -141,6 +143,10 @@ var english = messages{
 	counts:       "%d of %d tests failed (%s)",
 	tookParts:    "build %s, compile %s, run %s",
 	known:        " (runs that passed before with the same code: %d)",
+	stopped:      "FAILED  stopped after %d of %d tests",
+	stoppedWhy:   "The tests so far took a lot of work. Add --all to run the rest and see your points.",
+	notRun:       "%d not run",
+	firstCause:   "%s fails. The other tests go on.",
 	showAll:      "Run with --verbose to see every failure",
 	sameReason:   "%d tests fail in this way: %s",
 	andMore:      "%s and %d more",
@@ -231,7 +237,7 @@ var chinese = messages{
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
 	seeLine:    "请看 %s（%s 中）。",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",
-	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", stageCause: "未通过  %s 分（满分 %s）。正在查找原因",
+	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", stageCause: "%s。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:    "通过  %s 分（满分 %s）",
@@ -240,6 +246,10 @@ var chinese = messages{
 	counts:       "%[2]d 项测试中 %[1]d 项失败（%[3]s）",
 	tookParts:    "构建 %s，编译成机器码 %s，运行 %s",
 	known:        "（用同样的代码之前已通过的运行：%d 次）",
+	stopped:      "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
+	stoppedWhy:   "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
+	notRun:       "%d 项未运行",
+	firstCause:   "%s 未通过。其他测试仍在运行。",
 	showAll:      "查看所有失败：加上 --verbose",
 	sameReason:   "%d 项测试以同样的方式失败：%s",
 	andMore:      "%s，另有 %d 项",

@@ -99,15 +99,7 @@ func (r *Report) points(res *grader.Result) {
 		return
 	}
 	rows := [][]string{{r.m.part, "", r.m.tests, r.m.points}}
-	good, all := 0, 0
 	for _, p := range res.Parts {
-		n := 0
-		for _, t := range p.Tests {
-			if t.Status == grader.Passed {
-				n++
-			}
-		}
-		good, all = good+n, all+len(p.Tests)
 		if p.Status == grader.Absent {
 			rows = append(rows, []string{p.Name, p.Title.In(r.o.Lang), r.m.absent, ""})
 			continue
@@ -116,10 +108,12 @@ func (r *Report) points(res *grader.Result) {
 		if p.Course != "" {
 			name += " " + p.Course
 		}
-		rows = append(rows, []string{name, p.Title.In(r.o.Lang), fmt.Sprintf("%d/%d", n, len(p.Tests)), number(p.Points) + "/" + number(p.Max)})
+		tests, points := r.score(count(p), p.Points, p.Max)
+		rows = append(rows, []string{name, p.Title.In(r.o.Lang), tests, points})
 	}
 	if len(res.Parts) > 1 {
-		rows = append(rows, []string{r.m.total, "", fmt.Sprintf("%d/%d", good, all), number(res.Points) + "/" + number(res.Max)})
+		tests, points := r.score(count(res.Parts...), res.Points, res.Max)
+		rows = append(rows, []string{r.m.total, "", tests, points})
 	}
 	w := columns(rows)
 	r.printf("\n")
@@ -130,7 +124,7 @@ func (r *Report) points(res *grader.Result) {
 			style = r.p.dim
 		case i > len(res.Parts):
 			style = r.p.bold
-		case res.Parts[i-1].Status == grader.Absent:
+		case res.Parts[i-1].Status == grader.Absent, res.Parts[i-1].Status == grader.Skipped:
 			style = r.p.dim
 		case res.Parts[i-1].Status == grader.Passed:
 			style = r.p.good
@@ -140,6 +134,44 @@ func (r *Report) points(res *grader.Result) {
 		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.p.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
 	}
 	r.tally(res)
+}
+
+// testCount counts tests.
+type testCount struct{ passed, ran, skipped int }
+
+func count(parts ...grader.PartResult) (c testCount) {
+	for _, p := range parts {
+		for _, t := range p.Tests {
+			if t.Status == grader.Skipped {
+				c.skipped++
+				continue
+			}
+			if c.ran++; t.Status == grader.Passed {
+				c.passed++
+			}
+		}
+	}
+	return c
+}
+
+// score returns the last two cells of a row in the table. Points are unknown if tests were skipped.
+func (r *Report) score(c testCount, points, most float64) (string, string) {
+	tests := fmt.Sprintf("%d/%d", c.passed, c.ran)
+	if c.skipped == 0 {
+		return tests, number(points) + "/" + number(most)
+	}
+	if c.ran == 0 {
+		tests = ""
+	}
+	return tests, fmt.Sprintf(r.m.notRun, c.skipped)
+}
+
+// failed returns the headline of a failing grading.
+func (r *Report) failed(res *grader.Result) string {
+	if c := count(res.Parts...); c.skipped > 0 {
+		return fmt.Sprintf(r.m.stopped, c.ran, c.ran+c.skipped)
+	}
+	return fmt.Sprintf(r.m.someFailed, number(res.Points), number(res.Max))
 }
 
 // early says which tests were skipped because they need code from a later part.
@@ -251,25 +283,25 @@ func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
 		r.printf("  %s%s\n", r.p.good(fmt.Sprintf(r.m.allPassed, number(res.Points), number(res.Max))), took)
 		return
 	case grader.Failed:
-		r.printf("  %s%s\n", r.p.bad(fmt.Sprintf(r.m.someFailed, number(res.Points), number(res.Max))), took)
+		r.printf("  %s%s\n", r.p.bad(r.failed(res)), took)
 	default:
 		r.printf("  %s%s\n", r.p.engine(r.m.notSet), took)
 	}
-	all := 0
-	for _, p := range res.Parts {
-		all += len(p.Tests)
+	tests := count(res.Parts...)
+	if tests.skipped > 0 {
+		r.text("  ", r.m.stoppedWhy, r.p.plain)
 	}
 	var failed []*grader.TestResult
 	for _, g := range groups {
 		failed = append(failed, g...)
 	}
-	if len(failed) == 0 || all == 1 {
+	if len(failed) == 0 || tests.ran == 1 {
 		return
 	}
 	if r.o.WholeParts {
 		r.partsDone(res)
 	}
-	r.text("  ", fmt.Sprintf(r.m.counts, len(failed), all, r.kinds(failed)), r.p.plain)
+	r.text("  ", fmt.Sprintf(r.m.counts, len(failed), tests.ran, r.kinds(failed)), r.p.plain)
 	if !r.o.Verbose {
 		r.text("  ", r.m.showAll, r.p.dim)
 	}

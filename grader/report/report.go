@@ -158,6 +158,9 @@ func (r *Report) Test(t *grader.TestResult) {
 		word, style = r.m.ungraded, r.p.engine
 	}
 	points := number(t.Points) + "/" + number(t.Max)
+	if t.Status == grader.Skipped {
+		points = "-/" + number(t.Max)
+	}
 	name := pad(t.Part+"/"+t.Name, 35)
 	room := r.o.Width - 2 - 6 - width(name) - 1 - 1 - width(points)
 	title := ""

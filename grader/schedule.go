@@ -1,0 +1,115 @@
+package grader
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+)
+
+// runAll runs the plan on several workers and adds the outcomes, except for those that are
+// already known. An outcome may stay nil if the verdict doesn't depend on it.
+func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
+	s := newSchedule(pl, outcomes, o)
+	o.progress(Progress{Stage: StageTest, Done: s.done, Total: len(pl.runs)})
+	err := inParallel(o.workers(), len(s.order), func(n int) error {
+		needed, stop := context.WithCancel(ctx)
+		defer stop()
+		i := s.begin(n, stop)
+		var out *Outcome
+		var err error
+		if needed.Err() == nil {
+			t := pl.tests[pl.runs[i].test].Test
+			out, err = p.run(needed, t, pl.runs[i].seed, runOptions{fuel: pl.spec.runFuel(t)})
+		}
+		if needed.Err() != nil {
+			out, err = nil, ctx.Err()
+		}
+		if err == nil {
+			s.end(i, out)
+		}
+		return err
+	})
+	return cmp.Or(ctx.Err(), err)
+}
+
+// A schedule hands runs to the workers, and stops those that the verdict turns out not to need.
+// A run is an index in plan.runs, and a test one in plan.tests.
+type schedule struct {
+	plan    *plan
+	options Options
+
+	mu       sync.Mutex
+	outcomes []*Outcome
+	order    []int          // the runs whose outcomes weren't known
+	begun    int            // no run from order[begun] on has begun
+	running  map[int]func() // stops a run
+	done     int            // runs
+	failed   map[int]bool   // by test
+	lastRun  map[int]int    // by test: the first run that made the later ones pointless
+	tests    int            // see plan.testsToRun
+}
+
+func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
+	order := slices.DeleteFunc(pl.order(), func(i int) bool { return outcomes[i] != nil })
+	return &schedule{
+		plan: pl, options: o, outcomes: outcomes, order: order, done: len(pl.runs) - len(order), tests: len(pl.tests),
+		running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
+	}
+}
+
+// begin returns the nth run. It calls stop as soon as that run is pointless, which may be at once.
+func (s *schedule) begin(n int, stop func()) (run int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	run, s.begun = s.order[n], max(s.begun, n+1)
+	s.running[run] = stop
+	if s.isPointless(run) {
+		stop()
+	}
+	return run
+}
+
+func (s *schedule) isPointless(run int) bool {
+	test := s.plan.runs[run].test
+	last, ended := s.lastRun[test]
+	return test >= s.tests || ended && run > last
+}
+
+// end takes the outcome of a run, or nil if it was stopped.
+func (s *schedule) end(run int, out *Outcome) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.running, run)
+	s.outcomes[run] = out
+	s.done++
+	progress := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs)}
+	if out != nil && out.Failure != nil && !s.isPointless(run) {
+		progress.Failed = s.fail(run, out)
+	}
+	s.tests = s.plan.testsToRun(s.outcomes)
+	for other, stop := range s.running {
+		if s.isPointless(other) {
+			stop()
+		}
+	}
+	s.options.progress(progress)
+}
+
+// fail notes a failing run. It returns its test, unless that has failed before.
+func (s *schedule) fail(run int, out *Outcome) *TestResult {
+	test := s.plan.runs[run].test
+	if s.plan.spec.skipsRest(out) {
+		s.lastRun[test] = run
+	}
+	if s.failed[test] {
+		return nil
+	}
+	if s.plan.spec.StopEarly && len(s.failed) == 0 {
+		slices.Sort(s.order[s.begun:]) // only the lab's order can show where to stop
+	}
+	s.failed[test] = true
+	res := s.plan.tests[test].result(Failed)
+	res.Runs, res.Failure = []RunResult{out.Run}, out.Failure
+	return res
+}

@@ -1,0 +1,73 @@
+package grader
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// costly returns our Raft, whose runs claim some work each. In the broken tests, its servers do nothing.
+func costly(lab *Lab, work int64, broken ...string) *Program {
+	p := Reference(lab)
+	start := p.start
+	p.start = func(ctx context.Context, r Run, limit int64) (sim.Factory, func() int64) {
+		factory, _ := start(ctx, r, limit)
+		if slices.Contains(broken, r.Test) {
+			factory = func(int, int, uint64) sim.Server { return silent{} }
+		}
+		return factory, func() int64 { return work }
+	}
+	return p
+}
+
+func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	grade := func(p *Program, stop bool, workers int) *Result {
+		res, err := Grade(t.Context(), p, Spec{Parts: []string{"election"}, StopEarly: stop}, Options{Workers: workers})
+		if err != nil {
+			t.Fatal(err)
+		}
+		res.Timing = Timing{}
+		return res
+	}
+	random, tests, stopped := rand.New(rand.NewPCG(1, 2)), lab.Parts[0].Tests, 0
+	for range 12 {
+		work, broken := random.Int64N(raftPatience/4), []string{}
+		for range random.IntN(3) {
+			broken = append(broken, tests[random.IntN(len(tests))].Name)
+		}
+		p := costly(lab, work, broken...)
+		whole, short := grade(p, false, 2), grade(p, true, 1)
+		if d := cmp.Diff(string(short.JSON()), string(grade(p, true, 8).JSON())); d != "" {
+			t.Errorf("work %d, broken %v: the result depends on the workers:\n%s", work, broken, d)
+		}
+		if short.Status != whole.Status || short.Max != whole.Max {
+			t.Errorf("work %d, broken %v: %s of %g points, expected %s of %g", work, broken, short.Status, short.Max, whole.Status, whole.Max)
+		}
+
+		failed, runs := false, int64(0)
+		for i, want := range whole.Parts[0].Tests {
+			if failed && runs*work > raftPatience {
+				want = TestResult{Status: Skipped}
+				stopped++
+			}
+			got := short.Parts[0].Tests[i]
+			if got.Status != want.Status || got.Points != want.Points || len(got.Runs) != len(want.Runs) {
+				t.Errorf("work %d, broken %v: %s has %s with %d runs, expected %s with %d",
+					work, broken, got.Name, got.Status, len(got.Runs), want.Status, len(want.Runs))
+			}
+			failed, runs = failed || want.Status == Failed, runs+int64(len(want.Runs))
+		}
+	}
+	if stopped == 0 {
+		t.Error("no grading has stopped early")
+	}
+}
