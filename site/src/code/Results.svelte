@@ -9,7 +9,7 @@
   import Change from './Change.svelte';
   import Failure from './Failure.svelte';
   import { codeMessages } from './messages.ts';
-  import type { Verdict } from './studio.ts';
+  import type { EarlyCause, Verdict } from './studio.ts';
 
   interface Props {
     lang: Lang;
@@ -17,6 +17,7 @@
     outcomes: (Outcome | undefined)[];
     traces: Map<number, Uint8Array>;
     verdict: Verdict | undefined;
+    earlyCause: EarlyCause | undefined;
     /** What the lab's checks suspect in this code. */
     warnings: number;
     titles: Map<string, Text>;
@@ -25,8 +26,20 @@
     director: Director | undefined;
     onmoment: (record: number) => void;
   }
-  let { lang, runs, outcomes, traces, verdict, warnings, titles, ongo, onrun, director, onmoment }: Props =
-    $props();
+  let {
+    lang,
+    runs,
+    outcomes,
+    traces,
+    verdict,
+    earlyCause,
+    warnings,
+    titles,
+    ongo,
+    onrun,
+    director,
+    onmoment,
+  }: Props = $props();
   const m = $derived(codeMessages(lang));
 
   interface Row {
@@ -174,7 +187,7 @@
       name={shown.name}
       seeded={titles.has(shown.name)}
       {failure}
-      withCause={verdict?.withCause(shown.failed)}
+      withCause={(verdict?.withCause ?? earlyCause)?.(shown.failed)}
       trace={verdict && traces.get(shown.failed)}
       {ongo}
       {onrun}

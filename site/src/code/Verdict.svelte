@@ -96,6 +96,7 @@
       outcomes={grading.outcomes}
       traces={grading.traces}
       {verdict}
+      earlyCause={grading.earlyCause}
       warnings={warnings.length}
       {titles}
       {ongo}

@@ -4,7 +4,7 @@ import { GraderError, type Lab, type Outcome, type Problem, type Result, type Ru
 import { LoadError } from './load.ts';
 import type { CodeMessages } from './messages.ts';
 import { Cancelled } from './remote.ts';
-import type { Choice, Hunted, Studio, Subject, Verdict, Watch } from './studio.ts';
+import type { Choice, EarlyCause, Hunted, Studio, Subject, Verdict, Watch } from './studio.ts';
 
 /** Why there is no verdict. */
 export interface Trouble {
@@ -24,6 +24,8 @@ export class Grading {
   outcomes = $state.raw<(Outcome | undefined)[]>([]);
   traces = $state.raw(new Map<number, Uint8Array>());
   verdict = $state.raw<Verdict>();
+  /** Is set only while the tests run. */
+  earlyCause = $state.raw<EarlyCause>();
   trouble = $state.raw<Trouble>();
   /** What the last hunt came to, until other tests run. */
   hunted = $state.raw<Hunted>();
@@ -121,8 +123,10 @@ export class Grading {
           if (trace) traces.set(i, trace);
           draw();
         },
+        explainer: (withCause) => (this.earlyCause = withCause),
       });
     } finally {
+      this.earlyCause = undefined;
       cancelAnimationFrame(frame);
       this.outcomes = outcomes;
       this.traces = traces;

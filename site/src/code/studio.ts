@@ -27,7 +27,15 @@ export interface Watch {
   progress(done: number, total: number): void;
   runs(runs: Run[]): void;
   outcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
+  /** Gets a function that looks for causes while the other tests go on. */
+  explainer?(withCause: EarlyCause): void;
 }
+
+/** Like `Verdict.withCause`, but returns nothing for a run that has to wait for the verdict. */
+export type EarlyCause = (run: number) => Promise<Failure | undefined> | undefined;
+
+/** Each search before the verdict takes time from the tests. */
+const EARLY_SEARCHES = 2;
 
 const quiet = { stage: () => undefined, progress: () => undefined };
 
@@ -330,6 +338,20 @@ export class Studio {
     watch.stage('run');
     const texts: string[] = []; // seeds can be larger than JavaScript's whole numbers
     const outcomes: Outcome[] = new Array<Outcome>(opened.runs.length);
+    const first = this.grader(0);
+    const causes = new Map<number, Promise<Failure | undefined>>();
+    const find = async (i: number): Promise<Failure | undefined> =>
+      first.order === opened.order ? first.json<Failure>('cause', i, texts[i]) : undefined;
+    const withCause = (i: number): Promise<Failure | undefined> => {
+      const cause = causes.get(i) ?? find(i).catch(() => undefined);
+      causes.set(i, cause);
+      return cause;
+    };
+    watch.explainer?.((i) => {
+      // Only all runs together can tell that some code isn't written yet.
+      const certain = !outcomes[i]?.failure?.unfinished;
+      return certain && (causes.has(i) || causes.size < EARLY_SEARCHES) ? withCause(i) : undefined;
+    });
     let done = 0;
     watch.progress(0, opened.runs.length);
     const work = async (n: number): Promise<void> => {
@@ -347,16 +369,12 @@ export class Studio {
     await Promise.all(Array.from({ length: width }, (_, n) => work(n)));
     const result = await this.grader(0).json<Result>('result', `[${texts.join()}]`);
     const end = performance.now();
-    const first = this.grader(0);
-    const causes: Promise<Failure | undefined>[] = [];
-    const find = async (i: number): Promise<Failure | undefined> =>
-      first.order === opened.order ? first.json<Failure>('cause', i, texts[i]) : undefined;
     let review: Promise<Review | undefined> | undefined;
     return {
       result,
       outcomes,
       review: () => (review ??= this.review(opened, `[${texts.join()}]`)),
-      withCause: (i) => (causes[i] ??= find(i).catch(() => undefined)),
+      withCause,
       wasm: opened.wasm,
       order: opened.order,
       time: {

@@ -166,6 +166,16 @@ async function shows(at: Page, hash: string, property: string): Promise<void> {
   assert.match(await at.locator('.raftlab-player').innerText(), new RegExp(property));
 }
 
+test('the first cause appears while the other tests go on', async () => {
+  await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
+  await choose('all');
+  await button('Run').click();
+  await page.locator('.failure .cause .place', { hasText: 'raft/replication.go' }).first().waitFor();
+  assert.equal(await page.locator('.verdict').count(), 0);
+  await button('Cancel').click();
+  await button('Run').waitFor();
+});
+
 test('a service stands on the grader’s own Raft; its failing run does not fit into a link and becomes a file', async () => {
   const service = planted(folder(`${root}grader/testdata/correct-kv`), 'put-version-ignored', 'bugs-kv');
   // Without a Raft. With this go.mod, the page has what the kit compiles to.
