@@ -34,6 +34,8 @@ type watchSession struct {
 	f    *gradeFlags
 	last watchResult
 	seen progress.Tracker
+	// early is the first cause in the code that is being graded, or nil. The screen shows it instead of last.
+	early *grader.TestResult
 
 	step      int         // the folder's step, or 0
 	stepHints int         // see stepReport.hints
@@ -91,7 +93,7 @@ func (s *watchSession) replace(r watchResult) {
 	if s.last.program != nil {
 		s.last.program.Close()
 	}
-	s.last = r
+	s.last, s.early = r, nil
 }
 
 // grade grades once and shows the result. Errors that the student can fix are shown too, and don't end
@@ -146,9 +148,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 func (s *watchSession) showCause(t *grader.TestResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var b bytes.Buffer
-	report.New(&b, s.options()).FirstCause(t)
-	s.screen.Show(screen.Page{Head: s.c.tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.tr("q quit", "q 退出")}, screen.Top)
+	s.early = t
+	s.screen.Show(s.page(), screen.Top)
 }
 
 // gradeAndExplain grades a step or, if step is 0, an ordinary folder.
@@ -282,6 +283,11 @@ func (s *watchSession) page() screen.Page {
 	if s.step > 0 {
 		return s.stepPage()
 	}
+	if s.early != nil {
+		var b bytes.Buffer
+		report.New(&b, s.options()).FirstCause(s.early)
+		return screen.Page{Head: s.c.tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.tr("q quit", "q 退出")}
+	}
 	c, next := s.c, s.nextPart()
 	var keys []string
 	add := func(applies bool, text string) {
@@ -305,6 +311,7 @@ func (s *watchSession) press(ctx context.Context, key rune) {
 	switch t := s.last.failed(); {
 	case key == screen.Resized:
 		s.screen.Show(s.page(), screen.Stay)
+	case s.early != nil: // the other keys are about the last result
 	case key == 'h' && s.step > 0:
 		s.asked[s.stepReport().open().Number]++
 		s.screen.Show(s.page(), screen.Change)

@@ -10,13 +10,16 @@ import (
 )
 
 // Tally says how many of the tests that the student's course has too have passed, and how many of the
-// further ones. It returns "" outside a checkout of a course.
+// further ones. It returns "" outside a checkout of a course, and if the grading has stopped early.
 func Tally(res *grader.Result, lang string) string {
+	if countTests(res.Parts...).skipped > 0 {
+		return ""
+	}
 	type count struct{ passed, all int }
 	var course, further count
 	add := func(tests []grader.TestResult) {
 		for _, t := range tests {
-			if t.InCourse == nil || t.Status == grader.Skipped {
+			if t.InCourse == nil {
 				continue
 			}
 			c := &further

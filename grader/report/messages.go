@@ -55,7 +55,7 @@ type messages struct {
 	tookParts                     string
 	known                         string // runs that were not repeated
 	showAll                       string
-	stopped, notRun               string // tests that ran, all; instead of a part's tests
+	stopped, leftOver             string // tests that ran, all; instead of a part's tests
 	stoppedWhy, firstCause        string // -; test
 	sameReason                    string // failing tests, their names
 	andMore                       string // names, how many more
@@ -145,7 +145,7 @@ var english = messages{
 	known:        " (runs that passed before with the same code: %d)",
 	stopped:      "FAILED  stopped after %d of %d tests",
 	stoppedWhy:   "The tests so far took a lot of work. Add --all to run the rest and see your points.",
-	notRun:       "%d not run",
+	leftOver:     "%d left out",
 	firstCause:   "%s fails. The other tests go on.",
 	showAll:      "Run with --verbose to see every failure",
 	sameReason:   "%d tests fail in this way: %s",
@@ -248,7 +248,7 @@ var chinese = messages{
 	known:        "（用同样的代码之前已通过的运行：%d 次）",
 	stopped:      "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
 	stoppedWhy:   "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
-	notRun:       "%d 项未运行",
+	leftOver:     "略过 %d 项",
 	firstCause:   "%s 未通过。其他测试仍在运行。",
 	showAll:      "查看所有失败：加上 --verbose",
 	sameReason:   "%d 项测试以同样的方式失败：%s",

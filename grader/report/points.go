@@ -108,11 +108,11 @@ func (r *Report) points(res *grader.Result) {
 		if p.Course != "" {
 			name += " " + p.Course
 		}
-		tests, points := r.score(count(p), p.Points, p.Max)
+		tests, points := r.score(countTests(p), p.Points, p.Max)
 		rows = append(rows, []string{name, p.Title.In(r.o.Lang), tests, points})
 	}
 	if len(res.Parts) > 1 {
-		tests, points := r.score(count(res.Parts...), res.Points, res.Max)
+		tests, points := r.score(countTests(res.Parts...), res.Points, res.Max)
 		rows = append(rows, []string{r.m.total, "", tests, points})
 	}
 	w := columns(rows)
@@ -139,7 +139,7 @@ func (r *Report) points(res *grader.Result) {
 // testCount counts tests.
 type testCount struct{ passed, ran, skipped int }
 
-func count(parts ...grader.PartResult) (c testCount) {
+func countTests(parts ...grader.PartResult) (c testCount) {
 	for _, p := range parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Skipped {
@@ -163,12 +163,12 @@ func (r *Report) score(c testCount, points, most float64) (string, string) {
 	if c.ran == 0 {
 		tests = ""
 	}
-	return tests, fmt.Sprintf(r.m.notRun, c.skipped)
+	return tests, fmt.Sprintf(r.m.leftOver, c.skipped)
 }
 
 // failed returns the headline of a failing grading.
 func (r *Report) failed(res *grader.Result) string {
-	if c := count(res.Parts...); c.skipped > 0 {
+	if c := countTests(res.Parts...); c.skipped > 0 {
 		return fmt.Sprintf(r.m.stopped, c.ran, c.ran+c.skipped)
 	}
 	return fmt.Sprintf(r.m.someFailed, number(res.Points), number(res.Max))
@@ -287,7 +287,7 @@ func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
 	default:
 		r.printf("  %s%s\n", r.p.engine(r.m.notSet), took)
 	}
-	tests := count(res.Parts...)
+	tests := countTests(res.Parts...)
 	if tests.skipped > 0 {
 		r.text("  ", r.m.stoppedWhy, r.p.plain)
 	}

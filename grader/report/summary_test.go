@@ -129,3 +129,13 @@ func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
 		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)
 	}
 }
+
+func TestStoppedGradingShowsNoTotals(t *testing.T) {
+	res := withCauses(7, 8)
+	res.Parts[0].Tests[0].InCourse = new(true)
+	res.Parts[1].Status, res.Parts[1].Tests = grader.Skipped, []grader.TestResult{{Status: grader.Skipped, InCourse: new(true)}}
+	out := string(show(report.Options{}, res))
+	if !strings.Contains(out, "FAILED  stopped after 1 of 2 tests") || strings.Contains(out, "your course") {
+		t.Errorf("want the number of tests that ran, and no count of the course's tests:\n%s", out)
+	}
+}

@@ -27,7 +27,7 @@ type memory struct {
 type Change struct {
 	// Gone and New have a test for each cause that is no longer seen, or is seen for the first time.
 	Gone, New []grader.TestResult
-	// From and To are the points. They are equal if no earlier grading had the same tests.
+	// From and To are the points. They are equal if no earlier grading had the same tests, or if this one has stopped early.
 	From, To float64
 }
 
@@ -39,12 +39,13 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 		maps.Copy(tr.latest.tests, tr.before.tests)
 		maps.Copy(tr.latest.points, tr.before.points)
 	}
-	now := map[string]grader.TestResult{}
+	now, stopped := map[string]grader.TestResult{}, false
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Passed || t.Status == grader.Failed {
 				now[name(t)] = t
 			}
+			stopped = stopped || t.Status == grader.Skipped
 		}
 	}
 	all := strings.Join(slices.Sorted(maps.Keys(now)), " ")
@@ -53,7 +54,7 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 
 	c := compare(tr.before.tests, now)
 	c.From, c.To = res.Points, res.Points
-	if points, ok := tr.before.points[all]; ok {
+	if points, ok := tr.before.points[all]; ok && !stopped {
 		c.From = points
 	}
 	return c

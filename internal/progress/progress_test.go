@@ -101,3 +101,13 @@ func TestWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedGradingHasNoPoints(t *testing.T) {
+	var tracker Tracker
+	tracker.Add(grading(t, "1 a=slow b=slow"))
+	res := grading(t, "2 a b=slow")
+	res.Parts[0].Tests = append(res.Parts[0].Tests, grader.TestResult{Part: "p", Name: "c", Status: grader.Skipped})
+	if change := tracker.Add(res); change.From != change.To {
+		t.Errorf("the points go from %g to %g, although a test was left out", change.From, change.To)
+	}
+}

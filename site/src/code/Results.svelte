@@ -83,10 +83,17 @@
   const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
     r.failed >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
   const passed = $derived(rows.filter((r) => statusOf(r) === 'passed').length);
+  /** The run whose cause is looked for while the tests go on: the first one to fail for certain. */
+  let early = $state(-1);
+  $effect(() => {
+    if (!earlyCause) early = -1;
+    else if (early < 0) early = outcomes.findIndex((o) => o?.failure && !o.failure.unfinished);
+  });
   /** The test that is shown: the one chosen, or the first that failed, because labs begin with simple tests. */
   let chosen = $state('');
   const shown = $derived(
     rows.find((r) => r.name === chosen) ??
+      rows.find((r) => !verdict && r.first <= early && early < r.first + r.total) ??
       rows.find((r) => r.failed >= 0) ??
       (rows.length === 1 ? rows[0] : undefined),
   );
