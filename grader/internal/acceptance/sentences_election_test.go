@@ -51,7 +51,7 @@ var electionSentences = []causeSentence{
 		c.require(before != nil && before.leads(from) && from != to, "it has led the other term until then")
 		c.require(!c.won(server, to, c.time), "it lacks a majority in the new term")
 	}},
-	{"not-elected", "Server # calls itself leader of term # with the votes of only # of # servers.",
+	{"not-elected", "Server # calls itself leader of term # with the votes of at most # of # servers.",
 		func(c *claim, server, term, votes, servers int) {
 			c.callsItselfLeader(term)
 			c.hasVotes(term, votes, servers)

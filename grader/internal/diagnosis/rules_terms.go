@@ -128,8 +128,8 @@ var notElected = &rule{
 				"服务器 %d 从任期 %d 进入任期 %d，却仍自称领导者。", c.before, c.term)
 		case byMinority:
 			r.note(s, at, func() []Line { return r.promoted(s, vote, at) },
-				"Server %d calls itself leader of term %d with the votes of only %d of %d servers.",
-				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中只有 %[3]d 台投票给它。", c.term, count(s.voters[c.term], s), r.Servers)
+				"Server %d calls itself leader of term %d with the votes of at most %d of %d servers.",
+				"服务器 %d 自称任期 %d 的领导者，但 %[4]d 台服务器中最多只有 %[3]d 台投票给它。", c.term, count(s.voters[c.term], s), r.Servers)
 		}
 	},
 }

@@ -53,7 +53,7 @@ var ruleCases = []struct {
 		s.wait(100)
 		s.deliver(s.handle(late, nil, false))
 	}},
-	{notElected, "Server 1 calls itself leader of term 2 with the votes of only 1 of 3 servers.", func(s *script, wrong bool) {
+	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
 		s.call(1, 2, s.stand(1, 2), votesFor(1, 2), !wrong)
 		s.lead(1)
 	}},
@@ -64,7 +64,7 @@ var ruleCases = []struct {
 	{notElected, "Server 0 restarts, and at once calls itself leader of term 1.", func(s *script, wrong bool) {
 		s.restart(0, func(v *variables) { v.role = either[int64](wrong, leader, follower) })
 	}},
-	{notElected, "Server 1 calls itself leader of term 2 with the votes of only 1 of 3 servers.", func(s *script, wrong bool) {
+	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
 		s.stand(1, 2)
 		if !wrong { // it may be a request for a vote
 			s.send(1, 2, struct{ Round int }{2})
