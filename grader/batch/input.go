@@ -62,7 +62,7 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 		}
 		t.Rows = append(t.Rows, ledger.Row{
 			Person: ledger.Person{ID: roll.SafeID(p.ID), Name: p.Name, Email: p.Email, System: book.System, Number: p.Number, Names: names},
-			Group:  p.Group, Submitted: stamp(p.Submitted), Extension: stamp(p.Extension), Draft: p.Draft,
+			Group:  p.Group, Submitted: stamp(p.Submitted), Extension: stamp(p.Extension), EarlierDue: stamp(p.EarlierDue), Draft: p.Draft,
 		})
 		if p.Group != "" { // Moodle has the column only if students submit in groups
 			t.Grouping = ledger.Teams

@@ -30,7 +30,10 @@ type Person struct {
 	Submitted string
 	// Extension is the end of an extension or a later due date as the system shows it, or "".
 	Extension string
-	Draft     bool // the student has uploaded files, but not submitted them
+	// EarlierDue is the student's due date if it is before the assignment's, or "". It may be an extension
+	// from the time when the assignment was due earlier.
+	EarlierDue string
+	Draft      bool // the student has uploaded files, but not submitted them
 
 	row table.Row
 }

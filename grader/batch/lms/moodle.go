@@ -85,11 +85,14 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 
 // applyOverrides turns later due dates into extensions. As in Moodle, a granted extension takes precedence.
 func applyOverrides(t *table.Table, people []Person) {
-	col := headed(t, dueColumn)
-	for _, p := range readDueDates(t, people).later {
+	col, d := headed(t, dueColumn), readDueDates(t, people)
+	for _, p := range d.later {
 		if p.Extension == "" {
 			p.Extension = table.Clean(p.row.Cells[col])
 		}
+	}
+	for _, p := range d.earlier {
+		p.EarlierDue = table.Clean(p.row.Cells[col])
 	}
 }
 
@@ -105,8 +108,8 @@ func noteWorksheet(t *table.Table, people []Person) {
 		"the later due date counts as an extension, unless the status names another one",
 		"较晚的截止时间算作延期，除非状态里另有延期"))
 	t.Note(lines(d.earlier), i18n.New(
-		"the earlier due date was not used. If it is the assignment's, write the other students' extensions in the course file",
-		"较早的截止时间没有使用。如果它才是作业本身的截止时间，请在课程文件里写上其他学生的延期"))
+		"the earlier due date gives no new extension. If it should, or if it is the assignment's date, write the students' extensions in the course file",
+		"较早的截止时间不产生新的延期。如果它应该算作延期，或者它才是作业本身的截止时间，请在课程文件里写上相关学生的延期"))
 	t.Note(lines(d.without), i18n.New(
 		"there is no due date, so the course's deadline applies",
 		"没有截止时间，所以使用课程的截止时间"))

@@ -96,6 +96,9 @@ type Stamp struct {
 // IsZero reports whether the time is unknown.
 func (s Stamp) IsZero() bool { return s.Time.IsZero() && s.Local == "" }
 
+// Equal reports whether two files give the same time in the same way.
+func (s Stamp) Equal(other Stamp) bool { return s.Local == other.Local && s.Time.Equal(other.Time) }
+
 // An Attempt is code that someone submitted.
 type Attempt struct {
 	Person
@@ -176,6 +179,8 @@ type Row struct {
 	Submitted Stamp  `json:"submitted,omitzero"`
 	Extension Stamp  `json:"extension,omitzero"`
 	Draft     bool   `json:"draft,omitempty"`
+	// EarlierDue is described in lms.Person.
+	EarlierDue Stamp `json:"earlierDue,omitzero"`
 
 	// Corrected is the index of a later fact that has set Submitted, or 0. See Log.InForce.
 	Corrected int `json:"-"`

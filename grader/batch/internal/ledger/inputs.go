@@ -306,7 +306,7 @@ func corrected(old, list *File, fact int) *File {
 	t.Rows = slices.Clone(t.Rows)
 	for i, row := range t.Rows {
 		t.Rows[i].Corrected = fact
-		if was := before[row.Key()]; was.Submitted.Local == row.Submitted.Local && was.Submitted.Time.Equal(row.Submitted.Time) {
+		if was := before[row.Key()]; was.Submitted.Equal(row.Submitted) {
 			t.Rows[i].Corrected = was.Corrected
 		}
 	}

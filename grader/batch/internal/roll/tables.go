@@ -143,7 +143,7 @@ func (b *builder) apply(t *sheet) {
 			s.Draft = row.Draft
 		}
 		if t.fresh {
-			s.extend(Extension{Until: row.Extension, From: from, Legacy: b.log[t.fact].Legacy(), submitted: st.at})
+			s.extend(Extension{Until: s.extensionIn(&row, from), From: from, Legacy: b.log[t.fact].Legacy(), submitted: st.at})
 		}
 	}
 	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
@@ -159,14 +159,28 @@ func (b *builder) apply(t *sheet) {
 	}
 }
 
-// extend records an extension, or that the table which granted one no longer has it.
-func (s *Student) extend(e Extension) {
-	var before Extension
+// lastExtension returns what a table has last said about the student's extension.
+func (s *Student) lastExtension(from string) (last Extension) {
 	for _, x := range s.Extensions {
-		if x.From == e.From {
-			before = x
+		if x.From == from {
+			last = x
 		}
 	}
+	return last
+}
+
+// extensionIn returns the extension in a student's row. An override in Moodle stays an extension when the
+// instructor moves the assignment's due date past it, to the deadline of the next part.
+func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
+	if row.Extension.IsZero() && row.EarlierDue.Equal(s.lastExtension(from).Until) {
+		return row.EarlierDue
+	}
+	return row.Extension
+}
+
+// extend records an extension, or that the table which granted one no longer has it.
+func (s *Student) extend(e Extension) {
+	before := s.lastExtension(e.From)
 	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)
 	if !e.Until.IsZero() || !before.Until.IsZero() && !olderExport {
 		e.Resubmitted = e.Resubmitted || !e.submitted.IsZero() && !e.submitted.Equal(before.submitted)
