@@ -62,10 +62,11 @@ func (b *batch) admit(ctx context.Context) error {
 	}
 	b.tellReplaced(passed)
 	if b.fact.Input != nil && b.old.Last != nil {
-		b.tellCorrected()
+		corrected := b.tellCorrected() // they count in the place of their earlier versions
+		named.Overruled = slices.DeleteFunc(named.Overruled, func(source string) bool { return slices.Contains(corrected, source) })
 		tellNewTeams(b.old, b.now, b.tell)
 	}
-	if named.Overruled != nil {
+	if len(named.Overruled) > 0 {
 		b.tell(i18n.Sprintf("These files were passed before, and a later table overrules them: %s. To go back to them, add --withdraw with the later one",
 			"这些文件之前已经给出过，现在以更晚的表格为准：%s。要恢复使用它们，请用 --withdraw 撤回更晚的表格", few(named.Overruled)))
 	}

@@ -24,7 +24,7 @@ func (b *GradeBook) noteInput() {
 		var names []string
 		for _, x := range books {
 			for _, s := range x.students {
-				if !x.recent && x.GradeBook != books[0].GradeBook {
+				if !x.recent && x.GradeBook != books[0].GradeBook && !slices.Contains(names, s.ID) {
 					names = append(names, s.ID)
 				}
 			}

@@ -69,7 +69,8 @@ func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
 func describeGiven(g *ledger.Given) string { return g.Source + " (" + g.ID() + ")" }
 
 // tellCorrected names the class lists that this batch replaces, and those that it may have meant to replace.
-func (b *batch) tellCorrected() {
+// It returns the paths of the replaced ones.
+func (b *batch) tellCorrected() (sources []string) {
 	for _, old := range b.now.log.Uncorrected() {
 		b.tell(i18n.Sprintf("%s has new times, which may belong to the submissions that came without any. So its earlier version still counts, with its extensions and teams. To replace it: --withdraw %s",
 			"%s 里有新的时间，可能属于之前没有时间的提交，所以它的上一个版本仍然有效，包括其中的延期和小组。要取代上一个版本：--withdraw %s", old.Source, old.ID()))
@@ -82,6 +83,8 @@ func (b *batch) tellCorrected() {
 		if g.Status == ledger.Corrected && inUse[g.ID()+g.From] {
 			b.tell(i18n.Sprintf("The new version replaces everything that %s said. If you meant to add to it, withdraw the new version and pass it under another name",
 				"新版本取代了 %s 的全部内容。如果你只是想补充，请撤回新版本，换一个文件名再给出", describeGiven(g)))
+			sources = append(sources, g.Source)
 		}
 	}
+	return sources
 }

@@ -132,6 +132,7 @@ func build(log ledger.Log, o Options) *Roll {
 	b.applyTables()
 	b.joinAttempts()
 	b.noteLists()
+	b.noteOtherAssignment()
 	return b.Roll
 }
 

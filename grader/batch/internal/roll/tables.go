@@ -1,11 +1,13 @@
 package roll
 
 import (
+	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // Book is a grade book with the student of each of its People, or nil.
@@ -64,6 +66,29 @@ func otherAssignment(old, later *sheet) bool {
 		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
 }
 
+// noteOtherAssignment points out a worksheet in the last input that seems to be of another assignment than
+// the last one with its students. Its attempts can raise a grade, which nothing else would question.
+func (b *builder) noteOtherAssignment() {
+	isWorksheet := func(t *sheet) bool { return t.fresh && t.Book != nil && t.Book.System == lms.Moodle }
+	for i, t := range b.sheets {
+		if t.fact != b.last || !isWorksheet(t) {
+			continue
+		}
+		for _, old := range slices.Backward(b.sheets[:i]) {
+			if !isWorksheet(old) || t.inBoth(old) == nil {
+				continue
+			}
+			if otherAssignment(old, t) {
+				b.Notes = append(b.Notes, i18n.Sprintf(
+					"%s may belong to another assignment, because it gives %s another number than an earlier worksheet. If one of the two is a mistake, take it and its download back with --withdraw",
+					"%s 可能属于另一项作业，因为 %s 在其中的编号与之前的评分表不同。如果其中一份给错了，请用 --withdraw 撤回它和对应的下载文件",
+					filepath.Base(t.Source), t.inBoth(old).ID))
+			}
+			break
+		}
+	}
+}
+
 // applyTables gives the students what the tables say about them.
 func (b *builder) applyTables() {
 	versions := make(map[string]*sheet) // the last one of each class list
@@ -113,11 +138,18 @@ func (t *sheet) lacks(old *sheet) (gone []*Student) {
 // overrules reports whether t is the same kind of table as an older one, and about some of the same students.
 func (t *sheet) overrules(old *sheet) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
-	if !sameSystem && (t.Grouping == "" || old.Grouping == "") {
-		return false
-	}
+	return (sameSystem || t.Grouping != "" && old.Grouping != "") && t.inBoth(old) != nil
+}
+
+// inBoth returns a student who is in t and in another table, or nil.
+func (t *sheet) inBoth(other *sheet) *Student {
 	here := t.students()
-	return slices.ContainsFunc(old.rows, func(m *mention) bool { return here[m.root().student] })
+	for _, m := range other.rows {
+		if s := m.root().student; here[s] {
+			return s
+		}
+	}
+	return nil
 }
 
 func (b *builder) apply(t *sheet) {
