@@ -133,6 +133,7 @@ func build(log ledger.Log, o Options) *Roll {
 	b.joinAttempts()
 	b.noteLists()
 	b.noteOtherAssignment()
+	b.noteUnlisted()
 	return b.Roll
 }
 

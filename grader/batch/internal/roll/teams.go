@@ -117,6 +117,27 @@ func (b *builder) groups() map[string][]*group {
 	return all
 }
 
+// noteUnlisted names the students whom a new class list leaves out of a team that it describes. They stay in
+// that team and get its points, although they may have left it.
+func (b *builder) noteUnlisted() {
+	isNewList := func(t *sheet) bool { return t.fact == b.last && t.fresh && t.Book == nil && t.Grouping != "" }
+	if !slices.ContainsFunc(b.sheets, isNewList) {
+		return
+	}
+	var names []string
+	for _, s := range b.Students {
+		g := s.groupAt(b.last)
+		if g != nil && g.team && !s.Removed && slices.Contains(g.facts, b.last) && s.memberships[len(s.memberships)-1].fact < b.last {
+			names = append(names, s.ID)
+		}
+	}
+	if names != nil {
+		b.Notes = append(b.Notes, i18n.Sprintf(
+			"Not in the new list, so they stay in their team and get its points: %s. If they have left it, add them to the list with another team or none, and pass it again",
+			"不在新名单里，所以仍留在原来的小组，并得到该小组的分数：%s。如果他们已经离开，请把他们加进名单，写上别的小组或留空，再给出一次", strings.Join(names, ", ")))
+	}
+}
+
 // join adds a membership. A section never replaces a team.
 func (s *Student) join(m membership) {
 	if m.group != nil && !m.weak {
