@@ -84,6 +84,9 @@ func (s *Store) jplag(grades []*Grade, given []submission.SourceFile) error {
 	return nil
 }
 
+// shownPairs limits the pairs of one group in the class report.
+const shownPairs = 10
+
 // similar looks for copied work, and prepares the code for JPlag. Gradescope grades one student,
 // without the folder with the given code.
 func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
@@ -97,6 +100,11 @@ func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
 	b.similar = findCopies(b.Students, similar.FunctionsOf(given))
 	if err := disk.Create(filepath.Join(s.dir, "similar.json"), b.writeSimilar); err != nil {
 		return err
+	}
+	for _, group := range b.similar { // in a large group, these lists take much memory
+		for i := shownPairs; i < len(group.Pairs); i++ {
+			group.Pairs[i].Functions = nil
+		}
 	}
 	b.wrote("similar.json")
 	b.wrote("jplag/")

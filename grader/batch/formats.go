@@ -137,11 +137,10 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	}
 	for _, group := range b.similar {
 		var evidence []string
-		const most = 10
-		for _, p := range group.Pairs[:min(most, len(group.Pairs))] {
+		for _, p := range group.Pairs[:min(shownPairs, len(group.Pairs))] {
 			evidence = append(evidence, p.Evidence().In(v.lang))
 		}
-		if n := len(group.Pairs) - most; n > 0 {
+		if n := len(group.Pairs) - shownPairs; n > 0 {
 			evidence = append(evidence, i18n.Sprintf("%d more pairs are in similar.json.",
 				"还有 %d 对，见 similar.json。", n).In(v.lang))
 		}

@@ -46,7 +46,7 @@ const (
 // program is what is compared of a student's program.
 type program struct {
 	student   string
-	functions []Function
+	functions []*Function
 	size      int
 	shape     string            // of all functions, in any order
 	runs      map[string]string // behavior by test and seed
@@ -110,9 +110,9 @@ func Find(all []Work, given []Function) []Similar {
 func programOf(w Work, given []Function) *program {
 	p := &program{student: w.Student, runs: make(map[string]string)}
 	var shapes []string
-	for _, f := range w.Functions {
+	for i, f := range w.Functions {
 		if !slices.ContainsFunc(given, func(x Function) bool { return x.Shape == f.Shape }) {
-			p.functions = append(p.functions, f)
+			p.functions = append(p.functions, &w.Functions[i])
 			p.size += f.Size
 			shapes = append(shapes, f.Shape)
 		}
@@ -206,16 +206,16 @@ func (p *program) compare(q *program) SimilarPair {
 
 // common lists the functions that two students' programs have in common, the largest first.
 func common(programs []*program, students [2]string) [][2]Function {
-	var two [2][]Function
+	var two [2][]*Function
 	for _, p := range programs {
 		if i := slices.Index(students[:], p.student); i >= 0 {
 			two[i] = slices.Clone(p.functions)
 		}
 	}
-	list := [][2]Function{}
+	list := make([][2]Function, 0, min(len(two[0]), len(two[1])))
 	for _, f := range two[0] {
-		if i := slices.IndexFunc(two[1], func(g Function) bool { return f.Shape == g.Shape }); i >= 0 {
-			list = append(list, [2]Function{f, two[1][i]})
+		if i := slices.IndexFunc(two[1], func(g *Function) bool { return f.Shape == g.Shape }); i >= 0 {
+			list = append(list, [2]Function{*f, *two[1][i]})
 			two[1] = slices.Delete(two[1], i, i+1)
 		}
 	}
