@@ -132,6 +132,8 @@ func build(log ledger.Log, o Options) *Roll {
 	b.applyTables()
 	b.joinAttempts()
 	b.noteLists()
+	b.noteOtherAssignment()
+	b.noteUnlisted()
 	return b.Roll
 }
 
