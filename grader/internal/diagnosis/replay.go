@@ -259,7 +259,7 @@ func (r *replay) sent(s *server, c *call) {
 		if r.officeOf(s, c.term()) != nil {
 			s.learn(c)
 		}
-		judgeAll(r, s, c, func(x *rule) condition[*call] { return x.sent })
+		r.judgeCall(s, c, func(x *rule) condition[*call] { return x.sent })
 	case !c.isVote() || late:
 		s.calm = r.now
 	case s.candidacy(c.term()) == nil:
@@ -268,6 +268,13 @@ func (r *replay) sent(s *server, c *call) {
 	}
 	s.links[c.To].sent = c
 	r.tell(s, c.term())
+}
+
+// judgeCall shows a moment of a call to the rules. Raft says nothing about a server's calls to itself.
+func (r *replay) judgeCall(s *server, c *call, moment func(*rule) condition[*call]) {
+	if c.From != c.To {
+		judgeAll(r, s, c, moment)
+	}
 }
 
 // tell notes that a server's message stands for a term.
@@ -299,7 +306,7 @@ func (r *replay) answered(s *server, c *call) {
 	if c.isVote() && len(s.votes[c.term()]) > 0 {
 		r.servers[c.From].spent[c.term()] |= 1 << s.id
 	}
-	judgeAll(r, s, c, func(x *rule) condition[*call] { return x.answered })
+	r.judgeCall(s, c, func(x *rule) condition[*call] { return x.answered })
 }
 
 // fromLeader reports whether an answered call is certain to come from the leader of its receiver's term.
@@ -314,7 +321,7 @@ func (r *replay) returned(s *server, c *call) {
 	} else if o := r.officeOf(s, c.term()); o != nil {
 		r.follow(s, o, c)
 	}
-	judgeAll(r, s, c, func(x *rule) condition[*call] { return x.returned })
+	r.judgeCall(s, c, func(x *rule) condition[*call] { return x.returned })
 	s.links[c.To].returned = c
 }
 

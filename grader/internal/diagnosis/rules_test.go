@@ -134,6 +134,13 @@ var ruleCases = []struct {
 		s.wait(400)
 		s.send(1, 2, s.stand(1, 3))
 	}},
+	// The first request leaves before the term is written.
+	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
+		s.send(1, either(wrong, 2, 0), voteArgs{Term: 2})
+		s.send(1, 2, s.stand(1, 2))
+		s.wait(400)
+		s.send(1, 2, s.stand(1, 3))
+	}},
 	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
 		s.campaignTwice(either(wrong, 1, 100), true)
 	}},
@@ -214,6 +221,13 @@ var ruleCases = []struct {
 			s.start(0, 0)
 			s.replicate(0, either(wrong, 2, 1))
 			s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
+		}},
+	// A leader may refuse its own request.
+	{leaderRefused, "Server 2 refuses the AppendEntries of its leader, server 0, although their logs agree up to index 1, where the request begins.",
+		func(s *script, wrong bool) {
+			s.start(0, 0)
+			s.replicate(0, 2)
+			s.call(0, either(wrong, 2, 0), appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
 		}},
 
 	{wrongRequest, "Server 0 sends AppendEntries with PrevLogTerm 5, but its entry 1 has term 1.", func(s *script, wrong bool) {

@@ -56,7 +56,8 @@ func (r *replay) failedCampaign(s *server, term int64) *call {
 // unasked returns a peer that a candidate has not called since its first request long ago, or -1.
 func (r *replay) unasked(s *server, own *call) int {
 	for peer, l := range s.links {
-		called := l.sent != nil && l.sent.Sent >= own.Sent
+		// A request may have left before the tape showed the new term, and so before own.
+		called := l.sent != nil && (l.sent.Sent >= own.Sent || l.sent.term() >= own.term())
 		if peer != s.id && !called && r.age(own.Sent) > shortestTimeout {
 			return peer
 		}
