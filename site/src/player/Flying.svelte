@@ -3,12 +3,14 @@
   // cell, a vote a dot, a heartbeat a ring that refills a timer. A client speaks words.
   import { show } from './describe.ts';
   import { messageLetter, termTone } from './format.ts';
+  import type { Messages } from './messages.ts';
   import type { Flight } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
   import type { Gist } from './run.ts';
   import { MsgKind } from './trace.ts';
 
   interface Props {
+    m: Messages;
     flight: Flight;
     /** A client sends or gets it. */
     client: boolean;
@@ -19,12 +21,14 @@
     /** The distances to the left and right edge of the stage, which words don't cross. */
     room: [number, number];
   }
-  let { flight: f, client, gist, trail, room }: Props = $props();
+  let { m, flight: f, client, gist, trail, room }: Props = $props();
 
   const body = $derived(gist ? null : decodeRaftMessage(f.method, f.body));
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
   const term = $derived(body?.term ?? gist?.term ?? 0);
+  const snapshot = $derived(!reply && f.method.endsWith('InstallSnapshot'));
   const words = $derived.by(() => {
+    if (snapshot) return m.snapshot;
     if (body || (!client && f.body.length > 12)) return '';
     // What a student's servers send is binary.
     const short = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
@@ -32,7 +36,7 @@
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
   });
   const sign = $derived.by(() => {
-    if (client || (words && !gist)) return 'word';
+    if (client || snapshot || (words && !gist)) return 'word';
     if (gist?.entryTerms) return gist.entryTerms.length > 0 ? 'entry' : 'heartbeat';
     if (gist && reply) {
       if (gist.yes === undefined) return 'letter';
@@ -55,7 +59,7 @@
     <text {x} y="4.5">{words || '✓'}</text>
   {:else if sign === 'entry'}
     <rect class="open" x="-8.5" y="-10" width="17" height="20" rx="3" />
-    <text y="4.5">{(body ?? gist)?.entryTerms?.at(-1) || ''}</text>
+    <text y="4.5">{gist?.letter || (body ?? gist)?.entryTerms?.at(-1) || ''}</text>
   {:else if sign === 'vote'}
     <circle class="full" r="7" />
   {:else if sign === 'written'}

@@ -154,6 +154,7 @@
   export function go(i: number): void {
     const r = model.record(i);
     if (!r) return;
+    version = model.version;
     playing = false;
     at = i + 1;
     time = r.t;

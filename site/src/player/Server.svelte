@@ -23,6 +23,8 @@
   let { m, node: n, name, radius: r, timer, tally, note, follow }: Props = $props();
 
   const LAST = 6;
+  /** A snapshot is as wide as this many entries. */
+  const SNAPSHOT = 3;
   /** ns. A timer that runs longer is as good as none. */
   const HOUR = 3.6e12;
   /** A command that has room in its cell. Others are called by their terms. */
@@ -48,6 +50,9 @@
       };
     });
   });
+  /** The cells that the snapshot takes. Like an old entry, it leaves the picture when the log grows. */
+  const covered = $derived(n.base > 0 && SNAPSHOT + tail.length <= LAST ? SNAPSHOT : 0);
+  const cells = $derived(covered + tail.length);
   /** What its key/value store says about itself: x = 3. A crash deletes the store. */
   const value = $derived(n.up && n.note === 'value' ? show(n.noteData) : '');
   const below = $derived(r + 10 + (tally ? 14 : 0));
@@ -99,13 +104,21 @@
   </g>
 {/if}
 <g class="tail" class:faded={!n.up} aria-hidden="true">
+  {#if covered > 0}
+    {@const width = (covered - 1) * cell.step + cell.w}
+    <g class="snapshot" transform="translate({((covered - cells) / 2) * cell.step} {below})">
+      <title>{m.compacted(n.base)}</title>
+      <rect x={-width / 2} {width} height={cell.h} rx="3" />
+      <text y={small ? 10.5 : 14.5} class:small>{m.snapshot}</text>
+    </g>
+  {/if}
   {#each tail as e, k (e.index)}
     <g
       class="entry t{termTone(e.term)}"
       class:open={e.open}
       class:followed={e.followed}
       data-term={e.term}
-      transform="translate({(k - (tail.length - 1) / 2) * cell.step} {below})"
+      transform="translate({(covered + k - (cells - 1) / 2) * cell.step} {below})"
     >
       <rect x={-cell.w / 2} width={cell.w} height={cell.h} rx="3" />
       <text y={small ? 10.5 : 14.5} class:small>{e.name}</text>
@@ -116,7 +129,7 @@
   <text class="say fault" y={-r - 6}>✸ {n.fault}</text>
 {/if}
 {#if note || value || n.crashPoint}
-  <text class="say" y={below + (tail.length > 0 ? cell.h + 15 : 12)}>
+  <text class="say" y={below + (cells > 0 ? cell.h + 15 : 12)}>
     {n.crashPoint ? m.waitsToCrash : note || value}
   </text>
 {/if}
@@ -204,6 +217,19 @@
   }
   .entry .small {
     font-size: 9.5px;
+  }
+  .snapshot rect {
+    fill: var(--ink);
+    stroke: var(--ink);
+    stroke-width: 1.8;
+  }
+  .snapshot text {
+    fill: var(--on-ink);
+    font-size: 11.5px;
+    font-weight: 650;
+  }
+  .snapshot .small {
+    font-size: 8.5px;
   }
   .entry.open rect {
     fill: var(--plate);

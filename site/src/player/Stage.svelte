@@ -406,6 +406,7 @@
             >
               <circle class="hit" r="22" />
               <Flying
+                {m}
                 flight={f}
                 client={f.from >= servers || f.to >= servers}
                 gist={model.run?.gist(f.record)}

@@ -122,6 +122,9 @@ export function touchesEntry(r: TraceRecord, index: number, term: number): boole
   }
 }
 
+/** A decoded value without Go's quotes, for a sentence that has its own. */
+const unquoted = (value = ''): string => value.replace(/^"(.*)"$/, '$1');
+
 /** One record as a sentence. `at` is its number, for what its mark says. */
 export function describe(m: Messages, model: Model, r: TraceRecord, at: number): string {
   const n = r.node >= 0 ? nodeName(model, r.node) : '';
@@ -141,7 +144,7 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
       return say.callFailed(n, peer, r.name);
     case Kind.Request:
       return r.name === 'start'
-        ? say.propose(n, model.run?.brief(at) || show(r.data))
+        ? say.propose(n, unquoted(model.run?.brief(at)) || show(r.data))
         : say.request(n, r.name, show(r.data));
     case Kind.Send:
       return say.send(

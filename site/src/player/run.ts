@@ -74,6 +74,8 @@ export interface Gist {
   /** Whether a reply agrees. */
   yes: boolean | undefined;
   entryTerms: number[] | undefined;
+  /** The last entry's command, if it is one letter. A log's cell shows that instead of the term. */
+  letter: string | undefined;
 }
 
 const fieldOf = (v: Plain | undefined, name: RegExp): Plain | undefined =>
@@ -191,10 +193,12 @@ export class Run {
     const yes = fieldOf(v, /^((vote)?granted|success)$/i);
     const list = fieldOf(v, /^entries$/i);
     const entries = typeof list === 'object' && 'e' in list ? list.e : undefined;
+    const command = fieldOf(entries?.at(-1), /^command$/i);
     return {
       term: this.termOf(at),
       yes: yes === undefined ? undefined : yes === 'true',
       entryTerms: entries?.map((e) => Number(fieldOf(e, /^term$/i)) || 0),
+      letter: typeof command === 'string' ? /^"(\p{L})"$/u.exec(command)?.[1] : undefined,
     };
   }
 

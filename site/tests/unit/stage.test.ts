@@ -12,9 +12,9 @@ import { readScript, runActions } from '../../src/cluster/live.ts';
 import { scenarioOf, scriptOf, timed } from '../../src/lesson/format.ts';
 import { noteText } from '../../src/player/describe.ts';
 import { messages } from '../../src/player/messages.ts';
-import { Model, type NodeState } from '../../src/player/model.ts';
-import { Run, type RunInfo } from '../../src/player/run.ts';
-import { decodeTrace, Kind } from '../../src/player/trace.ts';
+import { Model, type NodeState, newNode } from '../../src/player/model.ts';
+import { type Plain, Run, type RunInfo } from '../../src/player/run.ts';
+import { decodeTrace, Kind, MsgKind, type TraceRecord } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
 import { REPLAY } from '../tools.ts';
 import { TASKS } from './course.ts';
@@ -115,6 +115,42 @@ for (const { name, lesson, task } of TASKS) {
     }
   });
 }
+
+test('a snapshot stands before the entries, while the row has room for it', () => {
+  function row(base: number, commands: string): string {
+    const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
+    const node = { ...newNode(), up: true, base, log };
+    const props = { m, node, name: '', radius: 33, timer: 0, tally: null, note: '', follow: null };
+    const cells = render(Server, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
+    return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
+  }
+  assert.equal(row(0, 'a'), 'a 0');
+  assert.equal(row(3, ''), 'snapshot 0');
+  assert.equal(row(3, 'de'), 'snapshot -19, d 19, e 38');
+  assert.equal(row(3, 'defg'), row(0, 'defg'));
+});
+
+test('a snapshot on its way is called a snapshot, and its reply is not', async () => {
+  const { default: Flying } = (await import('../../src/player/Flying.svelte')) as { default: Component };
+  function named(method: string, kind: number): boolean {
+    const flight = { method, kind, body: new Uint8Array(40), copies: 1 };
+    const props = { m, flight, client: false, gist: undefined, trail: { x: 0, y: 0 }, room: [99, 99] };
+    return render(Flying, { props }).body.includes('>snapshot<');
+  }
+  assert.ok(named('InstallSnapshot', MsgKind.OneWay) && named('Raft.InstallSnapshot', MsgKind.Call));
+  assert.ok(!named('InstallSnapshotReply', MsgKind.OneWay) && !named('Raft.InstallSnapshot', MsgKind.Reply));
+});
+
+test('an entry on its way has the letter of its cell', () => {
+  function letter(...commands: Plain[]): string | undefined {
+    const e = commands.map((c): Plain => ({ f: [['Command', c]] }));
+    const values: Plain[] = [{ f: [['Entries', { n: e.length, e }]] }];
+    return new Run({ values, at: { 0: [0] } }, [{ kind: Kind.Send } as TraceRecord]).gist(0).letter;
+  }
+  assert.equal(letter('"a"', '"b"'), 'b');
+  for (const command of ['"ab"', '7', { f: [] }]) assert.equal(letter(command), undefined);
+  assert.equal(letter(), undefined);
+});
 
 /** How many moments of a recorded run are compared. */
 const MOMENTS = 30;
