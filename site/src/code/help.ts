@@ -36,7 +36,8 @@ export function help({ ask, define, rename }: Help): Extension {
     const text = c.state.doc.toString();
     if (!c.explicit && !/[\p{L}\p{N}_."/]/u.test(text[c.pos - 1] ?? '')) return null;
     const found = await ask('complete', text, bytes(text, c.pos));
-    if (!found?.items) return null;
+    // A list that opens after the editor has lost the focus would stay open.
+    if (!found?.items || c.view?.hasFocus === false) return null;
     return {
       from: units(text, found.from),
       validFor: /^[\p{L}\p{N}_]*$/u,
