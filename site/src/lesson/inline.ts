@@ -9,7 +9,7 @@ export function inline(text: string): string {
     .split('`')
     .map((part, i) =>
       i % 2 === 1
-        ? `<code>${part}</code>`
+        ? `<code${part.includes(' ') ? ' class="phrase"' : ''}>${part}</code>`
         : part.replace(/\*\*([^*]+)\*\*/g, '<strong>$1</strong>').replace(/\*([^*]+)\*/g, '<em>$1</em>'),
     )
     .join('');

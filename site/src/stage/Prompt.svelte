@@ -19,7 +19,7 @@
     {#if title}
       <h2>{title}</h2>
     {/if}
-    <p><b>{lead}</b> {text}</p>
+    <p><b>{lead}</b>{text}</p>
   </div>
   <div class="buttons">{@render children()}</div>
 </div>

@@ -209,8 +209,9 @@ export class Director {
     const show = { ...played, performance };
     this.own = { story, show };
     await performance.run();
-    const plays = performance.state === 'missed' || !scene.shows;
-    this.present({ ...show, plays, begin: plays ? (performance.begin ?? 0) : performance.stop });
+    const missed = performance.state === 'missed';
+    const begin = missed ? (performance.begin ?? 0) : performance.stop;
+    this.present({ ...show, begin, plays: missed || !scene.shows });
   }
 
   private compare(old: Model, now: ProgramModel, until: number): Difference | null {

@@ -15,7 +15,7 @@ const en = {
   details: 'Details',
   replay: 'Watch how',
   again: 'Start over',
-  toFix: 'Still to fix:',
+  toFix: 'Still to fix: ',
   takeOver: 'Take over from here',
   leave: 'Back to your cluster',
   testLine: 'The test is at:',

@@ -332,7 +332,7 @@
     >
       {#each stops as s (s.name)}
         <option value={s.name}>
-          {isDone(s) ? '✓ ' : ''}{s.kind === 'exam' ? `${s.label}:` : `${s.step}.`} {s.title}
+          {isDone(s) ? '✓ ' : ''}{s.kind === 'exam' ? s.label + t.colon : `${s.step}. `}{s.title}
         </option>
       {/each}
     </select>
@@ -355,7 +355,7 @@
       </p>
     {/if}
     {#if exam}
-      <p><b>{t.examProblem}</b> {t.examTask}</p>
+      <p><b>{t.examProblem}</b>{t.examTask}</p>
       {#each step.exam as part (part)}
         <p><a href="../code/{part}/">{GOALS[part]![lang]}</a></p>
       {/each}

@@ -35,6 +35,8 @@
     if (other) return t.mistakeInEither(step.number, other.number);
     return step.number === open ? t.notYet(step.number) : t.mistakeIn(step.number);
   });
+  /** The message is about a prepared state, not about the cluster on the stage. */
+  const prepared = $derived(kind === 'wrong' || blamed.shared);
   /** Without a line, the cause may describe code that is right. */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
 </script>
@@ -44,7 +46,7 @@
   {#if unwritten}
     <p>{t.writeIt(step!.number)}</p>
   {:else}
-    <p>{kind === 'wrong' ? t.tried : ''} {plain(failure.message[lang])} {cause ? plain(cause[lang]) : ''}</p>
+    <p>{prepared ? t.tried : ''}{plain(failure.message[lang])} {cause ? plain(cause[lang]) : ''}</p>
   {/if}
   {#if lines.length > 0 && !old}
     <p class="line">
@@ -58,7 +60,7 @@
   {/if}
   {#if step && !unwritten}
     {#each suspects as s (s.name)}
-      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b> {@html inline(s.rule)}</p>
+      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b>{@html inline(s.rule)}</p>
     {/each}
   {:else if !step && !searching}
     <p class="rule">{t.unsure}</p>

@@ -19,6 +19,8 @@ export interface Blame {
   step?: Step;
   /** `probable`: only the cause points to the step, or another step shares its function. */
   kind: 'unwritten' | 'wrong' | 'probable';
+  /** The failure is from a step's own check, but another step shares its function. */
+  shared?: true;
   /** The lines of the step's gap that the failure points to. */
   lines: Line[];
 }
@@ -59,7 +61,14 @@ export function blame(soFar: Step[], failed: Failed[], files: Files): Blame {
       zh: `${plain(failure.message.zh)}第 ${step.number} 步和第 ${later} 步在同一个函数里，请两处都检查。`,
     };
     const lines = linesIn(suspect, failure, files);
-    return { failure: { ...failure, message }, cluster, step: suspect, kind: 'probable', lines };
+    return {
+      failure: { ...failure, message },
+      cluster,
+      step: suspect,
+      kind: 'probable',
+      shared: true,
+      lines,
+    };
   }
   return { failure: failed[0]!.failure, cluster, kind: 'probable', lines: [] };
 }

@@ -2,7 +2,7 @@
 
 import { isolateHistory } from '@codemirror/commands';
 import { EditorState, type Extension, type Range, type Text, type Transaction } from '@codemirror/state';
-import { Decoration, type DecorationSet, EditorView, keymap, WidgetType } from '@codemirror/view';
+import { Decoration, type DecorationSet, EditorView, keymap, ViewPlugin, WidgetType } from '@codemirror/view';
 
 export interface Focus {
   step: number;
@@ -89,6 +89,14 @@ function decorate({ doc, selection }: EditorState, focus: Focus): DecorationSet 
     }
     next = Math.max(next, last + 1);
   }
+  // The empty gap of a later step would look like a second place to write in.
+  for (const [step, { first, last }] of gaps) {
+    const later = step > focus.step && open.some((d) => d.first < first && last < d.last);
+    if (!later || first === inside?.first) continue;
+    if (doc.sliceString(doc.line(first).to, doc.line(last).from).trim()) continue;
+    const end = doc.line(last + 1).text === '' && cursor !== last + 1 ? last + 1 : last;
+    all.push(Decoration.replace({ block: true }).range(doc.line(first).from, doc.line(end).to));
+  }
   return Decoration.set(all, true);
 }
 
@@ -114,6 +122,20 @@ function allowed(tr: Transaction, { step, folded }: Focus): boolean {
   });
   return ok;
 }
+
+/** A verdict or an error takes room from the editor's lower end. It must not cover the cursor's line. */
+const keepCursor = ViewPlugin.define((view) => {
+  const box = view.scrollDOM;
+  let height = 0;
+  const observer = new ResizeObserver(() => {
+    const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
+    const covered = bottom > box.scrollTop + box.clientHeight && top < box.scrollTop + height;
+    if (covered) box.scrollTop = Math.min(top, box.scrollTop + Math.max(0, height - box.clientHeight));
+    height = box.clientHeight;
+  });
+  observer.observe(box);
+  return { destroy: () => observer.disconnect() };
+});
 
 const look = EditorView.theme({
   // The rest of a long line is indented.
@@ -162,6 +184,7 @@ export function focusOn(focus: Focus): Extension {
       view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
       return true;
     }),
+    keepCursor,
     EditorState.tabSize.of(2),
     look,
   ];

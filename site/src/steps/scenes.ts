@@ -95,8 +95,8 @@ const powerCut: Cue[] = [
   until((v) => v.all.every((n) => !n.up)),
   ask(
     powerOn('ABC'),
-    'Only the disks are left. Start the servers again.',
-    '现在只剩下磁盘了。重新启动服务器。',
+    'The faded entries were in memory, which is gone. Start the servers again.',
+    '变淡的条目原本在内存里，而内存已经清空。重新启动服务器。',
   ),
   until((v) => v.waited > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
 ];
@@ -121,7 +121,7 @@ export const FIRST: Scene = {
 };
 
 /** The cluster of an exam. */
-export const IDLE: Scene = { servers: 5, cues: [] };
+export const IDLE: Scene = { servers: 5, cues: [started] };
 
 /** By the step or exam that the learner has just passed. */
 export const ACTS: Record<string, Scene> = {
@@ -351,7 +351,11 @@ export const ACTS: Record<string, Scene> = {
       leader('B'),
       propose('B', 'b'),
       committed('B', 1),
-      ask(heal, 'The others have committed “b”. Let $A back in.', '其他服务器提交了“b”。让 $A 回来。'),
+      ask(
+        heal,
+        '$B has taken over, and has committed “b”. Let $A back in.',
+        '$B 接任并提交了“b”。让 $A 回来。',
+      ),
       until((v) => log(v.A) === 'a' && v.A.commit === 1),
     ],
     text(

@@ -140,9 +140,8 @@ describe('a learner on a laptop', () => {
       .waitFor();
   });
 
-  test('a gap far down a file is in view when its step opens', async () => {
-    await steps.open('restrict');
-    for (const mark of ['STEP 20', 'END 20'])
+  async function gapInView(step: number): Promise<void> {
+    for (const mark of [`STEP ${step}`, `END ${step}`])
       await page.waitForFunction((text) => {
         const line = [...document.querySelectorAll('.cm-gap')].find((l) => l.textContent.includes(text));
         const box = line?.getBoundingClientRect();
@@ -151,6 +150,19 @@ describe('a learner on a laptop', () => {
           box && line!.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))
         );
       }, mark);
+  }
+
+  test('a gap far down a file is in view when its step opens', async () => {
+    await steps.open('restrict');
+    await gapInView(20);
+  });
+
+  test('a gap at the end of a long function stays in view when the editor loses room', async () => {
+    await steps.open('learn');
+    await gapInView(15);
+    await page.setViewportSize({ width: 1366, height: 568 });
+    await gapInView(15);
+    await page.setViewportSize({ width: 1366, height: 768 });
   });
 
   test('zips go to the terminal and back, and no draft is lost', async (t) => {

@@ -2,12 +2,15 @@
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EditorState } from '@codemirror/state';
+import { type DecorationSet, EditorView } from '@codemirror/view';
 import { render } from 'svelte/server';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import type { Failure } from '../../src/code/api.ts';
 import type { Lang } from '../../src/player/messages.ts';
-import type { Blame } from '../../src/steps/blame.ts';
+import { type Blame, blame } from '../../src/steps/blame.ts';
 import { gapOf, grown, LATER, solvedFolder, withRoom } from '../../src/steps/folder.ts';
+import { focusOn } from '../../src/steps/gap.ts';
 import { fromLink, toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
 
@@ -62,4 +65,39 @@ test('a verdict names both steps of one function', () => {
   assert.deepEqual(shown('zh', 23), ['错误在第 23 步，或它下面的第 14 步', 'commit']);
   assert.deepEqual(shown('en', 12), ['Step 12 isn’t right yet', undefined]);
   assert.deepEqual(shown('en', 19, 'unwritten'), ['Step 19 isn’t written yet', undefined]);
+});
+
+test('a verdict says that its case was prepared, also if two steps share the function', () => {
+  const failure = { message: { en: 'S0 is a follower', zh: '' } } as Failure;
+  for (const open of [12, 19]) {
+    const failed = [{ index: 0, test: 'own/store', failure }];
+    const blamed = blame(steps.slice(0, open), failed, solvedFolder(path, open));
+    assert.equal(blamed.step?.number, open);
+    const rest = { searching: false, old: false, ongo() {}, onwatch: undefined };
+    const { body } = render(Verdict, { props: { lang: 'en', blamed, steps, open, ...rest } });
+    assert.match(body, /We tried this case: S0 is a follower/);
+  }
+});
+
+test('a folded editor shows the gap of another step only if it has code', () => {
+  /** The steps whose marks the editor shows in one step, after some steps are solved. */
+  function marks(step: number, solved: number, folded = true): number[] {
+    const doc = withRoom(steps, solvedFolder(path, solved))[steps[step - 1]!.file]!;
+    const extensions = focusOn({ step, folded, hidden: String, unfold() {}, refused() {} });
+    const state = EditorState.create({
+      doc,
+      extensions,
+      selection: { anchor: doc.indexOf(`END ${step}\n`) },
+    });
+    const [decorations] = state.facet(EditorView.decorations) as DecorationSet[];
+    return [...doc.matchAll(/STEP (\d+)/g)].flatMap(({ 1: number, index }) => {
+      let hidden = false;
+      decorations!.between(index, index, (from, to) => void (hidden ||= from < to));
+      return hidden ? [] : Number(number);
+    });
+  }
+  for (const { number, sameFunction } of steps)
+    assert.deepEqual(marks(number, number - 1), sameFunction ? [number, sameFunction] : [number]);
+  assert.deepEqual(marks(12, 19), [19, 12]);
+  assert.ok(marks(12, 11, false).includes(19));
 });
