@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// With fewer runs left, the report comes about as soon as a first cause would.
+	// With fewer runs left, a first cause would hardly be earlier than the report.
 	runsWorthWaitingFor = 8
 	// The search for a first cause takes time from the tests, so it gives up after some failures without a line.
 	firstCauseTries = 3
