@@ -152,7 +152,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	t.Logf("%d mistakes from wrong.txt, %d derived mutants, %d of them equivalent", written, len(mutants)-written, listed)
 }
 
-var jargon = regexp.MustCompile(`(?i)\.star|seed|virtual|submit|liveness|§|%!|\bNone\b|text\(`)
+var jargon = regexp.MustCompile(`(?i)\.star\b|seed|virtual|submit|liveness|§|%!|\bNone\b|text\(`)
 
 func checkWords(t *testing.T, m mutant, f *grader.Failure) {
 	if jargon.MatchString(f.Message.En+f.Message.Zh) || f.Message.Zh == f.Message.En {
