@@ -162,6 +162,7 @@ export function verdict(r: Result): unknown {
           state: undefined,
           cause: undefined,
           conclusion: undefined,
+          unread: undefined,
           hints: undefined,
           evidence: (t.failure.evidence ?? []).filter((e) => !e.en.startsWith('grade vet')),
         },
