@@ -164,7 +164,7 @@ export function verdict(r: Result): unknown {
           conclusion: undefined,
           unread: undefined,
           hints: undefined,
-          evidence: (t.failure.evidence ?? []).filter((e) => !e.en.startsWith('grade vet')),
+          evidence: (t.failure.evidence ?? []).filter((e) => !/^grade vet|the reference Raft/.test(e.en)),
         },
       })),
     ),
