@@ -116,10 +116,15 @@
     void version;
     return model.rewritten;
   });
+  /** While an action forks the history, `at` can be past the last record. */
+  const known = $derived.by(() => {
+    void version;
+    return Math.min(at, model.count);
+  });
   // A live cluster runs ahead all the time. That changes nothing about what has happened.
   const cluster = $derived.by(() => {
     void rewritten;
-    return model.stateAfter(at);
+    return model.stateAfter(known);
   });
   const beats = $derived.by(() => {
     void version;

@@ -106,9 +106,14 @@
     void version;
     return model.rewritten;
   });
+  /** While an action forks the history, the player can be past the last record. */
+  const known = $derived.by(() => {
+    void version;
+    return Math.min(at, model.count);
+  });
   const frame = $derived.by(() => {
     void rewritten;
-    return model.stateAfter(at);
+    return model.stateAfter(known);
   });
   const settings = $derived.by(() => {
     void version;

@@ -328,6 +328,28 @@ test('acting in the past begins another history; undo brings the first one back,
   assert.match((await page.textContent('.history'))!, /ms crash S\d/i);
 });
 
+test('an action is shown, although the player has moved on while it was under way', async () => {
+  const follower = ((await toLeader()) + 1) % 5;
+  await page.focus(player);
+  await page.keyboard.press('End');
+  await select(follower);
+  // The next call reaches the cluster's worker only when the test lets it.
+  const held = await page.evaluateHandle(() => {
+    const post = Worker.prototype.postMessage;
+    const call = { release: () => {} };
+    Worker.prototype.postMessage = function (this: Worker, message: unknown) {
+      Worker.prototype.postMessage = post;
+      call.release = () => this.postMessage(message);
+    };
+    return call;
+  });
+  await page.getByRole('button', { name: 'Crash', exact: true }).press('Enter');
+  await page.keyboard.press('Shift+ArrowRight');
+  await held.evaluate((call) => call.release());
+  await saysNow('crash');
+  await page.waitForSelector(`.down[data-node="${follower}"]:focus`);
+});
+
 test('following an entry and a term', async () => {
   const lead = await toLeader();
   await select(lead);
