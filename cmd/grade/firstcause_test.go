@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// The tests here never end until the cause is shown.
+// The progress reports a failure and nothing after it, so the cause must come without the other tests.
 func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	t.Parallel()
 	lab, err := grader.OpenLab("raft")
