@@ -11,25 +11,25 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A stage is the parts that a student has to submit by one deadline.
-type stage struct {
+// An installment is the parts that a student has to submit by one deadline.
+type installment struct {
 	parts   []string
 	regular time.Time
 	dues    []time.Time   // for each attempt, with the extensions of its team
 	chosen  *roll.Attempt // by the instructor, or nil
 }
 
-func (f *folder) stages(s *roll.Student, attempts []*Grade) (all []stage) {
+func (f *folder) installments(s *roll.Student, attempts []*Grade) (all []installment) {
 	last := attempts[len(attempts)-1]
 	for _, p := range last.lab.Parts {
 		if !slices.ContainsFunc(last.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
 			continue
 		}
-		next := stage{regular: f.course.deadline(p), chosen: f.chosenFor(s, p)}
+		next := installment{regular: f.course.deadline(p), chosen: f.chosenFor(s, p)}
 		for _, a := range attempts {
 			next.dues = append(next.dues, f.dueOf(s, a.attempt, p))
 		}
-		i := slices.IndexFunc(all, func(x stage) bool {
+		i := slices.IndexFunc(all, func(x installment) bool {
 			return x.regular.Equal(next.regular) && slices.EqualFunc(x.dues, next.dues, time.Time.Equal) && x.chosen == next.chosen
 		})
 		if i < 0 {
@@ -49,10 +49,10 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	if r := f.rules[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
 	}
-	stages := f.stages(s, attempts)
+	installments := f.installments(s, attempts)
 	for k, a := range attempts {
-		for _, st := range stages {
-			a.dues = append(a.dues, st.dues[k])
+		for _, inst := range installments {
+			a.dues = append(a.dues, inst.dues[k])
 		}
 		if at, ok := c.place(a.stamp(), a.dues...); ok {
 			a.Submitted = at
@@ -61,12 +61,12 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 			return a
 		}
 	}
-	choices := c.choose(stages, attempts)
-	g := combine(attempts, stages, choices)
+	choices := c.choose(installments, attempts)
+	g := combine(attempts, installments, choices)
 	for i, choice := range choices {
-		c.count(g, stages[i], choice, attempts[choice.Attempt], len(stages) > 1)
+		c.count(g, installments[i], choice, attempts[choice.Attempt], len(installments) > 1)
 	}
-	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(stages) > 1 {
+	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(installments) > 1 {
 		g.Final, g.Steps = final, append(g.Steps, step...)
 	}
 	if last.Verdict != Graded && last.Key != g.Key {
@@ -80,15 +80,15 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	return g
 }
 
-// options returns the attempts that can count for a stage, with their points after the caps.
-func (c *Course) options(st stage, attempts []*Grade, only bool) (all []policy.Option) {
+// options returns the attempts that can count for an installment, with their points after the caps.
+func (c *Course) options(inst installment, attempts []*Grade, only bool) (all []policy.Option) {
 	for k, a := range attempts {
-		points, _ := c.capped(a.Tests, st.parts)
+		points, _ := c.capped(a.Tests, inst.parts)
 		if only {
 			points, _ = c.cappedTotal(a.Tests, points, a.Max)
 		}
-		o := policy.Option{Attempt: k, Points: points, Days: c.late().Days(st.dues[k], a.Submitted)}
-		if st.chosen != nil && st.chosen == a.attempt {
+		o := policy.Option{Attempt: k, Points: points, Days: c.late().Days(inst.dues[k], a.Submitted)}
+		if inst.chosen != nil && inst.chosen == a.attempt {
 			return []policy.Option{o}
 		}
 		if o.Days == 0 && c.Attempts != bestAttempt { // it replaces the earlier ones
@@ -99,26 +99,26 @@ func (c *Course) options(st stage, attempts []*Grade, only bool) (all []policy.O
 	return all
 }
 
-// choose returns the attempt that counts for each stage. One unsafe attempt can cap the total, so the best
+// choose returns the attempt that counts for each installment. One unsafe attempt can cap the total, so the best
 // choice is either the best of all attempts, or the best of the safe ones.
-func (c *Course) choose(stages []stage, attempts []*Grade) []policy.Choice {
+func (c *Course) choose(installments []installment, attempts []*Grade) []policy.Choice {
 	var all, safe [][]policy.Option
-	for _, st := range stages {
-		options := c.options(st, attempts, len(stages) == 1)
+	for _, inst := range installments {
+		options := c.options(inst, attempts, len(installments) == 1)
 		all = append(all, options)
 		safe = append(safe, slices.DeleteFunc(slices.Clone(options), func(o policy.Option) bool {
-			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool { return t.unsafe() && slices.Contains(st.parts, t.Part) })
+			return slices.ContainsFunc(attempts[o.Attempt].Tests, func(t TestGrade) bool { return t.unsafe() && slices.Contains(inst.parts, t.Part) })
 		}))
 	}
 	best := c.late().Choose(all)
-	if c.Safety.TotalCap == nil || len(stages) == 1 || slices.ContainsFunc(safe, func(o []policy.Option) bool { return len(o) == 0 }) {
+	if c.Safety.TotalCap == nil || len(installments) == 1 || slices.ContainsFunc(safe, func(o []policy.Option) bool { return len(o) == 0 }) {
 		return best
 	}
 	total := func(choices []policy.Choice) (sum float64) {
 		for _, choice := range choices {
 			sum += choice.Final
 		}
-		g := combine(attempts, stages, choices)
+		g := combine(attempts, installments, choices)
 		sum, _ = c.cappedTotal(g.Tests, round(sum), g.Max)
 		return sum
 	}
@@ -128,8 +128,8 @@ func (c *Course) choose(stages []stage, attempts []*Grade) []policy.Choice {
 	return best
 }
 
-// combine returns the latest attempt that counts, with each stage's tests from the attempt chosen for it.
-func combine(attempts []*Grade, stages []stage, choices []policy.Choice) *Grade {
+// combine returns the latest attempt that counts, with each installment's tests from the attempt chosen for it.
+func combine(attempts []*Grade, installments []installment, choices []policy.Choice) *Grade {
 	var g Grade
 	for k, a := range attempts {
 		counts := len(choices) == 0 || slices.ContainsFunc(choices, func(c policy.Choice) bool { return c.Attempt == k })
@@ -137,12 +137,12 @@ func combine(attempts []*Grade, stages []stage, choices []policy.Choice) *Grade 
 			g = *a
 		}
 	}
-	if len(stages) > 1 {
+	if len(installments) > 1 {
 		g.Tests, g.Points = nil, 0
 		for _, p := range g.lab.Parts {
-			for i, st := range stages {
+			for i, inst := range installments {
 				for _, t := range attempts[choices[i].Attempt].Tests {
-					if t.Part == p.Name && slices.Contains(st.parts, p.Name) {
+					if t.Part == p.Name && slices.Contains(inst.parts, p.Name) {
 						g.Tests, g.Points = append(g.Tests, t), g.Points+t.Points
 					}
 				}
@@ -153,31 +153,31 @@ func combine(attempts []*Grade, stages []stage, choices []policy.Choice) *Grade 
 	return &g
 }
 
-// count adds the points of a stage to a grade, and explains them. a is the attempt that was chosen.
-func (c *Course) count(g *Grade, st stage, choice policy.Choice, a *Grade, several bool) {
+// count adds the points of an installment to a grade, and explains them. a is the attempt that was chosen.
+func (c *Course) count(g *Grade, inst installment, choice policy.Choice, a *Grade, several bool) {
 	g.Final, g.LateDays = round(g.Final+choice.Final), g.LateDays+choice.Days
-	for _, part := range st.parts {
+	for _, part := range inst.parts {
 		points, _ := c.capped(a.Tests, []string{part})
 		kept := partPoints{round(points * c.late().Kept(choice.Days-choice.Free)), round(points * c.late().Kept(choice.Days))}
 		g.counted = append(g.counted, countedPart{part, a.attempt, kept})
 	}
 	step := func(t i18n.Text) {
 		if several {
-			t = i18n.Sprintf("%s: %s", "%s：%s", strings.Join(st.parts, ", "), t)
+			t = i18n.Sprintf("%s: %s", "%s：%s", strings.Join(inst.parts, ", "), t)
 		}
 		g.Steps = append(g.Steps, t)
 	}
 	if all := g.student.Attempts; len(all) > 1 {
-		points, _ := new(Course).capped(a.Tests, st.parts)
+		points, _ := new(Course).capped(a.Tests, inst.parts)
 		step(i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
 			slices.Index(all, a.attempt)+1, twoDecimals(points)))
 	}
-	points, caps := c.capped(a.Tests, st.parts)
+	points, caps := c.capped(a.Tests, inst.parts)
 	g.Steps = append(g.Steps, caps...)
 	if _, caps = c.cappedTotal(a.Tests, points, a.Max); !several {
 		g.Steps = append(g.Steps, caps...)
 	}
-	if due := st.dues[choice.Attempt]; !due.Equal(st.regular) {
+	if due := inst.dues[choice.Attempt]; !due.Equal(inst.regular) {
 		g.Extension = later(g.Extension, due)
 		step(i18n.Sprintf("extension until %s", "延期至 %s", c.clock(due)))
 	}

@@ -22,13 +22,13 @@ type LiveProgress struct {
 
 	mu     sync.Mutex
 	at     grader.Progress
-	since  time.Time // when the stage began
+	since  time.Time // when the phase began
 	failed int
 	named  bool // a failure has been printed
 	shown  bool // a line stands on the terminal and must be erased
 	tick   int
 	logs   bool      // see Log
-	logged time.Time // when Log wrote its last line, or the stage began
+	logged time.Time // when Log wrote its last line, or the phase began
 }
 
 // Start starts to show a grading's progress. live says that status is a terminal.
@@ -131,7 +131,7 @@ func (u *LiveProgress) draw() {
 
 // line says how far the work is.
 func (u *LiveProgress) line() string {
-	line := u.r.stage(u.at)
+	line := u.r.phase(u.at)
 	switch {
 	case u.at.Total > 0:
 		line += fmt.Sprintf("  %d/%d", u.at.Done, u.at.Total)
@@ -147,32 +147,32 @@ func (u *LiveProgress) line() string {
 	return line
 }
 
-// stage returns a stage's name in the report's language.
-func (r *Report) stage(p grader.Progress) string {
+// phase returns a phase's name in the report's language.
+func (r *Report) phase(p grader.Progress) string {
 	switch p.Stage {
 	case string(build.StageCheck):
-		return r.m.stageCheck
+		return r.m.phaseCheck
 	case string(build.StageLibrary), string(build.StageDebugLibrary):
-		return r.m.stageLibrary
+		return r.m.phaseLibrary
 	case string(build.StageSelfTest):
-		return r.m.stageSelfTest
+		return r.m.phaseSelfTest
 	case string(build.StageBuild):
-		return r.m.stageBuild
+		return r.m.phaseBuild
 	case string(build.StageCompile):
-		return r.m.stageCompile
+		return r.m.phaseCompile
 	case grader.StageTest:
-		return r.m.stageTest
+		return r.m.phaseTest
 	case grader.StageHunt:
-		return r.m.stageHunt
+		return r.m.phaseHunt
 	case grader.StageShrink:
-		return fmt.Sprintf(r.m.stageShrink, p.Actions)
+		return fmt.Sprintf(r.m.phaseShrink, p.Actions)
 	}
 	return p.Stage
 }
 
 // FindingCauses shows the verdict while grader.FindCauses runs, so that nobody has to wait for it.
 func (u *LiveProgress) FindingCauses(res *grader.Result) {
-	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.r.m.stageCause, u.r.failed(res))})
+	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.r.m.phaseCause, u.r.failed(res))})
 }
 
 // Stop erases the line. It may be called more than once.

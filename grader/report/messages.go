@@ -7,8 +7,8 @@ type messages struct {
 	period string // between two sentences
 
 	// Progress.
-	stageCheck, stageLibrary, stageSelfTest, stageBuild, stageCompile, stageTest, stageHunt string
-	stageShrink                                                                             string // %d: actions left
+	phaseCheck, phaseLibrary, phaseSelfTest, phaseBuild, phaseCompile, phaseTest, phaseHunt string
+	phaseShrink                                                                             string // %d: actions left
 	libraryNote                                                                             string
 	failedSoFar                                                                             string // count
 
@@ -43,7 +43,7 @@ type messages struct {
 	panicAfter string // test, place
 	seeLine    string // place, function
 	sameStep   string // places
-	stageCause string // the verdict
+	phaseCause string // the verdict
 
 	// Points.
 	part, tests, points, total    string
@@ -88,14 +88,14 @@ type messages struct {
 var english = messages{
 	comma: ", ", period: ". ",
 
-	stageCheck:    "reading your files",
-	stageLibrary:  "compiling Go's standard library for WebAssembly",
-	stageSelfTest: "testing this Go release",
-	stageBuild:    "compiling your code",
-	stageCompile:  "compiling to machine code",
-	stageTest:     "testing",
-	stageHunt:     "running random scenarios",
-	stageShrink:   "shrinking the scenario, %d actions left",
+	phaseCheck:    "reading your files",
+	phaseLibrary:  "compiling Go's standard library for WebAssembly",
+	phaseSelfTest: "testing this Go release",
+	phaseBuild:    "compiling your code",
+	phaseCompile:  "compiling to machine code",
+	phaseTest:     "testing",
+	phaseHunt:     "running random scenarios",
+	phaseShrink:   "shrinking the scenario, %d actions left",
 	libraryNote:   "This is the first run with this Go release, so grade compiles Go's standard library for WebAssembly. That takes half a minute, once.",
 	failedSoFar:   "%d failed",
 
@@ -134,7 +134,7 @@ var english = messages{
 	panicAfter: "In %s, a panic at %s follows such a step.",
 	seeLine:    " See %s, in %s.",
 	sameStep:   "The run also has such a step at %s.",
-	moreCauses: "and %d more", moreAt: "and %d more: %s", stageCause: "%s. Looking for the cause",
+	moreCauses: "and %d more", moreAt: "and %d more: %s", phaseCause: "%s. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:    "PASSED  %s of %s points",
@@ -196,14 +196,14 @@ var english = messages{
 var chinese = messages{
 	comma: "，", period: "。",
 
-	stageCheck:    "读取代码",
-	stageLibrary:  "为 WebAssembly 编译 Go 标准库",
-	stageSelfTest: "检查这个 Go 版本",
-	stageBuild:    "编译你的代码",
-	stageCompile:  "编译成机器码",
-	stageTest:     "测试",
-	stageHunt:     "运行随机场景",
-	stageShrink:   "缩减场景，还剩 %d 个动作",
+	phaseCheck:    "读取代码",
+	phaseLibrary:  "为 WebAssembly 编译 Go 标准库",
+	phaseSelfTest: "检查这个 Go 版本",
+	phaseBuild:    "编译你的代码",
+	phaseCompile:  "编译成机器码",
+	phaseTest:     "测试",
+	phaseHunt:     "运行随机场景",
+	phaseShrink:   "缩减场景，还剩 %d 个动作",
 	libraryNote:   "首次使用这个 Go 版本，需要为 WebAssembly 编译 Go 标准库，大约半分钟，只有这一次。",
 	failedSoFar:   "%d 项失败",
 
@@ -237,7 +237,7 @@ var chinese = messages{
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
 	seeLine:    "请看 %s（%s 中）。",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",
-	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", stageCause: "%s。正在查找原因",
+	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", phaseCause: "%s。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:    "通过  %s 分（满分 %s）",

@@ -90,7 +90,7 @@ func (s source) stub(method, results string) source {
 
 // fixtures returns all programs, except for the hostile submissions of package batch.
 func fixtures(t *testing.T) []fixture {
-	list := slices.Concat(correctPrograms(t), raftStages(), serviceStages(), plantedBugs(t))
+	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t))
 	for _, f := range list {
 		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || f.lab == "kvraft" && f.bug == nil) {
 			f.name, f.onReference = f.name+"-on-reference", true
@@ -139,8 +139,8 @@ func namesIn(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-// raftStages returns correct servers whose authors have not begun a part yet.
-func raftStages() (list []fixture) {
+// unfinishedRafts returns correct servers whose authors have not begun a part yet.
+func unfinishedRafts() (list []fixture) {
 	for _, style := range []struct {
 		name  string
 		files source
@@ -155,20 +155,20 @@ func raftStages() (list []fixture) {
 		noDisk := noSnapshots.stub(`Raft\) (persist|save)`, "")
 		noLog := noDisk.stub(`Raft\) Start`, "-1, 0, false")
 		list = append(list,
-			stage(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
-			stage(style.name, noDisk, "persistence", "compaction"),
-			stage(style.name, noSnapshots, "compaction"))
+			unfinished(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
+			unfinished(style.name, noDisk, "persistence", "compaction"),
+			unfinished(style.name, noSnapshots, "compaction"))
 	}
 	return list
 }
 
-// stage returns a program that lacks the code for some parts. Its name begins with that of its lab.
-func stage(name string, files source, lacks ...string) fixture {
+// unfinished returns a program that lacks the code for some parts. Its name begins with that of its lab.
+func unfinished(name string, files source, lacks ...string) fixture {
 	lab, _, _ := strings.Cut(name, "-")
 	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, lacks: lacks}
 }
 
-func serviceStages() []fixture {
+func unfinishedServices() []fixture {
 	noSnapshots := []string{`\w+\.maxraftstate > 0`, "false"}
 	kv := source(correctKV).with(noSnapshots...)
 	// It has no timeouts, remembers no client, and takes any entry at its index for its own.
@@ -185,17 +185,17 @@ func serviceStages() []fixture {
 		"_, v, _ := sck.Get(changeTo(next.Num)); sck.Put(changeTo(next.Num), next.String(), v)",
 		`sck\.Put\(current, next\.String\(\), version\)`, "_, version, _ = sck.Get(current); $0")
 	return []fixture{
-		stage("kv", trusting, "faults", "snapshots"),
-		stage("kv", kv, "snapshots"),
-		stage("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
-		stage("kvsrv", noRetries, "faults"),
-		stage("kvlock", noRetries, "loss"),
-		stage("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
-		stage("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
-		stage("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
-		stage("shardkv-2024", source(correctShards).with(`(Clerk\) Get\(key string\) string) \{.*`, `$1 { return "" }`), "shards"),
-		stage("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing"),
-		stage("shardkv-2025", noFencing, "fencing"),
+		unfinished("kv", trusting, "faults", "snapshots"),
+		unfinished("kv", kv, "snapshots"),
+		unfinished("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
+		unfinished("kvsrv", noRetries, "faults"),
+		unfinished("kvlock", noRetries, "loss"),
+		unfinished("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
+		unfinished("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
+		unfinished("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
+		unfinished("shardkv-2024", source(correctShards).with(`(Clerk\) Get\(key string\) string) \{.*`, `$1 { return "" }`), "shards"),
+		unfinished("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing"),
+		unfinished("shardkv-2025", noFencing, "fencing"),
 	}
 }
 
