@@ -2,6 +2,7 @@ package script_test
 
 import (
 	"errors"
+	"math"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -11,24 +12,33 @@ import (
 )
 
 func TestBuiltInLabsAreValid(t *testing.T) {
-	l, err := script.Load(labs.Raft(), labs.Named)
-	if err != nil {
-		t.Fatal(err)
-	}
-	sum := 0.0
-	for _, p := range l.Parts {
-		for _, x := range p.Tests {
-			sum += x.Points
-			if x.Title.Zh == x.Title.En || x.Doc == "" && !strings.Contains(x.Pos, "star") {
-				t.Errorf("%s/%s: expected a title in English and Chinese", p.Name, x.Name)
+	for _, name := range labs.Names {
+		t.Run(name, func(t *testing.T) {
+			files, _ := labs.Named(name)
+			l, err := script.Load(files, labs.Named)
+			if err != nil {
+				t.Fatal(err)
 			}
-			if l.Source(x.Pos) == "" {
-				t.Errorf("%s/%s: no source at %s", p.Name, x.Name, x.Pos)
+			sum := 0.0
+			for _, p := range l.Parts {
+				for _, x := range p.Tests {
+					sum += x.Points
+					if x.Title.Zh == x.Title.En || x.Doc == "" && !strings.Contains(x.Pos, "star") {
+						t.Errorf("%s/%s: expected a title in English and Chinese", p.Name, x.Name)
+					}
+					if l.Source(x.Pos) == "" {
+						t.Errorf("%s/%s: no source at %s", p.Name, x.Name, x.Pos)
+					}
+				}
 			}
-		}
-	}
-	if sum < 99.999 || sum > 100.001 {
-		t.Errorf("the tests' points add up to %g, expected 100", sum)
+			want := 100.0
+			if name == "shardkv" { // no year has all its parts
+				want = 140
+			}
+			if math.Abs(sum-want) > 0.001 {
+				t.Errorf("the tests' points add up to %g, expected %g", sum, want)
+			}
+		})
 	}
 }
 
