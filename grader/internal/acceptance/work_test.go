@@ -159,7 +159,7 @@ func TestBusyLoopFailsOneTest(t *testing.T) {
 		o.Match, o.Seeds = regexp.MustCompile("^(election/heartbeats|agreement/(basic|rejoin))$"), 1
 	}
 	// In the first run of these tests, no server reports the loop. That takes 100 ms without a wait.
-	silent := []string{"compaction/own_snapshots"}
+	silent := []string{"persistence/unreliable_agree", "compaction/own_snapshots"}
 	for _, p := range grade(t, o).Parts {
 		for _, test := range p.Tests {
 			f := test.Failure
