@@ -22,8 +22,9 @@ let edge: Awaited<ReturnType<typeof start>>;
 let control: import('miniflare').Miniflare;
 let controlURL: URL;
 // Connections are used again, as browsers do: a request that is answered too
-// early would otherwise harm only itself.
-const agent = new Agent({ keepAlive: true });
+// early would otherwise harm only itself. The agent drops an idle connection before the
+// engine does, so that no request meets one that is just closing.
+const agent = new Agent({ keepAlive: true, timeout: 1000 });
 
 /** The engine tells of each broken request, at length. */
 const silent = (...streams: import('node:stream').Readable[]): void => {
