@@ -52,6 +52,7 @@ func run(pass *analysis.Pass) (any, error) {
 		canSkip: make(map[ast.Stmt]bool),
 	}
 	c.buffered, c.unbuffered = findChannels(pass)
+	c.findBufferedParameters()
 	c.findWaits()
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
@@ -214,6 +215,36 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 		delete(buffered, o)
 	}
 	return buffered, unbuffered
+}
+
+// findBufferedParameters adds the parameters that get only buffered channels. A function may pass its
+// own parameter on, also to itself.
+func (c *checker) findBufferedParameters() {
+	info := c.pass.TypesInfo
+	arguments := make(map[types.Object][]types.Object) // by parameter; nil is an unknown channel
+	for _, f := range c.pass.Files {
+		for n := range ast.Preorder(f) {
+			call, ok := n.(*ast.CallExpr)
+			if !ok || c.callee(call) == nil {
+				continue
+			}
+			params := c.callee(call).Signature().Params()
+			for i, arg := range call.Args[:min(len(call.Args), params.Len())] {
+				if from := channel(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
+					arguments[params.At(i)] = append(arguments[params.At(i)], from)
+				}
+			}
+		}
+	}
+	mayWait := func(ch types.Object) bool { return !c.buffered[ch] }
+	for again := true; again; {
+		again = false
+		for param, from := range arguments {
+			if !c.buffered[param] && !c.unbuffered[param] && !slices.ContainsFunc(from, mayWait) {
+				c.buffered[param], again = true, true
+			}
+		}
+	}
 }
 
 // madeChannel reports whether e is a call of make for a channel. A buffer whose size is not a

@@ -194,7 +194,8 @@ func (c *checker) meansNoReply(cond ast.Expr) bool {
 }
 
 // stateField returns the field that e is, or is an element of, as the code writes it. It returns ""
-// if the field's struct has no mutex, or if the field contains a time, which belongs to no term.
+// if the field's struct has no mutex, or if the field contains a time, which belongs to no term. The
+// Persister doesn't count either, because saving the current state is right in every term.
 func (c *checker) stateField(e ast.Expr) string {
 	e = ast.Unparen(e)
 	if ix, ok := e.(*ast.IndexExpr); ok {
@@ -214,7 +215,7 @@ func (c *checker) stateField(e ast.Expr) string {
 	}
 
 	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
-	if owner == nil || !lock.HasMutex(owner) {
+	if owner == nil || !lock.HasMutex(owner) || strings.HasSuffix(c.pass.TypesInfo.TypeOf(sel.X).String(), ".Persister") {
 		return ""
 	}
 	return types.ExprString(e)

@@ -140,3 +140,30 @@ func (rf *Raft) positional() {
 	d.ch <- 1 // want `rf.mu is held while waiting for a receiver on d.ch`
 	rf.mu.Unlock()
 }
+
+func (rf *Raft) collect() {
+	votes := make(chan bool, 5)
+	go rf.retry(votes)
+	go rf.answer(nil)
+	go rf.answerEither(votes)
+	go rf.answerEither(make(chan bool))
+}
+
+func (rf *Raft) retry(votes chan bool) {
+	go rf.retry(votes)
+	rf.answer(votes)
+}
+
+func (rf *Raft) answer(votes chan bool) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if votes != nil {
+		votes <- true
+	}
+}
+
+func (rf *Raft) answerEither(votes chan bool) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	votes <- true // want `rf.mu is held while waiting for a receiver on votes`
+}

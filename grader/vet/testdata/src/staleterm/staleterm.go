@@ -170,3 +170,21 @@ func (rf *Raft) helperIsNotEnough(peer int, args *Args) {
 	}
 	rf.matchIndex[peer] = args.Prev // want `rf.matchIndex is changed after the RPC at line [0-9]+`
 }
+
+type Persister struct {
+	mu    sync.Mutex
+	state []byte
+}
+
+func (ps *Persister) Save(state []byte) { ps.state = state }
+
+func (rf *Raft) savesFirst(ps *Persister, peer int, args *Args) {
+	reply := &Reply{}
+	if !rf.send(peer, args, reply) {
+		return
+	}
+	defer ps.Save(nil)
+	if rf.term == args.Term {
+		rf.matchIndex[peer] = args.Prev
+	}
+}
