@@ -173,8 +173,10 @@ func expand(t *testing.T, b []byte) []byte {
 
 // hostileCourse has limits that stop what is meant to be stopped soon.
 func hostileCourse() *Course {
-	return &Course{Limits: LimitRules{Work: 4000, CPU: Duration{40 * time.Second}, Time: Duration{10 * time.Minute}, Memory: "1GiB"}}
+	return &Course{Limits: LimitRules{Work: 4000, CPU: Duration{*cpuLimitFlag}, Time: Duration{10 * time.Minute}, Memory: "1GiB"}}
 }
+
+var cpuLimitFlag = flag.Duration("cpulimit", 40*time.Second, "stop a hostile submission after this much CPU `time`")
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
