@@ -3,6 +3,7 @@ package script
 import (
 	"errors"
 	"fmt"
+	"math"
 	"sort"
 
 	"go.starlark.net/starlark"
@@ -294,17 +295,25 @@ func (r *runner) mSleep(a call) (starlark.Value, error) {
 // mUntil waits until all events up to and including a time have happened.
 func (r *runner) mUntil(a call) (starlark.Value, error) {
 	var t duration
-	if err := a.unpack("t", &t); err != nil {
+	steps := uint64(math.MaxUint64)
+	if err := a.unpack("t", &t, "steps?", &steps); err != nil {
 		return nil, err
 	}
 	// Waiting until t would continue too early, because further events may happen at time t. This
 	// event only makes sure that the clock gets there.
 	r.cluster.At(sim.Time(t), func() {})
 	_, err := r.wait(sim.Never, func() bool {
-		return r.cluster.Now() >= sim.Time(t) &&
-			r.cluster.Next() > sim.Time(t)
+		return r.cluster.Now() >= sim.Time(t) && (r.cluster.Next() > sim.Time(t) || r.steps() >= steps)
 	})
 	return starlark.None, err
+}
+
+// steps returns how many steps all nodes have taken.
+func (r *runner) steps() (sum uint64) {
+	for n := range r.cluster.Nodes() {
+		sum += r.cluster.Stats(n).Steps
+	}
+	return sum
 }
 
 func (r *runner) mSpawn(a call) (starlark.Value, error) {

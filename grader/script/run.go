@@ -58,6 +58,12 @@ type CallRecorder interface {
 	End(at sim.Time)
 }
 
+// A resumeRecorder is a CallRecorder that also learns when a thread continues. midway says that further events
+// of that time are still to come, so only the number of the nodes' steps identifies the moment.
+type resumeRecorder interface {
+	Resume(at sim.Time, steps uint64, midway bool)
+}
+
 // Reseed gives the network, the timers and the test's random choices another seed at time At.
 type Reseed struct {
 	At   sim.Time
@@ -352,6 +358,9 @@ func (r *runner) pick() *thread {
 }
 
 func (r *runner) resume(th *thread) {
+	if rec, ok := r.recorder.(resumeRecorder); ok {
+		rec.Resume(r.cluster.Now(), r.steps(), r.cluster.Next() == r.cluster.Now())
+	}
 	th.ready = nil
 	r.running = th
 	th.next()

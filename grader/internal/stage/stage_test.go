@@ -319,7 +319,7 @@ func TestStories(t *testing.T) {
 
 	t.Run("a test continues as a story", func(t *testing.T) {
 		for i, r := range must(p.Runs(grader.Spec{Seeds: 1})) {
-			if testing.Short() && i%24 != 0 && r.Test != "duels" {
+			if testing.Short() && i%24 != 0 && r.Test != "duels" && r.Test != "unreliable_agree" {
 				continue
 			}
 			check(s.Watch(r.Part, r.Test, r.Seed, sim.Never, 500*sim.Second))

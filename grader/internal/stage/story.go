@@ -25,10 +25,15 @@ type Story struct {
 // A Gesture happens after all events up to its time. Its line is an action of package action, or a line of
 // a test that doesn't wait: c.METHOD(...). Nodes are called S0, S1, C0 and so on, and the group "all" is
 // every server. A story selects a message only as #K, and has no timeOut, work, set or wait.
+//
+// A test can also act between two events of the same time. A gesture c.until(...) then names that moment, and
+// the test's lines follow it without waiting.
 type Gesture struct {
 	At   sim.Time `json:"at"`
 	Line string   `json:"line"`
 }
+
+func (g Gesture) waits() bool { return strings.HasPrefix(g.Line, "c.until(") }
 
 // setupOf returns the Setup of a story with the settings of a scenario.
 func setupOf(sc hunt.Scenario) string {
@@ -71,11 +76,14 @@ func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) +
 // nextLines returns the lines of a test that wait for a gesture's time and make it, after earlier gestures.
 func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 	lines, err := translate(g.Line, t)
+	if g.waits() {
+		return lines, err
+	}
 	for _, e := range slices.Backward(earlier) {
 		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
 			break
 		}
-		if strings.HasPrefix(e.Line, "c.gather(") { // waiting would end it
+		if e.waits() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would end the gathering
 			return lines, err
 		}
 	}
@@ -239,7 +247,11 @@ func (tr *translation) operate(a action.Action) {
 }
 
 // callLog turns what a test does to the cluster into gestures. It is a script.CallRecorder.
-type callLog struct{ gestures []Gesture }
+type callLog struct {
+	gestures []Gesture
+	moment   Gesture // waits for the moment at which the test acts; empty if a gesture's time is enough
+	named    Gesture // the last moment among the gestures
+}
 
 // faults are the methods of a cluster that change it without waiting.
 var faults = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
@@ -249,9 +261,25 @@ var faults = []string{"crash", "restart", "crash_on", "disarm", "hold", "interce
 func (l *callLog) Begin(sim.Time, string) {}
 func (l *callLog) End(sim.Time)           {}
 
+// Resume notes the moment at which a thread of the test continues.
+func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
+	switch {
+	case midway:
+		l.moment = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
+	case l.named.waits() && l.named.At == at:
+		l.moment = Gesture{at, untilLine(at)}
+	default:
+		l.moment = Gesture{}
+	}
+}
+
 func (l *callLog) Line(at sim.Time, line string) {
 	method, _, _ := strings.Cut(strings.TrimPrefix(line, "c."), "(")
-	if slices.Contains(faults, method) || strings.HasSuffix(line, "wait = False)") {
-		l.gestures = append(l.gestures, Gesture{at, line})
+	if !slices.Contains(faults, method) && !strings.HasSuffix(line, "wait = False)") {
+		return
 	}
+	if l.moment.waits() && l.moment.At == at && l.moment != l.named {
+		l.gestures, l.named = append(l.gestures, l.moment), l.moment
+	}
+	l.gestures = append(l.gestures, Gesture{at, line})
 }
