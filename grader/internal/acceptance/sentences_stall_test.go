@@ -37,6 +37,19 @@ var stallSentences = []causeSentence{
 			c.require(reply != nil && reply.method == method && c.won(reply.Peer, term-1, c.time), "it has answered its leader")
 			c.require(wholeMilliseconds(c.time-reply.T) == ms, "that was so long ago")
 		}},
+	{"leader-stands", "Server # leads term #, and a majority answers it. But it starts an election.",
+		func(c *claim, server, term int) {
+			c.changes("goes from leader to candidate", func(old, now *serverState) bool {
+				return old.leads && old.term == term && !now.leads && now.term == term+1 && now.vote == server
+			})
+			answering := map[int]bool{server: true}
+			for _, m := range c.messages {
+				if m.Peer == server && m.request != nil && m.term() == term && m.arrivedBy(c.time) && c.time-m.T < sim.Second {
+					answering[m.Node] = true
+				}
+			}
+			c.require(2*len(answering) > c.servers, "a majority has answered in the last second")
+		}},
 	{"not-asked", "Server # asks server # for its vote in term #, but it doesn't ask server # before the term ends.",
 		func(c *claim, server, asked, term, other int) {
 			c.sends(func(m *rpcMessage) bool { return m.forVote() && m.Peer == asked && m.term() == term })

@@ -119,6 +119,10 @@ var (
 		"The election timer lasts several heartbeats, and each timeout begins a new term. Restart it when the "+
 			"current leader calls, when you grant a vote, and when you start an election (Figure 2).",
 		"选举超时应为心跳间隔的数倍，每次超时都开始一个新任期。收到现任领导者的请求、投出一票或发起选举时，才重置定时器（图 2）。")
+	hintLeaderTimer = i18n.New(
+		"Only followers and candidates start elections (Figure 2). Nobody sends heartbeats to the leader, so it must "+
+			"ignore its election timer.",
+		"只有跟随者和候选人才会发起选举（图 2）。没有人给领导者发心跳，所以它必须忽略自己的选举定时器。")
 	hintRandom = i18n.New(
 		"Draw a new timeout for each election, from a range of a few hundred milliseconds. Servers must not draw "+
 			"the same numbers (§5.2).",

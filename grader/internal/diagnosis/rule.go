@@ -68,7 +68,8 @@ var wrongSteps = []*rule{
 // lead to those after it.
 var stalls = []*rule{
 	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
-	commitIgnored, notApplied, notCommitted, sameRequest, notSent, silentLeader, earlyElection, stepsDown, slowBackUp, sentAgain,
+	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
+	slowBackUp, sentAgain,
 }
 
 // tapeRules are those that the replay of a tape checks.

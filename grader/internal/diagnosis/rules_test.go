@@ -127,6 +127,11 @@ var ruleCases = []struct {
 		s.wait(either(wrong, 40, 400))
 		s.send(2, 1, s.stand(2, 2))
 	}},
+	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
+		s.replicate(0, 2)
+		s.wait(either(wrong, 40, 1000))
+		s.send(0, 1, s.stand(0, 2))
+	}},
 	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
 		args := s.stand(1, 2)
 		s.send(1, 2, args)
