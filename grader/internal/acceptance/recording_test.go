@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -57,6 +58,27 @@ func TestRecordingChangesNoRun(t *testing.T) {
 			s.Match, s.Seed = regexp.MustCompile("^"+part+"/"+test+"$"), seed
 		}
 		compare(b.Name, s)
+	}
+}
+
+func TestMessageIsInFlightUntilItsStep(t *testing.T) {
+	t.Parallel()
+	rec, err := setup{Dir: "testdata/correct"}.mustBuild(t).Record(t.Context(), grader.Run{Part: "election", Test: "initial", Seed: 1}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	arrivals := 0
+	for n, step := range rec.Steps {
+		if !strings.Contains(step.Cause.En, "AppendEntries") {
+			continue
+		}
+		arrivals++
+		if !slices.ContainsFunc(rec.InFlight(n), func(m grader.Message) bool { return m.To == step.Server }) {
+			t.Fatalf("step %d is %q, but no message is on its way to server %d before it", n+1, step.Cause.En, step.Server)
+		}
+	}
+	if arrivals == 0 {
+		t.Error("no step handles AppendEntries")
 	}
 }
 
