@@ -116,7 +116,7 @@ func Load(dir fs.FS) ([]Bug, error) {
 }
 
 // Parse reads one bug. Its comment is made of lines "key: value", one for each
-// of title, breaks, part, area, source, needs and properties (a list with
+// of title, breaks, part, area, source and properties (a list with
 // commas), and lab unless it is the Raft lab; its sections are "1/file", "1/old", "1/new", "2/file" and so on.
 func Parse(name string, data []byte) (Bug, error) {
 	b := Bug{Name: name}
