@@ -26,6 +26,7 @@ type Recording struct {
 	test     *script.Test
 	initial  [][]host.Field // of each server, before the first step
 	messages []sentMessage
+	decoder  *diagnosis.Messages
 }
 
 // A Message is on its way between two nodes.
@@ -39,6 +40,7 @@ type Message struct {
 // sentMessage knows the steps between which a message was on its way.
 type sentMessage struct {
 	Message
+	body     []byte // decoded for Detail only when the message is shown, which most never are
 	id       uint64
 	from, to int // numbers of steps; to is -1 if the message never arrived
 }
@@ -48,6 +50,7 @@ func (r *Recording) InFlight(n int) []Message {
 	var out []Message
 	for _, m := range r.messages {
 		if m.from <= n && (m.to < 0 || m.to > n) {
+			m.Detail = r.decoder.Fields(m.body)
 			out = append(out, m.Message)
 		}
 	}
@@ -185,7 +188,7 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 	rec.follow()
 	return &Recording{
 		Outcome: out, Test: testResult(t, out), Steps: rec.steps,
-		program: p, test: t, initial: rec.initial, messages: rec.sent,
+		program: p, test: t, initial: rec.initial, messages: rec.sent, decoder: rec.messages,
 	}, rec.dump, nil
 }
 
@@ -223,7 +226,7 @@ func (r *recorder) Watch(rec *sim.Record) {
 		if sim.MsgKind(rec.Term) == sim.MsgReply {
 			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
 		}
-		r.sent = append(r.sent, sentMessage{Message{rec.Node, rec.Peer, rec.T, what, r.messages.Fields(rec.Data)}, rec.ID, len(r.steps), -1})
+		r.sent = append(r.sent, sentMessage{Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what}, rec.Data, rec.ID, len(r.steps), -1})
 	case sim.RecReceive, sim.RecDrop:
 		for i := len(r.sent) - 1; i >= 0; i-- {
 			if r.sent[i].id == rec.ID {
