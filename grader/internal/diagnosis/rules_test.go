@@ -129,8 +129,14 @@ var ruleCases = []struct {
 	}},
 	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
-		s.wait(either(wrong, 40, 1000))
+		s.wait(either(wrong, 40, 200))
 		s.send(0, 1, s.stand(0, 2))
+	}},
+	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
+		s.replicate(0, 2)
+		if args := s.stand(0, 2); wrong { // a leader that steps down and keeps its vote has the same variables
+			s.send(0, 1, args)
+		}
 	}},
 	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
 		args := s.stand(1, 2)

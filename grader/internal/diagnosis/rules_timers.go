@@ -49,17 +49,19 @@ var leaderStands = &rule{
 		stands := r.Vote != "" && s.vote == int64(s.id) && s.term == old.term+1
 		// A leader that has lost its majority may give up in this way.
 		if old.leads && !s.leads && stands && r.answeredLately(s, old.term) {
-			r.note(s, s.at, r.wrote(s, r.Term, whole), "Server %d leads term %d, and a majority answers it. But it starts an election.",
-				"服务器 %d 是任期 %d 的领导者，多数派也在回复它，它却发起了选举。", old.term)
+			at := s.at
+			r.note(s, at, r.wrote(s, r.Term, whole), "Server %d leads term %d, and a majority answers it. But it starts an election.",
+				"服务器 %d 是任期 %d 的领导者，多数派也在回复它，它却发起了选举。", old.term,
+			).healed = func() bool { return s.candidacy(old.term+1) == nil || r.longAgo(at) } // it may only have kept its old vote
 		}
 	},
 }
 
-// answeredLately reports whether a leader has just heard from a majority that is in its term.
+// answeredLately reports whether a leader has heard from a majority in its term, within the shortest election timeout.
 func (r *replay) answeredLately(s *server, term int64) bool {
 	return r.majority(s, func(peer *server) bool {
 		c := s.links[peer.id].returned
-		return c != nil && c.term() == term && c.Reply().Term.Is(term) && r.age(c.Returned) < longSilence
+		return c != nil && c.term() == term && c.Reply().Term.Is(term) && r.age(c.Returned) < shortestTimeout
 	})
 }
 
