@@ -231,7 +231,7 @@ func (r *recorder) Watch(rec *sim.Record) {
 		for i := len(r.sent) - 1; i >= 0; i-- {
 			if r.sent[i].id == rec.ID {
 				r.sent[i].to = len(r.steps)
-				if rec.T > r.sent[i].Sent { // it was still on its way after the last step
+				if rec.T > r.sent[i].Sent && rec.T >= r.from { // it was still on its way after the last step
 					r.sent[i].to++
 				}
 				break
