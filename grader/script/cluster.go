@@ -292,7 +292,8 @@ func (r *runner) mSleep(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mUntil waits until all events up to and including a time have happened.
+// mUntil waits until all events up to and including a time have happened. With steps, it continues at that
+// time as soon as the nodes have taken so many.
 func (r *runner) mUntil(a call) (starlark.Value, error) {
 	var t duration
 	steps := uint64(math.MaxUint64)
@@ -303,8 +304,10 @@ func (r *runner) mUntil(a call) (starlark.Value, error) {
 	// event only makes sure that the clock gets there.
 	r.cluster.At(sim.Time(t), func() {})
 	_, err := r.wait(sim.Never, func() bool {
-		return r.cluster.Now() >= sim.Time(t) && (r.cluster.Next() > sim.Time(t) || r.steps() >= steps)
+		next := r.cluster.Next()
+		return next > sim.Time(t) || next == sim.Time(t) && r.steps() >= steps
 	})
+	r.cluster.SkipTo(sim.Time(t))
 	return starlark.None, err
 }
 

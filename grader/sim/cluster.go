@@ -548,6 +548,9 @@ func (c *Cluster) RunUntil(t Time) {
 	c.now = max(c.now, t)
 }
 
+// SkipTo moves the clock forward to time t without processing any event. It stops at the next event's time.
+func (c *Cluster) SkipTo(t Time) { c.now = max(c.now, min(t, c.Next())) }
+
 // Close stops all servers and frees their resources. The cluster cannot be used afterwards.
 func (c *Cluster) Close() {
 	for i := range c.nodes {

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/internal/stage"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -314,6 +315,21 @@ func TestStories(t *testing.T) {
 		must(s.Act(fmt.Sprint("dropMessage ", sent.ID)))
 		if got := play(s, s.Story(end), sent.T, sent.T).Trace.Records; got[len(got)-1].Kind != sim.RecDrop || got[len(got)-1].ID != sent.ID {
 			t.Errorf("the story ends with %+v", got[len(got)-1])
+		}
+	})
+
+	t.Run("a gesture can come before the events of its time", func(t *testing.T) {
+		isReceive := func(r sim.Record) bool { return r.Kind == sim.RecReceive }
+		first := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, isReceive)]
+		story := s.NewStory(3, 1)
+		story.Gestures = []stage.Gesture{
+			{At: first.T, Line: fmt.Sprintf("c.until(%s, steps = 0)", script.DurationText(first.T))},
+			{At: first.T, Line: fmt.Sprintf("c.crash(%d)", first.Node)},
+		}
+		// Its message is already in flight when the story begins to wait.
+		got := play(s, story, first.T, first.T).Trace.Records
+		if len(got) == 0 || got[0].Kind != sim.RecCrash || got[0].T != first.T || slices.ContainsFunc(got, isReceive) {
+			t.Errorf("want a crash at %d before the message arrives, got %+v", first.T, got)
 		}
 	})
 

@@ -83,7 +83,7 @@ func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
 			break
 		}
-		if e.waits() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would end the gathering
+		if e.waits() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would miss that moment, or end the gathering
 			return lines, err
 		}
 	}
@@ -250,7 +250,7 @@ func (tr *translation) operate(a action.Action) {
 type callLog struct {
 	gestures []Gesture
 	moment   Gesture // waits for the moment at which the test acts; empty if a gesture's time is enough
-	named    Gesture // the last moment among the gestures
+	named    Gesture // the last c.until among the gestures
 }
 
 // faults are the methods of a cluster that change it without waiting.
