@@ -8,11 +8,12 @@ import (
 )
 
 // runAll runs the plan on several workers and adds the outcomes, except for those that are
-// already known. An outcome may stay nil if the verdict doesn't depend on it.
+// already known. An outcome may stay nil if the verdict doesn't depend on it. The error of such a run
+// doesn't count either, because other workers might never have begun that run.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
 	o.progress(Progress{Stage: StageTest, Done: s.done, Total: len(pl.runs)})
-	err := inParallel(o.workers(), len(s.order), func(n int) error {
+	inParallel(o.workers(), len(s.order), func(n int) error {
 		needed, stop := context.WithCancel(ctx)
 		defer stop()
 		i := s.begin(n, stop)
@@ -22,15 +23,16 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 			t := pl.tests[pl.runs[i].test].Test
 			out, err = p.run(needed, t, pl.runs[i].seed, runOptions{fuel: pl.spec.runFuel(t)})
 		}
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
 		if needed.Err() != nil {
-			out, err = nil, ctx.Err()
+			out, err = nil, nil
 		}
-		if err == nil {
-			s.end(i, out)
-		}
-		return err
+		s.end(i, out, err)
+		return nil
 	})
-	return cmp.Or(ctx.Err(), err)
+	return cmp.Or(ctx.Err(), s.firstError())
 }
 
 // A schedule hands runs to the workers, and stops those that the verdict turns out not to need.
@@ -41,6 +43,7 @@ type schedule struct {
 
 	mu       sync.Mutex
 	outcomes []*Outcome
+	errs     []error        // by run
 	order    []int          // the runs whose outcomes weren't known
 	begun    int            // no run from order[begun] on has begun
 	running  map[int]func() // stops a run
@@ -54,7 +57,7 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 	order := slices.DeleteFunc(pl.order(), func(i int) bool { return outcomes[i] != nil })
 	return &schedule{
 		plan: pl, options: o, outcomes: outcomes, order: order, done: len(pl.runs) - len(order), tests: len(pl.tests),
-		running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
+		errs: make([]error, len(pl.runs)), running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
 	}
 }
 
@@ -76,15 +79,22 @@ func (s *schedule) isPointless(run int) bool {
 	return test >= s.tests || ended && run > last
 }
 
-// end takes the outcome of a run, or nil if it was stopped.
-func (s *schedule) end(run int, out *Outcome) {
+// end takes the outcome of a run or its error, or neither if it was stopped.
+func (s *schedule) end(run int, out *Outcome, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.running, run)
-	s.outcomes[run] = out
+	if err != nil {
+		out = nil
+	}
+	s.outcomes[run], s.errs[run] = out, err
 	s.done++
 	progress := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs)}
-	if out != nil && out.Failure != nil && !s.isPointless(run) {
+	switch {
+	case s.isPointless(run):
+	case err != nil:
+		s.lastRun[s.plan.runs[run].test] = run
+	case out != nil && out.Failure != nil:
 		progress.Failed = s.fail(run, out)
 	}
 	s.tests = s.plan.testsToRun(s.outcomes)
@@ -94,6 +104,16 @@ func (s *schedule) end(run int, out *Outcome) {
 		}
 	}
 	s.options.progress(progress)
+}
+
+// firstError returns the first error, in the lab's order, of a run that the verdict needs.
+func (s *schedule) firstError() error {
+	for run, err := range s.errs {
+		if err != nil && !s.isPointless(run) {
+			return err
+		}
+	}
+	return nil
 }
 
 // fail notes a failing run. It returns its test, unless that has failed before.

@@ -3,8 +3,11 @@ package grader
 import (
 	"context"
 	"regexp"
+	"strings"
 	"testing"
+	"testing/fstest"
 	"testing/synctest"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -41,4 +44,35 @@ func TestPointlessRunIsStopped(t *testing.T) {
 			t.Errorf("%s with %d skipped runs, expected a failure with one", test.Status, test.SkippedRuns)
 		}
 	})
+}
+
+// The second run has a mistake in the test, but one worker would never begin it.
+func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
+	lab, err := ReadLab(fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
+		"p.star":   {Data: []byte("part('p', points = 1)\ndef t(c):\n    c.wait_leader()\n    fail('a mistake')\ntest(t)\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, failFast := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			p := Reference(lab)
+			start := p.start
+			p.start = func(ctx context.Context, r Run, limit int64) (sim.Factory, func() int64) {
+				if r.Seed == 2 {
+					return start(ctx, r, limit)
+				}
+				time.Sleep(time.Second) // until the second run has ended
+				return func(int, int, uint64) sim.Server { return silent{} }, func() int64 { return 0 }
+			}
+			r, err := Grade(t.Context(), p, Spec{Seeds: 2, FailFast: failFast}, Options{Workers: 2})
+			if failFast && (err != nil || r.Status != Failed) {
+				t.Errorf("got the error %v, expected the failure of the first run", err)
+			}
+			if !failFast && (err == nil || !strings.Contains(err.Error(), "a mistake")) {
+				t.Errorf("got the error %v, expected the mistake in the second run", err)
+			}
+		})
+	}
 }
