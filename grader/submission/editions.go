@@ -79,7 +79,8 @@ type evidence struct {
 	imports   []string
 	persister bool     // it declares type Persister
 	makeTakes bool     // Make takes a *Persister without a package
-	noDisk    bool     // Make takes three parameters, and the last is a chan ApplyMsg
+	ownMsg    bool     // the last parameter of Make is a chan ApplyMsg without a package
+	noDisk    bool     // that is its third parameter
 	indexOnly bool     // ApplyMsg has the field Index, and no CommandValid
 	save      bool     // Persister has a method Save
 	methods   []string // of Raft
@@ -120,7 +121,8 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 					e.save = e.save || decl.Name.Name == "Save"
 				case decl.Recv == nil && decl.Name.Name == "Make":
 					params := decl.Type.Params
-					e.noDisk = params.NumFields() == 3 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
+					e.ownMsg = params.NumFields() > 0 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
+					e.noDisk = e.ownMsg && params.NumFields() == 3
 					for _, p := range decl.Type.Params.List {
 						if star, ok := p.Type.(*ast.StarExpr); ok {
 							id, ok := star.X.(*ast.Ident)
@@ -244,7 +246,8 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 	if e.noDisk {
 		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
 	}
-	if !e.makeTakes && (!e.persister || e.uses("raftapi") != "") {
+	movedPersister := l.main.name == raftPackage && e.ownMsg && e.uses("tester1")+e.uses("tester")+e.uses("raftapi") == ""
+	if !e.makeTakes && !movedPersister && (!e.persister || e.uses("raftapi") != "") {
 		tester, api := e.uses("tester1"), e.uses("raftapi")
 		switch {
 		case l.main.name != raftPackage && e.uses("labrpc") != "" && tester+api+e.uses("tester")+e.uses("kvapi") == "":
