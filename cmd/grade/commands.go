@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -66,6 +67,10 @@ func (c *cli) init(dir string) error {
 	if err != nil {
 		return errNoSkeleton(err)
 	}
+	if !hasSkeleton(lab, skeleton) {
+		return i18n.Errorf("the lab %s has no skeleton. Run grade in a folder that has its package %s, such as a checkout of the course",
+			"实验 %s 没有代码骨架。请在含有 package %s 的文件夹里运行 grade，例如课程的代码仓库", lab.Name, lab.Packages[0])
+	}
 	if err := os.CopyFS(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
 	}
@@ -92,6 +97,13 @@ func (c *cli) init(dir string) error {
 	c.print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    grade --lab %s %s\n",
 		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n", first, strings.Join(below, ", "), cd, quote(c.lab), part.Name)
 	return nil
+}
+
+// hasSkeleton reports whether a skeleton is the lab's own, or at least has the package that students write.
+func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
+	_, noOwn := fs.Stat(lab.Files(), "skeleton.txtar")
+	_, noPackage := fs.Stat(skeleton, lab.Packages[0])
+	return noOwn == nil || noPackage == nil
 }
 
 // mustBeEmpty returns an error for a folder with other files than hidden ones.
