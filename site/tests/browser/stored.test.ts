@@ -209,7 +209,7 @@ describe('release 47a1d1d5', () => {
       await page.locator('.playground > .notice').first().innerText(),
       r.links.playground.includes(`#r1.${ENGINE}.`) ? /replays exactly/ : /made by another version/,
     );
-    assert.match((await page.locator('.node.down').textContent())!, /S1/);
+    assert.match((await page.locator('.node.down .name').textContent())!, /S1/);
     assert.deepEqual(errors, []);
     await page.close();
   });

@@ -109,6 +109,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   );
   assert.match(await opened.page.locator('.raftlab-player').innerText(), /选举安全性/);
   // Servers have the numbers that the report's sentences have.
+  await opened.page.locator('.node .name').nth(2).waitFor();
   assert.deepEqual((await opened.page.locator('.node .name').allTextContents()).sort(), ['S0', 'S1', 'S2']);
   assert.deepEqual(opened.errors, []);
 });
