@@ -255,6 +255,15 @@ func TestDumpShowsLockHolders(t *testing.T) {
 	}
 }
 
+func TestDumpForgetsReleasedLocks(t *testing.T) {
+	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1)
+	d.start("term")
+	d.request("dump", 0, nil)
+	if d.want("goroutine"); strings.Contains(d.text(), "held since") {
+		t.Errorf("the dump has a lock that nobody holds:\n%s", d.text())
+	}
+}
+
 func TestServiceAppliesAndTakesSnapshots(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	d := drive(t, m, sim.BootInfo{Config: wire.ServerConfig{SnapshotEvery: 3}}, 1)
