@@ -253,6 +253,7 @@ func (c *Checker) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecTick, sim.RecReceive, sim.RecCallFailed, sim.RecRequest:
 		c.own.step(r, s.leader)
+		c.votes.step(r.Node)
 	}
 	switch r.Kind {
 	case sim.RecBoot:

@@ -12,11 +12,15 @@ type votes struct {
 	told    [][]uint64 // told[a][b] is the latest message from a that b had received, as far as a knows
 	carries []uint64   // by message: what its sender had heard from its receiver
 	seen    []uint64   // by server: the latest message when its status last changed
+	settled []uint64   // by server: seen, as it was before its current step
 	since   []uint64   // by server: all messages that it has sent in its term are later than this one
 }
 
 func newVotes(n int) votes {
-	v := votes{n: n, heard: make([][]uint64, n), told: make([][]uint64, n), seen: make([]uint64, n), since: make([]uint64, n)}
+	v := votes{
+		n: n, heard: make([][]uint64, n), told: make([][]uint64, n),
+		seen: make([]uint64, n), settled: make([]uint64, n), since: make([]uint64, n),
+	}
 	for i := range n {
 		v.heard[i], v.told[i] = make([]uint64, n), make([]uint64, n)
 	}
@@ -42,13 +46,17 @@ func (v *votes) receive(at, from int, id uint64) {
 }
 
 // boot notes that a server starts anew.
-func (v *votes) boot(at int) { v.seen[at], v.since[at] = v.last, v.last }
+func (v *votes) boot(at int) { v.seen[at], v.settled[at], v.since[at] = v.last, v.last, v.last }
+
+// step notes that a server begins a step.
+func (v *votes) step(at int) { v.settled[at] = v.seen[at] }
 
 // observe notes a change of a server's status. The server may have begun a new term at any time
-// since the last change.
+// since the last change in an earlier step. A change in the same step doesn't count, because other
+// goroutines can send messages between GetState's answer and its report.
 func (v *votes) observe(at int, newTerm bool) {
 	if newTerm {
-		v.since[at] = v.seen[at]
+		v.since[at] = v.settled[at]
 	}
 	v.seen[at] = v.last
 }
