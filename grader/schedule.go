@@ -8,8 +8,8 @@ import (
 )
 
 // runAll runs the plan on several workers and adds the outcomes, except for those that are
-// already known. An outcome may stay nil if the verdict doesn't depend on it. The error of such a run
-// doesn't count either, because other workers might never have begun that run.
+// already known. An outcome may stay nil if the verdict doesn't depend on it. That run's error is
+// ignored too, because with fewer workers the run might never start.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
 	o.progress(Progress{Stage: StageTest, Done: s.done, Total: len(pl.runs)})
@@ -97,13 +97,26 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	case out != nil && out.Failure != nil:
 		progress.Failed = s.fail(run, out)
 	}
-	s.tests = s.plan.testsToRun(s.outcomes)
+	s.tests = min(s.plan.testsToRun(s.outcomes), s.testsUntilError())
 	for other, stop := range s.running {
 		if s.isPointless(other) {
 			stop()
 		}
 	}
 	s.options.progress(progress)
+}
+
+// testsUntilError returns the number of tests up to the first one that an error has left without a verdict.
+func (s *schedule) testsUntilError() int {
+	for i, t := range s.plan.tests {
+		if _, ended := s.lastRun[i]; !ended {
+			continue
+		}
+		if before, complete := s.plan.decisive(i, s.outcomes); !complete && s.errs[t.first+len(before)] != nil {
+			return i + 1
+		}
+	}
+	return len(s.plan.tests)
 }
 
 // firstError returns the first error, in the lab's order, of a run that the verdict needs.

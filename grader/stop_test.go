@@ -76,3 +76,26 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 		})
 	}
 }
+
+func TestErrorStopsLaterTests(t *testing.T) {
+	lab, err := ReadLab(fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
+		"p.star":   {Data: []byte("part('p', points = 1)\ndef a(c):\n    fail('a mistake')\ndef b(c):\n    pass\ntest(a)\ntest(b)\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		p := Reference(lab)
+		start := p.start
+		p.start = func(ctx context.Context, r Run, limit int64) (sim.Factory, func() int64) {
+			if r.Test == "b" {
+				<-ctx.Done()
+			}
+			return start(ctx, r, limit)
+		}
+		if _, err := Grade(t.Context(), p, Spec{Seeds: 1}, Options{Workers: 2}); err == nil || !strings.Contains(err.Error(), "a mistake") {
+			t.Errorf("got the error %v, expected the mistake in the first test", err)
+		}
+	})
+}
