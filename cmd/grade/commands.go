@@ -101,9 +101,9 @@ func (c *cli) init(dir string) error {
 
 // hasSkeleton reports whether a skeleton is the lab's own, or at least has the package that students write.
 func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
-	_, noOwn := fs.Stat(lab.Files(), "skeleton.txtar")
-	_, noPackage := fs.Stat(skeleton, lab.Packages[0])
-	return noOwn == nil || noPackage == nil
+	_, ownErr := fs.Stat(lab.Files(), "skeleton.txtar")
+	_, packageErr := fs.Stat(skeleton, lab.Packages[0])
+	return ownErr == nil || packageErr == nil
 }
 
 // mustBeEmpty returns an error for a folder with other files than hidden ones.

@@ -208,7 +208,7 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 		return err
 	}
 	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
-		fmt.Fprint(c.humanOutput(), c.tr("\nThe reference passes, but the lab has a mistake: a test relies on more than its part lists in uses.\n",
+		fmt.Fprint(c.humanOutput(), c.tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that is missing from its part's uses.\n",
 			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
 		return exitWith(exitFailed)
 	}

@@ -12,7 +12,7 @@ type votes struct {
 	told    [][]uint64 // told[a][b] is the latest message from a that b had received, as far as a knows
 	carries []uint64   // by message: what its sender had heard from its receiver
 	seen    []uint64   // by server: the latest message when its status last changed
-	settled []uint64   // by server: seen, as it was before its current step
+	settled []uint64   // by server: the value of seen when its current step began
 	since   []uint64   // by server: all messages that it has sent in its term are later than this one
 }
 

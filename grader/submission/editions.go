@@ -80,7 +80,7 @@ type evidence struct {
 	persister bool     // it declares type Persister
 	makeTakes bool     // Make takes a *Persister without a package
 	ownMsg    bool     // the last parameter of Make is a chan ApplyMsg without a package
-	noDisk    bool     // that is its third parameter
+	noDisk    bool     // Make takes three parameters, and the last is a chan ApplyMsg
 	indexOnly bool     // ApplyMsg has the field Index, and no CommandValid
 	save      bool     // Persister has a method Save
 	methods   []string // of Raft

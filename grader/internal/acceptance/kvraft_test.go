@@ -285,7 +285,7 @@ func TestHistoryIsShort(t *testing.T) {
 	}
 }
 
-// In about one run of fifty, the leader changes right after the last write. The others can't apply that write
+// In about one run in fifty, the leader changes right after the last write. The others can't apply that write
 // until there is another request.
 func TestRSMMayChangeLeaderAfterLastWrite(t *testing.T) {
 	t.Parallel()
