@@ -284,16 +284,3 @@ func TestHistoryIsShort(t *testing.T) {
 		t.Errorf("expected the last Append and a Get, found %+v", f)
 	}
 }
-
-// In about one run in fifty, the leader changes right after the last write. The others can't apply that write
-// until there is another request.
-func TestRSMMayChangeLeaderAfterLastWrite(t *testing.T) {
-	t.Parallel()
-	r := grade(t, setup{
-		Dir: ".", Files: checkout("kvraft2026")(t), Lab: labNamed(t, "kvraft").Files(),
-		Match: regexp.MustCompile("^rsm/lossy$"), Seed: 280, Seeds: 30,
-	})
-	if f := r.Parts[0].Tests[0].Failure; f != nil {
-		t.Errorf("seed %d: %v", f.Seed, f.Message)
-	}
-}

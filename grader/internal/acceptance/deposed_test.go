@@ -1,0 +1,30 @@
+package acceptance
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+)
+
+// With some of these seeds, the leader is deposed right after the test's last command. The next leader need not
+// commit that command until there is another one, so the test must not just wait for it.
+func TestLeaderMayChangeAfterLastCommand(t *testing.T) {
+	t.Parallel()
+	all := fixtures(t)
+	for _, x := range []struct {
+		program, test string
+		first         uint64
+	}{
+		{"correct/kvraft-2026", "rsm/lossy", 280},
+		{"bugs/vote-resets-no-timer", "agreement/concurrent", 240},
+	} {
+		f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == x.program })]
+		r := grade(t, setup{
+			Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(),
+			Match: regexp.MustCompile("^" + x.test + "$"), Seed: x.first, Seeds: 30,
+		})
+		if e := r.Parts[0].Tests[0].Failure; e != nil {
+			t.Errorf("%s, %s, seed %d: %v", x.program, x.test, e.Seed, e.Message)
+		}
+	}
+}
