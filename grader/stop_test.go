@@ -46,15 +46,22 @@ func TestPointlessRunIsStopped(t *testing.T) {
 	})
 }
 
-// The second run has a mistake in the test, but one worker would never begin it.
-func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
+// labWith returns a lab whose only part has these tests.
+func labWith(t *testing.T, tests string) *Lab {
+	t.Helper()
 	lab, err := ReadLab(fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
-		"p.star":   {Data: []byte("part('p', points = 1)\ndef t(c):\n    c.wait_leader()\n    fail('a mistake')\ntest(t)\n")},
+		"p.star":   {Data: []byte("part('p', points = 1)\n" + tests)},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return lab
+}
+
+// The second run has a mistake in the test, but one worker would never begin it.
+func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
+	lab := labWith(t, "def t(c):\n    c.wait_leader()\n    fail('a mistake')\ntest(t)\n")
 	for _, failFast := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			p := Reference(lab)
@@ -78,13 +85,7 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 }
 
 func TestErrorStopsLaterTests(t *testing.T) {
-	lab, err := ReadLab(fstest.MapFS{
-		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
-		"p.star":   {Data: []byte("part('p', points = 1)\ndef a(c):\n    fail('a mistake')\ndef b(c):\n    pass\ntest(a)\ntest(b)\n")},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	lab := labWith(t, "def a(c):\n    fail('a mistake')\ndef b(c):\n    pass\ntest(a)\ntest(b)\n")
 	synctest.Test(t, func(t *testing.T) {
 		p := Reference(lab)
 		start := p.start

@@ -2,7 +2,6 @@ package acceptance
 
 import (
 	"regexp"
-	"slices"
 	"testing"
 )
 
@@ -10,17 +9,15 @@ import (
 // commit that command until there is another one, so the test must not just wait for it.
 func TestLeaderMayChangeAfterLastCommand(t *testing.T) {
 	t.Parallel()
-	all := fixtures(t)
 	for _, x := range []struct {
-		program, test string
-		first         uint64
+		program, lab, test string
+		first              uint64
 	}{
-		{"correct/kvraft-2026", "rsm/lossy", 280},
-		{"bugs/vote-resets-no-timer", "agreement/concurrent", 240},
+		{"correct/kvraft-2026", "kvraft", "rsm/lossy", 280},
+		{"bugs/vote-resets-no-timer", "raft", "agreement/concurrent", 240},
 	} {
-		f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == x.program })]
 		r := grade(t, setup{
-			Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(),
+			Dir: ".", Files: programNamed(t, x.program), Lab: labNamed(t, x.lab).Files(),
 			Match: regexp.MustCompile("^" + x.test + "$"), Seed: x.first, Seeds: 30,
 		})
 		if e := r.Parts[0].Tests[0].Failure; e != nil {
