@@ -43,6 +43,9 @@ var examples = map[string][]example{
 	"registers a type with `labgob` only after it has read its snapshot": {{name: "kv-registers-late", lab: "kvraft"}},
 	"leads in term 0, because it starts `currentTerm` at -1":             {{name: "starts-before-term-zero"}},
 	"takes half of the servers for a majority":                           {{name: "half-is-majority"}},
+	"doesn't reset its election timer for InstallSnapshot":               {{name: "bugs/snapshot-resets-no-timer"}},
+	"adds its own data to the saved snapshot":                            {{name: "wraps-snapshot"}},
+	"saves its role, and goes on leading after a restart":                {{name: "leads-after-restart"}},
 }
 
 // Each row of the table of differences has an example, which fails exactly the tests that the row names.

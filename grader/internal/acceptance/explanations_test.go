@@ -60,7 +60,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		},
 		{
 			name: "persist-without-snapshot", run: "compaction/installed", seed: 1,
-			message: "an installed snapshot was lost in a crash", hint: "A snapshot replaces the beginning of the log",
+			message: "after a crash, the service did not get the installed snapshot back", hint: "A snapshot replaces the beginning of the log",
 			steps: []string{"server 1 restarts"},
 			log:   []string{"enters term 4", "Snapshot Integrity violated"},
 		},
