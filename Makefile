@@ -265,10 +265,14 @@ serve: site ## build the website and serve it on this machine
 edge: site ## build the Worker and the website for Cloudflare: bin/edge
 	@sh .ci/rebuild bin/edge 'npm run edge'
 
-.PHONY: screenshots
-screenshots: site ## take pictures of the pages, on desktop and phone, light and dark: bin/screenshots
-	sh .ci/chromium
+# The website's scripts use the native cluster to prepare runs.
+.PHONY: replay
+replay:
 	$(GO) build -o bin/ ./wasm/cluster/replay
+
+.PHONY: screenshots
+screenshots: site replay ## take pictures of the pages, on desktop and phone, light and dark: bin/screenshots
+	sh .ci/chromium
 	cd site && npm run --silent screenshots
 
 .PHONY: edge-dev
@@ -333,25 +337,24 @@ bench: ## compare the speed of gradings with BASE=REVISION: correct servers of t
 
 .PHONY: bench-batch
 bench-batch: ## grade 200 submissions: rate, growth, memory; MINUTES=10 stops early, the next run continues
-	$(GO) test -count=1 -timeout 0 -v -run '^TestBenchBatch$$' ./grader/batch -bench '$(CURDIR)/bin/bench-batch' -minutes $(or $(MINUTES),600)
+	$(GO) test -count=1 -timeout 0 -v -run '^TestBenchBatch$$' ./grader/batch -folder '$(CURDIR)/bin/bench-batch' -minutes $(or $(MINUTES),600)
 
 .PHONY: bench-core
 bench-core: ## the core compared with etcd/raft and hashicorp/raft, and simulation speed
 	cd raft/bench && $(GO) run .
 
 .PHONY: bench-page
-bench-page: site ## the coding pages: downloads, seconds to a verdict and to a type error, the live cluster
+bench-page: site replay ## the coding pages: downloads, seconds to a verdict and to a type error, the live cluster
 	sh .ci/chromium
 	cd site && npm run --silent bench:page
 
 .PHONY: bench-edge
-bench-edge: edge ## the Worker's routes compared with a hello-world Worker, and its size
+bench-edge: edge replay ## the Worker's routes compared with a hello-world Worker, and its size
 	cd site && npm run --silent bench:edge
 
 .PHONY: measure-page
-measure-page: site ## the website's size, frames per second, and simulation speed
+measure-page: site replay ## the website's size, frames per second, and simulation speed
 	sh .ci/chromium
-	$(GO) build -o bin/ ./wasm/cluster/replay
 	cd site && npm run measure
 
 .PHONY: lighthouse

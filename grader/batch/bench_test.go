@@ -56,7 +56,7 @@ type point struct {
 }
 
 var (
-	benchDir     = flag.String("bench", "", "measure a batch of 200 submissions and keep the results in `DIR`; run it again to continue")
+	benchDir     = flag.String("folder", "", "measure a batch of 200 submissions and keep the results in `DIR`; run it again to continue")
 	benchMinutes = flag.Float64("minutes", 600, "stop the measurement after `N` minutes")
 )
 
