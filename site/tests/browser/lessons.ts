@@ -79,11 +79,32 @@ async function start(page: Page, id: string): Promise<Locator> {
   return task;
 }
 
+/** Opens a challenge, and leaves its cluster waiting. */
+async function openChallenge(page: Page, id: string): Promise<Locator> {
+  await ready(page, `[data-task="${id}"]`);
+  await page.waitForSelector(`[data-of="${id}"][data-cluster=on]`);
+  return page.locator(`[data-task="${id}"]`);
+}
+
+/** Returns a function that tells whether the element has shown the text since, however briefly. */
+async function watchFor(element: Locator, text: string): Promise<() => Promise<boolean>> {
+  const state = await element.evaluateHandle((e, text) => {
+    const state = { seen: false };
+    const look = () => (state.seen ||= e.textContent.includes(text));
+    new MutationObserver(look).observe(e, { childList: true, subtree: true });
+    return state;
+  }, text);
+  return () => state.evaluate((s) => s.seen);
+}
+
 /** Solves tasks of a lesson by asking for help with each action. The learner takes some ms for each. */
 export async function askForHelp(site: Site, name: string, ids: string[], pause = 0): Promise<void> {
   const { page, errors } = await site.open(`lessons/${name}/`);
   for (const id of ids) {
-    const task = await start(page, id);
+    // A challenge can depend on the moment of its first action, such as just before a heartbeat.
+    const { challenge } = lessonOf(name).tasks.find((t) => t.id === id)!;
+    const task = await (challenge ? openChallenge(page, id) : start(page, id));
+    const gaveUp = await watchFor(task, lessonMessages('en').stuck);
     await task.locator('summary').click();
     const help = task.locator('button:enabled', { hasText: 'Show the next action' });
     const next = page.locator('.lesson-stage button.now');
@@ -101,6 +122,7 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
         .catch(() => undefined);
     }
     assert.match((await task.locator('h3').textContent()) ?? '', /with help/);
+    assert.equal(await gaveUp(), false, `${name} ${id} was called lost, and then solved`);
   }
   assert.deepEqual(errors, []);
   await page.close();
