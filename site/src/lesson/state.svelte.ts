@@ -242,7 +242,8 @@ class LessonState {
     const before = actions[n - 1];
     const last = done.at(-1);
     if (!a) {
-      this.stuck = this.time > (last?.at ?? 0) + PATIENCE;
+      const finalWait = (timed(task.solution.at(-1)!).at - before!.at) * 1e6;
+      this.stuck = this.time > (last?.at ?? 0) + finalWait + PATIENCE;
       return '';
     }
     const due = before && last ? last.at + (a.at - before.at) * 0.9e6 : a.at * 0.9e6;
