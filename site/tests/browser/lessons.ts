@@ -101,7 +101,7 @@ async function watchFor(element: Locator, text: string): Promise<() => Promise<b
 export async function askForHelp(site: Site, name: string, ids: string[], pause = 0): Promise<void> {
   const { page, errors } = await site.open(`lessons/${name}/`);
   for (const id of ids) {
-    // A challenge can depend on the moment of its first action, such as just before a heartbeat.
+    // A challenge's solution can fail if it starts at another moment, such as just before a heartbeat.
     const { challenge } = lessonOf(name).tasks.find((t) => t.id === id)!;
     const task = await (challenge ? openChallenge(page, id) : start(page, id));
     const gaveUp = await watchFor(task, lessonMessages('en').stuck);
@@ -122,7 +122,7 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
         .catch(() => undefined);
     }
     assert.match((await task.locator('h3').textContent()) ?? '', /with help/);
-    assert.equal(await gaveUp(), false, `${name} ${id} was called lost, and then solved`);
+    assert.equal(await gaveUp(), false, `${name} ${id} said "Start again" on the way`);
   }
   assert.deepEqual(errors, []);
   await page.close();
