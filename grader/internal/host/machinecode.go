@@ -5,6 +5,7 @@ package host
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -36,7 +37,7 @@ func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
 		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
-		functions := filepath.Join(opt.CacheDir, "last.functions")
+		functions := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x.functions", hashOfImports(wasm)))
 		return &codeCache{read: []string{module, functions}, module: module, functions: functions}
 	case opt.Functions != "" && opt.Trusted:
 		return &codeCache{functions: opt.Functions}
@@ -44,6 +45,26 @@ func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 		return &codeCache{read: []string{opt.Functions}}
 	}
 	return nil
+}
+
+// hashOfImports returns a hash of a module's types and imports. Modules can share functions only if these are equal.
+// With one file for each hash, a skeleton or a service doesn't replace the functions of a Raft.
+func hashOfImports(wasm []byte) []byte {
+	const header, customSection, importSection = 8, 0, 2
+	h := sha256.New()
+	// Sections are ordered by their number, except that custom ones may stand anywhere.
+	for rest := wasm[min(header, len(wasm)):]; len(rest) > 0 && rest[0] <= importSection; {
+		size, n := binary.Uvarint(rest[1:])
+		if n <= 0 || size > uint64(len(rest)-1-n) {
+			break // wazero will refuse the module
+		}
+		end := 1 + n + int(size)
+		if rest[0] != customSection {
+			h.Write(rest[:end])
+		}
+		rest = rest[end:]
+	}
+	return h.Sum(nil)
 }
 
 // use calls compile with a folder for wazero's cache.

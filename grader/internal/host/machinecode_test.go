@@ -3,6 +3,7 @@
 package host
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -45,6 +46,55 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 		}
 		e.close()
 	}
+}
+
+// withType returns a module of storing with one more type, so that it shares no functions with the others.
+func withType(wasm []byte) []byte {
+	return bytes.Replace(wasm, []byte{1, 4, 1, 0x60, 0, 0}, []byte{1, 8, 2, 0x60, 0, 0, 0x60, 1, 0x7f, 0}, 1)
+}
+
+func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
+	dir := t.TempDir()
+	compile := func(wasm []byte) (kept []string) {
+		e, err := newEngine(t.Context(), [32]byte{}, func() ([]byte, error) { return wasm, nil }, &Options{CacheDir: dir, MemoryPages: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.close()
+		files, _ := filepath.Glob(filepath.Join(dir, "*.functions"))
+		for _, file := range files {
+			b, _ := os.ReadFile(file)
+			kept = append(kept, string(b))
+		}
+		return kept
+	}
+	first := compile(storing(wasmPage))
+	if first == nil {
+		t.Skip("this wazero keeps no functions")
+	}
+	both := compile(withType(storing(wasmPage)))
+	if len(both) != 2 || !slices.Contains(both, first[0]) {
+		t.Fatalf("another kind of module must add a file and leave the first one. There are %d", len(both))
+	}
+	if again := compile(storing(wasmPage + 8)); !slices.Equal(again, both) {
+		t.Error("a module of the first kind has changed the files")
+	}
+}
+
+func FuzzHashOfImports(f *testing.F) {
+	wasm := storing(wasmPage)
+	for n := range wasm {
+		f.Add(wasm[:n])
+	}
+	f.Add(slices.Concat(wasm[:9], bytes.Repeat([]byte{0xff}, 9), []byte{1}))
+	f.Fuzz(func(t *testing.T, wasm []byte) {
+		// Go writes its build ID into a custom section before the types.
+		header := min(8, len(wasm))
+		withID := slices.Concat([]byte("\x00asm\x01\x00\x00\x00"), []byte{0, 3, 2, 'i', 'd'}, wasm[header:])
+		if !bytes.Equal(hashOfImports(wasm), hashOfImports(withID)) {
+			t.Error("a custom section changes the hash")
+		}
+	})
 }
 
 func TestOnlyTrustedModulesWriteSharedFunctions(t *testing.T) {
