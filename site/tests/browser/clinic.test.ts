@@ -1,4 +1,4 @@
-// A case of the bug clinic up to its repair. coding.test.ts compiles one, and tests/long
+// A case of the bug clinic up to its repair. coding-grading.test.ts compiles one, and tests/long
 // solves all.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';

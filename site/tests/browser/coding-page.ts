@@ -1,5 +1,6 @@
-// The one page that all tests of coding.test.ts use, because the compiler takes long to start.
-import { after, before } from 'node:test';
+// Gives each test of a file a coding page in a fresh profile, so that no test depends on an earlier one.
+import assert from 'node:assert/strict';
+import { after, afterEach, beforeEach } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { Cli } from '../unit/studio.ts';
 import { openSite, type Site } from './browser.ts';
@@ -7,16 +8,17 @@ import { openSite, type Site } from './browser.ts';
 export const cli = new Cli();
 export let site: Site;
 export let page: Page;
-export let errors: string[];
+let errors: string[];
 
-before(async () => {
+beforeEach(async () => {
   site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
   ({ page, errors } = await site.open('code/election/'));
   await page.locator('.live .node').first().waitFor();
 });
-after(async () => {
-  await site?.close();
-  cli.close();
+afterEach(async () => {
+  await site.close();
+  assert.deepEqual(errors, []);
 });
+after(() => cli.close());
 
 export const button = (name: string | RegExp): Locator => page.getByRole('button', { name, exact: true });

@@ -1,6 +1,6 @@
 // The scenes of all steps, the end of a chapter, and the end of the path.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { loadPath } from '../../src/steps/load.ts';
 import { openSite, type Site } from '../browser/browser.ts';
@@ -12,21 +12,30 @@ let page: Page;
 let errors: string[];
 let steps: ReturnType<typeof onSteps>;
 
-before(async () => {
+beforeEach(async () => {
   site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
   ({ page, errors } = await site.open('steps/'));
   steps = onSteps(page);
 });
-after(() => site?.close());
+afterEach(async () => {
+  await site.close();
+  assert.deepEqual(errors, []);
+});
 
-for (const { number, name, solution } of path.steps)
-  test(`the cluster shows the problem of step ${number}, and no longer once it is solved`, async () => {
+test('each step’s solution ends its problem, and together they pass the last step', async () => {
+  for (const { number, name, solution } of path.steps) {
     await steps.open(name);
-    assert.equal(await steps.scene(), 'done');
+    assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
     await page.locator('.prompt.problem').waitFor();
     await steps.write(solution);
-    assert.equal(await steps.scene(), 'missed');
-  });
+    assert.equal(await steps.scene(), 'missed', `the problem of step ${number} is gone`);
+  }
+
+  await steps.fromWorkingCode(); // the learner's own code stays in the first draft
+  await steps.draft(0);
+  await steps.check();
+  assert.equal(await steps.act(), 'You have written every step');
+});
 
 /** A step, a part of its solution, what replaces that part, and what the scene may then say. */
 const MISTAKES: [string, string, string, RegExp?][] = [
@@ -65,13 +74,6 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await home.close();
 });
 
-test('the code that was written step by step passes the last step', async () => {
-  await steps.open('install');
-  await steps.draft(0);
-  await steps.check();
-  assert.equal(await steps.act(), 'You have written every step');
-});
-
 test('the finished Raft survives everything, and its link runs the same code', async () => {
   await steps.open('exam-compaction');
   await steps.fromWorkingCode();
@@ -84,5 +86,4 @@ test('the finished Raft survives everything, and its link runs the same code', a
   await page.getByText('This is someone else’s code').waitFor();
   await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
   assert.deepEqual(await steps.files(), files);
-  assert.deepEqual(errors, []);
 });

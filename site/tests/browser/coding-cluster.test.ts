@@ -1,4 +1,4 @@
-// The learner's own code as a live cluster, on a laptop's screen. The tests tell one story.
+// The learner's own code as a live cluster, on a laptop's screen.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -6,7 +6,7 @@ import type { Locator } from 'playwright-core';
 import { GRADE } from '../tools.ts';
 import { saved } from './browser.ts';
 import { folder, PART_1, paste, restaged, root, run, stepTo, txtar, use } from './coding.ts';
-import { button, cli, errors, page } from './coding-page.ts';
+import { button, cli, page } from './coding-page.ts';
 
 const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();
@@ -21,6 +21,16 @@ async function inView(what: Locator): Promise<void> {
       ),
   );
   assert.ok(share > 0.95, `${share} of ${what} is in view`);
+}
+
+/** Writes a correct part 1, crashes the first leader, and stops when the next one is elected. */
+async function replaceTheLeader(): Promise<void> {
+  await paste(page, PART_1);
+  await stepTo(page, /leader/);
+  await leader().click();
+  await button('Crash').click();
+  await page.locator('.node.down').waitFor();
+  await stepTo(page, /leader/);
 }
 
 test('the editor opens at the first TODO, next to the skeleton’s five servers', async () => {
@@ -47,6 +57,7 @@ test('a correct part 1 elects a leader, and another one after a crash', async ()
 });
 
 test('a message leads to its handler, and a variable to its last change', async () => {
+  await replaceTheLeader();
   await stepTo(page, /votes for .* 1/, 'ArrowLeft');
   await page.locator('.raftlab-player').press('ArrowLeft');
   await page.locator('.message:has(.ballot)').first().dispatchEvent('click');
@@ -65,7 +76,7 @@ test('a message leads to its handler, and a variable to its last change', async 
 });
 
 test('after an edit the story plays again, and one click leads from its difference to the code', async () => {
-  await page.getByRole('tab', { name: 'Task' }).click();
+  await replaceTheLeader();
   await paste(page, `${PART_1}\n// A harmless edit.\n`);
   await page.locator('.notes .same').waitFor();
   await page.locator('.node.down').waitFor();
@@ -168,5 +179,4 @@ test('the clients of a service take operations', async () => {
     await stepTo(page, /^C0 gets/);
     await page.locator('.live [hidden] span', { hasText: answer }).waitFor({ state: 'attached' });
   }
-  assert.deepEqual(errors, []);
 });
