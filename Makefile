@@ -12,12 +12,12 @@ export GOTOOLCHAIN = local
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
-SITE_TESTS = test-site test-pages test-coding test-browser test-edge test-page-long
-GO_TESTS = test-go test-docs test-go-all test-grader test-batch test-verdicts verdicts hostile golden \
-	seeds power rates renamed hunts mutants combinations
+SITE_TESTS = test-tour test-site test-browser test-edge test-page-long
+GO_TESTS = test-go test-docs test-cmd test-go-all test-grader test-batch test-verdicts test-renamed test-toolchains \
+	timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
 # These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
-FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak timings
+FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
@@ -29,16 +29,21 @@ export GOCACHE := $(shell $(GO) env GOCACHE)
 $(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
 BIG_CACHE = -ldflags=-X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
 
-ACCEPTANCE = $(GO) test $(BIG_CACHE) -count=1 -timeout 0 ./grader/internal/acceptance
+# Go's test cache doesn't see the files that a test hands to another program, so it stays off. lint runs go vet.
+GO_TEST = $(GO) test $(BIG_CACHE) -count=1 -vet=off -timeout 0
+ACCEPTANCE = $(GO_TEST) ./grader/internal/acceptance
+
+# Runs two targets at a time, and continues after a failure. Both need the patched wazero, so list it as a prerequisite.
+IN_PAIRS = $(MAKE) --no-print-directory -j2 -k
 
 # The targets that help lists.
-EVERYDAY = build install grade serve test test-go test-site test-all soak lint fmt golden verdicts bench clean help-all
+EVERYDAY = build install grade serve test test-go test-site test-all test-matrix soak lint fmt golden verdicts bench clean help-all
 
 .PHONY: help help-all
 help: ## list the main targets
-	@for t in $(EVERYDAY); do printf '  %-10s ' $$t; sed -n "s/^$$t:.*## //p" Makefile; done
+	@for t in $(EVERYDAY); do printf '  %-12s ' $$t; sed -n "s/^$$t:.*## //p" Makefile; done
 help-all: ## list all targets
-	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z0-9-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
 
 ## The command
 
@@ -61,12 +66,43 @@ grade: build ## grade the two bundled servers, a correct one and one with a bug
 	@echo
 	@echo 'Both verdicts are as expected.'
 
-## Quick tests: every feature once. They skip what has passed with the same inputs, unless ALL=1.
+## Quick tests: those that compile no server, and two tours
 
-# Both lanes need the patched wazero, so it is written before they start.
 .PHONY: test
-test: bin/wazero/go.work ## lint, and the quick tests that a change can affect; ALL=1 runs them all
-	@sh .ci/lanes 'lint test-pages test-coding' 'test-go test-docs'
+test: bin/wazero/go.work ## the tests that compile no server, a tour of the commands, and one of the website
+	@$(IN_PAIRS) test-tour test-go
+
+# Compiling servers is what makes tests slow, and their number is the same on every machine.
+MAX_SERVERS = 99
+TALLY = $(CURDIR)/bin/servers
+
+.PHONY: test-go
+test-go: ## only the Go tests that compile no server, and the tour of the commands
+	@rm -rf '$(TALLY)' && mkdir '$(TALLY)'
+	$(GO) test -ldflags='-X "github.com/raftlab/raftlab/grader/build.tallyDir=$(TALLY)"' -count=1 -vet=off -short ./...
+	@servers=$$(ls '$(TALLY)' | wc -l); echo "The tests compiled $$servers servers. The budget is $(MAX_SERVERS)."; \
+		[ $$servers -gt 0 ] && [ $$servers -le $(MAX_SERVERS) ] || \
+		{ echo 'Call tier.Long in the new test, or use a server that the tour has already.'; exit 1; }
+
+# Tests need the toolchain's compressed copies, but not small ones. Their programs don't contain the
+# commit, because each commit would rebuild them.
+$(SITE_TESTS): export QUALITY ?= 1
+$(SITE_TESTS): export GOFLAGS += -buildvcs=false
+
+.PHONY: test-tour
+test-tour: site ## only the website's tests that compile no server, and its tour
+	sh .ci/chromium
+	cd site && npm run --silent test:quick
+
+.PHONY: timings
+timings: ## the 30 slowest of the quick Go tests, in seconds
+	@$(GO_TEST) -short -p 1 -parallel 1 -v ./... | sed -n 's/^ *--- [A-Z]*: \(.*\) (\(.*\)s)$$/\2 \1/p' | sort -rn | head -n 30
+
+## Thorough tests: every deterministic case once
+
+.PHONY: test-all
+test-all: bin/wazero/go.work ## lint, types, the table of verdicts, and every other deterministic case once
+	@$(IN_PAIRS) test-verdicts lint hostile test-site test-grader test-cmd test-batch test-go-all
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -74,9 +110,9 @@ BIOME       = site/node_modules/.bin/biome
 GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
 .PHONY: lint
-lint: site/node_modules ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
-	@sh .ci/once lint-go 'make --no-print-directory lint-go'
+lint: site/node_modules lint-go ## find mistakes, type errors, unformatted files, an old player, and words that we avoid (.ci/words)
 	$(BIOME) check --error-on-warnings
+	cd site && npm run --silent check
 	cd site && npm run --silent player -- --check
 	@git grep -niP -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; \
 		case $$? in 0) echo 'Use plain words in these lines.'; exit 1 ;; 1) ;; *) exit 1 ;; esac
@@ -94,42 +130,45 @@ fmt: site/node_modules ## format all files
 	gofmt -w $(GO_FILES)
 	$(BIOME) check --write
 
-# Tests with these words in their names read documents. They run apart from the other tests of their
-# packages, so that an edit to a guide doesn't repeat those.
-DOCS = Guide|Docs|README
-QUICK = $(BIG_CACHE) -short -vet=off -timeout 30m
+# The Go tests of make test-matrix. make test-all runs all others.
+RENAMED = TestRenamedDesignsAreNotAccused
+TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestReleaseArchive|TestGoTestsMatchNativeGo
 
-.PHONY: test-go
-test-go: ## the Go packages
-	@bash .ci/gotest '$(DOCS)' $(QUICK) ./...
+.PHONY: test-verdicts
+test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them
+	$(ACCEPTANCE) -run '^TestVerdicts$$' -bugs '$(BUGS)' -share $(SHARE)
+
+.PHONY: hostile
+hostile: ## the table's hostile submissions; ATTACKS=regexp selects some, and shows their CPU time and memory
+	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v -attacks '$(ATTACKS)')
+
+.PHONY: test-grader
+test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes
+	$(ACCEPTANCE) -skip '^(TestVerdicts|$(RENAMED))$$'
+
+.PHONY: test-cmd
+test-cmd: ## the command: scripts, semesters, guides, the queue, the steps
+	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' ./cmd/...
 
 .PHONY: test-docs
-test-docs: ## the commands, examples and links in the documents
-	@bash .ci/gotest '' $(QUICK) -run '$(DOCS)' $$(grep -rlE --include='*_test.go' '^func Test\w*($(DOCS))' cmd grader internal labs raft wasm | sed 's|/[^/]*$$||; s|^|./|' | sort -u)
+test-docs: ## only the commands, their output and the links in the documents
+	$(GO_TEST) -run '^Test(Guides|Docs|README)' ./cmd/grade
 
-# Tests need the toolchain's compressed copies, but not small ones. Their programs don't contain the
-# commit, because each commit would rebuild them.
-$(SITE_TESTS): export QUALITY ?= 1
-$(SITE_TESTS): export GOFLAGS += -buildvcs=false
+.PHONY: test-batch
+test-batch: ## the batch and its packages, except for the hostile submissions
+	$(GO_TEST) -skip '^TestHostile$$' ./grader/batch/...
 
-.PHONY: test-site
-test-site: test-pages test-coding ## the website: types, and tests in Node.js, Chromium and workerd
+.PHONY: test-go-all
+test-go-all: ## all other Go packages
+	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
 
-# These tests use neither the command nor the website's grader. All others belong to test-coding.
-PAGE_TESTS = $(patsubst %,tests/%.test.ts,edge/routes $(addprefix browser/,clinic lecture lessons playground review) \
-	$(addprefix unit/,beats goals groups help layout lessons merge progress review share stage store texts trace trials types))
-CODING_TESTS = $(filter-out $(PAGE_TESTS),$(patsubst site/%,%,$(wildcard $(patsubst %,site/tests/%/*.test.ts,browser edge unit))))
-RUN_SITE_TESTS = make --no-print-directory edge; cd site; npm run --silent test:files --
-
-.PHONY: test-pages
-test-pages: ## only the types, the lessons, the playground and the Worker's routes
-	@sh .ci/chromium && sh .ci/nginx
-	@sh .ci/once $@ '$(RUN_SITE_TESTS) $(PAGE_TESTS)'
-
-.PHONY: test-coding
-test-coding: ## only the website's tests that compile or grade code
-	@sh .ci/chromium && sh .ci/nginx
-	@sh .ci/once $@ '$(RUN_SITE_TESTS) $(CODING_TESTS)'
+.PHONY: test-site test-pages test-coding
+test-site: edge ## the website's tests in Node.js, Chromium and workerd
+	sh .ci/chromium
+	sh .ci/nginx
+	cd site && npm test
+test-pages: test-site
+test-coding: test-site
 
 .PHONY: test-browser
 test-browser: site ## only the website's tests in Chromium
@@ -142,31 +181,19 @@ test-edge: edge ## only the Worker's tests in workerd and Chromium
 	sh .ci/chromium
 	cd site && npm run test:edge
 
-.PHONY: timings
-timings: ## where the time of the quick tests goes: steps, packages, slowest tests
-	@sh .ci/timings $(QUICK)
+## The matrix: known cases in other configurations
 
-## Thorough tests: every deterministic case once. CI runs a share of them for every change.
+.PHONY: test-matrix
+test-matrix: bin/wazero/go.work ## known cases with other names, systems, toolchains and browsers
+	@$(IN_PAIRS) test-page-long test-renamed test-toolchains test-wazero cross
 
-.PHONY: test-all
-test-all: bin/wazero/go.work ## every deterministic case once
-	@ALL=1 sh .ci/lanes 'test-pages test-coding test-page-long test-wazero cross' 'test-verdicts test-grader test-go-all test-batch'
+.PHONY: test-renamed
+test-renamed: ## each correct Raft with other names for its RPCs and fields; takes BUGS and SHARE
+	$(ACCEPTANCE) -run '^$(RENAMED)$$' -bugs '$(BUGS)' -share $(SHARE)
 
-.PHONY: test-verdicts
-test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them
-	$(ACCEPTANCE) -run '^TestVerdicts$$' -bugs '$(BUGS)' -share $(SHARE)
-
-.PHONY: test-batch
-test-batch: ## whole courses, and every hostile submission
-	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 ./grader/batch
-
-.PHONY: test-grader
-test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes
-	$(ACCEPTANCE) -skip '^TestVerdicts$$'
-
-.PHONY: test-go-all
-test-go-all: ## all other Go packages
-	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 $$($(GO) list ./... | grep -v -e '/acceptance$$' -e '/grader/batch$$')
+.PHONY: test-toolchains
+test-toolchains: ## other builds of the command, go install, the release archive, and Go's own test programs
+	$(GO_TEST) -run '^($(TOOLCHAINS))$$' ./...
 
 .PHONY: test-wazero
 test-wazero: ## wazero's own tests on our copy; the hostile servers and the comparison with native Go on the original
@@ -181,10 +208,6 @@ test-page-long: edge ## the website, or SHARE=2/4 of it: both languages, planted
 .PHONY: edge-hostile
 edge-hostile: edge ## only the 1000 hostile requests to the Worker
 	cd site && npm run --silent edge:hostile
-
-.PHONY: hostile
-hostile: ## grade every hostile submission, or ATTACKS=regexp: verdict, processor time, memory
-	$(GO) test $(BIG_CACHE) -count=1 -timeout 60m -v -run '^TestHostile$$' ./grader/batch -attacks '$(or $(ATTACKS),.)'
 
 .PHONY: cross
 cross: ## compile and vet the command for other systems
@@ -253,9 +276,21 @@ site/node_modules: site/package-lock.json
 	cd site && npm install --no-save --no-audit --no-fund --prefer-offline
 	@touch $@
 
+# The website is built again if a setting has changed, or a source is newer than the start of the last build.
+SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_SOLUTIONS) \
+	$(if $(filter -buildvcs=false,$(GOFLAGS)),,$$(git describe --always --dirty 2>/dev/null))
+SITE_SOURCES = go.* cmd/grade/internal/steps grader internal labs raft wasm site/*.* site/scripts site/src site/public/*
+NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
+
 .PHONY: site
-site: site/node_modules ## build site/dist
-	@sh .ci/rebuild site/dist 'npm run wasm && npm run toolchain && npm run build'
+site: site/node_modules ## build site/dist, unless it is up to date
+	@settings="$(SITE_SETTINGS)"; \
+	if [ -d site/dist ] && [ "$$settings" = "$$(cat bin/site.built 2>/dev/null)" ] && \
+		[ -z "$$(find $(SITE_SOURCES) \( $(NOT_SITE_SOURCES) \) -prune -o -newer bin/site.built -print)" ]; then \
+		echo 'site/dist is up to date'; exit; \
+	fi; \
+	mkdir -p bin && rm -f bin/site.built && echo "$$settings" >bin/site.building && \
+	(cd site && npm run wasm && npm run toolchain && npm run build) && mv bin/site.building bin/site.built
 
 .PHONY: serve
 serve: site ## build the website and serve it on this machine
@@ -263,7 +298,7 @@ serve: site ## build the website and serve it on this machine
 
 .PHONY: edge
 edge: site ## build the Worker and the website for Cloudflare: bin/edge
-	@sh .ci/rebuild bin/edge 'npm run edge'
+	cd site && npm run edge
 
 # The website's scripts use the native cluster to prepare runs.
 .PHONY: replay
@@ -287,15 +322,14 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 
 .PHONY: golden
 golden: ## rewrite the expected outputs in testdata
-	$(GO) test $(BIG_CACHE) -timeout 0 ./raft ./grader/submission ./grader/report ./cmd/grade -update
+	$(GO_TEST) ./raft ./grader/submission ./grader/report ./cmd/grade -update
 	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
 
 .PHONY: verdicts
 verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words
 	$(ACCEPTANCE) -run '^TestVerdicts$$' -update -bugs '$(BUGS)'
 ifeq ($(BUGS),)
-	$(GO) test $(BIG_CACHE) -count=1 -timeout 0 -run '^TestHostile$$' ./grader/batch -update
-	sh .ci/inputs verdicts >grader/testdata/verdicts.sum
+	$(GO_TEST) -run '^TestHostile$$' ./grader/batch -update
 endif
 
 .PHONY: player

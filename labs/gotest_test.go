@@ -10,11 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
 // In a skeleton, go test passes only if grade has passed the present code.
 func TestGoTestFollowsGrade(t *testing.T) {
+	tier.Long(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("the mock of grade is a shell script")
 	}

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/kit"
 )
@@ -34,6 +35,7 @@ func skeleton(t *testing.T, name string) fs.FS {
 }
 
 func TestSkeletonPassesVetOffline(t *testing.T) {
+	tier.Long(t)
 	for _, name := range withSkeleton {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, skeleton(t, name)); err != nil {

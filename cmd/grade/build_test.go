@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // withServices is a folder with the correct Raft, and the service and the lock on it.
@@ -22,6 +24,7 @@ func withServices(t *testing.T) string {
 
 // The module that grade build writes is the one that is graded, in each lab.
 func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
+	tier.Long(t)
 	dir := withServices(t)
 	module := func(args ...string) string {
 		t.Helper()

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 const repository = "../.."
@@ -275,6 +277,7 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 // The action's script, run: the verdict, the outputs, and nothing of what the
 // submission prints is a command to the runner.
 func TestActionGrades(t *testing.T) {
+	tier.Long(t)
 	sh, err := exec.LookPath("bash")
 	if err != nil {
 		t.Skip("no bash here")
@@ -369,6 +372,7 @@ func TestActionGrades(t *testing.T) {
 
 // The script for Classroom 50 in the guide installs grade, and leaves the result where the runner expects it.
 func TestClassroom50ScriptInGuide(t *testing.T) {
+	tier.Long(t)
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		t.Skip("no python3 here")
@@ -430,6 +434,7 @@ func mustAbs(t *testing.T, name string) string {
 
 // GitLab's include: its inputs, and its script run in a shell.
 func TestGitLabIncludeGrades(t *testing.T) {
+	tier.Long(t)
 	const name = ".ci/gitlab.yml"
 	docs := ciFile(t, name)
 	if len(docs) != 2 {

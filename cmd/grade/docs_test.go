@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/vet"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // guides lists the documents for users.
@@ -29,11 +30,10 @@ func guides(t *testing.T) []string {
 
 // TestGuides runs the commands in the guides and compares their output.
 //
-// A block marked "console" holds commands after "$ ", each with the output that readers
-// see. A line "..." in it stands for lines left out. A guide that starts with <!-- slow --> is
-// left out of quick tests. <!-- file: NAME --> writes the block that follows to a file. A command without output only has to
-// end with exit code 0 or 1. Comments such as <!-- run: COMMAND --> prepare files; readers
-// don't see them. With -update, the output is written anew.
+// A block marked "console" holds commands after "$ ", each with the output that readers see. A line "..." in it
+// stands for lines left out. <!-- file: NAME --> writes the block that follows to a file. A command without output
+// only has to end with exit code 0 or 1. Comments such as <!-- run: COMMAND --> prepare files; readers don't see
+// them. With -update, the output is written anew.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	for _, file := range guides(t) {
@@ -41,8 +41,7 @@ func TestGuides(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		slow := bytes.HasPrefix(b, []byte("<!-- slow -->"))
-		if !bytes.Contains(b, []byte("```console\n")) || slow && testing.Short() {
+		if !bytes.Contains(b, []byte("```console\n")) {
 			continue
 		}
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".md"), func(t *testing.T) {
@@ -67,6 +66,7 @@ type guide struct {
 }
 
 func newGuide(t *testing.T) *guide {
+	tier.Long(t)
 	root, err := filepath.Abs(repository)
 	if err != nil {
 		t.Fatal(err)

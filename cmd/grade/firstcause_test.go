@@ -11,10 +11,12 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // The progress reports a failure and nothing after it, so the cause must come without the other tests.
 func TestFirstCauseComesWhileTestsRun(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	lab, err := grader.OpenLab("raft")
 	if err != nil {

@@ -11,11 +11,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // The zip works in a tree like Gradescope's: setup.sh, then run_autograder for
 // each submission, by the command that is in the zip.
 func TestGradescopeZipWorks(t *testing.T) {
+	tier.Long(t)
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
 		t.Skip("the zip holds a command for linux/amd64")
 	}
@@ -123,10 +126,6 @@ hide_seeds = true
 	}
 	if text, _ := json.Marshal(got); strings.Contains(string(text), "4711") || strings.Contains(string(text), "--seed") {
 		t.Errorf("the secret seed is in the results: %s", text)
-	}
-
-	if testing.Short() {
-		return
 	}
 
 	// A day late by the assignment's date loses half; an extension gives it back.

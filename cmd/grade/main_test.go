@@ -1,17 +1,11 @@
 package main
 
 import (
-	"compress/gzip"
-	"encoding/base64"
-	"errors"
 	"flag"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -21,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/derived"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
@@ -46,103 +40,6 @@ func linkCommand(t *testing.T, dir string) string {
 		t.Fatal(err)
 	}
 	return command
-}
-
-// The scripts are named by topic; each tells a story with the command. Next to
-// testscript's own commands they use:
-//
-//	exits CODE COMMAND...   runs a command and expects its exit code, or one of several: 0,1
-//	server DIR [NAME]       writes a server of grader/testdata or mit2025, by default the correct one
-//	edit FILE OLD NEW       replaces a text in a file; it must be there
-//	released RELEASE        writes what users stored with a release
-//	trace PAGE FILE         writes the trace that a page of grade view holds
-func TestScripts(t *testing.T) {
-	t.Parallel()
-	cache, err := exec.Command("go", "env", "GOCACHE").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	servers, err := filepath.Abs("../../grader/testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
-	// On a fresh machine the first grading compiles the standard library and
-	// says so; the scripts begin after that.
-	gradeFolder(t, filepath.Join(servers, "correct"), "^election/initial$")
-	modules, err := os.UserCacheDir() // so that no script compiles again what another has
-	if err != nil {
-		t.Fatal(err)
-	}
-	testscript.Run(t, testscript.Params{
-		Dir:           "testdata/script",
-		UpdateScripts: *update,
-		Setup: func(e *testscript.Env) error {
-			e.Setenv("GOCACHE", strings.TrimSpace(string(cache)))
-			e.Setenv("XDG_CACHE_HOME", modules)
-			e.Setenv("LocalAppData", modules)
-			e.Setenv("LANG", "en_US.UTF-8")
-			return nil
-		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": func(ts *testscript.TestScript, neg bool, args []string) {
-				if neg || len(args) < 2 {
-					ts.Fatalf("usage: exits CODE COMMAND...")
-				}
-				got := 0
-				if err := ts.Exec(args[1], args[2:]...); err != nil {
-					var exit *exec.ExitError
-					if !errors.As(err, &exit) {
-						ts.Fatalf("%v", err)
-					}
-					got = exit.ExitCode()
-				}
-				if !slices.Contains(strings.Split(args[0], ","), strconv.Itoa(got)) {
-					ts.Fatalf("exit code %d, expected %s", got, args[0])
-				}
-			},
-			"server": func(ts *testscript.TestScript, _ bool, args []string) {
-				name := "correct"
-				if len(args) == 2 {
-					name = args[1]
-				}
-				files := os.DirFS(filepath.Join(servers, filepath.FromSlash(name)))
-				if name == "mit2025" {
-					files = derived.MIT2025(ts, os.DirFS(filepath.Join(servers, "correct")))
-				}
-				ts.Check(os.CopyFS(ts.MkAbs(args[0]), files))
-			},
-			"released": func(ts *testscript.TestScript, _ bool, args []string) {
-				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))
-			},
-			"trace": func(ts *testscript.TestScript, _ bool, args []string) {
-				page, err := os.ReadFile(ts.MkAbs(args[0]))
-				ts.Check(err)
-				_, rest, ok := strings.Cut(string(page), `id="raftlab-trace">`)
-				if !ok {
-					ts.Fatalf("%s holds no trace", args[0])
-				}
-				packed, _, _ := strings.Cut(rest, "<")
-				z, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed)))
-				ts.Check(err)
-				b, err := io.ReadAll(z)
-				ts.Check(err)
-				ts.Check(os.WriteFile(ts.MkAbs(args[1]), b, 0o666))
-			},
-			"edit": func(ts *testscript.TestScript, _ bool, args []string) {
-				file := ts.MkAbs(args[0])
-				b, err := os.ReadFile(file)
-				ts.Check(err)
-				// A text may hold \n and \t, since a script's words cannot.
-				for i := 1; i < 3; i++ {
-					args[i] = strings.NewReplacer(`\n`, "\n", `\t`, "\t").Replace(args[i])
-				}
-				if !strings.Contains(string(b), args[1]) {
-					ts.Fatalf("%s does not hold %q", args[0], args[1])
-				}
-				ts.Check(os.WriteFile(file, []byte(strings.Replace(string(b), args[1], args[2], 1)), 0o666))
-			},
-		},
-	})
 }
 
 func TestLanguageFollowsFlagThenLocale(t *testing.T) {
@@ -212,6 +109,7 @@ func TestRunPattern(t *testing.T) {
 // gradeFolder runs the matching tests once on the Raft in a folder.
 func gradeFolder(t *testing.T, dir, match string) *grader.Result {
 	t.Helper()
+	tier.Long(t)
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // classroom is a folder of submissions with a course file, and what a batch on
@@ -35,6 +36,7 @@ type classroom struct {
 // bugs, one that is empty and one that does not build, and grades them here.
 func newClassroom(t *testing.T, n int) *classroom {
 	t.Helper()
+	tier.Long(t)
 	dir := t.TempDir()
 	c := &classroom{subs: filepath.Join(dir, "subs"), course: filepath.Join(dir, "grade.toml")}
 	correct := os.DirFS("../../grader/testdata/correct")
@@ -177,15 +179,8 @@ func (p *process) kill() {
 // A batch comes to the same results on every machine, whatever happens
 // meanwhile.
 func TestBatchWithAndWithoutQueue(t *testing.T) {
-	n := 4
-	if testing.Short() {
-		n = 2
-	}
-	c := newClassroom(t, n)
+	c := newClassroom(t, 4)
 	t.Run("TwoWorkersShareIt", func(t *testing.T) { twoWorkersShareABatch(t, c) })
-	if testing.Short() {
-		return
-	}
 	t.Run("WhoeverIsKilled", func(t *testing.T) { whoeverIsKilled(t, c) })
 	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchGoesOn(t, c) })
 }
@@ -237,18 +232,14 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 
 var (
 	killsFlag    = flag.Int("kills", 20, "kill the processes of a batch `N` times")
-	killSeedFlag = flag.Uint64("kill-seed", 0, "choose who is killed, and when, from this `seed`; 0 draws one")
+	killSeedFlag = flag.Uint64("kill-seed", 1, "choose who is killed, and when, from this `seed`")
 )
 
 // killRandom returns the random numbers that decide which process is killed after
 // how long. What a kill interrupts depends on the machine too.
 func killRandom(t *testing.T) *rand.Rand {
-	seed := *killSeedFlag
-	if seed == 0 {
-		seed = rand.Uint64()
-	}
-	fmt.Printf("%s: -kill-seed %d\n", t.Name(), seed)
-	return rand.New(rand.NewPCG(seed, 0))
+	t.Logf("-kill-seed %d", *killSeedFlag)
+	return rand.New(rand.NewPCG(*killSeedFlag, 0))
 }
 
 // moment is when the next of so many kills comes: they fall all over the time

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // rebuild is a way to build the command from the same source.
@@ -45,9 +46,7 @@ func hasFMA() bool {
 // module and the same trace. Three bugs: lost votes, a wrong term in a snapshot
 // on a network that loses and reorders, a failure at the first command.
 func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the command three times")
-	}
+	tier.Long(t)
 	t.Parallel()
 	bugs, err := corpus.Load(os.DirFS("../../grader/testdata/bugs"))
 	if err != nil {

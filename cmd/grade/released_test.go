@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 const releasedDir = "../../grader/testdata/released"
@@ -29,6 +31,7 @@ func unpackReleased(release, dir string) error {
 // TestReleasedCommands runs the command lines of testdata/released.txt in a folder with the files
 // that they name. TestMain put grade into the path.
 func TestReleasedCommands(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	text, err := os.ReadFile("testdata/released.txt")
 	if err != nil {
@@ -54,20 +57,13 @@ func TestReleasedCommands(t *testing.T) {
 	write(t, filepath.Join(dir, "course.toml"), strings.Replace(string(course), `lab = "lab"`, `lab = "courselab"`, 1))
 	write(t, filepath.Join(dir, "grade.toml"), "[points]\nelection = 20\n[seeds]\ncount = 1\n")
 
-	quick, slow, found := strings.Cut(string(text), "# Without -short:\n")
-	if !found {
-		t.Fatal("released.txt has no slow commands")
-	}
-	if testing.Short() {
-		slow = ""
-	}
-	for _, block := range strings.Split(quick+slow, "\n\n") {
+	for _, block := range strings.Split(string(text), "\n\n") {
 		args, want, _ := strings.Cut(strings.TrimSpace(block), "\n")
 		args, ok := strings.CutPrefix(args, "$ grade ")
 		if !ok {
 			continue // a comment
 		}
-		t.Run(args, func(t *testing.T) {
+		passed := t.Run(args, func(t *testing.T) {
 			before := filesIn(t, dir)
 			cmd := exec.Command("grade", strings.Fields(args)...)
 			cmd.Dir = dir
@@ -98,6 +94,9 @@ func TestReleasedCommands(t *testing.T) {
 				t.Logf("exit code %s\n%s%s", got["exit"], out, stderrOf(err))
 			}
 		})
+		if !passed {
+			return // later commands may need its files, and watch --until-pass would wait for ever
+		}
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // cluster is a folder as the files in docs/instructors/scale expect it, and what a batch
@@ -206,9 +207,7 @@ func (n node) step(name string) string {
 // variables that a CI, Slurm or Kubernetes would set, come to the grade book of
 // a batch on one machine.
 func TestScaleFilesWork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("grades a course seven times")
-	}
+	tier.Long(t)
 	c := newCluster(t)
 
 	t.Run("github", func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
@@ -26,6 +27,7 @@ import (
 //	finals DIR ID=POINTS...   checks all final grades
 //	unpack FILE DIR           unpacks a zip
 func TestSemester(t *testing.T) {
+	tier.Long(t)
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

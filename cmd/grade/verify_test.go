@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // The file that the page saves holds the folder: grade batch verify needs no other.
@@ -64,6 +65,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 
 // A result says which lab it is of, and is held against that one.
 func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
+	tier.Long(t)
 	dir := withServices(t)
 	var out, errs bytes.Buffer
 	if code := run([]string{"--json", "--lab", "kv", "--run", "^service/basic$", "--seeds", "1", dir}, &out, &errs); code != exitPassed {

@@ -11,11 +11,20 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// inTerminal starts grade in a terminal with 80 columns and 24 rows. The result types keys, and then
-// waits for a text.
-func inTerminal(t *testing.T, args ...string) func(keys, want string) {
+// A terminal is the user's side of a terminal in which grade runs.
+type terminal struct {
+	t      *testing.T
+	user   *os.File
+	unread string
+}
+
+// inTerminal starts grade in a terminal with 80 columns and 24 rows.
+func inTerminal(t *testing.T, args ...string) *terminal {
+	tier.Long(t)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -38,18 +47,41 @@ func inTerminal(t *testing.T, args ...string) func(keys, want string) {
 	cmd.Env = append(os.Environ(), "TERM=xterm", "BROWSER=true", "LC_ALL=en_US.UTF-8")
 	check(cmd.Start())
 	t.Cleanup(func() { cmd.Wait(); user.Close() })
-	seen := ""
-	return func(keys, want string) {
-		t.Helper()
-		user.WriteString(keys)
-		user.SetReadDeadline(time.Now().Add(5 * time.Minute))
-		for buf := make([]byte, 4096); !strings.Contains(seen, want); {
-			n, err := user.Read(buf)
-			if seen += string(buf[:n]); err != nil {
-				t.Fatalf("after %q, expected %q: %v\n%q", keys, want, err, seen)
-			}
+	return &terminal{t: t, user: user}
+}
+
+// await waits for a text, and returns what came before it.
+func (term *terminal) await(want string) (before string) {
+	term.t.Helper()
+	term.user.SetReadDeadline(time.Now().Add(5 * time.Minute)) // only a hang takes this long
+	for buf := make([]byte, 4096); !strings.Contains(term.unread, want); {
+		n, err := term.user.Read(buf)
+		if term.unread += string(buf[:n]); err != nil {
+			term.t.Fatalf("expected %q: %v\n%q", want, err, term.unread)
 		}
-		_, seen, _ = strings.Cut(seen, want)
+	}
+	before, term.unread, _ = strings.Cut(term.unread, want)
+	return before
+}
+
+// press types keys, and waits for a text.
+func (term *terminal) press(keys, want string) {
+	term.t.Helper()
+	term.user.WriteString(keys)
+	term.await(want)
+}
+
+// graded waits for the end of a grading, which must have shown these texts in order. Waiting for the texts
+// instead would turn a wrong result into a hang.
+func (term *terminal) graded(want ...string) {
+	term.t.Helper()
+	shown := term.await("Waiting for changes")
+	for _, text := range want {
+		_, rest, found := strings.Cut(shown, text)
+		if !found {
+			term.t.Fatalf("the grading has ended without showing %q:\n%q", text, shown)
+		}
+		shown = rest
 	}
 }
 
@@ -59,18 +91,16 @@ func TestWatchKeysForFailure(t *testing.T) {
 	if err := errors.Join(os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug")), os.Symlink(dir, link)); err != nil {
 		t.Fatal(err)
 	}
-	press := inTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	press("", "FAILED  tests: 1/2")
-	press("", "rf.votedFor = args.CandidateID")
-	press(strings.Repeat("j", 60), "--verbose")
-	press("h", "Hint 1")
-	press("b", "in your browser")
+	term := inTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
+	term.graded("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID")
+	term.press(strings.Repeat("j", 60), "--verbose")
+	term.press("h", "Hint 1")
+	term.press("b", "in your browser")
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
-	press("", "Tests that still fail: 1 of 1")
-	press("", "FAILED  tests: 1/2")
-	press("d", "election/initial")
-	press("q", "\x1b[?1049l")
-	press("", "Event log")
+	term.graded("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
+	term.press("d", "election/initial")
+	term.press("q", "\x1b[?1049l")
+	term.await("Event log")
 }
 
 func TestWatchShowsProgress(t *testing.T) {
@@ -80,41 +110,41 @@ func TestWatchShowsProgress(t *testing.T) {
 	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug"))); err != nil {
 		t.Fatal(err)
 	}
-	press := inTerminal(t, "watch", "persistence/one_vote", dir)
-	press("", "FAILED  tests: 0/1")
+	term := inTerminal(t, "watch", "persistence/one_vote", dir)
+	term.graded("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
-	press("", "Since your last change: from 0 to ")
-	press("", "no longer seen  RequestVote: Server ")
-	press("q", "\x1b[?1049l")
+	term.graded("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ")
+	term.press("q", "\x1b[?1049l")
 }
 
 func TestWatchGoesOnToNextPart(t *testing.T) {
 	t.Parallel()
-	press := inTerminal(t, "watch", "--seeds", "1", "election", "../../grader/testdata/correct")
-	press("", "n next part: agreement")
-	press("n", "n next part: persistence")
-	press("\x03", "Next part: grade watch persistence")
+	term := inTerminal(t, "watch", "--seeds", "1", "election", "../../grader/testdata/correct")
+	term.graded("n next part: agreement")
+	term.press("n", "Changed at")
+	term.graded("n next part: persistence")
+	term.press("\x03", "Next part: grade watch persistence")
 }
 
 func TestWatchLeadsThroughSteps(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	inTerminal(t, "init", "--step", "27", dir)("", "from 1 to 26")
-	inTerminal(t, "init", "--step", "1", dir)("", "grade watch")
-	inTerminal(t, "init", "--step", "2", dir)("", "is not empty")
-	press := inTerminal(t, "watch", dir)
-	press("", "Three servers wait")
-	press("nh", "Hint: Add 1")
-	press("h", "Hint: `rf` is")
-	press("h", "raise the term")
-	press("h", "rf.currentTerm++")
+	inTerminal(t, "init", "--step", "27", dir).await("from 1 to 26")
+	inTerminal(t, "init", "--step", "1", dir).await("grade watch")
+	inTerminal(t, "init", "--step", "2", dir).await("is not empty")
+	term := inTerminal(t, "watch", dir)
+	term.graded("Three servers wait")
+	term.press("nh", "Hint: Add 1")
+	term.press("h", "Hint: `rf` is")
+	term.press("h", "raise the term")
+	term.press("h", "rf.currentTerm++")
 	file := filepath.Join(dir, "raft", "election.go")
 	code, _ := os.ReadFile(file)
 	write(t, file, strings.Replace(string(code), "// END 1", "rf.currentTerm++\nrf.role = leader\n// END 1", 1))
-	press("", "The mistake is in step 1: Become a candidate (raft/election.go:10)")
+	term.graded("The mistake is in step 1: Become a candidate (raft/election.go:10)")
 	write(t, file, strings.Replace(string(code), "// END 1\n", "rf.currentTerm += 1; rf.role, rf.votedFor, rf.votes = candidate, rf.me, 1\n", 1))
-	press("", "n next step")
-	press("n", "Write your code at raft/election.go:19")
+	term.graded("n next step")
+	term.press("n", "Write your code at raft/election.go:19")
 	if n, err := readStep(dir); n != 2 {
 		t.Errorf("the folder is at step %d: %v", n, err)
 	}

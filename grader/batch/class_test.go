@@ -170,7 +170,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o := options(t, nil, out)
+		o := mockOptions(t, out)
 		o.Class, o.Executor = class, refusing{}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // adviceCourse returns a course whose further tests are advice. top and rest go before and after the setting.
@@ -159,6 +160,7 @@ func TestMistakesWithFurtherTests(t *testing.T) {
 }
 
 func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
+	tier.Long(t)
 	lab, err := OpenLab("")
 	if err != nil {
 		t.Fatal(err)

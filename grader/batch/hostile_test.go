@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // attack is one hostile submission, and what must become of it.
@@ -180,13 +181,11 @@ var cpuLimitFlag = flag.Duration("cpulimit", 40*time.Second, "stop a hostile sub
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
-// someAttacks are those graded with -short, one for each line of defence.
-const someAttacks = "^(zip-slip|build-linkname|run-spin-big|run-forged-apply|run-file-to-neighbour|run-writes-a-constant)$"
-
 // Each hostile submission gets the verdict in its row of the table, within the limits on
 // processor time and memory. The records of the honest submissions next to it equal, to
 // the byte, those of a batch without it.
 func TestHostile(t *testing.T) {
+	tier.Long(t)
 	files, err := filepath.Glob("testdata/hostile/*.txtar")
 	if err != nil {
 		t.Fatal(err)
@@ -209,23 +208,17 @@ func TestHostile(t *testing.T) {
 	if *update {
 		judge = rows.Update
 	}
-	only := *attacksFlag
-	if only == "" && testing.Short() {
-		only = someAttacks
-	}
-	match := regexp.MustCompile(only)
+	match := regexp.MustCompile(*attacksFlag)
 	attacks = slices.DeleteFunc(attacks, func(a attack) bool { return !match.MatchString(a.name) })
 	if len(attacks) == 0 {
-		t.Fatalf("no attack matches %q", only)
+		t.Fatalf("no attack matches %q", *attacksFlag)
 	}
 	slices.SortFunc(attacks, func(a, b attack) int { return strings.Compare(a.name, b.name) })
 
 	honest := func(dir string) {
 		edited(t, filepath.Join(dir, "honest-correct"))
 		edited(t, filepath.Join(dir, "honest-typo"), "func Make(", "func make(")
-		if !testing.Short() {
-			edited(t, filepath.Join(dir, "honest-wrong"), "return rf.currentTerm, rf.role == leader", "return rf.currentTerm, false")
-		}
+		edited(t, filepath.Join(dir, "honest-wrong"), "return rf.currentTerm, rf.role == leader", "return rf.currentTerm, false")
 	}
 	alone, among := t.TempDir(), t.TempDir()
 	honest(alone)

@@ -69,9 +69,6 @@ func TestInterpreterGivesNoVerdictOnDeepRecursion(t *testing.T) {
 }
 
 func TestInterpreterComparesTraces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the command's script interpreter.txtar has the main cases")
-	}
 	a := newAppeal(t, "func init() { panic(1) }")
 	if got := a.interpret(t); !got.Agrees || got.Status != grader.Failed {
 		t.Errorf("the same failure: %+v", got)
@@ -85,9 +82,6 @@ func TestInterpreterComparesTraces(t *testing.T) {
 }
 
 func TestInterpreterHasTheLimitsOfTheBatch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for a limit on CPU time")
-	}
 	// The servers spend all the fuel of a run, which takes the interpreter minutes.
 	a := newAppeal(t, `import "time"
 var sum int

@@ -31,7 +31,7 @@ func TestRemove(t *testing.T) {
 		if _, err := store.Remove(class, names, others); err != nil {
 			t.Fatal(err)
 		}
-		o := options(t, nil, out)
+		o := mockOptions(t, out)
 		o.Class, o.Course, o.Executor = class, &Course{}, passing{o.Lab}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)

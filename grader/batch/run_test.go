@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // TestMain makes the test's own program the one that grades.
@@ -42,8 +43,21 @@ func short() *Course {
 	return &Course{Parts: []string{"election"}, Seeds: SeedRules{Count: 1}}
 }
 
-// options are those of a batch in this process's test.
+// options returns the options of a batch that compiles and grades its submissions.
 func options(t testing.TB, students []Student, out string) Options {
+	t.Helper()
+	tier.Long(t)
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := mockOptions(t, out)
+	o.Class, o.Command = &Class{Students: students}, []string{self, "serve-one-grading"}
+	return o
+}
+
+// mockOptions returns the options of a batch whose test supplies the class, and an Executor that compiles nothing.
+func mockOptions(t testing.TB, out string) Options {
 	t.Helper()
 	lab, err := OpenLab("")
 	if err != nil {
@@ -53,11 +67,7 @@ func options(t testing.TB, students []Student, out string) Options {
 	if err != nil {
 		t.Fatal(err)
 	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return Options{Class: &Class{Students: students}, Course: short(), Lab: lab, Store: store, Command: []string{self, "serve-one-grading"}, Workers: 2}
+	return Options{Course: short(), Lab: lab, Store: store, Workers: 2}
 }
 
 // edited writes the correct server with edits as a submission.
@@ -191,10 +201,6 @@ func TestBatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	same(t, records(t, broken), first)
-
-	if testing.Short() {
-		return // the command's script about batches has shards and verification
-	}
 
 	// In three shards, merged.
 	var shards []string

@@ -81,7 +81,8 @@ func TestSimilarFindsCopies(t *testing.T) {
 
 // A wrong folder of given code ends a batch before it grades anything.
 func TestGivenCodeIsMissing(t *testing.T) {
-	o := options(t, []Student{{ID: "ada"}, {ID: "bob"}}, t.TempDir())
+	o := mockOptions(t, t.TempDir())
+	o.Class = &Class{Students: []Student{{ID: "ada"}, {ID: "bob"}}}
 	o.Course.Given = filepath.Join(t.TempDir(), "handout")
 	o.Executor = refusing{}
 	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "handout\": no such file") {
@@ -104,9 +105,6 @@ func TestSimilarInALargeClass(t *testing.T) {
 
 // Copies also behave the same, even if RPCs, their fields and the log messages have other names.
 func TestSimilarInABatch(t *testing.T) {
-	if testing.Short() {
-		t.Skip("grades three submissions")
-	}
 	dir, out := t.TempDir(), t.TempDir()
 	for _, student := range []string{"ada", "bob"} {
 		edited(t, filepath.Join(dir, student))

@@ -69,7 +69,7 @@ var feedback = regexp.MustCompile(`<pre>(.*?<br>).*?</pre>`)
 // and each file for upload with its changes.
 func gradeClass(t testing.TB, course *Course, out string, args ...string) string {
 	t.Helper()
-	o := options(t, nil, out)
+	o := mockOptions(t, out)
 	class, err := FindStudents(args)
 	if err == nil {
 		_, err = class.CheckUpload(course, o.Lab)

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // gradedOnce is the record of a server with a planted bug.
@@ -41,6 +42,7 @@ func gradedOnce(t *testing.T) *Record {
 
 func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader.Result {
 	t.Helper()
+	tier.Long(t)
 	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: files}, build.Options{})
 	if err != nil {
 		t.Fatal(err)

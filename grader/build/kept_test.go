@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // Code that has not changed isn't compiled again; a damaged file is not used.
 func TestModulesAreKept(t *testing.T) {
+	tier.Long(t)
 	o := Options{ModuleDir: t.TempDir()}
 	build := func() *Module {
 		t.Helper()

@@ -17,10 +17,12 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // lab returns the files of ../submission/testdata/lab.txt, those in more added or replaced.
 func lab(t testing.TB, more map[string]string) fstest.MapFS {
+	tier.Long(t)
 	archive, err := txtar.ParseFile("../submission/testdata/lab.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -165,7 +167,7 @@ func TestLimits(t *testing.T) {
 
 func TestNoGo(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	_, err := Build(context.Background(), submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}, Options{GoCmd: "no-such-go"})
+	_, err := Build(context.Background(), submission.Source{Lab: selfTestLab()}, Options{GoCmd: "no-such-go"})
 	if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, "tried no-such-go") || !strings.Contains(text, "https://go.dev/dl/") {
 		t.Errorf("%s: %s", kind, text)
 	}
@@ -219,7 +221,7 @@ func TestOldOrBrokenGo(t *testing.T) {
 		if err := os.Chmod(cmd, 0o777); err != nil {
 			t.Fatal(err)
 		}
-		_, err := Build(context.Background(), submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}, Options{GoCmd: cmd})
+		_, err := Build(context.Background(), submission.Source{Lab: selfTestLab()}, Options{GoCmd: cmd})
 		if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, test.text) {
 			t.Errorf("expected %q, found %s: %s", test.text, kind, text)
 		}

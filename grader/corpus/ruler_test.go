@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 const ruler = "../testdata/ruler/"
@@ -21,9 +22,7 @@ const ruler = "../testdata/ruler/"
 // Each mistake of the ruler fails its native proof, and the correct server
 // passes all of them. So no mistake is equivalent to the correct code.
 func TestRulerProofs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles 41 servers")
-	}
+	tier.Long(t)
 	halves := loadRuler(t)
 	server := os.DirFS(ruler + "server")
 	var proofs []string

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/internal/verdicts"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 var (
@@ -25,9 +26,7 @@ const someBugs = "^(vote-not-saved|table-not-in-snapshot)$"
 // Every bug that fails in the table of verdicts is found. Nine of ten fail natively as they do in the
 // sandbox.
 func TestPlantedBugsFailNatively(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compiles each bug twice")
-	}
+	tier.Long(t)
 	only := *bugsFlag
 	if only == "" && !*soakFlag {
 		only = someBugs
@@ -76,6 +75,7 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 // no run fails. It tries the likely runs first.
 func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
+	tier.Long(t)
 	files, err := corpus.Solution(os.DirFS("../testdata/correct"), os.DirFS("../testdata/correct-kv"))
 	if err != nil {
 		t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // read reads a bug from a folder of testdata.
@@ -51,6 +52,7 @@ func plant(t *testing.T, name string) string {
 // prepare makes a session for a run of the Raft lab. goCmd is the go command; "" is the installed one.
 func prepare(t *testing.T, dir string, r grader.Run, goCmd string) *Session {
 	t.Helper()
+	tier.Long(t)
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -109,9 +111,6 @@ var twoCandidates = grader.Run{Part: "persistence", Test: "two_candidates", Seed
 
 // The servers stop by themselves at a panic, in an endless loop, and in a service on top of Raft.
 func TestServersStopWhereTheyFail(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compiles Delve and a changed standard library")
-	}
 	for _, c := range []struct{ folder, bug, reason, in string }{
 		{"bugs", "short-log-panics", "exception", "AppendEntries"},
 		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // they only wait
@@ -155,9 +154,6 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 
 // The whole cluster waits while one server stands at a breakpoint. Then the run ends as in the report.
 func TestClusterWaitsForTheEditor(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compiles Delve and a changed standard library")
-	}
 	s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, "")
 	if same, exactly := s.Same(); !same || !exactly {
 		t.Errorf("without a debugger, the run is different: %+v", s.Native)
@@ -222,9 +218,6 @@ func ending(o *grader.Outcome) string {
 
 // All servers are in one process, but each has its own package variables, also after a restart.
 func TestServersHaveTheirOwnVariables(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compiles a changed standard library")
-	}
 	dir := plant(t, "vote-not-saved")
 	file := filepath.Join(dir, "raft", "raft.go")
 	src, err := os.ReadFile(file)
@@ -276,9 +269,6 @@ func TestOtherReleasesDoTheSame(t *testing.T) {
 }
 
 func TestTerminalConnects(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compiles Delve and a changed standard library")
-	}
 	s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, "")
 	port, result := debug(t, s)
 	cmd := exec.Command(delve(t), "connect", fmt.Sprintf("127.0.0.1:%d", port), "--allow-non-terminal-interactive=true")

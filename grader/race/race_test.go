@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 const correct = "../testdata/correct"
@@ -74,6 +75,7 @@ func readPlanted(t *testing.T, file string) planted {
 // check runs the race check. It skips the test if the machine has no race detector.
 func check(t *testing.T, lab string, files fs.FS, s grader.Spec) *Result {
 	t.Helper()
+	tier.Long(t)
 	l, err := grader.OpenLab(lab)
 	if err != nil {
 		t.Fatal(err)
@@ -99,14 +101,8 @@ func TestPlantedRacesAreFound(t *testing.T) {
 	found := 0
 	for _, file := range files {
 		p := readPlanted(t, file)
-		if testing.Short() && p.name != "reply-shared-by-calls" {
-			continue
-		}
 		t.Run(p.name, func(t *testing.T) {
 			spec := grader.Spec{Match: p.run, Seeds: 2}
-			if testing.Short() {
-				spec.Match = regexp.MustCompile("^election/(many|bad_network|stale_votes)$")
-			}
 			res := check(t, p.lab, p.files, spec)
 			at := regexp.MustCompile(`\b` + p.race + `\b`)
 			for _, r := range res.Races {
@@ -126,9 +122,6 @@ func TestPlantedRacesAreFound(t *testing.T) {
 }
 
 func TestCorrectServersHaveNoRaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("TestPlantedRacesAreFound is enough")
-	}
 	for _, lab := range []string{"raft", "kv", "lock"} {
 		res := check(t, lab, solution(t), grader.Spec{Seeds: *seedsFlag})
 		t.Logf("%s: %d runs of %d tests: %d races, %d runs failed",

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -95,6 +96,7 @@ func labNamed(t testing.TB, name string) submission.Lab {
 // keptModules is where the command keeps compiled modules.
 func keptModules(t *testing.T) string {
 	t.Helper()
+	tier.Long(t)
 	dir, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)

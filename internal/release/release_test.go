@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/mod/zip"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 const (
@@ -73,9 +75,7 @@ func TestGoAcceptsEveryFile(t *testing.T) {
 // commit copies the files into a new repository, and returns its folder and its only revision.
 func commit(t *testing.T) (dir, revision string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds the command")
-	}
+	tier.Long(t)
 	dir = t.TempDir()
 	for _, f := range files(t) {
 		to := filepath.Join(dir, f.Path())

@@ -7,13 +7,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // The kit is part of the student's module, whose go.mod selects the version of the language.
 func TestKitCompilesWithOldVersionsOfTheLanguage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the kit for several releases")
-	}
+	tier.Long(t)
 	for _, line := range []string{"1.13", "1.15", "1.20", "1.22"} {
 		t.Run("go "+line, func(t *testing.T) {
 			dir := t.TempDir()

@@ -12,12 +12,14 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/derived"
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
 // TestPlanMakesTheSameModule runs the planned commands with the installed
 // compiler and linker: what comes out is what go build makes.
 func TestPlanMakesTheSameModule(t *testing.T) {
+	tier.Long(t)
 	c := collector{m: Manifest{Library: build.Library{Debug: map[int]string{}}}}
 	old := fstest.MapFS{"util/util.go": {Data: []byte("package util\n\nimport \"sort\"\n\nfunc Sorted(x []int) { sort.Ints(x) }\n")}}
 	skeleton, err := labs.Skeleton(labs.Raft())
@@ -58,9 +60,6 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 		{"a helper package and an old go line", "", submission.Source{Files: old, Dir: "."}},
 		{"a module in the folder vendor", "", submission.Source{Files: vendored, Dir: "."}},
 	} {
-		if testing.Short() && c2.name != "a service on the core" {
-			continue
-		}
 		t.Run(c2.name, func(t *testing.T) {
 			lab, err := grader.OpenLab(c2.lab)
 			if err != nil {

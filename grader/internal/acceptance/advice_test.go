@@ -31,14 +31,11 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 
 func TestAdviceNamesItsLine(t *testing.T) {
 	t.Parallel()
-	for i, c := range []struct{ program, test, want string }{
+	for _, c := range []struct{ program, test, want string }{
 		{"bugs/vote-not-saved", "election/initial", `has not saved this vote.* See raft/election.go:\d+, in RequestVote\.`},
 		{"bugs/append-not-saved", "agreement/basic", `confirms entry.* See raft/replication.go:\d+, in AppendEntries\.`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
-			if testing.Short() && i > 0 {
-				t.Skip("a build for each case")
-			}
 			t.Parallel()
 			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$")})
@@ -58,9 +55,6 @@ func TestAdviceNamesItsLine(t *testing.T) {
 }
 
 func TestCauseNamesOtherPlaces(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a build")
-	}
 	t.Parallel()
 	p := setup{Dir: layCase(t, "term-unsaved-twice")}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/(learned_term|crash_points)$"), FailFast: true})

@@ -10,11 +10,13 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // hashWithCaches grades one run of the correct server, and returns the hashes of the module and the result.
 func hashWithCaches(t *testing.T, o build.Options) string {
 	t.Helper()
+	tier.Long(t)
 	p, err := grader.Build(t.Context(), labNamed(t, ""), submission.Source{Dir: "testdata/correct"}, o)
 	if err != nil {
 		t.Fatal(err)
@@ -58,9 +60,7 @@ func TestCacheNeverChangesResult(t *testing.T) {
 		t.Fatalf("expected a module, machine code and passed runs, found %q", files)
 	}
 	damages := []func(string) error{zeroBlock, func(file string) error { return os.Truncate(file, 0) }, os.Remove}
-	if testing.Short() {
-		damages = damages[:1]
-	} else if hashWithCaches(t, build.Options{ModuleDir: underFile(t)}) != want {
+	if hashWithCaches(t, build.Options{ModuleDir: underFile(t)}) != want {
 		t.Error("a cache that can't be written changed the result")
 	}
 	for i, damage := range damages {
@@ -82,9 +82,7 @@ func TestCacheNeverChangesResult(t *testing.T) {
 
 // A changed string in a cached package would still link.
 func TestGoCacheNeverChangesModule(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the standard library twice")
-	}
+	tier.Long(t)
 	t.Parallel()
 	o := build.Options{CacheDir: t.TempDir()}
 	module := func() string {

@@ -30,7 +30,7 @@ func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
 
 func TestReportsNameTheWrongStep(t *testing.T) {
 	t.Parallel()
-	for i, c := range []struct {
+	for _, c := range []struct {
 		program, tests string
 		what           string // a regular expression
 		line           string // the beginning of one of the lines
@@ -58,9 +58,6 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 		{"only-start-sends-entries", "agreement/rejoin", `again and again|without entries`, ""},
 	} {
 		t.Run(c.program, func(t *testing.T) {
-			if testing.Short() && i > 0 {
-				t.Skip("a build for each case")
-			}
 			t.Parallel()
 			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
@@ -83,9 +80,6 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 }
 
 func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a build")
-	}
 	t.Parallel()
 	p := setup{Dir: layCase(t, "raft-refuses-below-snapshot"), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
 	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/speed$"), FailFast: true}))

@@ -53,16 +53,13 @@ func failsWith(t *testing.T, s setup, message string) {
 
 func TestUnusualServicesPass(t *testing.T) {
 	t.Parallel()
-	for _, x := range []struct{ name, lab, quick, all string }{
-		{"lock-counter", "kvlock", "", ""},
-		{"shards-on-kvraft", "shardkv", "^shards/shared$", ""},
-		{"rsm-needless-election", "kvraft", "^rsm/", "^rsm/"},
+	for _, x := range []struct{ name, lab, match string }{
+		{"lock-counter", "kvlock", ""},
+		{"shards-on-kvraft", "shardkv", ""},
+		{"rsm-needless-election", "kvraft", "^rsm/"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			s := setup{Dir: layCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.all)}
-			if testing.Short() {
-				s.Match, s.Seeds = regexp.MustCompile(x.quick), 2
-			}
+			s := setup{Dir: layCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.match)}
 			allPass(t, grade(t, s))
 		})
 	}

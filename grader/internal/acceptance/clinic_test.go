@@ -54,9 +54,6 @@ func TestClinicRuns(t *testing.T) {
 // None of a case's wrong fixes helps. The correct one does.
 func TestClinicFixes(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("three builds for each case")
-	}
 	for _, c := range clinicCases(t) {
 		t.Run(c.Name, func(t *testing.T) {
 			code, err := c.Code()
@@ -73,15 +70,11 @@ func TestClinicFixes(t *testing.T) {
 	}
 }
 
-// clinicCases returns all cases, or one for the quick tests.
 func clinicCases(t *testing.T) []clinic.Case {
 	t.Helper()
 	cases, err := clinic.Load()
 	if err != nil {
 		t.Fatal(err)
-	}
-	if testing.Short() {
-		return cases[3:4]
 	}
 	return cases
 }

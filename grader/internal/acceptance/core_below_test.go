@@ -40,9 +40,6 @@ func TestCorrectServicePassesOnTheCore(t *testing.T) {
 // Whatever Raft the folder holds, the module is the same, and so is each run.
 func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("TestCorrectServicePassesOnTheCore is enough")
-	}
 	var was *grader.Result
 	raft := fstest.MapFS{"raft/raft.go": {Data: []byte("package raft // and nothing else\n"), Mode: 0o444}}
 	for i, files := range []fs.FS{without(t, correctKV(t), "raft"), correctKV(t), over(t, labNamed(t, "kv").Files(), without(t, correctKV(t), "raft"), raft)} {

@@ -20,9 +20,8 @@ const differencesPage = "../docs/students/mit-labs.md"
 
 // An example is a program that differs from a correct one only as a row of the table of differences says.
 type example struct {
-	name  string // in testdata/cases, or "bugs/NAME"
-	lab   string // "" is the Raft lab
-	quick string // matches the tests that run with -short; if empty, -short skips the example
+	name string // in testdata/cases, or "bugs/NAME"
+	lab  string // "" is the Raft lab
 }
 
 // examples has the programs for each row, by its first column.
@@ -34,7 +33,7 @@ var examples = map[string][]example{
 	"sends more than 30 heartbeats per second":                        {{name: "forty-heartbeats"}},
 	"has a busy loop": {{name: "looks-without-a-pause"}},
 	"sends a follower what it lacks only after the next `Start`": {
-		{name: "repairs-after-start", quick: "^(agreement/rejoin|compaction/(installed|snapshot_alone))$"},
+		{name: "repairs-after-start"},
 		{name: "only-start-sends-entries"},
 	},
 	"resets its election timer when it refuses a vote":                   {{name: "bugs/timer-reset-by-any-candidate"}},
@@ -76,14 +75,8 @@ func (x example) check(t *testing.T, cell string) {
 	}
 
 	o := setup{Dir: ".", Files: x.files(t), Lab: lab.Files(), FailFast: true}
-	switch {
-	case testing.Short() && x.quick == "":
-		t.Skip("grades a whole lab")
-	case !strings.HasPrefix(runtime.Version(), tableGo):
+	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the rows are for the runs of " + tableGo + "x")
-	case testing.Short():
-		o.Match = regexp.MustCompile(x.quick)
-		want = slices.DeleteFunc(want, func(name string) bool { return !o.Match.MatchString(name) })
 	}
 
 	var got []string

@@ -19,7 +19,6 @@ func TestExplanationsOfCases(t *testing.T) {
 	for _, c := range []struct {
 		name, lab, run string
 		seed           uint64
-		short          bool     // also run by go test -short
 		message        string   // a part of it
 		so             string   // the conclusion, "" for none
 		hint           string   // a part of the first hint, "" for no hint at all
@@ -29,7 +28,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		prints         string   // a part of some print, or ""
 	}{
 		{
-			name: "small-letter-printed", run: "election/initial", seed: 1, short: true,
+			name: "small-letter-printed", run: "election/initial", seed: 1,
 			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
 			so: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
@@ -66,9 +65,6 @@ func TestExplanationsOfCases(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && !c.short {
-				t.Skip("a build for each case")
-			}
 			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
 			if c.lab != "" {
 				o.Lab, _ = labs.Named(c.lab)
@@ -123,9 +119,6 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 
 func TestPointOfNoReturn(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("up to 60 runs")
-	}
 	o := setup{Dir: layCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
 	program := o.mustBuild(t)
 	res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
@@ -145,9 +138,6 @@ func TestPointOfNoReturn(t *testing.T) {
 // A lock is not held for ever if the server only waits for a test that doesn't read applyCh.
 func TestReportNamesUnreadChannel(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds a server with a planted bug")
-	}
 	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("testdata/correct"))
 	if err != nil {
 		t.Fatal(err)

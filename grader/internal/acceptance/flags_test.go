@@ -13,8 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// With -short, tests run each feature once. Without it, they cover every planted
-// bug, course year and test. These flags select more or fewer of them.
+// By default, the tests cover every planted bug, course year and test. These flags select more or fewer of them.
 var (
 	seedsFlag = flag.Int("seeds", 0, "run each test of the correct servers with `N` seeds; 0 means the test's own number")
 	shareFlag = flag.String("share", "1/1", "run only this share of the programs, such as 2/4")
@@ -50,9 +49,8 @@ func soakOnly(t *testing.T) {
 	}
 }
 
-// selected returns what -bugs names, or else the few with -short, or else all. -share takes every
-// n-th of them, so that shares cost about the same.
-func selected[T any](t *testing.T, all []T, name func(T) string, few ...string) (list []T) {
+// selected returns what -bugs names, or else all. -share takes every n-th of them, so that shares cost about the same.
+func selected[T any](t *testing.T, all []T, name func(T) string) (list []T) {
 	t.Helper()
 	if *bugsFlag != "" {
 		words := strings.Split(*bugsFlag, ",")
@@ -61,11 +59,6 @@ func selected[T any](t *testing.T, all []T, name func(T) string, few ...string) 
 		})
 		if len(all) == 0 {
 			t.Fatalf("no name contains one of %q", words)
-		}
-	} else if testing.Short() {
-		all = slices.DeleteFunc(all, func(x T) bool { return !slices.Contains(few, name(x)) })
-		if len(all) != len(few) {
-			t.Errorf("found only %d of %v", len(all), few)
 		}
 	}
 	part, of := 1, 1
@@ -78,7 +71,7 @@ func selected[T any](t *testing.T, all []T, name func(T) string, few ...string) 
 	return list
 }
 
-func selectBugs(t *testing.T, bugs []corpus.Bug, few ...string) []corpus.Bug {
+func selectBugs(t *testing.T, bugs []corpus.Bug) []corpus.Bug {
 	t.Helper()
-	return selected(t, bugs, func(b corpus.Bug) string { return b.Name }, few...)
+	return selected(t, bugs, func(b corpus.Bug) string { return b.Name })
 }

@@ -56,9 +56,6 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 		t.Run(c.lab, func(t *testing.T) {
 			o := setup{Lab: labNamed(t, c.lab).Files()}
 			if c.files != nil {
-				if testing.Short() {
-					t.Skip("grades a whole service")
-				}
 				o.Dir, o.Files = ".", c.files(t)
 			}
 			list := limitsOf(t, o.mustBuild(t))

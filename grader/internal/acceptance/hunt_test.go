@@ -151,9 +151,6 @@ func TestHuntIsSilent(t *testing.T) {
 		{what: "the course's, 2024", dir: kvraftYear(t, "2024").lay(t), lab: labNamed(t, "kvraft").Files()},
 		{what: "the course's, 2025", dir: kvraftYear(t, "2025").lay(t), lab: labNamed(t, "kvraft").Files()},
 	}
-	if testing.Short() {
-		servers, scenarios = servers[:2], 10
-	}
 	for _, x := range servers {
 		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnCore: x.onCore}.mustBuild(t)
 		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: scenarios}, grader.Options{})
@@ -173,11 +170,7 @@ func TestHuntIsSilent(t *testing.T) {
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)
-	seeds := []uint64{1, 11}
-	if testing.Short() {
-		seeds = seeds[:1]
-	}
-	for _, seed := range seeds {
+	for _, seed := range []uint64{1, 11} {
 		spec := grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seed: seed}
 		res, err := grader.Grade(t.Context(), p, spec, grader.Options{})
 		if err != nil {

@@ -39,9 +39,6 @@ func TestInterview(t *testing.T) {
 // Wrong servers can be asked too.
 func TestInterviewsOfWrongServers(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("TestInterview asks a correct one")
-	}
 	for _, b := range bugsIn(t, "bugs")[:20] {
 		t.Run(b.Name, func(t *testing.T) {
 			files, err := b.Apply(os.DirFS("testdata/correct"))

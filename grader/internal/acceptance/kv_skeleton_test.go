@@ -83,9 +83,6 @@ func TestSkeletonsOfServices(t *testing.T) {
 		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), first}, "Shard Assignment", "Join has returned, but the configuration has the wrong groups"},
 		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token", `got the lock "l" with token 0, but token 0 had already been issued`},
 	} {
-		if testing.Short() && x.lab == "shardkv" && x.done != nil {
-			continue
-		}
 		t.Run(x.name, func(t *testing.T) {
 			lab, _ := labs.Named(x.lab)
 			r, err := tryGrade(t, setup{Dir: ".", Files: over(t, lab, x.done...), Lab: lab, Seeds: 1})
@@ -177,9 +174,6 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 		{"kvlock", "", []fs.FS{course("kvsrv", "lock")}},
 		{"shardkv", "^(shards/join_leave|recovery/unfinished)$", []fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
 	} {
-		if testing.Short() && x.lab == "shardkv" {
-			continue
-		}
 		t.Run(x.lab, func(t *testing.T) {
 			o := setup{Dir: ".", Files: over(t, labNamed(t, x.lab).Files(), x.files...), Lab: labNamed(t, x.lab).Files(), Seeds: 1}
 			if x.match != "" {

@@ -68,9 +68,6 @@ func TestCourseServicePasses(t *testing.T) {
 		"2025": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
 		"2026": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
 	} {
-		if testing.Short() && year != "2024" && year != "2026" {
-			continue
-		}
 		t.Run(year, func(t *testing.T) {
 			o := setup{Dir: kvraftYear(t, year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			o.Match = regexp.MustCompile("^(rsm/basic|service/one_key|snapshots/install)$")
@@ -191,9 +188,6 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 		"2024": {"a Put had returned, but a later Get doesn't show it", `is missing from "all", but its Append had returned`},
 		"2025": {`client 0's Get("a") returned the error ""`, "no Submit returned OK within 10000 ms"},
 	} {
-		if testing.Short() && year != "2025" {
-			continue
-		}
 		t.Run(year, func(t *testing.T) {
 			r := grade(t, setup{Dir: withService(t, year, "fresh-"+year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1})
 			if r.Points != 0 || r.Max < 80 {
@@ -273,9 +267,6 @@ test(at_once, clients = 2)
 // A long history is shown as the two operations that contradict each other.
 func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("TestStaleReadAfterManyAppends checks this without a build")
-	}
 	f := failureOf(t, setup{
 		Dir: layCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
 		Match: regexp.MustCompile("^service/speed$"), Seeds: 1,

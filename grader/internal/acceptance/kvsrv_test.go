@@ -7,9 +7,11 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 func TestGradeFolder(t *testing.T) {
+	tier.Long(t)
 	archive, err := txtar.ParseFile("testdata/kvsrv/2025.txtar")
 	if err != nil {
 		t.Fatal(err)

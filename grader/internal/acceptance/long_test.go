@@ -15,16 +15,12 @@ func TestARunThatWaitsInVainEndsItsTest(t *testing.T) {
 	t.Parallel()
 	hung := [2]string{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n"}
 	wrong := [2]string{"*reply = <-w.ch", "*reply = <-w.ch\n\treply.Version++"}
-	workers := []int{1, 2}
-	if testing.Short() {
-		workers = workers[:1]
-	}
 	for _, x := range []struct {
 		edit       [2]string
 		seeds      int
 		runs, left int
 	}{{hung, 0, 1, 1}, {hung, 2, 2, 0}, {wrong, 0, 2, 0}} {
-		for _, workers := range workers {
+		for _, workers := range []int{1, 2} {
 			r := grade(t, setup{Dir: ".", Files: edited(t, x.edit[0], x.edit[1]), Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^service/basic$"), Seeds: x.seeds, Workers: workers})
 			test := r.Parts[0].Tests[0]
 			if test.Status != grader.Failed || test.Failure.Seed != 1 || test.Points != 0 {

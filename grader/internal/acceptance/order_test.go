@@ -10,9 +10,6 @@ import (
 )
 
 func TestReportsPutCausesInOrder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a build for each case")
-	}
 	t.Parallel()
 	for _, c := range []struct {
 		program, tests string

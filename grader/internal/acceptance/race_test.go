@@ -9,15 +9,14 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/race"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // Correct checkouts of the MIT course's years run natively, and have no race: a
 // run there has the timers and the go line of its year. The years share the lab's tests. With -soak, each runs all.
 func TestRaceCheckOfCourses(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("package race checks one server")
-	}
 	check := func(name string, s setup, share, shares int) {
 		t.Run(name, func(t *testing.T) {
 			lab := s.lab(t)

@@ -15,9 +15,6 @@ import (
 // the test that finds the bug. With -soak, it records the whole part up to the failure.
 func TestRecordingChangesNoRun(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("TestStateTableHasTheTellingField records one run")
-	}
 	bugs := bugsIn(t, "bugs")
 	compare := func(name string, s setup) {
 		t.Run(name, func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/rename"
 	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // renamed gives other names to the RPCs and messages of a Raft server.
@@ -26,16 +27,28 @@ func (s source) renamed(style rename.Style) source {
 }
 
 // raftFixtures returns the programs of the Raft lab that the flags select.
-func raftFixtures(t *testing.T, all []fixture, few ...string) []fixture {
+func raftFixtures(t *testing.T, all []fixture) []fixture {
 	all = slices.DeleteFunc(all, func(f fixture) bool { return f.lab != "raft" })
-	return selected(t, all, func(f fixture) string { return f.name }, few...)
+	return selected(t, all, func(f fixture) string { return f.name })
 }
 
 // Students choose the names of their RPCs and fields. So other names must not cost a correct server
 // points, or get it accused of a wrong step.
 func TestRenamedDesignsAreNotAccused(t *testing.T) {
+	gradeRenamed(t, raftFixtures(t, correctPrograms(t))...)
+}
+
+// make test-all renames one design, and leaves the others to make test-matrix.
+func TestOneRenamedDesignIsNotAccused(t *testing.T) {
+	t.Parallel()
+	gradeRenamed(t, fixture{name: "designs/prevote", lab: "raft", files: design("prevote")})
+}
+
+// gradeRenamed expects correct programs to get the score in their rows with each style of names.
+func gradeRenamed(t *testing.T, programs ...fixture) {
+	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, f := range raftFixtures(t, correctPrograms(t), "designs/prevote") {
+	for _, f := range programs {
 		for _, style := range []rename.Style{rename.Meaningless, rename.Misleading} {
 			t.Run(f.name+"/"+string(style), func(t *testing.T) {
 				t.Parallel()
@@ -79,7 +92,7 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 		}
 	})
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, f := range raftFixtures(t, plantedBugs(t), "bugs/vote-not-saved") {
+	for _, f := range raftFixtures(t, plantedBugs(t)) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			bugs.Add(1)

@@ -16,9 +16,6 @@ const heldOutFound = 18
 // table of verdicts, and this test doesn't name them, so that nobody tunes the lab for them.
 func TestRulerScore(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("grades 20 servers")
-	}
 	mistakes, found := bugsIn(t, "ruler/b"), 0
 	for _, m := range mistakes {
 		files, err := m.Apply(os.DirFS("testdata/ruler/server"))

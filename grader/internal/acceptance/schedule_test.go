@@ -17,9 +17,6 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 		{"late-candidate", "election/rivals", "Election Safety"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && c.name != "apply-without-order" {
-				t.Skip("one server is enough in a short test")
-			}
 			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}
 			f := firstFailure(grade(t, o))
 			if f == nil {
@@ -69,9 +66,6 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 	t.Parallel()
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		t.Run(year, func(t *testing.T) {
-			if testing.Short() && year != "2024" {
-				t.Skip("one year is enough in a short test")
-			}
 			o := setup{Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			if year == "2024" {
 				o.Dir = layCase(t, "kv-clerk-counter")
@@ -87,9 +81,6 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 				}
 				y.edit(t, edits)
 				o.Dir = y.lay(t)
-			}
-			if testing.Short() {
-				o.Match = regexp.MustCompile("^service/one_key$")
 			}
 			allPass(t, grade(t, o))
 		})

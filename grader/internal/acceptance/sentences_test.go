@@ -325,9 +325,6 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 // These cases bring up sentences that no row in the table of verdicts has.
 func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("a build for each case")
-	}
 	for _, c := range []struct{ name, test, rule, words string }{
 		{"appends-twice", "agreement/basic", "wrong-command", "the same command"},
 		{"applies-whole-log", "agreement/backup", "uncommitted", "before any leader"},

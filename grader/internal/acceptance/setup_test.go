@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -58,13 +59,14 @@ func (s setup) spec() grader.Spec {
 	return grader.Spec{Parts: s.Parts, Match: s.Match, Seed: s.Seed, Seeds: s.Seeds, FailFast: s.FailFast}
 }
 
-// build makes the program, which the test's end closes.
+// build makes the program, which the test's end closes. With -short, it skips a test that needs a compiled one.
 func (s setup) build(t testing.TB) (*grader.Program, error) {
 	t.Helper()
 	lab := s.lab(t)
 	if s.Dir == "" && s.Files == nil {
 		return grader.Reference(lab), nil
 	}
+	tier.Long(t)
 	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnCore},
 		build.Options{ModuleDir: filepath.Join(cacheDir(t), "modules")})
 	if err == nil {
@@ -125,8 +127,7 @@ func firstFailed(r *grader.Result) *grader.TestResult {
 	return nil
 }
 
-// TestMain lets all tests name the fixtures as testdata/NAME. Go's test cache doesn't notice the change
-// of folder, so it only tracks files with absolute names. .ci/inputs lists the others.
+// TestMain lets all tests name the fixtures as testdata/NAME.
 func TestMain(m *testing.M) {
 	if _, err := os.Stat("testdata"); err != nil { // a test may have started this process
 		if err := os.Chdir("../.."); err != nil {

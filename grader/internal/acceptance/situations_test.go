@@ -16,8 +16,8 @@ import (
 
 // TestSituations compares the situations that a default grading reaches with testdata/situations.txt.
 func TestSituations(t *testing.T) {
-	if testing.Short() || !strings.HasPrefix(runtime.Version(), tableGo) {
-		t.Skip("it grades four servers, with the seeds of " + tableGo + "x")
+	if !strings.HasPrefix(runtime.Version(), tableGo) {
+		t.Skip("the file is for the runs of " + tableGo + "x")
 	}
 	t.Parallel()
 	styles := []source{design("plain"), folder("variants/beginner"), design("prevote"), folder("ruler/server")}

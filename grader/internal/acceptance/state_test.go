@@ -41,7 +41,7 @@ func TestStateTableHasTheTellingField(t *testing.T) {
 	found := 0
 	for _, b := range bugs {
 		want := tellingFields[b.Name]
-		if want == "" || testing.Short() && found == 1 {
+		if want == "" {
 			continue
 		}
 		found++
@@ -84,7 +84,7 @@ func TestStateTableHasTheTellingField(t *testing.T) {
 			}
 		})
 	}
-	if !testing.Short() && found != len(tellingFields) {
+	if found != len(tellingFields) {
 		t.Errorf("%d of %d bugs are in the corpus", found, len(tellingFields))
 	}
 }

@@ -90,7 +90,7 @@ func gradeQuietly(t *testing.T, program, test string, lab fs.FS) (*grader.Progra
 
 func TestEachStrikeShowsHarm(t *testing.T) {
 	t.Parallel()
-	for i, x := range []struct{ program, test, strike string }{
+	for _, x := range []struct{ program, test, strike string }{
 		{"bugs/repair-not-saved", "old_leader", "rely_on_server"},
 		{"bugs/always-truncates", "old_request", "lose_entry"},
 		{"bugs/append-answered-before-saved", "commits", "lose_memory"},
@@ -100,9 +100,6 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 		{"bugs/vote-without-log-check", "old_log", "let_old_log_win"},
 	} {
 		t.Run(x.program, func(t *testing.T) {
-			if testing.Short() && i > 0 {
-				t.Skip("a build for each case")
-			}
 			t.Parallel()
 			p, res := gradeQuietly(t, x.program, x.test, quietLab(everything, withStrikes))
 			if run := res.Runs[len(res.Runs)-1]; run.Strike == nil || run.Strike.Name != x.strike {

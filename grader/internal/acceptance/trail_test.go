@@ -12,7 +12,7 @@ import (
 // In each case, the step that fails is far from the mistake.
 func TestTrailLeadsToTheMistake(t *testing.T) {
 	t.Parallel()
-	for i, c := range []struct {
+	for _, c := range []struct {
 		program, test, rule string
 		place               int    // among the cause's lines
 		line                string // its beginning
@@ -29,9 +29,6 @@ func TestTrailLeadsToTheMistake(t *testing.T) {
 		{"term-unsaved-and-unsent", "persistence/learned_term", "term-lost", 0, "rf.currentTerm = args.Term"},
 	} {
 		t.Run(c.program, func(t *testing.T) {
-			if testing.Short() && i > 1 {
-				t.Skip("a build for each case")
-			}
 			t.Parallel()
 			p := setup{Dir: layCase(t, c.program)}.mustBuild(t)
 			failed := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))

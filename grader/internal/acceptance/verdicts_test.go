@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/hunt"
 	"github.com/raftlab/raftlab/grader/internal/verdicts"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -26,13 +27,6 @@ var (
 	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
 )
 
-// quickFixtures are graded with -short.
-var quickFixtures = strings.Fields(`
-	stages/raft-before-agreement stages/raft-before-persistence stages/raft-before-compaction
-	correct/kv correct/lock correct/kvsrv correct/kvlock
-	bugs/vote-not-saved bugs/snapshot-loses-term bugs-beginner/votes-twice bugs-kv/table-not-in-snapshot
-	bugs-kv/lock-without-fencing bugs-kvlock/maybe-counts-as-acquired bugs-shardkv/leave-keeps-shards`)
-
 // tableGo is the Go release for which the table has its seeds. With another one, the runs differ.
 const tableGo = "go1.26."
 
@@ -40,13 +34,14 @@ const verdictsFile = "testdata/verdicts.txt"
 
 // TestVerdicts compares the verdict on each program with its row in the table.
 func TestVerdicts(t *testing.T) {
+	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, *update)
 	exact := strings.HasPrefix(runtime.Version(), tableGo) && *firstFlag == 1 && *seedsFlag == 0
 	if *update && !exact {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
 	shrunk, located := newShrinker(t), newLocator(t)
-	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }, quickFixtures...) {
+	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			defer func() {

@@ -75,16 +75,10 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 		if name := w.vocabulary.EntryTerm(); name == "" || name == "Term" {
 			t.Errorf("with %s names, the term of an entry is in the field %q", style, name)
 		}
-		if testing.Short() {
-			break
-		}
 	}
 }
 
 func TestGapsNameWhatCannotBeRead(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a build for each case")
-	}
 	correct := folder("correct")
 	for _, x := range []struct {
 		name  string
@@ -125,9 +119,6 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 
 // Earlier releases read messages by their names alone, so they aimed other faults at a server with unusual names.
 func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it loads a module three times")
-	}
 	files := source(func(t *testing.T) fs.FS { return programNamed(t, "bugs/append-answered-before-saved") })
 	p := setup{Dir: ".", Files: files.renamed(rename.Meaningless)(t)}.mustBuild(t)
 	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/acknowledged$"), Seeds: 1}))

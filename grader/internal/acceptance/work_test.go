@@ -75,9 +75,6 @@ func TestLargeGroupsMayWorkMore(t *testing.T) {
 // Seven servers that look for work every millisecond, and format a text each time, only get advice.
 func TestWastefulPollingIsAdvice(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("TestLargeGroupsMayWorkMore is enough")
-	}
 	r := grade(t, setup{
 		Dir: layCase(t, "kv-polls-with-labels"), Lab: labNamed(t, "kvraft").Files(),
 		Match: regexp.MustCompile("^service/linearizable$"),
@@ -111,9 +108,6 @@ func (rf *Raft) loop() {
 // A program that does far too much work ends each test with its first failing run.
 func TestExpensiveServersEndSoon(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("TestWorkIsLimited is enough")
-	}
 	// Each change saves 4 MiB. In one piece, they would make the server run out of memory first.
 	saves := layers(t, os.DirFS("testdata/correct"))
 	persist := saves["raft/persist.go"]
@@ -155,9 +149,6 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 func TestBusyLoopFailsOneTest(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: layCase(t, "looks-without-a-pause")}
-	if testing.Short() {
-		o.Match, o.Seeds = regexp.MustCompile("^(election/heartbeats|agreement/(basic|rejoin))$"), 1
-	}
 	// In the first run of these tests, no server reports the loop. That takes 100 ms without a wait.
 	silent := []string{"persistence/unreliable_agree", "compaction/own_snapshots"}
 	for _, p := range grade(t, o).Parts {
@@ -186,9 +177,5 @@ func TestBusyLoopFailsOneTest(t *testing.T) {
 // A server that looks for work every millisecond passes all tests.
 func TestPollingServerPasses(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "looks-every-millisecond")}
-	if testing.Short() {
-		o.Match, o.Seeds = regexp.MustCompile("^compaction/basic$"), 1
-	}
-	allPass(t, grade(t, o))
+	allPass(t, grade(t, setup{Dir: layCase(t, "looks-every-millisecond")}))
 }

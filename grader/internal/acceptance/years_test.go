@@ -132,8 +132,7 @@ func (y *year) write(t *testing.T) string {
 }
 
 // A correct solution of every course year passes in its own checkout, and its year is
-// recognised. With -short, two years run the tests in which the years differ:
-// restarts, crashes between two saves, and snapshots.
+// recognised.
 func TestEveryYear(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/years/*.txtar")
@@ -142,16 +141,10 @@ func TestEveryYear(t *testing.T) {
 	}
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
-		if testing.Short() && name != "2021" && name != "2026" {
-			continue
-		}
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
 			o := setup{Dir: y.lay(t)}
 			o.Seed, o.Seeds = seedsOf(0)
-			if testing.Short() {
-				o.Match, o.Seeds = regexp.MustCompile("election/initial|2C/crash_points|compaction/(install|crash_points|init)$"), 1
-			}
 			r := grade(t, o)
 			allPass(t, r)
 			if r.Edition != y.profile {
@@ -304,9 +297,6 @@ func TestConstantSeedIsNoLockstep(t *testing.T) {
 // Noise is contained, and what ends a server is told with the student's line.
 func TestNoiseOfACheckout(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("the scripts of cmd/grade have the same faults")
-	}
 	for _, c := range []struct{ name, code, property, message, stack string }{
 		{"megabytes of debug prints", "go func() {\n\t\tfor {\n\t\t\tprintln(strings.Repeat(\"debug \", 2000))\n\t\t\ttime.Sleep(5 * time.Millisecond)\n\t\t}\n\t}()", "", "", ""},
 		{"log.Fatal", "go func() {\n\t\ttime.Sleep(time.Second)\n\t\tlog.Fatalf(\"server %d: term went backwards\", me)\n\t}()", "No Exit", "exited with code 1", "raft1/raft.go:"},

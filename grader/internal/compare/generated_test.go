@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 var (
@@ -19,16 +21,15 @@ var (
 const perProgram = 100
 
 func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
-	// wazero has compiled signed a&b > 0 wrongly, so the quick test has all conditions of that form.
+	tier.Long(t)
+	// wazero has compiled signed a&b > 0 wrongly, so the first pack has all conditions of that form.
 	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, perProgram)}}
-	if !testing.Short() {
-		var conditions []Program
-		for _, integer := range Integers {
-			conditions = append(conditions, Conditions(integer, "0"), Conditions(integer, "y"), Conditions(integer, "WIDE"))
-		}
-		packs = slices.AppendSeq(packs, slices.Chunk(conditions[1:], 16))
-		packs = append(packs, randomPack(*firstSeed+1))
+	var conditions []Program
+	for _, integer := range Integers {
+		conditions = append(conditions, Conditions(integer, "0"), Conditions(integer, "y"), Conditions(integer, "WIDE"))
 	}
+	packs = slices.AppendSeq(packs, slices.Chunk(conditions[1:], 16))
+	packs = append(packs, randomPack(*firstSeed+1))
 
 	engines, cases := engines(t), map[string]int{}
 	programs := 0

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 var goTests = flag.String("gotests", "", "compare only those of Go's tests whose names match `REGEXP`")
@@ -26,9 +27,7 @@ const (
 const minGoTests = 850
 
 func TestGoTestsMatchNativeGo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles about 900 programs")
-	}
+	tier.Long(t)
 	all, err := FromGo(t.Context(), goroot(t))
 	if err != nil {
 		t.Fatalf("this test needs a Go installation with its folder test, as from go.dev/dl: %v", err)

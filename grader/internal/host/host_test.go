@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -38,6 +39,7 @@ func buildGuest(t testing.TB, name string, flags ...string) []byte {
 		}
 		return b
 	}
+	tier.Long(t)
 	out := filepath.Join(t.TempDir(), "guest.wasm")
 	args := append([]string{
 		"build", "-trimpath", "-buildvcs=false", "-buildmode=c-shared", "-ldflags=-checklinkname=0", "-o", out,

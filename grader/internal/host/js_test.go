@@ -9,14 +9,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // This test runs the package's other tests on the JavaScript engine, in Node. Faults, output,
 // clocks and fuel must be the same.
 func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the page's tests run this engine too")
-	}
+	tier.Long(t)
 	node, err := exec.LookPath("node")
 	if err != nil {
 		t.Skip("there is no node")

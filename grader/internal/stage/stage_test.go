@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -40,6 +41,7 @@ func always() bool { return true }
 // open builds a folder of the fixtures, or the correct server with the edits of a design. replace has pairs of
 // old and new text.
 func open(t *testing.T, name string, replace ...string) (*grader.Program, *stage.Stage, fstest.MapFS) {
+	tier.Long(t)
 	var edits []txtar.File
 	if strings.HasPrefix(name, "designs/") {
 		edits, name = must(txtar.ParseFile(testdata+name+".txtar")).Files, "correct"
@@ -129,10 +131,7 @@ func (d *drawn) logText() string {
 // The expected values come from grade debug's recording of the saved story.
 func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 	t.Parallel()
-	for i, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
-		if i > 0 && testing.Short() {
-			break
-		}
+	for _, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
 		t.Run(design, func(t *testing.T) {
 			t.Parallel()
 			p, s, _ := open(t, "designs/"+design)
@@ -187,9 +186,6 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 }
 
 func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds four programs")
-	}
 	t.Parallel()
 	for _, name := range []string{"actor", "beginner", "polling", "seeded"} {
 		_, s, _ := open(t, "variants/"+name)
@@ -220,9 +216,6 @@ func checkEntries(t *testing.T, f stage.Footage) {
 }
 
 func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs loops until their fuel is used up")
-	}
 	t.Parallel()
 	const vote = "rf.votedFor = args.CandidateID"
 	loops := []string{"for {}", "for i := 0; i >= 0; i++ {}", "for rf.me == 2 { rf.mu.Unlock(); rf.mu.Lock() }"}
@@ -334,10 +327,7 @@ func TestStories(t *testing.T) {
 	})
 
 	t.Run("a test continues as a story", func(t *testing.T) {
-		for i, r := range must(p.Runs(grader.Spec{Seeds: 1})) {
-			if testing.Short() && i%24 != 0 && r.Test != "duels" && r.Test != "unreliable_agree" {
-				continue
-			}
+		for _, r := range must(p.Runs(grader.Spec{Seeds: 1})) {
 			check(s.Watch(r.Part, r.Test, r.Seed, sim.Never, 500*sim.Second))
 			check(s.Advance(500*sim.Second, always))
 			want := s.Take().Trace.Records

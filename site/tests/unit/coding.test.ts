@@ -9,11 +9,11 @@ import { accept, FolderError, fromZip, toZip, validPath } from '../../src/code/f
 import { labsOf, readPackages } from '../../src/code/labs.ts';
 import { folder, planted } from '../browser/coding.ts';
 import { root } from './engine.ts';
-import { Cli, StudioInNode, verdict } from './studio.ts';
+import { Cli, SHORT, StudioInNode, verdict } from './studio.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 
-describe('the grader in the page', () => {
+describe('the grader in the page', { skip: SHORT }, () => {
   let studio: StudioInNode;
   const cli = new Cli();
   before(async () => {

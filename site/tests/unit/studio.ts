@@ -13,6 +13,13 @@ import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
 
+/** Whether make test is running. Then only the tour may compile a server, as with Go's -short. */
+export const SHORT = process.env['SHORT'] === '1';
+
+function refuseIfShort(): void {
+  if (SHORT) throw new Error('This is too slow for make test. Give the test the option { skip: SHORT }.');
+}
+
 interface Api {
   lab(name?: string): string;
   library(manifest: string, exported: Uint8Array): string;
@@ -52,6 +59,7 @@ export class StudioInNode {
   }
 
   static async load(): Promise<StudioInNode> {
+    refuseIfShort();
     if (!existsSync(`${folder}grader.wasm`))
       throw new Error('site/public/toolchain is missing: run `npm run toolchain`');
     runInThisContext(readFileSync(`${root}site/public/wasm/wasm_exec.js`, 'utf8'));
@@ -117,6 +125,7 @@ export class Cli {
 
   /** Runs the command; returns what it prints. */
   run(...args: string[]): string {
+    refuseIfShort();
     return execFileSync(GRADE, args, {
       encoding: 'utf8',
       maxBuffer: 64 << 20,

@@ -32,9 +32,6 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
 		step, right, wrong := *named(All(), f[0]), f[1], f[2]
-		if testing.Short() && wrong != "votes >=" {
-			continue
-		}
 		t.Run(step.Name, func(t *testing.T) {
 			files := withMistake(t, len(All()), step, right, wrong)
 			res := grade(t, compile(t, LabName, files), own, 0)
@@ -49,9 +46,6 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 
 // These mistakes also break tests of whole clusters that belong to other steps.
 func TestCorrectStepIsNotBlamed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs all checks so far for each mistake")
-	}
 	for _, c := range []struct{ step, right, wrong, at string }{
 		{"candidate", "votes = 1", "votes = 0", "count"},
 		{"term", "term >", "term >=", "vote"},

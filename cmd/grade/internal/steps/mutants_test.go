@@ -25,18 +25,15 @@ func table(file string) (rows [][]string) {
 	return rows
 }
 
-// learnersMistakes returns the wrong solutions in wrong.txt. The quick tests get only some.
+// learnersMistakes returns the wrong solutions in wrong.txt.
 func learnersMistakes(t *testing.T) (all []mutant) {
 	for _, row := range table("wrong.txt") {
-		name, quick := strings.CutPrefix(row[0], "*")
-		s := *named(All(), name)
+		s := *named(All(), row[0])
 		piece := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)).FindStringIndex(s.Solution)
 		if piece == nil {
-			t.Fatalf("the solution of %s has no %q", name, row[1])
+			t.Fatalf("the solution of %s has no %q", row[0], row[1])
 		}
-		if quick || !testing.Short() {
-			all = append(all, mutant{s, row[1] + " → " + row[2], s.Solution[:piece[0]] + row[2] + s.Solution[piece[1]:]})
-		}
+		all = append(all, mutant{s, row[1] + " → " + row[2], s.Solution[:piece[0]] + row[2] + s.Solution[piece[1]:]})
 	}
 	return all
 }
@@ -82,14 +79,12 @@ var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	mutants, equivalent := learnersMistakes(t), map[string]bool{}
 	written := len(mutants)
-	if !testing.Short() {
-		for _, s := range All() {
-			mutants = append(mutants, mutantsOf(s)...)
-		}
-		for _, row := range table("equivalent.txt") {
-			if equivalent[row[0]] = true; len(row) != 2 || row[1] == "" {
-				t.Errorf("%s has no reason", row[0])
-			}
+	for _, s := range All() {
+		mutants = append(mutants, mutantsOf(s)...)
+	}
+	for _, row := range table("equivalent.txt") {
+		if equivalent[row[0]] = true; len(row) != 2 || row[1] == "" {
+			t.Errorf("%s has no reason", row[0])
 		}
 	}
 	listed := len(equivalent)
@@ -141,9 +136,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	// Later checks may fail too, but none may break down, or the learner would get no verdict at all.
 	for _, m := range mutants[:written] {
 		for _, later := range All()[m.step.Number:] {
-			if !testing.Short() {
-				ownFailure(t, v.with(except(m.step, m.code)), later)
-			}
+			ownFailure(t, v.with(except(m.step, m.code)), later)
 		}
 	}
 	for name := range equivalent {
@@ -167,9 +160,6 @@ func checkWords(t *testing.T, m mutant, f *grader.Failure) {
 // Each step's tests pass with our solution and with two in other styles. Its own check fails without the step,
 // and goes on passing at the later steps.
 func TestOtherStylesPassEachStep(t *testing.T) {
-	if testing.Short() {
-		t.Skip("all tests of all steps")
-	}
 	styles := map[string]func(Step) string{"ours": func(s Step) string { return s.Solution }}
 	for _, name := range []string{"second", "third"} {
 		files := must(txtar.FS(must(txtar.ParseFile(fmt.Sprintf("testdata/%s.txtar", name)))))

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 	"golang.org/x/tools/txtar"
 )
 
@@ -32,7 +33,7 @@ func write(t *testing.T, files Files) string {
 }
 
 // modules lets the builds share the machine code of Go's library, which would take most of their time.
-// Only the previous build counts, so the tests run in order.
+// Only the previous build of each kind counts, so the tests run in order.
 var modules string
 
 func TestMain(m *testing.M) {
@@ -42,6 +43,7 @@ func TestMain(m *testing.M) {
 }
 
 func compile(t *testing.T, lab string, files Files) *grader.Program {
+	tier.Long(t)
 	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: modules})
 	if err != nil {
 		t.Fatal(err)
@@ -77,9 +79,6 @@ func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string 
 // The code before a step passes all earlier steps, and fails this one.
 func TestEachStepIsNeeded(t *testing.T) {
 	for solved, s := range append(slices.Clone(All()), Step{Name: "finished"}) {
-		if testing.Short() && s.Name != "install" {
-			continue
-		}
 		t.Run(s.Name, func(t *testing.T) {
 			p := compile(t, LabName, Folder(solved, "en"))
 			if solved > 0 {
@@ -98,9 +97,6 @@ func TestEachStepIsNeeded(t *testing.T) {
 }
 
 func TestChaptersPassTheirExams(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a whole grading")
-	}
 	for _, s := range All() {
 		if s.Exam == nil || s.Number == len(All()) { // the finished program takes the whole lab
 			continue
@@ -113,9 +109,7 @@ func TestChaptersPassTheirExams(t *testing.T) {
 }
 
 func TestFinishedProgramPassesTheLab(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a whole grading")
-	}
+	tier.Long(t)
 	res, err := grader.GradeFolder(t.Context(), "raft", write(t, Folder(len(All()), "en")))
 	if err != nil {
 		t.Fatal(err)
@@ -169,9 +163,6 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 }
 
 func TestSecondSolutionPasses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a build for each chapter")
-	}
 	second := must(txtar.FS(must(txtar.ParseFile("testdata/second.txtar"))))
 	files := Folder(0, "en")
 	for _, step := range All() {

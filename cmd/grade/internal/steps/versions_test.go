@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 	data "github.com/raftlab/raftlab/labs/steps"
 )
 
@@ -44,6 +45,7 @@ func selectVersions(p guest.Program) {
 
 // compileVersions builds the finished program with the versions that codes returns for each step.
 func compileVersions(t *testing.T, codes func(Step) []string) *versions {
+	tier.Long(t)
 	v, files := new(versions), Folder(len(All()), "en")
 	files["raft/versions.go"] = fmt.Sprintf("package raft\n\nvar Versions [%d]int\n", len(All()))
 	for i, s := range All() {

@@ -45,6 +45,9 @@ type Server struct {
 // added to its command line.
 func New(t testing.TB, args ...string) *Server {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("compiles the NATS server")
+	}
 	exe := program(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

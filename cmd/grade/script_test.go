@@ -1,0 +1,152 @@
+package main
+
+import (
+	"compress/gzip"
+	"encoding/base64"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/internal/derived"
+)
+
+// withoutServers are the scripts that compile no server, so they also run with -short.
+var withoutServers = []string{"help", "learners", "list", "reference"}
+
+// TestScripts runs the scripts in testdata/script. Each one is named after its topic.
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	scripts, _ := filepath.Glob("testdata/script/*.txtar")
+	if testing.Short() {
+		scripts = nil
+		for _, name := range withoutServers {
+			scripts = append(scripts, "testdata/script/"+name+".txtar")
+		}
+	}
+	runScripts(t, scripts)
+}
+
+// runScripts runs scripts in parallel. Besides testscript's own commands, they can use these:
+//
+//	exits CODE COMMAND...   runs a command and expects its exit code, or one of several: 0,1
+//	server DIR [NAME...]    writes these fixtures over each other, by default the correct server
+//	edit FILE OLD NEW       replaces a text in a file; it must be there
+//	released RELEASE        writes what users stored with a release
+//	trace PAGE FILE         writes the trace that a page of grade view holds
+func runScripts(t *testing.T, scripts []string) {
+	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	modules, err := os.UserCacheDir() // so that no script compiles again what another has
+	if err != nil {
+		t.Fatal(err)
+	}
+	// On a fresh machine, the first grading would say that it compiles the standard library.
+	if err := grader.Warm(t.Context(), build.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	testscript.Run(t, testscript.Params{
+		Files:         scripts,
+		UpdateScripts: *update,
+		Setup: func(e *testscript.Env) error {
+			e.Setenv("GOCACHE", strings.TrimSpace(string(goCache)))
+			e.Setenv("XDG_CACHE_HOME", modules)
+			e.Setenv("LocalAppData", modules)
+			e.Setenv("LANG", "en_US.UTF-8")
+			return nil
+		},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace,
+			"released": func(ts *testscript.TestScript, _ bool, args []string) {
+				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))
+			},
+		},
+	})
+}
+
+func expectExit(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: exits CODE COMMAND...")
+	}
+	got := 0
+	if err := ts.Exec(args[1], args[2:]...); err != nil {
+		var exit *exec.ExitError
+		if !errors.As(err, &exit) {
+			ts.Fatalf("%v", err)
+		}
+		got = exit.ExitCode()
+	}
+	if !slices.Contains(strings.Split(args[0], ","), strconv.Itoa(got)) {
+		ts.Fatalf("exit code %d, expected %s", got, args[0])
+	}
+}
+
+func writeServer(ts *testscript.TestScript, _ bool, args []string) {
+	dir, names := ts.MkAbs(args[0]), args[1:]
+	if len(names) == 0 {
+		names = []string{"correct"}
+	}
+	for _, name := range names {
+		files := fixture(ts, name)
+		// os.CopyFS refuses to replace a file.
+		ts.Check(fs.WalkDir(files, ".", func(path string, e fs.DirEntry, err error) error {
+			if err == nil && !e.IsDir() {
+				os.Remove(filepath.Join(dir, path))
+			}
+			return err
+		}))
+		ts.Check(os.CopyFS(dir, files))
+	}
+}
+
+// fixture returns a folder or an archive in grader/testdata. mit2025 is the correct Raft in a checkout of 2025.
+func fixture(ts *testscript.TestScript, name string) fs.FS {
+	path := filepath.Join(repository, "grader", "testdata", name)
+	switch {
+	case name == "mit2025":
+		return derived.MIT2025(ts, fixture(ts, "correct"))
+	case filepath.Ext(name) == ".txtar":
+		archive, err := txtar.ParseFile(path)
+		ts.Check(err)
+		files, err := txtar.FS(archive)
+		ts.Check(err)
+		return files
+	}
+	return os.DirFS(path)
+}
+
+func editFile(ts *testscript.TestScript, _ bool, args []string) {
+	// A text may hold \n and \t, since a script's words cannot.
+	unescape := strings.NewReplacer(`\n`, "\n", `\t`, "\t").Replace
+	text, old, replacement := ts.ReadFile(args[0]), unescape(args[1]), unescape(args[2])
+	if !strings.Contains(text, old) {
+		ts.Fatalf("%s does not hold %q", args[0], old)
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(strings.Replace(text, old, replacement, 1)), 0o666))
+}
+
+func extractTrace(ts *testscript.TestScript, _ bool, args []string) {
+	_, rest, ok := strings.Cut(ts.ReadFile(args[0]), `id="raftlab-trace">`)
+	if !ok {
+		ts.Fatalf("%s holds no trace", args[0])
+	}
+	packed, _, _ := strings.Cut(rest, "<")
+	z, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed)))
+	ts.Check(err)
+	b, err := io.ReadAll(z)
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs(args[1]), b, 0o666))
+}

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"io"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/labs"
+)
+
+// TestTour uses each command once, on real servers of each lab. It is the only Go test that compiles servers with
+// -short. A new feature gets one step in the tour, and its cases go into testdata/script.
+func TestTour(t *testing.T) {
+	t.Parallel()
+	runScripts(t, tour())
+}
+
+func tour() []string {
+	scripts, _ := filepath.Glob("testdata/tour/*.txtar")
+	return scripts
+}
+
+// notInTour has the commands that only make test-all runs, with the reason.
+var notInTour = map[string]string{
+	"grade race":         "compiles Go's library again, with the race detector",
+	"grade batch worker": "needs the NATS server, which takes long to compile",
+}
+
+func TestTourHasEveryCommandAndLab(t *testing.T) {
+	var text string
+	for _, script := range tour() {
+		text += repositoryFile(t, "cmd/grade/"+script)
+	}
+	c := newCLI(nil, io.Discard, io.Discard)
+	defer c.close()
+	root := c.root()
+
+	toured := map[*cobra.Command]bool{}
+	for _, line := range regexp.MustCompile(`(?m)^(?:\[\w+\] )*exits \d grade (.*)`).FindAllStringSubmatch(text, -1) {
+		cmd, _, _ := root.Find(strings.Fields(line[1]))
+		toured[cmd] = true
+	}
+	excused := 0
+	for all := []*cobra.Command{root}; len(all) > 0; all = all[1:] {
+		cmd := all[0]
+		if cmd.Hidden || cmd.Name() == "completion" { // grade help doesn't list these
+			continue
+		}
+		all = append(all, cmd.Commands()...)
+		switch name := cmd.CommandPath(); {
+		case notInTour[name] != "" && !toured[cmd]:
+			excused++
+		case cmd.Runnable() && !toured[cmd]:
+			t.Errorf("the tour doesn't run %s. Add a step to testdata/tour, or a reason to notInTour", name)
+		}
+	}
+	if excused != len(notInTour) {
+		t.Error("notInTour has a command that doesn't exist, or that is in the tour")
+	}
+
+	for _, lab := range labs.Names {
+		if !strings.Contains(text, "\nexits 0 grade --lab "+lab+" ") {
+			t.Errorf("the tour grades no correct server of the lab %s", lab)
+		}
+	}
+}

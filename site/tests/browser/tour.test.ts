@@ -1,0 +1,30 @@
+// The visit to the website in make test. A new feature gets one step here, and its cases go into other files.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { openSite, type Site } from './browser.ts';
+import { folder, openCoding, ready, root, run } from './coding.ts';
+import { study } from './lessons.ts';
+
+let site: Site;
+before(async () => {
+  site = await openSite({ serviceWorkers: 'block' });
+});
+after(() => site?.close());
+
+test('the tour solves a lesson', () => study(site, 'en', '00-crash-the-leader'));
+
+test('the tour compiles a bug, and sees its line', async () => {
+  const bug = folder(`${root}grader/testdata/example-bug`);
+  const { page, errors } = await openCoding(site, 'code/persistence/', bug);
+  await ready(page);
+  await page.locator('.runbar select.what').selectOption('persistence/two_candidates');
+  assert.match(await run(page), /FAILED/);
+
+  const failure = page.locator('.failure[aria-busy=false]');
+  assert.match(await failure.innerText(), /Election Safety/);
+  const line = failure.locator('.cause .place').first();
+  assert.equal(await line.innerText(), 'raft/election.go:41');
+  await line.click();
+  await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
+  assert.deepEqual(errors, []);
+});
