@@ -92,6 +92,11 @@ func testNamed(lab *grader.Lab, word string) *script.Test {
 	return nil
 }
 
+// isPattern reports whether a word looks like PART/TEST, but is neither a test nor a folder.
+func isPattern(lab *grader.Lab, word string) bool {
+	return strings.Contains(word, "/") && !isDir(word) && testNamed(lab, word) == nil
+}
+
 // takeTests turns the tests among the arguments into a value for --run, and returns the other
 // arguments. If there are tests, the value also selects the parts.
 func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {

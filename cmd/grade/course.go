@@ -14,26 +14,19 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// applyCourse reads the file that --course names, and uses its settings for flags that are not
-// set. It returns nil without the flag.
-func (c *cli) applyCourse(f *folderFlags, hintsSet bool) (*batch.Course, error) {
-	if f.course == "" {
-		return nil, nil
-	}
-	course, lab, err := c.course(f.course)
+// applyCourse reads a course file, and uses its settings for the flags of g that are not set.
+func (c *cli) applyCourse(g *grading, file string) (*batch.Course, error) {
+	course, lab, err := c.course(file)
 	if err != nil {
 		return nil, err
 	}
-	if err := course.Validate(f.course, lab); err != nil {
+	if err := course.Validate(file, lab); err != nil {
 		return nil, err
 	}
 	c.lab = cmp.Or(c.lab, course.Lab, labs.Names[0])
-	f.edition = cmp.Or(f.edition, course.Profile)
+	g.edition = cmp.Or(g.edition, course.Profile)
 	if course.Raft.IsReference() {
-		f.raft = string(course.Raft)
-	}
-	if n := course.Feedback.Hints; n != nil && !hintsSet {
-		f.show.Hints = *n
+		g.raft = string(course.Raft)
 	}
 	return course, nil
 }

@@ -58,7 +58,7 @@ func findDelve() (string, error) {
 }
 
 // debugInEditor repeats a run natively, for the debugger of an editor.
-func (c *cli) debugInEditor(ctx context.Context, g *grading, args []string, e *editorFlags) error {
+func (c *cli) debugInEditor(ctx context.Context, t *debugTarget, e *editorFlags) error {
 	if err := mayRunNatively("debug --editor", e.trust); err != nil {
 		return err
 	}
@@ -80,17 +80,20 @@ func (c *cli) debugInEditor(ctx context.Context, g *grading, args []string, e *e
 
 	run := c.startQuietly()
 	defer run.Stop()
-	program, failed, err := c.findRun(ctx, g, args, run)
+	program, failed, err := c.findRun(ctx, t, run)
 	if err != nil {
 		return err
 	}
-	lab := program.Lab()
+	g, lab := t.g, program.Lab()
 	program.Close()
-	instead := "grade debug " + failed.Part + "/" + failed.Test
-	if len(args) > 0 && isSaved(args[0]) {
-		instead = "grade debug " + quote(args[0])
+	instead := fmt.Sprintf("grade debug %s/%s --seed %d --seeds 1", failed.Part, failed.Test, failed.Seed)
+	if t.file != "" {
+		instead = "grade debug " + quote(t.file)
 	}
-	src := submission.Source{Dir: cmp.Or(g.dir, "."), Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
+	src := g.source
+	if src.Dir == "" { // the run was that of a saved server
+		src = submission.Source{Dir: ".", Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
+	}
 	s, err := live.Prepare(ctx, lab, src, failed, build.Options{
 		ModuleDir: moduleDir(),
 		Progress:  func(s build.Stage) { run.Progress(grader.Progress{Stage: string(s)}) },

@@ -37,8 +37,13 @@ type gradeFlags struct {
 }
 
 func (c *cli) gradeFlags(cmd *cobra.Command, f *gradeFlags) {
-	fl := cmd.Flags()
 	c.runFlags(cmd, &f.runFlags)
+	c.reportFlags(cmd, f)
+}
+
+// reportFlags adds the flags of f that say what to show and to keep.
+func (c *cli) reportFlags(cmd *cobra.Command, f *gradeFlags) {
+	fl := cmd.Flags()
 	c.verboseFlag(cmd, &f.show)
 	c.hintsFlag(cmd, &f.show)
 	fl.BoolVar(&f.show.Budgets, "budgets", false, c.tr("show how much of each limit was used", "显示每项限额用了多少"))

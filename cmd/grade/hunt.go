@@ -136,7 +136,7 @@ func (c *cli) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, args []
 		if err != nil {
 			return err
 		}
-		f.show.Replay = replaysFile(file, args, f.raft)
+		f.show.Replay = g.replaysFile(file, args)
 		c.report(out, f.show).Failure(res.Found.Test)
 		fmt.Fprintln(out)
 		c.script(out, c.tr("Found in scenario %d, and shrunk from %d actions to %d.",

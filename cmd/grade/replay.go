@@ -19,7 +19,7 @@ import (
 
 // replayFlags are the flags of grade replay.
 type replayFlags struct {
-	serverFlags
+	selectFlags
 	show   report.Options
 	shrink string
 }
@@ -27,41 +27,55 @@ type replayFlags struct {
 func (c *cli) replayCommand() *cobra.Command {
 	var f replayFlags
 	cmd := &cobra.Command{
-		Use:   "replay FILE [DIR] [flags]",
+		Use:   "replay FILE|TEST [DIR] [flags]",
 		Short: c.tr("Repeat a saved failure", "重现保存的失败"),
 		Long: c.tr(`Repeat one run exactly: a .star file from grade hunt, or a .zip file from grade --save.
 The .zip file contains the compiled server.
 
 Name DIR to run the code there instead and see whether the bug is fixed. Without DIR, a
 .zip file runs the server it contains, and a .star file runs the current folder. The
-exit code is 1 if the run fails, and 0 if it passes.`,
+exit code is 1 if the run fails, and 0 if it passes.
+
+Instead of a file, you can select one test and its seeds as you do for grade. Then replay
+takes the test's first failing run.`,
 			`原样重现一次运行：grade hunt 写出的 .star 文件，或 grade --save 写出的 .zip 文件。.zip 文件
 里有编译好的服务器。
 
 给出 DIR 时改用那里的代码，可以检查错误是否已经修复。省略 DIR 时，.zip 文件运行它自带的
-服务器，.star 文件运行当前文件夹。运行失败时退出码为 1，通过时为 0。`),
+服务器，.star 文件运行当前文件夹。运行失败时退出码为 1，通过时为 0。
+
+也可以不给文件，而像 grade 那样选择一项测试和它的种子。这时 replay 取这项测试第一次失败的运行。`),
 		Example: c.tr(`  grade replay hunt-1-42.star             repeat it on the current folder
   grade replay agreement-rejoin-1.zip     repeat it with the saved server
   grade replay agreement-rejoin-1.zip .   check whether the current code is fixed
   grade replay agreement-rejoin-1.zip --shrink rejoin.star
-                                          write it as a short script`,
+                                          write it as a short script
+  grade replay agreement/rejoin --seed 7 --seeds 1 --shrink rejoin.star
+                                          do the same without a saved file`,
 			`  grade replay hunt-1-42.star             在当前文件夹上重现
   grade replay agreement-rejoin-1.zip     用保存的服务器重现
   grade replay agreement-rejoin-1.zip .   检查现在的代码是否已经修复
   grade replay agreement-rejoin-1.zip --shrink rejoin.star
-                                          写成简短的脚本`),
-		Args: c.args(1, 2),
+                                          写成简短的脚本
+  grade replay agreement/rejoin --seed 7 --seeds 1 --shrink rejoin.star
+                                          同上，但不需要保存的文件`),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return c.replayFile(cmd.Context(), &f, args[0], args[1:])
+			file, args, err := takeSaved(cmd, args)
+			if err != nil {
+				return err
+			}
+			if file != "" {
+				return c.replayFile(cmd.Context(), &f, file, args)
+			}
+			return c.replayTest(cmd, &f, args)
 		},
 	}
 	fl := cmd.Flags()
+	c.selectFlags(cmd, &f.selectFlags)
 	fl.StringVar(&f.shrink, "shrink", "", c.tr("shrink the failure and write it to `FILE` as a script",
 		"把失败缩减成脚本，写入 `FILE`"))
-	c.raftFlag(cmd, &f.raft)
 	c.verboseFlag(cmd, &f.show)
 	c.hintsFlag(cmd, &f.show)
-	c.workersFlag(cmd, &f.workers)
 	fl.SortFlags = false
 	return cmd
 }
@@ -114,9 +128,9 @@ func (c *cli) readLimited(file string, limit int64, absent string) ([]byte, erro
 	return b, nil
 }
 
-// programFor returns the program to repeat a failure on: the folder in dirs or, without one,
+// programFor returns the program to repeat the failure r of a file on: the folder in dirs or, without one,
 // the saved server or the current folder. g has the flags.
-func (c *cli) programFor(ctx context.Context, g *grading, r *grader.Reproducer, dirs []string, run *report.LiveProgress) (*grader.Program, error) {
+func (c *cli) programFor(ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress) (*grader.Program, error) {
 	if r.Kind != "" && len(dirs) == 0 {
 		program, err := r.Program(ctx, moduleDir())
 		return program, wrapVerdict(err)
@@ -130,7 +144,12 @@ func (c *cli) programFor(ctx context.Context, g *grading, r *grader.Reproducer, 
 		return nil, err
 	}
 	g.raft = cmp.Or(g.raft, string(r.Raft))
-	if err := c.readFolder(g, dirs); err != nil {
+	for _, arg := range dirs {
+		if !isDir(arg) && (testNamed(g.lab, arg) != nil || partNamed(g.lab, arg) != nil) {
+			return nil, errSelectsSaved(arg, file)
+		}
+	}
+	if err := c.readArgs(g, dirs); err != nil {
 		return nil, err
 	}
 	program, err := g.build(ctx, run)
@@ -138,12 +157,15 @@ func (c *cli) programFor(ctx context.Context, g *grading, r *grader.Reproducer, 
 }
 
 // replaysFile returns what a report shows as the command that repeats a file's failure.
-func replaysFile(file string, dirs []string, raft string) func(*grader.TestResult) string {
+func (g *grading) replaysFile(file string, dirs []string) func(*grader.TestResult) string {
 	command := "grade replay " + quote(file)
 	if len(dirs) > 0 {
 		command += " " + quote(dirs[0])
 	}
-	command += grader.Raft(raft).Flag()
+	if g.edition != "" {
+		command += " --edition " + g.edition
+	}
+	command += grader.Raft(g.raft).Flag()
 	return func(*grader.TestResult) string { return command }
 }
 
@@ -154,38 +176,119 @@ func (c *cli) replayFile(ctx context.Context, f *replayFlags, file string, dirs 
 	}
 	run := c.startQuietly()
 	defer run.Stop()
-	g := &grading{serverFlags: f.serverFlags}
-	program, err := c.programFor(ctx, g, r, dirs, run)
+	g := f.grading()
+	program, err := c.programFor(ctx, g, file, r, dirs, run)
 	if err != nil {
 		return err
 	}
 	defer program.Close()
-
-	o := grader.Options{Workers: f.workers, Progress: run.Progress}
 	tr, _, err := grader.Replay(ctx, program, r)
-	if err == nil && tr.Failure != nil && f.show.Verbose {
-		tr.Failure.PointOfNoReturn, err = grader.FindPointOfNoReturn(ctx, program, r, o)
+	if err != nil {
+		return noVerdict{err}
+	}
+	f.show.Replay = g.replaysFile(file, dirs)
+	return c.reportReplay(ctx, f, &replayed{file, program, tr, r, r.Kind != "" && len(dirs) == 0}, run)
+}
+
+// replayTest repeats the first failing run of the test that the flags and the arguments select.
+func (c *cli) replayTest(cmd *cobra.Command, f *replayFlags, args []string) error {
+	if len(args) > 0 {
+		if info, err := os.Stat(args[0]); err == nil && !info.IsDir() {
+			return errNotSaved(args[0])
+		}
+	}
+	ctx, g := cmd.Context(), f.grading()
+	if err := c.readSelection(g, f.course, args); err != nil {
+		return err
+	}
+	if g.spec.Match == nil && len(g.spec.Parts) == 0 {
+		return i18n.Errorf("replay needs a file from grade hunt or grade --save, or one test. grade list shows the tests",
+			"replay 需要 grade hunt 或 grade --save 写出的文件，或者一项测试。grade list 会列出所有测试")
+	}
+	g.courseHints(cmd, &f.show)
+	g.spec.FailFast = true
+	run := c.startQuietly()
+	defer run.Stop()
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return noVerdict{err}
+	}
+	defer program.Close()
+	if err := c.mustBeOneTest(program, g.spec); err != nil {
+		return err
+	}
+	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
+	if err == nil {
+		err = g.findCauses(ctx, program, res, run)
+	}
+	if err != nil {
+		return noVerdict{err}
+	}
+	if res, err = g.toInspect(res); err != nil {
+		return err
+	}
+	tr, _ := failedOrPassed(res)
+	p := &replayed{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
+	if tr.Failure != nil {
+		if p.failure, err = program.Reproducer(tr); err != nil {
+			return noVerdict{err}
+		}
+	}
+	f.show.Replay = g.replay
+	return c.reportReplay(ctx, f, p, run)
+}
+
+// mustBeOneTest returns an error if spec selects several tests. It needs the program, because the
+// edition decides which tests a name means.
+func (c *cli) mustBeOneTest(program *grader.Program, spec grader.Spec) error {
+	spec.Seeds = 1
+	runs, err := program.Runs(spec)
+	if err != nil || len(runs) <= 1 {
+		return wrapVerdict(err)
+	}
+	var names []string
+	for _, r := range runs {
+		names = append(names, r.Part+"/"+r.Test)
+	}
+	return i18n.Errorf("replay repeats one test, but %d are selected: %s. Name one of them",
+		"replay 只重现一项测试，却选中了 %d 项：%s。请指定其中一项", len(names), report.TestNames(names, c.lang))
+}
+
+// replayed is the outcome of grade replay.
+type replayed struct {
+	name        string // of the file or the test
+	program     *grader.Program
+	test        *grader.TestResult
+	failure     *grader.Reproducer // what was repeated; empty for a selected test that passes
+	savedServer bool               // program is the server in the file
+}
+
+// reportReplay shows a repeated run, and shrinks it if the flags say so.
+func (c *cli) reportReplay(ctx context.Context, f *replayFlags, p *replayed, run *report.LiveProgress) (err error) {
+	tr, r := p.test, p.failure
+	o := grader.Options{Workers: f.workers, Progress: run.Progress}
+	if tr.Failure != nil && f.show.Verbose {
+		tr.Failure.PointOfNoReturn, err = grader.FindPointOfNoReturn(ctx, p.program, r, o)
 	}
 	var small *grader.Counterexample
 	if err == nil && f.shrink != "" && tr.Failure != nil {
-		small, err = grader.Shrink(ctx, program, r, o)
+		small, err = grader.Shrink(ctx, p.program, r, o)
 	}
 	run.Stop()
 	if errors.Is(err, grader.ErrNoScript) {
 		return i18n.Errorf("%s can't become a short script, because the failure depends on a check of the test or the lab, or on a time limit",
-			"%s 不能变成简短的脚本，因为这个失败取决于测试或实验中的检查，或者时间限制", file)
+			"%s 不能变成简短的脚本，因为这个失败取决于测试或实验中的检查，或者时间限制", p.name)
 	}
 	if err != nil {
 		return noVerdict{err}
 	}
 
 	out := c.humanOutput()
-	f.show.Replay = replaysFile(file, dirs, g.raft)
 	rep := c.report(out, f.show)
-	if r.Kind != "" && len(dirs) == 0 {
+	if p.savedServer {
 		code, err := r.Code()
 		if err != nil {
-			return i18n.Errorf("%s: %v", "%s：%v", file, err)
+			return i18n.Errorf("%s: %v", "%s：%v", p.name, err)
 		}
 		rep = rep.WithCode(code)
 	}
@@ -205,7 +308,7 @@ func (c *cli) replayFile(ctx context.Context, f *replayFlags, file string, dirs 
 		}
 		c.script(out, c.tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。", small.ActionsBefore, small.Actions), f.shrink, small.Script)
 	}
-	if r.Kind != "" && len(dirs) == 0 {
+	if p.savedServer {
 		c.compare(out, r, tr.Runs[0].Hash)
 	}
 	if c.json {

@@ -113,47 +113,33 @@ func (c *cli) styled(w io.Writer, o report.Options) report.Options {
 	return o
 }
 
-// folderFlags are the flags of grade itself.
-type folderFlags struct {
-	gradeFlags
-	serverFlags
-	edition, course string
-	formats         []string
-}
-
 // gradesFolder makes a command grade a submission: the folder dir or, without it, the one in the
 // arguments.
 func (c *cli) gradesFolder(cmd *cobra.Command, dir ...string) {
-	var f folderFlags
+	var (
+		selected selectFlags
+		f        gradeFlags
+		formats  []string
+	)
 	cmd.Args, cmd.ValidArgsFunction = cobra.ArbitraryArgs, c.completeParts
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		course, err := c.applyCourse(&f, cmd.Flags().Changed("hints"))
-		if err != nil {
+		g := selected.grading()
+		if err := c.readSelection(g, selected.course, append(dir, args...)); err != nil {
 			return err
 		}
-		g := &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
-		err = c.readArgs(g, append(dir, args...))
-		if err == nil && course != nil {
-			err = c.follow(g, course)
-		}
-		if err != nil {
-			return err
-		}
-		if course == nil && f.formats == nil {
-			if done, err := c.gradeSteps(cmd.Context(), g, &f.gradeFlags, stepHints(cmd, &f.gradeFlags)); done {
+		f.runFlags = selected.runFlags
+		g.courseHints(cmd, &f.show)
+		if g.course == nil && formats == nil {
+			if done, err := c.gradeSteps(cmd.Context(), g, &f, stepHints(cmd, &f)); done {
 				return err
 			}
 		}
-		return c.grade(cmd.Context(), g, &f.gradeFlags, f.formats, course)
+		return c.grade(cmd.Context(), g, &f, formats, g.course)
 	}
-	c.gradeFlags(cmd, &f.gradeFlags)
-	c.allFlag(cmd, &f.gradeFlags)
-	c.workersFlag(cmd, &f.workers)
-	c.editionFlag(cmd, &f.edition)
-	c.raftFlag(cmd, &f.raft)
-	c.formatFlag(cmd, &f.formats)
-	cmd.Flags().StringVar(&f.course, "course", "", c.tr("use the tests, points and limits of the course file `FILE`",
-		"使用课程文件 `FILE` 中的测试、分值和限制"))
+	c.selectFlags(cmd, &selected)
+	c.reportFlags(cmd, &f)
+	c.allFlag(cmd, &f)
+	c.formatFlag(cmd, &formats)
 	cmd.Flags().SortFlags = false
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -20,8 +19,7 @@ import (
 
 // viewFlags are the flags of grade view.
 type viewFlags struct {
-	runFlags
-	serverFlags
+	selectFlags
 	show report.Options
 	html string
 }
@@ -35,6 +33,8 @@ func (c *cli) viewCommand() *cobra.Command {
 with its fields, what each server saved and printed, the test's commands, and the moment
 the property broke. If nothing fails, you see the first run of the first test.
 
+Select tests and seeds as you do for grade.
+
 FILE is a saved run: a .zip file from grade --save, a .star file from grade hunt or
 --shrink, or a .trace file from the web page. A .zip or .star file runs again, on the code
 in DIR if you name one.
@@ -43,6 +43,8 @@ The page is a single file that works offline, so you can keep it or send it to s
 			`评分，然后在浏览器中打开第一次失败的运行。你会看到各个服务器、每条消息的所有字段、每个服务器
 保存和输出的内容、测试的命令，以及性质被破坏的时刻。如果全部通过，就显示第一项测试的第一次
 运行。
+
+选择测试和种子的方式与 grade 相同。
 
 FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --shrink 写出的 .star 文件，
 或网页写出的 .trace 文件。.zip 和 .star 文件会再运行一次；给出 DIR 时，运行那里的代码。
@@ -62,28 +64,31 @@ FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --
   grade view --html run.html                  只写出网页，不打开`),
 		ValidArgsFunction: c.completeParts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 0 && isSaved(args[0]) {
-				return c.viewSaved(cmd, &f, args[0], args[1:])
+			file, args, err := takeSaved(cmd, args)
+			if err != nil {
+				return err
 			}
-			return c.view(cmd.Context(), &f, args)
+			if file != "" {
+				return c.viewSaved(cmd, &f, file, args)
+			}
+			return c.view(cmd, &f, args)
 		},
 	}
 	fl := cmd.Flags()
-	c.runFlags(cmd, &f.runFlags)
+	c.selectFlags(cmd, &f.selectFlags)
 	c.hintsFlag(cmd, &f.show)
-	c.workersFlag(cmd, &f.workers)
 	fl.StringVar(&f.html, "html", "", c.tr("write the page to `FILE` and do not open it", "把网页写入 `FILE`，不打开"))
-	c.raftFlag(cmd, &f.raft)
 	fl.SortFlags = false
 	return cmd
 }
 
 // view shows the first failing run in the browser. Its exit code doesn't depend on the tests.
-func (c *cli) view(ctx context.Context, f *viewFlags, args []string) error {
-	g := &grading{runFlags: f.runFlags, serverFlags: f.serverFlags}
-	if err := c.readArgs(g, args); err != nil {
+func (c *cli) view(cmd *cobra.Command, f *viewFlags, args []string) error {
+	ctx, g := cmd.Context(), f.grading()
+	if err := c.readSelection(g, f.course, args); err != nil {
 		return err
 	}
+	g.courseHints(cmd, &f.show)
 	run := c.startQuietly()
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)
@@ -95,13 +100,10 @@ func (c *cli) view(ctx context.Context, f *viewFlags, args []string) error {
 		return noVerdict{err}
 	}
 	defer program.Close()
-	t, shown := firstRun(res, grader.Failed)
-	if t == nil {
-		t, shown = firstRun(res, grader.Passed)
+	if res, err = g.toInspect(res); err != nil {
+		return err
 	}
-	if t == nil {
-		return noVerdict{grader.ErrNoTests}
-	}
+	t, shown := failedOrPassed(res)
 	f.show.Replay = g.replay
 	p, err := c.recordedPage(ctx, program, t, shown, f.show)
 	if err != nil {
@@ -119,12 +121,6 @@ func isSaved(word string) bool {
 // viewSaved shows the run in a file. It runs a saved failure or a scenario again, and shows a
 // trace as it is.
 func (c *cli) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs []string) error {
-	for _, name := range []string{"run", "seed", "seeds"} {
-		if cmd.Flags().Changed(name) {
-			return i18n.Errorf("--%s can't be combined with %s, which already says which run to show",
-				"--%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行", name, file)
-		}
-	}
 	if strings.EqualFold(filepath.Ext(file), ".trace") {
 		return c.viewTrace(f, file, dirs)
 	}
@@ -137,8 +133,8 @@ func (c *cli) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs []st
 	}
 	run := c.startQuietly()
 	defer run.Stop()
-	g := &grading{serverFlags: f.serverFlags}
-	program, err := c.programFor(cmd.Context(), g, r, dirs, run)
+	g := f.grading()
+	program, err := c.programFor(cmd.Context(), g, file, r, dirs, run)
 	if err != nil {
 		return err
 	}
@@ -155,7 +151,7 @@ func (c *cli) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs []st
 	if err != nil {
 		return noVerdict{err}
 	}
-	f.show.Replay = replaysFile(file, dirs, g.raft)
+	f.show.Replay = g.replaysFile(file, dirs)
 	p, err := c.pageOf(lab, rec.Test, rec, f.show)
 	if err != nil {
 		return err
