@@ -6,7 +6,15 @@ import { ENGINE } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/code/api.ts';
 import { fromZip } from '../../src/code/folder.ts';
 import { LATER } from '../../src/steps/folder.ts';
-import { draftsOf, progressOf, RELEASED, type Released, savedFile, unzipped } from '../released/released.ts';
+import {
+  draftsOf,
+  learnersCode,
+  progressOf,
+  RELEASED,
+  type Released,
+  savedFile,
+  unzipped,
+} from '../released/released.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import { kept, TOOLCHAIN, withhold } from './coding.ts';
 import { onSteps } from './steps.ts';
@@ -123,48 +131,109 @@ for (const [release, r] of RELEASED) {
   });
 }
 
+/** Asserts that the page of the steps marks these steps and exams as finished, and nothing else. */
+async function showsFinishedSteps(page: Page, names: string[]): Promise<void> {
+  await page.locator('.cm-content').waitFor();
+  const finished = await page
+    .getByLabel('Step', { exact: true })
+    .locator('option', { hasText: '✓' })
+    .evaluateAll((options) => options.map((o) => (o as HTMLOptionElement).value));
+  assert.deepEqual(new Set(finished), new Set(names));
+}
+
+/** What the pages show for the progress and the links of a release. */
+const SHOWS = {
+  '47a1d1d5': {
+    // The last step is done, and its check has covered all others.
+    finished: [...releases.get('47a1d1d5')!.steps!, 'exam-election', 'exam-agreement', 'exam-compaction'],
+    crashed: /S1/,
+    run: /agreement\/late_requests.*hash 26678dc83b593127/s,
+    property: /Apply Order/,
+    time: /957\.89/,
+  },
+  '40a43ab2': {
+    // The later steps are written, but only the exams have checked them.
+    finished: [...releases.get('40a43ab2')!.steps!.slice(0, 19), 'exam-agreement', 'exam-compaction'],
+    crashed: /S2/,
+    run: /agreement\/old_leader.*hash 3f479539e2d2fb3c/s,
+    property: /State Machine Safety/,
+    time: /3926\.5/,
+  },
+};
+
+for (const [release, shows] of Object.entries(SHOWS)) {
+  describe(`the files and links of release ${release}`, () => {
+    const r = releases.get(release)!;
+    const { done, answered } = progressOf(r);
+
+    test('the progress file is imported whole', async () => {
+      const page = await stored({ folders: {} }, 'lessons/');
+      await page.locator('[data-keep]').scrollIntoViewIfNeeded();
+      await page.locator('[data-keep][data-ready] input').setInputFiles({
+        name: 'raftlab-progress.json',
+        mimeType: 'application/json',
+        buffer: Buffer.from(r.progressFile),
+      });
+      await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
+      const { bytes } = await saved(page, () => press(page, 'Export as a file'));
+      const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
+      assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
+      await page.goto(`${site.url}steps/`);
+      await showsFinishedSteps(page, shows.finished);
+      await page.close();
+    });
+
+    test('the zip of the steps opens whole, at its step', async () => {
+      const page = await stored({ folders: {} }, 'steps/');
+      await page.locator('.cm-content').waitFor();
+      await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
+      await page.waitForURL(/#install$/);
+      assert.deepEqual(await onSteps(page).files(), unzipped(`${release}/step-26.zip`));
+      await page.close();
+    });
+
+    test('the zip of the labs opens whole', async () => {
+      const page = await stored({ folders: {} });
+      await kept(page);
+      await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
+      await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
+      assert.deepEqual(await openFiles(page), unzipped(`${release}/lab.zip`));
+      await page.close();
+    });
+
+    test('the link to the playground replays its run', async () => {
+      const { page, errors } = await site.open(r.links.playground);
+      // Another engine may give another run, and the page says so.
+      assert.match(
+        await page.locator('.playground > .notice').first().innerText(),
+        r.links.playground.includes(`#r1.${ENGINE}.`) ? /replays exactly/ : /made by another version/,
+      );
+      assert.match((await page.locator('.node.down .name').textContent())!, shows.crashed);
+      assert.deepEqual(errors, []);
+      await page.close();
+    });
+
+    test('the link to a failed test shows the whole run, and its failure', async () => {
+      const { page, errors } = await site.open(r.links.run);
+      await page.locator('.raftlab-player .node').first().waitFor();
+      assert.match(await page.locator('.about').innerText(), shows.run);
+      const shown = await page.locator('.raftlab-player').innerText();
+      assert.match(shown, shows.property);
+      assert.match(shown, shows.time);
+      assert.deepEqual(errors, []);
+      await page.close();
+    });
+  });
+}
+
 describe('release 47a1d1d5', () => {
   const r = releases.get('47a1d1d5')!;
-  const { done, answered } = progressOf(r);
-
-  /** Asserts that the page of the steps marks what the learner has finished, and nothing else. */
-  async function showsFinishedSteps(page: Page): Promise<void> {
-    await page.locator('.cm-content').waitFor();
-    const finished = await page
-      .getByLabel('Step', { exact: true })
-      .locator('option', { hasText: '✓' })
-      .evaluateAll((options) => options.map((o) => (o as HTMLOptionElement).value));
-    // The last step is done, and its check has covered all others.
-    assert.ok(done.has('steps/install'));
-    assert.deepEqual(
-      new Set(finished),
-      new Set([...r.steps!, 'exam-election', 'exam-agreement', 'exam-compaction']),
-    );
-  }
-
   test('finished steps, exams and cases stay finished', async () => {
     const page = await stored(storageOf(r), 'steps/');
-    await showsFinishedSteps(page);
+    await showsFinishedSteps(page, SHOWS['47a1d1d5'].finished);
     await page.goto(`${site.url}clinic/03-two-of-five/`);
     // The case itself, and the questions about the property and the moment.
     await page.locator('[data-case=on] .kind', { hasText: '✓' }).nth(2).waitFor();
-    await page.close();
-  });
-
-  test('the progress file is imported whole', async () => {
-    const page = await stored({ folders: {} }, 'lessons/');
-    await page.locator('[data-keep]').scrollIntoViewIfNeeded();
-    await page.locator('[data-keep][data-ready] input').setInputFiles({
-      name: 'raftlab-progress.json',
-      mimeType: 'application/json',
-      buffer: Buffer.from(r.progressFile),
-    });
-    await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
-    const { bytes } = await saved(page, () => press(page, 'Export as a file'));
-    const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
-    assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
-    await page.goto(`${site.url}steps/`);
-    await showsFinishedSteps(page);
     await page.close();
   });
 
@@ -183,48 +252,32 @@ describe('release 47a1d1d5', () => {
     assert.match(later!, /steps after 4\b/);
     await page.close();
   });
+});
 
-  test('the zip of the steps opens whole, at its step', async () => {
-    const page = await stored({ folders: {} }, 'steps/');
-    await page.locator('.cm-content').waitFor();
-    await page.locator('input[type=file]').setInputFiles(savedFile('47a1d1d5/step-26.zip'));
-    await page.waitForURL(/#install$/);
-    assert.deepEqual(await onSteps(page).files(), unzipped('47a1d1d5/step-26.zip'));
+describe('release 40a43ab2', () => {
+  const r = releases.get('40a43ab2')!;
+
+  test('finished steps and exams stay finished, and the draft opens whole', async () => {
+    const page = await stored(storageOf(r), 'steps/#install');
+    await showsFinishedSteps(page, SHOWS['40a43ab2'].finished);
+    await line(page, '// STEP 26');
+    assert.deepEqual(await onSteps(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
     await page.close();
   });
 
-  test('the zip of the labs opens whole', async () => {
-    const page = await stored({ folders: {} });
-    await kept(page);
-    await page.locator('input[type=file]').setInputFiles(savedFile('47a1d1d5/lab.zip'));
-    await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
-    assert.deepEqual(await openFiles(page), unzipped('47a1d1d5/lab.zip'));
+  test('Continue leads to where the learner last worked', async () => {
+    const page = await stored(storageOf(r), '');
+    assert.equal(await page.locator('.go[data-ready] a').getAttribute('href'), '/clinic/04-forgotten-vote/');
     await page.close();
   });
 
-  test('the link to the playground replays its run', async () => {
-    const { page, errors } = await site.open(r.links.playground);
-    // Another engine may give another run, and the page says so.
-    assert.match(
-      await page.locator('.playground > .notice').first().innerText(),
-      r.links.playground.includes(`#r1.${ENGINE}.`) ? /replays exactly/ : /made by another version/,
+  test('the link to a finished Raft opens all of its code', async () => {
+    const page = await stored({ folders: {} }, r.links.code);
+    await page.getByText('This is someone else’s code').waitFor();
+    assert.deepEqual(
+      learnersCode(await onSteps(page).files()),
+      learnersCode(unzipped('40a43ab2/step-26.zip')),
     );
-    assert.match((await page.locator('.node.down .name').textContent())!, /S1/);
-    assert.deepEqual(errors, []);
-    await page.close();
-  });
-
-  test('the link to a failed test shows the whole run, and its failure', async () => {
-    const { page, errors } = await site.open(r.links.run);
-    await page.locator('.raftlab-player .node').first().waitFor();
-    assert.match(
-      await page.locator('.about').innerText(),
-      /agreement\/late_requests.*hash 26678dc83b593127/s,
-    );
-    const shown = await page.locator('.raftlab-player').innerText();
-    assert.match(shown, /Apply Order/);
-    assert.match(shown, /957\.89/);
-    assert.deepEqual(errors, []);
     await page.close();
   });
 });

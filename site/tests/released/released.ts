@@ -14,7 +14,8 @@ export interface Released {
   /** The names of the service worker's caches. They hold nothing of the learner's, so no test reads them. */
   caches?: string[];
   indexedDB: { name: string; folders: Record<string, Saved> };
-  links: { playground: string; run: string };
+  /** `code` is the link of "Share your Raft". */
+  links: { playground: string; run: string; code?: string };
   progressFile: string;
   /** The script of the playground's link. */
   playground: string;
@@ -56,3 +57,7 @@ export const unzipped = (name: string): Files =>
   Object.fromEntries(
     Object.entries(unzipSync(readFileSync(savedFile(name)))).map(([file, data]) => [file, strFromU8(data)]),
   );
+
+/** The files that a learner writes in the steps. A link takes the others from the skeleton, which may change. */
+export const learnersCode = (files: Files): Files =>
+  Object.fromEntries(Object.entries(files).filter(([name]) => /^raft\/.*(?<!_test)\.go$/.test(name)));

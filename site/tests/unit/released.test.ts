@@ -14,9 +14,10 @@ import { lessonNames } from '../../src/lesson/names.mjs';
 import { decodeProgress, ProgressStore } from '../../src/lesson/progress.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { gapOf, grown } from '../../src/steps/folder.ts';
+import { fromLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
 import { LAB } from '../../src/steps/steps.ts';
-import { draftsOf, progressOf, RELEASED, savedFile, unzipped } from '../released/released.ts';
+import { draftsOf, learnersCode, progressOf, RELEASED, savedFile, unzipped } from '../released/released.ts';
 import { GRADE } from '../tools.ts';
 import { root } from './engine.ts';
 import { memory } from './memory.ts';
@@ -69,17 +70,26 @@ for (const [release, r] of RELEASED) {
   });
 }
 
-const withSteps = new Map(RELEASED).get('47a1d1d5')!;
+const releases = new Map(RELEASED);
+const withSteps = releases.get('47a1d1d5')!;
 
-test('47a1d1d5: every step keeps its number, and finds its gap in the drafts', () => {
-  assert.deepEqual(
-    path.steps.slice(0, 26).map((s) => s.name),
-    withSteps.steps,
-  );
-  const withoutGap = (files: Files): number[] =>
-    path.steps.slice(0, 26).flatMap((s) => (gapOf(s, grown(path, files, s.number)) ? [] : [s.number]));
-  // The learner has removed the marks of step 7 from the first draft.
-  assert.deepEqual(draftsOf(withSteps).map(withoutGap), [[7], []]);
+// The learner of release 47a1d1d5 has removed the marks of step 7 from the first draft.
+for (const [release, removed] of Object.entries({ '47a1d1d5': [[7], []], '40a43ab2': [[]] })) {
+  test(`${release}: every step keeps its number, and finds its gap in the drafts`, () => {
+    const r = releases.get(release)!;
+    assert.deepEqual(
+      path.steps.slice(0, 26).map((s) => s.name),
+      r.steps,
+    );
+    const withoutGap = (files: Files): number[] =>
+      path.steps.slice(0, 26).flatMap((s) => (gapOf(s, grown(path, files, s.number)) ? [] : [s.number]));
+    assert.deepEqual(draftsOf(r).map(withoutGap), removed);
+  });
+}
+
+test('40a43ab2: the link to a finished Raft has all of its code', async () => {
+  const files = await fromLink(path.skeleton, releases.get('40a43ab2')!.links.code!.split('#')[1]!);
+  assert.deepEqual(learnersCode(files!), learnersCode(unzipped('40a43ab2/step-26.zip')));
 });
 
 /** Writes files into a folder that lasts as long as the test. */
@@ -116,7 +126,9 @@ test('47a1d1d5: the command replays the story on the zip of the steps', (t) => {
   assert.ok(runs[0]!.virtual >= 7_833_883_433, 'the story runs to its end');
 });
 
-test('47a1d1d5: the command grades the zip of the labs', (t) => {
-  const dir = written(t, unzipped('47a1d1d5/lab.zip'));
-  assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
-});
+for (const zip of ['47a1d1d5/lab.zip', '40a43ab2/lab.zip', '40a43ab2/step-26.zip']) {
+  test(`the command grades ${zip}`, (t) => {
+    const dir = written(t, unzipped(zip));
+    assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
+  });
+}
