@@ -27,7 +27,8 @@ type Settings struct {
 	// statements, such as those that set a new term and save it. Default: 50 ms.
 	Pause sim.Time
 	// LeaderTerm returns the term for which a call claims that its sender leads it. ok is false for
-	// calls that other servers send too. nil means that messages can't be read.
+	// calls that other servers send too. Then term is the call's term, or 0 if that is unknown. nil means
+	// that messages can't be read.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
 	// NoUsurper makes it a broken rule to act as leader of a term that another server leads.
 	NoUsurper bool
@@ -282,7 +283,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		}
 		if c.together(r.Node, r.Peer) {
 			c.causal.send(r.Node, r.ID)
-			c.votes.send(r.Node, r.Peer, r.ID)
+			c.votes.send(r)
 		}
 		if sim.MsgKind(r.Term) == sim.MsgCall {
 			c.call(r, s)
@@ -412,7 +413,14 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 
 // elected checks that a majority can have voted for a new leader.
 func (c *Checker) elected(r *sim.Record, s *server) {
-	votes, majority := c.votes.possible(r.Node), c.size/2+1
+	older := func(q request) bool {
+		if c.settings.LeaderTerm == nil {
+			return false
+		}
+		term, _ := c.settings.LeaderTerm(q.method, q.body)
+		return term > 0 && term < s.term
+	}
+	votes, majority := c.votes.possible(r.Node, older), c.size/2+1
 	if votes >= majority {
 		return
 	}

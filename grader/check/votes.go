@@ -1,8 +1,14 @@
 package check
 
+import "github.com/raftlab/raftlab/grader/sim"
+
 // votes tracks which servers can have voted for a candidate. A voter must have received a message
 // that the candidate sent in its term, and the candidate must have received a later message from
-// the voter. Like causality, this does not look into messages.
+// the voter.
+//
+// GetState tells when a term began, but its answers can be late. If it answers 7, 8 and 9, term 9 may have
+// begun before the answer 8 arrived. It can't have begun before the answer 7, because the calls of GetState
+// don't overlap. So a call between those two answers counts for term 9, unless it names an earlier term.
 //
 // Message IDs grow with time, so they stand for moments.
 type votes struct {
@@ -11,23 +17,36 @@ type votes struct {
 	heard   [][]uint64 // heard[a][b] is the latest message from b that a has received
 	told    [][]uint64 // told[a][b] is the latest message from a that b had received, as far as a knows
 	carries []uint64   // by message: what its sender had heard from its receiver
-	seen    []uint64   // by server: the latest message when its status last changed
-	settled []uint64   // by server: the value of seen when its current step began
-	since   []uint64   // by server: all messages that it has sent in its term are later than this one
+	servers []campaign
+}
+
+// A campaign says which messages of a server can belong to its term.
+type campaign struct {
+	seen    uint64 // the latest message when its status last changed
+	settled uint64 // the value of seen when its current step began
+	// Its messages after since can belong to its term. Of the earlier ones, only those in doubtful can.
+	since    uint64
+	doubtful []request
+	// after has its calls since the last change of its status, and before those since the change before.
+	before, after []request
+}
+
+type request struct {
+	id     uint64
+	method string
+	body   []byte
 }
 
 func newVotes(n int) votes {
-	v := votes{
-		n: n, heard: make([][]uint64, n), told: make([][]uint64, n),
-		seen: make([]uint64, n), settled: make([]uint64, n), since: make([]uint64, n),
-	}
+	v := votes{n: n, heard: make([][]uint64, n), told: make([][]uint64, n), servers: make([]campaign, n)}
 	for i := range n {
 		v.heard[i], v.told[i] = make([]uint64, n), make([]uint64, n)
 	}
 	return v
 }
 
-func (v *votes) send(from, to int, id uint64) {
+func (v *votes) send(r *sim.Record) {
+	from, to, id := r.Node, r.Peer, r.ID
 	if to >= v.n {
 		return
 	}
@@ -35,6 +54,9 @@ func (v *votes) send(from, to int, id uint64) {
 		v.carries = append(v.carries, 0)
 	}
 	v.carries[id], v.last = v.heard[from][to], max(v.last, id)
+	if s := &v.servers[from]; sim.MsgKind(r.Term) == sim.MsgCall {
+		s.after = append(s.after, request{id, r.Name, r.Data})
+	}
 }
 
 func (v *votes) receive(at, from int, id uint64) {
@@ -46,26 +68,33 @@ func (v *votes) receive(at, from int, id uint64) {
 }
 
 // boot notes that a server starts anew.
-func (v *votes) boot(at int) { v.seen[at], v.settled[at], v.since[at] = v.last, v.last, v.last }
+func (v *votes) boot(at int) { v.servers[at] = campaign{seen: v.last, settled: v.last, since: v.last} }
 
 // step notes that a server begins a step.
-func (v *votes) step(at int) { v.settled[at] = v.seen[at] }
+func (v *votes) step(at int) { v.servers[at].settled = v.servers[at].seen }
 
-// observe notes a change of a server's status. The server may have begun a new term at any time
-// since the last change in an earlier step. A change in the same step doesn't count, because other
-// goroutines can send messages between GetState's answer and its report.
+// observe notes a change of a server's status.
 func (v *votes) observe(at int, newTerm bool) {
+	s := &v.servers[at]
 	if newTerm {
-		v.since[at] = v.settled[at]
+		s.since, s.doubtful = s.settled, s.before
 	}
-	v.seen[at] = v.last
+	s.seen, s.before, s.after = v.last, s.after, nil
 }
 
-// possible returns how many servers can have voted for a server in its term, including itself.
-func (v *votes) possible(candidate int) int {
+// possible returns how many servers can have voted for a server in its term, including itself. older reports
+// whether a call is known to belong to an earlier term.
+func (v *votes) possible(candidate int, older func(request) bool) int {
+	s := &v.servers[candidate]
+	since := s.since
+	for _, q := range s.doubtful {
+		if q.id <= since && !older(q) {
+			since = q.id - 1
+		}
+	}
 	count := 1
 	for _, id := range v.told[candidate] {
-		if id > v.since[candidate] {
+		if id > since {
 			count++
 		}
 	}

@@ -6,35 +6,44 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Server 0 sends a request, reports the terms 1 and 2, gets an answer, and leads term 2. If both reports
-// are in one step, the first may be late, and the request may belong to term 2.
+// Server 0 sends a request, reports the terms 1 and 2, gets an answer, and leads term 2. The first report
+// may be late, so the request may belong to term 2.
 func TestVoteMustBelongToTheTerm(t *testing.T) {
 	observe := func(term uint64, role sim.Role) sim.Record {
 		return sim.Record{Kind: sim.RecObserve, Status: &sim.Status{Term: term, Role: role}}
 	}
-	for _, sameStep := range []bool{true, false} {
-		records := []sim.Record{
-			{Kind: sim.RecBoot, ID: 1},
-			observe(0, sim.Follower),
-			{Kind: sim.RecTick},
-			{Kind: sim.RecSend, Peer: 1, ID: 1},
-			observe(1, sim.Follower),
+	tick := sim.Record{Kind: sim.RecTick}
+	sameStep := []sim.Record{observe(1, sim.Follower), observe(2, sim.Follower)}
+	twoSteps := []sim.Record{observe(1, sim.Follower), tick, observe(2, sim.Follower)}
+	threeSteps := []sim.Record{observe(1, sim.Leader), tick, observe(1, sim.Follower), tick, observe(2, sim.Follower)}
+	for _, x := range []struct {
+		name    string
+		term    byte // of the request, or 0 if it can't be read
+		reports []sim.Record
+		counts  bool
+	}{
+		{"reports in one step", 0, sameStep, true},
+		{"a request of term 2", 2, twoSteps, true},
+		{"an unreadable request", 0, twoSteps, true},
+		{"a request of term 1", 1, twoSteps, false},
+		{"an unreadable request before two reports of term 1", 0, threeSteps, false},
+	} {
+		c := New(3, Settings{LeaderTerm: func(_ string, body []byte) (uint64, bool) { return uint64(body[0]), false }}, nil)
+		watch := func(records ...sim.Record) {
+			for _, r := range records {
+				c.Watch(&r)
+			}
 		}
-		if !sameStep {
-			records = append(records, sim.Record{Kind: sim.RecTick})
-		}
-		records = append(records,
-			observe(2, sim.Follower),
-			sim.Record{Kind: sim.RecReceive, Node: 1, ID: 1},
-			sim.Record{Kind: sim.RecSend, Node: 1, ID: 2},
+		watch(sim.Record{Kind: sim.RecBoot, ID: 1}, observe(0, sim.Follower), tick,
+			sim.Record{Kind: sim.RecSend, Peer: 1, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
+		watch(x.reports...)
+		c.rule = nil // it had no votes in term 1
+		watch(sim.Record{Kind: sim.RecReceive, Node: 1, ID: 1},
+			sim.Record{Kind: sim.RecSend, Node: 1, ID: 2, Term: uint64(sim.MsgReply)},
 			sim.Record{Kind: sim.RecReceive, Peer: 1, ID: 2},
 			observe(2, sim.Leader))
-		c := New(3, Settings{TicksPerSecond: 1000, CallsPerSecond: 1000}, nil)
-		for _, r := range records {
-			c.Watch(&r)
-		}
-		if v := c.BrokenRule(); (v == nil) != sameStep {
-			t.Errorf("reports in the same step: %t, broken rule: %+v", sameStep, v)
+		if v := c.BrokenRule(); (v == nil) != x.counts {
+			t.Errorf("%s: the broken rule is %+v", x.name, v)
 		}
 	}
 }

@@ -220,6 +220,19 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
+// termOf returns o.LeaderTerm, extended to the terms of calls that it doesn't attribute to a leader.
+func (o RunConfig) termOf() func(string, []byte) (uint64, bool) {
+	vocabulary := facts.Among(o.Watch)
+	return func(method string, body []byte) (uint64, bool) {
+		if o.LeaderTerm != nil {
+			if term, ok := o.LeaderTerm(method, body); ok {
+				return term, true
+			}
+		}
+		return uint64(max(0, vocabulary.Request(method, body).Term.Or(0))), false
+	}
+}
+
 // Run runs a test once.
 func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	seed := t.ClusterSeed(o.Seed)
@@ -229,7 +242,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
 		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}}
 	config := t.ServerConfig(o.Seed)
-	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.LeaderTerm, NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
+	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termOf(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses
 		settings.Pause = sim.Microsecond
 	}
