@@ -6,6 +6,9 @@ import "math/bits"
 // that a chain of messages connects to the server on which Start was called. A committed entry
 // must have reached a majority, and the server that applies it must know about that. This check
 // does not look into messages.
+//
+// Equal commands share one record, because an applied entry doesn't say which Start it comes from.
+// That can only overestimate what a server knows.
 type causality struct {
 	n        int // servers
 	size     int // of the group, a majority of which must have an entry
@@ -42,13 +45,18 @@ const maxTracked = 64
 // maxMessages limits the number of messages that are kept.
 const maxMessages = 1 << 16
 
-// start begins to track a command that was passed to Start on a server.
-func (x *causality) start(cmd string, at int) {
+// start begins to track a command that was passed to Start on a server. open means that the entry of an
+// earlier Start of this command may still be applied.
+func (x *causality) start(cmd string, at int, open bool) {
 	for i := range x.cmds {
-		if x.cmds[i].cmd == cmd {
-			x.cmds[i].reached[at] |= 1 << at
+		if t := &x.cmds[i]; t.cmd == cmd {
+			t.reached[at] |= 1 << at
+			t.committed = false
 			return
 		}
+	}
+	if open { // that entry was dropped, and a new record would know too little about it
+		return
 	}
 	if len(x.cmds) == maxTracked {
 		x.allow(&x.cmds[0])
@@ -109,6 +117,10 @@ func (x *causality) promise(cmd string, p promise) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
 			x.cmds[i].promises = append(x.cmds[i].promises, p)
+			// Start may return late. Servers may have learned about the entry in its term, and moved on.
+			for at := range x.n {
+				x.settlePromise(&x.cmds[i], p, at, p.term)
+			}
 			return
 		}
 	}
@@ -126,17 +138,20 @@ func (x *causality) allow(t *tracked) {
 // its term, or that all servers have received an entry of any term.
 func (x *causality) settle(at int, term uint64) {
 	for i := range x.cmds {
-		t := &x.cmds[i]
-		know := bits.OnesCount64(t.reached[at])
-		for _, p := range t.promises {
-			safe := know > x.size/2 && p.term >= term
-			switch {
-			case know == x.size, safe && p.server == at:
-				x.settled = max(x.settled, p.index)
-			case safe:
-				x.early[at] = max(x.early[at], p.index)
-			}
+		for _, p := range x.cmds[i].promises {
+			x.settlePromise(&x.cmds[i], p, at, term)
 		}
+	}
+}
+
+func (x *causality) settlePromise(t *tracked, p promise, at int, term uint64) {
+	know := bits.OnesCount64(t.reached[at])
+	safe := know > x.size/2 && p.term >= term
+	switch {
+	case know == x.size, safe && p.server == at:
+		x.settled = max(x.settled, p.index)
+	case safe:
+		x.early[at] = max(x.early[at], p.index)
 	}
 }
 

@@ -82,6 +82,9 @@ type command struct {
 	applied  []uint64 // indexes at which it was applied
 }
 
+// open reports whether the command may be applied at a further index.
+func (c *command) open() bool { return c.started-c.rejected > len(c.applied) }
+
 type openStart struct {
 	server int
 	cmd    string
@@ -461,10 +464,10 @@ func (c *Checker) startCalled(r *sim.Record) {
 		cmd = &command{}
 		c.starts[k] = cmd
 	}
+	c.causal.start(k, r.Node, cmd.open())
 	cmd.started++
 	cmd.pending++
 	c.pendingStarts[r.ID] = openStart{r.Node, k}
-	c.causal.start(k, r.Node)
 }
 
 // startReturned checks the result of Start.
@@ -616,7 +619,9 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 		v.Expected = i18n.Sprintf("at least %d servers have the entry", "至少 %d 台服务器有这个条目", majority)
 		v.Found = i18n.Sprintf("at most %d of %d servers", "%[2]d 台服务器中最多 %[1]d 台", know, c.size)
 	}
-	c.causal.committed(string(r.Data))
+	if !cmd.open() {
+		c.causal.committed(string(r.Data))
+	}
 	c.checkCommit(r, show)
 }
 
@@ -686,11 +691,11 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 // serverStopped forgets the calls of Start that a server had not answered. Their commands may
 // still be committed.
 func (c *Checker) serverStopped(n int) {
+	last := c.lastPromised + uint64(len(c.pendingStarts)) // each of them may have got the next index
 	for id, o := range c.pendingStarts {
 		if o.server == n {
 			delete(c.pendingStarts, id) // the command keeps counting it in pending
-			c.lastPromised++            // it may have got the next index
-			c.causal.settled = max(c.causal.settled, c.lastPromised)
+			c.lastPromised, c.causal.settled = last, max(c.causal.settled, last)
 		}
 	}
 }

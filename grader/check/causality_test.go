@@ -1,0 +1,100 @@
+package check
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A story feeds a Checker the records of a cluster whose server 0 leads term 1.
+type story struct {
+	*Checker
+	id uint64
+}
+
+func newStory(servers int) *story {
+	s := &story{Checker: New(servers, Settings{}, nil)}
+	s.servers[0], s.own.saved = server{term: 1, leader: true, observed: true}, true
+	return s
+}
+
+// call calls Start on server 0, and returns a function that lets it return an index.
+func (s *story) call(cmd string) func(index uint64) {
+	s.id++
+	id := s.id
+	s.Watch(&sim.Record{Kind: sim.RecRequest, Name: "start", ID: id, Data: []byte(cmd)})
+	return func(index uint64) {
+		s.Watch(&sim.Record{Kind: sim.RecRespond, ID: id, Flag: true, Term: 1, Index: index})
+	}
+}
+
+// ask sends a message from server 0 to each peer, and gets an answer.
+func (s *story) ask(peers ...int) {
+	for _, peer := range peers {
+		for _, link := range [][2]int{{0, peer}, {peer, 0}} {
+			s.id++
+			s.Watch(&sim.Record{Kind: sim.RecSend, Node: link[0], Peer: link[1], ID: s.id})
+			s.Watch(&sim.Record{Kind: sim.RecReceive, Node: link[1], Peer: link[0], ID: s.id})
+		}
+	}
+}
+
+func (s *story) apply(cmd string, index uint64) {
+	s.Watch(&sim.Record{Kind: sim.RecApply, Index: index, Data: []byte(cmd)})
+}
+
+func TestCommitsWithMajorityPass(t *testing.T) {
+	for name, tell := range map[string]func(*story){
+		"a command is started again between its two entries": func(s *story) {
+			s.call("x")(1)
+			s.call("x")(2)
+			s.ask(1)
+			s.apply("x", 1)
+			s.call("x")(3)
+			s.apply("x", 2)
+		},
+		"the second entry of a command is confirmed after the first is applied": func(s *story) {
+			s.call("x")(1)
+			s.ask(1)
+			s.call("x")(2)
+			s.apply("x", 1)
+			s.ask(1)
+			s.apply("x", 2)
+		},
+		"a command is started again after too many others": func(s *story) {
+			s.call("x")(1)
+			s.ask(1)
+			for i := range uint64(maxTracked) {
+				s.call(fmt.Sprint(i))(2 + i)
+			}
+			s.call("x")(2 + maxTracked)
+			s.apply("x", 1)
+		},
+		"Start returns after the leader has stepped down": func(s *story) {
+			returns := s.call("x")
+			s.ask(1)
+			s.Watch(&sim.Record{Kind: sim.RecObserve, Status: &sim.Status{Term: 2}})
+			returns(1)
+			s.apply("x", 1)
+		},
+	} {
+		s := newStory(3)
+		tell(s)
+		if v, rule := s.Violation(), s.BrokenRule(); v != nil || rule != nil {
+			t.Errorf("%s: the violation is %+v, the broken rule is %+v", name, v, rule)
+		}
+	}
+}
+
+func TestSameCommandNeedsMajorityAgain(t *testing.T) {
+	s := newStory(3)
+	s.call("x")(1)
+	s.ask(1)
+	s.apply("x", 1)
+	s.call("x")(2)
+	s.apply("x", 2)
+	if v := s.Violation(); v == nil || v.Property != CommitWithoutMajority {
+		t.Errorf("the violation is %+v", v)
+	}
+}
