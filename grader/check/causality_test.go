@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
@@ -95,6 +96,22 @@ func TestSameCommandNeedsMajorityAgain(t *testing.T) {
 	s.call("x")(2)
 	s.apply("x", 2)
 	if v := s.Violation(); v == nil || v.Property != CommitWithoutMajority {
+		t.Errorf("the violation is %+v", v)
+	}
+}
+
+// All four servers have the entry, but the leader has only one answer. The message must not deny the copies.
+func TestMessageSaysWhatTheServerKnows(t *testing.T) {
+	s := newStory(4)
+	s.call("x")(1)
+	s.ask(1)
+	for peer := 2; peer < 4; peer++ {
+		s.id++
+		s.Watch(&sim.Record{Kind: sim.RecSend, Peer: peer, ID: s.id})
+		s.Watch(&sim.Record{Kind: sim.RecReceive, Node: peer, ID: s.id})
+	}
+	s.apply("x", 1)
+	if v := s.Violation(); v == nil || !strings.HasSuffix(v.Message.En, "it can know of at most 2 of 4 servers that have it") {
 		t.Errorf("the violation is %+v", v)
 	}
 }

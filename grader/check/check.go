@@ -414,7 +414,7 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	}
 }
 
-// elected checks that a majority can have voted for a new leader.
+// elected checks that a new leader can have received the votes of a majority.
 func (c *Checker) elected(r *sim.Record, s *server) {
 	older := func(q request) bool {
 		if c.settings.LeaderTerm == nil {
@@ -434,8 +434,8 @@ func (c *Checker) elected(r *sim.Record, s *server) {
 	c.breakRule(&Violation{
 		Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d became leader of term %d, but at most %d of %d servers can have voted for it in that term%v",
-			"服务器 %d 成为任期 %d 的领导者，但在该任期内，%[4]d 台服务器中最多只有 %[3]d 台可能投票给它%[5]v",
+			"server %d became leader of term %d, but it can have received votes from at most %d of %d servers in that term%v",
+			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
 			r.Node, s.term, votes, c.size, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
 		Found:    i18n.Sprintf("at most %d votes, its own included", "最多 %d 张选票，包括它自己的", votes),
@@ -613,11 +613,11 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 	majority := c.size/2 + 1
 	if know, tracked := c.causal.reached(string(r.Data), r.Node); tracked && know < majority {
 		v := c.violate(r, CommitWithoutMajority, -1, i18n.Sprintf(
-			"server %d applied %s at index %d, but at most %d of %d servers can have received it",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但 %[5]d 台服务器中最多只有 %[4]d 台可能收到过它",
+			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
+			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
 			r.Node, show, r.Index, know, c.size))
-		v.Expected = i18n.Sprintf("at least %d servers have the entry", "至少 %d 台服务器有这个条目", majority)
-		v.Found = i18n.Sprintf("at most %d of %d servers", "%[2]d 台服务器中最多 %[1]d 台", know, c.size)
+		v.Expected = i18n.Sprintf("it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
+		v.Found = i18n.Sprintf("it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.size)
 	}
 	if !cmd.open() {
 		c.causal.committed(string(r.Data))

@@ -330,7 +330,7 @@ func (x *explainer) appliedBefore(server, took, end int) int {
 	})
 }
 
-// appliedWithoutMajority explains why a server applied an entry that no majority can have.
+// appliedWithoutMajority explains why a server applied an entry before it could know that a majority has it.
 func (x *explainer) appliedWithoutMajority() {
 	i := x.lastOf(sim.RecApply)
 	if i < 0 {
