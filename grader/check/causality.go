@@ -19,9 +19,9 @@ type causality struct {
 	// means that it is not, because there were too many messages.
 	settled uint64
 	gaveUp  bool
-	// early has, for each server, the last index that it can have committed as a follower, before the leader did.
+	// early has, for each server, the last entry that it can have committed as a follower, before the leader did.
 	// Of three servers, the leader and one follower are a majority.
-	early map[int]uint64
+	early map[int]slot
 }
 
 // tracked is an uncommitted command. reached[s] is the set of servers that the command has
@@ -150,18 +150,18 @@ func (x *causality) settlePromise(t *tracked, p promise, at int, term uint64) {
 	switch {
 	case know == x.size, safe && p.server == at:
 		x.settled = max(x.settled, p.index)
-	case safe:
-		x.early[at] = max(x.early[at], p.index)
+	case safe && p.index > x.early[at].index:
+		x.early[at] = slot{p.term, p.index}
 	}
 }
 
 // committable returns the last index that a server can know to be committed. A follower may have heard of another
-// server's early commit, because that server may lead by now.
-func (x *causality) committable(at int, leads bool) uint64 {
+// server's early commit, because that server may lead by now. A leader has heard of it only if that server has led since.
+func (x *causality) committable(at int, servers []server) uint64 {
 	last := x.settled
-	for server, index := range x.early {
-		if server == at || !leads {
-			last = max(last, index)
+	for n, e := range x.early {
+		if n == at || !servers[at].leader || servers[n].ledTerm > e.term {
+			last = max(last, e.index)
 		}
 	}
 	return last

@@ -72,6 +72,15 @@ func TestCommitsWithMajorityPass(t *testing.T) {
 			s.call("x")(2 + maxTracked)
 			s.apply("x", 1)
 		},
+		"the leader applies what a follower has committed, and has announced as leader": func(s *story) {
+			s.call("x")(1)
+			s.id++
+			s.Watch(&sim.Record{Kind: sim.RecSend, Peer: 1, ID: s.id})
+			s.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, ID: s.id})
+			s.servers[1].ledTerm, s.servers[0].term = 2, 3
+			s.ask(1)
+			s.apply("x", 1)
+		},
 		"Start returns after the leader has stepped down": func(s *story) {
 			returns := s.call("x")
 			s.ask(1)

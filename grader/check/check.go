@@ -142,7 +142,7 @@ func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
 		n: n, size: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
 		starts: map[string]*command{}, promised: map[slot]string{}, pendingStarts: map[uint64]openStart{},
-		causal: causality{n: n, size: size, early: map[int]uint64{}},
+		causal: causality{n: n, size: size, early: map[int]slot{}},
 		votes:  newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
 	}
 }
@@ -286,7 +286,12 @@ func (c *Checker) Watch(r *sim.Record) {
 		}
 		if c.together(r.Node, r.Peer) {
 			c.causal.send(r.Node, r.ID)
-			c.votes.send(r)
+			c.votes.send(r.Node, r.Peer, r.ID)
+			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
+				q := request{r.ID, r.Name, r.Data}
+				c.votes.call(r.Node, q)
+				c.own.call(r.Node, q, c.termOf)
+			}
 		}
 		if sim.MsgKind(r.Term) == sim.MsgCall {
 			c.call(r, s)
@@ -414,13 +419,18 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	}
 }
 
+// termOf returns the term of a call, or 0 if it can't be read.
+func (c *Checker) termOf(q request) (term uint64) {
+	if c.settings.LeaderTerm != nil {
+		term, _ = c.settings.LeaderTerm(q.method, q.body)
+	}
+	return term
+}
+
 // elected checks that a new leader can have received the votes of a majority.
 func (c *Checker) elected(r *sim.Record, s *server) {
 	older := func(q request) bool {
-		if c.settings.LeaderTerm == nil {
-			return false
-		}
-		term, _ := c.settings.LeaderTerm(q.method, q.body)
+		term := c.termOf(q)
 		return term > 0 && term < s.term
 	}
 	votes, majority := c.votes.possible(r.Node, older), c.size/2+1
@@ -632,7 +642,7 @@ func (c *Checker) settle(n int) { c.causal.settle(n, c.servers[n].term) }
 // that, a majority must have confirmed this entry or a later one to the leader of the term in which
 // Start returned its index (§5.4.2). A follower may know of that majority before the leader does.
 func (c *Checker) checkCommit(r *sim.Record, show string) {
-	settled := c.causal.committable(r.Node, c.servers[r.Node].leader)
+	settled := c.causal.committable(r.Node, c.servers)
 	if len(c.pendingStarts) > 0 { // their indexes are not known yet
 		settled = max(settled, c.lastPromised+uint64(len(c.pendingStarts)))
 	}

@@ -18,6 +18,9 @@ type saves struct {
 	state  []byte
 	starts int  // calls of Start that are not saved yet
 	other  bool // in this step, the state has changed for another reason
+
+	last      *request // its latest call
+	sinceLast bool     // like other, but since that call
 }
 
 // possible reports whether a leader may have added an entry. That doesn't show in servers that save
@@ -41,6 +44,17 @@ func (o *ownEntries) step(r *sim.Record, leads bool) {
 	}
 }
 
+// call notes a call of server n. GetState may be too late to show who has led in a step. But a server that
+// makes two calls in one term is a candidate or leader between them, so it has no other reason to save. Calls
+// that can't be read all have the term 0.
+func (o *ownEntries) call(n int, q request, termOf func(request) uint64) {
+	s := &o.servers[n]
+	if s.sinceLast && s.last != nil && !o.found {
+		o.found = termOf(*s.last) == termOf(q)
+	}
+	s.last, s.sinceLast = &q, false
+}
+
 // save notes a save. snapshot tells whether it contains another snapshot, which shortens the log.
 func (o *ownEntries) save(r *sim.Record, snapshot bool) {
 	s := &o.servers[r.Node]
@@ -49,7 +63,7 @@ func (o *ownEntries) save(r *sim.Record, snapshot bool) {
 	case s.starts > 0:
 		s.starts--
 	default:
-		s.other = true
+		s.other, s.sinceLast = true, true
 	}
 	s.state, o.saved = r.Data, true
 }

@@ -51,3 +51,23 @@ func TestOwnEntriesAreNoticed(t *testing.T) {
 		}
 	}
 }
+
+// GetState never says that the server leads. It saves between two calls.
+func TestOwnEntriesShowBetweenCalls(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		before, after uint64 // the terms of the calls
+		want          bool
+	}{
+		{"it has won the term", 1, 1, true},
+		{"it has begun another term", 1, 2, false},
+		{"the calls can't be read", 0, 0, true},
+	} {
+		o, termOf := &ownEntries{servers: make([]saves, 1)}, func(q request) uint64 { return q.id }
+		o.call(0, request{id: c.before}, termOf)
+		o.save(&sim.Record{Data: []byte("more")}, false)
+		if o.call(0, request{id: c.after}, termOf); o.found != c.want {
+			t.Errorf("%s: found is %v", c.name, o.found)
+		}
+	}
+}

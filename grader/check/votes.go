@@ -1,7 +1,5 @@
 package check
 
-import "github.com/raftlab/raftlab/grader/sim"
-
 // votes tracks which servers can have voted for a candidate. A voter must have received a message
 // that the candidate sent in its term, and the candidate must have received a later message from
 // the voter.
@@ -31,6 +29,7 @@ type campaign struct {
 	before, after []request
 }
 
+// A request is a call from one server to another.
 type request struct {
 	id     uint64
 	method string
@@ -45,8 +44,7 @@ func newVotes(n int) votes {
 	return v
 }
 
-func (v *votes) send(r *sim.Record) {
-	from, to, id := r.Node, r.Peer, r.ID
+func (v *votes) send(from, to int, id uint64) {
 	if to >= v.n {
 		return
 	}
@@ -54,10 +52,10 @@ func (v *votes) send(r *sim.Record) {
 		v.carries = append(v.carries, 0)
 	}
 	v.carries[id], v.last = v.heard[from][to], max(v.last, id)
-	if s := &v.servers[from]; sim.MsgKind(r.Term) == sim.MsgCall {
-		s.after = append(s.after, request{id, r.Name, r.Data})
-	}
 }
+
+// call notes a server's call to another server.
+func (v *votes) call(from int, q request) { v.servers[from].after = append(v.servers[from].after, q) }
 
 func (v *votes) receive(at, from int, id uint64) {
 	if from >= v.n || id >= uint64(len(v.carries)) {

@@ -1,11 +1,17 @@
 package acceptance
 
 import (
+	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // Some checks infer what a server can know: who can have voted for it, and who can have its entry. These
@@ -66,5 +72,76 @@ scenario(run, seed = 1, servers = 3, preempt = 0)
 `
 	if e := runScenario(t, setup{Dir: "testdata/correct"}.mustBuild(t), scenario); e != nil {
 		t.Error(e.Message)
+	}
+}
+
+// slow lets a design hold its lock nearly all the time. With late, Start and GetState also return long after
+// they have released it.
+func slow(name string, late bool) source {
+	s := design(name).with(
+		`(?m)^const nobody .*$`, "$0\nfunc nap(ms int) { time.Sleep(time.Duration(1+rand.Intn(ms)) * time.Millisecond) }",
+		`(?m)^\tgo rf\.applier\(\)$`, "$0\ngo func() { for { rf.mu.Lock(); nap(20); rf.mu.Unlock() } }()")
+	if late {
+		return s.with(`(?m)^func \(rf \*Raft\) (Start|GetState)\(.*\{$`, "$0\nif rand.Intn(4) == 0 { defer nap(400) }")
+	}
+	return s
+}
+
+// The second leader commits the command with a no-op entry. GetState says too late that it leads.
+func TestSlowNoOpIsNoFalseAlarm(t *testing.T) {
+	t.Parallel()
+	const scenario = `
+def run(c):
+    l = c.wait_leader()
+    rest = [i for i in range(c.servers) if i != l]
+    c.sleep(300 * ms)
+    c.block(rest, l, "reply")
+    c.isolate(rest[0])
+    c.start(l, 7)
+    c.sleep(100 * ms)
+    c.crash(l)
+    c.sleep(3 * s)
+
+scenario(run, seed = %d, servers = 5, preempt = 0)
+`
+	p := setup{Dir: ".", Files: slow("noop", false)(t)}.mustBuild(t)
+	for _, seed := range []int{1, 10, 12, 32} {
+		if e := runScenario(t, p, fmt.Sprintf(scenario, seed)); e != nil {
+			t.Errorf("seed %d: %v", seed, e.Message)
+		}
+	}
+}
+
+// withEqualCommands returns a random scenario in which a few commands are started again and again. It ends
+// before the first demand for progress, which a slow server need not meet.
+func withEqualCommands(seed uint64) string {
+	sc, rng := hunt.Generate(seed, script.Service{}, true), sim.NewRNG(seed, 0)
+	end := slices.IndexFunc(sc.Actions, func(a hunt.Action) bool { return a.Op == hunt.EndFaults })
+	sc.Actions = append(sc.Actions[:end], hunt.Action{Op: hunt.EndFaults}, hunt.Action{Op: hunt.Wait, Pause: 2 * sim.Second})
+	for i := range sc.Actions {
+		if a := &sc.Actions[i]; a.Op == hunt.Start {
+			a.Value, a.NoWait = int(rng.N(3)), rng.Chance(0.5)
+		}
+	}
+	return sc.Script("", "")
+}
+
+// -scenarios and -first choose other scenarios.
+func TestSlowServersAreSafeInRandomScenarios(t *testing.T) {
+	t.Parallel()
+	for name, files := range map[string]source{
+		"plain, late": slow("plain", true), "noop": slow("noop", false), "noop, late": slow("noop", true),
+		"early-commit": slow("early-commit", false),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: files(t)}.mustBuild(t)
+			for i := range *scenariosFlag {
+				scenario := withEqualCommands(hunt.ScenarioSeed(*firstFlag, i))
+				if e := runScenario(t, p, scenario); e != nil && e.Kind == check.Safety {
+					t.Errorf("scenario %d: %v\n%s", i, e.Message, scenario)
+				}
+			}
+		})
 	}
 }
