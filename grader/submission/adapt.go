@@ -19,7 +19,8 @@ func adapt(c *checker) (*adapted, error) {
 	if c.l.year.classic && c.l.ownRaft() {
 		a.disk, a.applies = c.findDisk(), c.applyFields()
 	}
-	a.tester, a.additions = c.findTesterDisk(), c.findAdditions()
+	a.tester = c.findTesterDisk()
+	a.additions = c.findAdditions(a.tester)
 	if err := c.err(); err != nil {
 		return nil, err
 	}

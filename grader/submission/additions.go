@@ -14,8 +14,9 @@ import (
 // helpers that the server uses are compiled together with the kit's package, and the
 // rest of the file becomes blank.
 
-// findAdditions returns one file for each of the student's files with such helpers.
-func (c *checker) findAdditions() []*file {
+// findAdditions returns one file for each of the student's files with such helpers. The file of
+// disk, which may be nil, is compiled as a whole.
+func (c *checker) findAdditions(disk *ownDisk) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
 		imp := c.kit[name]
@@ -33,7 +34,11 @@ func (c *checker) findAdditions() []*file {
 				p.files = append(p.files, &file{shown: c.f.shown(path.Join(d.path, s.name)), src: s.src, ast: parsed, fset: fset})
 			}
 		}
-		for _, f := range c.addedTo(p, c.kitNames(name)) {
+		compiled := c.kitNames(name)
+		if disk != nil && name == "tester" {
+			addNames(compiled, disk.file.ast)
+		}
+		for _, f := range c.addedTo(p, compiled) {
 			f.path = strings.TrimPrefix(imp, c.l.edition.Module+"/") + "/own_" + path.Base(f.shown)
 			c.directives(f)
 			for _, spec := range f.ast.Imports {

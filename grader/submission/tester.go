@@ -1,20 +1,26 @@
 package submission
 
 import (
+	"cmp"
+	"crypto/sha256"
 	_ "embed" // for the generated file
+	"fmt"
 	"go/ast"
 	"go/parser"
+	"go/scanner"
 	"go/token"
 	"io/fs"
+	"maps"
 	"path"
-	"strconv"
+	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
 // Since 2025, the Persister belongs to package tester, which the kit replaces. If a
-// student added a method or changed a signature, and the server uses that, then the
+// student has changed one of its functions, or the server uses an added method, then the
 // student's Persister is compiled. It reports its saves as in the years before.
 
 //go:embed glue/tester.txt
@@ -27,7 +33,7 @@ type ownDisk struct {
 }
 
 // findTesterDisk finds the student's Persister in package tester. It returns nil if the
-// kit's is enough, or if the student's needs other files.
+// kit's is enough. If the student's can't be used, it returns nil and says so in the edition's reason.
 func (c *checker) findTesterDisk() *ownDisk {
 	imp := c.kit["tester"]
 	if c.l.year.classic || c.l.onReference || !strings.HasPrefix(imp, c.l.edition.Module+"/") {
@@ -58,17 +64,50 @@ func (c *checker) findTesterDisk() *ownDisk {
 			elsewhere[name] = true
 		}
 	}
-	if f == nil || !c.usesMore(f) {
+	if f == nil {
 		return nil
 	}
-	for _, id := range f.ast.Unresolved {
-		if elsewhere[id.Name] {
+	needed := c.usesMore(f)
+	if !needed && !isChanged(f) {
+		return nil
+	}
+	broken, refused := c.broken, c.refused
+	own := c.adoptDisk(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
+	rejected := len(c.broken.list) > len(broken.list) || len(c.refused.list) > len(refused.list)
+	// Files don't survive a crash in the sandbox.
+	usesFiles := slices.ContainsFunc(f.ast.Imports, func(spec *ast.ImportSpec) bool {
+		return slices.Contains([]string{"os", "io/ioutil"}, unquoted(spec.Path.Value))
+	})
+	if own != nil && (needed || !rejected && !usesFiles) {
+		return own
+	}
+	if !needed { // the server also compiles with the kit's Persister
+		c.broken, c.refused = broken, refused
+	}
+	c.l.edition.Why = c.l.edition.Why.Add(i18n.Sprintf(
+		". The Persister in %s differs from the course's, but grade can't run it and uses the course's",
+		"。%s 中的 Persister 与课程的不同，但 grade 无法运行它，因此使用课程的版本", f.shown))
+	return nil
+}
+
+// adoptDisk checks the only file of p, and makes its Persister report its saves. It returns nil if the file
+// needs a name in elsewhere or another package, or if it doesn't fit together with the kit.
+func (c *checker) adoptDisk(p *pkg, elsewhere map[string]bool) *ownDisk {
+	f := p.files[0]
+	if slices.ContainsFunc(f.ast.Unresolved, func(id *ast.Ident) bool { return elsewhere[id.Name] }) {
+		return nil
+	}
+	kit := c.kitNames("tester")
+	for name := range f.ast.Scope.Objects {
+		if _, taken := kit[name]; taken && name != diskType && courseBodies[name] == "" {
 			return nil
 		}
 	}
-	p := &pkg{dir: dir, importPath: imp, files: []*file{f}}
+	if !slices.ContainsFunc(slices.Collect(maps.Values(methodsOf(f.ast))), assigns) {
+		return nil // its saves would go unnoticed
+	}
 	for _, spec := range f.ast.Imports {
-		if path, _ := strconv.Unquote(spec.Path.Value); path == "testing" {
+		if unquoted(spec.Path.Value) == "testing" {
 			return nil
 		}
 		c.importSpec(p, f, spec)
@@ -78,6 +117,45 @@ func (c *checker) findTesterDisk() *ownDisk {
 		return nil
 	}
 	return &ownDisk{c.diskIn(p.files), f}
+}
+
+// courseBodies has the fingerprint of each function in the course's persister.go.
+var courseBodies = map[string]string{
+	"MakePersister": "c5b4049943407a90",
+	"clone":         "c7f2375e686ebfd6",
+	"Copy":          "f3975ef083a450e0",
+	"Checkpoint":    "fccaa365cca5149c",
+	"ReadRaftState": "6bda8083f4db76f9",
+	"RaftStateSize": "484a4f055daf8ea0",
+	"Save":          "4579438a61616713",
+	"ReadSnapshot":  "88e8114063dd69ad",
+	"SnapshotSize":  "e27280c17244011a",
+}
+
+// isChanged reports whether a function of the course's persister.go has another body in f. Stubs that
+// only panic don't count.
+func isChanged(f *file) bool {
+	return slices.ContainsFunc(f.ast.Decls, func(d ast.Decl) bool {
+		fn, ok := d.(*ast.FuncDecl)
+		if !ok || fn.Body == nil || courseBodies[fn.Name.Name] == "" {
+			return false
+		}
+		body := tokens(f.src[f.fset.PositionFor(fn.Body.Pos(), false).Offset:f.fset.PositionFor(fn.Body.End(), false).Offset])
+		return !strings.HasPrefix(body, "{ panic ( ") && fmt.Sprintf("%.8x", sha256.Sum256([]byte(body))) != courseBodies[fn.Name.Name]
+	})
+}
+
+// tokens returns code without its comments, semicolons and layout.
+func tokens(src []byte) string {
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(src)), src, nil, 0)
+	var words []string
+	for _, tok, text := s.Scan(); tok != token.EOF; _, tok, text = s.Scan() {
+		if tok != token.SEMICOLON {
+			words = append(words, cmp.Or(text, tok.String()))
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // usesMore reports whether the server calls a method of the student's Persister that
