@@ -626,8 +626,10 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
 			r.Node, show, r.Index, know, c.size))
-		v.Expected = i18n.Sprintf("it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
-		v.Found = i18n.Sprintf("it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.size)
+		v.Expected = i18n.Sprintf(
+			"it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
+		v.Found = i18n.Sprintf(
+			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.size)
 	}
 	if !cmd.open() {
 		c.causal.committed(string(r.Data))
