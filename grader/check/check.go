@@ -27,7 +27,8 @@ type Settings struct {
 	// statements, such as those that set a new term and save it. Default: 50 ms.
 	Pause sim.Time
 	// LeaderTerm returns the term for which a call claims that its sender leads it. ok is false for
-	// calls that other servers send too. nil means that messages can't be read.
+	// calls that other servers send too. Then term is the call's term, or 0 if that is unknown. nil means
+	// that messages can't be read.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
 	// NoUsurper makes it a broken rule to act as leader of a term that another server leads.
 	NoUsurper bool
@@ -80,6 +81,9 @@ type command struct {
 	promised []uint64 // indexes returned by Start
 	applied  []uint64 // indexes at which it was applied
 }
+
+// open reports whether the command may be applied at a further index.
+func (c *command) open() bool { return c.started-c.rejected > len(c.applied) }
 
 type openStart struct {
 	server int
@@ -138,7 +142,7 @@ func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
 		n: n, size: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
 		starts: map[string]*command{}, promised: map[slot]string{}, pendingStarts: map[uint64]openStart{},
-		causal: causality{n: n, size: size, early: map[int]uint64{}},
+		causal: causality{n: n, size: size, early: map[int]slot{}},
 		votes:  newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
 	}
 }
@@ -283,6 +287,11 @@ func (c *Checker) Watch(r *sim.Record) {
 		if c.together(r.Node, r.Peer) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
+			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
+				q := request{r.ID, r.Name, r.Data}
+				c.votes.call(r.Node, q)
+				c.own.call(r.Node, q, c.termOf)
+			}
 		}
 		if sim.MsgKind(r.Term) == sim.MsgCall {
 			c.call(r, s)
@@ -410,9 +419,21 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	}
 }
 
-// elected checks that a majority can have voted for a new leader.
+// termOf returns the term of a call, or 0 if it can't be read.
+func (c *Checker) termOf(q request) (term uint64) {
+	if c.settings.LeaderTerm != nil {
+		term, _ = c.settings.LeaderTerm(q.method, q.body)
+	}
+	return term
+}
+
+// elected checks that a new leader can have received the votes of a majority.
 func (c *Checker) elected(r *sim.Record, s *server) {
-	votes, majority := c.votes.possible(r.Node), c.size/2+1
+	older := func(q request) bool {
+		term := c.termOf(q)
+		return term > 0 && term < s.term
+	}
+	votes, majority := c.votes.possible(r.Node, older), c.size/2+1
 	if votes >= majority {
 		return
 	}
@@ -423,8 +444,8 @@ func (c *Checker) elected(r *sim.Record, s *server) {
 	c.breakRule(&Violation{
 		Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d became leader of term %d, but at most %d of %d servers can have voted for it in that term%v",
-			"服务器 %d 成为任期 %d 的领导者，但在该任期内，%[4]d 台服务器中最多只有 %[3]d 台可能投票给它%[5]v",
+			"server %d became leader of term %d, but it can have received votes from at most %d of %d servers in that term%v",
+			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
 			r.Node, s.term, votes, c.size, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
 		Found:    i18n.Sprintf("at most %d votes, its own included", "最多 %d 张选票，包括它自己的", votes),
@@ -453,10 +474,10 @@ func (c *Checker) startCalled(r *sim.Record) {
 		cmd = &command{}
 		c.starts[k] = cmd
 	}
+	c.causal.start(k, r.Node, cmd.open())
 	cmd.started++
 	cmd.pending++
 	c.pendingStarts[r.ID] = openStart{r.Node, k}
-	c.causal.start(k, r.Node)
 }
 
 // startReturned checks the result of Start.
@@ -602,13 +623,17 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 	majority := c.size/2 + 1
 	if know, tracked := c.causal.reached(string(r.Data), r.Node); tracked && know < majority {
 		v := c.violate(r, CommitWithoutMajority, -1, i18n.Sprintf(
-			"server %d applied %s at index %d, but at most %d of %d servers can have received it",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但 %[5]d 台服务器中最多只有 %[4]d 台可能收到过它",
+			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
+			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
 			r.Node, show, r.Index, know, c.size))
-		v.Expected = i18n.Sprintf("at least %d servers have the entry", "至少 %d 台服务器有这个条目", majority)
-		v.Found = i18n.Sprintf("at most %d of %d servers", "%[2]d 台服务器中最多 %[1]d 台", know, c.size)
+		v.Expected = i18n.Sprintf(
+			"it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
+		v.Found = i18n.Sprintf(
+			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.size)
 	}
-	c.causal.committed(string(r.Data))
+	if !cmd.open() {
+		c.causal.committed(string(r.Data))
+	}
 	c.checkCommit(r, show)
 }
 
@@ -619,7 +644,7 @@ func (c *Checker) settle(n int) { c.causal.settle(n, c.servers[n].term) }
 // that, a majority must have confirmed this entry or a later one to the leader of the term in which
 // Start returned its index (§5.4.2). A follower may know of that majority before the leader does.
 func (c *Checker) checkCommit(r *sim.Record, show string) {
-	settled := c.causal.committable(r.Node, c.servers[r.Node].leader)
+	settled := c.causal.committable(r.Node, c.servers)
 	if len(c.pendingStarts) > 0 { // their indexes are not known yet
 		settled = max(settled, c.lastPromised+uint64(len(c.pendingStarts)))
 	}
@@ -678,11 +703,11 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 // serverStopped forgets the calls of Start that a server had not answered. Their commands may
 // still be committed.
 func (c *Checker) serverStopped(n int) {
+	last := c.lastPromised + uint64(len(c.pendingStarts)) // each of them may have got the next index
 	for id, o := range c.pendingStarts {
 		if o.server == n {
 			delete(c.pendingStarts, id) // the command keeps counting it in pending
-			c.lastPromised++            // it may have got the next index
-			c.causal.settled = max(c.causal.settled, c.lastPromised)
+			c.lastPromised, c.causal.settled = last, max(c.causal.settled, last)
 		}
 	}
 }
