@@ -73,7 +73,7 @@ test: bin/wazero/go.work ## the tests that compile no server, a tour of the comm
 	@$(IN_PAIRS) test-tour test-go
 
 # Compiling servers is what makes tests slow, and their number is the same on every machine.
-MAX_SERVERS = 99
+MAX_SERVERS = 22
 TALLY = $(CURDIR)/bin/servers
 
 .PHONY: test-go

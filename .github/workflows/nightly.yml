@@ -1,4 +1,4 @@
-# Runs `make test-all` and `make soak` every night.
+# Runs `make test-all`, `make test-matrix` and `make soak` every night.
 # Hostile submissions run here, so the jobs may only read, and the actions are
 # named by their commits.
 name: nightly
@@ -15,6 +15,7 @@ jobs:
       matrix:
         make:
           - test-all
+          - test-matrix
           - soak MINUTES=240
     runs-on: ubuntu-latest
     timeout-minutes: 350

@@ -8,8 +8,17 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export const GRADE = `${root}bin/grade`;
 export const REPLAY = `${root}bin/replay`;
 
+/** Whether make test is running. As with Go's -short, only the tour may then compile a server. */
+export const SHORT = process.env['SHORT'] === '1';
+
+/** Fails a test that is too slow for make test. Functions that compile a server call it. */
+export function refuseIfShort(): void {
+  if (SHORT) throw new Error('This is too slow for make test. Give the test the option { skip: SHORT }.');
+}
+
 export async function globalSetup(): Promise<void> {
-  await promisify(execFile)('go', ['build', '-o', 'bin/', './cmd/grade', './wasm/cluster/replay'], {
+  const programs = ['./wasm/cluster/replay', ...(SHORT ? [] : ['./cmd/grade'])];
+  await promisify(execFile)('go', ['build', '-o', 'bin/', ...programs], {
     cwd: root,
     env: { ...process.env, GOTOOLCHAIN: 'local' },
   });

@@ -8,8 +8,9 @@ import { units } from '../../src/code/columns.ts';
 import { accept, FolderError, fromZip, toZip, validPath } from '../../src/code/folder.ts';
 import { labsOf, readPackages } from '../../src/code/labs.ts';
 import { folder, planted } from '../browser/coding.ts';
+import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { Cli, SHORT, StudioInNode, verdict } from './studio.ts';
+import { Cli, StudioInNode, verdict } from './studio.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 

@@ -18,7 +18,7 @@ import { fromLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
 import { LAB } from '../../src/steps/steps.ts';
 import { draftsOf, learnersCode, progressOf, RELEASED, savedFile, unzipped } from '../released/released.ts';
-import { GRADE } from '../tools.ts';
+import { GRADE, refuseIfShort, SHORT } from '../tools.ts';
 import { root } from './engine.ts';
 import { memory } from './memory.ts';
 
@@ -103,10 +103,12 @@ function written(t: TestContext, files: Files): string {
   return dir;
 }
 
-const grade = (...args: string[]): unknown =>
-  JSON.parse(execFileSync(GRADE, [...args, '--json'], { encoding: 'utf8' }));
+function grade(...args: string[]): unknown {
+  refuseIfShort();
+  return JSON.parse(execFileSync(GRADE, [...args, '--json'], { encoding: 'utf8' }));
+}
 
-test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', (t) => {
+test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', { skip: SHORT }, (t) => {
   const dir = written(t, grown(path, draftsOf(withSteps)[1]!, path.steps.length));
   const tests = path.steps.slice(0, 4).flatMap((s) => s.tests);
   const result = grade('--lab', LAB, '--run', `^(${tests.join('|')})$`, '--seeds', '1', dir) as Result;
@@ -116,7 +118,7 @@ test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', (
   );
 });
 
-test('47a1d1d5: the command replays the story on the zip of the steps', (t) => {
+test('47a1d1d5: the command replays the story on the zip of the steps', { skip: SHORT }, (t) => {
   const dir = written(t, unzipped('47a1d1d5/step-26.zip'));
   const { status, runs } = grade('replay', savedFile('47a1d1d5/story.star'), dir) as {
     status: string;
@@ -127,7 +129,7 @@ test('47a1d1d5: the command replays the story on the zip of the steps', (t) => {
 });
 
 for (const zip of ['47a1d1d5/lab.zip', '40a43ab2/lab.zip', '40a43ab2/step-26.zip']) {
-  test(`the command grades ${zip}`, (t) => {
+  test(`the command grades ${zip}`, { skip: SHORT }, (t) => {
     const dir = written(t, unzipped(zip));
     assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
   });

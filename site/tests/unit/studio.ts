@@ -8,17 +8,10 @@ import { runInThisContext } from 'node:vm';
 import { engine } from '../../../grader/internal/host/engine_js.mjs';
 import { Toolchain } from '../../../wasm/toolchain/toolchain.mjs';
 import type { Command, Failed, Manifest, Order, Outcome, Result, Run } from '../../src/code/api.ts';
-import { GRADE } from '../tools.ts';
+import { GRADE, refuseIfShort } from '../tools.ts';
 import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
-
-/** Whether make test is running. Then only the tour may compile a server, as with Go's -short. */
-export const SHORT = process.env['SHORT'] === '1';
-
-function refuseIfShort(): void {
-  if (SHORT) throw new Error('This is too slow for make test. Give the test the option { skip: SHORT }.');
-}
 
 interface Api {
   lab(name?: string): string;
