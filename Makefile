@@ -12,7 +12,7 @@ export GOTOOLCHAIN = local
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
-SITE_TESTS = test-tour test-site test-browser test-edge test-page-long
+SITE_TESTS = test-tour test-types test-site test-browser test-edge test-page-long
 GO_TESTS = test-go test-docs test-cmd test-go-all test-grader test-batch test-verdicts test-renamed test-toolchains \
 	timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
@@ -27,10 +27,10 @@ bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
 export TEST_CACHE := $(or $(TEST_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests)
 export GOCACHE := $(shell $(GO) env GOCACHE)
 $(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
-BIG_CACHE = -ldflags=-X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
+BIG_CACHE = -X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
 
 # Go's test cache doesn't see the files that a test hands to another program, so it stays off. lint runs go vet.
-GO_TEST = $(GO) test $(BIG_CACHE) -count=1 -vet=off -timeout 0
+GO_TEST = $(GO) test -ldflags=$(BIG_CACHE) -count=1 -vet=off -timeout 0
 ACCEPTANCE = $(GO_TEST) ./grader/internal/acceptance
 
 # Runs two targets at a time, and continues after a failure. Both need the patched wazero, so list it as a prerequisite.
@@ -70,7 +70,7 @@ grade: build ## grade the two bundled servers, a correct one and one with a bug
 
 .PHONY: test
 test: bin/wazero/go.work ## the tests that compile no server, a tour of the commands, and one of the website
-	@$(IN_PAIRS) test-tour test-go
+	+@$(IN_PAIRS) test-tour test-go
 
 # Compiling servers is what makes tests slow, and their number is the same on every machine.
 MAX_SERVERS = 22
@@ -79,7 +79,8 @@ TALLY = $(CURDIR)/bin/servers
 .PHONY: test-go
 test-go: ## only the Go tests that compile no server, and the tour of the commands
 	@rm -rf '$(TALLY)' && mkdir '$(TALLY)'
-	$(GO) test -ldflags='-X "github.com/raftlab/raftlab/grader/build.tallyDir=$(TALLY)"' -count=1 -vet=off -short ./...
+	$(GO) test -ldflags='$(BIG_CACHE) -X "github.com/raftlab/raftlab/grader/build.tallyDir=$(TALLY)"' \
+		-count=1 -vet=off -timeout 30m -short ./...
 	@servers=$$(ls '$(TALLY)' | wc -l); echo "The tests compiled $$servers servers. The budget is $(MAX_SERVERS)."; \
 		[ $$servers -gt 0 ] && [ $$servers -le $(MAX_SERVERS) ] || \
 		{ echo 'Call tier.Long in the new test, or use a server that the tour has already.'; exit 1; }
@@ -96,13 +97,14 @@ test-tour: site ## only the website's tests that compile no server, and its tour
 
 .PHONY: timings
 timings: ## the 30 slowest of the quick Go tests, in seconds
-	@$(GO_TEST) -short -p 1 -parallel 1 -v ./... | sed -n 's/^ *--- [A-Z]*: \(.*\) (\(.*\)s)$$/\2 \1/p' | sort -rn | head -n 30
+	$(GO_TEST) -short -p 1 -parallel 1 -v ./... >bin/timings.log
+	@sed -n 's/^ *--- PASS: \(.*\) (\(.*\)s)$$/\2 \1/p' bin/timings.log | sort -rn | head -n 30
 
 ## Thorough tests: every deterministic case once
 
 .PHONY: test-all
 test-all: bin/wazero/go.work ## lint, types, the table of verdicts, and every other deterministic case once
-	@$(IN_PAIRS) test-verdicts lint hostile test-site test-grader test-cmd test-batch test-go-all
+	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-site test-grader test-cmd test-batch test-go-all
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -110,9 +112,8 @@ BIOME       = site/node_modules/.bin/biome
 GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
 .PHONY: lint
-lint: site/node_modules lint-go ## find mistakes, type errors, unformatted files, an old player, and words that we avoid (.ci/words)
+lint: site/node_modules lint-go ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
 	$(BIOME) check --error-on-warnings
-	cd site && npm run --silent check
 	cd site && npm run --silent player -- --check
 	@git grep -niP -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; \
 		case $$? in 0) echo 'Use plain words in these lines.'; exit 1 ;; 1) ;; *) exit 1 ;; esac
@@ -151,8 +152,8 @@ test-cmd: ## the command: scripts, semesters, guides, the queue, the steps
 	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' ./cmd/...
 
 .PHONY: test-docs
-test-docs: ## only the commands, their output and the links in the documents
-	$(GO_TEST) -run '^Test(Guides|Docs|README)' ./cmd/grade
+test-docs: ## only the commands, examples and links in the guides; test-grader has the table of differences
+	$(GO_TEST) -run 'Guide|Docs|README' ./cmd/grade ./grader/batch
 
 .PHONY: test-batch
 test-batch: ## the batch and its packages, except for the hostile submissions
@@ -161,6 +162,10 @@ test-batch: ## the batch and its packages, except for the hostile submissions
 .PHONY: test-go-all
 test-go-all: ## all other Go packages
 	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
+
+.PHONY: test-types
+test-types: site ## the types of the website, which include those that Astro generates
+	cd site && npm run --silent check
 
 .PHONY: test-site test-pages test-coding
 test-site: edge ## the website's tests in Node.js, Chromium and workerd
@@ -185,7 +190,7 @@ test-edge: edge ## only the Worker's tests in workerd and Chromium
 
 .PHONY: test-matrix
 test-matrix: bin/wazero/go.work ## known cases with other names, systems, toolchains and browsers
-	@$(IN_PAIRS) test-page-long test-renamed test-toolchains test-wazero cross
+	+@$(IN_PAIRS) test-page-long test-renamed test-toolchains test-wazero cross
 
 .PHONY: test-renamed
 test-renamed: ## each correct Raft with other names for its RPCs and fields; takes BUGS and SHARE
@@ -279,7 +284,7 @@ site/node_modules: site/package-lock.json
 # The website is built again if a setting has changed, or a source is newer than the start of the last build.
 SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_SOLUTIONS) \
 	$(if $(filter -buildvcs=false,$(GOFLAGS)),,$$(git describe --always --dirty 2>/dev/null))
-SITE_SOURCES = go.* cmd/grade/internal/steps grader internal labs raft wasm site/*.* site/scripts site/src site/public/*
+SITE_SOURCES = go.* cmd/grade/internal/steps grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
 .PHONY: site
@@ -289,7 +294,7 @@ site: site/node_modules ## build site/dist, unless it is up to date
 		[ -z "$$(find $(SITE_SOURCES) \( $(NOT_SITE_SOURCES) \) -prune -o -newer bin/site.built -print)" ]; then \
 		echo 'site/dist is up to date'; exit; \
 	fi; \
-	mkdir -p bin && rm -f bin/site.built && echo "$$settings" >bin/site.building && \
+	mkdir -p bin site/public/wasm site/public/toolchain && rm -f bin/site.built && echo "$$settings" >bin/site.building && \
 	(cd site && npm run wasm && npm run toolchain && npm run build) && mv bin/site.building bin/site.built
 
 .PHONY: serve

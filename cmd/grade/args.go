@@ -92,9 +92,9 @@ func testNamed(lab *grader.Lab, word string) *script.Test {
 	return nil
 }
 
-// isPattern reports whether a word looks like PART/TEST, but is neither a test nor a folder.
-func isPattern(lab *grader.Lab, word string) bool {
-	return strings.Contains(word, "/") && !isDir(word) && testNamed(lab, word) == nil
+// isPattern reports whether a word looks like PART/TEST, and is not a folder.
+func isPattern(word string) bool {
+	return strings.Contains(word, "/") && !isDir(word)
 }
 
 // takeTests turns the tests among the arguments into a value for --run, and returns the other

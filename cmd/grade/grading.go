@@ -27,8 +27,6 @@ type grading struct {
 	edition   string        // --edition
 	reference bool          // run the reference Raft instead
 	course    *batch.Course // nil without a course file
-	// patternArg lets the first argument be a value of --run, such as persistence/two_c.
-	patternArg bool
 	// showCause, unless it is nil, gets a failure with its lines while the other tests go on.
 	showCause func(*grader.TestResult)
 
@@ -75,9 +73,6 @@ func (c *cli) readArgs(g *grading, args []string) (err error) {
 	}
 	g.labName = c.lab
 	g.spec.Seed, g.spec.Seeds = g.seed, g.seeds
-	if g.patternArg && g.run == "" && len(args) > 0 && isPattern(g.lab, args[0]) {
-		g.run, args = args[0], args[1:]
-	}
 	tests, args := takeTests(g.lab, args)
 	if tests != "" && g.run != "" {
 		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")

@@ -145,7 +145,11 @@ func (c *cli) programFor(ctx context.Context, g *grading, file string, r *grader
 	}
 	g.raft = cmp.Or(g.raft, string(r.Raft))
 	for _, arg := range dirs {
-		if !isDir(arg) && (testNamed(g.lab, arg) != nil || partNamed(g.lab, arg) != nil) {
+		switch {
+		case isDir(arg):
+		case testNamed(g.lab, arg) != nil: // releases accept this, so it can't be an error
+			c.note("%s is ignored, because the file has its own test.\n", "文件里已经有测试，所以忽略 %s。\n", arg)
+		case partNamed(g.lab, arg) != nil:
 			return nil, errSelectsSaved(arg, file)
 		}
 	}

@@ -19,9 +19,15 @@ type causality struct {
 	// means that it is not, because there were too many messages.
 	settled uint64
 	gaveUp  bool
-	// early has, for each server, the last entry that it can have committed as a follower, before the leader did.
-	// Of three servers, the leader and one follower are a majority.
-	early map[int]slot
+	// early has the last index that each follower can have committed before its leader did. Of three servers, the
+	// leader and one follower are a majority.
+	early map[follower]uint64
+}
+
+// A follower is a server in one term.
+type follower struct {
+	server int
+	term   uint64
 }
 
 // tracked is an uncommitted command. reached[s] is the set of servers that the command has
@@ -150,8 +156,9 @@ func (x *causality) settlePromise(t *tracked, p promise, at int, term uint64) {
 	switch {
 	case know == x.size, safe && p.server == at:
 		x.settled = max(x.settled, p.index)
-	case safe && p.index > x.early[at].index:
-		x.early[at] = slot{p.term, p.index}
+	case safe:
+		f := follower{at, p.term}
+		x.early[f] = max(x.early[f], p.index)
 	}
 }
 
@@ -159,9 +166,11 @@ func (x *causality) settlePromise(t *tracked, p promise, at int, term uint64) {
 // server's early commit, because that server may lead by now. A leader has heard of it only if that server has led since.
 func (x *causality) committable(at int, servers []server) uint64 {
 	last := x.settled
-	for n, e := range x.early {
-		if n == at || !servers[at].leader || servers[n].ledTerm > e.term {
-			last = max(last, e.index)
+	for f, index := range x.early {
+		if index <= x.settled {
+			delete(x.early, f) // it adds nothing any more
+		} else if f.server == at || !servers[at].leader || servers[f.server].ledTerm > f.term {
+			last = max(last, index)
 		}
 	}
 	return last

@@ -23,10 +23,10 @@ func newStory(servers int) *story {
 // call calls Start on server 0, and returns a function that lets it return an index.
 func (s *story) call(cmd string) func(index uint64) {
 	s.id++
-	id := s.id
+	id, term := s.id, s.servers[0].term
 	s.Watch(&sim.Record{Kind: sim.RecRequest, Name: "start", ID: id, Data: []byte(cmd)})
 	return func(index uint64) {
-		s.Watch(&sim.Record{Kind: sim.RecRespond, ID: id, Flag: true, Term: 1, Index: index})
+		s.Watch(&sim.Record{Kind: sim.RecRespond, ID: id, Flag: true, Term: term, Index: index})
 	}
 }
 
@@ -79,6 +79,20 @@ func TestCommitsWithMajorityPass(t *testing.T) {
 			s.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, ID: s.id})
 			s.servers[1].ledTerm, s.servers[0].term = 2, 3
 			s.ask(1)
+			s.apply("x", 1)
+		},
+		"that follower commits a later entry early too": func(s *story) {
+			tell := func() {
+				s.id++
+				s.Watch(&sim.Record{Kind: sim.RecSend, Peer: 1, ID: s.id})
+				s.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, ID: s.id})
+			}
+			s.call("x")(1)
+			tell()
+			s.servers[1].ledTerm, s.servers[0].term = 2, 3
+			s.ask(1)
+			s.call("y")(2)
+			tell()
 			s.apply("x", 1)
 		},
 		"Start returns after the leader has stepped down": func(s *story) {

@@ -142,7 +142,7 @@ func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
 		n: n, size: size, settings: set, servers: make([]server, n), leaders: map[uint64]int{},
 		starts: map[string]*command{}, promised: map[slot]string{}, pendingStarts: map[uint64]openStart{},
-		causal: causality{n: n, size: size, early: map[int]slot{}},
+		causal: causality{n: n, size: size, early: map[follower]uint64{}},
 		votes:  newVotes(n), own: ownEntries{servers: make([]saves, n)}, onFirst: onFirst,
 	}
 }

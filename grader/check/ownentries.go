@@ -46,7 +46,8 @@ func (o *ownEntries) step(r *sim.Record, leads bool) {
 
 // call notes a call of server n. GetState may be too late to show who has led in a step. But a server that
 // makes two calls in one term is a candidate or leader between them, so it has no other reason to save. Calls
-// that can't be read all have the term 0.
+// that can't be read all have the term 0. A PreVote poll and the request that follows it can also have one term.
+// Such a mistake only turns a check off.
 func (o *ownEntries) call(n int, q request, termOf func(request) uint64) {
 	s := &o.servers[n]
 	if s.sinceLast && s.last != nil && !o.found {

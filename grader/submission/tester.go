@@ -44,7 +44,7 @@ func (c *checker) findTesterDisk() *ownDisk {
 	if d == nil {
 		return nil
 	}
-	elsewhere := make(map[string]bool) // names that other files declare
+	elsewhere := make(map[string]bool) // names that other files declare; the Persister's methods start with a dot
 	var f *file
 	for _, s := range d.sources {
 		fset := token.NewFileSet()
@@ -63,6 +63,9 @@ func (c *checker) findTesterDisk() *ownDisk {
 		for name := range parsed.Scope.Objects {
 			elsewhere[name] = true
 		}
+		for name := range methodsOf(parsed) {
+			elsewhere["."+name] = true
+		}
 	}
 	if f == nil {
 		return nil
@@ -74,11 +77,7 @@ func (c *checker) findTesterDisk() *ownDisk {
 	broken, refused := c.broken, c.refused
 	own := c.adoptDisk(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
 	rejected := len(c.broken.list) > len(broken.list) || len(c.refused.list) > len(refused.list)
-	// Files don't survive a crash in the sandbox.
-	usesFiles := slices.ContainsFunc(f.ast.Imports, func(spec *ast.ImportSpec) bool {
-		return slices.Contains([]string{"os", "io/ioutil"}, unquoted(spec.Path.Value))
-	})
-	if own != nil && (needed || !rejected && !usesFiles) {
+	if own != nil && (needed || !rejected && !usesFiles(f)) {
 		return own
 	}
 	if !needed { // the server also compiles with the kit's Persister
@@ -90,11 +89,32 @@ func (c *checker) findTesterDisk() *ownDisk {
 	return nil
 }
 
+// selects reports whether f has a selector expression that matches.
+func selects(f *file, match func(*ast.SelectorExpr) bool) bool {
+	for n := range ast.Preorder(f.ast) {
+		if sel, ok := n.(*ast.SelectorExpr); ok && match(sel) {
+			return true
+		}
+	}
+	return false
+}
+
+// usesFiles reports whether f may keep data in files, which don't survive a crash in the sandbox.
+func usesFiles(f *file) bool {
+	harmless := []string{"Stdout", "Stderr", "Getenv", "Exit"}
+	return selects(f, func(sel *ast.SelectorExpr) bool {
+		pkg, ok := sel.X.(*ast.Ident)
+		return ok && (pkg.Name == "os" || pkg.Name == "ioutil") && !slices.Contains(harmless, sel.Sel.Name)
+	})
+}
+
 // adoptDisk checks the only file of p, and makes its Persister report its saves. It returns nil if the file
-// needs a name in elsewhere or another package, or if it doesn't fit together with the kit.
+// needs a name in elsewhere, another package of the student's or package testing. It also does so if a name
+// clashes with the kit, or if no method writes a field.
 func (c *checker) adoptDisk(p *pkg, elsewhere map[string]bool) *ownDisk {
 	f := p.files[0]
-	if slices.ContainsFunc(f.ast.Unresolved, func(id *ast.Ident) bool { return elsewhere[id.Name] }) {
+	if slices.ContainsFunc(f.ast.Unresolved, func(id *ast.Ident) bool { return elsewhere[id.Name] }) ||
+		selects(f, func(sel *ast.SelectorExpr) bool { return elsewhere["."+sel.Sel.Name] }) {
 		return nil
 	}
 	kit := c.kitNames("tester")
@@ -119,7 +139,8 @@ func (c *checker) adoptDisk(p *pkg, elsewhere map[string]bool) *ownDisk {
 	return &ownDisk{c.diskIn(p.files), f}
 }
 
-// courseBodies has the fingerprint of each function in the course's persister.go.
+// courseBodies has the fingerprint of each function in the course's persister.go: the first 8 bytes of the SHA-256
+// of its body's tokens. No test checks these, because the project contains none of the course's code.
 var courseBodies = map[string]string{
 	"MakePersister": "c5b4049943407a90",
 	"clone":         "c7f2375e686ebfd6",

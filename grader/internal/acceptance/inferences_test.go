@@ -131,7 +131,7 @@ func TestSlowServersAreSafeInRandomScenarios(t *testing.T) {
 	t.Parallel()
 	for name, files := range map[string]source{
 		"plain, late": slow("plain", true), "noop": slow("noop", false), "noop, late": slow("noop", true),
-		"early-commit": slow("early-commit", false),
+		"early-commit": slow("early-commit", false), "early-commit, late": slow("early-commit", true),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { afterEach, beforeEach, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import { fromZip, toZip } from '../../src/code/folder.ts';
@@ -59,14 +59,18 @@ describe('a learner on a laptop', () => {
   const own = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
   const verdict = () => page.locator('.failed h2').innerText();
 
-  before(async () => {
+  beforeEach(async () => {
     site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
-    ({ page, errors } = await site.open('lessons/06-terms-and-elections/'));
+    ({ page, errors } = await site.open('steps/#candidate'));
     steps = onSteps(page);
   });
-  after(() => site?.close());
+  afterEach(async () => {
+    await site.close();
+    assert.deepEqual(errors, []);
+  });
 
   test('a lesson leads to its step', async () => {
+    await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
     await page.locator('.scenes li a').last().click();
     await page.getByRole('link', { name: 'Code it' }).click();
@@ -109,7 +113,8 @@ describe('a learner on a laptop', () => {
     await page.locator('.text pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
   });
 
-  test('a mistake in an earlier step is named and marked there', async () => {
+  test('a mistake in an earlier step is named and marked there, and then repaired', async () => {
+    await steps.write(own);
     await steps.open('vote');
     await page.getByText('haven’t written yet: 2. Wait').waitFor();
     await steps.fromWorkingCode();
@@ -129,9 +134,8 @@ describe('a learner on a laptop', () => {
     await steps.write(all[3]!.solution);
     await steps.check();
     assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 6);
-  });
 
-  test('a selected message lights its lines', async () => {
+    // A selected message lights its lines.
     await page.locator('.prompt.question', { hasText: 'Delay that vote' }).waitFor();
     await page.locator('.message').last().dispatchEvent('click');
     await page
@@ -168,6 +172,7 @@ describe('a learner on a laptop', () => {
   test('zips go to the terminal and back, and no draft is lost', async (t) => {
     const dir = mkdtempSync(join(tmpdir(), 'steps-'));
     t.after(() => rmSync(dir, { recursive: true }));
+    await steps.write(own);
     await steps.open('restrict');
     await steps.fromWorkingCode();
     execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
@@ -179,7 +184,6 @@ describe('a learner on a laptop', () => {
       .locator('input[type=file]')
       .setInputFiles({ name: 'raft.zip', mimeType: 'application/zip', buffer });
     await page.waitForURL(/#follow$/);
-    assert.deepEqual(errors, []);
     await page.reload();
     await steps.draft(0);
     assert.ok((await steps.files())['raft/election.go']!.includes(own));
@@ -209,12 +213,15 @@ describe('a visitor with a link', async () => {
   const ticks = () => page.locator('.stops option', { hasText: '✓' }).count();
   const follow = (fragment: string | null) => page.goto(`${site.url}steps/#${fragment}`);
 
-  before(async () => {
+  beforeEach(async () => {
     site = await openSite({ serviceWorkers: 'block' });
     ({ page, errors } = await site.open(`steps/#${link}`));
     steps = onSteps(page);
   });
-  after(() => site?.close());
+  afterEach(async () => {
+    await site.close();
+    assert.deepEqual(errors, []);
+  });
 
   test('its code is not stored, and its check finishes no step', async () => {
     await notice().waitFor();
@@ -231,6 +238,9 @@ describe('a visitor with a link', async () => {
   });
 
   test('a link with too much code is refused', async () => {
+    await notice().waitFor();
+    await steps.press('Go to your own code');
+    await notice().waitFor({ state: 'detached' });
     const drafts = await steps.stored();
     await follow(await encodeCodeLink({ 'raft/election.go': `// STEP 1:${'\n'.repeat(1e6)}` }));
     await page.getByText('more than 200 KB or 5000 lines').waitFor();
@@ -239,9 +249,6 @@ describe('a visitor with a link', async () => {
   });
 
   test('the first edit makes a new draft, and keeps the first one', async () => {
-    await page.evaluate(() => localStorage.clear());
-    await page.reload();
-    await follow(link);
     await notice().waitFor();
     await steps.open('candidate');
     await steps.write('// mine');
@@ -258,6 +265,5 @@ describe('a visitor with a link', async () => {
     await page.reload();
     await steps.open('candidate');
     await page.locator('.cm-gap', { hasText: '// mine' }).waitFor();
-    assert.deepEqual(errors, []);
   });
 });
