@@ -21,8 +21,10 @@ var diskSentences = []causeSentence{
 	{"term-unsaved", "Server # sends a message in term #, but it has not saved that term.", func(c *claim, server, term int) {
 		m := firstThat(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time })
 		c.require(m != nil, "the server sends a message at that time")
-		c.require(slices.ContainsFunc(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.term == term }),
-			"it is in that term")
+		// A server can enter a term and leave it in one step. Then only its messages show that term.
+		inTerm := slices.ContainsFunc(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.term == term })
+		named := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time && m.term() == term })
+		c.require(inTerm || named, "it is in that term")
 		c.require(c.disk(server, m.position).term < term, "its disk has an older term")
 	}},
 	{"vote-forgotten", "Server # has voted for server # in term #, but now it saves that term without the vote.",
