@@ -27,7 +27,7 @@ type Spec struct {
 	// FailFast skips a test's remaining runs after its first failure. Otherwise only
 	// slow failures do that, and only if Seeds is 0.
 	FailFast bool
-	// StopEarly skips the remaining tests as soon as a test has failed, and the tests up to there have taken
+	// StopEarly skips the remaining tests as soon as a test has failed, and a few runs have together taken
 	// much more work than a whole grading of a correct server. Such a Result has Skipped tests, so its
 	// points are not the grade.
 	StopEarly bool

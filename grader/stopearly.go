@@ -1,7 +1,7 @@
 package grader
 
-// The work after which Spec.StopEarly ends a failing grading, in loop iterations. All tests together take about
-// half of it with our own Raft, and a third with our own services.
+// The work in runaway runs after which Spec.StopEarly ends a failing grading, in loop iterations. All tests together
+// take about half of it with our own Raft, and a third with our own services.
 const (
 	raftPatience    = 320_000_000
 	servicePatience = 960_000_000
@@ -21,13 +21,18 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 		return len(pl.tests)
 	}
 	failed, work := false, uint64(0)
-	for i := range pl.tests {
+	// The total is worth more than the time for the last few tests.
+	for i, t := range pl.tests[:len(pl.tests)*3/4] {
 		decisive, complete := pl.decisive(i, outcomes)
 		if !complete {
 			break
 		}
 		for _, out := range decisive {
-			failed, work = failed || out.Failure != nil, work+out.Run.Fuel
+			failed = failed || out.Failure != nil
+			// Even the most wasteful correct solutions use only a quarter of the limit.
+			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
+				work += out.Run.Fuel
+			}
 		}
 		if failed && work > pl.patience {
 			return i + 1

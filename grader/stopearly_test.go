@@ -40,7 +40,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 	}
 	random, tests, stopped := rand.New(rand.NewPCG(1, 2)), lab.Parts[0].Tests, 0
 	for range 12 {
-		work, broken := random.Int64N(raftPatience/4), []string{}
+		work, broken := random.Int64N(raftPatience/2), []string{}
 		for range random.IntN(3) {
 			broken = append(broken, tests[random.IntN(len(tests))].Name)
 		}
@@ -53,9 +53,10 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 			t.Errorf("work %d, broken %v: %s of %g points, expected %s of %g", work, broken, short.Status, short.Max, whole.Status, whole.Max)
 		}
 
-		failed, runs := false, int64(0)
+		failed, over, runs := false, false, int64(0)
 		for i, want := range whole.Parts[0].Tests {
-			if failed && runs*work > raftPatience {
+			over = over || (failed && runs*work > raftPatience && i <= len(tests)*3/4)
+			if over {
 				want = TestResult{Status: Skipped}
 				stopped++
 			}
@@ -64,10 +65,30 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 				t.Errorf("work %d, broken %v: %s has %s with %d runs, expected %s with %d",
 					work, broken, got.Name, got.Status, len(got.Runs), want.Status, len(want.Runs))
 			}
-			failed, runs = failed || want.Status == Failed, runs+int64(len(want.Runs))
+			failed = failed || want.Status == Failed
+			if work > (Spec{}).runFuel(tests[i])/4 {
+				runs += int64(len(want.Runs))
+			}
 		}
 	}
 	if stopped == 0 {
 		t.Error("no grading has stopped early")
+	}
+}
+
+func TestNormalWorkNeverStopsEarly(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec := Spec{Parts: []string{"election"}, StopEarly: true}
+	res, err := Grade(t.Context(), costly(lab, spec.groupFuel()/4, "initial"), spec, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range res.Parts[0].Tests[1:] {
+		if test.Status != Passed {
+			t.Errorf("%s is %s", test.Name, test.Status)
+		}
 	}
 }
