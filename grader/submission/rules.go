@@ -34,7 +34,7 @@ type rule struct {
 // no user.
 var allowed = set(`
 	bufio bytes cmp context encoding errors fmt hash io iter log maps math os path
-	reflect regexp runtime slices sort strconv strings structs sync time unicode unique weak
+	reflect regexp runtime slices sort strconv strings structs sync time unicode unique unsafe weak
 	container/heap container/list container/ring
 	compress/bzip2 compress/flate compress/gzip compress/lzw compress/zlib
 	crypto crypto/aes crypto/cipher crypto/hmac crypto/md5 crypto/rand crypto/sha1 crypto/sha256
@@ -59,7 +59,7 @@ var allowed = set(`
 
 // forModules holds packages that only other modules may import. In the sandbox there is
 // no system, and the network is private.
-var forModules = set("net syscall unsafe")
+var forModules = set("net syscall")
 
 // outsidePage holds more packages for other modules. The page doesn't have them, so it
 // leaves out the files that import them.
@@ -71,11 +71,6 @@ var refused = map[string]rule{
 		"不能用 cgo：服务器以 WebAssembly 运行"), advice: i18n.New(
 		"Write it in Go.",
 		"请用 Go 来写。")},
-	"unsafe": {reason: i18n.New(
-		"it bypasses Go's memory safety",
-		"它绕过 Go 的内存安全"), advice: i18n.New(
-		"Use encoding/binary for bytes and sync/atomic for shared values.",
-		"字节请用 encoding/binary，共享的值请用 sync/atomic。")},
 	"syscall": {reason: i18n.New(
 		"a graded server runs without an operating system",
 		"被评分的服务器在没有操作系统的环境中运行"), advice: i18n.New(

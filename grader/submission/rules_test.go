@@ -37,7 +37,7 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%s is both allowed and refused", path)
 		}
 	}
-	for _, path := range []string{"C", "net", "net/http", "unsafe", "go/ast", "crypto/tls", "internal/abi", ""} {
+	for _, path := range []string{"C", "net", "net/http", "syscall", "go/ast", "crypto/tls", "internal/abi", ""} {
 		if ok, reason, advice := Allowed(path); ok || reason.IsZero() || advice.IsZero() {
 			t.Errorf("%q: %v, %q, %q", path, ok, reason, advice)
 		}
