@@ -5,6 +5,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
@@ -29,6 +31,41 @@ func (t *TestResult) Advice() []script.Measurement {
 
 func wasteful(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
 
+// harmless converts the violations that a run has survived. A stack gives their lines.
+func (p *Program) harmless(violations []*check.Violation) (list []HarmlessViolation) {
+	for _, v := range violations {
+		h := HarmlessViolation{
+			Property: v.Property, Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found,
+		}
+		if v.Stack != "" && p.lab.findsCauses() {
+			new(Failure).analyze(func() { h.Cause = p.causeInStack(v) })
+		}
+		list = append(list, h)
+	}
+	return list
+}
+
+func (p *Program) causeInStack(v *check.Violation) *Cause {
+	if v.Property == check.StartReturns { // the stack is the dump of a server
+		return diagnosis.SendsWithLock(p.code(), p.studentStack(host.Dump([]byte(v.Stack))), v.Server, v.Time)
+	}
+	return diagnosis.Stopped(p.code(), p.studentStack(v.Stack), v.Server, v.Time)
+}
+
+// firstAdvice returns what a run fails for in a course that enforces advice, or nil.
+func (run RunResult) firstAdvice() *HarmlessViolation {
+	if i := slices.IndexFunc(run.Budgets, wasteful); i >= 0 {
+		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
+		return &HarmlessViolation{
+			Property: v.Property, Time: run.Virtual, Server: -1, Message: v.Message, Expected: v.Expected, Found: v.Found,
+		}
+	}
+	if len(run.Harmless) > 0 {
+		return &run.Harmless[0]
+	}
+	return nil
+}
+
 // withWorkAdvice adds advice to a run that has passed only because its groups are large, and so may
 // work more.
 func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
@@ -45,20 +82,20 @@ func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 func millions(fuel int64) float64 { return float64(fuel) / 1e6 }
 
 // EnforceAdvice returns a test's result for a course in which advice counts. If t has passed with
-// advice, that is a copy that has failed. Its runs stay as they are.
+// advice, that is a copy that has failed. Its runs stay as they are. The failure is never of the kind Safety, so
+// a course's cap for safety violations doesn't apply.
 func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	for _, run := range t.Runs {
-		i := slices.IndexFunc(run.Budgets, wasteful)
-		if i < 0 || t.Status != Passed {
+		v := run.firstAdvice()
+		if v == nil || t.Status != Passed {
 			continue
 		}
-		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
 		h := l.hints[string(v.Property)]
 		failed := *t
 		failed.Status, failed.Points = Failed, 0
 		failed.Failure = &Failure{
-			Kind: check.Budget, Property: string(v.Property), Section: h.Section, Seed: run.Seed, Time: run.Virtual,
-			Server: -1, Message: v.Message, Expected: v.Expected, Found: v.Found, Hints: l.limitHints(h.Hints),
+			Kind: check.Budget, Property: string(v.Property), Section: h.Section, Seed: run.Seed, Time: v.Time,
+			Server: -1, Cause: v.Cause, Message: v.Message, Expected: v.Expected, Found: v.Found, Hints: l.limitHints(h.Hints),
 			Replay: replayCommand(t.Part, t.Name, run.Seed),
 		}
 		return &failed

@@ -15,13 +15,18 @@ import (
 type advisedRun struct {
 	test *script.Test
 	run  *RunResult
-	step *WrongStep // nil if the advice is about wasted messages
+	// At most one of these is set. Without them, the advice is about wasted messages.
+	step      *WrongStep
+	violation *HarmlessViolation
 }
 
 // until returns how far the run has to be repeated.
 func (a advisedRun) until() sim.Time {
-	if a.step != nil {
+	switch {
+	case a.step != nil:
 		return a.step.Time
+	case a.violation != nil:
+		return a.violation.Time
 	}
 	return a.run.Virtual
 }
@@ -31,33 +36,48 @@ func (a advisedRun) records() float64 {
 	return float64(a.run.Records) * float64(a.until()) / float64(max(1, a.run.Virtual))
 }
 
-// advisedRuns returns the shortest run for each kind of wrong step, and then a run of each test that wastes messages.
-// It leaves out the runs that already have their causes.
+// advisedRuns returns the shortest run for each kind of wrong step and of harmless violation, and then a run of each
+// test that wastes messages. It leaves out the runs that already have their causes.
 func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 	if p.lab.Service.Model != "" || !p.lab.findsCauses() {
 		return nil
 	}
 	var steps, waste []advisedRun
+	position := map[string]int{} // in steps
+	keepShortest := func(kind string, a advisedRun) {
+		if k, ok := position[kind]; !ok {
+			position[kind], steps = len(steps), append(steps, a)
+		} else if a.records() < steps[k].records() {
+			steps[k] = a
+		}
+	}
 	for _, t := range passed {
 		test, err := p.lab.test(t.Part, t.Name)
 		if err != nil || test.Groups() > 1 {
 			continue
 		}
 		if i := slices.IndexFunc(t.Runs, wastesMessages); i >= 0 {
-			waste = append(waste, advisedRun{test, &t.Runs[i], nil})
+			waste = append(waste, advisedRun{test: test, run: &t.Runs[i]})
 		}
 		for i, run := range t.Runs {
 			for _, step := range run.WrongSteps {
-				a := advisedRun{test, &t.Runs[i], &step}
-				if k := slices.IndexFunc(steps, func(o advisedRun) bool { return o.step.Rule == step.Rule }); k < 0 {
-					steps = append(steps, a)
-				} else if a.records() < steps[k].records() {
-					steps[k] = a
+				keepShortest(string(step.Rule), advisedRun{test: test, run: &t.Runs[i], step: &step})
+			}
+			for k, v := range run.Harmless {
+				if diagnosis.Explains(v.Property, false) {
+					keepShortest(string(v.Property), advisedRun{test: test, run: &t.Runs[i], violation: &run.Harmless[k]})
 				}
 			}
 		}
 	}
-	return slices.DeleteFunc(append(steps, waste...), func(a advisedRun) bool { return a.run.Causes != nil })
+	return slices.DeleteFunc(append(steps, waste...), advisedRun.explained)
+}
+
+func (a advisedRun) explained() bool {
+	if a.violation != nil {
+		return a.violation.Cause != nil
+	}
+	return a.run.Causes != nil
 }
 
 func wastesMessages(run RunResult) bool {
@@ -80,6 +100,11 @@ func (t *taper) explainAdvice(ctx context.Context, advised []advisedRun, known *
 			}
 			if known == nil {
 				known = t.inferRoles(ctx, []tapedRun{{test: a.test, seed: a.run.Seed, tape: taped}})
+			}
+			if v := a.violation; v != nil {
+				symptom := diagnosis.Symptom{Property: v.Property, Server: v.Server}
+				v.Cause = diagnosis.FindLinked(taped, known, t.program.vocabulary(), symptom)
+				return
 			}
 			var c *Cause
 			if a.step != nil {

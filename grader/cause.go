@@ -187,7 +187,11 @@ func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
 	out.Runs = slices.Clone(t.Runs)
 	for i := range out.Runs {
-		out.Runs[i].Causes = nil
+		run := &out.Runs[i]
+		run.Causes, run.Harmless = nil, slices.Clone(run.Harmless)
+		for k := range run.Harmless {
+			run.Harmless[k].Cause = nil
+		}
 	}
 	if t.Failure == nil || t.Failure.Cause == nil {
 		return &out

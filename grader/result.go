@@ -144,6 +144,8 @@ type RunResult struct {
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
 	// WrongSteps has the first step of each kind that Raft forbids. They alone cost no points.
 	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
+	// Harmless has the first violation of each property that did no harm, in a run that has passed.
+	Harmless []HarmlessViolation `json:"harmless,omitempty"`
 	// Strike is set if the test itself passed, and this run is the repetition that has turned one of its
 	// wrong steps into a violation.
 	Strike *script.Strike `json:"strike,omitempty"`
@@ -154,6 +156,18 @@ type RunResult struct {
 
 // WrongStep is something that a server has done although Raft forbids it.
 type WrongStep = observer.WrongStep
+
+// A HarmlessViolation is advice. It costs points only in a course that enforces advice.
+type HarmlessViolation struct {
+	Property check.Property `json:"property"`
+	Time     sim.Time       `json:"time"`   // virtual
+	Server   int            `json:"server"` // -1: not one server's
+	Message  i18n.Text      `json:"message"`
+	Expected i18n.Text      `json:"expected,omitzero"`
+	Found    i18n.Text      `json:"found,omitzero"`
+	// Cause is nil if it is unknown. FindCauses looks for it in one run for each property.
+	Cause *Cause `json:"cause,omitempty"`
+}
 
 // Failure explains why a run failed.
 type Failure struct {

@@ -137,6 +137,9 @@ func (c *cli) labInit(dir, from string) error {
 	if base.MaxLog > 0 {
 		checks = fmt.Sprintf("    max_log = %d,\n", base.MaxLog)
 	}
+	if base.OnlyHarm {
+		checks += "    only_harm = True,\n"
+	}
 	if base.NoUsurper {
 		checks += "    no_usurper = True,\n"
 	}

@@ -34,6 +34,9 @@ type Settings struct {
 	NoUsurper bool
 	// GroupSize divides the servers into groups of this size, which are judged apart; 0: one group.
 	GroupSize int
+	// Harmless, unless it is nil, gets the violations that do no harm by themselves, and the run goes on.
+	// Otherwise, they count like any other.
+	Harmless func(*Violation)
 }
 
 // Checker watches a cluster and keeps the first violation.
@@ -101,9 +104,11 @@ type server struct {
 	termSince     sim.Time // when the server reached its term
 	mustRestore   uint64   // highest term that other servers have learned from it
 	ledTerm       uint64   // highest term in which it was leader, including before restarts
+	ledBefore     uint64   // ledTerm when it booted
 	applied       uint64
 	entry         uint64 // last index that it applied as an entry since it booted
 	snapshotIndex uint64 // last index covered by the saved snapshot
+	wrappedIndex  uint64 // the same, if Raft has added its own data to the snapshot
 	unread        bool   // the test lets its service read no applyCh
 	ticks         int
 	tickStart     sim.Time
@@ -222,7 +227,9 @@ func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].entry }
 func (c *Checker) Unread(n int) bool { return c.servers[n].unread }
 
 // SnapshotIndex returns the last index that the snapshot on a server's disk contains, or 0.
-func (c *Checker) SnapshotIndex(n int) uint64 { return c.servers[n].snapshotIndex }
+func (c *Checker) SnapshotIndex(n int) uint64 {
+	return max(c.servers[n].snapshotIndex, c.servers[n].wrappedIndex)
+}
 
 // Digest returns the state of a service that has applied all commands up to index, which
 // some server must have done.
@@ -230,12 +237,17 @@ func (c *Checker) Digest(index uint64) wire.Digest { return c.log[index-1].diges
 
 // Watch checks a record.
 func (c *Checker) Watch(r *sim.Record) {
+	if r.Kind == sim.RecBusy && r.Name != "" {
+		c.polls(r)
+		return
+	}
 	if r.Kind == sim.RecBusy {
 		c.busy = append(c.busy, &Violation{
 			Property: NoBusyLoop, Time: r.T, Server: r.Node, Peer: -1, Stack: string(r.Data),
 			Message: i18n.Sprintf(
 				"%v is in a busy loop: it runs again and again without waiting, and takes a whole processor core",
 				"%v 陷入忙循环：循环反复运行，从不等待，占满一个处理器核心", NodeName(r.Node, c.n)),
+			Expected: i18n.New("it waits with time.Sleep, a channel or a sync.Cond", "用 time.Sleep、通道或 sync.Cond 等待"),
 		})
 		return
 	}
@@ -263,15 +275,17 @@ func (c *Checker) Watch(r *sim.Record) {
 	case sim.RecBoot:
 		*s = server{
 			mustRestore: s.mustRestore, ledTerm: s.ledTerm, snapshotIndex: s.snapshotIndex, applied: s.snapshotIndex,
-			restarted: r.ID > 1,
+			ledBefore: s.ledTerm, wrappedIndex: s.wrappedIndex, restarted: r.ID > 1,
 		}
 		c.votes.boot(r.Node)
 		c.own.boot(r.Node)
 	case sim.RecSave:
 		before := s.snapshotIndex
-		s.snapshotIndex = 0
+		s.snapshotIndex, s.wrappedIndex = 0, 0
 		if d, err := wire.ParseDigest(r.More); err == nil {
 			s.snapshotIndex = d.Index
+		} else if d, ok := wire.FindDigest(r.More); ok && c.tolerant() {
+			s.wrappedIndex = d.Index
 		}
 		c.own.save(r, s.snapshotIndex != before)
 	case sim.RecCallFailed:
@@ -334,8 +348,8 @@ func (c *Checker) tick(r *sim.Record, s *server) {
 		s.tickStart, s.ticks = r.T, 0
 	}
 	s.ticks++
-	if s.ticks > c.settings.TicksPerSecond/10 {
-		c.violate(r, NoBusyLoop, -1, i18n.Sprintf(
+	if s.ticks == c.settings.TicksPerSecond/10+1 {
+		c.tolerate(r, NoBusyLoop, i18n.Sprintf(
 			"server %d woke up %d times within %d ms: it polls with sleeps that are far too short",
 			"服务器 %d 在 %[3]d 毫秒内醒来 %[2]d 次：轮询时每次睡眠的时间太短",
 			r.Node, s.ticks, (r.T-s.tickStart)/sim.Millisecond))
@@ -348,13 +362,13 @@ func (c *Checker) call(r *sim.Record, s *server) {
 		s.callStart, s.calls, s.failedCalls = r.T, 0, 0
 	}
 	s.calls++
-	if s.calls > c.settings.CallsPerSecond {
+	if s.calls == c.settings.CallsPerSecond+1 {
 		var failed i18n.Text
 		if 2*s.failedCalls > s.calls {
 			failed = i18n.Sprintf(". It keeps repeating calls that fail: %d have failed in that time",
 				"。它不断重复失败的调用：这段时间里有 %d 次调用失败", s.failedCalls)
 		}
-		v := c.violate(r, RPCBudget, -1, i18n.Sprintf(
+		v := c.tolerate(r, RPCBudget, i18n.Sprintf(
 			"server %d sent %d RPCs within %d ms, most recently %s%v",
 			"服务器 %d 在 %[3]d 毫秒内发出 %[2]d 次 RPC，最近一次是 %[4]s%[5]v",
 			r.Node, s.calls, (r.T-s.callStart)/sim.Millisecond+1, r.Name, failed))
@@ -393,14 +407,14 @@ func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
 func (c *Checker) observe(r *sim.Record, s *server) {
 	st := r.Status
 	if s.observed && st.Term < s.term {
-		v := c.violate(r, TermMonotonicity, -1, i18n.Sprintf(
+		v := c.tolerate(r, TermMonotonicity, i18n.Sprintf(
 			"server %d's term went back from %d to %d without a restart",
 			"服务器 %d 没有重启，任期却从 %d 退回到 %d", r.Node, s.term, st.Term))
 		v.Expected = i18n.Sprintf("term >= %d", "任期 >= %d", s.term)
 		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
 	}
 	if durable := max(s.mustRestore, s.ledTerm); !s.observed && st.Term < durable {
-		v := c.violate(r, DurableTerm, -1, i18n.Sprintf(
+		v := c.tolerate(r, DurableTerm, i18n.Sprintf(
 			"server %d restarted in term %d, but it had already told other servers about term %d before it crashed",
 			"服务器 %d 重启后处于任期 %d，但它在崩溃前已经把任期 %d 告诉了其他服务器", r.Node, st.Term, durable))
 		v.Expected = i18n.Sprintf("term >= %d, restored from the persister", "任期 >= %d，从 persister 恢复", durable)
@@ -414,8 +428,11 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	s.term, s.leader, s.observed = st.Term, st.Role == sim.Leader, true
 	c.maxTerm = max(c.maxTerm, s.term)
 	if s.leader && !was {
+		resumes := c.leadsAgain(r, s)
 		c.lead(r, s, s.term)
-		c.elected(r, s)
+		if !resumes {
+			c.elected(r, s)
+		}
 	}
 }
 
@@ -495,7 +512,8 @@ func (c *Checker) startReturned(r *sim.Record, s *server) {
 		return
 	}
 
-	if int64(r.Index) < 1 || int64(r.Term) < 1 {
+	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.tolerant())
+	if int64(r.Index) < 1 || !validTerm {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
 			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
@@ -602,6 +620,9 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 	c.log = append(c.log, committed{cmd: r.Data, by: r.Node, term: c.maxTerm, digest: digest})
 
 	cmd := c.starts[string(r.Data)]
+	if cmd == nil && c.emptyEntry(r) {
+		return
+	}
 	if cmd == nil {
 		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but that command was never passed to Start",
@@ -651,7 +672,11 @@ func (c *Checker) checkCommit(r *sim.Record, show string) {
 	if r.Index <= settled || c.causal.gaveUp || c.own.possible() {
 		return
 	}
-	c.breakRule(&Violation{
+	report := c.breakRule
+	if c.tolerant() {
+		report = c.settings.Harmless
+	}
+	report(&Violation{
 		Property: CommitWithoutMajority, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
 			"server %d applied %s at index %d, but no leader can have committed it yet: no majority had confirmed "+

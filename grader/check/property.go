@@ -42,6 +42,7 @@ const (
 	Recovery        Property = "Recovery"
 	StartReturns    Property = "Start Returns"
 	ClientProgress  Property = "Client Progress"
+	KillStops       Property = "Kill Stops"
 )
 
 // Budgets. The cost must stay within a limit.
@@ -50,6 +51,8 @@ const (
 	ByteBudget Property = "Byte Budget"
 	LogSize    Property = "Log Size"
 	Work       Property = "Work"
+	// NoEmptyEntry is a limit of the course: only commands may use up an index.
+	NoEmptyEntry Property = "No Empty Entry"
 )
 
 // Faults. The program must not crash or hang.
@@ -82,9 +85,9 @@ var kinds = map[Property]Kind{
 	StaleRead: Safety, MutualExclusion: Safety, FencingToken: Safety, ShardAssignment: Safety,
 
 	LeaderElected: Liveness, Agreement: Liveness, LeaderStability: Liveness, Recovery: Liveness,
-	StartReturns: Liveness, ClientProgress: Liveness,
+	StartReturns: Liveness, ClientProgress: Liveness, KillStops: Liveness,
 
-	RPCBudget: Budget, ByteBudget: Budget, LogSize: Budget, Work: Budget,
+	RPCBudget: Budget, ByteBudget: Budget, LogSize: Budget, Work: Budget, NoEmptyEntry: Budget,
 
 	NoPanic: Fault, NoDeadlock: Fault, NoBusyLoop: Fault, Memory: Fault, NoExit: Fault, Output: Fault,
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// advice lists the waste that passing tests have measured, and each kind of wrong step that no failure shows.
-// It ends with the failures that cost no points.
+// advice lists the waste that passing tests have measured, and each kind of wrong step and of harmless violation
+// that no failure shows. It ends with the failures that cost no points.
 func (r *Report) advice(res *grader.Result) {
 	var tests []grader.TestResult
 	for _, p := range res.Parts {
@@ -19,6 +19,9 @@ func (r *Report) advice(res *grader.Result) {
 
 	a := newAdviser(r.o.Lang, tests...)
 	for _, t := range tests {
+		if t.Failure != nil {
+			a.said[t.Failure.Property] = true
+		}
 		for _, run := range t.Runs {
 			for _, step := range run.WrongSteps {
 				if run.Status == grader.Failed {
@@ -41,13 +44,13 @@ func (r *Report) advice(res *grader.Result) {
 }
 
 // Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
-// each kind of wrong step in its runs.
+// each kind of wrong step and of harmless violation in its runs.
 func Advice(t *grader.TestResult, lang string) []string { return newAdviser(lang, *t).advise(t) }
 
 // An adviser mentions each kind of step once, with the run that has its lines if there is one.
 type adviser struct {
 	lang          string
-	said, located map[string]bool // by rule
+	said, located map[string]bool // by rule or property
 }
 
 func newAdviser(lang string, tests ...grader.TestResult) *adviser {
@@ -56,6 +59,11 @@ func newAdviser(lang string, tests ...grader.TestResult) *adviser {
 		for _, run := range t.Runs {
 			for _, c := range run.Causes {
 				a.located[c.Rule] = a.located[c.Rule] || t.Status == grader.Passed
+			}
+			for _, v := range run.Harmless {
+				if v.Cause != nil && t.Status == grader.Passed {
+					a.located[string(v.Property)] = true
+				}
 			}
 		}
 	}
@@ -76,6 +84,11 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 		}
 	}
 	for _, run := range t.Runs {
+		for _, v := range run.Harmless {
+			if v.Cause != nil || !a.located[string(v.Property)] {
+				say(string(v.Property), m.harmless(v, a.lang))
+			}
+		}
 		for _, step := range run.WrongSteps {
 			rule, text := string(step.Rule), fmt.Sprintf(m.harmlessStep, step.What.In(a.lang), clock(step.Time))
 			if i := slices.IndexFunc(run.Causes, func(c grader.Cause) bool { return c.Rule == rule }); i >= 0 {
@@ -89,6 +102,27 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// harmless says what has happened, what was expected, and where to look.
+func (m *messages) harmless(v grader.HarmlessViolation, lang string) string {
+	text := fmt.Sprintf(m.harmlessAt, v.Message.In(lang), clock(v.Time))
+	if !v.Expected.IsZero() {
+		text += fmt.Sprintf(m.harmlessExpected, v.Expected.In(lang))
+	}
+	c := v.Cause
+	if c == nil {
+		return text
+	}
+	if !c.What.IsZero() {
+		return text + fmt.Sprintf(m.nextSentence, c.What.In(lang)) + m.see(*c)
+	}
+	// The lines are a stack, and the loop can be in any of its functions.
+	text += m.see(*c)
+	for _, caller := range c.Lines[min(1, len(c.Lines)):] {
+		text += fmt.Sprintf(m.calledFrom, caller.Place(), caller.Function)
+	}
+	return text
 }
 
 // see returns a sentence with the first line of a cause, to follow another sentence.

@@ -206,7 +206,11 @@ func (r *Report) undecided(res *grader.Result) {
 	}
 }
 
-// busyLoops names the lines of busy loops, unless a failure already does.
+func namesBusyLoop(v grader.HarmlessViolation) bool {
+	return v.Property == check.NoBusyLoop && v.Cause != nil
+}
+
+// busyLoops names the lines of busy loops, unless a failure or advice already does.
 func (r *Report) busyLoops(res *grader.Result) {
 	var lines []string
 	for _, p := range res.Parts {
@@ -215,6 +219,9 @@ func (r *Report) busyLoops(res *grader.Result) {
 				return
 			}
 			for _, run := range t.Runs {
+				if t.Status == grader.Passed && slices.ContainsFunc(run.Harmless, namesBusyLoop) {
+					return
+				}
 				for _, line := range run.BusyLoops {
 					if line != "" && !slices.Contains(lines, line) {
 						lines = append(lines, line)

@@ -22,7 +22,7 @@ const soonEnough = 500 * sim.Millisecond
 // mCatchUp waits until every reachable server has applied what the leader has applied. No new
 // command helps them, because it would also repair a follower that is stuck.
 //
-// Some leaders always wait for a new command. That is one mistake, which agreement/rejoin judges. So
+// Some leaders always wait for a new command. That is one mistake, which agreement/rejoin reports. So
 // they get a command here, and the test goes on. A test must therefore not count on the log's length or
 // on the leader after this call.
 func (r *runner) mCatchUp(a call) (starlark.Value, error) {
@@ -53,8 +53,7 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 			return starlark.None, err
 		}
 	}
-	r.checker.Report(v)
-	return nil, errEnded
+	return nil, r.report(v)
 }
 
 // catchUp waits until every reachable server has applied what the leader has applied, and returns
@@ -84,7 +83,7 @@ func (r *runner) spread() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return r.agree(&commitCall{cmd: cmd, servers: len(r.reachable()), within: commitTimeout, retry: true})
+	return r.agree(&commitCall{cmd: cmd, servers: len(r.reachable()), retry: true}, r.cluster.Now()+commitTimeout)
 }
 
 // repairsLazily reports whether a follower that was cut off stays behind until there is a new command,

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sort"
 
 	"go.starlark.net/starlark"
@@ -58,6 +59,7 @@ var methods = map[string]method{
 	// servers and network
 	"crash":        (*runner).mCrash,
 	"restart":      (*runner).mRestart,
+	"kill":         (*runner).mKill,
 	"crash_on":     (*runner).mCrashOn,
 	"wait_crash":   (*runner).mWaitCrash,
 	"disarm":       (*runner).mDisarm,
@@ -178,6 +180,9 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		do := m
 		if clientCalls[name] {
 			do = func(r *runner, a call) (starlark.Value, error) { return r.clientCall(m, a) }
+		}
+		if slices.Contains(claims, name) {
+			do = func(r *runner, a call) (starlark.Value, error) { return r.claim(m, a) }
 		}
 		v, err := do(r, a)
 		if n, ok := v.(starlark.Int); ok && recordedCounts[name] {

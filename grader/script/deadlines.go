@@ -18,6 +18,9 @@ var (
 
 // allow notes that the test fails if something takes longer than limit.
 func (r *runner) allow(what i18n.Text, limit duration) {
+	if r.advising() {
+		return
+	}
 	if old, ok := r.outcome.Deadlines[what]; !ok || sim.Time(limit) < old {
 		r.outcome.Deadlines[what] = sim.Time(limit)
 	}

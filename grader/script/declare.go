@@ -90,7 +90,8 @@ func (ld *loader) labCall(
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
 		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first,
-		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile); err != nil {
+		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile,
+		"only_harm?", &l.OnlyHarm); err != nil {
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)
@@ -184,23 +185,24 @@ func (ld *loader) testCall(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
-	t.Config.Preempt, t.workPerFollower = -1, ld.lab.workPerFollower
+	t.Config.Preempt, t.workPerFollower, t.OnlyHarm = -1, ld.lab.workPerFollower, ld.lab.OnlyHarm
 	var title textValue
 	var points starlark.Value = starlark.MakeInt(0)
 	net := linkValue{t.Link}
 	within := int64(t.TimeLimit)
 	rsm := false // the old way to write component = "rsm"
 	var replaces *starlark.List
-	countsIn := ""
+	countsIn, shortLog := "", true
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "title?", &title, "name?", &t.Name,
 		"points?", &points, "servers?", &t.Servers, "seeds?", &t.Seeds, "net?", &net,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
 		"group_size?", &t.Config.GroupSize,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
 		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm,
-		"counts_in?", &countsIn); err != nil {
+		"counts_in?", &countsIn, "short_log?", &shortLog); err != nil {
 		return nil, err
 	}
+	t.anyLog = t.OnlyHarm && !shortLog
 	var err error
 	if replaces != nil {
 		if t.Replaces, err = stringList("replaces", replaces); err != nil {

@@ -123,6 +123,18 @@ func (r *runner) mRestart(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
+// mKill calls Kill on a server's Raft, which keeps running. It reports whether it has done so, which depends
+// on the edition of the course.
+func (r *runner) mKill(a call) (starlark.Value, error) {
+	n, err := r.oneServer(a)
+	if err != nil {
+		return nil, err
+	}
+	called := false
+	r.cluster.Request(n, "kill", 0, nil, func(e *sim.Effect) { called = e.Flag })
+	return starlark.Bool(called), nil
+}
+
 func (r *runner) mUp(a call) (starlark.Value, error) {
 	n, err := r.oneServer(a)
 	if err != nil {

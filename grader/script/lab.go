@@ -38,6 +38,9 @@ type Lab struct {
 	MaxLog int
 	// NoUsurper makes every test fail if a server acts as leader of a term that another server leads.
 	NoUsurper bool
+	// OnlyHarm lets a test fail only for harm, or for what the course's test of that name fails.
+	// Other violations are advice.
+	OnlyHarm bool
 	// StrikeFile declares the lab's strikes. It is "" if the lab has none.
 	StrikeFile string
 	// First lists the tests that run before the others, as part/test. No verdict depends on it.
@@ -118,7 +121,10 @@ type Test struct {
 	Pos string
 	// Scenario is set if the test comes from a scenario file. See LoadScenario.
 	Scenario *Scenario
+	// OnlyHarm is the setting of the lab or of the scenario.
+	OnlyHarm bool
 
+	anyLog          bool // the lab's MaxLog doesn't apply
 	fn              *starlark.Function
 	workPerFollower bool // the lab's setting
 }

@@ -55,7 +55,11 @@ func (r *runner) start(n int, cmd []byte) (*started, error) {
 		r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
 	}
 	r.reliesOn(featureLog)
-	r.allow(forStart, duration(startTimeout))
+	limit := deadline{startTimeout, startTimeout}
+	if r.test.OnlyHarm { // the course has no limit
+		limit.last = stallTimeout
+	}
+	r.allow(forStart, duration(limit.last))
 	var got *started
 	begin, life := r.cluster.Now(), r.cluster.Incarnation(n)
 	if r.cluster.Request(n, "start", 0, cmd, func(e *sim.Effect) { got = &started{e.Index, e.Term, e.Flag} }) == 0 {
@@ -63,23 +67,36 @@ func (r *runner) start(n int, cmd []byte) (*started, error) {
 		return nil, nil
 	}
 	gone := func() bool { return !r.cluster.Up(n) || r.cluster.Incarnation(n) != life }
-	if _, err := r.wait(r.cluster.Now()+startTimeout, func() bool { return got != nil || gone() }); err != nil {
-		return nil, err
-	}
-	if got == nil && !gone() {
-		if r.recorder != nil {
+	err := r.meet(limit, func(until sim.Time) (bool, error) {
+		return r.wait(until, func() bool { return got != nil || gone() })
+	}, func(after sim.Time) *check.Violation {
+		if r.recorder != nil && after == limit.last {
 			r.recorder.Line(begin, fmt.Sprintf("c.start(%d, %s)", n, r.decode(cmd)))
 		}
-		return nil, r.violate(&check.Violation{
-			Property: check.StartReturns, Server: n, Peer: -1,
-			Message: i18n.Sprintf(
-				"Start(%s) on server %d has not returned after %d ms",
-				"服务器 %[2]d 上的 Start(%[1]s) 在 %[3]d 毫秒后仍未返回", wire.CommandText(cmd), n, startTimeout/sim.Millisecond),
-			Expected: i18n.New("Start returns at once, without waiting for the commit", "Start 立即返回，不等待提交"),
-			Found:    i18n.New("it is still running", "它还在运行"),
-		})
+		v := r.startBlocks(n, cmd, after)
+		if after < limit.last { // advice gets its line from the holder of the lock
+			v.Stack = r.dump()[n]
+		}
+		return v
+	})
+	return got, err
+}
+
+// startBlocks returns the violation for a call of Start that has not returned after some time.
+func (r *runner) startBlocks(n int, cmd []byte, after sim.Time) *check.Violation {
+	v := &check.Violation{
+		Property: check.StartReturns, Server: n, Peer: -1,
+		Message: i18n.Sprintf(
+			"Start(%s) on server %d has not returned after %d ms",
+			"服务器 %[2]d 上的 Start(%[1]s) 在 %[3]d 毫秒后仍未返回", wire.CommandText(cmd), n, after/sim.Millisecond),
+		Expected: i18n.New("Start returns at once, without waiting for the commit", "Start 立即返回，不等待提交"),
+		Found:    i18n.New("it is still running", "它还在运行"),
 	}
-	return got, nil
+	if r.checker.Unread(n) {
+		v.Expected = i18n.New("Start returns at once, even while the service doesn't read applyCh",
+			"即使服务没有读取 applyCh，Start 也立即返回")
+	}
+	return v
 }
 
 func (r *runner) mStart(a call) (starlark.Value, error) {
@@ -144,7 +161,7 @@ func commitLine(command starlark.Value, servers int, within sim.Time, retry bool
 func (r *runner) mCommit(a call) (starlark.Value, error) {
 	var v starlark.Value
 	var servers starlark.Value
-	within, retry := duration(commitTimeout), true
+	within, retry := unset, true
 	if err := a.unpack("command?", &v, "servers?", &servers, "within?", &within, "retry?", &retry); err != nil {
 		return nil, err
 	}
@@ -163,38 +180,36 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 			return nil, fmt.Errorf("commit: servers is how many must apply it, found %s", servers)
 		}
 	}
-	if r.recorder != nil {
-		r.recorder.Line(r.cluster.Now(), commitLine(r.decode(cmd), want, sim.Time(within), retry))
+	limit := r.deadline(within, commitTimeout)
+	if !retry { // a second try would start the command again
+		limit.usual = limit.last
 	}
-	r.allow(forCommit, within)
-	return r.commit(&commitCall{cmd: cmd, servers: want, within: sim.Time(within), retry: retry})
+	r.recordInner(commitLine(r.decode(cmd), want, limit.last, retry))
+	r.allow(forCommit, duration(limit.last))
+
+	c := &commitCall{cmd: cmd, servers: want, retry: retry}
+	err = r.meet(limit,
+		func(until sim.Time) (bool, error) { return r.agree(c, until) },
+		func(after sim.Time) *check.Violation { return r.noAgreement(c, after) })
+	if err != nil {
+		return nil, err
+	}
+	return starlark.MakeUint64(c.accepted.index), nil
 }
 
 // commitCall holds the arguments of commit, and the last Start that a leader accepted.
 type commitCall struct {
 	cmd     []byte
-	servers int // number of servers that must apply the command
-	within  sim.Time
+	servers int  // number of servers that must apply the command
 	retry   bool // pass the command to another leader if this takes long
 
 	accepted *started // nil if no leader has accepted the command
 	leader   int
 }
 
-func (r *runner) commit(c *commitCall) (starlark.Value, error) {
-	switch done, err := r.agree(c); {
-	case err != nil:
-		return nil, err
-	case !done:
-		return nil, r.noAgreement(c)
-	}
-	return starlark.MakeUint64(c.accepted.index), nil
-}
-
 // agree passes the command to leaders until enough servers have applied it, and reports whether that
 // has happened in time.
-func (r *runner) agree(c *commitCall) (bool, error) {
-	end := r.cluster.Now() + c.within
+func (r *runner) agree(c *commitCall, end sim.Time) (bool, error) {
 	for r.cluster.Now() < end {
 		done, err := r.tryCommit(c, end)
 		if err != nil || done || c.accepted != nil && !c.retry {
@@ -238,14 +253,14 @@ func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 }
 
 // noAgreement returns the violation for a command that was not applied in time.
-func (r *runner) noAgreement(c *commitCall) error {
+func (r *runner) noAgreement(c *commitCall, within sim.Time) *check.Violation {
 	reach := r.reachable()
 	v := &check.Violation{Property: check.Agreement, Server: -1, Peer: -1}
 	show := wire.CommandText(c.cmd)
 	if c.accepted == nil {
 		v.Message = i18n.Sprintf(
 			"no leader accepted the command %s within %d s",
-			"%[2]d 秒内没有领导者接受命令 %[1]s", show, c.within/sim.Second)
+			"%[2]d 秒内没有领导者接受命令 %[1]s", show, within/sim.Second)
 		v.Expected, v.Found = i18n.New("a leader that accepts Start", "有领导者接受 Start"), r.states(reach)
 		if len(reach) > r.cluster.Servers()/2 {
 			v.Property = check.LeaderElected
@@ -256,17 +271,17 @@ func (r *runner) noAgreement(c *commitCall) error {
 				v.Expected = electionExpected
 			}
 		}
-		return r.violate(v)
+		return v
 	}
 	has := r.appliedBy(c.accepted.index)
 	v.Server = c.leader
 	v.Message = i18n.Sprintf(
 		"only %[4]d of %[3]d servers applied the command %[1]s within %[2]d s",
-		"%[2]d 秒内，%[3]d 台服务器中只有 %[4]d 台应用了命令 %[1]s", show, c.within/sim.Second, c.servers, len(has))
+		"%[2]d 秒内，%[3]d 台服务器中只有 %[4]d 台应用了命令 %[1]s", show, within/sim.Second, c.servers, len(has))
 	if len(has) == 0 {
 		v.Message = i18n.Sprintf(
 			"no server applied the command %s within %d s",
-			"%[2]d 秒内没有服务器应用命令 %[1]s", show, c.within/sim.Second)
+			"%[2]d 秒内没有服务器应用命令 %[1]s", show, within/sim.Second)
 	}
 	if b, ok := r.checker.Value(c.accepted.index); ok && string(b) != string(c.cmd) {
 		v.Message = v.Message.Add(i18n.Sprintf(
@@ -282,9 +297,9 @@ func (r *runner) noAgreement(c *commitCall) error {
 		v.Property = check.Recovery
 		v.Message = i18n.Sprintf(
 			"the command %s is committed, but after %d s only %d of %d servers have applied it",
-			"命令 %s 已提交，但 %d 秒之后，%[4]d 台服务器中只有 %[3]d 台应用了它", show, c.within/sim.Second, len(has), c.servers)
+			"命令 %s 已提交，但 %d 秒之后，%[4]d 台服务器中只有 %[3]d 台应用了它", show, within/sim.Second, len(has), c.servers)
 	}
-	return r.violate(v)
+	return v
 }
 
 // progress returns the last applied index of each server.
@@ -459,7 +474,7 @@ func (r *runner) mLeader(a call) (starlark.Value, error) {
 
 func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 	var among starlark.Value
-	within := duration(5 * sim.Second)
+	within := unset
 	if err := a.unpack("among?", &among, "within?", &within); err != nil {
 		return nil, err
 	}
@@ -467,31 +482,37 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.allow(forLeader, within)
+	limit := r.deadline(within, 5*sim.Second)
+	r.allow(forLeader, duration(limit.last))
 	set := func() []int {
 		if ns != nil {
 			return ns
 		}
 		return r.reachable()
 	}
-	ok, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool { return r.leaderOf(set()) >= 0 })
+	err = r.meet(limit,
+		func(until sim.Time) (bool, error) {
+			return r.wait(until, func() bool { return r.leaderOf(set()) >= 0 })
+		},
+		func(after sim.Time) *check.Violation { return r.noLeader(set(), after) })
 	if err != nil {
 		return nil, err
 	}
-	if ok {
-		l := r.leaderOf(set())
-		r.lastLeader = l
-		return starlark.MakeInt(l), nil
-	}
+	r.lastLeader = r.leaderOf(set())
+	return starlark.MakeInt(r.lastLeader), nil
+}
+
+// noLeader returns the violation for servers that have elected no leader in time.
+func (r *runner) noLeader(servers []int, within sim.Time) *check.Violation {
 	v := &check.Violation{
 		Property: check.LeaderElected, Server: -1, Peer: -1,
 		Message: i18n.Sprintf(
 			"no leader for %d ms, although servers %v could reach each other",
-			"%d 毫秒内没有领导者，尽管服务器 %v 可以互相通信", sim.Time(within)/sim.Millisecond, set()),
+			"%d 毫秒内没有领导者，尽管服务器 %v 可以互相通信", within/sim.Millisecond, servers),
 		Expected: i18n.Sprintf(
 			"one of the servers %v becomes leader within %d ms",
-			"服务器 %v 之一在 %d 毫秒内成为领导者", set(), sim.Time(within)/sim.Millisecond),
-		Found: r.states(set()),
+			"服务器 %v 之一在 %d 毫秒内成为领导者", servers, within/sim.Millisecond),
+		Found: r.states(servers),
 	}
 	if r.noRPCs() {
 		v.Message = i18n.Sprintf(
@@ -499,7 +520,7 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 			"%d 毫秒内没有服务器发出 RPC，因此没有产生领导者", r.cluster.Now()/sim.Millisecond)
 		v.Expected = electionExpected
 	}
-	return nil, r.violate(v)
+	return v
 }
 
 // electionExpected says what a server must do if it does not hear from a leader.

@@ -89,6 +89,8 @@ type Outcome struct {
 	Earlier bool
 	// WrongSteps has the first step of each kind that Raft forbids. They need not have done harm.
 	WrongSteps []observer.WrongStep
+	// Harmless has the first violation of each property that has not ended the run. See Lab.OnlyHarm.
+	Harmless []*check.Violation
 	// Strikes lists what may turn the wrong steps of this run into a violation, the most promising first.
 	Strikes []Strike
 	// Struck is the wrong step at which RunConfig.Strike has begun, or nil.
@@ -137,6 +139,8 @@ type thread struct {
 	done  bool
 	value starlark.Value
 	err   error
+
+	advising bool // it is in a claim whose failure is only advice
 }
 
 type runner struct {
@@ -246,6 +250,12 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	if config.Preempt == 0 { // then there are no pauses
 		settings.Pause = sim.Microsecond
 	}
+	if t.OnlyHarm {
+		settings.Harmless = func(v *check.Violation) {
+			r.advise(v)
+			r.aimAt(v)
+		}
+	}
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
 		r.observer.Stop()
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
@@ -281,7 +291,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	r.cluster.BootAll()
 	main := r.spawn(t.Name, r.body(o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
-	if l.MaxLog > 0 && r.checker.Violation() == nil && r.outcome.Err == nil && !r.striker.due {
+	if l.MaxLog > 0 && !t.anyLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.striker.due {
 		r.emitLine(t.Pos)
 		check, _ := (&clusterValue{r}).Attr("short_log")
 		r.loop(r.spawn("short_log", check.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
@@ -443,8 +453,17 @@ const stuckAfter = 500 * sim.Millisecond
 // time, it first checks whether the servers are deadlocked.
 func (r *runner) violate(v *check.Violation) error {
 	v.Time = r.cluster.Now()
-	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil {
+	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.advising() {
 		v = r.findDeadlock(v)
+	}
+	return r.report(v)
+}
+
+// report ends the run with a violation, or only the current claim if that is advice.
+func (r *runner) report(v *check.Violation) error {
+	if r.advising() {
+		r.advise(v)
+		return errHarmless
 	}
 	r.checker.Report(v)
 	return errEnded

@@ -58,7 +58,7 @@ func (ld *loader) scenarioCall(
 		"lab?", &ld.lab.Service.Lab, "model?", &ld.lab.Service.Model,
 		"course_network?", &ld.lab.Service.CourseNetwork,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
-		"group_size?", &t.Config.GroupSize,
+		"group_size?", &t.Config.GroupSize, "only_harm?", &t.OnlyHarm,
 		"service?", &service); err != nil {
 		return nil, err
 	}

@@ -49,11 +49,13 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 		}
 	}
 	for n := 0; n < r.cluster.Servers(); n++ {
+		// Without a snapshot, the test has not tested what it is for.
+		advice := r.beyondCourse() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
 			starlark.String(check.LogSize), textValue{i18n.Sprintf(
 				"size of server %d's saved state without the snapshot",
 				"服务器 %d 保存的状态（不含快照）的大小", n)},
-			starlark.MakeInt(r.stateSize(n)), starlark.MakeInt(limit), starlark.String("bytes"),
+			starlark.MakeInt(r.stateSize(n)), starlark.MakeInt(limit), starlark.String("bytes"), starlark.Bool(advice),
 		}})
 		if err != nil {
 			return nil, err
@@ -66,14 +68,18 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 func (r *runner) checkNoSnapshots() error {
 	for n := 0; r.lab.Service.Model != "" && n < r.cluster.Servers(); n++ {
 		if size := len(r.cluster.Disk(n).Snapshot); size > 0 {
-			return r.violate(&check.Violation{
+			v := &check.Violation{
 				Property: check.LogSize, Server: n, Peer: -1,
 				Message: i18n.Sprintf(
 					"server %d saved a snapshot although maxraftstate is -1",
 					"maxraftstate 为 -1，但服务器 %d 保存了快照", n),
 				Expected: i18n.New("no snapshot", "没有快照"),
 				Found:    i18n.Sprintf("a snapshot of %d bytes", "%d 字节的快照", size),
-			})
+			}
+			if !r.beyondCourse() {
+				return r.violate(v)
+			}
+			r.advise(v)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"go.starlark.net/starlark"
 	"go.starlark.net/starlarkstruct"
 
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/observer"
 )
 
@@ -27,6 +28,27 @@ type labStrike struct {
 	test    string // the name of the tests to which it is limited, or ""
 }
 
+// The checks find these wrong steps. They end the run, unless the lab has only_harm.
+const (
+	termBack    observer.Rule = "term-back"
+	earlyCommit observer.Rule = "early-commit"
+)
+
+var strikeRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
+
+// aimAt makes a harmless violation the target of strikes, if a fault could turn it into harm.
+func (r *runner) aimAt(v *check.Violation) {
+	step := observer.WrongStep{Time: v.Time, Server: v.Server, What: v.Message}
+	switch v.Property {
+	case check.DurableTerm, check.TermMonotonicity:
+		step.Rule = termBack
+		r.observer.Aim(step, 0)
+	case check.CommitWithoutMajority:
+		step.Rule = earlyCommit
+		r.observer.Aim(step, int64(r.checker.Committed()))
+	}
+}
+
 func (ld *loader) strikeCall(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
@@ -41,8 +63,8 @@ func (ld *loader) strikeCall(
 		return nil, err
 	}
 	for _, rule := range s.rules {
-		if !slices.Contains(observer.Rules, observer.Rule(rule)) {
-			return nil, fmt.Errorf("rules: expected some of %q, found %q", observer.Rules, rule)
+		if !slices.Contains(strikeRules, observer.Rule(rule)) {
+			return nil, fmt.Errorf("rules: expected some of %q, found %q", strikeRules, rule)
 		}
 	}
 	switch name := s.fn.Name(); {
@@ -123,12 +145,15 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 var effectOf = map[observer.Rule]string{
 	observer.EntryDropped: "save", observer.LogGap: "save", observer.VoteForgotten: "save", observer.AppliedEarly: "apply",
 	observer.EntryUnsaved: "reply", observer.VoteUnsaved: "reply", observer.SecondVote: "reply", observer.VoteForOldLog: "reply",
+	earlyCommit: "apply",
 }
 
 // recordCrash records a crash point that interrupts the same step, because a scenario has no strikes.
 func (r *runner) recordCrash(t observer.Target) {
-	if r.recorder != nil {
-		r.recorder.Line(t.Time-1, fmt.Sprintf("c.crash_on(%d, %q)", t.Server, effectOf[t.Rule]))
+	if effect := effectOf[t.Rule]; effect == "" { // it shows at the end of a step
+		r.recordInner(fmt.Sprintf("c.crash(%d)", t.Server))
+	} else if r.recorder != nil {
+		r.recorder.Line(t.Time-1, fmt.Sprintf("c.crash_on(%d, %q)", t.Server, effect))
 	}
 }
 
@@ -158,7 +183,7 @@ const stepsPerRule = 6
 func (r *runner) possibleStrikes() (list []Strike) {
 	taken := map[observer.Rule]int{}
 	for _, endangers := range []bool{true, false} {
-		for _, rule := range observer.Rules {
+		for _, rule := range strikeRules {
 			var steps []int
 			for i, t := range r.striker.targets {
 				if t.Rule == rule && endangers == (2*len(t.Without) > r.test.Servers) {

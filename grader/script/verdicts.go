@@ -109,6 +109,7 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 		return nil, fmt.Errorf("budget: expected numbers, found %s and %s", used, limit)
 	}
 
+	advice = advice || r.advising()
 	m := Measurement{Name: name.Text, Used: u, Limit: l, Unit: unitOf(unit)}
 	if advice {
 		m.Advice = p

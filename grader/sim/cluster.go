@@ -496,7 +496,7 @@ func (c *Cluster) effect(n int, e *Effect) {
 	case Note:
 		r.Kind, r.Name = RecNote, e.Text
 	case Busy:
-		r.Kind = RecBusy
+		r.Kind, r.Name = RecBusy, e.Text
 	case Fault:
 		r.Kind, r.Name = RecFault, e.Text
 		c.emit(r)

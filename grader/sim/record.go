@@ -24,7 +24,7 @@ const (
 	RecPrint         RecordKind = 25 // Flag: stderr; Data
 	RecNote          RecordKind = 26 // Name; Data
 	RecFault         RecordKind = 27 // Name: kind of fault; Data: stack; Index: exit code
-	RecBusy          RecordKind = 28 // Data: stack
+	RecBusy          RecordKind = 28 // Data: stack, Name: the method that it polls, if any
 
 	// Events of the simulation.
 	RecCrash RecordKind = 32 // Node; Index: effects of the last step that happened; Flag: crashed during a step

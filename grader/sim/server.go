@@ -113,6 +113,7 @@ type Message struct {
 //	pause         stop reading the apply channel
 //	resume        continue reading it
 //	dump          return the stacks of all goroutines in Data
+//	kill          call Kill if the course's tests rely on it; returns Flag if they do
 //
 // Any other Op is an operation of the client on this node. Its arguments and results are
 // encoded in Data with wire.AppendTexts.
@@ -166,7 +167,8 @@ const (
 	Print
 	// Note marks an event on the server's timeline: Text, with details in Data.
 	Note
-	// Busy reports a loop that runs again and again without waiting. Data holds its stack.
+	// Busy reports a loop that runs again and again without waiting. Data holds its stack. If it
+	// waits only for calls, Text is their method.
 	Busy
 	// Fault stops the server. Text is one of the Fault constants, and Data holds the
 	// stack or message.

@@ -27,6 +27,7 @@ type edition struct {
 	// redelivers: commands in a snapshot may be applied again.
 	redelivers bool
 	noKill     bool // servers are processes, so nobody calls Kill
+	needsKill  bool // a killed server can still disturb the tests
 	noDisk     bool // Make takes no Persister
 	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
 }
@@ -35,7 +36,7 @@ type edition struct {
 var editions = []edition{
 	{name: "raftlab"},
 	{name: "6.5840-2026", number: "3", noKill: true},
-	{name: "6.5840-2025", number: "3"},
+	{name: "6.5840-2025", number: "3", needsKill: true},
 	{name: "6.5840-2024", number: "3", classic: true},
 	{name: "6.5840-2023", number: "2", classic: true},
 	{name: "6.824-2022", number: "2", classic: true},

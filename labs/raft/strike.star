@@ -55,11 +55,33 @@ def let_old_log_win(c, step):
     elect(c, step.peer, within = 1 * s)
     go_on_alone(c, [step.peer, step.server] + others(c, step.peer, step.server)[:c.majority - 2])
 
+def use_old_term(c, step):
+    """The server gets the requests of old terms again. Then it goes on with the servers that are furthest behind."""
+    x = step.server
+    behind = sorted(others(c, x), key = lambda i: (c.term(i), c.last_applied(i)))[:c.majority - 1]
+    open_links(c)
+    c.block(range(c.servers), behind + [x])
+    for back in range(31, -1, -1):
+        c.repeat(behind, x, back)
+    c.sleep(15 * ms)
+    go_on_alone(c, behind + [x])
+
+def let_other_log_win(c, step):
+    """As in Figure 8, a server without the entry wins, because its log ends in a later term."""
+    rest = others(c, step.server)
+    for candidate in step.without:
+        c.calm(rest)
+        if elect(c, candidate, within = 3 * s):
+            break
+    go_on_alone(c, rest)
+
 on_wrong_step(lose_entry, ["entry-dropped", "applied-early"])
 on_wrong_step(lose_memory, ["entry-dropped", "applied-early", "entry-unsaved", "log-gap"], crash = True)
 on_wrong_step(rely_on_server, ["entry-dropped", "entry-unsaved"], restart = True)
 on_wrong_step(let_both_win, ["second-vote"])
 on_wrong_step(let_old_log_win, ["vote-for-old-log"])
+on_wrong_step(use_old_term, ["term-back"])
+on_wrong_step(let_other_log_win, ["early-commit"])
 
 # Every test has an election, so a single missing save would cost all of them.
 on_wrong_step(ask_again, ["vote-unsaved", "vote-forgotten"], crash = True, test = "walk")

@@ -19,6 +19,15 @@ import (
 func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.TestResult) (line, rule string) {
 	findCauses(t, p, *passed)
 	for _, run := range passed.Runs {
+		if len(run.Harmless) > 0 && run.Harmless[0].Cause != nil {
+			v, upToThere := run.Harmless[0], *passed
+			if v.Cause.What.IsZero() { // it is only a stack
+				return "", v.Cause.Rule
+			}
+			upToThere.Failure = &grader.Failure{Seed: run.Seed, Time: v.Time}
+			checkCauses(t, p, &upToThere, v.Cause)
+			return f.nearBug(t, v.Cause), v.Cause.Rule
+		}
 		if run.Causes != nil {
 			whole := *passed
 			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}

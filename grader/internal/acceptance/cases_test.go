@@ -67,6 +67,9 @@ func layBase(t *testing.T, base string) string {
 		}
 		return dir
 	}
+	if base == "shardkv2024" {
+		return withService(t, "2024", "../shardkv/2024").lay(t)
+	}
 	if base == "services2025" {
 		return layServices2025(t)
 	}

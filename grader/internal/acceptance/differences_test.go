@@ -18,33 +18,19 @@ import (
 
 const differencesPage = "../docs/students/mit-labs.md"
 
-// An example is a program that differs from a correct one only as a row of the table of differences says.
+// An example is a program that differs from a correct one in only one way.
 type example struct {
 	name string // in testdata/cases, or "bugs/NAME"
 	lab  string // "" is the Raft lab
 }
 
-// examples has the programs for each row, by its first column.
-var examples = map[string][]example{
-	"never takes a snapshot":                                          {{name: "snapshot-not-written"}},
-	"repairs a log by one entry per heartbeat":                        {{name: "bugs/back-up-by-one"}},
-	"changes the term without a failure, every two seconds":           {{name: "leader-times-out"}},
-	"changes the term without a failure, after each election timeout": {{name: "leader-times-out-often"}},
-	"sends more than 30 heartbeats per second":                        {{name: "forty-heartbeats"}},
-	"has a busy loop": {{name: "looks-without-a-pause"}},
-	"sends a follower what it lacks only after the next `Start`": {
-		{name: "repairs-after-start"},
-		{name: "only-start-sends-entries"},
-	},
-	"resets its election timer when it refuses a vote":                   {{name: "bugs/timer-reset-by-any-candidate"}},
-	"holds its lock while it sends on `applyCh`":                         {{name: "bugs/lock-held-while-applying"}},
-	"saves `lastApplied`, and continues from there after a restart":      {{name: "saves-applied"}},
-	"registers a type with `labgob` only after it has read its snapshot": {{name: "kv-registers-late", lab: "kvraft"}},
-	"leads in term 0, because it starts `currentTerm` at -1":             {{name: "starts-before-term-zero"}},
-	"takes half of the servers for a majority":                           {{name: "half-is-majority"}},
-	"doesn't reset its election timer for InstallSnapshot":               {{name: "bugs/snapshot-resets-no-timer"}},
-	"adds its own data to the saved snapshot":                            {{name: "wraps-snapshot"}},
-	"saves its role, and goes on leading after a restart":                {{name: "leads-after-restart"}},
+// examples has the program for each row, by its first column.
+var examples = map[string]example{
+	"never takes a snapshot":                                             {name: "snapshot-not-written"},
+	"takes half of the servers for a majority":                           {name: "half-is-majority"},
+	"saves `lastApplied`, and continues from there after a restart":      {name: "saves-applied"},
+	"registers a type with `labgob` only after it has read its snapshot": {name: "kv-registers-late", lab: "kvraft"},
+	"leads in term 0, because it starts `currentTerm` at -1":             {name: "starts-before-term-zero"},
 }
 
 // Each row of the table of differences has an example, which fails exactly the tests that the row names.
@@ -55,12 +41,10 @@ func TestDifferencesInGuide(t *testing.T) {
 		t.Fatalf("each row of %s needs an example (- rows, + examples):\n%s", differencesPage, d)
 	}
 	for what, cell := range rows {
-		for _, x := range examples[what] {
-			t.Run(strings.TrimPrefix(x.name, "bugs/"), func(t *testing.T) {
-				t.Parallel()
-				x.check(t, cell)
-			})
-		}
+		t.Run(examples[what].name, func(t *testing.T) {
+			t.Parallel()
+			examples[what].check(t, cell)
+		})
 	}
 }
 
@@ -73,14 +57,19 @@ func (x example) check(t *testing.T, cell string) {
 	if len(want) == 0 {
 		t.Fatalf("the row names no test: %s", cell)
 	}
+	x.failsOnly(t, want)
+}
 
-	o := setup{Dir: ".", Files: x.files(t), Lab: lab.Files(), FailFast: true}
+// failsOnly grades the example, which must fail exactly these tests.
+func (x example) failsOnly(t *testing.T, want []string) (*grader.Program, *grader.Result) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the rows are for the runs of " + tableGo + "x")
 	}
 
+	p := setup{Dir: ".", Files: x.files(t), Lab: labNamed(t, x.lab).Files()}.mustBuild(t)
+	res := mustGrade(t, p, grader.Spec{FailFast: true})
 	var got []string
-	for _, part := range grade(t, o).Parts {
+	for _, part := range res.Parts {
 		for _, test := range part.Tests {
 			if test.Failure != nil {
 				t.Logf("%s/%s: %v", part.Name, test.Name, test.Failure.Message)
@@ -90,8 +79,9 @@ func (x example) check(t *testing.T, cell string) {
 	}
 	slices.Sort(got)
 	if d := cmp.Diff(want, got); d != "" {
-		t.Errorf("failing tests (- in %s, + found):\n%s", differencesPage, d)
+		t.Errorf("failing tests (- expected, + found):\n%s", d)
 	}
+	return p, res
 }
 
 func (x example) files(t *testing.T) fs.FS {

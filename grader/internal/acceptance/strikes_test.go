@@ -56,13 +56,31 @@ def rivals(c):
         c.deliver(candidate, l, "call", newest = True)
     c.sleep(20 * ms)
 
+def forgets_term(c):
+    old, f, third = next_scene(c)
+    hide(c, old)
+    propose(c, old)
+    c.commit(servers = 2)
+    c.restart(f)
+    c.sleep(20 * ms)
+
+def old_entry(c):
+    first = next_scene(c)[0]
+    c.isolate(first)
+    propose(c, first)
+    second = c.wait_leader()
+    c.isolate(second)
+    propose(c, second)
+    c.rejoin(first)
+    c.sleep(3 * s)
+
 def snapshots(c):
     commits(c)
     for i in range(3):
         c.snapshot(i)
     c.sleep(20 * ms)
 
-[test(t, seeds = 3, preempt = 0) for t in [commits, old_request, old_leader, old_log, rivals, snapshots]]
+[test(t, seeds = 3, preempt = 0) for t in [commits, old_request, old_leader, old_log, rivals, forgets_term, old_entry, snapshots]]
 test(commits, name = "walk", seeds = 3, preempt = 0)
 test(commits, name = "mirrored", like = "TestBasicAgreeB", seeds = 3, preempt = 0)
 `
@@ -76,7 +94,7 @@ func quietLab(uses, settings string) fs.FS {
 }
 
 const (
-	withStrikes = `strikes = "raft/strike.star"`
+	withStrikes = `strikes = "raft/strike.star", only_harm = True`
 	beforeDisk  = `["log"]`
 	everything  = `["log", "disk", "snapshots"]`
 )
@@ -98,6 +116,8 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 		{"bugs/vote-not-saved", "walk", "ask_again"},
 		{"bugs-beginner/votes-twice", "rivals", "let_both_win"},
 		{"bugs/vote-without-log-check", "old_log", "let_old_log_win"},
+		{"bugs/term-not-restored", "forgets_term", "use_old_term"},
+		{"bugs-beginner/commits-old-term", "old_entry", "let_other_log_win"},
 	} {
 		t.Run(x.program, func(t *testing.T) {
 			t.Parallel()

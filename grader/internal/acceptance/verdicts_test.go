@@ -142,7 +142,8 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 			if e := x.Failure; e != nil {
 				t.Logf("%s/%s: %s (%s)", x.Part, x.Name, e.Message, e.Test)
 				failures = append(failures, verdicts.Caught(x.Part, x.Name, e.Seed, e.Property))
-			} else if len(x.Advice()) > 0 {
+			} else if enforced := p.Lab().EnforceAdvice(&x).Failure; enforced != nil {
+				t.Logf("%s/%s: advice: %s", x.Part, x.Name, enforced.Message)
 				advice = append(advice, x.Part+"/"+x.Name)
 			}
 			if x.Failure == nil {
@@ -229,7 +230,7 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 		return row
 	}
 	row.Result = verdicts.Fails
-	if found.Failure == nil && found.Advice() == nil {
+	if p.Lab().EnforceAdvice(found).Failure == nil {
 		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
 		row.Result, row.Detail = verdicts.Advice, verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
 		return row

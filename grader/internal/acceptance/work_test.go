@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report"
 )
 
 // A run that needs too much work fails, and names the line that was running. Other tests have the
@@ -144,9 +145,9 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 	}
 }
 
-// A busy loop fails only the test that looks for one. Everything else is judged as without it, and
+// A busy loop gets advice in the test that looks for one. Everything else is judged as without it, and
 // the runs name the line.
-func TestBusyLoopFailsOneTest(t *testing.T) {
+func TestBusyLoopIsAdvice(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: layCase(t, "looks-without-a-pause")}
 	// In the first run of these tests, no server reports the loop. That takes 100 ms without a wait.
@@ -156,8 +157,9 @@ func TestBusyLoopFailsOneTest(t *testing.T) {
 			f := test.Failure
 			switch {
 			case p.Name == "election" && test.Name == "heartbeats":
-				if f == nil || f.Property != string(check.NoBusyLoop) || !strings.HasPrefix(f.Code, "src/raft1/raft.go:") || !strings.Contains(f.Stack, "committer") {
-					t.Errorf("expected %s to report the loop in committer, found %+v", test.Name, f)
+				advice := strings.Join(report.Advice(&test, "en"), "\n")
+				if !regexp.MustCompile(`busy loop.* See src/raft1/raft.go:\d+, in committer`).MatchString(advice) {
+					t.Errorf("expected %s to report the loop in committer, found %q and %+v", test.Name, advice, f)
 				}
 			case f != nil:
 				t.Errorf("%s: %v", test.Name, f.Message)

@@ -107,6 +107,14 @@ func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cau
 	return c
 }
 
+// FindLinked is like Find, but returns nil instead of a step that may be unrelated.
+func FindLinked(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cause {
+	if c := Find(t, known, v, s); c != nil && c.Title != titleUnrelated {
+		return c
+	}
+	return nil
+}
+
 func (r *replay) causeOf(f *finding, title i18n.Text, lines []Line) *Cause {
 	c := &Cause{Rule: f.rule.name, Title: title, Time: r.Time(f.at), Server: f.server, What: f.what}
 	c.addLines(lines)

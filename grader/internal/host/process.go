@@ -157,7 +157,7 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 	case wire.FxNote:
 		e.Kind, e.Text, e.Data = sim.Note, f.Name, nilIfEmpty(f.X)
 	case wire.FxBusy:
-		e.Kind, e.Data = sim.Busy, []byte(TrimStack(string(f.X)))
+		e.Kind, e.Text, e.Data = sim.Busy, f.Name, []byte(TrimStack(string(f.X)))
 	default:
 		return e, errors.New("an effect of an unknown kind")
 	}

@@ -85,7 +85,7 @@ func (l *CallLog) Scenarios(t *script.Test, seed uint64, v *check.Violation) []*
 func (l *CallLog) emptyScenario(t *script.Test, seed uint64) *Scenario {
 	return &Scenario{
 		Seed: t.ClusterSeed(seed), Servers: t.Servers, Net: t.Link,
-		ServerConfig: t.ServerConfig(seed), Service: l.Service, Clients: t.Clients,
+		ServerConfig: t.ServerConfig(seed), Service: l.Service, Clients: t.Clients, OnlyHarm: t.OnlyHarm,
 	}
 }
 

@@ -17,9 +17,10 @@ type Scenario struct {
 	Servers int
 	Net     sim.Link
 	script.ServerConfig
-	Service script.Service // what clients are offered; zero for Raft without a service
-	Clients int            // number of clients of the service
-	Actions []Action
+	Service  script.Service // what clients are offered; zero for Raft without a service
+	Clients  int            // number of clients of the service
+	OnlyHarm bool           // as in script.Lab
+	Actions  []Action
 }
 
 // Action is something that is done to the cluster, after a pause.
@@ -153,6 +154,9 @@ func (sc *Scenario) Script(head string, breaks check.Property) string {
 		if setting.value > 0 {
 			fmt.Fprintf(&b, ", %s = %d", setting.name, setting.value)
 		}
+	}
+	if sc.OnlyHarm {
+		b.WriteString(", only_harm = True")
 	}
 	if breaks != "" {
 		fmt.Fprintf(&b, ", breaks = %q", string(breaks))

@@ -51,6 +51,13 @@ type Target struct {
 	Without []int
 }
 
+// Aim passes a wrong step that the caller has found to OnTarget. index is the applied entry at risk, or 0.
+func (o *Observer) Aim(step WrongStep, index int64) {
+	if o.OnTarget != nil && !o.stopped {
+		o.OnTarget(o.target(step, o.applied[index]))
+	}
+}
+
 func (o *Observer) target(step WrongStep, e *entry) Target {
 	t := Target{WrongStep: step, Peer: o.peer}
 	if s := &o.servers[step.Server]; t.Peer < 0 || t.Peer == step.Server {

@@ -121,7 +121,7 @@ func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error 
 	}
 	s.story = Story{ReadFrom: from, Setup: setupOf(hunt.Scenario{
 		Seed: t.ClusterSeed(seed), Servers: t.Servers, Clients: t.Clients, Net: t.Link,
-		ServerConfig: t.ServerConfig(seed), Service: s.host.Lab.Service,
+		ServerConfig: t.ServerConfig(seed), Service: s.host.Lab.Service, OnlyHarm: t.OnlyHarm,
 	})}
 	s.head = s.start(t, seed, &callLog{})
 	s.head.end, s.head.camera.from = end, from

@@ -96,6 +96,7 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 	if err != nil || do == nil {
 		panic("guest: an operation that no client can do")
 	}
+	s.polls.progress(false)
 	sched.Point()
 	n, result := do(op, number, texts)
 	s.emit(&wire.Frame{Kind: wire.FxRespond, A: id, B: n, X: wire.AppendTexts(nil, result...)})

@@ -190,6 +190,15 @@ func (s *apiRaft) GetState() (term int, isLeader bool) {
 
 func (s *apiRaft) Snapshot(index int, snapshot []byte) { s.rf.Snapshot(index, snapshot) }
 
+func (s *apiRaft) kill() {
+	if rf, ok := s.rf.(interface{ Kill() }); ok { // not every year has it
+		rf.Kill()
+	}
+}
+
+// CallKill lets tests call Kill. It is for a year whose own tests rely on it.
+func CallKill() { self.callsKill = true }
+
 // Require stops the server if a result of the student's function is nil.
 func Require(function string, result interface{}) {
 	if absent(result) {

@@ -96,6 +96,7 @@ func (s *server) unknown(m string) { s.Misuse("no-method", m, strings.Join(s.nam
 
 // Call implements labrpc.Transport.
 func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
+	polled := s.pace(to, m)
 	hide()
 	var ch chan reply
 	if n := len(s.spare); n > 0 {
@@ -109,6 +110,7 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	show()
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
+	polled.returned = sched.Now()
 	if reuse {
 		s.spare = append(s.spare, ch)
 	}

@@ -30,6 +30,7 @@ func (v *service) pause(p bool) {
 // run reads the apply channel. Like the lab's service, it calls Snapshot itself, so a
 // server that holds its lock while it sends to the channel gets stuck.
 func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
+	v.unwrap()
 	for {
 		for v.paused && !v.env.AlwaysReads {
 			<-v.wake
@@ -48,6 +49,18 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 		case m.SnapshotValid:
 			v.restore(&m)
 		}
+	}
+}
+
+// unwrap restores a saved snapshot to which Raft has added its own data. Only the year that redelivers commands
+// allows that, because its tests never read the saved snapshot.
+func (v *service) unwrap() {
+	if !v.env.Redelivers || v.digest.Index > 0 {
+		return
+	}
+	if d, ok := wire.FindDigest(v.env.Snapshot); ok {
+		v.digest = d
+		v.s.emit(&wire.Frame{Kind: wire.FxApplySnapshot, A: d.Index, X: d.Append(nil)})
 	}
 }
 

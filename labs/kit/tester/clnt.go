@@ -8,7 +8,7 @@ type Tgid int
 // GRP0 is the first group.
 const GRP0 = Tgid(0)
 
-// IService is what a server returns. The grader never calls Kill: a crash ends the whole program.
+// IService is what a server returns. A crash ends the whole program, without a call of Kill.
 type IService interface {
 	Kill()
 }

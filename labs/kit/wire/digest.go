@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 )
@@ -62,4 +63,19 @@ func ParseDigest(b []byte) (Digest, error) {
 		return Digest{}, ErrDigest
 	}
 	return Digest{Index: i, Sum: binary.LittleEndian.Uint64(b[n:])}, nil
+}
+
+// FindDigest returns the first digest in a snapshot to which Raft may have added its own data.
+func FindDigest(b []byte) (Digest, bool) {
+	at := bytes.Index(b, []byte(digestMagic))
+	if at < 0 {
+		return Digest{}, false
+	}
+	_, n := binary.Uvarint(b[at+len(digestMagic):])
+	end := at + len(digestMagic) + n + 8
+	if n <= 0 || end > len(b) {
+		return Digest{}, false
+	}
+	d, err := ParseDigest(b[at:end])
+	return d, err == nil
 }

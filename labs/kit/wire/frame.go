@@ -22,6 +22,7 @@ const (
 	EvTypes         // answered with FxTypes once Make has returned
 	EvInvoke        // A request, Name operation, B version, X texts: see AppendTexts
 	EvState         // answered with FxState
+	EvKill          // A request; the Flag of the answer says whether Kill is called
 )
 
 // Kinds of frames from the server to the host.
@@ -36,7 +37,7 @@ const (
 	FxNote                          // Name text, X details
 	FxTypes                         // X JSON
 	FxState                         // X texts: names and values of the server's fields
-	FxBusy                          // X stack of a loop that runs without waiting
+	FxBusy                          // X stack of a loop that runs without waiting, Name the method if it only waits for calls
 )
 
 // Reasons why the kit ends a server. It also reports a Go stack.

@@ -103,3 +103,17 @@ func FuzzDigest(f *testing.F) {
 		}
 	})
 }
+
+func FuzzFindDigest(f *testing.F) {
+	f.Add([]byte("header"), uint64(300), []byte("rest"))
+	f.Add([]byte("RLS1\x80"), uint64(1), []byte{})
+	f.Fuzz(func(t *testing.T, before []byte, index uint64, after []byte) {
+		want := Digest{Index: index, Sum: ^index}
+		b := want.Append(append([]byte(nil), before...))
+		_, cutShort := FindDigest(b[:len(b)-1])
+		got, ok := FindDigest(append(b, after...))
+		if !bytes.Contains(before, []byte(digestMagic)) && (cutShort || !ok || got != want) {
+			t.Errorf("%q has %+v, %t; without its last byte: %t", b, got, ok, cutShort)
+		}
+	})
+}

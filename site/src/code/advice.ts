@@ -13,7 +13,7 @@ export interface Advice {
 const number = (n: number): string => String(Math.round(n * 100) / 100);
 const nameOf = (t: TestResult): string => `${t.part}/${t.name}`;
 
-/** Returns a step of each kind, and the waste that tests have measured. */
+/** Returns a wrong step or harmless violation of each kind, and the waste that tests have measured. */
 export function adviceOf(result: Result, lang: Lang): Advice[] {
   const passed = result.parts.flatMap((p) => p.tests).filter((t) => t.status === 'passed');
   // While a test fails, its failure matters more than a harmless step.
@@ -25,7 +25,16 @@ function steps(tests: TestResult[], lang: Lang): Advice[] {
   const m = codeMessages(lang);
   const byRule = new Map<string, Advice>();
   for (const t of tests) {
-    for (const { wrongSteps = [], causes = [] } of t.runs) {
+    for (const { wrongSteps = [], causes = [], harmless = [] } of t.runs) {
+      for (const { property, message, expected, time, cause } of harmless) {
+        const line = cause?.lines?.[0];
+        if (line || !byRule.has(property))
+          byRule.set(property, {
+            test: nameOf(t),
+            text: m.harmless(message[lang], (time / 1e9).toFixed(3), expected?.[lang]),
+            line,
+          });
+      }
       for (const { rule, what, time } of wrongSteps) {
         const line = causes.find((c) => c.rule === rule)?.lines?.[0];
         if (line || !byRule.has(rule))

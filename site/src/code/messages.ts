@@ -80,6 +80,8 @@ const en = {
   advice: 'Advice (costs no points)',
   adviceLine: (name: string, used: string, unit: string, limit: string) =>
     `${name}: ${used} ${unit}. Aim for at most ${limit}.`,
+  harmless: (what: string, s: string, expected?: string) =>
+    `${what} (at ${s} s).${expected ? ` Expected: ${expected}.` : ''}`,
   harmlessStep: (what: string, s: string) =>
     `${what} That happened at ${s} s. It breaks a rule of Raft, although it did no harm in this run.`,
   onCore: 'on the grader’s own Raft',
@@ -237,6 +239,7 @@ const zh: CodeMessages = {
   raftCore: '评分器自己的 Raft',
   advice: '建议（不扣分）',
   adviceLine: (name, used, unit, limit) => `${name}：${used} ${unit}。建议不超过 ${limit}。`,
+  harmless: (what, s, expected) => `${what}（${s} 秒）。${expected ? `期望：${expected}。` : ''}`,
   harmlessStep: (what, s) => `${what}这发生在 ${s} 秒。这违反了 Raft 的规则，只是这次运行没有造成后果。`,
   onCore: '基于评分器自己的 Raft',
   what: '运行什么',

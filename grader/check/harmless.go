@@ -1,0 +1,70 @@
+package check
+
+// This file has what a server can do wrong without harming its service. See Settings.Harmless.
+
+import (
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// tolerant reports whether only harm ends the run.
+func (c *Checker) tolerant() bool { return c.settings.Harmless != nil }
+
+// tolerate is like violate, for a violation that does no harm by itself.
+func (c *Checker) tolerate(r *sim.Record, p Property, message i18n.Text) *Violation {
+	if !c.tolerant() {
+		return c.violate(r, p, -1, message)
+	}
+	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: -1, Message: message}
+	c.settings.Harmless(v)
+	return v
+}
+
+// polls notes a loop of calls that the kit has slowed down. That never ends a run.
+func (c *Checker) polls(r *sim.Record) {
+	if !c.tolerant() {
+		return
+	}
+	v := c.tolerate(r, RPCBudget, i18n.Sprintf(
+		"%v calls %s again and again without a pause, so grade slowed these calls down",
+		"%v 不停地调用 %s，中间没有停顿，因此 grade 放慢了这些调用", NodeName(r.Node, c.n), r.Name))
+	v.Expected = i18n.New("a pause of 10 ms or more before it asks again", "再次询问之前至少等待 10 毫秒")
+	v.Stack = string(r.Data)
+}
+
+// leadsAgain reports whether a server is allowed to lead without new votes, because it has won this term
+// before its restart.
+func (c *Checker) leadsAgain(r *sim.Record, s *server) bool {
+	if !c.tolerant() || s.term == 0 || s.term != s.ledBefore {
+		return false
+	}
+	v := c.tolerate(r, ElectionSafety, i18n.Sprintf(
+		"server %d leads term %d again after a restart", "服务器 %d 重启后再次成为任期 %d 的领导者", r.Node, s.term))
+	v.Expected = i18n.New(
+		"a server restarts as a follower, and leads again only in a later term",
+		"服务器重启后是跟随者，只有到了更晚的任期才能再次成为领导者")
+	return true
+}
+
+// emptyEntry reports whether an applied command that nobody has started is allowed, as the empty entry of a new
+// leader (§8). An empty value at an index that the leader has promised to a command is a lost command.
+func (c *Checker) emptyEntry(r *sim.Record) bool {
+	_, promised := c.promised[slot{c.maxTerm, r.Index}]
+	if !c.tolerant() || promised || !isEmpty(r.Data) {
+		return false
+	}
+	c.own.found = true
+	v := c.tolerate(r, NoEmptyEntry, i18n.Sprintf(
+		"server %d applied the empty entry %s at index %d, which the service had to skip",
+		"服务器 %d 在索引 %[3]d 处应用了空条目 %[2]s，服务只能跳过它", r.Node, wire.CommandText(r.Data), r.Index))
+	v.Expected = i18n.New("only commands that were passed to Start", "只有传给过 Start 的命令")
+	return true
+}
+
+// isEmpty reports whether a service can tell a command from those of its clients. That holds for nil, for a type
+// that tests never propose, and for the usual placeholders.
+func isEmpty(command []byte) bool {
+	v, err := wire.ParseCommand(command)
+	return err != nil || v == 0 || v == -1 || v == ""
+}

@@ -1,0 +1,103 @@
+package acceptance
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// A server that departs from the handout fails only for harm, or where the course's test of that name fails.
+func TestPointsGoOnlyForHarm(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, lab string
+		fails     string // all failing tests
+		advice    string // a pattern for a line of advice, after its test
+	}{
+		{
+			name: "empty-entry", advice: `election/initial: .*empty entry <nil> at index 1`,
+			fails: `agreement/basic agreement/payload agreement/follower_fails agreement/leader_fails
+				agreement/no_majority persistence/churn persistence/unreliable_churn`,
+		},
+		{name: "ignores-kill", fails: "persistence/staged persistence/two_crash"},
+		{name: "forty-heartbeats", fails: "agreement/counts", advice: `election/heartbeats: RPCs per second`},
+		{name: "bugs/back-up-by-one", fails: "partition/figure8_unreliable", advice: `persistence/fast_backup: .* 10 s`},
+		{
+			name: "bugs/lock-held-while-applying", advice: `agreement/unread: Start.*applyCh`, // Snapshot never returns
+			fails: `compaction/basic compaction/install compaction/install_unreliable compaction/install_crash
+				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved`,
+		},
+		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go`},
+		{name: "term-saved-later", advice: `restarted in term.* See raft/raft.go:\d+, in becomeFollower`},
+		{name: "leads-after-restart", advice: `persistence/all_restart: .*leads term \d+ again`},
+		{name: "leader-times-out", advice: `election/initial: .*although nothing failed`},
+		{name: "leader-times-out-often", advice: `agreement/steady_load: .*although nothing failed`},
+		{name: "vote-keeps-timer", advice: `agreement/old_logs: elections`},
+		{name: "bugs/timer-reset-by-any-candidate", advice: `agreement/refused_candidate: no leader`},
+		{name: "snapshot-keeps-the-timer", advice: `compaction/heartbeats: .*began an election`},
+		{name: "repairs-with-the-next-command", advice: `agreement/rejoin: only 2 of 3`},
+		{name: "repairs-after-start", advice: `agreement/rejoin: only 2 of 3`},
+		{name: "only-start-sends-entries", advice: `agreement/rejoin: only 2 of 3`},
+		{name: "shards-polls-controller", lab: "shardkv", advice: `without a pause.* in Query.* src/shardkv/server.go:\d+`},
+		{name: "wraps-snapshot"},
+		{name: "getstate-leaves-goroutine"},
+		{name: "unused-unsafe"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			p, res := example{c.name, c.lab}.failsOnly(t, slices.Sorted(strings.FieldsSeq(c.fails)))
+			if c.advice == "" {
+				return
+			}
+			if err := grader.FindCauses(t.Context(), p, res); err != nil {
+				t.Fatal(err)
+			}
+			checkAdvice(t, p.Lab(), res, regexp.MustCompile(c.advice))
+		})
+	}
+}
+
+// checkAdvice looks for a line of advice. A course that enforces it takes the test's points, but caps nothing.
+func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp.Regexp) {
+	for _, part := range res.Parts {
+		for _, test := range part.Tests {
+			for _, line := range report.Advice(&test, "en") {
+				line = part.Name + "/" + test.Name + ": " + line
+				if !want.MatchString(line) {
+					t.Log(line)
+					continue
+				}
+				if enforced := lab.EnforceAdvice(&test); enforced.Points != 0 || enforced.Failure.Kind == check.Safety {
+					t.Errorf("enforced advice gives %g points, and %+v", enforced.Points, enforced.Failure)
+				}
+				if shown := strings.Join(report.Advice(test.WithoutLines(), "en"), "\n"); strings.Contains(shown, ".go:") {
+					t.Errorf("a course that withholds lines shows %s", shown)
+				}
+				return
+			}
+		}
+	}
+	t.Errorf("no advice matches %s", want)
+}
+
+// A lab without only_harm, such as one that an earlier release has stored, still fails a broken rule.
+func TestOtherLabsFailWithoutHarm(t *testing.T) {
+	t.Parallel()
+	o := setup{Dir: layCase(t, "term-saved-later"), Lab: quietLab(everything, ""), Match: regexp.MustCompile("learned_term")}
+	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.DurableTerm) {
+		t.Errorf("expected Durable Term, found %+v", f)
+	}
+}
+
+func TestSubmitMustReturnAfterKill(t *testing.T) {
+	t.Parallel()
+	o := setup{Dir: layCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("restart_submit")}
+	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.KillStops) {
+		t.Errorf("expected Kill Stops, found %+v", f)
+	}
+}
