@@ -122,7 +122,9 @@ var noDetector = regexp.MustCompile(
 
 func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Native) error {
 	flags := []string{"-race", "-trimpath", "-tags=raftlabrace"}
-	for _, p := range []string{"guest", "sched", "sync", "wire", "rand"} {
+	// The kit's sync keeps the detector. Without it, the linker may take its copy of the generic code behind
+	// sync.Map, whose atomics would then order nothing.
+	for _, p := range []string{"guest", "sched", "wire", "rand"} {
 		flags = append(flags, "-gcflags="+n.Kit+p+"=-race=false")
 	}
 	output, err := tc.nativeBuild(ctx, t, n, goruntime.Race(), "1", flags...)

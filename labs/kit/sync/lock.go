@@ -144,9 +144,10 @@ type Cond struct {
 // NewCond is sync.NewCond.
 func NewCond(l Locker) *Cond { return &Cond{L: l} }
 
-// Wait is sync.Cond.Wait.
+// Wait is sync.Cond.Wait. Several readers may set c.c.L at once, which is not the student's race.
 //
 //go:noinline
+//go:norace
 func (c *Cond) Wait() {
 	c.c.L = c.L
 	c.c.Wait()
