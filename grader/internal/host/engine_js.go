@@ -72,8 +72,9 @@ var jsSettings = func() []byte {
 		FilesMax         int
 		OpenMax          int
 		PathMax          int
+		MaxProbes        int
 		UnknownReason    string
-	}{environ, epoch, monoStart, clockFuel, PrintMax, FilesKept, filesMax, openMax, pathMax, unknownReason})
+	}{environ, epoch, monoStart, clockFuel, PrintMax, FilesKept, filesMax, openMax, pathMax, MaxProbes, unknownReason})
 	if err != nil {
 		panic(err)
 	}

@@ -12,7 +12,6 @@ const STOP_SPIN = 1, STOP_DEADLOCK = 4; // wire/frame.go
 const STOP_PROC_EXIT = 100, STOP_KIT = 102; // process.go
 const EMIT = 1, STDOUT = 2, STDERR_LOG = 3, STOP = 4, TRAP = 5; // engine_js.go
 const RETURNED = 0, TRAPPED = 1, STOPPED = 2, TOO_DEEP = 3;
-const MAX_PROBES = 1 << 21; // reported in a step: more than a tape holds. An endless loop passes far more.
 const U64 = (1n << 64n) - 1n;
 
 /** Host functions throw this to stop the program. */
@@ -152,7 +151,7 @@ class Program {
         this.bytes.set(new Uint8Array(from.buffer, at, Math.min(length, n >>> 0)), p >>> 0);
       },
       stop: (reason, p, n) => {
-        if (reason < 0 && ++this.probes > MAX_PROBES) return;
+        if (reason < 0 && ++this.probes > this.settings.MaxProbes) return;
         this.view();
         if (reason < 0 && this.settings.probe(~reason, p, n)) return;
         if (reason < STOP_SPIN || reason > STOP_DEADLOCK) this.stop(STOP_KIT, new TextEncoder().encode(this.settings.UnknownReason));
@@ -344,6 +343,7 @@ export function engine() {
       bytes(to, found.length).set(found);
       return found.length;
     },
+    stack(i) { return running[i].exports.raftlab_global0.value; },
     save(i) { running[i].save(); },
     restore(i) { running[i].restore(); },
     take(i, p) {

@@ -356,3 +356,7 @@ func (in *wazeroInstance) become(other *wazeroInstance) bool {
 func (in *wazeroInstance) fuel() int64     { return int64(in.fuelGlobal.Get()) }
 func (in *wazeroInstance) setFuel(n int64) { in.fuelGlobal.Set(uint64(n)) }
 func (in *wazeroInstance) exitCode() int64 { return int64(in.exitGlobal.Get()) }
+
+func (in *wazeroInstance) stackPointer() uint32 {
+	return uint32(in.mod.ExportedGlobal(instrument.OwnGlobal + "0").Get())
+}

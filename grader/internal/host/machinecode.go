@@ -36,8 +36,11 @@ type codeCache struct {
 func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
-		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
 		functions := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x.functions", hashOfImports(wasm)))
+		if opt.Transient {
+			return &codeCache{read: []string{functions}}
+		}
+		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
 		return &codeCache{read: []string{module, functions}, module: module, functions: functions}
 	case opt.Functions != "" && opt.Trusted:
 		return &codeCache{functions: opt.Functions}

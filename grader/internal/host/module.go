@@ -19,6 +19,8 @@ import (
 type Options struct {
 	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
 	CacheDir string
+	// Transient takes functions from CacheDir, but adds nothing. It is for a module that is needed only once.
+	Transient bool
 	// Functions is for modules without a CacheDir. It names a file with the machine code of another module, whose
 	// equal functions then need no compiling. Only a Trusted module writes that file.
 	Functions string
@@ -154,6 +156,7 @@ type instance interface {
 	fuel() int64
 	setFuel(int64)
 	exitCode() int64
+	stackPointer() uint32
 	// checkpoint saves the state of the program between two steps. undo restores it. It is
 	// nil if the engine can't do this.
 	checkpoint() (undo func())

@@ -11,6 +11,11 @@ import (
 //go:noescape
 func enginePeek(inst int32, address, n uint32, to unsafe.Pointer) int32
 
+//go:wasmimport raftlab_engine stack
+func engineStack(inst int32) uint32
+
+func (in *jsInstance) stackPointer() uint32 { return engineStack(in.id) }
+
 // running is the instance whose code runs. JavaScript has one thread, and an export has no receiver.
 var running *jsInstance
 

@@ -41,9 +41,11 @@ const (
 const maxAddresses = 1 << 16
 
 // findLineTable returns the table in a data section.
-func findLineTable(s section) (lineTable, error) {
+func findLineTable(s section) (lineTable, error) { return lineTableIn(initialMemory(s)) }
+
+// initialMemory returns what a data section puts into the memory.
+func initialMemory(s section) (memory []byte) {
 	const maxData = 1 << 26
-	var memory []byte
 	r := reader{b: s.body}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.bytes(2) // active, at i32.const
@@ -54,6 +56,10 @@ func findLineTable(s section) (lineTable, error) {
 		memory = append(memory, make([]byte, max(0, at+len(data)-len(memory)))...)
 		copy(memory[at:], data)
 	}
+	return memory
+}
+
+func lineTableIn(memory []byte) (lineTable, error) {
 	at := bytes.Index(memory, []byte(lineTableMagic))
 	if at < 0 {
 		return nil, errors.New("the module has no table of lines in a known format")
@@ -92,7 +98,7 @@ func (t lineTable) functions(most int) map[string]int {
 	return all
 }
 
-// values decodes a table with a value for each address of a function, up to a number of addresses.
+// values decodes a table with a value for each address of a function, up to a number of addresses. -1 means none.
 func (t lineTable) values(offset, most int) (list []int) {
 	r := reader{b: t.from(t.number(tableValues) + offset)}
 	for value := -1; offset > 0 && len(list) < most; {
@@ -102,7 +108,7 @@ func (t lineTable) values(offset, most int) (list []int) {
 		}
 		value += change>>1 ^ -(change & 1)
 		for range min(n, most-len(list)) {
-			list = append(list, max(0, value))
+			list = append(list, max(-1, value))
 		}
 	}
 	return list
@@ -112,8 +118,12 @@ func (t lineTable) values(offset, most int) (list []int) {
 func (t lineTable) lines(f, most int) (list []Line) {
 	files := t.values(t.number(f+functionFiles), most)
 	for i, line := range t.values(t.number(f+functionLines), len(files)) {
-		name := t.number(t.number(tableUnits) + 4*(t.number(f+functionUnit)+files[i]))
-		list = append(list, Line{t.text(t.number(tableFiles) + name), line})
+		list = append(list, Line{t.file(f, files[i]), max(0, line)})
 	}
 	return list
+}
+
+// file returns the name of a file by its number in function f.
+func (t lineTable) file(f, n int) string {
+	return t.text(t.number(tableFiles) + t.number(t.number(tableUnits)+4*(t.number(f+functionUnit)+max(0, n))))
 }

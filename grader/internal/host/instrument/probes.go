@@ -37,8 +37,8 @@ type Block struct {
 // A prober adds probes to a module.
 type prober struct {
 	*module
-	imported map[string]int64
-	blocks   []Block
+	stop   uint64 // the import that probes call
+	blocks []Block
 }
 
 // Probes returns wasm with a probe before each block of the functions in some files, and these blocks.
@@ -48,52 +48,63 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &prober{module: m, imported: map[string]int64{}}
+	p := &prober{module: m, stop: m.importIndex("stop")}
 	table, err := lineTable(nil), errors.New("the module has no data")
 	for _, s := range m.sections {
-		switch r := (reader{b: s.body}); s.id {
-		case secData:
+		if s.id == secData {
 			table, err = findLineTable(s)
-		case secImport:
-			for i := range r.u32() {
-				_, name, _, _ := r.name(), r.name(), r.byte(), r.u32()
-				p.imported[name] = int64(i)
-			}
 		}
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	out := append(make([]byte, 0, len(wasm)+len(wasm)/16), header...)
-	for _, s := range m.sections {
-		if s.id == secCode {
-			s.body = p.code(s.body, table, wanted)
-		}
-		out = append(appendU(append(out, s.id), uint64(len(s.body))), s.body...)
-	}
-	return out, p.blocks, nil
-}
-
-// code returns the code section with probes.
-func (p *prober) code(body []byte, table lineTable, wanted func(file string) bool) []byte {
-	r, described := reader{b: body}, table.functions(len(p.types))
-	out := appendU(make([]byte, 0, len(body)+len(body)/16), r.u32())
-	for i := p.imports; r.left() > 0; i++ {
-		src, name := r.bytes(r.u32()), p.names[i]
+	described := table.functions(len(p.types))
+	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
+		name := p.names[i]
 		f, known := described[name]
 		switch first := table.lines(f, 1); {
 		case strings.HasSuffix(name, kitGuest+"hostEmit"):
-			src = p.atEntry(src, ProbeEffect)
+			return p.atEntry(src, ProbeEffect)
 		case name == goruntime.PollOneoff:
-			src = p.atEntry(src, ProbeIdle)
+			return p.atEntry(src, ProbeIdle)
 		case name == goruntime.Goexit:
-			src = p.atEntry(src, ProbeExit)
+			return p.atEntry(src, ProbeExit)
 		case strings.HasSuffix(name, serverHook):
-			src = p.atEntry(src, ProbeServer)
+			return p.atEntry(src, ProbeServer)
 		case known && len(first) > 0 && wanted(first[0].File):
-			src = p.atBlocks(src, i, table.lines(f, maxAddresses))
+			return p.atBlocks(src, i, table.lines(f, maxAddresses))
 		}
-		out = append(appendU(out, uint64(len(src))), src...)
+		return src
+	})
+	return out, p.blocks, nil
+}
+
+// importIndex returns the index of an imported function, or 0.
+func (m *module) importIndex(name string) (index uint64) {
+	for _, s := range m.sections {
+		if r := (reader{b: s.body}); s.id == secImport {
+			for i := range r.u32() {
+				if _, found, _, _ := r.name(), r.name(), r.byte(), r.u32(); found == name {
+					index = i
+				}
+			}
+		}
+	}
+	return index
+}
+
+// withCode returns the module, which had size bytes, with the code that change returns for each function.
+func (m *module) withCode(size int, change func(i int, src []byte) []byte) []byte {
+	out := append(make([]byte, 0, size+size/16), header...)
+	for _, s := range m.sections {
+		if r := (reader{b: s.body}); s.id == secCode {
+			s.body = appendU(make([]byte, 0, len(r.b)+size/16), r.u32())
+			for i := m.imports; r.left() > 0; i++ {
+				code := change(i, r.bytes(r.u32()))
+				s.body = append(appendU(s.body, uint64(len(code))), code...)
+			}
+		}
+		out = append(appendU(append(out, s.id), uint64(len(s.body))), s.body...)
 	}
 	return out
 }
@@ -101,7 +112,7 @@ func (p *prober) code(body []byte, table lineTable, wanted func(file string) boo
 func (p *prober) appendProbe(b []byte, n int) []byte {
 	b = appendS(append(b, opI32Const), int64(^n))
 	b = append(b, opGlobalGet, goroutineGlobal, opI32Wrap, opGlobalGet, sp, opCall)
-	return appendU(b, uint64(p.imported["stop"]))
+	return appendU(b, p.stop)
 }
 
 // instructions returns a reader at the first instruction of a function.

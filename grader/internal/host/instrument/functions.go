@@ -1,0 +1,188 @@
+package instrument
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"slices"
+)
+
+// More offsets in the description of a function. Its tables, and then its data, follow functionTables.
+const (
+	functionArgs       = 8
+	functionStack      = 16
+	functionTableCount = 28
+	functionDataCount  = 43
+	functionTables     = 44
+
+	inlineTable = 2 // has the inlined call for each address
+	inlineData  = 3 // lists the inlined calls
+)
+
+// The description of an inlined call: see inlinedCall in package runtime.
+const (
+	inlinedName   = 4
+	inlinedParent = 8
+	inlinedSize   = 16
+)
+
+// maxInlined is more calls than Go inlines into each other.
+const maxInlined = 64
+
+// A PC is an address in a module's code, as on Go's stacks.
+type PC uint32
+
+const firstFunction = 0x1000
+
+// Function returns an index in Symbols.Functions. It may be out of range.
+func (pc PC) Function() int { return int(pc>>16) - firstFunction }
+
+// Start returns the first address of the same function.
+func (pc PC) Start() PC { return pc &^ (maxAddresses - 1) }
+
+// A Function is a function of a module.
+type Function struct {
+	Name      string   // as in stack traces
+	Files     []string // its own file, and those of inlined functions
+	Inlined   []string // the names of these functions
+	Args      int      // bytes of arguments and results
+	FrameSize uint32   // without the return address
+
+	at int // of its description; 0 if it has none
+}
+
+// A Call is a function at one of its lines.
+type Call struct {
+	Function string
+	Line
+}
+
+// Symbols describes the functions of a module.
+type Symbols struct {
+	Functions []Function
+
+	memory lineTable // all of the module's data
+	table  lineTable
+	data   int // the address from which the offsets of the functions' data count
+}
+
+// ReadSymbols returns the functions of a module that Go has compiled.
+func ReadSymbols(wasm []byte) (*Symbols, error) {
+	m, err := parse(wasm)
+	if err != nil {
+		return nil, err
+	}
+	s := new(Symbols)
+	for _, section := range m.sections {
+		if section.id == secData {
+			s.memory = initialMemory(section)
+		}
+	}
+	if s.table, err = lineTableIn(s.memory); err != nil {
+		return nil, err
+	}
+	described := s.table.functions(len(m.types))
+	for i := m.imports; i < m.imports+len(m.types); i++ {
+		s.Functions = append(s.Functions, Function{at: described[m.names[i]]})
+	}
+	if !s.findData() {
+		return nil, errors.New("the module has no table of inlined calls in a known format")
+	}
+	for i := range s.Functions {
+		if f := &s.Functions[i]; f.at > 0 {
+			s.describe(f)
+		}
+	}
+	return s, nil
+}
+
+func (s *Symbols) describe(f *Function) {
+	t := s.table
+	distinct := func(offset int) []int {
+		list := slices.Compact(t.values(offset, maxAddresses))
+		slices.Sort(list[min(1, len(list)):])
+		return slices.Compact(list)
+	}
+	f.Name, f.Args = s.name(t.number(f.at+functionName)), t.number(f.at+functionArgs)
+	for _, size := range distinct(t.number(f.at + functionStack)) {
+		f.FrameSize = max(f.FrameSize, uint32(size))
+	}
+	for _, file := range distinct(t.number(f.at + functionFiles)) {
+		f.Files = append(f.Files, t.file(f.at, file))
+	}
+	if table, calls, ok := s.inlining(f.at); ok {
+		for _, n := range distinct(table) {
+			if n >= 0 {
+				f.Inlined = append(f.Inlined, s.name(s.memory.number(calls+n*inlinedSize+inlinedName)))
+			}
+		}
+	}
+}
+
+func (s *Symbols) name(offset int) string { return s.table.text(s.table.number(tableNames) + offset) }
+
+// inlining returns the offset of a function's inlineTable and the address of its inlineData, if it has them.
+func (s *Symbols) inlining(f int) (table, calls int, ok bool) {
+	t := s.table
+	tables := t.number(f + functionTableCount)
+	if f == 0 || tables <= inlineTable || t.number(f+functionDataCount)&0xff <= inlineData {
+		return 0, 0, false
+	}
+	table = t.number(f + functionTables + 4*inlineTable)
+	return table, s.data + t.number(f+functionTables+4*(tables+inlineData)), table > 0
+}
+
+// findData sets s.data. It is a field of Go's moduledata, whose layout changes with each release. So this takes
+// the field with which all inlined calls have names.
+func (s *Symbols) findData() bool {
+	const fields = 80
+	header, names := len(s.memory)-len(s.table), s.table.number(tableNames)
+	start := binary.LittleEndian.AppendUint64(nil, uint64(header))
+	module := bytes.Index(s.memory, binary.LittleEndian.AppendUint64(start, uint64(header+names)))
+	lacksName := func(f Function) bool {
+		_, calls, ok := s.inlining(f.at)
+		name := s.memory.number(calls + inlinedName)
+		return ok && (name == 0 || s.name(name) == "" || s.name(name-1) != "")
+	}
+	for i := 0; module >= 0 && i < fields; i++ {
+		if s.data = s.memory.number(module + 8*i); !slices.ContainsFunc(s.Functions, lacksName) {
+			return true
+		}
+	}
+	return false
+}
+
+// At returns the function that contains an address, or nil.
+func (s *Symbols) At(pc PC) *Function {
+	if i := pc.Function(); i >= 0 && i < len(s.Functions) && s.Functions[i].at > 0 {
+		return &s.Functions[i]
+	}
+	return nil
+}
+
+// Calls returns the line at an address, and then the lines into which it was inlined.
+func (s *Symbols) Calls(pc PC) (list []Call) {
+	f, t := s.At(pc), s.table
+	if f == nil {
+		return nil
+	}
+	address := int(pc - pc.Start())
+	value := func(table int) int {
+		if values := t.values(table, min(address+1, maxAddresses)); address < len(values) {
+			return values[address]
+		}
+		return -1
+	}
+	table, calls, _ := s.inlining(f.at)
+	for range maxInlined {
+		line := Line{t.file(f.at, value(t.number(f.at+functionFiles))), value(t.number(f.at + functionLines))}
+		n := value(table)
+		if n < 0 {
+			return append(list, Call{f.Name, line})
+		}
+		call := calls + n*inlinedSize
+		list = append(list, Call{s.name(s.memory.number(call + inlinedName)), line})
+		address = s.memory.number(call + inlinedParent)
+	}
+	return list
+}

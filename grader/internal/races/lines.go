@@ -1,0 +1,137 @@
+package races
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+)
+
+// On WebAssembly, Go records the line of each call, but not of each load and store. These lie between two recorded
+// lines, with no call in between. So the line of an access is the one there that uses its variable in the same way.
+// If there are two, both are in the race.
+
+// An anchor is a recorded line next to an access.
+type anchor struct {
+	calls  []instrument.Call // the student's, the innermost first
+	before bool              // the access comes after it
+	inside string            // the library's function that was inlined there, or ""
+}
+
+// ownCalls returns the student's lines at an address, and the function that the first of them has inlined there.
+func (p *Program) ownCalls(pc instrument.PC) (calls []instrument.Call, inside string) {
+	for _, c := range p.symbols.Calls(pc) {
+		if p.isOwn(c.File) {
+			calls = append(calls, c)
+		} else if calls == nil {
+			inside = c.Function
+		}
+	}
+	return calls, inside
+}
+
+// maxAnchors limits the work for an access in a very long block.
+const maxAnchors = 32
+
+// anchors returns the lines after a load or a store, and then the one before it.
+func (p *Program) anchors(s *site) (list []anchor) {
+	add := func(pc instrument.PC, before bool) {
+		if calls, inside := p.ownCalls(pc); calls != nil {
+			list = append(list, anchor{calls, before, inside})
+		}
+	}
+	for pc := s.First; pc <= min(s.Last, s.First+maxAnchors); pc++ {
+		add(pc, false)
+	}
+	if s.First > s.First.Start() {
+		add(s.First-1, true)
+	}
+	return list
+}
+
+// A match is the mention that an access stands for.
+type match struct {
+	*mention
+	calls    []instrument.Call
+	distance int
+}
+
+// What makes a mention less likely, in lines of distance.
+const (
+	inCaller  = 4  // the anchor is in a function that was inlined into the mention's
+	unsure    = 6  // see fitsMaybe
+	wrongSide = 30 // the compiler has moved the access, or the line of a loop's head follows its body
+	inBranch  = 60 // the code at the anchor can run without it
+	tooFar    = 1 << 20
+)
+
+// find returns the mention of a target that is closest to the anchors. Its distance is tooFar if there is none.
+func (s *source) find(anchors []anchor, t *target, u use) match {
+	best := match{distance: tooFar}
+	for _, a := range anchors {
+		for depth, call := range a.calls {
+			for _, m := range s.mentionsAround(call.Line) {
+				f := s.fit(m, t, u)
+				if f == fitsNot {
+					continue
+				}
+				distance := s.distance(m, call.Line.Line, a.before) + depth*inCaller
+				if f == fitsMaybe {
+					distance += unsure
+				}
+				if distance < best.distance {
+					best = match{m, slices.Clone(a.calls[depth:]), distance}
+					best.calls[0].Line.Line = s.line(m.expr.Pos())
+				}
+			}
+		}
+	}
+	return best
+}
+
+// mentionsAround returns the mentions in the function that has a line. The first and the last line of a function
+// literal also belong to the function around it.
+func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
+	var functions []ast.Node
+	for _, n := range s.nodesAt(l) {
+		switch n.(type) {
+		case *ast.FuncDecl, *ast.FuncLit:
+			if s.line(n.Pos()) < l.Line && l.Line < s.line(n.End()) {
+				functions = nil
+			}
+			functions = append(functions, n)
+		}
+	}
+	mentions := s.files[l.File].mentions
+	for i := range mentions {
+		if slices.Contains(functions, mentions[i].function) {
+			list = append(list, &mentions[i])
+		}
+	}
+	return list
+}
+
+// distance says how far a mention is from an anchor's line.
+func (s *source) distance(m *mention, line int, before bool) int {
+	lines := line - s.line(m.expr.Pos())
+	if before {
+		lines = -lines
+	}
+	distance := max(lines, -lines)
+	if lines < 0 && !s.inSameExpression(m, line) {
+		distance += wrongSide
+	}
+	if before { // that line may be in another branch, so it says less
+		return distance + wrongSide/2
+	}
+	if !s.spans(m.block, line) {
+		distance += inBranch
+	}
+	return distance
+}
+
+// inSameExpression reports whether a mention's statement begins at a line or before it. A call has the line
+// of its parenthesis, although its arguments come first.
+func (s *source) inSameExpression(m *mention, line int) bool {
+	return s.line(m.statement.Pos()) <= line && line <= s.line(m.expr.Pos())
+}
