@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/outline"
 )
 
 // TypeChecker finds type errors without a compiler, for an editor. It keeps the types
@@ -124,6 +125,9 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 			return nil, err // it has been parsed before
 		}
 		removeTurns(f)
+		if !own && other == nil { // the kit
+			outline.DropImports(f, func(path string) bool { return r.packages[path] == nil })
+		}
 		files = append(files, f)
 	}
 	conf := gotypes.Config{

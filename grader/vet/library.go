@@ -12,6 +12,8 @@ import (
 	"path"
 	"strings"
 	"sync"
+
+	"github.com/raftlab/raftlab/grader/internal/outline"
 )
 
 // Library reads the types of the standard library from its source code, without the go command. It
@@ -62,6 +64,10 @@ func (l *Library) load(importPath string) (*types.Package, error) {
 	if err != nil {
 		delete(l.pkgs, importPath)
 		return nil, err
+	}
+	outline.DropHidden(files)
+	for _, f := range files {
+		outline.DropImports(f, func(string) bool { return true })
 	}
 	conf := types.Config{
 		Importer: loader{l}, IgnoreFuncBodies: true, FakeImportC: true, Sizes: types.SizesFor("gc", "wasm"),

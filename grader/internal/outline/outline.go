@@ -1,0 +1,110 @@
+// Package outline removes from a package's files what its importers can't see. A type checker then needs far fewer
+// other packages. Most importantly, it rarely needs package runtime.
+package outline
+
+import (
+	"go/ast"
+	"go/token"
+	"path"
+	"slices"
+	"strings"
+)
+
+// names calls see with each name in a node, except for those in the bodies of declared functions.
+func names(n ast.Node, see func(string)) {
+	if f, ok := n.(*ast.FuncDecl); ok {
+		n = &ast.FuncDecl{Recv: f.Recv, Name: f.Name, Type: f.Type}
+	}
+	for n := range ast.Preorder(n) {
+		if name, ok := n.(*ast.Ident); ok {
+			see(name.Name)
+		}
+	}
+}
+
+// declared returns the names that a declaration is needed for. For a method, that is its type.
+func declared(d ast.Decl) (list []string) {
+	add := func(name string) { list = append(list, name) }
+	switch d := d.(type) {
+	case *ast.FuncDecl:
+		if d.Recv.NumFields() == 0 {
+			return []string{d.Name.Name}
+		}
+		names(d.Recv.List[0].Type, add)
+	case *ast.GenDecl:
+		for _, spec := range d.Specs {
+			switch spec := spec.(type) {
+			case *ast.TypeSpec:
+				add(spec.Name.Name)
+			case *ast.ValueSpec:
+				for _, name := range spec.Names {
+					add(name.Name)
+				}
+			}
+		}
+	}
+	return slices.DeleteFunc(list, func(name string) bool { return name == "_" })
+}
+
+// DropHidden removes the declarations that no exported name depends on.
+func DropHidden(files []*ast.File) {
+	byName, needed := map[string][]ast.Decl{}, map[ast.Decl]bool{}
+	for _, f := range files {
+		for _, d := range f.Decls {
+			for _, name := range declared(d) {
+				byName[name] = append(byName[name], d)
+			}
+		}
+	}
+	var need func(name string)
+	need = func(name string) {
+		list := byName[name]
+		delete(byName, name)
+		for _, d := range list {
+			if !needed[d] {
+				needed[d] = true
+				names(d, need)
+			}
+		}
+	}
+	for name := range byName {
+		if ast.IsExported(name) {
+			need(name)
+		}
+	}
+	for _, f := range files {
+		f.Decls = slices.DeleteFunc(f.Decls, func(d ast.Decl) bool { return !needed[d] && !isImport(d) })
+	}
+}
+
+func isImport(d ast.Decl) bool {
+	g, ok := d.(*ast.GenDecl)
+	return ok && g.Tok == token.IMPORT
+}
+
+// DropImports removes the imports of the standard library that only the bodies of functions use.
+func DropImports(f *ast.File, isStandard func(path string) bool) {
+	used := map[string]bool{".": true}
+	for _, d := range f.Decls {
+		if !isImport(d) {
+			names(d, func(name string) { used[name] = true })
+		}
+	}
+	unused := func(s ast.Spec) bool {
+		spec := s.(*ast.ImportSpec)
+		imported := strings.Trim(spec.Path.Value, "\"`")
+		name := path.Base(strings.TrimSuffix(imported, "/v2"))
+		if spec.Name != nil {
+			name = spec.Name.Name
+		}
+		return isStandard(imported) && !used[name]
+	}
+	f.Decls = slices.DeleteFunc(f.Decls, func(d ast.Decl) bool {
+		if !isImport(d) {
+			return false
+		}
+		g := d.(*ast.GenDecl)
+		g.Specs = slices.DeleteFunc(g.Specs, unused)
+		return len(g.Specs) == 0
+	})
+}
