@@ -249,8 +249,8 @@ renamed: ## planted bugs keep their rule and line when RPCs and fields have mean
 	$(ACCEPTANCE) -v -run '^TestRenamedBugs' -soak -bugs '$(BUGS)' -share $(SHARE)
 
 .PHONY: combinations
-combinations: ## every test in each course year with the race detector, and with recorded variables for each bug
-	$(ACCEPTANCE) -v -run '^Test(RaceCheckOfCourses|RecordingChangesNoRun)$$' -soak
+combinations: ## every test of each valid program with the race detector, and with recorded variables for each bug
+	$(ACCEPTANCE) -v -run '^Test(ValidProgramsHaveNoRaces|RecordingChangesNoRun)$$' -soak
 
 .PHONY: hunts
 hunts: ## grade hunt finds planted bugs, and nothing in correct servers

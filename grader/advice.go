@@ -45,7 +45,7 @@ func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 func millions(fuel int64) float64 { return float64(fuel) / 1e6 }
 
 // EnforceAdvice returns a test's result for a course in which advice counts. If t has passed with
-// advice, that is a copy that has failed. Its runs stay as they are.
+// advice or a data race, that is a copy that has failed. Its runs stay as they are.
 func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	for _, run := range t.Runs {
 		i := slices.IndexFunc(run.Budgets, wasteful)
@@ -63,5 +63,5 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 		}
 		return &failed
 	}
-	return t
+	return enforceRaces(t)
 }

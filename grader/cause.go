@@ -182,12 +182,16 @@ func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
 	return known
 }
 
-// WithoutLines returns the result without the lines of its causes, for a course that withholds them.
+// WithoutLines returns the result without the lines of its causes and races, for a course that withholds them.
 func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
 	out.Runs = slices.Clone(t.Runs)
 	for i := range out.Runs {
 		out.Runs[i].Causes = nil
+	}
+	out.Races = nil
+	for _, r := range t.Races {
+		out.Races = append(out.Races, r.WithoutLines())
 	}
 	if t.Failure == nil || t.Failure.Cause == nil {
 		return &out

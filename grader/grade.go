@@ -35,7 +35,7 @@ func (o Options) progress(p Progress) {
 
 // Progress says how far the work is.
 type Progress struct {
-	// Stage is a build.Stage, StageTest, StageHunt or StageShrink.
+	// Stage is a build.Stage, StageTest, StageRaces, StageHunt or StageShrink.
 	Stage string
 	Done  int // runs
 	Total int // runs; 0 while unknown
@@ -49,6 +49,7 @@ type Progress struct {
 // Stages of Progress after the build.
 const (
 	StageTest   = "test"
+	StageRaces  = "races"
 	StageHunt   = "hunt"
 	StageShrink = "shrink"
 )

@@ -58,10 +58,22 @@ type Result struct {
 	Further []TestResult `json:"further,omitzero"`
 	// Unread says which messages could not be read, and which checks were therefore off. It affects no points.
 	Unread []i18n.Text `json:"unread,omitempty"`
+	// RacesUnchecked says why FindRaces was off for all or a part of its runs.
+	RacesUnchecked i18n.Text `json:"racesUnchecked,omitzero"`
+	// Vet has what grade vet has found in a program that passes, except for what a data race already shows.
+	Vet []VetFinding `json:"vet,omitempty"`
 	// Hash is the SHA-256 over the trace hashes of all runs, in order.
 	Hash string `json:"hash"`
 
 	Timing Timing `json:"timing"`
+}
+
+// A VetFinding is a probable mistake in the code. It affects no points.
+type VetFinding struct {
+	Check   string    `json:"check"`
+	File    string    `json:"file"`
+	Line    int       `json:"line"`
+	Message i18n.Text `json:"message"`
 }
 
 // SkippedFile is a file that was not compiled, and why.
@@ -114,6 +126,8 @@ type TestResult struct {
 	InCourse *bool `json:"inCourse,omitempty"`
 	// Failure is that of the first failing run.
 	Failure *Failure `json:"failure,omitempty"`
+	// Races has a data race of the first run for each variable. Only FindRaces sets it, for a few tests.
+	Races []Race `json:"races,omitempty"`
 }
 
 // RunResult is one run of one test with one seed.

@@ -175,3 +175,13 @@ func (c *cli) endOfRun(out *grader.Outcome) {
 	}
 	c.print("\nThe run has ended, and the test passes.\n", "\n运行结束，测试通过。\n")
 }
+
+// mayRunNatively returns an error on CI systems, where code often comes from others, unless the user
+// trusts it. command is for the message.
+func mayRunNatively(command string, trust bool) error {
+	if ci := os.Getenv("CI"); ci == "" || ci == "false" || ci == "0" || trust {
+		return nil
+	}
+	return i18n.Errorf("%s runs code without a sandbox, and this is a CI system (CI is set). If you trust the code, add --trust-native",
+		"%s 不用沙箱就运行代码，而这里是 CI 系统（设置了 CI）。如果你信任这份代码，请加上 --trust-native", command)
+}

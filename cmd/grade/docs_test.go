@@ -329,6 +329,9 @@ func TestGuidesAreComplete(t *testing.T) {
 
 // plant writes a correct server with a planted bug: grade's guides show what it says.
 func plant(dir, name string) error {
+	if name == "none" {
+		return os.CopyFS(dir, os.DirFS(filepath.Join(repository, "grader/testdata/correct")))
+	}
 	bugs, err := corpus.Load(os.DirFS(filepath.Join(repository, "grader/testdata/bugs")))
 	if err != nil {
 		return err

@@ -149,7 +149,7 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 	if err != nil {
 		return err
 	}
-	f.show.Replay = g.replay
+	f.show.Replay, f.show.WithFlags = g.replay, g.withFlags
 	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
 	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
 	run := c.start(f.show)
@@ -181,8 +181,10 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 		return noVerdict{err}
 	}
 
-	res, hidden := g.shown(res)
-	run.Result(res)
+	res, hidden, err := c.showResult(ctx, g, program, res, f.show, run)
+	if err != nil {
+		return noVerdict{err}
+	}
 	if hidden > 0 {
 		fmt.Fprint(c.humanOutput(), c.tr("Tests that are hidden until the deadline: %d\n",
 			"截止时间之后才显示的测试：%d 项\n", hidden))

@@ -35,7 +35,7 @@ func (c *cli) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints i
 	if err != nil {
 		return false, nil
 	}
-	program.Close()
+	defer program.Close()
 
 	r := c.stepReport(g.source.Dir, n, res, c.styled(c.stdout, f.show), hints)
 	fmt.Fprintln(c.stdout, r.head())
@@ -47,10 +47,16 @@ func (c *cli) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints i
 	} else {
 		r.unsolved(c.stdout)
 	}
-	fmt.Fprintln(c.stdout)
-	if solved == len(steps.All()) {
+	if solved == len(steps.All()) { // the ordinary report has the races
+		fmt.Fprintln(c.stdout)
 		return false, nil
 	}
+	if err := grader.FindRaces(ctx, program, res, check.options(run)); err != nil {
+		return true, noVerdict{err}
+	}
+	r.raced, r.options.WithFlags = res.Races(), check.withFlags
+	r.races(c.stdout)
+	fmt.Fprintln(c.stdout)
 
 	run = c.startQuietly()
 	failed, err := g.firstFailedPart(ctx, n, exams, run)

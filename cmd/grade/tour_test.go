@@ -26,7 +26,6 @@ func tour() []string {
 
 // notInTour has the commands that only make test-all runs, with the reason.
 var notInTour = map[string]string{
-	"grade race":         "compiles Go's library again, with the race detector",
 	"grade batch worker": "needs the NATS server, which takes long to compile",
 }
 

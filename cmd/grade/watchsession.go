@@ -116,15 +116,37 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 	r := g.gradeAndExplain(ctx, step, verbose, run)
 	r.step, r.retried = step, only != nil
-	program, res, err := r.program, r.res, r.err
+	// All tests follow those that pass again.
+	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
+	later := warns && (step > 0 || g.warnsLater(r.res, verbose))
+	if warns && !later {
+		if r.err = g.findWarnings(ctx, r.program, r.res, run); r.err != nil {
+			r.program.Close()
+		}
+	}
+	res, err := r.res, r.err
 	run.Stop()
 	if cause := report.CauseOf(err); err != nil && (ctx.Err() != nil || cause != report.Build && cause != report.Usage) {
 		return nil, noVerdict{err}
 	}
 
+	if s.show(r); err != nil {
+		return nil, nil
+	}
+	if later {
+		res = s.addRaces(ctx, &g, r)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if res != nil && step == 0 {
+	return res, c.keepFailures(ctx, r.program, res, s.f)
+}
+
+// show replaces the last result.
+func (s *watchSession) show(r watchResult) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c, res, err := s.c, r.res, r.err
+	if res != nil && r.step == 0 {
 		if r.change = s.seen.Add(res); r.retried {
 			r.change.From = r.change.To // the points of these tests aren't the grade
 		}
@@ -138,10 +160,6 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	case err != nil:
 		c.stdout.Write(report.ErrorJSON(err))
 	}
-	if err != nil {
-		return nil, nil
-	}
-	return res, c.keepFailures(ctx, program, res, s.f)
 }
 
 // showCause replaces the report of earlier code by the first cause in this one.
@@ -195,7 +213,7 @@ func (s *watchSession) say(what event, n int) {
 func (s *watchSession) options() report.Options {
 	o := s.c.styled(s.stdout, s.f.show)
 	o.Hints += s.last.hints
-	o.WholeParts = s.g.spec.Match == nil
+	o.WholeParts, o.WithFlags = s.g.spec.Match == nil, s.g.withFlags
 	return o
 }
 
@@ -214,13 +232,16 @@ func (s *watchSession) text() string {
 		s.last.change.Write(&b, s.options())
 		if s.f.show.Verbose {
 			r.Failure(t)
+			r.Races(s.last.res.Races())
 		} else {
 			r.Brief(t)
 		}
 		fmt.Fprintf(&b, "\n  %s\n", s.headline())
+		r.RaceNote(s.last.res)
 	case s.last.res != nil && !s.last.retried:
 		s.last.change.Write(&b, s.options())
 		r.Result(s.last.res)
+		r.RaceNote(s.last.res)
 		if next := s.nextPart(); next != "" {
 			b.WriteString(s.c.tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
 		}

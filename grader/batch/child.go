@@ -183,6 +183,12 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 	finding.Add(ctx, lab, src, res)
+	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
+		return nil, err
+	}
+	if res.Status == grader.Passed {
+		finding.AddAll(ctx, lab, src, res)
+	}
 	if err := reply.inspect(ctx, program, res, j.Player); err != nil || !j.Player {
 		return res, err
 	}

@@ -136,6 +136,9 @@ func (g *Grade) text(v view) []byte {
 	r := report.New(&b, o)
 	shown, hidden := g.shown(v.secret)
 	r.Result(shown)
+	if shown.Status == grader.Failed { // otherwise the report has them
+		r.Races(shown.Races())
+	}
 	if hidden > 0 {
 		b.WriteString("\n" + i18n.Sprintf(
 			"%d tests are hidden until the deadline. Their points are already included.",
@@ -212,6 +215,9 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 	res := *g.record.Result
 	res.Parts, res.Points, res.Max = nil, 0, 0
 	res.Status, res.Further = grader.Passed, g.shownFurther(secret)
+	if g.hideLines {
+		res.Vet = nil
+	}
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
 		grades[t.Part+"/"+t.Name] = t
@@ -233,7 +239,7 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 				inCourse = new(true)
 			}
 			if tg.FullMarks {
-				t.Status, t.Failure = grader.Passed, nil
+				t.Status, t.Failure, t.Races = grader.Passed, nil, nil
 			} else {
 				t = *tg.result
 			}

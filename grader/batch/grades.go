@@ -38,6 +38,8 @@ type Grade struct {
 
 	// further has the tests that are only advice. It is nil if further tests count.
 	further []TestGrade
+	// hideLines is the setting of the course.
+	hideLines bool
 
 	student  *roll.Student
 	attempt  *roll.Attempt // the one that Entry describes, or nil
@@ -100,7 +102,7 @@ type TestGrade struct {
 
 // score gives the tests of a record the course's points.
 func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
-	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab}
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
 	results := make(map[string]*grader.TestResult)
 	if r.Result != nil {
 		g.Hash = r.Result.Hash

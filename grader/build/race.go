@@ -16,19 +16,21 @@ import (
 )
 
 var raceMemory = i18n.New(
-	"It needs memory at fixed addresses. Outside of a container, try: setarch -R grade race",
-	"它需要固定地址的内存。在容器之外，请试试：setarch -R grade race")
+	"It needs memory at fixed addresses. Outside of a container, try: setarch -R COMMAND",
+	"它需要固定地址的内存。在容器之外，请试试：setarch -R COMMAND")
 
 var raceNeeds = i18n.New(
-	"grade race needs a C compiler for cgo: on Debian and Ubuntu apt install gcc, "+
+	"Go's race detector needs a C compiler for cgo: on Debian and Ubuntu apt install gcc, "+
 		"on Fedora dnf install gcc, on macOS xcode-select --install.",
-	"grade race 需要供 cgo 使用的 C 编译器：Debian 和 Ubuntu 用 apt install gcc，"+
+	"Go 的竞争检测器需要供 cgo 使用的 C 编译器：Debian 和 Ubuntu 用 apt install gcc，"+
 		"Fedora 用 dnf install gcc，macOS 用 xcode-select --install。")
 
 // Race compiles a student's folder to a Native. That runs with all rights of the user,
 // so use it only for trusted code. The error is a *submission.Error. Its kind is
 // Toolchain if Go doesn't work on this machine, and Detector if only the race detector
 // doesn't.
+//
+// grade itself finds races in the sandbox, and doesn't use this build.
 func Race(ctx context.Context, src submission.Source, o Options) (*Native, error) {
 	o.defaults()
 	tc, err := findGo(ctx, &o)
@@ -37,15 +39,15 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 	}
 	if runtime.GOOS == "windows" {
 		return nil, fail(submission.Detector, nil, i18n.New(
-			"grade race doesn't run on Windows",
-			"grade race 不能在 Windows 上运行"), i18n.New(
+			"a native build with the race detector doesn't run on Windows",
+			"带竞争检测器的本机程序不能在 Windows 上运行"), i18n.New(
 			"Run it on Linux or macOS, or in WSL.",
 			"请在 Linux、macOS 或 WSL 中运行。"))
 	}
 	if submission.GoMinor(tc.version) < 25 {
 		return nil, fail(submission.Detector, nil, i18n.Sprintf(
-			"%s is too old for grade race",
-			"%s 版本过旧，无法运行 grade race", tc.version), install)
+			"%s is too old for a native build with the race detector",
+			"%s 版本过旧，无法构建带竞争检测器的本机程序", tc.version), install)
 	}
 	cc := strings.Fields(os.Getenv("CC"))
 	if len(cc) == 0 {

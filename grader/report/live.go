@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // LiveProgress shows the progress of a grading in one line, which it redraws on a terminal.
@@ -162,6 +163,8 @@ func (r *Report) phase(p grader.Progress) string {
 		return r.m.phaseCompile
 	case grader.StageTest:
 		return r.m.phaseTest
+	case grader.StageRaces:
+		return r.in(i18n.New("looking for data races", "查找数据竞争"))
 	case grader.StageHunt:
 		return r.m.phaseHunt
 	case grader.StageShrink:

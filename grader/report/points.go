@@ -38,6 +38,7 @@ func (r *Report) Result(res *grader.Result) {
 	if r.o.Verbose {
 		r.unread(res, groups)
 	}
+	r.warnings(res)
 	r.advice(res)
 	r.points(res)
 	r.remarks(res)
@@ -281,6 +282,7 @@ func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
 	switch res.Status {
 	case grader.Passed:
 		r.printf("  %s%s\n", r.p.good(fmt.Sprintf(r.m.allPassed, number(res.Points), number(res.Max))), took)
+		r.raceReminder(res)
 		return
 	case grader.Failed:
 		r.printf("  %s%s\n", r.p.bad(r.failed(res)), took)

@@ -33,6 +33,8 @@ type Options struct {
 	// Replay, if not nil, returns the command that repeats a test's first failing run.
 	// Otherwise, the report shows the command in the Failure.
 	Replay func(*grader.TestResult) string
+	// WithFlags, if not nil, adds the lab and the folder to a command such as grade race.
+	WithFlags func(command string) string
 }
 
 // A Report writes to one place, in one language and style.

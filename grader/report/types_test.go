@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/editor"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/races"
 	"github.com/raftlab/raftlab/grader/internal/stage"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
@@ -38,6 +39,8 @@ func TestPageTypes(t *testing.T) {
 			reflect.TypeFor[editor.Place]():     "CodePlace",
 			reflect.TypeFor[check.Operation]():  "ClientOperation",
 			reflect.TypeFor[diagnosis.Line]():   "CauseLine",
+			reflect.TypeFor[races.Place]():      "RacePlace",
+			reflect.TypeFor[races.Lock]():       "HeldLock",
 			reflect.TypeFor[labList]():          "Lab",
 			reflect.TypeFor[grader.Variables](): "VariablesInfo",
 			reflect.TypeFor[[]any]():            "Plain[]",

@@ -73,6 +73,7 @@ func (ld *loader) extend(name string) error {
 	if len(l.Packages) == 0 {
 		l.Packages, l.Service, l.Adapters = base.Packages, base.Service, base.Adapters
 		l.First = append(l.First, base.First...)
+		l.Races = append(l.Races, base.Races...)
 		l.workPerFollower = l.workPerFollower || base.workPerFollower
 	}
 	return nil
@@ -82,7 +83,7 @@ func (ld *loader) labCall(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	var title textValue
-	var parts, packages, drop, first starlark.Value
+	var parts, packages, drop, first, races starlark.Value
 	var points *starlark.Dict
 	extends, service := "", "" // the second is the old name
 	l := ld.lab
@@ -90,7 +91,8 @@ func (ld *loader) labCall(
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
 		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first,
-		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile); err != nil {
+		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile,
+		"races?", &races); err != nil {
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)
@@ -99,6 +101,9 @@ func (ld *loader) labCall(
 		return nil, err
 	}
 	if l.First, err = stringList("first", first); err != nil {
+		return nil, err
+	}
+	if l.Races, err = stringList("races", races); err != nil {
 		return nil, err
 	}
 	if ld.points, err = pointsByName(points); err != nil {

@@ -42,6 +42,8 @@ type Lab struct {
 	StrikeFile string
 	// First lists the tests that run before the others, as part/test. No verdict depends on it.
 	First []string
+	// Races lists the parts and tests that a grading repeats to find data races.
+	Races []string
 
 	sources         map[string][]string // file -> lines
 	workPerFollower bool                // see Test.WorkLimit

@@ -23,8 +23,7 @@ const (
 	TooSlow Kind = "too slow"
 	// Toolchain: Go is missing on this machine, too old, or broken.
 	Toolchain Kind = "toolchain"
-	// Detector: Go works, but its race detector doesn't. It needs cgo, a C compiler,
-	// and a supported system and release.
+	// Detector: Go works, but the race detector doesn't work with this release or on this machine.
 	Detector Kind = "detector"
 	// Internal: a bug in the grader, or a problem with this machine.
 	Internal Kind = "internal"

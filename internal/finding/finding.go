@@ -1,4 +1,4 @@
-// Package finding adds a finding of vet to the failure that it explains, for the command and for batches.
+// Package finding adds a finding of vet to the failure or the data race that it explains, or to a passing result.
 // No verdict depends on it.
 package finding
 

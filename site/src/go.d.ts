@@ -198,6 +198,44 @@ export interface RunResult {
   causes?: Cause[];
 }
 
+export interface RacePlace {
+  file: string;
+  line: number;
+  func?: string;
+}
+
+export interface HeldLock {
+  name: string;
+  reading?: boolean;
+}
+
+export interface Access {
+  write: boolean;
+  at: RacePlace;
+  near?: boolean;
+  text: string;
+  in?: string;
+  stack: RacePlace[];
+  entry: string;
+  started?: RacePlace;
+  locks?: HeldLock[];
+  what: Text;
+}
+
+export interface Race {
+  variable: string;
+  declared?: RacePlace;
+  accesses?: [Access, Access];
+  others?: RacePlace[];
+  advice: Text;
+  shared?: RacePlace[];
+  test: string;
+  seed: number;
+  server: number;
+  client: number;
+  time: number;
+}
+
 export interface TestResult {
   name: string;
   part: string;
@@ -209,6 +247,7 @@ export interface TestResult {
   skippedRuns?: number;
   inCourse?: boolean;
   failure?: Failure;
+  races?: Race[];
 }
 
 export interface PartResult {
@@ -221,6 +260,13 @@ export interface PartResult {
   points: number;
   max: number;
   tests: TestResult[];
+}
+
+export interface VetFinding {
+  check: string;
+  file: string;
+  line: number;
+  message: Text;
 }
 
 export interface Timing {
@@ -252,6 +298,8 @@ export interface Result {
   parts: PartResult[];
   further?: TestResult[];
   unread?: Text[];
+  racesUnchecked?: Text;
+  vet?: VetFinding[];
   hash: string;
   timing: Timing;
 }

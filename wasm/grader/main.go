@@ -62,6 +62,7 @@ func main() {
 		"result":  call(a.result),
 		"cause":   call(a.cause),
 		"review":  call(a.review),
+		"races":   call(a.races),
 		"hunt":    call(a.hunt),
 		"decoded": call(decoded),
 		"stage":   call(a.onStage),

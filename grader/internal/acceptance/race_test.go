@@ -1,57 +1,162 @@
 package acceptance
 
 import (
-	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/race"
-	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/labs"
 )
 
-// Correct checkouts of the MIT course's years run natively, and have no race: a
-// run there has the timers and the go line of its year. The years share the lab's tests. With -soak, each runs all.
-func TestRaceCheckOfCourses(t *testing.T) {
+// defaultRaces returns a result with the races that a default grading finds. It skips the grading itself.
+func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
+	runs, err := p.Runs(grader.Spec{Seed: *firstFlag})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var outcomes []*grader.Outcome
+	for _, r := range runs {
+		outcomes = append(outcomes, &grader.Outcome{Run: grader.RunResult{Seed: r.Seed, Status: grader.Passed}})
+	}
+	res, err := p.Verdict(grader.Spec{Seed: *firstFlag}, outcomes)
+	if err == nil {
+		err = grader.FindRaces(t.Context(), p, res, grader.Options{Workers: workers})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return res
+}
+
+// A plantedRace has edits like a bug. Its head names the lab and the variable, and quotes from the first and the second
+// line of the report. A bar separates alternatives.
+type plantedRace struct {
+	corpus.Bug
+	head map[string]string
+}
+
+func readRace(t *testing.T, file string) plantedRace {
+	a, err := txtar.ParseFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := plantedRace{head: map[string]string{}}
+	for line := range strings.Lines(string(a.Comment)) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
+		r.head[key] = value
+	}
+	if r.head["first"] == "" || r.head["second"] == "" || len(a.Files)%3 != 0 {
+		t.Fatalf("%s: want the lines first: and second:, and edits", file)
+	}
+	for e := range slices.Chunk(a.Files, 3) {
+		r.Edits = append(r.Edits, corpus.Edit{File: strings.TrimSpace(string(e[0].Data)), Old: string(e[1].Data), New: string(e[2].Data)})
+	}
+	return r
+}
+
+func (r plantedRace) build(t *testing.T) *grader.Program {
+	base := correctKV
+	if r.head["lab"] == "kvraft" {
+		base = checkout("kvraft2024")
+	}
+	files, err := r.Apply(base(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return setup{Dir: ".", Files: files, Lab: labNamed(t, r.head["lab"]).Files()}.mustBuild(t)
+}
+
+func (r plantedRace) is(found grader.Race) bool {
+	for i, key := range []string{"first", "second"} {
+		a := found.Accesses[i]
+		if a.Near || !slices.ContainsFunc(strings.Split(r.head[key], "|"), func(s string) bool { return strings.Contains(a.Text, s) }) {
+			return false
+		}
+	}
+	return found.Variable == r.head["variable"]
+}
+
+func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 	tier.Long(t)
-	t.Parallel()
-	check := func(name string, s setup, share, shares int) {
-		t.Run(name, func(t *testing.T) {
-			lab := s.lab(t)
-			var tests []string
-			for _, part := range lab.Parts {
-				for i, x := range part.Tests {
-					if *soakFlag || i%shares == share {
-						tests = append(tests, x.Names()[0])
-					}
-				}
-			}
-			spec := grader.Spec{Match: regexp.MustCompile("^(" + strings.Join(tests, "|") + ")$")}
-			r, err := race.Run(t.Context(), lab, submission.Source{Dir: s.Dir}, spec, grader.Options{})
-			var be *submission.Error
-			switch {
-			case errors.As(err, &be) && be.Kind == submission.Detector:
-				t.Skipf("no race check on this machine: %v", err)
-			case err != nil:
-				t.Fatal(err)
-			}
-			t.Logf("%d runs of %d tests: %d races, %d runs failed", r.Runs, r.Tests, len(r.Races), len(r.Failed))
-			for _, x := range r.Races {
-				t.Errorf("a false race: %s", x.Report)
-			}
-			if r.Runs == 0 || len(r.Failed) > 0 {
-				t.Errorf("of %d runs these failed natively: %v", r.Runs, r.Failed)
+	files, _ := filepath.Glob("testdata/races*/*.txtar")
+	if len(files) == 0 {
+		t.Fatal("there is no planted race")
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
+			t.Parallel()
+			planted := readRace(t, file)
+			if found := defaultRaces(t, planted.build(t), 1).Races(); !slices.ContainsFunc(found, planted.is) {
+				t.Errorf("want %v, got %+v", planted.head, found)
 			}
 		})
 	}
-	years := []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"}
-	for i, name := range years {
-		check("raft "+name, setup{Dir: readYear(t, name).lay(t)}, i, len(years))
+}
+
+func TestRacesDoNotDependOnWorkers(t *testing.T) {
+	p := readRace(t, "testdata/races/getstate-without-lock.txtar").build(t)
+	one := defaultRaces(t, p, 1)
+	if !reflect.DeepEqual(one, defaultRaces(t, p, 3)) {
+		t.Error("three workers have found other races than one")
 	}
-	years = []string{"2022", "2024", "2025", "2026"}
-	for i, name := range years {
-		check("kvraft "+name, setup{Dir: kvraftYear(t, name).lay(t), Lab: labNamed(t, "kvraft").Files()}, i, len(years))
+	want := one.Races()[0]
+	spec := grader.Spec{Match: regexp.MustCompile("^" + want.Test + "$"), Seed: want.Seed, Seeds: 1}
+	if again, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{}); err != nil || !slices.ContainsFunc(again[0].Races, want.SameLines) {
+		t.Errorf("%s has not repeated the race: %v", want.Command(), err)
+	}
+}
+
+// Each correct or unfinished program runs the tests of a default check. With -soak, it runs all tests.
+func TestValidProgramsHaveNoRaces(t *testing.T) {
+	tier.Long(t)
+	valid := slices.DeleteFunc(fixtures(t), func(f fixture) bool { return f.bug != nil })
+	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
+		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS { return os.DirFS(readYear(t, year).lay(t)) }})
+	}
+	valid = append(valid, fixture{name: "json-before-the-lock", files: folder("correct").with(
+		`(?s)\t"slices"(.*\) AppendEntries\([^\n]*\n)`, "\t\"encoding/json\"\n$0\tjson.Marshal(args)\n")})
+
+	for _, f := range selected(t, valid, func(f fixture) string { return f.name }) {
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
+			res := defaultRaces(t, p, 1)
+			if found := res.Races(); found != nil || !res.RacesUnchecked.IsZero() {
+				t.Errorf("%+v %s", found, res.RacesUnchecked)
+			}
+			if !*soakFlag {
+				return
+			}
+			runs, err := grader.CheckRaces(t.Context(), p, grader.Spec{Seed: *firstFlag, Seeds: 1}, grader.Options{Workers: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, r := range runs {
+				if r.Races != nil || r.Cut {
+					t.Errorf("%+v", r)
+				}
+			}
+		})
+	}
+}
+
+func TestLabsListTheirOwnTestsForRaces(t *testing.T) {
+	for _, name := range labs.Names {
+		lab := labNamed(t, name)
+		for _, test := range lab.Races {
+			if err := (grader.Spec{Match: regexp.MustCompile("^" + test + "$")}).Check(lab); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
 	}
 }

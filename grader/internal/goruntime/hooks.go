@@ -36,8 +36,9 @@ const (
 	EarlyFree = "runtime.freegc"
 	// TimerFunc starts the goroutines of time.AfterFunc.
 	TimerFunc = "time.goFunc"
-	// MapGroup is the first field of the structs that hold a map's elements.
-	MapGroup = "ctrl"
+	// MapGroup and Closure are the first fields of the structs that hold a map's elements and a function's variables.
+	MapGroup = "ctrl,"
+	Closure  = "F,X0"
 )
 
 // A Hook is a function without which package races would see races that don't exist.

@@ -49,7 +49,7 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 	if !o.inServer {
 		o = sides[1].objects[c.address]
 	}
-	if slices.ContainsFunc(o.path, p.isMapGroup) { // the map itself has the same race
+	if slices.ContainsFunc(o.path, p.isHidden) {
 		return r, false
 	}
 
@@ -64,8 +64,10 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 	return r, true
 }
 
-func (p *Program) isMapGroup(f field) bool {
-	return strings.HasPrefix(f.shape, goruntime.MapGroup+",") && !p.source().declares(f.shape)
+// isHidden reports whether a field is inside a map or a function value. Then that value has a race too.
+func (p *Program) isHidden(f field) bool {
+	isGos := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
+	return isGos && !p.source().declares(f.shape)
 }
 
 // access describes a side. It reports false if none of the student's lines has led to it.

@@ -33,18 +33,24 @@ func (p *Program) ownCalls(pc instrument.PC) (calls []instrument.Call, inside st
 // maxAnchors limits the work for an access in a very long block.
 const maxAnchors = 32
 
-// anchors returns the lines after a load or a store, and then the one before it.
+// anchorsBefore reaches back over the check of an index, because Go delays a load until its value is used.
+const anchorsBefore = 3
+
+// anchors returns the lines after a load or a store, and then those before it.
 func (p *Program) anchors(s *site) (list []anchor) {
 	add := func(pc instrument.PC, before bool) {
 		if calls, inside := p.ownCalls(pc); calls != nil {
+			if pc+1 < s.First { // that function has ended
+				inside = ""
+			}
 			list = append(list, anchor{calls, before, inside})
 		}
 	}
 	for pc := s.First; pc <= min(s.Last, s.First+maxAnchors); pc++ {
 		add(pc, false)
 	}
-	if s.First > s.First.Start() {
-		add(s.First-1, true)
+	for pc := s.First - 1; pc >= max(s.First.Start(), s.First-anchorsBefore); pc-- {
+		add(pc, true)
 	}
 	return list
 }

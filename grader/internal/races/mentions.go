@@ -116,6 +116,7 @@ type target struct {
 	fields  []field        // that contain it
 	element bool           // it is in an element of a slice, an array or a map
 	holders []string       // the names of the variables that lead to it
+	owners  []string       // the shapes of the structs that have them
 	names   []types.Object // the variables that may contain it
 }
 
@@ -129,10 +130,7 @@ const (
 )
 
 func (s *source) fit(m *mention, t *target, u use) fit {
-	through := fitsMaybe
-	if name := nameIn(m.expr); name != nil && slices.Contains(t.holders, name.Name) {
-		through = fitsSurely
-	}
+	through := s.leadsTo(nameIn(m.expr), t)
 	if t.element && m.elements&u != 0 {
 		return through
 	}
@@ -145,7 +143,7 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 			return fitsSurely
 		}
 	case *ast.SelectorExpr:
-		if s.isField(e.Sel, t) {
+		if s.isField(e.Sel, t) && !(t.element && s.isCopy(e.X)) {
 			return fitsSurely
 		}
 		// The fields of a package's variable are unknown.
@@ -175,6 +173,25 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 	return fitsNot
 }
 
+// leadsTo says whether a slice, a map or a pointer with this name leads to the target. name may be nil.
+func (s *source) leadsTo(name *ast.Ident, t *target) fit {
+	if name == nil {
+		return fitsMaybe
+	}
+	if slices.Contains(t.holders, name.Name) {
+		return fitsSurely
+	}
+	if shape, isField := s.shapes[s.info.Uses[name]]; isField && slices.Contains(t.owners, shape) {
+		return fitsNot // another field of the same server
+	}
+	if list, ok := s.typeOf(name).(*types.Slice); ok && t.fields != nil {
+		if number, ok := list.Elem().Underlying().(*types.Basic); ok && number.Kind() != types.Invalid {
+			return fitsNot
+		}
+	}
+	return fitsMaybe
+}
+
 func (t *target) isIn(shape string) bool {
 	return slices.ContainsFunc(t.fields, func(f field) bool { return f.shape == shape })
 }
@@ -183,6 +200,16 @@ func (t *target) isIn(shape string) bool {
 func (s *source) isField(name *ast.Ident, t *target) bool {
 	shape, known := s.shapes[s.info.Uses[name]]
 	return slices.ContainsFunc(t.fields, func(f field) bool { return f.name == name.Name && (!known || f.shape == shape) })
+}
+
+// isCopy reports whether an expression is a struct in a variable or in a result, and so not in a slice.
+func (s *source) isCopy(e ast.Expr) bool {
+	_, isStruct := s.typeOf(e).(*types.Struct)
+	switch e.(type) {
+	case *ast.Ident, *ast.CallExpr:
+		return isStruct
+	}
+	return false
 }
 
 // pointsTo reports whether a variable only leads to the target, and doesn't contain it.

@@ -55,7 +55,7 @@ func (s *source) targetOf(o object) *target {
 		case i >= o.direct:
 			t.fields = append(t.fields, f)
 		}
-		t.holders = append(t.holders, f.name)
+		t.holders, t.owners = append(t.holders, f.name), append(t.owners, f.shape)
 	}
 	return t
 }

@@ -154,9 +154,10 @@ func (s *source) lockAt(l instrument.Line) string {
 
 // assignedAt returns the variables that a line declares or sets. One of them gets the memory that the line allocates.
 func (s *source) assignedAt(l instrument.Line) (list []ast.Expr) {
-	add := func(names []*ast.Ident) {
+	var parameters []ast.Expr // they come last, because few are in the heap
+	add := func(to *[]ast.Expr, names []*ast.Ident) {
 		for _, name := range names {
-			list = append(list, name)
+			*to = append(*to, name)
 		}
 	}
 	for _, n := range s.nodesAt(l) {
@@ -171,11 +172,12 @@ func (s *source) assignedAt(l instrument.Line) (list []ast.Expr) {
 		case *ast.KeyValueExpr:
 			list = append(list, n.Key)
 		case *ast.ValueSpec:
-			add(n.Names)
+			add(&list, n.Names)
 		case *ast.Field:
-			add(n.Names)
+			add(&parameters, n.Names)
 		}
 	}
+	list = append(list, parameters...)
 	return slices.DeleteFunc(list, func(e ast.Expr) bool { return nameIn(e) == nil || nameIn(e).Name == "_" })
 }
 

@@ -48,7 +48,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 	}
 	m := messagesIn(s.Lang)
 	g := gradescope{
-		Score: s.Final, Output: block(s.heading() + s.furtherAdvice()), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
+		Score: s.Final, Output: block(s.heading() + s.furtherAdvice() + strings.TrimRight("\n"+s.races(), "\n")), OutputFormat: "text", TestOutputFormat: "text", TestNameFormat: "text",
 		Visibility: "visible", StdoutVisibility: "hidden", ExtraData: map[string]string{}, Tests: []gradescopeTest{},
 	}
 	for _, f := range s.Facts {

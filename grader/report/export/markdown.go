@@ -122,6 +122,9 @@ func (s *Sheet) parts(p *page, m *messages) {
 			p.put("\n" + inline(t.ID()+": "+strings.Join(t.Advice, " ")) + "\n")
 		}
 	}
+	if races := s.races(); races != "" {
+		p.put("\n" + fence(strings.Trim(races, "\n")))
+	}
 	if n := s.hidden(); n > 0 && s.Secret {
 		p.put("\n" + fmt.Sprintf(m.hidden, n) + "\n")
 	}

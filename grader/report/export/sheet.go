@@ -114,6 +114,7 @@ type Test struct {
 	Hidden     bool          // from students, until the deadline
 	Virtual    time.Duration // virtual time of all its runs
 	Advice     []string      // about waste that costs no points
+	Races      []grader.Race
 
 	// For a failing test.
 	Kind     check.Kind // an Engine failure is the grader's, not the submission's
@@ -195,7 +196,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	for _, run := range t.Runs {
 		x.Virtual += time.Duration(run.Virtual)
 	}
-	x.Advice = report.Advice(t, o.Lang)
+	x.Advice, x.Races = report.Advice(t, o.Lang), t.Races
 	f := t.Failure
 	if f == nil {
 		return x

@@ -2,6 +2,7 @@ lab(
     name = "raft-steps",
     title = text("Raft in steps", "分步实现 Raft"),
     extends = "raft",
+    races = ["steps", "election/reelection"],
     parts = ["steps.star", "raft/election.star", "raft/agreement.star", "raft/persistence.star", "raft/compaction.star", "own.star"],
     hints = 0, # the steps have their own
     max_log = 2000,

@@ -92,6 +92,10 @@ func TestEachStepIsNeeded(t *testing.T) {
 					t.Error("the step passes without its solution")
 				}
 			}
+			res := grade(t, p, TestsUpTo(min(solved+1, len(All()))), 1)
+			if err := grader.FindRaces(t.Context(), p, res, grader.Options{}); err != nil || res.Races() != nil || !res.RacesUnchecked.IsZero() {
+				t.Errorf("the given code has races: %+v %s %v", res.Races(), res.RacesUnchecked, err)
+			}
 		})
 	}
 }

@@ -1,0 +1,146 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/races"
+)
+
+// How much a report shows unless it is verbose.
+const (
+	shownRaces    = 3
+	shownFindings = 3
+	shownOthers   = 4
+)
+
+// Races writes an entry for each data race. A verbose report has all of them, with their stacks.
+func (r *Report) Races(list []grader.Race) {
+	shown := len(list)
+	if !r.o.Verbose {
+		shown = min(shown, shownRaces)
+	}
+	for _, race := range list[:shown] {
+		r.race(race)
+	}
+	if rest := list[shown:]; len(rest) > 0 {
+		r.printf("\n")
+		r.text("  ", r.in(i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.variablesOf(rest))), r.p.plain)
+		r.raceCommand("  ", i18n.New("See all", "查看全部"), "grade race")
+	}
+}
+
+func (r *Report) race(race grader.Race) {
+	r.section(r.in(race.Title()), "")
+	for _, a := range race.Sides() {
+		r.sourceLine(r.in(a.Where()), clean(a.Text), "", false)
+		r.text("      ", r.in(a.What), r.p.plain)
+		// The caller of a helper is often the one that lacks the lock.
+		if len(a.Stack) > 1 && (r.o.Verbose || a.Locks == nil) {
+			r.text("      ", r.in(i18n.Sprintf("Called from %s.", "调用自 %s。", r.places(a.Stack[1:]))), r.p.dim)
+		}
+	}
+	if len(race.Others) > 0 {
+		r.text("    ", r.in(i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.places(race.Others))), r.p.plain)
+	}
+	r.text("    ", r.in(race.FullAdvice()), r.p.plain)
+	if !r.o.HideSeeds {
+		r.raceCommand("    ", i18n.New("Reproduce", "重现"), race.Command())
+	}
+}
+
+func (r *Report) raceCommand(indent string, label i18n.Text, command string) {
+	if r.o.WithFlags != nil {
+		command = r.o.WithFlags(command)
+	}
+	r.printf("%s%s  %s\n", indent, r.p.dim(r.in(label)), r.p.command(clean(command)))
+}
+
+func (r *Report) places(list []races.Place) string {
+	var texts []string
+	for _, p := range list {
+		texts = append(texts, p.String())
+	}
+	return r.some(texts)
+}
+
+func (r *Report) variablesOf(list []grader.Race) string {
+	var names []string
+	for _, race := range list {
+		if race.Variable == "" && race.Sides() != nil {
+			race.Variable = race.Accesses[0].At.String()
+		}
+		names = append(names, race.Variable)
+	}
+	return r.some(names)
+}
+
+// some joins the first few texts, or all of them in a verbose report.
+func (r *Report) some(texts []string) string {
+	if more := len(texts) - shownOthers; more > 0 && !r.o.Verbose {
+		return r.in(i18n.Sprintf("%s and %d more", "%s，另有 %d 个", strings.Join(texts[:shownOthers], r.m.comma), more))
+	}
+	return strings.Join(texts, r.m.comma)
+}
+
+// RaceNote names a result's data races in two lines. Result leaves them out of a failing report, unless that is verbose,
+// so that a caller can look for them while the reader studies the failure.
+func (r *Report) RaceNote(res *grader.Result) {
+	list := res.Races()
+	if len(list) == 0 || r.showsRaces(res) {
+		return
+	}
+	r.printf("\n")
+	r.text("  ", r.in(i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.variablesOf(list))), r.p.bold)
+	command := "grade race"
+	if !r.o.HideSeeds && !seenInSeveralTests(list) {
+		command = list[0].Command()
+	}
+	r.raceCommand("  ", i18n.New("See their lines", "查看代码行"), command)
+}
+
+func seenInSeveralTests(list []grader.Race) bool {
+	for _, race := range list {
+		if race.Test != list[0].Test {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *Report) showsRaces(res *grader.Result) bool {
+	return r.o.Verbose || res.Status != grader.Failed
+}
+
+// warnings writes the data races and the findings of vet.
+func (r *Report) warnings(res *grader.Result) {
+	if !r.showsRaces(res) {
+		return
+	}
+	r.Races(res.Races())
+	if !res.RacesUnchecked.IsZero() {
+		r.printf("\n")
+		r.text("  ", r.in(res.RacesUnchecked), r.p.dim)
+	}
+	if len(res.Vet) == 0 {
+		return
+	}
+	r.section(r.in(i18n.New("Found by grade vet (costs no points)", "grade vet 的发现（不扣分）")), "")
+	for i, f := range res.Vet {
+		if i == shownFindings && !r.o.Verbose {
+			r.text("    ", r.in(i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)), r.p.dim)
+			break
+		}
+		r.text("    ", cut(clean(fmt.Sprintf("%s:%d: %s (%s)", f.File, f.Line, f.Message.In(r.o.Lang), f.Check)), longestText), r.p.plain)
+	}
+}
+
+// raceReminder follows the verdict of a passing grading, whose races may have scrolled away.
+func (r *Report) raceReminder(res *grader.Result) {
+	if len(res.Races()) > 0 {
+		r.text("  ", r.in(i18n.New("The data races above cost no points here, but can break a real server.",
+			"上面的数据竞争在这里不扣分，但可能让真实的服务器出错。")), r.p.plain)
+	}
+}

@@ -1,0 +1,47 @@
+package finding
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/vet"
+)
+
+func TestOneMistakeAppearsOnce(t *testing.T) {
+	const result = `{"parts": [{"tests": [{"runs": [{"busyLoops": ["a.go:3"]}], "races": [
+		{"variable": "rf.log", "accesses": [{"in": "labrpc.Call"}, {}]},
+		{"variable": "reply", "accesses": [{"stack": [{"file": "a.go", "line": 9}, {"file": "a.go", "line": 5}]}, {}]}
+	]}]}]}`
+	for _, c := range []struct {
+		check, message string
+		line           int
+		want           string // "vet", the variable of a race, or nothing
+	}{
+		{"sharedlog", "Entries shares memory with rf.log[next:]", 1, "rf.log"},
+		{"sharedlog", "Entries shares memory with rf.logs[next:]", 1, "vet"},
+		{"replyreuse", "reply is declared outside the loop", 5, "reply"},
+		{"replyreuse", "reply is declared outside the loop", 50, "vet"},
+		{"busyloop", "this loop can run without ever waiting", 3, ""},
+		{"staleterm", "rf.log is changed after the RPC", 5, ""},
+	} {
+		var res grader.Result
+		if err := json.Unmarshal([]byte(result), &res); err != nil {
+			t.Fatal(err)
+		}
+		Merge(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+		got := ""
+		if res.Vet != nil {
+			got = "vet"
+		}
+		for _, r := range res.Races() {
+			if r.Shared != nil {
+				got += r.Variable
+			}
+		}
+		if got != c.want {
+			t.Errorf("%+v: it appears in %q", c, got)
+		}
+	}
+}
