@@ -5,10 +5,11 @@
   import type { Lang } from '../player/messages.ts';
   import type { Director } from '../stage/director.svelte.ts';
   import Advice from './Advice.svelte';
-  import type { Outcome, Review, Run, TestResult, Text } from './api.ts';
+  import type { Outcome, RaceCheck, Review, Run, TestResult, Text } from './api.ts';
   import Change from './Change.svelte';
   import Failure from './Failure.svelte';
   import { codeMessages } from './messages.ts';
+  import Races from './Races.svelte';
   import type { EarlyCause, Verdict } from './studio.ts';
 
   interface Props {
@@ -20,6 +21,7 @@
     earlyCause: EarlyCause | undefined;
     /** What the lab's checks suspect in this code. */
     warnings: number;
+    races: RaceCheck | undefined;
     titles: Map<string, Text>;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
@@ -34,6 +36,7 @@
     verdict,
     earlyCause,
     warnings,
+    races,
     titles,
     ongo,
     onrun,
@@ -208,6 +211,7 @@
 
 {#snippet advised()}
   {#if verdict}
+    <Races {lang} check={races} {ongo} {onrun} />
     <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
   {/if}
 {/snippet}

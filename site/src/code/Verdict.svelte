@@ -38,8 +38,14 @@
       (lab?.parts ?? []).flatMap((p) => p.tests.map((t) => [`${p.name}/${t.name}`, t.title] as const)),
     ),
   );
-  /** Those in the code that was graded. */
-  const warnings = $derived(verdict && graded?.version === version ? findings : []);
+  $effect(() => {
+    const of = verdict;
+    void of?.review().then(() => grading.findRaces(of));
+  });
+  const inRace = (f: Finding): boolean =>
+    grading.races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
+  /** Those in the code that was graded, except for what a data race shows. */
+  const warnings = $derived(verdict && graded?.version === version ? findings.filter((f) => !inRace(f)) : []);
   const finished = $derived(verdict && grading.finished(part, lab));
   /** The part that follows, also in the next lab. */
   const next = $derived.by(() => {
@@ -97,7 +103,8 @@
       traces={grading.traces}
       {verdict}
       earlyCause={grading.earlyCause}
-      warnings={warnings.length}
+      warnings={warnings.length + (grading.races?.races.length ?? 0)}
+      races={grading.races}
       {titles}
       {ongo}
       {onrun}

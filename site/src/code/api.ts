@@ -1,6 +1,6 @@
 // What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
 
-import type { CodePlace, Edit, Hover, Item, Problem, Result, Text } from '../go.d.ts';
+import type { CodePlace, Edit, Hover, Item, Problem, Race, Result, Text } from '../go.d.ts';
 
 export type * from '../go.d.ts';
 
@@ -55,6 +55,13 @@ export interface Review {
   result: Result;
   /** Since the gradings of earlier code, unless nothing has changed. */
   change: ChangeSummary | null;
+}
+
+/** The data races of a grading, one for each variable. */
+export interface RaceCheck {
+  races: Race[];
+  /** Why the check was off, wholly or in part. */
+  unchecked?: Text;
 }
 
 /** What a function of the grader answers when it fails. */

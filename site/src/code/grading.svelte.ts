@@ -1,6 +1,14 @@
 // One grading after another, and what the last one has shown so far.
 
-import { GraderError, type Lab, type Outcome, type Problem, type Result, type Run } from './api.ts';
+import {
+  GraderError,
+  type Lab,
+  type Outcome,
+  type Problem,
+  type RaceCheck,
+  type Result,
+  type Run,
+} from './api.ts';
 import { LoadError } from './load.ts';
 import type { CodeMessages } from './messages.ts';
 import { Cancelled } from './remote.ts';
@@ -24,6 +32,8 @@ export class Grading {
   outcomes = $state.raw<(Outcome | undefined)[]>([]);
   traces = $state.raw(new Map<number, Uint8Array>());
   verdict = $state.raw<Verdict>();
+  /** Those of the verdict, once findRaces has ended. */
+  races = $state.raw<RaceCheck>();
   /** Is set only while the tests run. */
   earlyCause = $state.raw<EarlyCause>();
   trouble = $state.raw<Trouble>();
@@ -55,7 +65,7 @@ export class Grading {
 
   /** Does something and keeps its trouble. Returns false if it was cancelled. */
   private async attempt(subject: Subject, version: number, work: () => Promise<void>): Promise<boolean> {
-    this.trouble = this.verdict = undefined;
+    this.trouble = this.verdict = this.races = undefined;
     this.runs = this.outcomes = [];
     this.traces = new Map();
     this.graded = { subject, version };
@@ -131,6 +141,13 @@ export class Grading {
       this.outcomes = outcomes;
       this.traces = traces;
     }
+  }
+
+  /** Looks for the data races of a verdict, unless there is a newer one. Call it once its causes are shown. */
+  async findRaces(verdict: Verdict): Promise<void> {
+    if (verdict !== this.verdict) return;
+    const races = await verdict.races();
+    if (verdict === this.verdict) this.races = races;
   }
 
   /** The result of a part if all its tests ran and passed. */

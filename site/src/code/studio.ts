@@ -13,12 +13,14 @@ import {
   type Order,
   type Outcome,
   type Problem,
+  type RaceCheck,
   type Result,
   type Review,
   type Run,
 } from './api.ts';
 import { GraderWorker } from './grader.ts';
 import { loadDocs, loadPack, loadStock, loadTools, type Progress, type Stock, type Tools } from './load.ts';
+import { codeMessages } from './messages.ts';
 import { Cancelled, Refused, Remote } from './remote.ts';
 
 /** What a grading tells while it runs. */
@@ -52,6 +54,8 @@ export interface Verdict extends Built {
   withCause(run: number): Promise<Failure | undefined>;
   /** Looks for all causes, and compares them with the gradings that were reviewed before. Never rejects. */
   review(): Promise<Review | undefined>;
+  /** Repeats a few tests to find data races. It gives up when the next grading begins. Never rejects. */
+  races(): Promise<RaceCheck>;
   /** Wall ms of the stages. */
   time: { compile: number; prepare: number; run: number; total: number };
 }
@@ -89,6 +93,9 @@ export class Studio {
   /** Remembers the causes of earlier gradings. It has a separate worker, so that it delays no grading. */
   private reviewer: GraderWorker | undefined;
   private reviews: Promise<unknown> = Promise.resolve();
+  /** Looks for data races. A grading ends it if it is busy. */
+  private racer: GraderWorker | undefined;
+  private racing = false;
   private compiler: Remote | undefined;
   private tools: Promise<Tools> | undefined;
   private readonly extra = new Map<string, Uint8Array>();
@@ -260,6 +267,7 @@ export class Studio {
   private async alone<T>(work: () => Promise<T>): Promise<T> {
     if (this.running) throw new Error('a grading is running');
     this.running = true;
+    if (this.racing) this.endRacer();
     try {
       return await work();
     } finally {
@@ -370,10 +378,12 @@ export class Studio {
     const result = await this.grader(0).json<Result>('result', `[${texts.join()}]`);
     const end = performance.now();
     let review: Promise<Review | undefined> | undefined;
+    let races: Promise<RaceCheck> | undefined;
     return {
       result,
       outcomes,
       review: () => (review ??= this.review(opened, `[${texts.join()}]`)),
+      races: () => (races ??= this.races(opened, `[${texts.join()}]`)),
       withCause,
       wasm: opened.wasm,
       order: opened.order,
@@ -397,6 +407,27 @@ export class Studio {
     const review = this.reviews.then(work).catch(() => undefined);
     this.reviews = review;
     return review;
+  }
+
+  private async races({ order, wasm, hash, module }: Opened, outcomes: string): Promise<RaceCheck> {
+    if (this.running || order.scenario || !order.files) return { races: [] };
+    const g = (this.racer ??= this.worker());
+    this.racing = true;
+    try {
+      await g.open(order, wasm, { hash, module });
+      return await g.json<RaceCheck>('races', outcomes);
+    } catch (e) {
+      if (e instanceof Cancelled) return { races: [] };
+      this.endRacer();
+      return { races: [], unchecked: { en: codeMessages('en').racesOff, zh: codeMessages('zh').racesOff } };
+    } finally {
+      this.racing = false;
+    }
+  }
+
+  private endRacer(): void {
+    this.racer?.remote.end();
+    this.racer = undefined;
   }
 
   private grader(n: number): GraderWorker {
@@ -436,5 +467,6 @@ export class Studio {
     this.cancel();
     this.editor.remote.end();
     this.reviewer?.remote.end();
+    this.endRacer();
   }
 }

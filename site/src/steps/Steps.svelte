@@ -8,6 +8,7 @@
   import { codeMessages } from '../code/messages.ts';
   import Problems from '../code/Problems.svelte';
   import { isGiven } from '../code/project.svelte.ts';
+  import Races from '../code/Races.svelte';
   import { Workbench } from '../code/workbench.svelte.ts';
   import { finished, nextOf, type Stop } from '../home/next.ts';
   import { inline } from '../lesson/inline.ts';
@@ -110,6 +111,13 @@
     if (!(file in drafts.files)) return;
     bench.show(file);
     bench.editor.go(line, focus);
+  }
+
+  /** Shows a line that may be outside the gap. */
+  async function showLine(file: string, line: number): Promise<void> {
+    whole = true;
+    await tick();
+    goTo(file, line);
   }
 
   function showGap(of: Step, focus = false, line?: number): void {
@@ -238,6 +246,7 @@
       }
       if (of === stop) await celebrate(files);
     } else if (of === stop) await explain(blame(steps, failed, files), files);
+    if (of === stop) await grading.findRaces(verdict);
   }
 
   async function celebrate(files: Folder): Promise<void> {
@@ -492,6 +501,9 @@
               <p><a href={lesson.href}>{t.read(lesson.label, lesson.title)}</a></p>
             {/if}
           </div>
+        {/if}
+        {#if fresh}
+          <Races {lang} check={grading.races} ongo={showLine} />
         {/if}
       </div>
     </div>

@@ -58,6 +58,30 @@ test('a wasteful server passes with advice', async () => {
   assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
 });
 
+test('data races come after the verdict, and are those that the command finds', async () => {
+  const { files } = planted(
+    planted(correct, 'getstate-without-lock', 'races').files,
+    'log-shared-with-rpc',
+    'races',
+  );
+  await use(page, files);
+  await choose('agreement/old_leader');
+  assert.match(await run(page), /PASSED/);
+  await page.locator('.races[aria-busy=false]').waitFor();
+  const shown = await page.locator('.races details').allTextContents();
+  const found = cli.json(cli.folder(files), 'agreement/old_leader').parts[0]!.tests[0]!.races!;
+  assert.deepEqual(found.map((r) => r.variable).sort(), ['rf.currentTerm', 'rf.log', 'rf.role']);
+  assert.equal(shown.length, found.length);
+  found.forEach(({ variable, accesses, advice, shared = [] }, i) => {
+    const places = [...accesses!.map((a) => a.at), ...shared].map((p) => `${p.file}:${p.line}`);
+    for (const want of [variable, advice.en, ...places, ...accesses!.map((a) => a.what.en)])
+      assert.ok(shown[i]!.includes(want), `${want} in ${shown[i]}`);
+  });
+  assert.match(await page.locator('.verdict').innerText(), /3 warnings/); // vet's finding is one of them
+  await page.locator('.races .access button').first().click();
+  await page.locator('.cm-activeLine', { hasText: found[0]!.accesses![0].text }).waitFor();
+});
+
 test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
   await use(page, planted(correct, 'vote-not-saved').files);

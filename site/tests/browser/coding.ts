@@ -142,7 +142,7 @@ export function planted(
 ): { files: Record<string, string>; part: string } {
   const text = readFileSync(`${root}grader/testdata/${from}/${bug}.txtar`, 'utf8');
   const pieces = text.split(/^-- (.+) --\n/m);
-  const part = /^part: (\w+)$/m.exec(pieces[0]!)![1]!;
+  const part = /^part: (\w+)$/m.exec(pieces[0]!)?.[1] ?? '';
   const files = { ...correct };
   const edits = new Map<string, Record<string, string>>();
   for (let i = 1; i + 1 < pieces.length; i += 2) {

@@ -69,6 +69,22 @@ describe('a learner on a laptop', () => {
     assert.deepEqual(errors, []);
   });
 
+  test('code that uses the state without the lock is shown as a race', async () => {
+    await steps.write(`${own}\ngo func() { println(rf.currentTerm) }()`);
+    await steps.check();
+    await page.locator('.passed').waitFor();
+    const races = page.locator('.races[aria-busy=false]');
+    assert.match(
+      await races.innerText(),
+      /Data race on rf\.currentTerm.*println.*without a lock.*Take rf\.mu/s,
+    );
+    await races.getByRole('button').first().click();
+    await page.locator('.cm-activeLine', { hasText: 'println' }).waitFor();
+
+    await steps.open('timer');
+    assert.equal(await races.count(), 0);
+  });
+
   test('a lesson leads to its step', async () => {
     await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
