@@ -121,7 +121,11 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 	tier.Long(t)
 	valid := slices.DeleteFunc(fixtures(t), func(f fixture) bool { return f.bug != nil })
 	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
-		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS { return os.DirFS(readYear(t, year).lay(t)) }})
+		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS {
+			y := readYear(t, year)
+			y.grade = "." // a file system has no parent folder
+			return os.DirFS(y.lay(t))
+		}})
 	}
 	valid = append(valid, fixture{name: "json-before-the-lock", files: folder("correct").with(
 		`(?s)\t"slices"(.*\) AppendEntries\([^\n]*\n)`, "\t\"encoding/json\"\n$0\tjson.Marshal(args)\n")})

@@ -130,6 +130,8 @@ func jsError() error {
 	return errors.New(string(b[:engineWhy(unsafe.Pointer(&b), uint32(len(b)))]))
 }
 
+func (e *jsEngine) trim() {}
+
 func (e *jsEngine) close() error {
 	engineFree(e.module)
 	return nil

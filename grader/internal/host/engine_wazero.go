@@ -128,6 +128,20 @@ func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	}
 }
 
+func (e *wazeroEngine) trim() {
+	e.mu.Lock()
+	free := e.free
+	e.free = nil
+	e.mu.Unlock()
+	for _, in := range free {
+		in.memory.buf = nil // so that it isn't cleared for the pool
+		in.mod.Close(context.Background())
+	}
+	e.mem.mu.Lock()
+	defer e.mem.mu.Unlock()
+	e.mem.free = nil
+}
+
 // close frees the machine code and all memories, even if the engine stays reachable.
 func (e *wazeroEngine) close() error {
 	if e.rt == nil {

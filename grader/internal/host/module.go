@@ -91,6 +91,9 @@ func (m *Module) Hash() string { return m.hash }
 // Close frees the module. Close all of its servers first.
 func (m *Module) Close() error { return m.engine.close() }
 
+// Trim frees the memory that the module keeps for later servers. Another module can then use it.
+func (m *Module) Trim() { m.engine.trim() }
+
 // Types returns the server's RPC methods and their types as JSON:
 //
 //	{"methods": {"Raft.X": [type of arguments, type of reply]}, "types": ...}
@@ -144,6 +147,7 @@ type engine interface {
 	// instantiate creates an instance whose host functions use p. It does not run any of
 	// the module's code.
 	instantiate(p *process) (instance, error)
+	trim()
 	close() error
 }
 

@@ -1,7 +1,6 @@
 package races
 
 import (
-	"go/ast"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/host/instrument"
@@ -81,13 +80,13 @@ func (s *source) find(anchors []anchor, t *target, u use) match {
 				if f == fitsNot {
 					continue
 				}
-				distance := s.distance(m, call.Line.Line, a.before) + depth*inCaller
+				distance := m.distance(call.Line.Line, a.before) + depth*inCaller
 				if f == fitsMaybe {
 					distance += unsure
 				}
 				if distance < best.distance {
 					best = match{m, slices.Clone(a.calls[depth:]), distance}
-					best.calls[0].Line.Line = s.line(m.expr.Pos())
+					best.calls[0].Line.Line = m.line
 				}
 			}
 		}
@@ -95,49 +94,43 @@ func (s *source) find(anchors []anchor, t *target, u use) match {
 	return best
 }
 
-// mentionsAround returns the mentions in the function that has a line. The first and the last line of a function
+// reach is how many mentions before and after the start of a line are searched. That is about 40 lines each way.
+const reach = 200
+
+// mentionsAround returns the mentions near a line that are in its function. The first and the last line of a function
 // literal also belong to the function around it.
 func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
-	var functions []ast.Node
-	for _, n := range s.nodesAt(l) {
-		switch n.(type) {
-		case *ast.FuncDecl, *ast.FuncLit:
-			if s.line(n.Pos()) < l.Line && l.Line < s.line(n.End()) {
-				functions = nil
-			}
-			functions = append(functions, n)
+	all := s.files[l.File].mentions
+	at, _ := slices.BinarySearchFunc(all, l.Line, func(m mention, line int) int { return m.line - line })
+	innermost := 0
+	for i := max(0, at-reach); i < min(len(all), at+reach); i++ {
+		f := all[i].function
+		if f.has(l.Line) {
+			list = append(list, &all[i])
+		}
+		if f.has(l.Line-1) && f.has(l.Line+1) {
+			innermost = max(innermost, f.first)
 		}
 	}
-	mentions := s.files[l.File].mentions
-	for i := range mentions {
-		if slices.Contains(functions, mentions[i].function) {
-			list = append(list, &mentions[i])
-		}
-	}
-	return list
+	return slices.DeleteFunc(list, func(m *mention) bool { return m.function.first < innermost })
 }
 
 // distance says how far a mention is from an anchor's line.
-func (s *source) distance(m *mention, line int, before bool) int {
-	lines := line - s.line(m.expr.Pos())
+func (m *mention) distance(line int, before bool) int {
+	lines := line - m.line
 	if before {
 		lines = -lines
 	}
 	distance := max(lines, -lines)
-	if lines < 0 && !s.inSameExpression(m, line) {
+	// A call has the line of its parenthesis, although its arguments come first.
+	if sameStatement := (span{m.statement.first, m.line}).has(line); lines < 0 && !sameStatement {
 		distance += wrongSide
 	}
 	if before { // that line may be in another branch, so it says less
 		return distance + wrongSide/2
 	}
-	if !s.spans(m.block, line) {
+	if !m.block.has(line) {
 		distance += inBranch
 	}
 	return distance
-}
-
-// inSameExpression reports whether a mention's statement begins at a line or before it. A call has the line
-// of its parenthesis, although its arguments come first.
-func (s *source) inSameExpression(m *mention, line int) bool {
-	return s.line(m.statement.Pos()) <= line && line <= s.line(m.expr.Pos())
 }

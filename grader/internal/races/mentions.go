@@ -13,8 +13,8 @@ type mention struct {
 	self     use // of the variable
 	elements use // of its elements, if it is a slice or a map
 
-	// What it is in. They are nil outside of functions.
-	statement, block, function ast.Node
+	line                       int
+	statement, block, function span // that it is in
 }
 
 type use uint8
@@ -36,21 +36,26 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	default:
 		return m, false
 	}
-	m.expr = n.(ast.Expr)
+	m.expr, m.line = n.(ast.Expr), s.line(n.Pos())
 	m.self, m.elements = s.useOf(m.expr, outer[len(outer)-1])
+	var statement, block, function ast.Node
 	for _, o := range outer {
 		switch o.(type) {
 		case *ast.FuncDecl, *ast.FuncLit:
-			m.function, m.block, m.statement = o, o, o
+			function, block, statement = o, o, o
 		case *ast.BlockStmt:
-			m.block = o
+			block = o
 		case *ast.CaseClause, *ast.CommClause:
-			m.block, m.statement = o, o
+			block, statement = o, o
 		case ast.Stmt:
-			m.statement = o
+			statement = o
 		}
 	}
-	return m, m.function != nil && m.self|m.elements != 0
+	if function == nil {
+		return m, false
+	}
+	m.statement, m.block, m.function = s.span(statement), s.span(block), s.span(function)
+	return m, m.self|m.elements != 0
 }
 
 // useOf returns what parent does with an expression, and with its elements.

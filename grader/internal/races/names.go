@@ -90,7 +90,7 @@ func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 			if _, seen := distances[v]; !seen {
 				list, distances[v] = append(list, name), tooFar
 			}
-			distances[v] = min(distances[v], s.distance(m, a.calls[0].Line.Line, a.before))
+			distances[v] = min(distances[v], m.distance(a.calls[0].Line.Line, a.before))
 		}
 	}
 	slices.SortStableFunc(list, func(a, b ast.Expr) int {

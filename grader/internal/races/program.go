@@ -115,7 +115,7 @@ func (p *Program) nameAt(pc instrument.PC) string {
 	return ""
 }
 
-// maxSites limits the time and the memory for compiling the probes. A service with its Raft has a tenth of it.
+// maxSites limits the time and the memory for compiling the probes. A service with its Raft has about 3,000.
 const maxSites = 60_000
 
 // Prepare adds probes to a module. It fails if the check would not be reliable, as with an unknown Go release.

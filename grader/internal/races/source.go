@@ -28,6 +28,9 @@ type sourceFile struct {
 	mentions []mention
 }
 
+// maxNesting limits the work for each node. No code that a person writes is that deep.
+const maxNesting = 200
+
 // parse reads the files. Their imports stay unknown, so only a package's own variables get types.
 func parse(files []File) *source {
 	s := &source{
@@ -49,6 +52,9 @@ func parse(files []File) *source {
 	for _, f := range files {
 		file := s.files[f.Compiled]
 		ast.PreorderStack(file.syntax, nil, func(n ast.Node, outer []ast.Node) bool {
+			if len(outer) > maxNesting {
+				return false
+			}
 			s.addStruct(n)
 			if m, ok := s.mentionOf(n, outer); ok {
 				file.mentions = append(file.mentions, m)
@@ -103,9 +109,12 @@ func (s *source) typeOf(e ast.Expr) types.Type {
 
 func (s *source) line(pos token.Pos) int { return s.fset.PositionFor(pos, false).Line }
 
-func (s *source) spans(n ast.Node, line int) bool {
-	return s.line(n.Pos()) <= line && line <= s.line(n.End())
-}
+// A span has the first and the last of some lines.
+type span struct{ first, last int }
+
+func (s span) has(line int) bool { return s.first <= line && line <= s.last }
+
+func (s *source) span(n ast.Node) span { return span{s.line(n.Pos()), s.line(n.End())} }
 
 // Limits for the student's texts in a report, in bytes.
 const (
@@ -132,7 +141,7 @@ func (s *source) text(l instrument.Line) string {
 func (s *source) nodesAt(l instrument.Line) (list []ast.Node) {
 	if f := s.files[l.File]; f != nil {
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
-			inLine := n != nil && s.spans(n, l.Line)
+			inLine := n != nil && s.span(n).has(l.Line)
 			if inLine {
 				list = append(list, n)
 			}
