@@ -72,8 +72,9 @@ var jsSettings = func() []byte {
 		FilesMax         int
 		OpenMax          int
 		PathMax          int
+		MaxProbes        int
 		UnknownReason    string
-	}{environ, epoch, monoStart, clockFuel, PrintMax, FilesKept, filesMax, openMax, pathMax, unknownReason})
+	}{environ, epoch, monoStart, clockFuel, PrintMax, FilesKept, filesMax, openMax, pathMax, MaxProbes, unknownReason})
 	if err != nil {
 		panic(err)
 	}
@@ -128,6 +129,8 @@ func jsError() error {
 	var b [1024]byte
 	return errors.New(string(b[:engineWhy(unsafe.Pointer(&b), uint32(len(b)))]))
 }
+
+func (e *jsEngine) trim() {}
 
 func (e *jsEngine) close() error {
 	engineFree(e.module)

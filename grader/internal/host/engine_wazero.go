@@ -128,6 +128,20 @@ func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	}
 }
 
+func (e *wazeroEngine) trim() {
+	e.mu.Lock()
+	free := e.free
+	e.free = nil
+	e.mu.Unlock()
+	for _, in := range free {
+		in.memory.buf = nil // so that it isn't cleared for the pool
+		in.mod.Close(context.Background())
+	}
+	e.mem.mu.Lock()
+	defer e.mem.mu.Unlock()
+	e.mem.free = nil
+}
+
 // close frees the machine code and all memories, even if the engine stays reachable.
 func (e *wazeroEngine) close() error {
 	if e.rt == nil {
@@ -356,3 +370,7 @@ func (in *wazeroInstance) become(other *wazeroInstance) bool {
 func (in *wazeroInstance) fuel() int64     { return int64(in.fuelGlobal.Get()) }
 func (in *wazeroInstance) setFuel(n int64) { in.fuelGlobal.Set(uint64(n)) }
 func (in *wazeroInstance) exitCode() int64 { return int64(in.exitGlobal.Get()) }
+
+func (in *wazeroInstance) stackPointer() uint32 {
+	return uint32(in.mod.ExportedGlobal(instrument.OwnGlobal + "0").Get())
+}

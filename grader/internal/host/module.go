@@ -19,6 +19,8 @@ import (
 type Options struct {
 	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
 	CacheDir string
+	// Transient takes functions from CacheDir, but adds nothing. It is for a module that is needed only once.
+	Transient bool
 	// Functions is for modules without a CacheDir. It names a file with the machine code of another module, whose
 	// equal functions then need no compiling. Only a Trusted module writes that file.
 	Functions string
@@ -89,6 +91,9 @@ func (m *Module) Hash() string { return m.hash }
 // Close frees the module. Close all of its servers first.
 func (m *Module) Close() error { return m.engine.close() }
 
+// Trim frees the memory that the module keeps for later servers. Another module can then use it.
+func (m *Module) Trim() { m.engine.trim() }
+
 // Types returns the server's RPC methods and their types as JSON:
 //
 //	{"methods": {"Raft.X": [type of arguments, type of reply]}, "types": ...}
@@ -142,6 +147,7 @@ type engine interface {
 	// instantiate creates an instance whose host functions use p. It does not run any of
 	// the module's code.
 	instantiate(p *process) (instance, error)
+	trim()
 	close() error
 }
 
@@ -154,6 +160,7 @@ type instance interface {
 	fuel() int64
 	setFuel(int64)
 	exitCode() int64
+	stackPointer() uint32
 	// checkpoint saves the state of the program between two steps. undo restores it. It is
 	// nil if the engine can't do this.
 	checkpoint() (undo func())
