@@ -54,6 +54,7 @@ type Checker struct {
 	starts        map[string]*command  // by command
 	promised      map[slot]string      // the command for which Start returned this term and index
 	pendingStarts map[uint64]openStart // by request ID
+	placeholder   []byte               // see isPlaceholder
 	lastPromised  uint64               // highest index that Start has returned
 
 	busy    []*Violation // busy loops, which a test may report: see Busy

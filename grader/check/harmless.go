@@ -3,6 +3,9 @@ package check
 // This file has what a server can do wrong without harming its service. See Settings.Harmless.
 
 import (
+	"bytes"
+	"strings"
+
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -21,14 +24,11 @@ func (c *Checker) tolerate(r *sim.Record, p Property, message i18n.Text) *Violat
 	return v
 }
 
-// polls notes a loop of calls that the kit has slowed down. That never ends a run.
+// polls notes a loop of calls that the kit has slowed down.
 func (c *Checker) polls(r *sim.Record) {
-	if !c.tolerant() {
-		return
-	}
 	v := c.tolerate(r, RPCBudget, i18n.Sprintf(
 		"%v calls %s again and again without a pause, so grade slowed these calls down",
-		"%v 不停地调用 %s，中间没有停顿，因此 grade 放慢了这些调用", NodeName(r.Node, c.n), r.Name))
+		"%v 不停地调用 %s，中间没有停顿，因此 grade 放慢了这些调用", NodeName(r.Node, c.n), clipped(r.Name)))
 	v.Expected = i18n.New("a pause of 10 ms or more before it asks again", "再次询问之前至少等待 10 毫秒")
 	v.Stack = string(r.Data)
 }
@@ -51,20 +51,34 @@ func (c *Checker) leadsAgain(r *sim.Record, s *server) bool {
 // leader (§8). An empty value at an index that the leader has promised to a command is a lost command.
 func (c *Checker) emptyEntry(r *sim.Record) bool {
 	_, promised := c.promised[slot{c.maxTerm, r.Index}]
-	if !c.tolerant() || promised || !isEmpty(r.Data) {
+	if !c.tolerant() || promised || !c.isPlaceholder(r.Data) {
 		return false
 	}
 	c.own.found = true
 	v := c.tolerate(r, NoEmptyEntry, i18n.Sprintf(
 		"server %d applied the empty entry %s at index %d, which the service had to skip",
-		"服务器 %d 在索引 %[3]d 处应用了空条目 %[2]s，服务只能跳过它", r.Node, wire.CommandText(r.Data), r.Index))
+		"服务器 %d 在索引 %[3]d 处应用了空条目 %[2]s，服务只能跳过它", r.Node, clipped(wire.CommandText(r.Data)), r.Index))
 	v.Expected = i18n.New("only commands that were passed to Start", "只有传给过 Start 的命令")
 	return true
 }
 
-// isEmpty reports whether a service can tell a command from those of its clients. That holds for nil, for a type
-// that tests never propose, and for the usual placeholders.
-func isEmpty(command []byte) bool {
-	v, err := wire.ParseCommand(command)
-	return err != nil || v == 0 || v == -1 || v == ""
+// isPlaceholder reports whether a service can tell a command from those of its clients. That holds for nil, for
+// a type that tests never propose, and for one fixed value, such as "no-op".
+func (c *Checker) isPlaceholder(command []byte) bool {
+	if _, err := wire.ParseCommand(command); err != nil {
+		return true
+	}
+	if c.placeholder == nil {
+		c.placeholder = command
+	}
+	return bytes.Equal(c.placeholder, command)
+}
+
+// clipped shortens a text that a server has chosen, because each passing run stores its advice.
+func clipped(text string) string {
+	const most = 80
+	if len(text) <= most {
+		return text
+	}
+	return strings.ToValidUTF8(text[:most], "") + "…"
 }

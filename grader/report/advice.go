@@ -117,10 +117,10 @@ func (m *messages) harmless(v grader.HarmlessViolation, lang string) string {
 	if !c.What.IsZero() {
 		return text + fmt.Sprintf(m.nextSentence, c.What.In(lang)) + m.see(*c)
 	}
-	// The lines are a stack, and the loop can be in any of its functions.
+	// The lines come from a stack. The loop, or the call of Lock, can be any of them.
 	text += m.see(*c)
-	for _, caller := range c.Lines[min(1, len(c.Lines)):] {
-		text += fmt.Sprintf(m.calledFrom, caller.Place(), caller.Function)
+	for _, line := range c.Lines[min(1, len(c.Lines)):] {
+		text += fmt.Sprintf(m.furtherLine, line.Place(), line.Function, line.Role.In(lang))
 	}
 	return text
 }

@@ -251,6 +251,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		settings.Pause = sim.Microsecond
 	}
 	if t.OnlyHarm {
+		config.SlowPolls = true
 		settings.Harmless = func(v *check.Violation) {
 			r.advise(v)
 			r.aimAt(v)

@@ -27,6 +27,7 @@ type example struct {
 // examples has the program for each row, by its first column.
 var examples = map[string]example{
 	"never takes a snapshot":                                             {name: "snapshot-not-written"},
+	"elects a new leader after each election timeout":                    {name: "leader-times-out-often"},
 	"takes half of the servers for a majority":                           {name: "half-is-majority"},
 	"saves `lastApplied`, and continues from there after a restart":      {name: "saves-applied"},
 	"registers a type with `labgob` only after it has read its snapshot": {name: "kv-registers-late", lab: "kvraft"},

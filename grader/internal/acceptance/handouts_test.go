@@ -114,7 +114,7 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 }
 
 func addLimit(list []limit, l limit, run grader.Run) []limit {
-	i := slices.IndexFunc(list, func(o limit) bool { return o.what == l.what && o.most == l.most })
+	i := slices.IndexFunc(list, func(o limit) bool { return o.what == l.what && o.most == l.most && o.advice == l.advice })
 	if i < 0 {
 		i, list = len(list), append(list, l)
 	}
@@ -130,7 +130,9 @@ func usualAndShorter(times []limit) (list []limit) {
 	var usual limit
 	for _, l := range times {
 		if l.what != usual.what {
-			usual, l.tests = l, nil
+			if usual = l; len(l.tests) > 1 {
+				l.tests = nil
+			}
 		}
 		if l.most <= usual.most {
 			list = append(list, l)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -14,16 +15,15 @@ import (
 // A server that departs from the handout fails only for harm, or where the course's test of that name fails.
 func TestPointsGoOnlyForHarm(t *testing.T) {
 	t.Parallel()
+	const expectCommands = `agreement/basic agreement/payload agreement/follower_fails agreement/leader_fails
+		agreement/no_majority persistence/churn persistence/unreliable_churn`
 	for _, c := range []struct {
 		name, lab string
 		fails     string // all failing tests
 		advice    string // a pattern for a line of advice, after its test
 	}{
-		{
-			name: "empty-entry", advice: `election/initial: .*empty entry <nil> at index 1`,
-			fails: `agreement/basic agreement/payload agreement/follower_fails agreement/leader_fails
-				agreement/no_majority persistence/churn persistence/unreliable_churn`,
-		},
+		{name: "empty-entry", fails: expectCommands, advice: `election/initial: .*empty entry <nil> at index 1`},
+		{name: "named-empty-entry", fails: expectCommands},
 		{name: "ignores-kill", fails: "persistence/staged persistence/two_crash"},
 		{name: "forty-heartbeats", fails: "agreement/counts", advice: `election/heartbeats: RPCs per second`},
 		{name: "bugs/back-up-by-one", fails: "partition/figure8_unreliable", advice: `persistence/fast_backup: .* 10 s`},
@@ -32,11 +32,10 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 			fails: `compaction/basic compaction/install compaction/install_unreliable compaction/install_crash
 				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved`,
 		},
-		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go`},
+		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go.*takes the lock`},
 		{name: "term-saved-later", advice: `restarted in term.* See raft/raft.go:\d+, in becomeFollower`},
 		{name: "leads-after-restart", advice: `persistence/all_restart: .*leads term \d+ again`},
 		{name: "leader-times-out", advice: `election/initial: .*although nothing failed`},
-		{name: "leader-times-out-often", advice: `agreement/steady_load: .*although nothing failed`},
 		{name: "vote-keeps-timer", advice: `agreement/old_logs: elections`},
 		{name: "bugs/timer-reset-by-any-candidate", advice: `agreement/refused_candidate: no leader`},
 		{name: "snapshot-keeps-the-timer", advice: `compaction/heartbeats: .*began an election`},
@@ -91,6 +90,15 @@ func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	o := setup{Dir: layCase(t, "term-saved-later"), Lab: quietLab(everything, ""), Match: regexp.MustCompile("learned_term")}
 	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.DurableTerm) {
 		t.Errorf("expected Durable Term, found %+v", f)
+	}
+}
+
+func TestOtherLabsDoNotSlowPolling(t *testing.T) {
+	t.Parallel()
+	lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", extends = "kv", parts = ["kv/faults.star"])`)}}
+	o := setup{Dir: ".", Files: programNamed(t, "bugs-kv/clerk-hammers"), Lab: lab, Match: regexp.MustCompile("leaderless")}
+	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.RPCBudget) {
+		t.Errorf("expected RPC Budget, found %+v", f)
 	}
 }
 

@@ -62,8 +62,12 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	case sim.Boot:
 		b := ev.Boot
 		config, _ := b.Config.(wire.ServerConfig)
+		flag := byte(config.Preempt)
+		if config.SlowPolls {
+			flag |= wire.BootSlowPolls
+		}
 		return wire.Frame{
-			Kind: wire.EvBoot, Flag: byte(config.Preempt), A: uint64(b.Me), B: uint64(b.Servers) | uint64(config.GroupSize)<<32,
+			Kind: wire.EvBoot, Flag: flag, A: uint64(b.Me), B: uint64(b.Servers) | uint64(config.GroupSize)<<32,
 			C: uint64(max(config.SnapshotEvery, config.MaxRaftState)), Name: config.Component,
 			D: sim.NewRNG(seed, streamPreempt).Uint64(), X: b.Disk.State, Y: b.Disk.Snapshot,
 		}

@@ -73,7 +73,7 @@ func (s *server) pace(to int, method string) *poll {
 		return new(poll)
 	}
 	p := s.pollOf(to, method)
-	if d := p.delay(to, sched.Now(), sched.Resumed()); d > 0 {
+	if d := p.delay(to, sched.Now(), sched.Resumed()); d > 0 && s.slowPolls {
 		if !p.reported {
 			p.reported = true
 			s.emit(&wire.Frame{Kind: wire.FxBusy, Name: method, X: ownStack()})

@@ -17,4 +17,9 @@ type ServerConfig struct {
 	// 2 with additional sleeps of up to 5 ms, 3 with messages that arrive at the same time, and 4 each
 	// time, with such messages.
 	Preempt int
+	// SlowPolls delays the calls of a loop that repeats them without a pause.
+	SlowPolls bool
 }
+
+// BootSlowPolls is the bit for ServerConfig.SlowPolls in the Flag of EvBoot.
+const BootSlowPolls = 1 << 7
