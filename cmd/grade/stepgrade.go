@@ -54,8 +54,8 @@ func (c *cli) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints i
 	if err := grader.FindRaces(ctx, program, res, check.options(run)); err != nil {
 		return true, noVerdict{err}
 	}
-	r.raced, r.options.WithFlags = res.Races(), check.withFlags
-	r.races(c.stdout)
+	r.options.WithFlags = check.withFlags
+	r.races(c.stdout, res)
 	fmt.Fprintln(c.stdout)
 
 	run = c.startQuietly()

@@ -21,7 +21,6 @@ type stepReport struct {
 	files   steps.Files
 	step    steps.Step    // the folder's
 	verdict steps.Verdict // zero unless a test has failed
-	raced   []grader.Race
 
 	hints int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
 	asked map[int]int // how many more pieces of help the learner has asked for, by step
@@ -40,7 +39,7 @@ func (c *cli) stepReport(dir string, n int, res *grader.Result, o report.Options
 	files, _ := steps.Read(dir) // the grading reports a file that it can't read
 	r := &stepReport{c: c, options: o, files: files, step: steps.All()[n-1], hints: hints}
 	if res != nil {
-		r.verdict, r.raced = files.Blame(n, res), res.Races()
+		r.verdict = files.Blame(n, res)
 	}
 	return r
 }
@@ -73,12 +72,18 @@ func (r *stepReport) passed(w io.Writer) {
 	r.say(w, r.c.tr("PASSED. %s", "通过。%s", r.step.In(r.c.lang).Rule))
 }
 
-// races writes the data races, if there are any.
-func (r *stepReport) races(w io.Writer) {
-	if len(r.raced) > 0 {
+// races writes the data races of a result, which may be nil.
+func (r *stepReport) races(w io.Writer, res *grader.Result) {
+	if res == nil {
+		return
+	}
+	if res.Status == grader.Passed && !res.RacesUnchecked.IsZero() {
+		r.say(w, res.RacesUnchecked.In(r.c.lang))
+	}
+	if found := res.Races(); len(found) > 0 {
 		r.say(w, r.c.tr("Your code has a data race: two goroutines use the same variable, and nothing makes one wait for the other.",
 			"你的代码有数据竞争：两个 goroutine 使用同一个变量，却没有任何机制让一个等待另一个。"))
-		report.New(w, r.options).Races(r.raced)
+		report.New(w, r.options).Races(found)
 	}
 }
 

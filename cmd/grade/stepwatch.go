@@ -77,7 +77,7 @@ func (s *watchSession) stepPage() screen.Page {
 			keys = append(keys, c.tr("d details", "d 细节"), c.tr("b browser", "b 浏览器"))
 		}
 	}
-	r.races(&b)
+	r.races(&b, s.stepResult())
 	if s.screen == nil && s.stepPassed() && s.step < len(steps.All()) {
 		if s.typed {
 			r.say(&b, c.tr("For the next step, type n and press Enter.", "要进入下一步，请输入 n 并按回车。"))

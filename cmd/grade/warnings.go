@@ -64,11 +64,11 @@ func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch s.last.res = res; {
-	case len(res.Races()) == 0 || s.c.json:
+	case s.c.json, len(res.Races()) == 0 && res.RacesUnchecked.IsZero():
 	case s.screen != nil:
 		s.screen.Show(s.page(), screen.Stay)
 	case r.step > 0:
-		s.stepReport().races(s.c.stdout)
+		s.stepReport().races(s.c.stdout, res)
 	default:
 		report.New(s.c.stdout, s.options()).RaceNote(res)
 	}

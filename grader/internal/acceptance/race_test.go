@@ -13,7 +13,9 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -101,6 +103,30 @@ func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 			}
 		})
 	}
+}
+
+// No test fails for these two bugs.
+func TestRacesOfTheRulerAreFound(t *testing.T) {
+	all := fixtures(t)
+	for _, name := range []string{"ruler/loop/entries-shared", "ruler/loop/getstate-unguarded"} {
+		f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == name })]
+		found := defaultRaces(t, setup{Dir: ".", Files: f.files(t)}.mustBuild(t), 0).Races()
+		if t.Logf("%+v", found); found == nil {
+			t.Errorf("%s has no race", name)
+		}
+	}
+}
+
+// Nothing of ours calls build.Race, but it was released.
+func TestNativeBuildWithGosDetectorStarts(t *testing.T) {
+	tier.Long(t)
+	native, err := build.Race(t.Context(), submission.Source{Dir: "testdata/correct", Lab: labNamed(t, "").Submission()}, build.Options{})
+	if e, ok := err.(*submission.Error); ok && e.Kind == submission.Detector {
+		t.Skip(err)
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	native.Close()
 }
 
 func TestRacesDoNotDependOnWorkers(t *testing.T) {

@@ -47,8 +47,8 @@ func (a Access) function() string {
 }
 
 // sentence returns the text for a.What.
-func (a Access) sentence(isReply bool) i18n.Text {
-	if isReply {
+func (a Access) sentence() i18n.Text {
+	if a.encodesReply {
 		return i18n.Sprintf("The reply of %s is encoded after the handler has returned, without a lock.",
 			"%s 的回复在处理函数返回之后才编码，这时没有持有锁。", a.function())
 	}
@@ -83,13 +83,10 @@ func (a Access) sentence(isReply bool) i18n.Text {
 
 func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
 
-// encodesReply reports whether the kit reads a reply, for which the handler's first line stands.
-func (a Access) encodesReply() bool { return a.In == inCodec && strings.HasPrefix(a.Text, "func ") }
-
 // innocence is lowest for the access that most likely needs a change.
 func (a Access) innocence() int {
 	switch unlocked := a.Locks == nil; {
-	case unlocked && (a.InCall() || a.encodesReply() || a.inMake()):
+	case unlocked && (a.InCall() || a.encodesReply || a.inMake()):
 		return 0
 	case unlocked && a.Write:
 		return 1
@@ -110,7 +107,7 @@ func (r *Race) advise(element bool) {
 }
 
 func adviceFor(a, other Access, element bool) i18n.Text {
-	sends := a.InCall() || a.encodesReply()
+	sends := a.InCall() || a.encodesReply
 	switch {
 	case a.InCall() && a.Write:
 		return i18n.New("Give each call a new reply, and read it only after that Call has returned.",

@@ -74,8 +74,8 @@ func (p *Program) isHidden(f field) bool {
 func (p *Program) access(s side, t *target) (a Access, ok bool) {
 	a = Access{Write: s.mode&write != 0, Entry: p.entry(s.moment)}
 	calls := p.stack(&a, s, t)
-	isReply := calls == nil && a.Entry == EntryRPC && s.mode&byCodec != 0
-	if isReply { // the handler has returned
+	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
+	if a.encodesReply { // the handler has returned
 		calls, _ = p.ownCalls(s.first.Start())
 		a.In = inCodec
 	}
@@ -101,7 +101,7 @@ func (p *Program) access(s side, t *target) (a Access, ok bool) {
 		}
 		a.Locks = append(a.Locks, Lock{cmp.Or(name, "sync.Locker"), l.reading})
 	}
-	a.What = a.sentence(isReply)
+	a.What = a.sentence()
 	return a, true
 }
 

@@ -42,6 +42,8 @@ type Access struct {
 	Locks   []Lock  `json:"locks,omitempty"`
 	// What says who makes the access, and with which locks.
 	What i18n.Text `json:"what"`
+
+	encodesReply bool // the kit makes the access, and At is the first line of the handler
 }
 
 // A Place is a line of the student's code.

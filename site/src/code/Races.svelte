@@ -57,7 +57,9 @@
   {#if check?.races.length}
     <p>{m.raceMeans}</p>
   {/if}
-  {#if check?.unchecked}
+  {#if !check}
+    <p>{m.racesSearching}</p>
+  {:else if check.unchecked}
     <p>{check.unchecked[lang]}</p>
   {/if}
 </div>

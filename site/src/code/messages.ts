@@ -85,6 +85,7 @@ const en = {
   raceAgain: (test: string) => `Run ${test} again`,
   raceMeans:
     'In a data race, two goroutines use the same variable, and nothing makes one wait for the other. It fails no test here, but can break a real server.',
+  racesSearching: 'Looking for data races…',
   racesOff: 'The check for data races is off, because it could not run in this browser.',
   advice: 'Advice (costs no points)',
   adviceLine: (name: string, used: string, unit: string, limit: string) =>
@@ -252,6 +253,7 @@ const zh: CodeMessages = {
   raceAgain: (test) => `再运行一次 ${test}`,
   raceMeans:
     '数据竞争是指两个 goroutine 使用同一个变量，却没有任何机制让一个等待另一个。它本身不会让这里的测试失败，但可能让真实的服务器出错。',
+  racesSearching: '正在查找数据竞争…',
   racesOff: '数据竞争检查无法在这个浏览器中运行，因此没有检查。',
   advice: '建议（不扣分）',
   adviceLine: (name, used, unit, limit) => `${name}：${used} ${unit}。建议不超过 ${limit}。`,
