@@ -120,7 +120,7 @@ func (m *messages) harmless(v grader.HarmlessViolation, lang string) string {
 	// The lines come from a stack. The loop, or the call of Lock, can be any of them.
 	text += m.see(*c)
 	for _, line := range c.Lines[min(1, len(c.Lines)):] {
-		text += fmt.Sprintf(m.furtherLine, line.Place(), line.Function, line.Role.In(lang))
+		text += fmt.Sprintf(m.alsoSee, line.Place(), line.Function, line.Role.In(lang))
 	}
 	return text
 }

@@ -70,7 +70,7 @@ type messages struct {
 	busy                          string // lines
 	adviceHead, harmlessStep      string
 	harmlessAt, harmlessExpected  string
-	nextSentence, furtherLine     string
+	nextSentence, alsoSee         string
 	adviceLine                    string // what was measured, value, unit, limit
 	partsDone                     string // parts that are done, next part
 	moduleIs, traceIs             string
@@ -167,7 +167,7 @@ var english = messages{
 	harmlessAt:       "%s (at %s).",
 	harmlessExpected: " Expected: %s.",
 	nextSentence:     " %s",
-	furtherLine:      " Also see %s, in %s (%s).",
+	alsoSee:          " Also see %s, in %s (%s).",
 	courseTests:      "Tests that your course has too: %d of %d. ",
 	furtherTests:     "Further tests: %d of %d.",
 	furtherHead:      "Advice from further tests (costs no points)",
@@ -274,7 +274,7 @@ var chinese = messages{
 	harmlessAt:       "%s（%s）。",
 	harmlessExpected: "期望：%s。",
 	nextSentence:     "%s",
-	furtherLine:      "另见 %s（%s 中，%s）。",
+	alsoSee:          "另见 %s（%s 中，%s）。",
 	courseTests:      "你的课程也有的测试：通过 %d/%d 项。",
 	furtherTests:     "额外的测试：通过 %d/%d 项。",
 	furtherHead:      "来自额外测试的建议（不扣分）",
