@@ -70,12 +70,21 @@ func outcomeOf(r *batch.Record) *outcome {
 
 func testsOf(s batch.Spec) string { return strings.Join(append([]string{s.Hash}, s.Parts...), " ") }
 
-// shorten drops the details of runs and failures, and adds a number to each seed.
+// shorten drops the details of runs and failures, and adds a number to each seed. It keeps enough of the
+// advice for a course that enforces it.
 func (o *outcome) shorten(shift uint64) {
 	for _, p := range o.Parts {
-		for _, t := range p.Tests {
+		for k, t := range p.Tests {
+			if len(t.Races) > 0 {
+				r := t.Races[0]
+				p.Tests[k].Races = []grader.Race{{Variable: r.Variable, Test: r.Test, Seed: r.Seed + shift, Time: r.Time}}
+			}
 			for i, r := range t.Runs {
 				t.Runs[i] = grader.RunResult{Seed: r.Seed + shift, Status: r.Status, Virtual: r.Virtual, Budgets: r.Budgets}
+				if len(r.Harmless) > 0 {
+					v := r.Harmless[0]
+					t.Runs[i].Harmless = []grader.HarmlessViolation{{Property: v.Property, Time: v.Time, Message: v.Message}}
+				}
 			}
 			if f := t.Failure; f != nil {
 				*f = grader.Failure{Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed + shift,

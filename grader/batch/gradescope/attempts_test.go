@@ -334,3 +334,22 @@ func checkGrade(g *mock, c rules, n int) {
 		g.t.Fatalf("submission %d: score %g, expected %g and a warning about %v. Output:\n%s", n, s.score, want, unknown, s.output)
 	}
 }
+
+// Otherwise, a student would get the points for enforced advice back by submitting again.
+func TestEarlierAttemptsKeepTheirAdvice(t *testing.T) {
+	const secret = 4711
+	o := outcome{Parts: []grader.PartResult{{Tests: []grader.TestResult{
+		{Status: grader.Passed, Runs: []grader.RunResult{{Seed: secret, Harmless: []grader.HarmlessViolation{{Property: "Recovery"}}}}},
+		{Status: grader.Passed, Races: []grader.Race{{Variable: "rf.log", Seed: secret}}},
+	}}}}
+	o.shorten(math.MaxUint64 - secret + 1)
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, test := range o.Parts[0].Tests {
+		if f := lab.EnforceAdvice(&test).Failure; f == nil || f.Seed != 0 {
+			t.Errorf("test %d: expected a failure without the secret seed, found %+v", i, f)
+		}
+	}
+}
