@@ -87,6 +87,11 @@ func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, part := range lab.Parts {
+		for _, test := range part.Tests {
+			test.OnlyHarm = false // so that a harmless bug, such as a busy loop, has a failure too
+		}
+	}
 	src := submission.Source{Dir: ".", Files: files}
 	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true})
 	if err != nil {

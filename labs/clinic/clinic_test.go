@@ -161,7 +161,7 @@ func checkRun(t *testing.T, c Case) {
 
 // rightSteps are the steps of each recorded run for which the case's Moment is true.
 var rightSteps = map[string][]int{
-	"01-no-patience":               {1},
+	"01-no-patience":               {0, 1, 2}, // each server starts elections
 	"02-one-vote-for-life":         {1, 2},
 	"03-two-of-five":               {2, 5},
 	"04-forgotten-vote":            {6},

@@ -65,7 +65,7 @@ func TestAdviceNamesItsLine(t *testing.T) {
 
 func TestCauseNamesOtherPlaces(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: layCase(t, "term-unsaved-twice")}.mustBuild(t)
+	p := setup{Dir: layCase(t, "term-unsaved-twice"), Lab: strictLab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/(learned_term|crash_points)$"), FailFast: true})
 	findCauses(t, p, res.Parts[0].Tests...)
 	i := slices.IndexFunc(res.Parts[0].Tests, func(x grader.TestResult) bool {

@@ -18,6 +18,7 @@ func TestExplanationsOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, lab, run string
+		strict         bool // use strictLab
 		seed           uint64
 		message        string   // a part of it
 		so             string   // the conclusion, "" for none
@@ -58,7 +59,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			log:   []string{"applies 1013 at index 13", "Apply Order violated"},
 		},
 		{
-			name: "persist-without-snapshot", run: "compaction/installed", seed: 1,
+			name: "persist-without-snapshot", strict: true, run: "compaction/installed", seed: 1,
 			message: "after a crash, the service did not get the installed snapshot back", hint: "A snapshot replaces the beginning of the log",
 			steps: []string{"server 1 restarts"},
 			log:   []string{"enters term 4", "Snapshot Integrity violated"},
@@ -68,6 +69,8 @@ func TestExplanationsOfCases(t *testing.T) {
 			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
 			if c.lab != "" {
 				o.Lab, _ = labs.Named(c.lab)
+			} else if c.strict {
+				o.Lab = strictLab
 			}
 			f := failureOf(t, o)
 			if f == nil {
@@ -142,7 +145,7 @@ func TestReportNamesUnreadChannel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := failureOf(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^agreement/unread$"), Seeds: 1})
+	f := failureOf(t, setup{Dir: ".", Files: files, Lab: strictLab, Match: regexp.MustCompile("^agreement/unread$"), Seeds: 1})
 	if f == nil {
 		t.Fatal("the test passed")
 	}

@@ -84,10 +84,15 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 	t.Errorf("no advice matches %s", want)
 }
 
+// strictLab has the Raft lab's tests, without only_harm.
+var strictLab = fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "strict", parts = [
+	"raft/election.star", "raft/agreement.star", "raft/persistence.star", "raft/compaction.star",
+])`)}}
+
 // A lab without only_harm, such as one that an earlier release has stored, still fails a broken rule.
 func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "term-saved-later"), Lab: quietLab(everything, ""), Match: regexp.MustCompile("learned_term")}
+	o := setup{Dir: layCase(t, "term-saved-later"), Lab: strictLab, Match: regexp.MustCompile("learned_term")}
 	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.DurableTerm) {
 		t.Errorf("expected Durable Term, found %+v", f)
 	}

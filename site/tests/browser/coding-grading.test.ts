@@ -85,7 +85,7 @@ test('data races come after the verdict, and are those that the command finds', 
 test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
   await use(page, planted(correct, 'vote-not-saved').files);
-  await choose('election/initial');
+  await choose('agreement/payload');
   assert.match(await run(page), /PASSED/);
   await page.locator('.advice button', { hasText: 'raft/election.go' }).click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
@@ -101,6 +101,14 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
   const before = (await submission()).text;
   assert.match(await change(), /no longer seen AppendEntries Server \d starts an election/);
   assert.equal((await submission()).text, before, 'the comparison changes no result');
+});
+
+test('a violation without harm is advice, with its line', async () => {
+  await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
+  await choose('election/initial');
+  assert.match(await run(page), /PASSED/);
+  await page.locator('.advice button', { hasText: 'raft/replication.go' }).waitFor();
+  assert.match(await page.locator('.advice').innerText(), /although nothing failed.*Expected: /);
 });
 
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {

@@ -97,12 +97,13 @@ const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 
 /** Runs the test that finds a bug according to the table of verdicts, from the seed that the table names. */
 async function findsBug(base: Record<string, string>, from: string, bug: string, lab: string): Promise<void> {
-  const [, name, seed, property] =
-    new RegExp(`^${from}/${bug} +fails +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
-  assert.ok(name && seed, `the table has no failing test for ${bug}`);
+  const [, result, name, seed, property] =
+    new RegExp(`^${from}/${bug} +(fails|advice) +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
+  assert.ok(name && seed, `the table has no test for ${bug}`);
   const { files } = planted(base, bug, from);
   const mine = await inPage(files, name, lab, seed);
-  assert.equal(mine.parts.flatMap((p) => p.tests).find((t) => t.failure)?.failure?.property, property);
+  const [found] = mine.parts.flatMap((p) => p.tests);
+  assert.equal((result === 'fails' ? found?.failure : found?.runs[0]?.harmless?.[0])?.property, property);
   const theirs = cli.json(
     cli.folder(files),
     '--lab',
@@ -115,7 +116,7 @@ async function findsBug(base: Record<string, string>, from: string, bug: string,
     '2',
   );
   assert.deepEqual(verdict(mine), verdict(theirs));
-  await explainsAs(page, theirs);
+  if (result === 'fails') await explainsAs(page, theirs);
 }
 
 for (const bug of BUGS) test(bug, () => findsBug(correct, 'bugs', bug, 'raft'));
