@@ -170,6 +170,16 @@ export interface WrongStep {
   what: Text;
 }
 
+export interface HarmlessViolation {
+  property: string;
+  time: number;
+  server: number;
+  message: Text;
+  expected?: Text;
+  found?: Text;
+  cause?: Cause;
+}
+
 export interface Strike {
   step: number;
   name: string;
@@ -194,6 +204,7 @@ export interface RunResult {
   busyLoops?: string[];
   undeclared?: Text;
   wrongSteps?: WrongStep[];
+  harmless?: HarmlessViolation[];
   strike?: Strike;
   causes?: Cause[];
 }
