@@ -111,7 +111,7 @@ func TestRacesOfTheRulerAreFound(t *testing.T) {
 	for _, name := range []string{"ruler/loop/entries-shared", "ruler/loop/getstate-unguarded"} {
 		f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == name })]
 		found := defaultRaces(t, setup{Dir: ".", Files: f.files(t)}.mustBuild(t), 0).Races()
-		if t.Logf("%+v", found); found == nil {
+		if found == nil {
 			t.Errorf("%s has no race", name)
 		}
 	}
