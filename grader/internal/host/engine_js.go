@@ -130,7 +130,7 @@ func jsError() error {
 	return errors.New(string(b[:engineWhy(unsafe.Pointer(&b), uint32(len(b)))]))
 }
 
-func (e *jsEngine) trim() {}
+func (e *jsEngine) giveMemory(engine) {}
 
 func (e *jsEngine) close() error {
 	engineFree(e.module)

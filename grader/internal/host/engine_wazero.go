@@ -128,18 +128,15 @@ func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	}
 }
 
-func (e *wazeroEngine) trim() {
+func (e *wazeroEngine) giveMemory(to engine) {
 	e.mu.Lock()
 	free := e.free
 	e.free = nil
 	e.mu.Unlock()
 	for _, in := range free {
-		in.memory.buf = nil // so that it isn't cleared for the pool
-		in.mod.Close(context.Background())
+		in.mod.Close(context.Background()) // which puts its memory into the pool
 	}
-	e.mem.mu.Lock()
-	defer e.mem.mu.Unlock()
-	e.mem.free = nil
+	e.mem.moveTo(&to.(*wazeroEngine).mem)
 }
 
 // close frees the machine code and all memories, even if the engine stays reachable.

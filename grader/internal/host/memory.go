@@ -33,6 +33,16 @@ func (m *memoryPool) allocate(most uint64) *pooledMemory {
 	return &pooledMemory{pool: m, buf: make([]byte, 0, memoryReserve), most: most}
 }
 
+func (m *memoryPool) moveTo(other *memoryPool) {
+	m.mu.Lock()
+	free := m.free
+	m.free = nil
+	m.mu.Unlock()
+	other.mu.Lock()
+	defer other.mu.Unlock()
+	other.free = append(other.free, free...)
+}
+
 // pooledMemory is the memory of one instance.
 type pooledMemory struct {
 	pool *memoryPool

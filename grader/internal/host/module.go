@@ -91,8 +91,8 @@ func (m *Module) Hash() string { return m.hash }
 // Close frees the module. Close all of its servers first.
 func (m *Module) Close() error { return m.engine.close() }
 
-// Trim frees the memory that the module keeps for later servers. Another module can then use it.
-func (m *Module) Trim() { m.engine.trim() }
+// GiveMemory hands the memory that the module keeps for later servers to another module.
+func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }
 
 // Types returns the server's RPC methods and their types as JSON:
 //
@@ -147,7 +147,7 @@ type engine interface {
 	// instantiate creates an instance whose host functions use p. It does not run any of
 	// the module's code.
 	instantiate(p *process) (instance, error)
-	trim()
+	giveMemory(to engine)
 	close() error
 }
 
