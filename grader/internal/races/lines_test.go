@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/host/instrument"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 var programsFlag = flag.String("programs", fixtures+"variants/*", "compare the lines in the Rafts that match this `pattern`")
@@ -58,12 +59,14 @@ func listing(t *testing.T, src submission.Source, s subject) map[listed][]string
 // Without the edges of locks and channels, almost every access of a server is in a race. A few lines differ.
 // The compiler gives some loads the line that uses their value, and two lines in a row may read the same variable.
 func TestLinesAreThoseOfTheCompiler(t *testing.T) {
+	tier.Long(t)
+	all, differ := 0, 0
 	for _, dir := range must(filepath.Glob(*programsFlag)) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			src := raftSource(os.DirFS(dir))
 			s := compile(t, src).without(`^kit/sync|^sync|\.sem|\.chan|\.select`)
 			places, compared := listing(t, src, s), map[*site]bool{}
-			seen, differ := map[[2]origin]bool{}, 0
+			seen := map[[2]origin]bool{}
 			for seed := range uint64(6) {
 				sc, first := scenario{servers: 3, seed: seed}, &pass{Program: s.Program, left: ample, seen: seen}
 				s.run(sc, first.wrap, func() bool { return false })
@@ -81,10 +84,11 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 					}
 				}
 			}
-			if t.Logf("%d of %d lines differ", differ, len(compared)); 10*differ >= len(compared) {
-				t.Fail()
-			}
+			all += len(compared)
 		})
+	}
+	if t.Logf("%d of %d lines differ", differ, all); 20*differ >= all {
+		t.Error("want fewer than one in twenty")
 	}
 }
 
