@@ -180,3 +180,20 @@ func TestOperationsOfAClientAreOrdered(t *testing.T) {
 		t.Errorf("without the edge, want a race in the client, got %+v", r)
 	}
 }
+
+func TestScriptedSnapshotsAreOrderedLikeAService(t *testing.T) {
+	files := read(fixtures + "correct")
+	replace(t, files["raft/apply.go"], `rf\.applyCh <- msg`, "marks[msg.CommandIndex+msg.SnapshotIndex] = 1\n$0")
+	replace(t, files["raft/snapshot.go"], `func \(rf \*Raft\) Snapshot\(.*\n`, "$0\tsum += marks[index]\n")
+	replace(t, files["raft/snapshot.go"], `\z`, "var marks [100]int\nvar sum int\n")
+	s := compile(t, raftSource(files))
+	sc := scenario{servers: 3, snapshots: true}
+	if r := s.check(sc); r.Races != nil || r.Cut {
+		t.Errorf("a service receives a message before its snapshot, but got %+v", r)
+	}
+	for _, name := range []string{kitService + "apply", kitService + "restore", kitSnapshot} {
+		if s.without(exactly(name)).watch(sc, nil).conflicts == nil {
+			t.Errorf("the server doesn't need the hook of %s", name)
+		}
+	}
+}

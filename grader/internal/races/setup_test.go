@@ -100,6 +100,16 @@ func (s subject) without(patterns ...string) subject {
 type scenario struct {
 	servers, clients int
 	seed             uint64
+	snapshots        bool // the servers are also asked for snapshots, and server 0 is down until it needs one
+}
+
+// applied has the last index that each server has applied.
+type applied map[int]uint64
+
+func (a applied) Watch(r *sim.Record) {
+	if r.Kind == sim.RecApply || r.Kind == sim.RecApplySnapshot {
+		a[r.Node] = r.Index
+	}
 }
 
 // faults collects why servers have stopped.
@@ -111,20 +121,36 @@ func (f *faults) Watch(r *sim.Record) {
 	}
 }
 
+// lateBoot is the round in which server 0 starts, in a scenario with snapshots.
+const lateBoot = 20
+
 // run returns the hash of the run.
 func (s subject) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
-	rec, stopped := sim.NewRecorder(false), new(faults)
+	rec, stopped, last := sim.NewRecorder(false), new(faults), applied{}
 	c := sim.New(sim.Config{
 		Servers: sc.servers, Clients: sc.clients, Seed: sc.seed, New: wrap(s.module.Factory(s.t.Context())),
 		ServerConfig: wire.ServerConfig{Preempt: int(sc.seed % 3), SnapshotEvery: 10},
-	}, rec, stopped)
+	}, rec, stopped, last)
 	defer c.Close()
 	for node := range c.Nodes() {
-		c.Boot(node)
+		if node > 0 || !sc.snapshots {
+			c.Boot(node)
+		}
 	}
 	waits := false
 	for i := 0; i < 30 && !enough(); i++ {
 		c.RunUntil(c.Now() + 100*sim.Millisecond)
+		if sc.snapshots {
+			for node := range sc.servers {
+				c.Request(node, "snapshot", last[node], nil, nil)
+			}
+			if i == lateBoot {
+				c.Boot(0)
+			}
+			if i >= lateBoot {
+				continue // so the last message that it applies is a snapshot
+			}
+		}
 		if sc.clients == 0 {
 			for node := range sc.servers {
 				c.Request(node, "start", 0, wire.AppendCommand(nil, i), nil)
