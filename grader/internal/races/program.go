@@ -1,12 +1,12 @@
 package races
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/goruntime"
 	"github.com/raftlab/raftlab/grader/internal/host/instrument"
 )
@@ -140,7 +140,8 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 		return nil, err
 	}
 	if len(sites) > maxSites {
-		return nil, fmt.Errorf("the program needs %d probes, but the limit is %d", len(sites), maxSites)
+		return nil, i18n.Errorf("the program needs %d probes, but the limit is %d",
+			"程序需要 %d 个探针，但上限是 %d", len(sites), maxSites)
 	}
 	for _, s := range sites {
 		p.sites = append(p.sites, site{s, p.roleAt(s.First), p.hookAt(s)})
@@ -184,15 +185,16 @@ func checkHooks(functions []instrument.Function) error {
 	for _, h := range slices.Concat(goruntime.Hooks, kitHooks) {
 		switch needed := h.NeededBy == "" || has(h.NeededBy); {
 		case inlined[h.Name]:
-			return fmt.Errorf("the function %s is inlined", h.Name)
+			return i18n.Errorf("the function %s is inlined", "函数 %s 被内联了", h.Name)
 		case needed && !has(h.Name):
-			return fmt.Errorf("the function %s is missing", h.Name)
+			return i18n.Errorf("the function %s is missing", "缺少函数 %s", h.Name)
 		case has(h.Name) && words[h.Name] != h.Words:
-			return fmt.Errorf("the function %s has %d words of arguments, expected %d", h.Name, words[h.Name], h.Words)
+			return i18n.Errorf("the function %s has %d words of arguments, expected %d",
+				"函数 %s 的参数占 %d 个字，应为 %d 个", h.Name, words[h.Name], h.Words)
 		}
 	}
 	if has(goruntime.EarlyFree) {
-		return fmt.Errorf("the function %s reuses memory early", goruntime.EarlyFree)
+		return i18n.Errorf("the function %s reuses memory early", "函数 %s 会提前重用内存", goruntime.EarlyFree)
 	}
 	return nil
 }
