@@ -1,0 +1,57 @@
+package batch
+
+import (
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// withRace returns a passing result in which one test has a data race.
+func withRace(lab *grader.Lab, test string) *grader.Result {
+	res := resultFailing(lab)
+	for _, p := range res.Parts {
+		for i, t := range p.Tests {
+			if t.Part+"/"+t.Name == test {
+				p.Tests[i].Races = []grader.Race{{Variable: "rf.role", Test: test, Seed: 1}}
+			}
+		}
+	}
+	return res
+}
+
+// shownUnder returns what a student sees of a result under a course file.
+func shownUnder(t *testing.T, file string, lab *grader.Lab, res *grader.Result) *grader.Result {
+	t.Helper()
+	c, err := ParseCourse("grade.toml", []byte(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	shown, _ := c.Apply(lab, res, time.Time{})
+	return shown
+}
+
+func labForRaces(t *testing.T) *grader.Lab {
+	t.Helper()
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return lab
+}
+
+const enforceAll = `tests.enforce_advice = ["*"]`
+
+func TestEnforcedRaceTriggersNoCap(t *testing.T) {
+	lab := labForRaces(t)
+	res := withRace(lab, "election/duels")
+	plain := shownUnder(t, enforceAll, lab, res)
+	if plain.Points >= plain.Max {
+		t.Fatal("the race costs no points")
+	}
+	for _, limit := range []string{"safety.part_cap = 50", "safety.total_cap = 50"} {
+		if got := shownUnder(t, enforceAll+"\n"+limit, lab, res).Points; got != plain.Points {
+			t.Errorf("%s: expected %g points, found %g", limit, plain.Points, got)
+		}
+	}
+}
