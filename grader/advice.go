@@ -100,5 +100,5 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 		}
 		return &failed
 	}
-	return enforceRaces(t)
+	return l.enforceRaces(t)
 }

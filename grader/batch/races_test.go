@@ -55,3 +55,22 @@ func TestEnforcedRaceTriggersNoCap(t *testing.T) {
 		}
 	}
 }
+
+func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
+	lab := labForRaces(t)
+	for _, c := range []struct {
+		listed, racy string
+		want         grader.Status
+	}{
+		{"election/duels", "election/duels", grader.Failed},
+		{"election/duels", "election/initial", grader.Passed},
+		{"election", "election/duels", grader.Failed},
+		{"agreement", "election/initial", grader.Failed},
+		{"agreement", "election/duels", grader.Passed},
+	} {
+		lab.Races = []string{c.listed}
+		if got := shownUnder(t, enforceAll, lab, withRace(lab, c.racy)).Status; got != c.want {
+			t.Errorf("%+v: found %v", c, got)
+		}
+	}
+}
