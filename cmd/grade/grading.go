@@ -139,6 +139,9 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 
 // replay returns the command that repeats a test's first failing run.
 func (g *grading) replay(t *grader.TestResult) string {
+	if len(t.Races) > 0 && t.Failure.Replay == t.Races[0].Command() { // the run itself passes
+		return g.withFlags(t.Failure.Replay)
+	}
 	words := []string{"grade"}
 	if g.reference {
 		words = append(words, "lab", "check")
