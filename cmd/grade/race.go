@@ -84,11 +84,15 @@ func (c *cli) race(ctx context.Context, g *grading, args []string, full bool) er
 }
 
 func (c *cli) raceReport(res *race.Result, g *grading, full bool) {
-	if len(res.Races) == 0 {
+	switch {
+	case len(res.Races) > 0:
+		c.print("Data races: %d\n", "数据竞争：%d 处\n", len(res.Variables))
+	case len(res.Cut) > 0:
+		c.print("The check stopped early in %d of %d runs, and found no data races in the part that it checked.\n",
+			"检查在 %d 次运行（共 %d 次）中提前停止，已检查的部分没有数据竞争。\n", len(res.Cut), res.Runs)
+	default:
 		c.print("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.\n",
 			"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。\n", res.Runs, res.Tests)
-	} else {
-		c.print("Data races: %d\n", "数据竞争：%d 处\n", len(res.Variables))
 	}
 	c.report(c.stdout, report.Options{Verbose: true, WithFlags: g.withFlags}).Races(res.Variables)
 	if full {
@@ -100,8 +104,8 @@ func (c *cli) raceReport(res *race.Result, g *grading, full bool) {
 		}
 	}
 	if len(res.Cut) > 0 {
-		c.print("\nThe check was off for the end of these tests, because they took too much work: %s.\n",
-			"\n这些测试的计算量太大，因此没有检查它们的后半段：%s。\n", testsOf(res.Cut))
+		c.print("\nThe check stopped early in these tests, because they took too much work: %s.\n",
+			"\n这些测试的计算量太大，因此检查提前停止了：%s。\n", testsOf(res.Cut))
 	}
 	if len(res.Failed) > 0 {
 		c.print("\nThese tests failed, too: %s. Run grade to see why.\n",
