@@ -186,9 +186,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
 		return nil, err
 	}
-	if res.Status == grader.Passed {
-		finding.AddAll(ctx, lab, src, res)
-	}
+	finding.AddAll(ctx, lab, src, res) // also after a failure, because the course may hide or drop that test
 	if err := reply.inspect(ctx, program, res, j.Player); err != nil || !j.Player {
 		return res, err
 	}

@@ -215,9 +215,6 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 	res := *g.record.Result
 	res.Parts, res.Points, res.Max = nil, 0, 0
 	res.Status, res.Further = grader.Passed, g.shownFurther(secret)
-	if g.hideLines {
-		res.Vet = nil
-	}
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
 		grades[t.Part+"/"+t.Name] = t
@@ -259,6 +256,9 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 			res.Parts = append(res.Parts, part)
 		}
 		res.Points, res.Max = round(res.Points+part.Points), round(res.Max+part.Max)
+	}
+	if g.hideLines || res.Status != grader.Passed {
+		res.Vet = nil
 	}
 	return &res, hidden
 }

@@ -74,3 +74,14 @@ func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingsOfVetFollowTheShownStatus(t *testing.T) {
+	lab := labForRaces(t)
+	res := resultFailing(lab, "election/duels")
+	res.Vet = []grader.VetFinding{{Check: "sharedlog"}}
+	for file, want := range map[string]int{"": 0, `tests.drop = ["election/duels"]`: 1} {
+		if got := shownUnder(t, file, lab, res).Vet; len(got) != want {
+			t.Errorf("%q: expected %d findings, found %v", file, want, got)
+		}
+	}
+}
