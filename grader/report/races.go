@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -72,17 +73,18 @@ func (r *Report) variablesOf(list []grader.Race) string {
 		if race.Variable == "" && race.Sides() != nil {
 			race.Variable = race.Accesses[0].At.String()
 		}
-		names = append(names, race.Variable)
+		names = append(names, cmp.Or(race.Variable, r.in(i18n.New("an unnamed variable", "某个未命名的变量"))))
 	}
 	return r.some(names)
 }
 
 // some joins the first few texts, or all of them in a verbose report.
 func (r *Report) some(texts []string) string {
+	comma := i18n.New(", ", "、").In(r.o.Lang)
 	if more := len(texts) - shownOthers; more > 0 && !r.o.Verbose {
-		return r.in(i18n.Sprintf("%s and %d more", "%s，另有 %d 个", strings.Join(texts[:shownOthers], r.m.comma), more))
+		return r.in(i18n.Sprintf("%s and %d more", "%s，另有 %d 个", strings.Join(texts[:shownOthers], comma), more))
 	}
-	return strings.Join(texts, r.m.comma)
+	return strings.Join(texts, comma)
 }
 
 // RaceNote names a result's data races in two lines. Result leaves them out of a failing report, unless that is verbose,
