@@ -100,8 +100,8 @@ func (c *cli) raceReport(res *race.Result, g *grading, full bool) {
 		}
 	}
 	if len(res.Cut) > 0 {
-		c.print("\nThe check was off for the end of these tests, because they took too much work: %s.\n",
-			"\n这些测试的计算量太大，因此没有检查它们的后半段：%s。\n", testsOf(res.Cut))
+		c.print("\nThe check stopped early in these tests, because they took too much work: %s.\n",
+			"\n这些测试的计算量太大，因此检查提前停止了：%s。\n", testsOf(res.Cut))
 	}
 	if len(res.Failed) > 0 {
 		c.print("\nThese tests failed, too: %s. Run grade to see why.\n",

@@ -59,7 +59,10 @@ func testHostileMemory(t *testing.T, s subject) {
 		report := s.Check(func(wrap func(sim.Factory) sim.Factory, _ func() bool) {
 			r, server := rand.New(rand.NewPCG(seed, 0)), new(noisyServer)
 			memory := newNoise(r, s.sites)
-			wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0)
+			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
+			for g := uint32(0); g < noiseSize; g += wordSize { // noise rarely looks like a go statement
+				d.taskOf(g).silent = false
+			}
 			for server.probe != nil {
 				number := r.IntN(len(s.sites))
 				if r.IntN(4) == 0 {

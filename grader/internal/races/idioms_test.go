@@ -34,6 +34,10 @@ func TestIdioms(t *testing.T) {
 	replace(t, files["raft/raft.go"], `\treturn rf\n`, "\ttryIdioms(len(peers), me)\n\tmade = true\n$0")
 	replace(t, files["raft/raft.go"], `func \(rf \*Raft\) (GetState|Start|Snapshot)\(.*\n`, "$0\tuse(made)\n")
 	replace(t, files["raft/raft.go"], `\z`, "var made bool\n")
+	// Only the service orders this one.
+	replace(t, files["raft/apply.go"], `rf\.applyCh <- msg`, "applied[msg.CommandIndex]++; $0")
+	replace(t, files["raft/apply.go"], `\z`, "var applied [100]int\n")
+	replace(t, files["raft/snapshot.go"], `func \(rf \*Raft\) Snapshot\(.*\n`, "$0\tuse(applied[index])\n")
 	s := compile(t, raftSource(files))
 	for _, test := range []struct {
 		name string
@@ -71,7 +75,7 @@ func testEdges(t *testing.T, s subject) {
 		kitMutex + "Lock", kitMutex + "TryLock", kitMutex + "Unlock", kitRWMutex + "Lock", kitRWMutex + "TryLock",
 		kitRWMutex + "Unlock", kitRWMutex + "RLock", kitRWMutex + "TryRLock", kitRWMutex + "RUnlock", kitLoop,
 		"sync/atomic.LoadInt32", "sync/atomic.StoreInt32", "sync/atomic.AddInt64", "sync/atomic.CompareAndSwapInt32",
-		"sync/atomic.LoadPointer",
+		"sync/atomic.LoadPointer", kitApply, kitSnapshot,
 	} {
 		if !accuses(s.without(exactly(name))) {
 			t.Errorf("no idiom needs the hook of %s", name)

@@ -125,6 +125,9 @@ func (s subject) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough fun
 	waits := false
 	for i := 0; i < 30 && !enough(); i++ {
 		c.RunUntil(c.Now() + 100*sim.Millisecond)
+		if sc.clients == 0 && i == 28 {
+			c.Request(1, "snapshot", 10, []byte("state"), nil)
+		}
 		if sc.clients == 0 {
 			for node := range sc.servers {
 				c.Request(node, "start", 0, wire.AppendCommand(nil, i), nil)
