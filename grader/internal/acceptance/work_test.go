@@ -44,8 +44,10 @@ func TestWorkIsLimited(t *testing.T) {
 		switch cheap := used(free[i]) < fuel/10; {
 		case cheap && f != nil:
 			t.Errorf("%s needs less than its limit, but it failed: %v", test.Name, f.Message)
-		case !cheap && (f == nil || f.Property != string(check.Work) || !strings.HasPrefix(f.Code, "raft/") || len(f.Hints) == 0):
-			t.Errorf("expected %s to use up its limit, with a line of code and hints, found %+v", test.Name, f)
+		case !cheap && (f == nil || f.Property != string(check.Work) || f.Stack == "" || len(f.Hints) == 0):
+			t.Errorf("expected %s to use up its limit, with a stack and hints, found %+v", test.Name, f)
+		case !cheap && strings.Contains(f.Stack, "\traft/") != strings.HasPrefix(f.Code, "raft/"): // it may stop in the kit
+			t.Errorf("%s names the line %q for this stack:\n%s", test.Name, f.Code, f.Stack)
 		}
 	}
 }
