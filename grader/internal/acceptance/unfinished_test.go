@@ -19,7 +19,7 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 		// This server has the code, although it never gets there.
 		{"election/initial", "election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n", "The election timer lasts"},
 		{"election/initial", "election.go", "	reply.VoteGranted = true\n", "", "nobody votes yet."},
-		{"election/initial", "election.go", "	go rf.heartbeats(rf.currentTerm)\n", "", "it sends no heartbeats"},
+		{"agreement/payload", "election.go", "	go rf.heartbeats(rf.currentTerm)\n", "", "it sends no heartbeats"},
 		{"agreement/basic", "raft.go", "	if rf.role != leader || rf.killed() {\n", "	if true {\n", "Start accepts no command yet"},
 		{"agreement/basic", "replication.go", "		Entries:      slices.Clone(rf.log[prev+1-rf.baseIndex:]),\n",
 			"		Entries: slices.Clone(rf.log[:0]),\n", "sends committed entries to applyCh"},
@@ -57,7 +57,7 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 // election/timeouts loses all messages, so nobody votes there. That says nothing about the code.
 func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: ".", Files: programNamed(t, "one-timeout-and-swapped-state")}.mustBuild(t)
+	p := setup{Dir: ".", Files: programNamed(t, "one-timeout-and-swapped-state"), Lab: strictLab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("election/timeouts|persistence/all_restart"), Seeds: 1})
 	if err := grader.FindCauses(t.Context(), p, res); err != nil {
 		t.Fatal(err)

@@ -65,6 +65,9 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *facts.Vocabu
 	default:
 		x.lastApplies()
 	}
+	if x.forgotEverything() { // then any other advice is about a consequence
+		x.out.Advice, x.out.First = nil, i18n.Text{}
+	}
 	if x.out.Advice == nil && x.out.First.IsZero() {
 		x.out.Missing = x.missing()
 	}

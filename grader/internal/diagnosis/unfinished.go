@@ -108,6 +108,12 @@ func (tl *Timeline) Seen(v *facts.Vocabulary) (seen Parts) {
 	return seen
 }
 
+// forgotEverything reports whether a restart with an empty disk has preceded a safety violation of Raft.
+func (x *explainer) forgotEverything() bool {
+	lost := []check.Property{check.DurableTerm, check.ElectionSafety, check.LeaderCompleteness, check.StateMachineSafety}
+	return !x.savedState && x.Restarted() && slices.Contains(lost, x.v.Property)
+}
+
 // missing returns the first part of Raft that the failure needs, and that has done nothing although it had the
 // chance. It returns 0 if there is none.
 func (x *explainer) missing() Parts {
@@ -120,7 +126,7 @@ func (x *explainer) missing() Parts {
 			needed |= p
 		}
 	}
-	need(persistence, x.v.Property == check.DurableTerm)
+	need(persistence, x.forgotEverything())
 	need(compaction, x.v.Property == check.LogSize && had(callsStart)) // in a service, the test doesn't call Start
 	if oneCluster := x.servers > 1 && x.GroupSize == 0; oneCluster && check.KindOf(x.v.Property) == check.Liveness {
 		need(elections, true)
