@@ -35,6 +35,9 @@ type poll struct {
 	reported bool
 }
 
+// ended notes that a call has returned.
+func (p *poll) ended() { p.returned = sched.Now() }
+
 // progress forgives the calls of Raft after a save, or the other calls when a new operation begins.
 func (all polls) progress(raft bool) {
 	for _, p := range all {

@@ -110,7 +110,7 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	show()
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
-	polled.returned = sched.Now()
+	polled.ended()
 	if reuse {
 		s.spare = append(s.spare, ch)
 	}
