@@ -96,6 +96,7 @@ func (s *server) unknown(m string) { s.Misuse("no-method", m, strings.Join(s.nam
 
 // Call implements labrpc.Transport.
 func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
+	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	polled := s.pace(to, m)
 	hide()
 	var ch chan reply
