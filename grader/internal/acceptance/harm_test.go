@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -88,6 +89,18 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 var strictLab = fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "strict", parts = [
 	"raft/election.star", "raft/agreement.star", "raft/persistence.star", "raft/compaction.star",
 ])`)}}
+
+// labThatFails returns a lab in which a case fails, for the tests of explanations. nil is the Raft lab.
+func labThatFails(name string) fs.FS {
+	harmless := []string{ // in the tests that they are run with
+		"follower-keeps-term", "heartbeat-timer-used-up", "held-lock-and-cut-log", "only-start-sends-entries",
+		"own-names-timer", "restarts-as-leader", "term-unsaved-and-unsent",
+	}
+	if slices.Contains(harmless, name) {
+		return strictLab
+	}
+	return nil
+}
 
 // A lab without only_harm, such as one that an earlier release has stored, still fails a broken rule.
 func TestOtherLabsFailWithoutHarm(t *testing.T) {

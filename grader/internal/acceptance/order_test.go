@@ -29,7 +29,7 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
+			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
 			findCauses(t, p, res.Parts[0].Tests...)
 			var shown strings.Builder

@@ -339,7 +339,7 @@ func TestSentencesOfCases(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: layCase(t, c.name)}.mustBuild(t)
+			p := setup{Dir: layCase(t, c.name), Lab: labThatFails(c.name)}.mustBuild(t)
 			failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
 			if failed == nil {
 				t.Fatal("the test passed")

@@ -71,6 +71,8 @@ def old_entry(c):
     second = c.wait_leader()
     c.isolate(second)
     propose(c, second)
+    c.restart(first)
+    c.sleep(1 * s)
     c.rejoin(first)
     c.sleep(3 * s)
 
@@ -117,7 +119,7 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 		{"bugs-beginner/votes-twice", "rivals", "let_both_win"},
 		{"bugs/vote-without-log-check", "old_log", "let_old_log_win"},
 		{"bugs/term-not-restored", "forgets_term", "use_old_term"},
-		{"bugs-beginner/commits-old-term", "old_entry", "let_other_log_win"},
+		{"bugs/commits-old-term", "old_entry", "let_other_log_win"},
 	} {
 		t.Run(x.program, func(t *testing.T) {
 			t.Parallel()
