@@ -357,19 +357,20 @@ func (c *Checker) tick(r *sim.Record, s *server) {
 	}
 }
 
-// call reports servers that send too many RPCs.
+// call reports servers that send too many RPCs. That always ends the run, because fuel doesn't bound
+// the simulator's own work for a flood.
 func (c *Checker) call(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
 		s.callStart, s.calls, s.failedCalls = r.T, 0, 0
 	}
 	s.calls++
-	if s.calls == c.settings.CallsPerSecond+1 {
+	if s.calls > c.settings.CallsPerSecond {
 		var failed i18n.Text
 		if 2*s.failedCalls > s.calls {
 			failed = i18n.Sprintf(". It keeps repeating calls that fail: %d have failed in that time",
 				"。它不断重复失败的调用：这段时间里有 %d 次调用失败", s.failedCalls)
 		}
-		v := c.tolerate(r, RPCBudget, i18n.Sprintf(
+		v := c.violate(r, RPCBudget, -1, i18n.Sprintf(
 			"server %d sent %d RPCs within %d ms, most recently %s%v",
 			"服务器 %d 在 %[3]d 毫秒内发出 %[2]d 次 RPC，最近一次是 %[4]s%[5]v",
 			r.Node, s.calls, (r.T-s.callStart)/sim.Millisecond+1, r.Name, failed))

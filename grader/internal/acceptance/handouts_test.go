@@ -105,7 +105,7 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 		}
 	}
 	return slices.Concat(usualAndShorter(times), budgets, []limit{
-		{what: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), most: limits.CallsPerSecond, advice: true},
+		{what: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), most: limits.CallsPerSecond},
 		{what: i18n.New("wake-ups of a server per second", "一台服务器每秒醒来的次数"), most: limits.TicksPerSecond, advice: true},
 		{what: i18n.New("memory of a server", "一台服务器的内存"), most: limits.Memory >> 20, unit: i18n.Verbatim("MiB")},
 		{what: i18n.New("loop iterations of a server without waiting", "一台服务器不等待而连续循环的次数"), most: instrument.StartFuel},
