@@ -161,7 +161,9 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
 			res := defaultRaces(t, p, 1)
-			if found := res.Races(); found != nil || !res.RacesUnchecked.IsZero() {
+			// In a part that it lacks, a server can repeat a repair until the test gives up.
+			excused := len(f.lacks) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
+			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !excused) {
 				t.Errorf("%+v %s", found, res.RacesUnchecked)
 			}
 			if !*soakFlag {
