@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
@@ -116,7 +117,7 @@ func (c *cli) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Case) er
 		c.say(c.tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.lang)))
 		return nil
 	}
-	if err := explain(ctx, program, res, grader.Options{}, false); err != nil {
+	if err := explain.Failures(ctx, program, res, explain.Options{Variables: true}); err != nil {
 		return noVerdict{err}
 	}
 	c.report(c.stdout, f.show).Failure(&res.Parts[0].Tests[0])

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 const (
@@ -18,7 +19,7 @@ const (
 // withFirstCause returns options under which g.showCause gets a cause while the other tests go on. Which one it gets
 // depends on the workers, so it is never a part of the result. Call stop when the tests have ended.
 func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grader.Options) (_ grader.Options, stop func()) {
-	if g.showCause == nil || g.reference || g.course != nil && g.course.Feedback.HideLines {
+	if g.showCause == nil || g.reference || g.hidesLines() {
 		return o, func() {}
 	}
 	failures, taken, show := make(chan *grader.TestResult, firstCauseTries), 0, o.Progress
@@ -66,7 +67,7 @@ func withLines(ctx context.Context, p *grader.Program, failed *grader.TestResult
 	if f.Cause != nil {
 		f.Cause = new(*f.Cause)
 	}
-	err := grader.FindCause(ctx, p, grader.Run{Part: t.Part, Test: t.Name, Seed: f.Seed}, &grader.Outcome{Run: t.Runs[0], Failure: &f})
+	err := explain.Failures(ctx, p, explain.Alone(&t), explain.Options{Causes: true})
 	if err != nil || f.Cause == nil || len(f.Cause.Lines) == 0 {
 		return nil
 	}

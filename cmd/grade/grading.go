@@ -176,25 +176,6 @@ func quote(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-// explain adds to the failure that the report shows in detail what only more runs can tell:
-// the servers' variables and, if details is true, when the failure became certain.
-func explain(ctx context.Context, p *grader.Program, res *grader.Result, o grader.Options, details bool) error {
-	t := report.FixFirst(res)
-	if t == nil {
-		return nil
-	}
-	var err error
-	if t.Failure.State, err = grader.FindState(ctx, p, t); err != nil || !details {
-		return err
-	}
-	r, err := p.Reproducer(t)
-	if err != nil {
-		return err
-	}
-	t.Failure.PointOfNoReturn, err = grader.FindPointOfNoReturn(ctx, p, r, o)
-	return err
-}
-
 // moduleDir returns where compiled modules are kept, "" if the system names no place.
 func moduleDir() string {
 	dir := cacheDir()

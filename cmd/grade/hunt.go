@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // huntTime is the default duration of a hunt.
@@ -119,8 +120,9 @@ func (c *cli) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, args []
 	}
 	defer program.Close()
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
-	if err == nil && res.Found != nil && f.show.Verbose {
-		res.Found.Test.Failure.PointOfNoReturn, err = grader.FindPointOfNoReturn(ctx, program, res.Found.Reproducer, g.options(run))
+	if err == nil && res.Found != nil {
+		o := explain.Options{PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run)}
+		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), o)
 	}
 	run.Stop()
 	if err != nil {

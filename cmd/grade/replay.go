@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // replayFlags are the flags of grade replay.
@@ -223,7 +224,7 @@ func (c *cli) replayTest(cmd *cobra.Command, f *replayFlags, args []string) erro
 	}
 	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
 	if err == nil {
-		err = g.findCauses(ctx, program, res, run)
+		err = g.explain(ctx, program, res, explain.Options{}, run)
 	}
 	if err != nil {
 		return noVerdict{err}
@@ -271,9 +272,7 @@ type replayed struct {
 func (c *cli) reportReplay(ctx context.Context, f *replayFlags, p *replayed, run *report.LiveProgress) (err error) {
 	tr, r := p.test, p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
-	if tr.Failure != nil && f.show.Verbose {
-		tr.Failure.PointOfNoReturn, err = grader.FindPointOfNoReturn(ctx, p.program, r, o)
-	}
+	err = explain.Failures(ctx, p.program, explain.Alone(tr), explain.Options{PointOfNoReturn: f.show.Verbose, Saved: r, Work: o})
 	var small *grader.Counterexample
 	if err == nil && f.shrink != "" && tr.Failure != nil {
 		small, err = grader.Shrink(ctx, p.program, r, o)

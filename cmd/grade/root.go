@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // cli is one run of the command: its outputs, and the flags of all commands.
@@ -174,10 +175,7 @@ func (c *cli) grade(ctx context.Context, g *grading, f *gradeFlags, formats []st
 		return noVerdict{err}
 	}
 	defer program.Close()
-	if err := g.findCauses(ctx, program, res, run); err != nil {
-		return noVerdict{err}
-	}
-	if err := explain(ctx, program, g.urgent(res), g.options(run), f.show.Verbose); err != nil {
+	if err := g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run); err != nil {
 		return noVerdict{err}
 	}
 

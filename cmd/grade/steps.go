@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // stepFile holds the number of the step that a folder is at. The page's zip has it too.
@@ -115,7 +116,7 @@ func findStepCause(ctx context.Context, program *grader.Program, res *grader.Res
 	if (steps.Files{}).Blame(n, res).Sure {
 		return nil
 	}
-	return grader.FindCauses(ctx, program, clusterFailure(res))
+	return explain.Failures(ctx, program, clusterFailure(res), explain.Options{Causes: true})
 }
 
 // clusterFailure returns a result with only the first failed test that runs a whole cluster.

@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
-	"github.com/raftlab/raftlab/internal/finding"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 func (c *cli) vetCommand() *cobra.Command {
@@ -72,7 +72,7 @@ func (c *cli) vet(ctx context.Context, raft string, args []string) error {
 		return err
 	}
 	src := submission.Source{Dir: dir, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()}
-	tree, found, err := finding.Vet(ctx, &src)
+	tree, found, err := explain.Vet(ctx, &src)
 	if err != nil {
 		return noVerdict{err}
 	}

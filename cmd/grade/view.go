@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // viewFlags are the flags of grade view.
@@ -93,7 +94,7 @@ func (c *cli) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 	defer run.Stop()
 	program, res, err := g.grade(ctx, run)
 	if err == nil {
-		err = g.findCauses(ctx, program, res, run)
+		err = g.explain(ctx, program, res, explain.Options{}, run)
 	}
 	run.Stop()
 	if err != nil {

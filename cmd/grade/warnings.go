@@ -6,7 +6,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/finding"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // findWarnings adds the data races to a result and, if the report will show it as passed, the findings of vet.
@@ -18,7 +18,7 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 		return err
 	}
 	if shown, _ := g.shown(res); shown.Status == grader.Passed {
-		finding.AddAll(ctx, g.lab, g.source, res)
+		explain.AddFindings(g.lab, res, explain.FindingsIn(ctx, g.lab, g.source))
 	}
 	return ctx.Err()
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
@@ -172,19 +173,18 @@ func (s *watchSession) showCause(t *grader.TestResult) {
 
 // gradeAndExplain grades a step or, if step is 0, an ordinary folder.
 func (g *grading) gradeAndExplain(ctx context.Context, step int, verbose bool, run *report.LiveProgress) (r watchResult) {
+	o := explain.Options{Variables: true, PointOfNoReturn: verbose, Work: g.options(run)}
 	if step > 0 {
 		if r.program, r.res, r.err = g.gradeStep(ctx, step, run); r.err != nil {
 			return r
 		}
 		r.runs = clusterFailure(r.res)
+		r.err = explain.Failures(ctx, r.program, r.runs, o)
 	} else {
 		if r.program, r.res, r.err = g.grade(ctx, run); r.err != nil {
 			return r
 		}
-		r.runs, r.err = r.res, g.findCauses(ctx, r.program, r.res, run)
-	}
-	if r.err == nil {
-		r.err = explain(ctx, r.program, r.runs, g.options(run), verbose)
+		r.runs, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
 	}
 	if r.err != nil {
 		r.program.Close()
@@ -345,7 +345,8 @@ func (s *watchSession) press(ctx context.Context, key rune) {
 		s.f.show.Verbose = !s.f.show.Verbose
 		s.screen.Show(s.page(), screen.Top)
 		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil {
-			err = explain(ctx, s.last.program, s.last.runs, grader.Options{Workers: s.g.workers}, true)
+			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}
+			err = explain.Failures(ctx, s.last.program, s.last.runs, o)
 			s.screen.Show(s.page(), screen.Stay)
 		}
 	case key == 'b' && t != nil:

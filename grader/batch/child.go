@@ -8,11 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"os/exec"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -20,10 +18,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/finding"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // Job is one grading for a separate process, on this machine or another.
@@ -179,74 +175,33 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err != nil {
 		return nil, err
 	}
-	if err := grader.FindCauses(ctx, program, res); err != nil {
+	e := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
+	if j.Player {
+		e.Batch.Keep = reply.keepTrace
+	}
+	if err := explain.Failures(ctx, program, res, e); err != nil {
 		return nil, err
 	}
-	finding.Add(ctx, lab, src, res)
 	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
 		return nil, err
 	}
-	finding.AddAll(ctx, lab, src, res) // also after a failure, because the course may hide or drop that test
-	if err := reply.inspect(ctx, program, res, j.Player); err != nil || !j.Player {
-		return res, err
+	explain.AddFindings(lab, res, e.Vet) // also after a failure, because the course may hide or drop that test
+	if !j.Player {
+		return res, nil
 	}
 	reply.Interview, err = interview(ctx, program, res, j.Submission)
 	return res, err
 }
 
-// Limits for runs that are repeated. With more, the process could exceed its limits, and the
-// submission would have no verdict.
-const (
-	maxRepeated  = 200_000_000 // fuel
-	maxInspected = 20_000      // steps after which the variables are read
-)
-
-// inspect repeats the failing run that a student should look at first. Which run that is depends on
-// whether further tests count, and a job doesn't say, so it may repeat two. It prefers to keep the
-// trace of a test that the student's course has too, because that test costs points either way.
-func (r *Reply) inspect(ctx context.Context, program *grader.Program, res *grader.Result, keep bool) error {
-	inCourse := report.FixFirst(res.Only(func(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }))
-	if inCourse != nil {
-		if err := r.inspectTest(ctx, program, inCourse, keep); err != nil {
-			return err
-		}
+// keepTrace keeps a failing run for the player, unless it is too large.
+func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept bool, _ error) {
+	trace, err := rec.Outcome.Trace.Encode()
+	if err != nil || len(trace) > maxTrace {
+		return false, nil
 	}
-	first := report.FixFirst(res)
-	if first == nil || inCourse != nil && first.Failure == inCourse.Failure {
-		return nil
-	}
-	return r.inspectTest(ctx, program, first, keep && r.Trace == nil)
-}
-
-// inspectTest repeats a test's failing run. It adds the server's variables to the failure and, if
-// asked to, keeps the trace, unless it is too large.
-func (r *Reply) inspectTest(ctx context.Context, program *grader.Program, t *grader.TestResult, keep bool) error {
-	i := slices.IndexFunc(t.Runs, func(r grader.RunResult) bool { return r.Seed == t.Failure.Seed })
-	if i < 0 || t.Runs[i].Fuel > maxRepeated {
-		return nil
-	}
-	from := sim.Time(0)
-	if t.Runs[i].Steps > maxInspected {
-		if !keep {
-			return nil
-		}
-		from = math.MaxInt64 // never
-	}
-	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}, from)
-	if err != nil {
-		return err
-	}
-	t.Failure.State = rec.FailureState(t.Failure)
-	if !keep {
-		return nil
-	}
-
-	if trace, err := rec.Outcome.Trace.Encode(); err == nil && len(trace) <= maxTrace {
-		r.Trace, r.TraceTest, r.TraceSeed = trace, t.Part+"/"+t.Name, t.Failure.Seed
-		r.Variables, err = rec.Variables()
-		return err
-	}
-	return nil
+	r.Trace, r.TraceTest, r.TraceSeed = trace, t.Part+"/"+t.Name, t.Failure.Seed
+	r.Variables, err = rec.Variables()
+	return true, err
 }
 
 // maxTrace limits a trace that is kept for the player, in bytes.

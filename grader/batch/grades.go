@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/finding"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // Grade is a student's record with the course's points and late policy. When those change,
@@ -132,7 +132,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				res = lab.EnforceAdvice(res)
 			}
 			if res != nil && c.Feedback.HideLines {
-				res = finding.Without(res.WithoutLines())
+				res = explain.WithoutFinding(res.WithoutLines())
 			}
 			if c.advisory(lab, t) {
 				tg.result = res

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // Interview holds questions about one of a submission's runs, with the run. Each student gets
@@ -40,7 +41,7 @@ func interview(ctx context.Context, program *grader.Program, res *grader.Result,
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			for _, r := range t.Runs {
-				if minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= maxRepeated {
+				if minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= explain.MaxRepeated {
 					runs = append(runs, grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed})
 				}
 			}

@@ -23,6 +23,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -429,7 +430,8 @@ func (a *app) cause(args []js.Value) (any, error) {
 		return nil, fmt.Errorf("the outcome: %w", err)
 	}
 	out.Failure = cmp.Or(a.failureOf(r), out.Failure)
-	if err := grader.FindCause(context.Background(), a.program, r, &out); err != nil {
+	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
+	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true}); err != nil {
 		return nil, err
 	}
 	return text(out.Failure), nil

@@ -7,6 +7,7 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
@@ -20,7 +21,7 @@ func (a *app) review(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := grader.FindCauses(context.Background(), a.program, res); err != nil {
+	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true}); err != nil {
 		return nil, err
 	}
 	key := res.Lab + " " + string(res.Raft)

@@ -1,4 +1,4 @@
-package finding
+package explain
 
 import (
 	"encoding/json"
@@ -30,7 +30,7 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 		if err := json.Unmarshal([]byte(result), &res); err != nil {
 			t.Fatal(err)
 		}
-		Merge(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+		merge(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
 		got := ""
 		if res.Vet != nil {
 			got = "vet"

@@ -1,6 +1,4 @@
-// Package finding adds a finding of vet to the failure or the data race that it explains, or to a passing result.
-// No verdict depends on it.
-package finding
+package explain
 
 import (
 	"context"
@@ -8,17 +6,17 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// prefix begins the English text of a finding in Failure.Evidence.
+// prefix begins the English text of a finding in Failure.Evidence. Stored results have no other mark, so it can't change.
 const prefix = "grade vet, "
 
 // checksFor has the checks of vet that can explain a failure without a cause, by its property.
@@ -27,43 +25,47 @@ var checksFor = map[string][]string{
 	"Leader Elected": {"loopclosure"},
 }
 
-// Add adds the first finding that matches the failure to fix first. If the failure has lines, the finding must be
-// close to one of them. Errors of vet only mean that there is no finding.
-func Add(ctx context.Context, lab *grader.Lab, src submission.Source, res *grader.Result) {
-	t := report.FixFirst(res)
-	if t == nil || lab.Lab.Hints == 0 {
-		return
-	}
-	f := t.Failure
+// Findings runs vet. Its errors only mean that there is no finding.
+type Findings func() []vet.Finding
+
+// FindingsIn returns the Findings of a submission. They run vet at most once.
+func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source) Findings {
+	return sync.OnceValue(func() []vet.Finding {
+		src.Lab = lab.Submission()
+		_, found, _ := Vet(ctx, &src)
+		return found
+	})
+}
+
+// matchingFinding returns the first finding that matches a failure, or none. If the failure has lines, the finding
+// must be close to one of them.
+func matchingFinding(f *grader.Failure, findings Findings) (evidence []i18n.Text) {
 	checks := checksFor[f.Property]
 	if f.Cause != nil {
 		checks = f.Cause.VetChecks()
 	}
-	if checks == nil || f.Unfinished {
-		return
+	if findings == nil || checks == nil || f.Unfinished {
+		return nil
 	}
 	defer func() {
 		if testing.Testing() {
 			return // no test may pass because vet has failed
 		}
 		if err := recover(); err != nil { // a mistake in reading untrusted code must not cost the verdict
-			f.Evidence = append(f.Evidence, i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
-				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err))
+			evidence = []i18n.Text{i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
+				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err)}
 		}
 	}()
-	src.Lab = lab.Submission()
-	_, findings, _ := Vet(ctx, &src)
-	for _, found := range findings {
+	for _, found := range findings() {
 		if slices.Contains(checks, found.Check) && (f.Cause == nil || closeTo(f.Cause, found)) {
-			f.Evidence = slices.Insert(f.Evidence, 0,
-				i18n.Sprintf(prefix+"%s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message))
-			return
+			return []i18n.Text{i18n.Sprintf(prefix+"%s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message)}
 		}
 	}
+	return nil
 }
 
-// Without returns the result without a finding, for a course that withholds lines.
-func Without(t *grader.TestResult) *grader.TestResult {
+// WithoutFinding returns the result without a finding, for a course that withholds lines.
+func WithoutFinding(t *grader.TestResult) *grader.TestResult {
 	if f := t.Failure; f == nil || len(f.Evidence) == 0 || !strings.HasPrefix(f.Evidence[0].En, prefix) {
 		return t
 	}

@@ -1,39 +1,13 @@
-package main
+package explain
 
 import (
 	"context"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/finding"
 )
-
-// findCauses adds the first wrong steps to a result's failures, and lines to its advice. The failure to fix first
-// also gets a finding of vet, if one matches.
-func (g *grading) findCauses(ctx context.Context, p *grader.Program, res *grader.Result, run *report.LiveProgress) error {
-	if g.reference {
-		return nil
-	}
-	if res.Status != grader.Failed {
-		return grader.FindCauses(ctx, p, res)
-	}
-	if shown, _ := g.shown(res); shown.Status == grader.Failed {
-		run.FindingCauses(shown)
-	}
-	res = g.urgent(res)
-	if err := grader.FindCauses(ctx, p, res); err != nil {
-		return err
-	}
-	if g.course == nil || !g.course.Feedback.HideLines {
-		finding.Add(ctx, g.lab, g.source, res)
-	}
-	g.compareRafts(ctx, res)
-	return ctx.Err()
-}
 
 // Limits for the runs on the reference Raft. No further run begins after either.
 const (
@@ -41,21 +15,15 @@ const (
 	comparedFuel  = 40_000_000
 )
 
-// compareRafts repeats the test to fix first with the student's service on the reference Raft, and adds the outcome
-// to its failure. It adds nothing if the service can't be built that way.
-func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
-	t := report.FixFirst(res)
-	if t == nil || g.source.OnReference || g.lab.Lab.Hints == 0 {
-		return
+// compareRafts repeats a test with the student's service on the reference Raft, and returns the outcome. It returns
+// none if the service can't be built that way.
+func compareRafts(ctx context.Context, t *grader.TestResult, onReference func() (*grader.Program, error)) []i18n.Text {
+	if onReference == nil || !eitherMayFail(t.Failure) || showsCulprit(t) {
+		return nil
 	}
-	if !eitherMayFail(t.Failure) || showsCulprit(t) {
-		return
-	}
-	source := g.source
-	source.OnReference = true
-	p, err := grader.Build(ctx, g.lab, source, build.Options{ModuleDir: moduleDir()})
+	p, err := onReference()
 	if err != nil {
-		return
+		return nil
 	}
 	defer p.Close()
 
@@ -65,7 +33,7 @@ func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 		seed := f.Seed + uint64(passed)
 		out, err := p.Run(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: seed})
 		if err != nil {
-			return
+			return nil
 		}
 		if out.Failure != nil {
 			seen = i18n.Sprintf("Your service also fails this test on the reference Raft (%s), so check the service first.",
@@ -77,11 +45,7 @@ func (g *grading) compareRafts(ctx context.Context, res *grader.Result) {
 			"so that proves nothing, but check your Raft first.",
 			"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次。那里的时序不同，所以这不是证明，但请先检查你的 Raft。", passed)
 	}
-	at := 0
-	if finding.Without(t) != t { // a finding of vet stays in front
-		at = 1
-	}
-	f.Evidence = slices.Insert(slices.Clip(f.Evidence), at, seen)
+	return []i18n.Text{seen}
 }
 
 // showsCulprit reports whether a failing run itself shows a wrong step of Raft or of the service. That says more

@@ -1,13 +1,11 @@
-package finding
+package explain
 
 import (
-	"context"
 	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
@@ -17,9 +15,8 @@ var unreliable = []string{"lockacross", "missingunlock", "staleterm"}
 // maxFindings limits Result.Vet.
 const maxFindings = 20
 
-// AddAll sets res.Vet, for the report of a passing grading. Call it after grader.FindRaces. Errors of vet only mean
-// that there is no finding.
-func AddAll(ctx context.Context, lab *grader.Lab, src submission.Source, res *grader.Result) {
+// AddFindings sets res.Vet, for the report of a passing grading. Call it after grader.FindRaces.
+func AddFindings(lab *grader.Lab, res *grader.Result, findings Findings) {
 	if lab.Lab.Hints == 0 {
 		return
 	}
@@ -28,13 +25,11 @@ func AddAll(ctx context.Context, lab *grader.Lab, src submission.Source, res *gr
 			recover() // a mistake in reading untrusted code must not cost the verdict
 		}
 	}()
-	src.Lab = lab.Submission()
-	_, found, _ := Vet(ctx, &src)
-	Merge(res, found)
+	merge(res, findings())
 }
 
-// Merge sets res.Vet to the findings that say something new. One that explains a data race becomes a part of that race.
-func Merge(res *grader.Result, found []vet.Finding) {
+// merge sets res.Vet to the findings that say something new. One that explains a data race becomes a part of that race.
+func merge(res *grader.Result, found []vet.Finding) {
 	for _, f := range found {
 		known := false
 		for _, part := range res.Parts {

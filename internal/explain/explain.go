@@ -1,0 +1,77 @@
+// Package explain completes a result with what only further runs and vet can tell. The command, the batch and the
+// website all call [Failures], and differ only in their [Options]. No verdict depends on it.
+package explain
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// Options say what to add. All but Causes apply only to the failure to fix first.
+type Options struct {
+	// Causes adds wrong steps and their lines to failures and advice. A result of grader.Replay already has them.
+	Causes bool
+	// Vet, unless it is nil, adds a finding that matches the failure.
+	Vet Findings
+	// OnReference, unless it is nil, builds the student's service on the reference Raft, to repeat the test there.
+	OnReference func() (*grader.Program, error)
+	// Variables adds the servers' variables at the moment of the failure.
+	Variables bool
+	// PointOfNoReturn adds the moment from which the failure was certain.
+	PointOfNoReturn bool
+
+	// Saved is what the result repeats, if it comes from a file or a hunt.
+	Saved *grader.Reproducer
+	// Batch, unless it is nil, reads the variables within the limits of a batch.
+	Batch *Batch
+	Work  grader.Options
+}
+
+// Failures explains the failures of a result, which p has produced.
+func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
+	if o.Causes {
+		if err := grader.FindCauses(ctx, p, res); err != nil {
+			return err
+		}
+	}
+	t := report.FixFirst(res) // the causes decide which one that is
+	if t == nil {
+		return ctx.Err()
+	}
+	f := t.Failure
+	if p.Lab().Lab.Hints != 0 {
+		// A short report shows only the first piece of evidence, so the most specific one comes first.
+		// WithoutFinding relies on that too.
+		f.Evidence = slices.Concat(matchingFinding(f, o.Vet), compareRafts(ctx, t, o.OnReference), f.Evidence)
+	}
+	switch {
+	case !o.Variables:
+	case o.Batch != nil:
+		err = o.Batch.addVariables(ctx, p, res)
+	default:
+		f.State, err = grader.FindState(ctx, p, t)
+	}
+	if err == nil && o.PointOfNoReturn {
+		f.PointOfNoReturn, err = pointOfNoReturn(ctx, p, t, o)
+	}
+	return cmp.Or(err, ctx.Err())
+}
+
+// Alone returns a result with one test, whose Failure it shares.
+func Alone(t *grader.TestResult) *grader.Result {
+	return &grader.Result{Parts: []grader.PartResult{{Name: t.Part, Tests: []grader.TestResult{*t}}}}
+}
+
+func pointOfNoReturn(ctx context.Context, p *grader.Program, t *grader.TestResult, o Options) (_ *grader.PointOfNoReturn, err error) {
+	r := o.Saved
+	if r == nil {
+		if r, err = p.Reproducer(t); err != nil {
+			return nil, err
+		}
+	}
+	return grader.FindPointOfNoReturn(ctx, p, r, o.Work)
+}
