@@ -1,8 +1,11 @@
 package grader
 
 import (
+	"cmp"
 	"context"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -182,28 +185,141 @@ func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
 	return known
 }
 
-// WithoutLines returns the result without the lines of its causes and races, for a course that withholds them.
-func (t *TestResult) WithoutLines() *TestResult {
-	out := *t
-	out.Runs = slices.Clone(t.Runs)
-	for i := range out.Runs {
-		run := &out.Runs[i]
-		run.Causes, run.Harmless = nil, slices.Clone(run.Harmless)
-		for k := range run.Harmless {
-			run.Harmless[k].Cause = nil
+// explainAdvice adds causes to the runs, as far as the failures have left work for that. known may be nil.
+func (t *taper) explainAdvice(ctx context.Context, advised []advisedRun, known *roles.Roles) {
+	for _, a := range advised {
+		limit := min(causesCost-t.cost, floodCost)
+		if limit < sampleCost {
+			return
+		}
+		new(Failure).analyze(func() { // after a panic, the advice only lacks its line
+			taped := t.repeat(ctx, a.test, a.run, a.until(), limit)
+			if taped == nil {
+				return
+			}
+			if known == nil {
+				known = t.inferRoles(ctx, []tapedRun{{test: a.test, seed: a.run.Seed, tape: taped}})
+			}
+			if v := a.violation; v != nil {
+				symptom := diagnosis.Symptom{Property: v.Property, Server: v.Server}
+				v.Cause = diagnosis.FindLinked(taped, known, t.program.vocabulary(), symptom)
+				return
+			}
+			var c *Cause
+			if a.step != nil {
+				c = diagnosis.Locate(taped, known, t.program.vocabulary(), *a.step)
+			} else {
+				c = diagnosis.FindWaste(taped, known, t.program.vocabulary())
+			}
+			if c != nil {
+				a.run.Causes = append(a.run.Causes, *c)
+			}
+		})
+	}
+}
+
+// maxSymptoms is how many distinct symptoms are examined even if the first one has used up causesCost.
+const maxSymptoms = 12
+
+// bySymptom sorts failed tests so that each symptom comes once before any comes again, and counts the symptoms.
+// The first test stays first. The other symptoms begin with the shortest run, which leaves most for the rest.
+func bySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
+	var rounds [][]*TestResult
+	seen := map[string]int{}
+	for _, t := range failed {
+		key := t.symptomKey()
+		if seen[key] == len(rounds) {
+			rounds = append(rounds, nil)
+		}
+		rounds[seen[key]] = append(rounds[seen[key]], t)
+		seen[key]++
+	}
+	if len(rounds) > 0 {
+		slices.SortStableFunc(rounds[0][1:], func(a, b *TestResult) int {
+			return cmp.Compare(a.failingRun().Records, b.failingRun().Records)
+		})
+	}
+	return slices.Concat(rounds...), len(seen)
+}
+
+// costLimit returns how much the run at position i of bySymptom's order may cost, if those before it have cost spent.
+func costLimit(i, symptoms, spent int) int {
+	left, symptoms := causesCost-spent, min(symptoms, maxSymptoms)
+	if i == 0 || i >= symptoms {
+		return left
+	}
+	return max(left/(symptoms-i), sampleCost)
+}
+
+// valuesInMessage matches what differs between the messages of one symptom.
+var valuesInMessage = regexp.MustCompile(`"[^"]*"|\d+`)
+
+// symptomKey returns a text that is equal for tests whose failing runs look the same without a tape.
+func (t *TestResult) symptomKey() string {
+	f := t.Failure
+	message, _, _ := strings.Cut(valuesInMessage.ReplaceAllString(f.Message.En, ""), ", ")
+	key := []string{f.Property, message, f.Code}
+	for _, step := range t.failingRun().WrongSteps {
+		key = append(key, string(step.Rule))
+	}
+	slices.Sort(key[3:])
+	return strings.Join(key, "\n")
+}
+
+// failingRun returns the run that a test's failure describes, or an empty one.
+func (t *TestResult) failingRun() RunResult {
+	if i := slices.IndexFunc(t.Runs, func(r RunResult) bool { return r.Seed == t.Failure.Seed }); i >= 0 {
+		return t.Runs[i]
+	}
+	return RunResult{}
+}
+
+// findServiceCauses is findCauses for the failures that the clients of a service see.
+func (p *Program) findServiceCauses(ctx context.Context, failed []*TestResult) {
+	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !p.needsServiceTape(t) })
+	if len(failed) == 0 || len(p.Sources()) == 0 {
+		return
+	}
+	taper, err := p.serviceTaper(ctx)
+	for _, t := range failed {
+		f := t.Failure
+		f.noteWrongStep(t.Runs)
+		if err != nil {
+			f.Unread = notFollowed(err)
+			continue
+		}
+		f.analyze(func() {
+			for _, run := range taper.repeatFailure(ctx, t, causesCost-taper.cost) {
+				p.fill(f, nil, diagnosis.FindInService(run.tape, diagnosis.ServiceSymptom{
+					Property: check.Property(f.Property), History: f.History, Servers: run.test.Servers, Groups: run.test.Groups(),
+				}))
+			}
+		})
+	}
+	if err == nil {
+		taper.close()
+	}
+}
+
+func (p *Program) needsServiceTape(t *TestResult) bool {
+	test, err := p.lab.test(t.Part, t.Name)
+	f := t.Failure
+	hasClients := err == nil && f != nil && test.Clients > 0
+	return hasClients && p.lab.findsCauses() && f.Time > 0 && !f.explained() && diagnosis.ExplainsService(check.Property(f.Property))
+}
+
+// noteWrongStep says so if Raft has broken one of its rules before the failure.
+func (f *Failure) noteWrongStep(runs []RunResult) {
+	for _, run := range runs {
+		if run.Seed == f.Seed && len(run.WrongSteps) > 0 && run.WrongSteps[0].Time <= f.Time {
+			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, i18n.Sprintf(
+				"Raft breaks a rule in this run, so grade the Raft lab first. %v",
+				"这次运行中 Raft 违反了规则，请先为 Raft 实验评分。%v", run.WrongSteps[0].What))
 		}
 	}
-	out.Races = nil
-	for _, r := range t.Races {
-		out.Races = append(out.Races, r.WithoutLines())
-	}
-	if t.Failure == nil || t.Failure.Cause == nil {
-		return &out
-	}
-	f, c := *t.Failure, *t.Failure.Cause
-	out.Failure, f.Cause, c.Lines, c.Others = &f, &c, nil, nil
-	if c.What.IsZero() {
-		f.Cause = nil
-	}
-	return &out
+}
+
+func notFollowed(err error) []i18n.Text {
+	return []i18n.Text{i18n.Sprintf("The run could not be followed line by line (%v), so no line is named.",
+		"无法逐行跟踪这次运行（%v），因此没有指出代码行。", err)}
 }

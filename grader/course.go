@@ -107,3 +107,60 @@ func (p *Program) courseTests() map[*script.Test]bool {
 
 // partSuffix matches the end of a name like TestBackup3B.
 var partSuffix = regexp.MustCompile(`\d[A-D]$`)
+
+// lacks reports whether the student's course doesn't ask for a function or a type.
+func (p *Program) lacks(name string) bool { return slices.Contains(p.edition.Lacks, name) }
+
+// isAbsent reports whether a part needs something that the student's course doesn't ask for.
+func (p *Program) isAbsent(part *script.Part) bool {
+	return slices.ContainsFunc(part.Requires, p.lacks) || part.UsesDisk() && p.lacks("Persister")
+}
+
+// hasNoDisk reports whether the course's servers can't survive a crash.
+func (p *Program) hasNoDisk() bool {
+	return p.lacks("Persister") || exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk)
+}
+
+// wantsPartOf is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
+func (s Spec) wantsPartOf(p *script.Part, e *submission.Edition) bool {
+	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool {
+		return strings.EqualFold(name, p.Name) || slices.ContainsFunc(p.Aliases, func(also string) bool {
+			return strings.EqualFold(name, also) && p.AliasInEdition(also, e.Name)
+		})
+	})
+}
+
+// matchesOf is matches for a checkout.
+func (s Spec) matchesOf(t *script.Test, e *submission.Edition) bool {
+	return t.Part.Editions == nil || s.matchesOwn(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
+		return t.Part.AliasInEdition(also, e.Name) && (s.Match.MatchString(also+"/"+t.Name) ||
+			slices.ContainsFunc(strings.Fields(t.CourseTest), func(name string) bool { return s.Match.MatchString(name + also) }))
+	})
+}
+
+// tooEarly reports whether t needs the work of a later part, and was selected only by
+// the course's name of its own part.
+func (s Spec) tooEarly(t *script.Test, lab *Lab) bool {
+	if t.RequiresPart == "" {
+		return false
+	}
+	if !s.matchesOwn(t) {
+		return true
+	}
+	if len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool { return strings.EqualFold(name, t.Part.Name) }) {
+		return false
+	}
+	return !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.Name == t.RequiresPart && s.wantsPart(p) })
+}
+
+// courseName returns the part's name in a checkout: "2A" in 2020; "" if it has none.
+func courseName(p *script.Part, e *submission.Edition) string {
+	name := ""
+	for _, also := range p.Aliases {
+		_, some := p.Editions[also]
+		if some && p.AliasInEdition(also, e.Name) || !some && e.Number != "" && strings.HasPrefix(also, e.Number) {
+			name = also
+		}
+	}
+	return name
+}

@@ -3,9 +3,6 @@ package grader
 import (
 	"context"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -13,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/scan"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // A Question asks a student about a moment in a run of their own program. The answer is for the
@@ -44,7 +41,7 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	x := &interviewer{Recording: rec, state: rec.initial, votes: make([]map[uint64]bool, rec.Servers()),
 		leads: make([]bool, rec.Servers()), heard: make([]sim.Time, rec.Servers()), before: make([][]host.Field, rec.Servers())}
 	if p.module != nil {
-		x.lines = assignments(p.module.Sources)
+		x.lines = scan.Assignments(p.module.Sources)
 	}
 	for i := range rec.Steps {
 		x.step(i)
@@ -392,43 +389,4 @@ func numbersServer(v string, server int) bool { return v == fmt.Sprint(server) &
 func capital(t i18n.Text) i18n.Text {
 	t.En = strings.ToUpper(t.En[:1]) + t.En[1:]
 	return t
-}
-
-// assignments finds the lines that set a field, by its name.
-func assignments(files []submission.SourceFile) map[string][]string {
-	lines := make(map[string][]string)
-	for _, f := range files {
-		fset := token.NewFileSet()
-		file, err := parser.ParseFile(fset, f.Path, f.Data, parser.SkipObjectResolution)
-		if err != nil {
-			continue
-		}
-		set := func(e ast.Expr) {
-			for {
-				switch x := e.(type) {
-				case *ast.IndexExpr:
-					e = x.X
-					continue
-				case *ast.SelectorExpr:
-					place := fmt.Sprintf("%s:%d", f.Path, fset.Position(x.Pos()).Line)
-					if list := lines[x.Sel.Name]; !slices.Contains(list, place) {
-						lines[x.Sel.Name] = append(list, place)
-					}
-				}
-				return
-			}
-		}
-		ast.Inspect(file, func(n ast.Node) bool {
-			switch n := n.(type) {
-			case *ast.AssignStmt:
-				for _, e := range n.Lhs {
-					set(e)
-				}
-			case *ast.IncDecStmt:
-				set(n.X)
-			}
-			return true
-		})
-	}
-	return lines
 }

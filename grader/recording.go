@@ -364,3 +364,7 @@ func changes(before, after []host.Field) []Change {
 	}
 	return out
 }
+
+// RPCLines leads from RPCs to the student's code: "Raft.RequestVote" to the line
+// of the handler, "call Raft.RequestVote" to the first line that makes the call.
+type RPCLines map[string]string

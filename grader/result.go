@@ -2,8 +2,15 @@ package grader
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"runtime/debug"
 	"slices"
 	"time"
+
+	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -279,5 +286,83 @@ func (r *Result) Only(keep func(t *TestResult) bool) *Result {
 		}
 	}
 	out.sum()
+	return &out
+}
+
+// ParseSubmission reads what the page saves for an instructor: a Result's JSON
+// with the graded folder in it, under "files", as texts by path. The files are
+// nil if there are none, as in the output of grade --json.
+func ParseSubmission(b []byte) (*Result, fs.FS, error) {
+	var s struct {
+		Result
+		Files map[string]string `json:"files"`
+	}
+	if err := json.Unmarshal(FromFormat1(b), &s); err != nil {
+		return nil, nil, fmt.Errorf("expected the JSON of a result: %w", err)
+	}
+	if s.Format != ResultFormat {
+		return nil, nil, fmt.Errorf("expected a result of format %d, found %d", ResultFormat, s.Format)
+	}
+	if len(s.Parts)+len(s.Further) == 0 {
+		return nil, nil, errors.New("expected a result with tests, found none")
+	}
+	if s.Files == nil {
+		return &s.Result, nil, nil
+	}
+	var a txtar.Archive
+	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
+		if !fs.ValidPath(name) || name == "." {
+			return nil, nil, fmt.Errorf("%q is not a path inside a folder", name)
+		}
+		a.Files = append(a.Files, txtar.File{Name: name, Data: []byte(s.Files[name])})
+	}
+	files, err := txtar.FS(&a)
+	if err != nil {
+		return nil, nil, fmt.Errorf("the files of the submission: %w", err)
+	}
+	return &s.Result, files, nil
+}
+
+// Version is that of this grader: its module version, or the commit it was
+// built from, or "devel".
+func Version() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "devel"
+	}
+	if v := info.Main.Version; v != "" && v != "(devel)" {
+		return v
+	}
+	for _, s := range info.Settings {
+		if s.Key == "vcs.revision" && len(s.Value) >= 12 {
+			return "devel-" + s.Value[:12]
+		}
+	}
+	return "devel"
+}
+
+// WithoutLines returns the result without the lines of its causes and races, for a course that withholds them.
+func (t *TestResult) WithoutLines() *TestResult {
+	out := *t
+	out.Runs = slices.Clone(t.Runs)
+	for i := range out.Runs {
+		run := &out.Runs[i]
+		run.Causes, run.Harmless = nil, slices.Clone(run.Harmless)
+		for k := range run.Harmless {
+			run.Harmless[k].Cause = nil
+		}
+	}
+	out.Races = nil
+	for _, r := range t.Races {
+		out.Races = append(out.Races, r.WithoutLines())
+	}
+	if t.Failure == nil || t.Failure.Cause == nil {
+		return &out
+	}
+	f, c := *t.Failure, *t.Failure.Cause
+	out.Failure, f.Cause, c.Lines, c.Others = &f, &c, nil, nil
+	if c.What.IsZero() {
+		f.Cause = nil
+	}
 	return &out
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // A Spec selects tests and says how often to run them. A Program and a Spec determine
@@ -215,46 +214,26 @@ func (pl *plan) order() []int {
 	return order
 }
 
-// wantsPartOf is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
-func (s Spec) wantsPartOf(p *script.Part, e *submission.Edition) bool {
-	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool {
-		return strings.EqualFold(name, p.Name) || slices.ContainsFunc(p.Aliases, func(also string) bool {
-			return strings.EqualFold(name, also) && p.AliasInEdition(also, e.Name)
-		})
-	})
+// Runs lists the runs that the spec asks for, in the lab's order.
+func (p *Program) Runs(s Spec) ([]Run, error) {
+	pl, err := p.plan(s)
+	if err != nil {
+		return nil, err
+	}
+	runs := make([]Run, len(pl.runs))
+	for i, r := range pl.runs {
+		t := pl.tests[r.test]
+		runs[i] = Run{t.Part.Name, t.Name, r.seed}
+	}
+	return runs, nil
 }
 
-// matchesOf is matches for a checkout.
-func (s Spec) matchesOf(t *script.Test, e *submission.Edition) bool {
-	return t.Part.Editions == nil || s.matchesOwn(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
-		return t.Part.AliasInEdition(also, e.Name) && (s.Match.MatchString(also+"/"+t.Name) ||
-			slices.ContainsFunc(strings.Fields(t.CourseTest), func(name string) bool { return s.Match.MatchString(name + also) }))
-	})
-}
-
-// tooEarly reports whether t needs the work of a later part, and was selected only by
-// the course's name of its own part.
-func (s Spec) tooEarly(t *script.Test, lab *Lab) bool {
-	if t.RequiresPart == "" {
-		return false
+// RunOrder returns the indexes of all Runs in the order in which a host should start them to see
+// failures soon. The verdict doesn't depend on it.
+func (p *Program) RunOrder(s Spec) ([]int, error) {
+	pl, err := p.plan(s)
+	if err != nil {
+		return nil, err
 	}
-	if !s.matchesOwn(t) {
-		return true
-	}
-	if len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool { return strings.EqualFold(name, t.Part.Name) }) {
-		return false
-	}
-	return !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.Name == t.RequiresPart && s.wantsPart(p) })
-}
-
-// courseName returns the part's name in a checkout: "2A" in 2020; "" if it has none.
-func courseName(p *script.Part, e *submission.Edition) string {
-	name := ""
-	for _, also := range p.Aliases {
-		_, some := p.Editions[also]
-		if some && p.AliasInEdition(also, e.Name) || !some && e.Number != "" && strings.HasPrefix(also, e.Number) {
-			name = also
-		}
-	}
-	return name
+	return pl.order(), nil
 }

@@ -26,7 +26,7 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *stage
 		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstLine,
 		Saved: func(state []byte) map[string]string {
 			values := map[string]string{}
-			for _, f := range saved.named(messages.Values(state)) {
+			for _, f := range saved.Named(messages.Values(state)) {
 				values[f.Name] = f.Value.Text
 			}
 			return values
@@ -39,11 +39,4 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *stage
 			return err
 		},
 	}), nil
-}
-
-func (o runOptions) adjusted(c script.RunConfig) script.RunConfig {
-	if o.adjust != nil {
-		o.adjust(&c)
-	}
-	return c
 }

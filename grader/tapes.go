@@ -2,6 +2,9 @@ package grader
 
 import (
 	"context"
+	"go/parser"
+	"go/token"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/internal/host"
@@ -122,4 +125,23 @@ func (w *watcher) Watch(r *sim.Record) {
 	if !w.enough() {
 		w.see(r)
 	}
+}
+
+// serviceTaper is like taper, but leaves Raft without probes.
+func (p *Program) serviceTaper(ctx context.Context) (*taper, error) {
+	module := *p.module
+	module.Sources, module.SourceMap = slices.DeleteFunc(slices.Clone(module.Sources), isRaft), map[string]string{}
+	for _, f := range module.Sources {
+		module.SourceMap[f.Module] = f.Path
+	}
+	t, err := p.taperOf(ctx, &module)
+	if err == nil {
+		t.service = true
+	}
+	return t, err
+}
+
+func isRaft(f submission.SourceFile) bool {
+	file, err := parser.ParseFile(token.NewFileSet(), f.Path, f.Data, parser.PackageClauseOnly)
+	return err == nil && file.Name.Name == "raft"
 }

@@ -1,16 +1,13 @@
 package grader
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
+	"context"
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/scan"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // Variables says what the student's variables held at each record of a run's trace, and what
@@ -73,7 +70,7 @@ func (r *Recording) Variables() (*Variables, error) {
 		if rec.Kind != sim.RecSave {
 			return nil
 		}
-		for _, f := range saved.named(messages.Values(rec.Data)) {
+		for _, f := range saved.Named(messages.Values(rec.Data)) {
 			if field, ok := fields.numbers[f.Name]; ok {
 				v.Disk = append(v.Disk, VariableChange{record, rec.Node, field, values.number(f.Value.Text)})
 			}
@@ -84,71 +81,153 @@ func (r *Recording) Variables() (*Variables, error) {
 	return v, err
 }
 
-// savedFields has the names of the variables that a server saves together, in order. The key is
-// how many they are, which tells the variables of a service from those of its Raft.
-type savedFields map[int][]string
-
-func (p *Program) savedFields() savedFields {
+func (p *Program) savedFields() scan.SavedFields {
 	if p.module == nil {
 		return nil
 	}
-	return findSavedFields(p.module.Sources)
+	return scan.FindSavedFields(p.module.Sources)
 }
 
-// findSavedFields finds the methods that call Encode(rf.x) for each variable that they save.
-func findSavedFields(files []submission.SourceFile) savedFields {
-	saved := savedFields{}
-	for _, f := range files {
-		file, err := parser.ParseFile(token.NewFileSet(), f.Path, f.Data, parser.SkipObjectResolution)
-		if err != nil {
+// A StateRow shows a variable of the student's server when a property broke.
+type StateRow struct {
+	Field  string   `json:"field"`
+	Values []string `json:"values"` // by server; "" if it wasn't running
+	// Changed is when the variable last changed on any server, 0 if it didn't lately.
+	Changed sim.Time `json:"changed,omitempty"`
+	// Relevant marks the few rows that say most about the failure.
+	Relevant bool `json:"relevant,omitempty"`
+}
+
+// recent is how long before a failure its causes are usually visible.
+const recent = sim.Second
+
+// expensiveRun is more work than any run of a correct server needs, in loop iterations.
+const expensiveRun = 20_000_000
+
+// FindState repeats a failing run and returns the variables of all servers at the moment of
+// the failure. The result is nil if there is nothing to show.
+func FindState(ctx context.Context, p *Program, t *TestResult) ([]StateRow, error) {
+	f := t.Failure
+	if f.Property == string(check.Work) {
+		return nil, nil // a run that took long, or none
+	}
+	from := f.Time - recent
+	for _, run := range t.Runs {
+		if run.Seed == f.Seed && run.Fuel > expensiveRun {
+			from = f.Time - recent/100 // each look at a large program takes long
+		}
+	}
+	rec, err := p.Record(ctx, Run{t.Part, t.Name, f.Seed}, max(0, from))
+	if err != nil {
+		return nil, err
+	}
+	return rec.FailureState(f), nil
+}
+
+// FailureState returns the variables of all servers when the recorded run failed.
+func (r *Recording) FailureState(f *Failure) []StateRow {
+	n := len(r.Steps)
+	for n > 0 && r.Steps[n-1].Time > f.Time {
+		n--
+	}
+	state := r.State(n)
+	var rows []StateRow
+	for server, fields := range state {
+		for _, field := range fields {
+			i := slices.IndexFunc(rows, func(row StateRow) bool { return row.Field == field.Name })
+			if i < 0 {
+				i = len(rows)
+				rows = append(rows, StateRow{Field: field.Name, Values: make([]string, len(state))})
+			}
+			rows[i].Values[server] = field.Value
+		}
+	}
+	for _, s := range r.Steps {
+		if s.Time < f.Time-recent || s.Time > f.Time {
 			continue
 		}
-		for _, d := range file.Decls {
-			fn, ok := d.(*ast.FuncDecl)
-			if !ok || fn.Recv == nil || fn.Body == nil || len(fn.Recv.List[0].Names) == 0 {
-				continue
+		for _, c := range s.Changes {
+			if i := slices.IndexFunc(rows, func(row StateRow) bool { return row.Field == c.Field }); i >= 0 {
+				rows[i].Changed = s.Time
 			}
-			names := encodedFields(fn.Body, fn.Recv.List[0].Names[0].Name)
-			if old, ok := saved[len(names)]; ok && !slices.Equal(old, names) {
-				names = make([]string, len(names)) // which ones is unknown
-			}
-			saved[len(names)] = names
 		}
 	}
-	return saved
+	markRelevant(rows, f)
+	return rows
 }
 
-// encodedFields returns what a method's body hands to Encode: the names of fields, and other
-// expressions as they are.
-func encodedFields(body *ast.BlockStmt, receiver string) []string {
-	var names []string
-	ast.Inspect(body, func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || len(call.Args) != 1 {
+// maxRelevant is how many rows fit into a short report.
+const maxRelevant = 6
+
+// markRelevant marks the rows that say most: those about what the property is about, and
+// those that differ between servers or changed shortly before the failure.
+func markRelevant(rows []StateRow, f *Failure) {
+	type scored struct{ row, score int }
+	var all []scored
+	for i := range rows {
+		row := &rows[i]
+		score := 0
+		for k, word := range topics(f) {
+			if strings.Contains(strings.ToLower(row.Field), word) {
+				score = max(score, 12-k)
+			}
+		}
+		if differs(row.Values) {
+			score += 3
+		}
+		if row.Changed > 0 && f.Time-row.Changed < recent/5 {
+			score += 2
+		}
+		if isNumber(row) || row.Values[0] == "true" || row.Values[0] == "false" {
+			score++
+		}
+		// Servers that have all voted for themselves hold their own numbers, too.
+		me := numbersServers(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
+		if me || !differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0") {
+			score = 0 // me and unused channels
+		}
+		all = append(all, scored{i, score})
+	}
+	slices.SortStableFunc(all, func(a, b scored) int { return b.score - a.score })
+	for _, s := range all[:min(maxRelevant, len(all))] {
+		rows[s.row].Relevant = s.score > 3
+	}
+}
+
+// topics returns parts of variable names that matter for a failure, the most telling first.
+func topics(f *Failure) []string {
+	switch check.Property(f.Property) {
+	case check.ElectionSafety, check.LeaderElected, check.LeaderStability, check.DurableTerm, check.TermMonotonicity:
+		return []string{"vote", "term", "role", "state", "leader", "status", "elect", "answer", "heard", "time", "log"}
+	case check.NoDeadlock:
+		return []string{"mu", "lock", "chan", "ch"}
+	}
+	return []string{"commit", "applied", "apply", "log", "entries", "snapshot", "last", "base", "term", "match", "next", "role", "vote"}
+}
+
+// differs reports whether running servers have different values.
+func differs(values []string) bool {
+	first := ""
+	for _, v := range values {
+		if first == "" {
+			first = v
+		} else if v != "" && v != first {
 			return true
 		}
-		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "Encode" {
-			value := strings.TrimPrefix(types.ExprString(call.Args[0]), "&")
-			names = append(names, strings.TrimPrefix(value, receiver+"."))
-		}
-		return true
-	})
-	return names
+	}
+	return false
 }
 
-// named returns those of a server's saved values that have a known name and are shown in the
-// same way as a variable: numbers and bools.
-func (s savedFields) named(values []payload.Value) []payload.Field {
-	var fields []payload.Field
-	if names := s[len(values)]; names != nil {
-		for i, v := range values {
-			fields = append(fields, payload.Field{Name: names[i], Value: v})
+func isNumber(row *StateRow) bool {
+	return !slices.ContainsFunc(row.Values, func(v string) bool { return strings.Trim(v, "-0123456789") != "" })
+}
+
+// numbersServers reports whether each server's value is its own number.
+func numbersServers(values []string) bool {
+	for i, v := range values {
+		if v != "" && v != string(rune('0'+i)) {
+			return false
 		}
 	}
-	if len(values) == 1 {
-		fields = append(fields, values[0].Fields...)
-	}
-	return slices.DeleteFunc(fields, func(f payload.Field) bool {
-		return f.Value.Kind != "int" && f.Value.Kind != "uint" && f.Value.Kind != "bool"
-	})
+	return true
 }

@@ -1,4 +1,4 @@
-package grader
+package selftest
 
 import (
 	"context"
@@ -40,7 +40,7 @@ func TestSelfTest(t *testing.T) {
 		t.Errorf("a failing release: %v", err)
 	}
 	for range 2 {
-		if err := ask(selfTest); err != nil {
+		if err := ask(Run); err != nil {
 			t.Fatal(err)
 		}
 	}

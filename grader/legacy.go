@@ -2,8 +2,13 @@ package grader
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"strings"
+
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // renamed lists the names that fields of a Result had in format 1.
@@ -84,4 +89,57 @@ func updateResult(v map[string]any) {
 		}
 		v["skippedFiles"] = files
 	}
+}
+
+// scenarioFile1 is the scenario's name in a Reproducer of format 1.
+const scenarioFile1 = "world.star"
+
+// migrate1 converts a Reproducer of format 1, which release 2a099c0 wrote. head is its
+// failure.json.
+func (r *Reproducer) migrate1(head []byte) error {
+	var old struct {
+		Subject string `json:"subject"`
+	}
+	if err := json.Unmarshal(head, &old); err != nil {
+		return err
+	}
+	r.Format, r.Raft = ReproducerFormat, r.Raft.Current()
+	r.Kind, r.Rebuild = old.Subject, old.Subject == "module"
+	if scenario, ok := r.files[scenarioFile1]; ok {
+		delete(r.files, scenarioFile1)
+		r.files[scenarioFile] = scenario
+	}
+	return nil
+}
+
+// rebuild compiles the student's files.
+func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*Program, error) {
+	code, err := r.Code()
+	if err != nil {
+		return nil, err
+	}
+	return Build(ctx, lab, submission.Source{Files: code, Dir: ".", OnReference: r.Raft.IsReference()},
+		build.Options{ModuleDir: cacheDir})
+}
+
+// asRecorded returns p without its vocabulary if only that repeats r. Earlier releases read messages by their names
+// alone, so their tests aimed other faults at a program with unusual names.
+func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
+	repeats := func(p *Program) bool {
+		p, t, err := r.target(p)
+		if err != nil {
+			return false
+		}
+		out, err := p.run(ctx, t, r.Seed, runOptions{})
+		return err == nil && out.Run.Hash == r.Hash
+	}
+	if p.learned == nil || r.Grader == Version() || repeats(p) {
+		return p
+	}
+	for _, v := range []*facts.Vocabulary{nil, facts.Trusting} {
+		if byNames := p.withVocabulary(v); repeats(byNames) {
+			return byNames
+		}
+	}
+	return p
 }

@@ -1,33 +1,21 @@
-package grader
+// Package selftest checks that the sandbox can judge what a Go release compiles.
+package selftest
 
 import (
 	"context"
 	"fmt"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Warm compiles what every build needs, and tests the installed Go release, unless that
-// was done before. Builds that follow can then run in parallel. Its error is a
-// *submission.Error.
-func Warm(ctx context.Context, o build.Options) error {
-	o.SelfTest = selfTest
-	if err := build.Warm(ctx, o); err != nil {
-		return err
-	}
-	keepRuntimeCode(ctx, o)
-	return nil
-}
-
-// selfTest returns an error if the grader can't judge what a Go release compiles. It
+// Run returns an error if the grader can't judge what a Go release compiles. It
 // runs the server in build/selftest twice and checks that a step ends when every
 // goroutine waits, that sleeping takes as long as it should, that endless loops and
 // endless recursion are stopped, and that both runs are the same.
-func selfTest(ctx context.Context, wasm []byte) error {
+func Run(ctx context.Context, wasm []byte) error {
 	m, err := host.Compile(ctx, wasm, host.Options{})
 	if err != nil {
 		return err

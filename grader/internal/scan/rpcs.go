@@ -1,4 +1,5 @@
-package grader
+// Package scan finds RPCs, assignments and saved variables in the student's files, by their syntax alone.
+package scan
 
 import (
 	"go/ast"
@@ -10,13 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// RPCLines leads from RPCs to the student's code: "Raft.RequestVote" to the line
-// of the handler, "call Raft.RequestVote" to the first line that makes the call.
-type RPCLines map[string]string
-
-// findRPCLines reads the lines from the student's files.
-func findRPCLines(files []submission.SourceFile) RPCLines {
-	lines := RPCLines{}
+// RPCLines returns the lines that grader.RPCLines describes.
+func RPCLines(files []submission.SourceFile) map[string]string {
+	lines := map[string]string{}
 	note := func(key string, f submission.SourceFile, fset *token.FileSet, pos token.Pos) {
 		if _, ok := lines[key]; !ok {
 			lines[key] = f.Path + ":" + strconv.Itoa(fset.Position(pos).Line)

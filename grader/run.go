@@ -1,0 +1,247 @@
+package grader
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Run names one run of one test.
+type Run struct {
+	Part string `json:"part"`
+	Test string `json:"test"`
+	Seed uint64 `json:"seed"`
+}
+
+// Run runs one test once and records the trace. The same run always has the same
+// outcome.
+func (p *Program) Run(ctx context.Context, r Run) (*Outcome, error) {
+	t, err := p.lab.test(r.Part, r.Test)
+	if err != nil {
+		return nil, err
+	}
+	return p.run(ctx, t, r.Seed, runOptions{record: true})
+}
+
+// Outcome is what one run came to.
+type Outcome struct {
+	Run     RunResult `json:"run"`
+	Failure *Failure  `json:"failure,omitempty"`
+	Trace   *Trace    `json:"-"` // nil if the run was not recorded
+	// Work lets Verdict tell a part of Raft that is not written yet from one that this run has not reached.
+	Work diagnosis.Work `json:"work"`
+	// Deadlines has the shortest time that the test has allowed for each thing that it waited for.
+	Deadlines map[i18n.Text]sim.Time `json:"-"`
+
+	strict, earlier bool // see script.RunConfig and script.Outcome
+	strikes         []script.Strike
+	vocabulary      *facts.Vocabulary
+}
+
+// Repeat runs a test again that had this outcome before, perhaps on another program.
+func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome, error) {
+	t, err := p.lab.test(r.Part, r.Test)
+	if err != nil {
+		return nil, err
+	}
+	if p.kind == "native" { // it can't be experimented on, but the test must aim its faults as before
+		p = p.withVocabulary(before.vocabulary)
+	}
+	return p.runOnce(ctx, t, r.Seed, runOptions{record: true, strict: before.strict, strike: before.Run.Strike})
+}
+
+type runOptions struct {
+	record   bool           // keep the trace
+	fuel     int64          // limit; 0 is the default
+	recorder *recorder      // sees every step, unless it is nil
+	strict   bool           // see script.RunConfig
+	strike   *script.Strike // likewise
+
+	adjust func(*script.RunConfig) // has the last word, unless it is nil
+}
+
+// run returns the outcome of a test with one seed. If the test passes, but a strike turns one of its wrong
+// steps into a violation, that is the outcome.
+func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
+	if o.recorder != nil { // it can follow only one run
+		first, err := p.run(ctx, t, seed, runOptions{fuel: o.fuel})
+		if err != nil {
+			return nil, err
+		}
+		o.strict, o.strike = first.strict, first.Run.Strike
+		return p.runOnce(ctx, t, seed, o)
+	}
+	out, err := p.runToFailure(ctx, t, seed, o)
+	if err != nil || out.Failure != nil {
+		return out, err
+	}
+	struck, err := p.tryStrikes(ctx, t, seed, out.strikes, o.record)
+	if err != nil {
+		return nil, err
+	}
+	return cmp.Or(struck, out), nil
+}
+
+// runToFailure runs a test once. If all that happened is that a server broke a rule, it repeats the run up to
+// that moment.
+func (p *Program) runToFailure(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
+	out, err := p.runOnce(ctx, t, seed, o)
+	if err == nil && out.earlier {
+		o.strict = true
+		return p.runOnce(ctx, t, seed, o)
+	}
+	return out, err
+}
+
+func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
+	name := t.Part.Name + "/" + t.Name
+	if err := p.vocabulary().Err(); err != nil {
+		return nil, fmt.Errorf("%w: learning the messages: %v", ErrEngine, err)
+	}
+	rec := sim.NewRecorder(o.record)
+	timeline := diagnosis.NewTimeline(t.Servers, t.Clients)
+	timeline.GroupSize = t.Config.GroupSize
+	if o.fuel == 0 {
+		o.fuel = Spec{Fuel: DefaultFuel}.runFuel(t)
+	}
+	factory, fuel := p.start(ctx, Run{t.Part.Name, t.Name, seed}, o.fuel)
+	behavior := newBehaviorHash()
+	watch := []sim.Watcher{rec, timeline, behavior}
+	if r := o.recorder; r != nil {
+		r.timeline, factory, watch = timeline, r.wrap(factory), append(watch, r)
+	}
+	out := p.runTest(t, o.adjusted(script.RunConfig{
+		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.strike, Reference: p.kind == "core",
+		Cancelled: func() bool { return ctx.Err() != nil },
+	}))
+
+	var mistake *script.Error
+	switch {
+	case errors.Is(out.Err, script.ErrCancelled):
+		return nil, cmp.Or(ctx.Err(), out.Err)
+	case errors.As(out.Err, &mistake):
+		return nil, fmt.Errorf("test %s, seed %d: %w", name, seed, out.Err)
+	case out.Err != nil:
+		return nil, fmt.Errorf("%w: test %s, seed %d: %v", ErrEngine, name, seed, out.Err)
+	}
+
+	res := &Outcome{strict: o.strict, earlier: out.Earlier, vocabulary: p.vocabulary(), Deadlines: out.Deadlines, Run: RunResult{
+		Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
+		Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(), RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
+		Fuel: uint64(max(0, fuel())), Output: timeline.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
+		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps,
+	}}
+	res.strikes = out.Strikes
+	res.Work.Seen = timeline.Seen(p.vocabulary())
+	for _, stack := range out.Busy {
+		if at := p.firstLine(stack); !slices.Contains(res.Run.BusyLoops, at) {
+			res.Run.BusyLoops = append(res.Run.BusyLoops, at)
+		}
+	}
+	if out.Violation == nil {
+		res.Run.Harmless = p.harmless(out.Harmless)
+	} else {
+		res.Run.Status = Failed
+		res.Failure, res.Work.Missing = p.failure(t, seed, out, timeline)
+		if out.Struck != nil {
+			res.Run.Strike = o.strike
+			res.Failure.Evidence = slices.Insert(res.Failure.Evidence, 0, struckAt(out.Struck))
+		}
+		if out.Violation.Property == check.Work {
+			limit := i18n.Text{En: fmt.Sprintf("%g million", millions(o.fuel)), Zh: fmt.Sprintf("%g 亿", float64(o.fuel)/1e8)}
+			res.Failure.Expected = i18n.Sprintf("at most %s loop iterations in this run", "这次运行最多 %s次循环", limit)
+		}
+	}
+	if o.record {
+		res.Trace = &Trace{rec: rec, header: sim.Header{
+			Engine: Version(), Lab: p.lab.Name, Test: name, Seed: seed, Servers: t.Servers, Clients: t.Clients,
+			GroupSize: t.Config.GroupSize,
+			Module:    p.ModuleHash(), Go: p.goRelease(), Types: p.describeTypes(),
+			Failure: failureText(res.Failure), Lines: out.Lines, Extra: withHistory(res.Failure),
+		}}
+	}
+	return res, nil
+}
+
+func (o runOptions) adjusted(c script.RunConfig) script.RunConfig {
+	if o.adjust != nil {
+		o.adjust(&c)
+	}
+	return c
+}
+
+// runTest runs a test with the program's vocabulary. Tests aim their faults with it, so p.lab.Run alone may give
+// another run.
+func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
+	c.LeaderTerm = p.leaderTerm
+	if v := p.vocabulary(); v != nil {
+		c.Watch = append(slices.Clip(c.Watch), v)
+	}
+	return p.lab.Run(t, c)
+}
+
+// leaderTerm is the LeaderTerm of script.RunConfig.
+func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
+	if p.types == nil {
+		return 0, false
+	}
+	return p.vocabulary().LeaderTerm(method, body)
+}
+
+// tryStrikes repeats a run that has passed with each strike, and returns the first outcome that shows harm, or nil.
+// It stops when the repetitions together have done the work that one run may do by default.
+func (p *Program) tryStrikes(ctx context.Context, t *script.Test, seed uint64, strikes []script.Strike, record bool) (*Outcome, error) {
+	// Students may work on the first parts while their persistence is unfinished.
+	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
+	fuel := Spec{}.runFuel(t)
+	for _, s := range strikes {
+		if s.Restart && !mayRestart {
+			continue
+		}
+		out, err := p.runToFailure(ctx, t, seed, runOptions{record: record, strike: &s})
+		if err != nil || out.showsHarm() {
+			return out, err
+		}
+		if fuel -= int64(out.Run.Fuel); fuel <= 0 {
+			break
+		}
+	}
+	return nil, nil
+}
+
+// showsHarm reports whether a strike has led to a safety violation or a panic. Time and work don't count, because
+// the test's limits were not made for a longer run. Nor does a strike that needs the code of a later part.
+func (o *Outcome) showsHarm() bool {
+	fair := o.Run.Strike != nil && o.Run.Undeclared == i18n.Text{}
+	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
+}
+
+// strikeOf returns the strike with which a run fails, or nil.
+func (p *Program) strikeOf(ctx context.Context, t *script.Test, seed uint64) (*script.Strike, error) {
+	if p.lab.StrikeFile == "" || t.Scenario != nil {
+		return nil, nil
+	}
+	out, err := p.run(ctx, t, seed, runOptions{})
+	if err != nil {
+		return nil, err
+	}
+	return out.Run.Strike, nil
+}
+
+// struckAt says why a run has left its test.
+func struckAt(step *WrongStep) i18n.Text {
+	return i18n.Sprintf(
+		"The test's own faults did no harm. But server %d took a wrong step at %.3f s, so grade repeated the run and "+
+			"caused other faults from there.",
+		"测试本身的故障没有造成损害。但服务器 %d 在 %.3f 秒走错了一步，因此 grade 重复了这次运行，并从那里开始制造其他故障。",
+		step.Server, float64(step.Time)/float64(sim.Second))
+}
