@@ -10,10 +10,6 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/roles"
-	"github.com/raftlab/raftlab/grader/internal/tape"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // A Cause is the step at which a run went wrong, with up to three of the student's lines.
@@ -42,7 +38,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 			}
 		}
 	}
-	p.findCauses(ctx, slices.Clone(failed), p.advisedRuns(passed))
+	p.findCauses(ctx, failed, p.advisedRuns(passed))
 	for _, t := range failed {
 		p.lab.addTestHints(t)
 	}
@@ -84,138 +80,8 @@ func FindCause(ctx context.Context, p *Program, r Run, out *Outcome) error {
 	return FindCauses(ctx, p, &Result{Parts: []PartResult{{Tests: []TestResult{t}}}})
 }
 
-func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
-	if !slices.ContainsFunc(failed, p.needsTape) { // there is time for only one module with probes
-		p.findServiceCauses(ctx, failed)
-	}
-	failed = slices.DeleteFunc(failed, func(t *TestResult) bool { return !p.needsTape(t) })
-	if len(failed)+len(advised) == 0 || len(p.Sources()) == 0 {
-		return
-	}
-	taper, err := p.taper(ctx)
-	if err != nil {
-		for _, t := range failed {
-			t.Failure.Unread = notFollowed(err)
-		}
-		return
-	}
-	defer taper.close()
-	taper.explainAdvice(ctx, advised, taper.explainFailures(ctx, failed))
-}
-
-// explainFailures adds causes to the failures. It returns the roles that their runs show, or nil without any run.
-func (t *taper) explainFailures(ctx context.Context, failed []*TestResult) *roles.Roles {
-	var runs []tapedRun
-	failed, symptoms := bySymptom(failed)
-	for i, test := range failed {
-		limit := costLimit(i, symptoms, t.cost)
-		test.Failure.analyze(func() { runs = append(runs, t.repeatFailure(ctx, test, limit)...) })
-	}
-	if len(runs) == 0 {
-		return nil
-	}
-	p, known := t.program, new(roles.Roles)
-	runs[0].failure.analyze(func() { known = t.inferRoles(ctx, runs) })
-	for _, run := range runs {
-		f := run.failure
-		f.analyze(func() {
-			if f.Property == string(check.NoDeadlock) {
-				p.fill(f, nil, diagnosis.Deadlock(run.tape, f.Stack, f.Server))
-				return
-			}
-			f.Unread = known.Gaps()
-			if f.hasBadIndex() {
-				p.fill(f, nil, diagnosis.BadIndex(run.tape, known, p.vocabulary(), f.Cause))
-				return
-			}
-			p.fill(f, nil, diagnosis.Find(run.tape, known, p.vocabulary(), f.symptom()))
-		})
-	}
-	return known
-}
-
 func (f *Failure) symptom() diagnosis.Symptom {
 	return diagnosis.Symptom{Property: check.Property(f.Property), Server: f.Server}
-}
-
-// A tapedRun is a run that was repeated with probes.
-type tapedRun struct {
-	test    *script.Test
-	seed    uint64
-	failure *Failure // nil if it has passed
-	tape    *tape.Tape
-}
-
-// repeatFailure returns the failing run of a test, or none if the limit for the work is reached.
-func (t *taper) repeatFailure(ctx context.Context, failed *TestResult, limit int) []tapedRun {
-	f := failed.Failure
-	test, err := t.program.lab.test(failed.Part, failed.Name)
-	i := slices.IndexFunc(failed.Runs, func(r RunResult) bool { return r.Seed == f.Seed })
-	if err != nil || i < 0 || limit < sampleCost {
-		return nil
-	}
-	if f.Kind == check.Budget {
-		limit = min(limit, floodCost)
-	}
-	taped := t.repeat(ctx, test, &failed.Runs[i], f.Time, limit)
-	if taped == nil {
-		f.Unread = []i18n.Text{i18n.New("The run takes another course when it is followed line by line, so no line is named.",
-			"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
-		return nil
-	}
-	return []tapedRun{{test, f.Seed, f, taped}}
-}
-
-// inferRoles names the program's variables. If the runs don't suffice, it records further ones.
-func (t *taper) inferRoles(ctx context.Context, runs []tapedRun) *roles.Roles {
-	var tapes []*tape.Tape
-	for _, run := range runs {
-		tapes = append(tapes, run.tape)
-	}
-	known := roles.Infer(tapes, t.program.vocabulary())
-	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
-	failing, simplest := runs[0].test, runs[0].test.Part.Tests[0]
-	for i, test := range []*script.Test{failing, simplest, simplest, failing} {
-		if !known.Complete() {
-			taped, _ := t.record(ctx, test, runs[0].seed+uint64(i)+1, sim.Never, sampleCost)
-			tapes = append(tapes, taped)
-			known = roles.Infer(tapes, t.program.vocabulary())
-		}
-	}
-	return known
-}
-
-// explainAdvice adds causes to the runs, as far as the failures have left work for that. known may be nil.
-func (t *taper) explainAdvice(ctx context.Context, advised []advisedRun, known *roles.Roles) {
-	for _, a := range advised {
-		limit := min(causesCost-t.cost, floodCost)
-		if limit < sampleCost {
-			return
-		}
-		new(Failure).analyze(func() { // after a panic, the advice only lacks its line
-			taped := t.repeat(ctx, a.test, a.run, a.until(), limit)
-			if taped == nil {
-				return
-			}
-			if known == nil {
-				known = t.inferRoles(ctx, []tapedRun{{test: a.test, seed: a.run.Seed, tape: taped}})
-			}
-			if v := a.violation; v != nil {
-				symptom := diagnosis.Symptom{Property: v.Property, Server: v.Server}
-				v.Cause = diagnosis.FindLinked(taped, known, t.program.vocabulary(), symptom)
-				return
-			}
-			var c *Cause
-			if a.step != nil {
-				c = diagnosis.Locate(taped, known, t.program.vocabulary(), *a.step)
-			} else {
-				c = diagnosis.FindWaste(taped, known, t.program.vocabulary())
-			}
-			if c != nil {
-				a.run.Causes = append(a.run.Causes, *c)
-			}
-		})
-	}
 }
 
 // maxSymptoms is how many distinct symptoms are examined even if the first one has used up causesCost.
@@ -272,33 +138,6 @@ func (t *TestResult) failingRun() RunResult {
 		return t.Runs[i]
 	}
 	return RunResult{}
-}
-
-// findServiceCauses is findCauses for the failures that the clients of a service see.
-func (p *Program) findServiceCauses(ctx context.Context, failed []*TestResult) {
-	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !p.needsServiceTape(t) })
-	if len(failed) == 0 || len(p.Sources()) == 0 {
-		return
-	}
-	taper, err := p.serviceTaper(ctx)
-	for _, t := range failed {
-		f := t.Failure
-		f.noteWrongStep(t.Runs)
-		if err != nil {
-			f.Unread = notFollowed(err)
-			continue
-		}
-		f.analyze(func() {
-			for _, run := range taper.repeatFailure(ctx, t, causesCost-taper.cost) {
-				p.fill(f, nil, diagnosis.FindInService(run.tape, diagnosis.ServiceSymptom{
-					Property: check.Property(f.Property), History: f.History, Servers: run.test.Servers, Groups: run.test.Groups(),
-				}))
-			}
-		})
-	}
-	if err == nil {
-		taper.close()
-	}
 }
 
 func (p *Program) needsServiceTape(t *TestResult) bool {

@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -42,8 +43,9 @@ type taper struct {
 	program *Program
 	probed  *host.Module
 	code    *tape.Code
-	service bool // the probes are in the service and its clients, and not in Raft
-	cost    int  // of all runs so far: see tape.Recorder
+	service bool         // the probes are in the service and its clients, and not in Raft
+	cost    int          // of all runs so far: see tape.Recorder
+	roles   *roles.Roles // of the variables; nil until the first inquiry, and for a service
 }
 
 // fuelPerCost is how much fuel takes as long as one unit of a taper's cost.
