@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
@@ -195,7 +196,8 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 			want = second
 		}
 		var r Reply
-		if err := r.inspect(t.Context(), program, res, true); err != nil {
+		o := explain.Options{Variables: true, Batch: &explain.Batch{Keep: r.keepTrace}}
+		if err := explain.Failures(t.Context(), program, res, o); err != nil {
 			t.Fatal(err)
 		}
 		if r.Trace == nil || r.TraceSeed != want.Failure.Seed {

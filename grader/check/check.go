@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/limits"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -303,7 +304,7 @@ func (c *Checker) Watch(r *sim.Record) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
 			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
-				q := request{r.ID, r.Name, r.Data}
+				q := sentCall{r.ID, r.Name, r.Data}
 				c.votes.call(r.Node, q)
 				c.own.call(r.Node, q, c.termOf)
 			}
@@ -320,11 +321,12 @@ func (c *Checker) Watch(r *sim.Record) {
 			}
 		}
 	case sim.RecRequest:
-		switch r.Name {
-		case "start":
+		switch request.Op(r.Name) {
+		case request.Start:
 			c.startCalled(r)
-		case "pause", "resume":
-			s.unread = r.Name == "pause"
+		case request.Pause, request.Resume:
+			s.unread = request.Pause.Is(r.Name)
+		case request.Snapshot, request.Dump, request.Kill: // no property depends on these calls
 		}
 	case sim.RecRespond:
 		c.startReturned(r, s)
@@ -439,7 +441,7 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 }
 
 // termOf returns the term of a call, or 0 if it can't be read.
-func (c *Checker) termOf(q request) (term uint64) {
+func (c *Checker) termOf(q sentCall) (term uint64) {
 	if c.settings.LeaderTerm != nil {
 		term, _ = c.settings.LeaderTerm(q.method, q.body)
 	}
@@ -448,7 +450,7 @@ func (c *Checker) termOf(q request) (term uint64) {
 
 // elected checks that a new leader can have received the votes of a majority.
 func (c *Checker) elected(r *sim.Record, s *server) {
-	older := func(q request) bool {
+	older := func(q sentCall) bool {
 		term := c.termOf(q)
 		return term > 0 && term < s.term
 	}

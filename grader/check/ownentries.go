@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -19,8 +20,8 @@ type saves struct {
 	starts int  // calls of Start that are not saved yet
 	other  bool // in this step, the state has changed for another reason
 
-	last      *request // its latest call
-	sinceLast bool     // like other, but since that call
+	last      *sentCall // its latest call
+	sinceLast bool      // like other, but since that call
 }
 
 // possible reports whether a leader may have added an entry. That doesn't show in servers that save
@@ -39,7 +40,7 @@ func (o *ownEntries) step(r *sim.Record, leads bool) {
 	if !leads {
 		s.starts = 0 // it has refused them
 	}
-	if r.Name == "start" {
+	if request.Start.Is(r.Name) {
 		s.starts++
 	}
 }
@@ -48,7 +49,7 @@ func (o *ownEntries) step(r *sim.Record, leads bool) {
 // makes two calls in one term is a candidate or leader between them, so it has no other reason to save. Calls
 // that can't be read all have the term 0. A PreVote poll and the request that follows it can also have one term.
 // Such a mistake only turns a check off.
-func (o *ownEntries) call(n int, q request, termOf func(request) uint64) {
+func (o *ownEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
 	s := &o.servers[n]
 	if s.sinceLast && s.last != nil && !o.found {
 		o.found = termOf(*s.last) == termOf(q)

@@ -63,10 +63,10 @@ func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 		{"it has begun another term", 1, 2, false},
 		{"the calls can't be read", 0, 0, true},
 	} {
-		o, termOf := &ownEntries{servers: make([]saves, 1)}, func(q request) uint64 { return q.id }
-		o.call(0, request{id: c.before}, termOf)
+		o, termOf := &ownEntries{servers: make([]saves, 1)}, func(q sentCall) uint64 { return q.id }
+		o.call(0, sentCall{id: c.before}, termOf)
 		o.save(&sim.Record{Data: []byte("more")}, false)
-		if o.call(0, request{id: c.after}, termOf); o.found != c.want {
+		if o.call(0, sentCall{id: c.after}, termOf); o.found != c.want {
 			t.Errorf("%s: found is %v", c.name, o.found)
 		}
 	}

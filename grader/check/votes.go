@@ -24,13 +24,13 @@ type campaign struct {
 	settled uint64 // the value of seen when its current step began
 	// Its messages after since can belong to its term. Of the earlier ones, only those in doubtful can.
 	since    uint64
-	doubtful []request
+	doubtful []sentCall
 	// after has its calls since the last change of its status, and before those since the change before.
-	before, after []request
+	before, after []sentCall
 }
 
-// A request is a call from one server to another.
-type request struct {
+// A sentCall is a call from one server to another.
+type sentCall struct {
 	id     uint64
 	method string
 	body   []byte
@@ -55,7 +55,7 @@ func (v *votes) send(from, to int, id uint64) {
 }
 
 // call notes a server's call to another server.
-func (v *votes) call(from int, q request) { v.servers[from].after = append(v.servers[from].after, q) }
+func (v *votes) call(from int, q sentCall) { v.servers[from].after = append(v.servers[from].after, q) }
 
 func (v *votes) receive(at, from int, id uint64) {
 	if from >= v.n || id >= uint64(len(v.carries)) {
@@ -82,7 +82,7 @@ func (v *votes) observe(at int, newTerm bool) {
 
 // possible returns how many servers can have voted for a server in its term, including itself. older reports
 // whether a call is known to belong to an earlier term.
-func (v *votes) possible(candidate int, older func(request) bool) int {
+func (v *votes) possible(candidate int, older func(sentCall) bool) int {
 	s := &v.servers[candidate]
 	since := s.since
 	for _, q := range s.doubtful {

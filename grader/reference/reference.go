@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 	"github.com/raftlab/raftlab/raft"
@@ -148,20 +149,20 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
 	answer := &sim.Effect{Kind: sim.Respond, ID: r.ID}
 	var err error
-	switch r.Op {
-	case "start":
+	switch request.Op(r.Op) {
+	case request.Start:
 		answer.Index, answer.Term, err = s.core.Propose(now, r.Data)
-	case "snapshot":
+	case request.Snapshot:
 		err = s.core.Compact(r.Index, r.Data)
-	case "pause":
+	case request.Pause:
 		s.paused = true
-	case "resume":
+	case request.Resume:
 		s.paused = false
 		for i := range s.held {
 			fx = s.give(fx, s.held[i])
 		}
 		s.held = nil
-	case "dump":
+	case request.Dump:
 		answer.Data = fmt.Appendf(nil, "%+v", s.core.Status())
 	case "read":
 		s.readID++
@@ -176,6 +177,8 @@ func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]
 		if voters, learners, err = parseMembers(string(r.Data)); err == nil {
 			err = s.core.ChangeMembership(now, voters, learners)
 		}
+	case request.Kill: // the core has no goroutines to stop
+		fallthrough
 	default:
 		err = fmt.Errorf("reference: unknown request %q", r.Op)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"go.starlark.net/starlark"
 
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -90,7 +91,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 			continue
 		}
 		if r.cluster.Up(n) {
-			r.cluster.Request(n, "resume", 0, nil, nil)
+			r.cluster.Request(n, string(request.Resume), 0, nil, nil)
 		} else {
 			r.boot(n)
 		}
@@ -131,7 +132,7 @@ func (r *runner) mKill(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	called := false
-	r.cluster.Request(n, "kill", 0, nil, func(e *sim.Effect) { called = e.Flag })
+	r.cluster.Request(n, string(request.Kill), 0, nil, func(e *sim.Effect) { called = e.Flag })
 	return starlark.Bool(called), nil
 }
 
@@ -326,10 +327,10 @@ func (r *runner) mReachable(a call) (starlark.Value, error) {
 	return intList(r.reachable()), a.unpack()
 }
 
-func (r *runner) control(a call, op string) (starlark.Value, error) {
+func (r *runner) control(a call, op request.Op) (starlark.Value, error) {
 	n, err := r.oneServer(a)
 	if err == nil {
-		r.cluster.Request(n, op, 0, nil, nil)
+		r.cluster.Request(n, string(op), 0, nil, nil)
 	}
 	return starlark.None, err
 }
@@ -348,10 +349,10 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	r.reliesOn(featureSnapshots)
 	index := int64(r.checker.Applied(n)) - int64(back)
 	if back >= 0 && index > 0 && (late || index > int64(r.checker.SnapshotIndex(n))) {
-		r.cluster.Request(n, "snapshot", uint64(index), r.checker.Digest(uint64(index)).Append(nil), nil)
+		r.cluster.Request(n, string(request.Snapshot), uint64(index), r.checker.Digest(uint64(index)).Append(nil), nil)
 	}
 	return starlark.None, nil
 }
 
-func (r *runner) mPauseApply(a call) (starlark.Value, error)  { return r.control(a, "pause") }
-func (r *runner) mResumeApply(a call) (starlark.Value, error) { return r.control(a, "resume") }
+func (r *runner) mPauseApply(a call) (starlark.Value, error)  { return r.control(a, request.Pause) }
+func (r *runner) mResumeApply(a call) (starlark.Value, error) { return r.control(a, request.Resume) }

@@ -1,7 +1,5 @@
 package script
 
-// This file separates harm from advice, in a lab with only_harm.
-
 import (
 	"errors"
 	"fmt"
@@ -10,6 +8,7 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -102,7 +101,7 @@ func (r *runner) resumeServices() {
 	for n := range r.cluster.Servers() {
 		if r.checker.Unread(n) {
 			r.recordInner(fmt.Sprintf("c.resume_apply(%d)", n))
-			r.cluster.Request(n, "resume", 0, nil, nil)
+			r.cluster.Request(n, string(request.Resume), 0, nil, nil)
 		}
 	}
 }

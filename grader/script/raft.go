@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -62,7 +63,7 @@ func (r *runner) start(n int, cmd []byte) (*started, error) {
 	r.allow(forStart, duration(limit.last))
 	var got *started
 	begin, life := r.cluster.Now(), r.cluster.Incarnation(n)
-	if r.cluster.Request(n, "start", 0, cmd, func(e *sim.Effect) { got = &started{e.Index, e.Term, e.Flag} }) == 0 {
+	if r.cluster.Request(n, string(request.Start), 0, cmd, func(e *sim.Effect) { got = &started{e.Index, e.Term, e.Flag} }) == 0 {
 		// The server is booting, and has not returned from Make yet.
 		return nil, nil
 	}
@@ -118,7 +119,7 @@ func (r *runner) mStart(a call) (starlark.Value, error) {
 		if r.recorder != nil {
 			r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
 		}
-		r.cluster.Request(n, "start", 0, cmd, nil)
+		r.cluster.Request(n, string(request.Start), 0, cmd, nil)
 		return starlark.None, nil
 	}
 	got, err := r.start(n, cmd)

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/history"
 	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -484,7 +485,7 @@ func (r *runner) dump() map[int]string {
 	dumps := map[int]string{}
 	for n := 0; n < r.cluster.Servers(); n++ {
 		if r.cluster.Up(n) {
-			r.cluster.Request(n, "dump", 0, nil, func(e *sim.Effect) { dumps[n] = string(e.Data) })
+			r.cluster.Request(n, string(request.Dump), 0, nil, func(e *sim.Effect) { dumps[n] = string(e.Data) })
 		}
 	}
 	r.cluster.RunUntil(r.cluster.Now() + sim.Millisecond)

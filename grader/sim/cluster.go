@@ -1,6 +1,10 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/raftlab/raftlab/grader/internal/request"
+)
 
 // Config describes a cluster. Zero values mean the default.
 type Config struct {
@@ -63,7 +67,7 @@ type Cluster struct {
 	coincidences *RNG // see receiveWithTimer
 
 	msgID, reqID uint64
-	reqs         map[uint64]request
+	reqs         map[uint64]openRequest
 	ev           Event // the event being delivered, reused
 	fx           []Effect
 	stepping     bool
@@ -71,7 +75,7 @@ type Cluster struct {
 	joining      bool // see joinMessage
 }
 
-type request struct {
+type openRequest struct {
 	node, incarnation int
 	done              func(*Effect)
 }
@@ -123,7 +127,7 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 	n := cfg.Servers + cfg.Clients
 	c := &Cluster{
 		cfg: cfg, watchers: watchers, nodes: make([]node, n), links: make([][]Link, n),
-		reqs: map[uint64]request{},
+		reqs: map[uint64]openRequest{},
 	}
 	c.Reseed(cfg.Seed)
 
@@ -346,14 +350,14 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 	c.reqID++
 	id := c.reqID
 	if done != nil {
-		c.reqs[id] = request{n, nd.incarnation, done}
+		c.reqs[id] = openRequest{n, nd.incarnation, done}
 	}
 	c.emit(Record{Kind: RecRequest, Node: n, Peer: -1, ID: id, Name: op, Index: index, Data: data})
 	if c.joinMessage(n); !nd.up {
 		return id
 	}
 	ev := Event{Kind: RequestOp, Req: &Request{ID: id, Op: op, Index: index, Data: data}}
-	ev.More = nd.gathering && (op == "start" || op == "snapshot")
+	ev.More = nd.gathering && (request.Start.Is(op) || request.Snapshot.Is(op))
 	c.step(n, &ev)
 	return id
 }

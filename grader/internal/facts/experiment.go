@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -232,7 +233,7 @@ func (x *experiment) start(leader *life, n, round int64) (last *accepted) {
 		number := firstCommand + len(x.commands)
 		command := payload.IntCommand(int64(number))
 		x.commands[command] = nil
-		x.cluster.Request(leader.node, "start", 0, wire.AppendCommand(nil, number), func(e *sim.Effect) {
+		x.cluster.Request(leader.node, string(request.Start), 0, wire.AppendCommand(nil, number), func(e *sim.Effect) {
 			n--
 			if index := int64(e.Index); e.Flag && index > 0 {
 				last = &accepted{index: index, term: int64(e.Term), round: round, previous: x.log[index-1]}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -83,7 +84,7 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	case sim.CallFailed:
 		return wire.Frame{Kind: wire.EvFailed, A: ev.Msg.Call}
 	case sim.RequestOp:
-		f := wire.Frame{Kind: requests[ev.Req.Op], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
+		f := wire.Frame{Kind: requests[request.Op(ev.Req.Op)], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
 		if f.Kind == 0 { // a client's operation
 			f.Kind, f.Name = wire.EvInvoke, ev.Req.Op
 		}
@@ -95,9 +96,9 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	return wire.Frame{}
 }
 
-var requests = map[string]byte{
-	"start": wire.EvStart, "snapshot": wire.EvSnapshot,
-	"pause": wire.EvPause, "resume": wire.EvResume, "dump": wire.EvDump, "kill": wire.EvKill,
+var requests = map[request.Op]byte{
+	request.Start: wire.EvStart, request.Snapshot: wire.EvSnapshot,
+	request.Pause: wire.EvPause, request.Resume: wire.EvResume, request.Dump: wire.EvDump, request.Kill: wire.EvKill,
 }
 
 var typesRequest = wire.Frame{Kind: wire.EvTypes}

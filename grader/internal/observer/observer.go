@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -159,7 +160,7 @@ func (o *Observer) Watch(r *sim.Record) {
 			o.won(r.Node)
 		}
 	case sim.RecRequest:
-		if r.Name == "start" {
+		if request.Start.Is(r.Name) {
 			o.startCalled(r)
 		}
 	case sim.RecRespond:

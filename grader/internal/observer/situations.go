@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -236,12 +237,16 @@ func (c *census) countMeetings(records []sim.Record) {
 		if r.Node < 0 {
 			continue
 		}
-		call := map[string]string{"start": "Start", "snapshot": "Snapshot"}[r.Name]
+		call := ""
 		switch {
 		case r.Kind == sim.RecReceive && c.isReply(r.ID):
 			call = "a reply"
 		case r.Kind == sim.RecReceive:
 			call = "a handler"
+		case request.Start.Is(r.Name):
+			call = "Start"
+		case request.Snapshot.Is(r.Name):
+			call = "Snapshot"
 		}
 		sameMoment := r.T == first.T && r.Node == first.Node
 		if !sameMoment || running && call != "" {

@@ -2,6 +2,7 @@ package roles
 
 import (
 	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -32,7 +33,7 @@ func NewStarts() *Starts {
 
 // Watch takes the next record and its position. It returns the call whose command the record accepts, or nil.
 func (all *Starts) Watch(rec *sim.Record, at int) *Start {
-	if rec.Kind == sim.RecRequest && rec.Name == "start" {
+	if rec.Kind == sim.RecRequest && request.Start.Is(rec.Name) {
 		all.byID[rec.ID] = &Start{Server: rec.Node, Called: at, Command: CommandNumber(rec.Data), key: facts.CommandOf(rec.Data)}
 		all.All = append(all.All, all.byID[rec.ID])
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -74,7 +75,7 @@ func (s *testServer) boot() error {
 }
 
 func (s *testServer) start(command string) []sim.Effect {
-	return s.step(sim.Event{Kind: sim.RequestOp, Req: &sim.Request{ID: 1, Op: "start", Data: wire.AppendCommand(nil, command)}})
+	return s.step(sim.Event{Kind: sim.RequestOp, Req: &sim.Request{ID: 1, Op: string(request.Start), Data: wire.AppendCommand(nil, command)}})
 }
 
 func (s *testServer) tick() []sim.Effect {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -124,7 +125,7 @@ func (c *camera) Watch(r *sim.Record) {
 	case sim.RecObserve: // film has shown it
 		return
 	case sim.RecRequest, sim.RecRespond:
-		if r.Name == "dump" || c.dumps[r.ID] {
+		if request.Dump.Is(r.Name) || c.dumps[r.ID] {
 			c.dumps[r.ID] = true
 			return
 		}
@@ -172,7 +173,7 @@ func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		s.program, _ = f.Server.(host.Inspector)
 	}
 	s.stepped = now
-	if ev.Kind == sim.RequestOp && ev.Req.Op == "start" {
+	if ev.Kind == sim.RequestOp && request.Start.Is(ev.Req.Op) {
 		c.commands.start(ev.Req.Data)
 	}
 	if f.incarnation == 1 && s.program != nil && !s.examined {
