@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 )
 
 // A Cause is the step at which a run went wrong, with up to three of the student's lines.
@@ -63,7 +64,7 @@ func (p *Program) needsTape(t *TestResult) bool {
 // hasBadIndex reports whether the program has stopped with an index out of range, at a known line.
 func (f *Failure) hasBadIndex() bool {
 	stopped := f.Cause != nil && f.Cause.What.IsZero()
-	return stopped && f.Property == string(check.NoPanic) && diagnosis.IsBadIndex(f.Found.En)
+	return stopped && f.Property == string(check.NoPanic) && timeline.IsBadIndex(f.Found.En)
 }
 
 // explained reports whether the first run has already said what there is to say.

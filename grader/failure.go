@@ -12,19 +12,20 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
 // failure explains why a run failed, and returns the part of Raft that it has missed. A lab
 // that gives no hints away gets no explanation either, only the broken property.
-func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, timeline *diagnosis.Timeline) (*Failure, diagnosis.Parts) {
+func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline) (*Failure, timeline.Parts) {
 	v := out.Violation
 	h := p.lab.hints[string(v.Property)]
 	messages := p.messages()
 	f := &Failure{
 		Kind: check.KindOf(v.Property), Property: string(v.Property), Section: h.Section, Seed: seed,
 		Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found, History: v.History,
-		Test: out.Line, Source: out.Source, Events: timeline.Log(v, messages),
+		Test: out.Line, Source: out.Source, Events: events.Log(v, messages),
 		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
 	}
 	if p.kind == "core" {
@@ -36,18 +37,18 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 		f.Stack = p.studentStack(host.Dump([]byte(v.Stack)))
 	}
 	f.Code = p.firstLine(v.Stack)
-	f.Prints = timeline.Prints(v.Time, v.Server, v.Stack)
-	f.Ended = timeline.Ended(v.Server)
+	f.Prints = events.Prints(v.Time, v.Server, v.Stack)
+	f.Ended = events.Ended(v.Server)
 
-	x := new(diagnosis.Explanation)
+	x := new(timeline.Explanation)
 	var c *Cause
 	f.analyze(func() {
 		if p.lab.Lab.Hints != 0 {
-			x = timeline.Explain(v, messages, p.vocabulary())
-			x.CheckMissing(p.code)
+			x = events.Explain(v, messages, p.vocabulary())
+			diagnosis.CheckMissing(x, p.code)
 		}
 		if p.lab.findsCauses() {
-			c = p.evidentCause(f, x, out, timeline)
+			c = p.evidentCause(f, x, out, events)
 		}
 	})
 	if f.Kind == check.Liveness {
@@ -65,7 +66,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, time
 }
 
 // evidentCause returns the cause of a failure if that takes no second run, or nil.
-func (p *Program) evidentCause(f *Failure, x *diagnosis.Explanation, out *script.Outcome, timeline *diagnosis.Timeline) *Cause {
+func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.Outcome, events *timeline.Timeline) *Cause {
 	broken := out.Violation.Property
 	if broken == check.NoDeadlock {
 		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
@@ -76,12 +77,12 @@ func (p *Program) evidentCause(f *Failure, x *diagnosis.Explanation, out *script
 	if x.Missing != 0 || f.Kind == check.Budget {
 		return nil
 	}
-	for _, w := range timeline.Warnings(f.Time) {
+	for _, w := range events.Warnings(f.Time) {
 		if c := diagnosis.Unexported(p.code(), w.Text, w.Server, w.Time); c != nil {
 			return c
 		}
 	}
-	return diagnosis.Observed(out.WrongSteps, broken, timeline.Restarted())
+	return diagnosis.Observed(out.WrongSteps, broken, events.Restarted())
 }
 
 func replayCommand(part, test string, seed uint64) string {
@@ -90,7 +91,7 @@ func replayCommand(part, test string, seed uint64) string {
 
 // fill is the only function that writes what the analysis says into a failure. A nil x keeps the explanation that
 // f has, and c may be nil.
-func (p *Program) fill(f *Failure, x *diagnosis.Explanation, c *Cause) {
+func (p *Program) fill(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x != nil {
 		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, x.Missing != 0
 		f.Evidence = append(f.Evidence, x.Evidence...)
@@ -110,7 +111,7 @@ func (p *Program) fill(f *Failure, x *diagnosis.Explanation, c *Cause) {
 }
 
 // whereToLook returns a hint with the line of code that an explanation is about, or none.
-func (p *Program) whereToLook(x *diagnosis.Explanation) []i18n.Text {
+func (p *Program) whereToLook(x *timeline.Explanation) []i18n.Text {
 	if x.Method == "" || p.rpcLines == nil {
 		return nil
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -235,7 +235,7 @@ func (r *Result) sum() {
 // withoutFalseGaps returns the outcomes without any claim that a part of Raft is unwritten, if another run has
 // seen that part at work. Only the plan's first tests count.
 func (p *Program) withoutFalseGaps(pl *plan, tests int, outcomes []*Outcome) []*Outcome {
-	var seen diagnosis.Parts
+	var seen timeline.Parts
 	for test := range tests {
 		decisive, _ := pl.decisive(test, outcomes)
 		for _, out := range decisive {
@@ -248,7 +248,7 @@ func (p *Program) withoutFalseGaps(pl *plan, tests int, outcomes []*Outcome) []*
 			continue
 		}
 		corrected, f := *out, *out.Failure
-		p.fill(&f, &diagnosis.Explanation{Steps: f.Steps, Conclusion: f.Conclusion}, f.Cause)
+		p.fill(&f, &timeline.Explanation{Steps: f.Steps, Conclusion: f.Conclusion}, f.Cause)
 		corrected.Failure, outcomes[i] = &f, &corrected
 	}
 	return outcomes

@@ -7,9 +7,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -26,7 +27,7 @@ type Recording struct {
 	test     *script.Test
 	initial  [][]host.Field // of each server, before the first step
 	messages []sentMessage
-	decoder  *diagnosis.Messages
+	decoder  *timeline.Messages
 }
 
 // A Message is on its way between two nodes.
@@ -196,9 +197,9 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 type recorder struct {
 	from     sim.Time
 	details  bool // keep those of each step
-	messages *diagnosis.Messages
+	messages *timeline.Messages
 	lines    RPCLines
-	timeline *diagnosis.Timeline
+	timeline *timeline.Timeline
 	position int // in the timeline
 
 	servers int
@@ -337,11 +338,12 @@ func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
 	case sim.CallFailed:
 		return i18n.Sprintf("learns that its call of %s to %v failed", "得知它对%[2]v 的 %[1]s 调用失败", ev.Msg.Method, from), ""
 	case sim.RequestOp:
-		switch ev.Req.Op {
-		case "start":
+		switch request.Op(ev.Req.Op) {
+		case request.Start:
 			return i18n.Sprintf("runs Start(%s)", "执行 Start(%s)", wire.CommandText(ev.Req.Data)), ""
-		case "snapshot":
+		case request.Snapshot:
 			return i18n.Sprintf("runs Snapshot(%d)", "执行 Snapshot(%d)", ev.Req.Index), ""
+		case request.Pause, request.Resume, request.Dump, request.Kill: // their names say enough
 		}
 		return i18n.Sprintf("is asked to %s", "收到请求：%s", ev.Req.Op), ""
 	}

@@ -14,8 +14,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -243,10 +243,10 @@ type Failure struct {
 }
 
 // TimelineEvent is one row of the event log, or one step of an explanation.
-type TimelineEvent = diagnosis.TimelineEvent
+type TimelineEvent = timeline.TimelineEvent
 
 // Print is a line that a server or a client printed.
-type Print = diagnosis.Print
+type Print = timeline.Print
 
 // JSON returns the Result as indented JSON.
 func (r *Result) JSON() []byte { return indentedJSON(r) }

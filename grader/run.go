@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -108,16 +109,16 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		return nil, fmt.Errorf("%w: learning the messages: %v", ErrEngine, err)
 	}
 	rec := sim.NewRecorder(o.record)
-	timeline := diagnosis.NewTimeline(t.Servers, t.Clients)
-	timeline.GroupSize = t.Config.GroupSize
+	events := timeline.New(t.Servers, t.Clients)
+	events.GroupSize = t.Config.GroupSize
 	if o.fuel == 0 {
 		o.fuel = Spec{Fuel: DefaultFuel}.runFuel(t)
 	}
 	factory, fuel := p.start(ctx, Run{t.Part.Name, t.Name, seed}, o.fuel)
 	behavior := newBehaviorHash()
-	watch := []sim.Watcher{rec, timeline, behavior}
+	watch := []sim.Watcher{rec, events, behavior}
 	if r := o.recorder; r != nil {
-		r.timeline, factory, watch = timeline, r.wrap(factory), append(watch, r)
+		r.timeline, factory, watch = events, r.wrap(factory), append(watch, r)
 	}
 	out := p.runTest(t, o.adjusted(script.RunConfig{
 		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.strike, Reference: p.kind == "core",
@@ -137,11 +138,11 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	res := &Outcome{strict: o.strict, earlier: out.Earlier, vocabulary: p.vocabulary(), Deadlines: out.Deadlines, Run: RunResult{
 		Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
 		Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(), RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
-		Fuel: uint64(max(0, fuel())), Output: timeline.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
+		Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
 		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps,
 	}}
 	res.strikes = out.Strikes
-	res.Work.Seen = timeline.Seen(p.vocabulary())
+	res.Work.Seen = events.Seen(p.vocabulary())
 	for _, stack := range out.Busy {
 		if at := p.firstLine(stack); !slices.Contains(res.Run.BusyLoops, at) {
 			res.Run.BusyLoops = append(res.Run.BusyLoops, at)
@@ -151,7 +152,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		res.Run.Harmless = p.harmless(out.Harmless)
 	} else {
 		res.Run.Status = Failed
-		res.Failure, res.Work.Missing = p.failure(t, seed, out, timeline)
+		res.Failure, res.Work.Missing = p.failure(t, seed, out, events)
 		if out.Struck != nil {
 			res.Run.Strike = o.strike
 			res.Failure.Evidence = slices.Insert(res.Failure.Evidence, 0, struckAt(out.Struck))

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs"
@@ -63,13 +64,13 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 		return nil, nil, err
 	}
 
-	timeline := diagnosis.NewTimeline(h.Servers, h.Clients)
-	timeline.GroupSize = h.GroupSize
+	events := timeline.New(h.Servers, h.Clients)
+	events.GroupSize = h.GroupSize
 	line, peer := "", -1
 	for i := range t.Records {
 		r := &t.Records[i]
 		run.Virtual = r.T
-		timeline.Watch(r)
+		events.Watch(r)
 		switch {
 		case r.Kind == sim.RecLine:
 			line = r.Name
@@ -90,8 +91,8 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 			p.types = func() (json.RawMessage, error) { return h.Types, nil }
 		}
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
-		x := new(diagnosis.Explanation)
-		f.analyze(func() { x = timeline.Explain(v, p.messages(), nil) })
+		x := new(timeline.Explanation)
+		f.analyze(func() { x = events.Explain(v, p.messages(), nil) })
 		p.fill(f, x, nil)
 		oneRaft := h.GroupSize == 0 && h.Servers <= maxTapeServers
 		if oneRaft && !f.explained() && diagnosis.Explains(v.Property, h.Clients > 0) {

@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/tier"
 )

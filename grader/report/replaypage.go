@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/internal/shards"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -180,7 +181,7 @@ func Decode(t *sim.Trace) *Decoded {
 		case sim.RecApply:
 			kind = "command"
 		case sim.RecRequest:
-			if r.Name == "start" {
+			if request.Start.Is(r.Name) {
 				kind = "command"
 			}
 		}

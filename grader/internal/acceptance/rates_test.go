@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
 // A planted safety bug must fail the default grading with minRate of firstSeeds first seeds.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
 // Looking at the variables changes neither a correct server's run nor a wrong one's. Of a wrong server, it records

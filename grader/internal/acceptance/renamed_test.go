@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/rename"
-	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/rename"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 

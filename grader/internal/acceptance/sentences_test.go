@@ -19,7 +19,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/rename"
 	"github.com/raftlab/raftlab/grader/internal/facts"
-	"github.com/raftlab/raftlab/grader/internal/rename"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 )

@@ -1,6 +1,6 @@
 // Package diagnosis says why a run has failed. No verdict may depend on it.
 //
-// A [Timeline] watches each run. It gives the event log, and [Timeline.Explain] the events that led to a violation.
+// Package timeline says what has happened, which takes no second run.
 //
 // [Find] needs a second run with probes. It replays that tape, and shows each moment to the rules. A rule is one
 // value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go

@@ -4,10 +4,11 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
 )
 
 // Hints returns the hints for a failure, the most specific one first. general has those of its property. c may be nil.
-func Hints(general []i18n.Text, x *Explanation, c *Cause) []i18n.Text {
+func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	var own i18n.Text
 	if c != nil {
 		own = ruleNamed(c.Rule).hint
@@ -18,7 +19,7 @@ func Hints(general []i18n.Text, x *Explanation, c *Cause) []i18n.Text {
 	case x.Advice != nil:
 		return slices.Clone(x.Advice)
 	case x.Missing != 0:
-		return slices.Concat([]i18n.Text{writeNext[x.Missing]}, general)
+		return slices.Concat([]i18n.Text{timeline.WriteNext[x.Missing]}, general)
 	case !x.First.IsZero():
 		return slices.Concat([]i18n.Text{x.First}, general)
 	}

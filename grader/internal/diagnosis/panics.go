@@ -10,9 +10,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/tape"
 )
 
-// IsBadIndex reports whether a message of Go's runtime is about an index or a slice that is out of range.
-func IsBadIndex(message string) bool { return outOfRange.MatchString(message) }
-
 // BadIndex explains a panic with an index that is out of range. stop is the result of Stopped. If the server has
 // damaged its log before and panics while it reads that, the step is the cause. Otherwise, the result is stop with a line that has led to the index.
 func BadIndex(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, stop *Cause) *Cause {

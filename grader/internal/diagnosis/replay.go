@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -173,8 +174,8 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 	case sim.RecObserve:
 		r.reported(s, rec.Status)
 	case sim.RecRequest:
-		if rec.Name == "pause" || rec.Name == "resume" {
-			s.unread = rec.Name == "pause"
+		if request.Pause.Is(rec.Name) || request.Resume.Is(rec.Name) {
+			s.unread = request.Pause.Is(rec.Name)
 		} else {
 			judgeAll(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.called })
 		}

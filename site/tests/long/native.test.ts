@@ -1,5 +1,5 @@
 // Generated programs, compiled and run by the page's toolchain and grader, print what they print in native Go.
-// grader/internal/compare runs many more on the page's engine, but compiles them with the go command.
+// grader/internal/acceptance/compare runs many more on the page's engine, but compiles them with the go command.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -11,7 +11,7 @@ test('the page computes what native Go computes', async (t) => {
   const cli = new Cli();
   t.after(() => cli.close());
   const dir = cli.folder({});
-  const written = execFileSync('go', ['run', './grader/internal/compare/write', dir], {
+  const written = execFileSync('go', ['run', './grader/internal/acceptance/compare/write', dir], {
     cwd: root,
     encoding: 'utf8',
   });

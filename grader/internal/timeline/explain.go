@@ -1,4 +1,4 @@
-package diagnosis
+package timeline
 
 import (
 	"fmt"
@@ -29,7 +29,7 @@ type Explanation struct {
 	First i18n.Text
 	// Missing is the part of Raft that this run has needed and not seen at work, or 0.
 	Missing    Parts
-	answerName string // the field in which replies have refused votes
+	AnswerName string // the field in which replies have refused votes
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 }
@@ -453,3 +453,6 @@ func (x *explainer) fault() {
 		x.out.Advice = adviceStack
 	}
 }
+
+// IsBadIndex reports whether a message of Go's runtime is about an index or a slice that is out of range.
+func IsBadIndex(message string) bool { return outOfRange.MatchString(message) }

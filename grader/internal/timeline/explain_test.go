@@ -1,4 +1,4 @@
-package diagnosis
+package timeline
 
 import (
 	"slices"
@@ -19,7 +19,7 @@ type run struct {
 }
 
 func newRun(t *testing.T, servers, clients int) *run {
-	return &run{t: t, tl: NewTimeline(servers, clients)}
+	return &run{t: t, tl: New(servers, clients)}
 }
 
 func (r *run) at(ms int) *run {

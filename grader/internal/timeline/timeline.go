@@ -1,8 +1,13 @@
-package diagnosis
+// Package timeline says what has happened in a run. It reads only the records, and needs no probes.
+//
+// A [Timeline] watches each run. It gives the event log, and [Timeline.Explain] the events that led to a violation.
+// Package diagnosis says why they happened. No verdict may depend on either.
+package timeline
 
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -72,8 +77,8 @@ func (e *event) showsLeader() bool {
 // is dropped. No test of the built-in labs reaches it.
 const maxEvents = 400_000
 
-// NewTimeline returns an empty Timeline for a cluster.
-func NewTimeline(servers, clients int) *Timeline {
+// New returns an empty Timeline for a cluster.
+func New(servers, clients int) *Timeline {
 	return &Timeline{
 		servers: servers, nodes: make([]node, servers+clients),
 		sends: map[uint64]int{}, starts: map[uint64][]byte{}, violatedAt: -1,
@@ -110,16 +115,18 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	case sim.RecBoot:
 		*n = node{incarnation: int(r.ID), prints: n.prints, printed: n.printed}
 	case sim.RecRequest:
-		switch r.Name {
-		case "start":
+		switch request.Op(r.Name) {
+		case request.Start:
 			tl.starts[r.ID] = r.Data
-		case "pause", "resume":
-			if pause := r.Name == "pause"; pause != n.unread {
+		case request.Pause, request.Resume:
+			if pause := request.Pause.Is(r.Name); pause != n.unread {
 				n.unread = pause
 				break
 			}
 			return
-		case "snapshot":
+		case request.Snapshot:
+		case request.Dump, request.Kill:
+			return
 		default:
 			return
 		}

@@ -10,7 +10,7 @@ import (
 	"log"
 	"os"
 
-	"github.com/raftlab/raftlab/grader/internal/compare"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/compare"
 )
 
 func main() {

@@ -1,10 +1,11 @@
-package diagnosis
+package timeline
 
 import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -102,9 +103,9 @@ func lastBoot(events []event, server int) int {
 // reads.
 func unreadSince(events []event, server int) int {
 	at := last(events, func(e *event) bool {
-		return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecRequest && (e.name == "pause" || e.name == "resume"))
+		return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name)))
 	})
-	if at < 0 || events[at].name != "pause" {
+	if at < 0 || !request.Pause.Is(events[at].name) {
 		return -1
 	}
 	return at
@@ -116,7 +117,7 @@ func (e *event) logged() bool {
 	case sim.RecBoot:
 		return e.incarnation > 1
 	case sim.RecRequest:
-		return e.name != "start"
+		return !request.Start.Is(e.name)
 	case sim.RecRespond:
 		return e.leads
 	case sim.RecObserve:
@@ -181,13 +182,15 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 	case sim.RecBoot:
 		return i18n.New("restarts", "重启")
 	case sim.RecRequest:
-		switch e.name {
-		case "pause":
+		switch request.Op(e.name) {
+		case request.Pause:
 			return i18n.New("its service stops reading applyCh", "其服务停止读取 applyCh")
-		case "resume":
+		case request.Resume:
 			return i18n.New("its service reads applyCh again", "其服务恢复读取 applyCh")
+		case request.Snapshot:
+			return i18n.Sprintf("its service calls Snapshot(%d)", "其服务调用 Snapshot(%d)", int64(e.index))
+		case request.Start, request.Dump, request.Kill: // these have no row
 		}
-		return i18n.Sprintf("its service calls Snapshot(%d)", "其服务调用 Snapshot(%d)", int64(e.index))
 	case sim.RecRespond:
 		return i18n.Sprintf(
 			"Start(%s) returns index %d, term %d",

@@ -1,4 +1,4 @@
-package diagnosis
+package timeline
 
 import (
 	"cmp"
@@ -7,8 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/facts"
-	"github.com/raftlab/raftlab/grader/internal/roles"
-	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -50,8 +49,8 @@ var (
 type Parts uint8
 
 const (
-	elections Parts = 1 << iota
-	voting
+	Elections Parts = 1 << iota
+	Voting
 	heartbeats
 	commands
 	replication
@@ -59,23 +58,16 @@ const (
 	compaction
 )
 
-// writeNext has the hint for a part that is missing.
-var writeNext = map[Parts]i18n.Text{
-	elections: nextElection, voting: nextVote, heartbeats: nextHeartbeat, commands: nextStart, replication: nextApply,
+// WriteNext has the hint for a part that is missing.
+var WriteNext = map[Parts]i18n.Text{
+	Elections: nextElection, Voting: nextVote, heartbeats: nextHeartbeat, commands: nextStart, replication: nextApply,
 	persistence: nextPersist, compaction: nextSnapshot,
-}
-
-// Work says which parts of Raft a run has seen, or may have seen, at work. A failed run can miss one. That part
-// counts as unwritten only if no other run has seen it.
-type Work struct {
-	Seen    Parts `json:"seen"`
-	Missing Parts `json:"missing,omitempty"`
 }
 
 // Seen returns the parts of Raft that may be at work in the run.
 func (tl *Timeline) Seen(v *facts.Vocabulary) (seen Parts) {
 	if tl.dropped > 0 {
-		seen = elections | voting | heartbeats | commands | replication
+		seen = Elections | Voting | heartbeats | commands | replication
 	}
 	see := func(p Parts, shown bool) {
 		if shown {
@@ -85,12 +77,12 @@ func (tl *Timeline) Seen(v *facts.Vocabulary) (seen Parts) {
 	for i := range tl.events {
 		switch e := &tl.events[i]; {
 		case e.isCall() && e.node < tl.servers:
-			see(elections, true)
+			see(Elections, true)
 			see(heartbeats, seen&heartbeats == 0 && !v.KindOf(e.name).AsksForVotes())
 		case e.kind == sim.RecRespond:
 			see(commands, e.leads)
 		default:
-			see(voting, e.showsLeader())
+			see(Voting, e.showsLeader())
 			see(replication, e.kind == sim.RecApply)
 		}
 	}
@@ -98,10 +90,10 @@ func (tl *Timeline) Seen(v *facts.Vocabulary) (seen Parts) {
 	see(compaction, tl.savedSnapshot)
 
 	// Reading messages takes longer, and matters only if the results above are missing.
-	if seen&voting == 0 || seen&(commands|replication) == commands {
+	if seen&Voting == 0 || seen&(commands|replication) == commands {
 		eachCall(tl.events, v, func(at int, c *facts.Call) {
 			forVotes := v.KindOf(tl.events[c.Sent].name).AsksForVotes()
-			see(voting, at == c.Answered && forVotes && !c.Refused())
+			see(Voting, at == c.Answered && forVotes && !c.Refused())
 			see(replication, c.From < tl.servers && !forVotes && !c.Request().Empty)
 		})
 	}
@@ -118,8 +110,9 @@ func (x *explainer) forgotEverything() bool {
 // chance. It returns 0 if there is none.
 func (x *explainer) missing() Parts {
 	had := func(ok func(*event) bool) bool { return last(x.events, ok) >= 0 }
-	callsStart := func(e *event) bool { return e.kind == sim.RecRequest && e.name == "start" }
-	hadTime := func(e *event) bool { return x.v.Time-e.t >= shortestTimeout*sim.Millisecond }
+	callsStart := func(e *event) bool { return e.kind == sim.RecRequest && request.Start.Is(e.name) }
+	const shortestTimeout = 150 * sim.Millisecond // for an election, in the paper
+	hadTime := func(e *event) bool { return x.v.Time-e.t >= shortestTimeout }
 	var needed Parts
 	need := func(p Parts, chance bool) {
 		if chance {
@@ -129,38 +122,17 @@ func (x *explainer) missing() Parts {
 	need(persistence, x.forgotEverything())
 	need(compaction, x.v.Property == check.LogSize && had(callsStart)) // in a service, the test doesn't call Start
 	if oneCluster := x.servers > 1 && x.GroupSize == 0; oneCluster && check.KindOf(x.v.Property) == check.Liveness {
-		need(elections, true)
-		need(voting, had(func(e *event) bool { return e.msg == sim.MsgReply && x.vocabulary.KindOf(e.name).AsksForVotes() }))
+		need(Elections, true)
+		need(Voting, had(func(e *event) bool { return e.msg == sim.MsgReply && x.vocabulary.KindOf(e.name).AsksForVotes() }))
 		need(heartbeats, had(func(e *event) bool { return e.showsLeader() && hadTime(e) }))
 		need(commands, had(func(e *event) bool { return callsStart(e) && e.leads }))
 		need(replication, had(func(e *event) bool { return e.kind == sim.RecRespond && e.leads && hadTime(e) }))
 	}
 	eachCall(x.events, x.vocabulary, func(_ int, c *facts.Call) {
-		if needed&voting != 0 && c.Request().Kind.AsksForVotes() {
-			x.out.answerName = cmp.Or(x.out.answerName, c.Reply().AnswerName)
+		if needed&Voting != 0 && c.Request().Kind.AsksForVotes() {
+			x.out.AnswerName = cmp.Or(x.out.AnswerName, c.Reply().AnswerName)
 		}
 	})
 	missing := needed &^ x.Seen(x.vocabulary)
 	return missing & -missing // the lowest bit
-}
-
-// CheckMissing withdraws the claim that a part is missing if the program has code for it, which has just never run.
-func (x *Explanation) CheckMissing(code func() *tape.Code) {
-	var written filter
-	switch x.Missing {
-	case elections:
-		written = func(s *statement) bool {
-			return slices.ContainsFunc(s.Names, func(name string) bool { return roles.IsTerm(name) && raises(s, name) })
-		}
-	case voting:
-		written = func(s *statement) bool {
-			value := s.Assigns("." + x.answerName)
-			return value != nil && tape.Name(value) != "false"
-		}
-	default:
-		return
-	}
-	if slices.ContainsFunc(code().Statements, written) {
-		x.Missing = 0
-	}
 }

@@ -11,7 +11,7 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/raftlab/raftlab/grader/internal/compare"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/compare"
 )
 
 func main() {

@@ -1,4 +1,4 @@
-package diagnosis
+package timeline
 
 import "github.com/raftlab/raftlab/grader/i18n"
 

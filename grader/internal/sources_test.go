@@ -1,0 +1,97 @@
+package internal_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A source is a Go file of the repository.
+type source struct {
+	*ast.File
+	name  string // from the repository's root, with slashes
+	lines *token.FileSet
+}
+
+// sources parses all Go files but the fixtures.
+func sources(t *testing.T) (all []source) {
+	root, lines := os.DirFS("../.."), token.NewFileSet()
+	err := fs.WalkDir(root, ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if e.IsDir() {
+			hidden := strings.HasPrefix(e.Name(), ".") && name != "."
+			if hidden || name == "bin" || e.Name() == "testdata" || e.Name() == "node_modules" {
+				return fs.SkipDir
+			}
+			return nil
+		}
+		if !strings.HasSuffix(name, ".go") {
+			return nil
+		}
+		text, err := fs.ReadFile(root, name)
+		if err != nil {
+			return err
+		}
+		file, err := parser.ParseFile(lines, name, text, parser.SkipObjectResolution)
+		all = append(all, source{file, name, lines})
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func TestEachReaderKnowsEachRequest(t *testing.T) {
+	var requests []string
+	readers := map[string][]string{} // the requests that a switch or a map names, by its place
+	for _, src := range sources(t) {
+		note := func(reader ast.Node, e ast.Expr) {
+			place := src.lines.Position(reader.Pos()).String()
+			readers[place] = append(readers[place], types.ExprString(e))
+		}
+		for n := range ast.Preorder(src.File) {
+			switch n := n.(type) {
+			case *ast.ValueSpec:
+				if path.Dir(src.name) == "grader/internal/request" {
+					requests = append(requests, "request."+n.Names[0].Name)
+				}
+			case *ast.SwitchStmt:
+				for _, clause := range n.Body.List {
+					for _, e := range clause.(*ast.CaseClause).List {
+						note(n, e)
+					}
+				}
+			case *ast.CompositeLit:
+				for _, e := range n.Elts {
+					if pair, ok := e.(*ast.KeyValueExpr); ok {
+						note(n, pair.Key)
+					}
+				}
+			}
+		}
+	}
+	found := false
+	for _, place := range slices.Sorted(maps.Keys(readers)) {
+		missing := slices.DeleteFunc(slices.Clone(requests), func(r string) bool { return slices.Contains(readers[place], r) })
+		if len(missing) == len(requests) {
+			continue // it is about something else
+		}
+		if found = true; len(missing) > 0 {
+			t.Errorf("%s: handle %s, or list it as ignored", place, strings.Join(missing, ", "))
+		}
+	}
+	if !found {
+		t.Error("found no switch over requests")
+	}
+}
