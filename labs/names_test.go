@@ -16,8 +16,8 @@ import (
 
 // otherMeanings says where a string that is also a lab's name means something else.
 var otherMeanings = map[string]string{
-	"cmd/grade/flags.go":                          "the flag --raft",
-	"cmd/grade/renamed.go":                        "names of earlier releases",
+	"cmd/grade/internal/student/flags.go":         "the flag --raft",
+	"cmd/grade/internal/student/lab.go":           "names of earlier releases",
 	"grader/batch/course.go":                      "the key raft of the course file",
 	"grader/batch/renamed.go":                     "names of earlier releases",
 	"grader/build/selftest.go":                    "package raft",

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
@@ -29,7 +30,7 @@ func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 	module := func(args ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer
-		if exit := run(append(args, "--json", dir), &out, &errs); exit != exitPassed {
+		if exit := run(append(args, "--json", dir), &out, &errs); exit != cli.ExitPassed {
 			t.Fatalf("%v: exit code %d\n%s%s", args, exit, out.String(), errs.String())
 		}
 		var told struct{ Module string }

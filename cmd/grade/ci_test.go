@@ -15,10 +15,14 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
 const repository = "../.."
+
+// ciPaths has the file that each service reads.
+var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
 
 // ciFile reads the documents of a YAML file. A key that stands twice is an error.
 func ciFile(t *testing.T, name string) []map[string]any {
@@ -208,9 +212,8 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 		"github": ciFile(t, ".github/actions/grade/action.yml")[0]["inputs"],
 		"gitlab": at(ciFile(t, ".ci/gitlab.yml")[0], "spec", "inputs"),
 	} {
-		c := newCLI(nil, io.Discard, io.Discard)
-		if err := c.initCI(dir, service); err != nil {
-			t.Fatal(err)
+		if code := run([]string{"init", "--ci", service, dir}, io.Discard, t.Output()); code != cli.ExitPassed {
+			t.Fatalf("exit code %d", code)
 		}
 		b, err := os.ReadFile(filepath.Join(dir, ciPaths[service]))
 		if err != nil {
@@ -251,9 +254,8 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 		}
 		write(t, filepath.Join(lab, "grade.toml"), "")
 		var said bytes.Buffer
-		c := newCLI(nil, &said, io.Discard)
-		if err := c.initCI(lab, service); err != nil {
-			t.Fatal(err)
+		if code := run([]string{"init", "--ci", service, lab}, &said, t.Output()); code != cli.ExitPassed {
+			t.Fatalf("exit code %d", code)
 		}
 		b, err := os.ReadFile(filepath.Join(root, path))
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/vet"
@@ -115,7 +116,7 @@ func (g *guide) run(text string) string {
 // command runs a command and returns the lines to show after it.
 func (g *guide) command(command string, shown []string) []string {
 	said, err := g.shell(command)
-	if exit, ok := err.(*exec.ExitError); ok && exit.ExitCode() == exitFailed {
+	if exit, ok := err.(*exec.ExitError); ok && exit.ExitCode() == cli.ExitFailed {
 		err = nil
 	}
 	if err != nil && len(shown) == 0 {
@@ -232,9 +233,9 @@ func namesRealCommand(line string) error {
 		}
 		args = append(args, strings.Trim(word, "'\"[],"))
 	}
-	c := newCLI(nil, io.Discard, io.Discard)
-	defer c.close()
-	cmd, rest, err := c.root().Find(args)
+	c := cli.NewSession(nil, io.Discard, io.Discard)
+	defer c.Close()
+	cmd, rest, err := newCommands(c).root().Find(args)
 	if err != nil {
 		return err
 	}

@@ -42,16 +42,16 @@ FLAGS-OF-ALL
 {{.InheritedFlags.FlagUsages | trimTrailingWhitespaces}}{{end}}
 `
 
-func (c *cli) setHelp(root *cobra.Command) {
-	usage := c.tr("Usage: ", "用法：")
+func (c *commands) setHelp(root *cobra.Command) {
+	usage := c.Tr("Usage: ", "用法：")
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
 		switch cmd.Name() { // cobra's own commands
 		case "help":
-			cmd.Short = c.tr("Show help for a command", "显示某个命令的帮助")
+			cmd.Short = c.Tr("Show help for a command", "显示某个命令的帮助")
 		case "completion":
-			cmd.Short = c.tr("Print a completion script for your shell", "输出 shell 的补全脚本")
+			cmd.Short = c.Tr("Print a completion script for your shell", "输出 shell 的补全脚本")
 		}
 		cmd.SetUsageTemplate(usage + strings.ReplaceAll(commandHelp, "FLAGS-OF-ALL", c.flagsOfAll()))
 	}
@@ -60,15 +60,15 @@ func (c *cli) setHelp(root *cobra.Command) {
 	for _, name := range []string{"run", "seeds", "hints", "verbose"} {
 		common.Flags().AddFlag(root.Flags().Lookup(name))
 	}
-	common.Flags().Bool("version", false, c.tr("print the version", "显示版本"))
-	root.SetUsageTemplate(usage + overview + c.tr("Flags:", "选项：") + "\n" + common.Flags().FlagUsages() + "\n" + c.tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
+	common.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
+	root.SetUsageTemplate(usage + overview + c.Tr("Flags:", "选项：") + "\n" + common.Flags().FlagUsages() + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes") + "\n")
 }
 
 // exitCodesTopic has no action, so that cobra takes it for a help topic.
-func (c *cli) exitCodesTopic() *cobra.Command {
-	return &cobra.Command{Use: "exit-codes", Short: c.tr("Explain the exit codes", "退出码的含义"),
-		Long: c.tr(`Exit codes:
+func (c *commands) exitCodesTopic() *cobra.Command {
+	return &cobra.Command{Use: "exit-codes", Short: c.Tr("Explain the exit codes", "退出码的含义"),
+		Long: c.Tr(`Exit codes:
 
     0   all tests passed
     1   at least one test failed
@@ -87,10 +87,10 @@ func (c *cli) exitCodesTopic() *cobra.Command {
 }
 
 // flagsTopic lists every flag of grade itself.
-func (c *cli) flagsTopic(root *cobra.Command) *cobra.Command {
+func (c *commands) flagsTopic(root *cobra.Command) *cobra.Command {
 	flags := root.Flags().FlagUsages() + "\n" + c.flagsOfAll() + "\n" + root.PersistentFlags().FlagUsages()
-	return &cobra.Command{Use: "flags", Short: c.tr("List all flags", "列出所有选项"),
-		Long: c.tr(`grade [PART...] [DIR] [flags]
+	return &cobra.Command{Use: "flags", Short: c.Tr("List all flags", "列出所有选项"),
+		Long: c.Tr(`grade [PART...] [DIR] [flags]
 
 PART is a part of the lab, such as election or 3A, or a test, such as
 election/initial. grade list shows them all.
@@ -108,6 +108,6 @@ grade init 生成的文件夹，或 2016 年以来 MIT 6.824 / 6.5840 的代码�
 选项：`) + "\n" + flags}
 }
 
-func (c *cli) flagsOfAll() string {
-	return c.tr("Flags of all commands:", "所有命令通用的选项：")
+func (c *commands) flagsOfAll() string {
+	return c.Tr("Flags of all commands:", "所有命令通用的选项：")
 }

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 )
 
 // Ctrl-C ends a grading at once, and says how far it was.
@@ -29,8 +31,8 @@ func TestInterrupt(t *testing.T) {
 				t.Fatal(err)
 			}
 		case got := <-code:
-			if got != exitInterrupted {
-				t.Errorf("exit code %d, expected %d", got, exitInterrupted)
+			if got != cli.ExitInterrupted {
+				t.Errorf("exit code %d, expected %d", got, cli.ExitInterrupted)
 			}
 			if !bytes.HasPrefix(stderr.Bytes(), []byte("Interrupted after ")) {
 				t.Errorf("stderr: %q", stderr.String())

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/build"
@@ -22,7 +23,7 @@ var update = flag.Bool("update", false, "rewrite the expected outputs in testdat
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"grade": func() {
-		batch.ModuleDir = moduleDir()
+		batch.ModuleDir = cli.ModuleDir()
 		main()
 	}})
 }
@@ -59,49 +60,8 @@ func TestLanguageFollowsFlagThenLocale(t *testing.T) {
 		for _, name := range []string{"LC_ALL", "LC_MESSAGES", "LANG"} {
 			t.Setenv(name, c.env[name])
 		}
-		if got := newCLI(strings.Fields(c.args), io.Discard, io.Discard).lang; got != c.want {
+		if got := cli.NewSession(strings.Fields(c.args), io.Discard, io.Discard).Lang; got != c.want {
 			t.Errorf("%q with %v: %s, expected %s", c.args, c.env, got, c.want)
-		}
-	}
-}
-
-func TestNear(t *testing.T) {
-	for _, c := range []struct {
-		a, b string
-		want bool
-	}{
-		{"list", "list", true}, {"lits", "list", true}, {"lst", "list", true}, {"liist", "list", true}, {"lost", "list", true},
-		{"lstt", "list", false}, {"", "a", true}, {"agreement", "election", false}, {"lis", "list", true}, {"x", "list", false},
-	} {
-		if got := isTypo(c.a, c.b); got != c.want {
-			t.Errorf("near(%q, %q) = %v", c.a, c.b, got)
-		}
-	}
-}
-
-// A full name means that test alone, even if it is the beginning of another.
-func TestRunPattern(t *testing.T) {
-	lab, err := grader.OpenLab("raft")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []struct {
-		run, name string
-		want      bool
-	}{
-		{"compaction/install", "compaction/install", true},
-		{"compaction/install", "compaction/install_crash", false},
-		{"3D/install", "compaction/install", true},
-		{"Install", "compaction/install_crash", true},
-		{"^compaction/", "compaction/install", true},
-		{"^compaction/", "election/initial", false},
-	} {
-		re, err := pattern(lab, c.run)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := re.MatchString(c.name); got != c.want {
-			t.Errorf("--run %s matches %s: %v", c.run, c.name, got)
 		}
 	}
 }
@@ -114,7 +74,7 @@ func gradeFolder(t *testing.T, dir, match string) *grader.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: dir}, build.Options{ModuleDir: moduleDir()})
+	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: dir}, build.Options{ModuleDir: cli.ModuleDir()})
 	if err != nil {
 		t.Fatal(err)
 	}

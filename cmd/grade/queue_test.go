@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/internal/tier"
@@ -206,7 +207,7 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 		w.cmd.Process.Signal(syscall.SIGTERM)
 		<-w.ended
 		n := strings.Count(w.said(), ": started\n")
-		if total += n; n == 0 || w.cmd.ProcessState.ExitCode() != exitInterrupted || !strings.Contains(w.said(), "stopped. Another worker takes over") {
+		if total += n; n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.said(), "stopped. Another worker takes over") {
 			t.Errorf("%v\n%s", w.status, w.said())
 		}
 	}

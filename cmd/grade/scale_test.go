@@ -16,6 +16,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/internal/tier"
 )
@@ -305,7 +306,7 @@ echo '42;cluster'
 				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/", "--queue", "env:QUEUE")
 				w.cmd.Process.Signal(syscall.SIGTERM)
 				<-w.ended
-				if w.cmd.ProcessState.ExitCode() != exitInterrupted || strings.Contains(w.said(), "s3cret") {
+				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.said(), "s3cret") {
 					t.Errorf("%v\n%s", w.status, w.said())
 				}
 			}

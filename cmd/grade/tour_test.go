@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -34,9 +35,9 @@ func TestTourHasEveryCommandAndLab(t *testing.T) {
 	for _, script := range tour() {
 		text += repositoryFile(t, "cmd/grade/"+script)
 	}
-	c := newCLI(nil, io.Discard, io.Discard)
-	defer c.close()
-	root := c.root()
+	c := cli.NewSession(nil, io.Discard, io.Discard)
+	defer c.Close()
+	root := newCommands(c).root()
 
 	toured := map[*cobra.Command]bool{}
 	for _, line := range regexp.MustCompile(`(?m)^(?:\[\w+\] )*exits \d grade (.*)`).FindAllStringSubmatch(text, -1) {

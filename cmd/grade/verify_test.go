@@ -9,9 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
@@ -47,7 +46,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 		return name
 	}
 	var out, errs bytes.Buffer
-	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != exitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
+	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
 		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
 	}
 	for name := range files {
@@ -55,10 +54,10 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 	}
 	files["raft/raft.go"] = strings.Replace(files["raft/raft.go"], "func Make(", "func init() { panic(1) }\n\nfunc Make(", 1)
 	out.Reset()
-	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != exitFailed {
+	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitFailed {
 		t.Errorf("altered files: exit code %d\n%s%s", code, &out, &errs)
 	}
-	if code := run([]string{"batch", "verify", saved(map[string]string{"../x.go": ""})}, &out, &errs); code != exitUsage || !strings.Contains(errs.String(), "not a path inside a folder") {
+	if code := run([]string{"batch", "verify", saved(map[string]string{"../x.go": ""})}, &out, &errs); code != cli.ExitUsage || !strings.Contains(errs.String(), "not a path inside a folder") {
 		t.Errorf("a path out of the folder: exit code %d\n%s", code, &errs)
 	}
 }
@@ -68,7 +67,7 @@ func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 	tier.Long(t)
 	dir := withServices(t)
 	var out, errs bytes.Buffer
-	if code := run([]string{"--json", "--lab", "kv", "--run", "^service/basic$", "--seeds", "1", dir}, &out, &errs); code != exitPassed {
+	if code := run([]string{"--json", "--lab", "kv", "--run", "^service/basic$", "--seeds", "1", dir}, &out, &errs); code != cli.ExitPassed {
 		t.Fatalf("exit code %d\n%s%s", code, &out, &errs)
 	}
 	file := filepath.Join(t.TempDir(), "result.json")
@@ -76,51 +75,7 @@ func TestVerifyTakesTheLabOfTheResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	out.Reset()
-	if code := run([]string{"batch", "verify", file, dir}, &out, &errs); code != exitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
+	if code := run([]string{"batch", "verify", file, dir}, &out, &errs); code != cli.ExitPassed || !strings.Contains(out.String(), "every trace hash agrees") {
 		t.Errorf("exit code %d\n%s%s", code, &out, &errs)
-	}
-}
-
-// The interpreter's processes get the page's files as a batch would read them.
-func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
-	dir := filepath.Join("..", "..", "grader", "testdata", "example-bug")
-	folder, err := readSource(submission.Source{Dir: dir})
-	if err != nil {
-		t.Fatal(err)
-	}
-	texts := map[string]string{}
-	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return err
-		}
-		b, err := os.ReadFile(filepath.Join(dir, name))
-		texts[name] = string(b)
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, err := json.Marshal(map[string]any{"format": grader.ResultFormat, "parts": []grader.PartResult{{}}, "files": texts})
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, files, err := grader.ParseSubmission(b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	saved, err := readSource(submission.Source{Dir: ".", Files: files})
-	if err != nil || saved.Hash() != folder.Hash() {
-		t.Errorf("the page's files differ from the folder: %v", err)
-	}
-}
-
-func TestEngineIsBlamedOnlyIfTheResultRepeats(t *testing.T) {
-	for _, same := range []bool{true, false} {
-		var out bytes.Buffer
-		c := &cli{stdout: &out, lang: "en"}
-		c.printInterpreted(&batch.Verification{Same: same, Interpreted: []batch.InterpretedRun{{Status: grader.Passed}}})
-		if text := out.String(); strings.Contains(text, "report the bug") != same || strings.Contains(text, "without the interpreter too") == same {
-			t.Errorf("Same is %v, but the output is:\n%s", same, text)
-		}
 	}
 }

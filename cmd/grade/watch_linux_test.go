@@ -145,7 +145,7 @@ func TestWatchLeadsThroughSteps(t *testing.T) {
 	write(t, file, strings.Replace(string(code), "// END 1\n", "rf.currentTerm += 1; rf.role, rf.votedFor, rf.votes = candidate, rf.me, 1\n", 1))
 	term.graded("n next step")
 	term.press("n", "Write your code at raft/election.go:19")
-	if n, err := readStep(dir); n != 2 {
+	if n, err := os.ReadFile(filepath.Join(dir, "raft-step.txt")); string(n) != "2\n" {
 		t.Errorf("the folder is at step %d: %v", n, err)
 	}
 }

@@ -1,0 +1,78 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Args checks the number of a command's arguments. A negative most means any number.
+func (c *Session) Args(least, most int) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) >= least && (most < 0 || len(args) <= most) {
+			return nil
+		}
+		var want string
+		switch {
+		case most < 0:
+			want = c.Tr("at least %d argument", "需要至少 %d 个参数", least)
+		case most == 0:
+			want = c.Tr("no arguments", "不接受参数")
+		case least == most:
+			want = c.Tr("%d argument", "需要 %d 个参数", least)
+		case least == 0:
+			want = c.Tr("at most %d argument", "最多接受 %d 个参数", most)
+		default:
+			want = c.Tr("%d or %d arguments", "需要 %d 到 %d 个参数", least, most)
+		}
+		found := c.Tr("found none", "却没有给出")
+		if n := len(args); n > 0 {
+			var words []string
+			for _, a := range args[:min(n, 4)] {
+				words = append(words, Quote(Printable(a)))
+			}
+			if n > 4 {
+				words = append(words, "…")
+			}
+			found = c.Tr("found %d (%s)", "却给了 %d 个（%s）", n, strings.Join(words, " "))
+		}
+		use := strings.TrimSuffix(cmd.CommandPath(), " "+cmd.Name()) + " " + cmd.Use
+		return i18n.Errorf("%s takes %s, %s; usage: %s", "%s %s，%s；用法：%s", cmd.CommandPath(), want, found, use)
+	}
+}
+
+// FromGoStyle returns the command line with our own names for these flags, and for --version.
+func FromGoStyle(args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		name, _, _ := strings.Cut(arg, "=")
+		switch {
+		case arg == "--":
+			return args
+		case i == 0 && (arg == "--version" || arg == "-version"):
+			args[i] = "version"
+		case goStyle[name] != "" && (i == 0 || args[i-1] != "--run"):
+			args[i] = goStyle[name] + arg[len(name):]
+		}
+	}
+	return args
+}
+
+// FlagError points from the flag -race to the command.
+func (c *Session) FlagError(_ *cobra.Command, err error) error {
+	if strings.HasSuffix(err.Error(), "-race") {
+		return fmt.Errorf("%w%s", err, c.DidYouMean("race"))
+	}
+	return err
+}
+
+func (c *Session) DidYouMean(words string) string {
+	return c.Tr("; did you mean: grade %s", "；是不是想写：grade %s", words)
+}
+
+// goStyle translates flags that people know from go test.
+var goStyle = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}

@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
+	"github.com/raftlab/raftlab/labs/steps"
+)
+
+// OpenLab opens a built-in lab by its name, or the lab in a folder. "" is the Raft lab.
+func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
+	if name == "" {
+		name = labs.Names[0]
+	}
+	if _, ok := labs.Named(name); ok || name == steps.LabName {
+		lab, err = grader.OpenLab(name)
+	} else if _, results := batch.ReadStore(name).Manifest(); results == nil {
+		lab, err = batch.OpenLab(name)
+	} else if _, statErr := os.Stat(filepath.Join(name, "lab.star")); statErr != nil {
+		return nil, ErrNoLab(name)
+	} else {
+		lab, err = grader.ReadLab(os.DirFS(name))
+	}
+	if err != nil {
+		return nil, NoVerdict(err)
+	}
+	c.Hint(lab.Renamed()...)
+	return lab, nil
+}
+
+func ErrNoLab(dir string) error {
+	return i18n.Errorf("%s: expected a folder with a lab.star file, found none", "%s：应为含有 lab.star 的文件夹，但没有找到", dir)
+}
+
+// Course reads the course file, if there is one, and opens the lab that the flag or the course
+// names.
+func (c *Session) Course(file string) (*batch.Course, *grader.Lab, error) {
+	course := &batch.Course{}
+	if file != "" {
+		var err error
+		if course, err = batch.ReadCourse(file); err != nil {
+			return nil, nil, err
+		}
+	}
+	lab, err := batch.OpenLab(cmp.Or(c.Lab, course.Lab))
+	if err != nil {
+		return nil, nil, NoVerdict(err)
+	}
+	c.Hint(slices.Concat(course.Renamed, lab.Renamed())...)
+	return course, lab, nil
+}
+
+// ReadLimited reads a regular file of at most limit bytes. absent is the message for a missing
+// file.
+func (c *Session) ReadLimited(file string, limit int64, absent string) ([]byte, error) {
+	switch info, err := os.Stat(file); {
+	case err != nil:
+		return nil, fmt.Errorf(absent, file, err)
+	case !info.Mode().IsRegular():
+		return nil, ErrNotSaved(file)
+	case info.Size() > limit:
+		return nil, i18n.Errorf("%s is larger than %d MiB", "%s 超过 %d MiB", file, limit>>20)
+	}
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf(absent, file, err)
+	}
+	return b, nil
+}
+
+func ErrNotSaved(file string) error {
+	return i18n.Errorf("%s: expected a .star or .zip file from grade hunt or grade --save",
+		"%s：应为 grade hunt 或 grade --save 写出的 .star 或 .zip 文件", file)
+}

@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"runtime"
+	"strings"
+	"unicode"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// Tr returns a text in the command's language.
+func (c *Session) Tr(en, zh string, args ...any) string {
+	return i18n.Sprintf(en, zh, args...).In(c.Lang)
+}
+
+// Print prints a text to standard output.
+func (c *Session) Print(en, zh string, args ...any) { fmt.Fprint(c.Stdout, c.Tr(en, zh, args...)) }
+
+// Note prints a text to standard error.
+func (c *Session) Note(en, zh string, args ...any) { fmt.Fprint(c.Stderr, c.Tr(en, zh, args...)) }
+
+// Report returns a Report that writes to w. o says how much it shows.
+func (c *Session) Report(w io.Writer, o report.Options) *report.Report {
+	return report.New(w, c.Styled(w, o))
+}
+
+// Styled returns o with the language, the student's code, and the width and colors of w.
+func (c *Session) Styled(w io.Writer, o report.Options) report.Options {
+	o.Lang, o.Width, o.Color, o.ASCII = c.Lang, TerminalWidth(w), c.colored(w), !unicodeTerminal()
+	if c.Code != nil {
+		o.Code = c.Code.FS()
+	}
+	return o
+}
+
+// HumanOutput returns where text for people goes. With --json, that is nowhere.
+func (c *Session) HumanOutput() io.Writer {
+	if c.JSON {
+		return io.Discard
+	}
+	return c.Stdout
+}
+
+// Start starts the report of a grading: its progress and, unless --json is set, its tests as
+// they end.
+func (c *Session) Start(show report.Options) *report.LiveProgress {
+	return c.Report(c.HumanOutput(), show).Start(c.Stderr, IsTerminal(c.Stderr))
+}
+
+// StartQuietly starts a report that shows only the progress.
+func (c *Session) StartQuietly() *report.LiveProgress {
+	return c.Report(io.Discard, report.Options{}).Start(c.Stderr, IsTerminal(c.Stderr))
+}
+
+func WriteJSON(w io.Writer, v any) error {
+	enc := json.NewEncoder(w)
+	enc.SetIndent("", "  ")
+	return enc.Encode(v)
+}
+
+// Printable makes untrusted text safe for a line on a terminal.
+func Printable(s string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return '�'
+		}
+		return r
+	}, s)
+}
+
+// Quote quotes s for a shell if necessary.
+func Quote(s string) string {
+	if !strings.ContainsAny(s, " \t\n'\"$`*?[]{}()<>|&;!#~") {
+		return s
+	}
+	if runtime.GOOS == "windows" {
+		return `"` + s + `"`
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

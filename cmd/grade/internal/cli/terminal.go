@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"cmp"
+	"io"
+	"os"
+	"runtime"
+	"strings"
+
+	"github.com/mattn/go-isatty"
+	"golang.org/x/term"
+)
+
+// IsTerminal reports whether w is a terminal that can redraw a line.
+func IsTerminal(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	if !ok || os.Getenv("TERM") == "dumb" {
+		return false
+	}
+	return isatty.IsTerminal(f.Fd()) || isatty.IsCygwinTerminal(f.Fd())
+}
+
+// colored reports whether to write colors to w. See https://no-color.org.
+func (c *Session) colored(w io.Writer) bool {
+	switch c.color {
+	case "always":
+		return true
+	case "never":
+		return false
+	}
+	return IsTerminal(w) && os.Getenv("NO_COLOR") == ""
+}
+
+// widthOfFiles is the width for output that goes to a file.
+const widthOfFiles = 100
+
+func TerminalWidth(w io.Writer) int {
+	f, ok := w.(*os.File)
+	if !ok || !IsTerminal(w) {
+		return widthOfFiles
+	}
+	columns, _, _ := term.GetSize(int(f.Fd()))
+	return columns // 0 if unknown
+}
+
+// locale returns the system's locale for a category, such as LC_MESSAGES.
+func locale(category string) string {
+	return cmp.Or(os.Getenv("LC_ALL"), os.Getenv(category), os.Getenv("LANG"), systemLocale())
+}
+
+// unicodeTerminal reports whether line-drawing characters work. They don't on old Windows
+// consoles and in locales with another character set.
+func unicodeTerminal() bool {
+	if runtime.GOOS == "windows" {
+		return os.Getenv("WT_SESSION") != "" || os.Getenv("TERM_PROGRAM") != "" || os.Getenv("MSYSTEM") != ""
+	}
+	v := strings.ToLower(locale("LC_CTYPE"))
+	return v == "" || strings.Contains(v, "utf-8") || strings.Contains(v, "utf8")
+}

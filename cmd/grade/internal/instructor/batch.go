@@ -1,0 +1,490 @@
+package instructor
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/queue"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// batchFlags holds the flags of grade batch.
+type batchFlags struct {
+	bookFlags
+	shard, cache, regrade string
+	explain, erase        string
+	workers               int
+	player, only          bool
+	remove, withdraw      []string
+	queue                 queueFlags
+}
+
+func (c *Commands) BatchCommand() *cobra.Command {
+	var f batchFlags
+	cmd := &cobra.Command{
+		Use:   "batch DIR|ARCHIVE|CSV... --out DIR",
+		Short: c.Tr("Grade many submissions", "为许多份提交评分"),
+		Long: c.Tr(`Grade the submissions of a class. Pass the download from Canvas, Moodle, Gradescope,
+Blackboard or Classroom 50 as it is, or a folder with one folder or archive per student.
+
+Add the exported grade book, and grade fills it in for upload. Grades that are already
+there stay, unless you add --replace-grades. Add a class list to include names, groups
+and students who submitted nothing. It can come from one of these systems, or be a CSV
+or .xlsx file with some of the columns student, name, email, team, path, commit, folder
+and submitted.
+
+Each submission runs in its own process with limits on time and memory. Every student
+gets points, or the reason why there are none.
+
+The results folder keeps every attempt, table and course file, so later commands need
+only what is new. If a batch is interrupted, run the same command again to continue.
+
+attempts.csv in that folder lists every attempt, and inputs.csv every file. To take a
+file back, name it with --withdraw. To correct a class list, edit it and pass it again.
+The course file can correct the time, the team or the part of a single attempt.
+
+A result stays, even if the lab, the course file or grade has changed since then. New
+submissions are graded with the same tests. To grade everyone again, add --regrade. It
+shows which grades would change. To use the new grades, run it with --regrade=accept.`,
+			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
+可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
+
+如果加上导出的成绩册，grade 会填好成绩，供你上传。已有的成绩会保留，除非加上 --replace-grades。
+再加上学生名单，就有姓名和小组，没有提交的学生也会列出。名单可以来自这些系统，也可以是 CSV 或
+.xlsx 文件，包含 student、name、email、team、path、commit、folder 和 submitted 中的几列。
+
+每份提交在单独的进程里运行，时间和内存都有限制。每个学生都会得到分数，或者没有分数的原因。
+
+结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
+命令就会继续。
+
+该文件夹里的 attempts.csv 列出所有提交，inputs.csv 列出所有文件。要撤回文件，请用 --withdraw。
+要更正学生名单，修改后再给出一次即可。单次提交的时间、小组和计入的部分可以在课程文件里更正。
+
+即使实验、课程文件或 grade 后来有变化，已有的结果也会保留，新的提交使用相同的测试。要重新为
+所有人评分，请加上 --regrade，它会列出哪些成绩会改变。要采用新成绩，请用 --regrade=accept。`),
+		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --out results/
+  grade batch roster.csv --course grade.toml --out results/
+  grade batch submissions/ --shard 2/8 --out shard2/   grade one eighth
+  grade batch merge --out results/ shard1/ shard2/ ... combine all shares
+  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`,
+			`  grade batch submissions.zip gradebook.csv --out results/
+  grade batch roster.csv --course grade.toml --out results/
+  grade batch submissions/ --shard 2/8 --out shard2/   只评八分之一
+  grade batch merge --out results/ shard1/ shard2/ ... 合并所有份额
+  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if f.explain != "" && len(args) > 0 {
+				return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
+					"--explain 只读取结果文件夹，不需要其他文件，却给了 %s", args[0])
+			}
+			if f.erase != "" && (len(args) > 0 || f.course != "" || f.regrade != "" || f.explain != "") {
+				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
+					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
+			}
+			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || f.withdraw != nil && !f.only || err == nil && !f.only {
+				return nil
+			}
+			return c.Args(1, -1)(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error { return c.batch(cmd.Context(), &f, args) },
+	}
+	fl := cmd.Flags()
+	c.bookFlags(cmd, &f.bookFlags)
+	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and each step to the final grade",
+		"显示学生 `STUDENT` 的所有提交，以及得出最终成绩的每一步"))
+	c.batchWorkersFlag(cmd, &f.workers)
+	fl.StringVar(&f.shard, "shard", "", c.Tr("grade only share `I/N` of the submissions, such as 2/8",
+		"只评第 `I/N` 份额的提交，例如 2/8"))
+	fl.BoolVar(&f.player, "player", true, c.Tr("write each student's first failing run to feedback.html",
+		"把每个学生第一次失败的运行写成网页 feedback.html"))
+	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change; `accept` uses the new grades",
+		"重新为所有人评分，并列出会改变的成绩；`accept` 表示采用新成绩"))
+	fl.Lookup("regrade").NoOptDefVal = string(batch.PreviewRegrade)
+	c.Choice(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
+	c.cacheFlag(cmd, &f.cache)
+	fl.StringSliceVar(&f.remove, "remove", nil, c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
+		"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
+	fl.BoolVar(&f.only, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
+		"删除之前批次中不在这些文件里的学生"))
+	fl.StringArrayVar(&f.withdraw, "withdraw", nil, c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
+		"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
+	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, after asking",
+		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
+	c.queueFlags(cmd, &f.queue)
+	fl.SortFlags = false
+	return cmd
+}
+
+// GradingCommand returns the command that a batch starts for each grading.
+func (c *Commands) GradingCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: gradingName,
+		Short: c.Tr("Grade one submission (started by grade batch)",
+			"评一份提交（由 grade batch 启动）"), Hidden: true,
+		Args: c.Args(0, 0),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return cli.NoVerdict(batch.Serve(cmd.Context(), os.Stdin, c.Stdout))
+		},
+	}
+}
+
+const gradingName = "batch-grading"
+
+// labOfResults returns the lab of a results folder if neither a flag nor the course names one.
+func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *grader.Lab) (*grader.Lab, error) {
+	m, err := store.Manifest()
+	if c.Lab != "" || course.Lab != "" || err != nil || m.Lab == lab.Name {
+		return lab, nil
+	}
+	if lab, err = store.Lab(m.LabHash); errors.Is(err, fs.ErrNotExist) {
+		lab, err = batch.OpenLab(m.Lab)
+	}
+	return lab, err
+}
+
+func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) error {
+	shard, shards, err := c.shard(f.shard)
+	if err != nil {
+		return err
+	}
+	r, err := c.readBookFlags(&f.bookFlags)
+	if err != nil {
+		return err
+	}
+	if f.explain != "" {
+		return c.explainGrade(r, f)
+	}
+	class := &batch.Class{}
+	if len(args) > 0 {
+		if class, err = batch.FindStudents(args); err != nil {
+			return err
+		}
+	}
+	if err := c.lockResults(ctx, r); err != nil {
+		return err
+	}
+	defer r.unlock()
+	if err := c.recall(r, &f.bookFlags); err != nil {
+		return err
+	}
+	if f.erase != "" {
+		if err := r.store.Erase(f.erase, r.lab, c.askYes); err != nil {
+			return err
+		}
+		if err := c.recall(r, &f.bookFlags); err != nil { // the course file has changed, too
+			return err
+		}
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	regrade := batch.Regrade(f.regrade)
+	show := newBatchProgress(c, c.Stderr)
+	show.say(strings.Join(c.systems(class), "\n"))
+	o := batch.Options{
+		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.only,
+		Withdraw: f.withdraw,
+		Command:  []string{self, gradingName}, Workers: f.workers, Shard: shard, Shards: shards,
+		GoCache: f.cache, Player: f.player, Progress: show.progress, Regrade: regrade,
+		Tell: func(m i18n.Text) { show.say(cli.Printable(m.In(c.Lang))) },
+	}
+	if f.queue.url != "" {
+		if f.workers != 0 {
+			return i18n.Errorf("%s can't be combined with --queue, because the workers grade",
+				"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
+		}
+		where, err := c.queueOptions(&f.queue, func(e queue.Event) { show.say(c.queueEvent(e, f.queue.patience)) })
+		if err != nil {
+			return err
+		}
+		o.Executor = &queue.Sender{Options: where}
+	}
+	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
+		show.say(c.unlimited())
+	}
+	summary, err := batch.Run(ctx, o)
+	show.stop()
+	if q := (*queue.Error)(nil); errors.As(err, &q) {
+		err = c.queueError(err)
+		if !c.JSON && (q.Kind == queue.NoWorkers || q.Kind == queue.OnlyOthers || q.Kind == queue.Unreachable) {
+			c.Note("The submissions stay in the queue. Run the same command again to continue.\n",
+				"提交仍在队列里。再运行同一条命令就会继续。\n")
+		}
+		return err
+	}
+	if err != nil {
+		return c.batchError(err)
+	}
+	return c.batchReport(r, summary)
+}
+
+// askYes shows a warning, and reports whether the user types yes.
+func (c *Commands) askYes(warning i18n.Text) bool {
+	fmt.Fprintln(c.Stderr, cli.Printable(warning.In(c.Lang)))
+	c.Note("Type yes to continue: ", "输入 yes 继续：")
+	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n') // no answer is no
+	fmt.Fprintln(c.Stderr)
+	return strings.EqualFold(strings.TrimSpace(answer), "yes")
+}
+
+// explainGrade shows how a student's grade follows from their attempts. It writes nothing.
+func (c *Commands) explainGrade(r *results, f *batchFlags) error {
+	if err := c.recall(r, &f.bookFlags); err != nil {
+		return err
+	}
+	book, err := batch.MakeGradeBook(r.store, r.course, r.lab)
+	if err != nil {
+		return err
+	}
+	lines, err := book.Explain(f.explain)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		return cli.WriteJSON(c.Stdout, map[string]any{"explanation": lines})
+	}
+	for _, line := range lines {
+		fmt.Fprintln(c.Stdout, cli.Printable(line.In(c.Lang)))
+	}
+	return nil
+}
+
+// printChanges lists the grades that a command changes, and why.
+func (c *Commands) printChanges(s *batch.Summary) {
+	points := func(x float64, none bool) string {
+		if none {
+			return c.Tr("no grade", "没有成绩")
+		}
+		return fmt.Sprint(x)
+	}
+	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
+	for _, g := range s.Changes {
+		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", cli.Printable(g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+			cli.Printable(g.Reason.In(c.Lang)))
+	}
+	if s.Preview && len(s.Changes) > 0 {
+		c.Print("The results folder still has the old grades. To use the new ones, run the same command with --regrade=accept.\n",
+			"结果文件夹里仍是原来的成绩。要采用新成绩，请用 --regrade=accept 再运行同一条命令。\n")
+	}
+	fmt.Fprintln(c.Stdout)
+}
+
+// systems says where the submissions come from.
+func (c *Commands) systems(class *batch.Class) (lines []string) {
+	for _, s := range slices.Sorted(maps.Keys(class.Systems)) {
+		if s == lms.Plain {
+			lines = append(lines, c.Tr("Submissions in folders and archives named after the student: %d",
+				"以学生命名的文件夹和压缩包：%d 份", class.Systems[s]))
+		} else {
+			lines = append(lines, c.Tr("Submissions from %[2]s: %[1]d", "来自 %[2]s 的提交：%[1]d 份", class.Systems[s], s))
+		}
+	}
+	return lines
+}
+
+// printUnused lists files that were not graded.
+func (c *Commands) printUnused(class *batch.Class) {
+	if class == nil || len(class.Unused) == 0 {
+		return
+	}
+	const most = 20
+	c.Print("Files not used: %d\n", "没有使用的文件：%d 个\n", len(class.Unused))
+	for i, u := range class.Unused {
+		if i == most {
+			c.Print("  and %d more. batch.json lists them all.\n",
+				"  还有 %d 个。完整列表在 batch.json 中。\n", len(class.Unused)-most)
+			break
+		}
+		fmt.Fprintf(c.Stdout, "  %s: %s\n", cli.Printable(u.Path), u.Reason.In(c.Lang))
+	}
+	fmt.Fprintln(c.Stdout)
+}
+
+// batchError converts an error that ended a batch.
+func (c *Commands) batchError(err error) error {
+	var ce *batch.CourseError
+	switch {
+	case errors.Is(err, context.Canceled):
+		c.Note("Interrupted. Run the same command again to continue.\n",
+			"已中断。再运行同一条命令就会继续。\n")
+		return cli.ExitWith(cli.ExitInterrupted)
+	case errors.As(err, &ce), errors.As(err, new(*batch.InputError)):
+		return err
+	}
+	return cli.NoVerdict(err)
+}
+
+// report writes the grade book, except in a preview, and updates the summary.
+func (r *results) report(s *batch.Summary) (*batch.GradeBook, error) {
+	if s.Preview {
+		return &batch.GradeBook{Files: []string{}}, nil
+	}
+	book, err := batch.Report(r.store, r.course, r.lab, time.Now(), r.formats)
+	if err != nil {
+		return nil, err
+	}
+	s.Changes = book.Changes
+	clear(s.Verdicts) // they were those of the last attempts
+	for _, g := range book.Students {
+		s.Verdicts[g.Verdict]++
+	}
+	return book, nil
+}
+
+// batchReport writes the grade book and prints a summary.
+func (c *Commands) batchReport(r *results, s *batch.Summary) error {
+	store := r.store
+	book, err := r.report(s)
+	if err != nil {
+		return c.batchError(err)
+	}
+	ungraded := s.Verdicts[batch.Ungraded]
+	if c.JSON {
+		var class batch.Class
+		if book.Class != nil {
+			class = *book.Class
+			class.Books = nil
+		}
+		return cli.WriteJSON(c.Stdout, struct {
+			Out string `json:"out"`
+			*batch.Summary
+			Class      batch.Class     `json:"class"`
+			Missing    []string        `json:"missing,omitempty"`
+			Notes      []i18n.Text     `json:"notes,omitempty"`
+			Unresolved []i18n.Text     `json:"unresolved,omitempty"`
+			Uploads    []*batch.Upload `json:"uploads,omitempty"`
+			Files      []string        `json:"files"` // in Out; students/*/ stands for each student's
+		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
+	}
+	if s.Changes != nil {
+		c.printChanges(s)
+	}
+	if s.Preview {
+		return nil
+	}
+	c.Print("%d students, %d different submissions: %d already done, %d graded now\n",
+		"%d 名学生，%d 份不同的提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Distinct, s.Reused, s.Graded)
+	if s.Kept > 0 {
+		c.Print("Students from earlier batches in this folder: %d. To remove them: --only-these\n",
+			"此文件夹中之前批次的学生：%d 名。要删除他们：--only-these\n", s.Kept)
+	}
+	fmt.Fprintln(c.Stdout)
+	for _, v := range []batch.Verdict{batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild, batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded} {
+		if n := s.Verdicts[v]; n > 0 {
+			line := fmt.Sprintf("  %5d  %s", n, v.Text().In(c.Lang))
+			if v != batch.Graded {
+				line += c.Tr(": ", "：") + names(book, v)
+			}
+			fmt.Fprintln(c.Stdout, line)
+		}
+	}
+	fmt.Fprintln(c.Stdout)
+	c.printUnused(book.Class)
+	for _, n := range book.Notes {
+		if !slices.Contains(book.Unresolved, n) {
+			fmt.Fprintf(c.Stdout, "%s\n\n", cli.Printable(n.In(c.Lang)))
+		}
+	}
+	c.printUploads(book)
+	c.printUnresolved(book)
+	if s.OtherShards > 0 {
+		c.Print("%d students belong to other shards\n", "%d 名学生属于别的份额\n", s.OtherShards)
+	} else if n := len(book.Missing); n > 0 {
+		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
+	}
+	c.Print("Files in %s: %s\n", "%s 中的文件：%s\n", store.Dir(), strings.Join(book.Files, ", "))
+	if ungraded > 0 {
+		return cli.ExitWith(cli.ExitInternal)
+	}
+	return nil
+}
+
+// names lists the students with a verdict, because someone has to look at them.
+func names(book *batch.GradeBook, v batch.Verdict) string {
+	const most = 10
+	var list []string
+	for _, g := range book.Students {
+		if g.Verdict == v {
+			list = append(list, cli.Printable(g.ID))
+		}
+	}
+	if len(list) > most {
+		list = append(list[:most], "…")
+	}
+	return strings.Join(list, ", ")
+}
+
+func (c *Commands) shard(s string) (i, n int, err error) {
+	if s == "" {
+		return 0, 0, nil
+	}
+	a, b, ok := strings.Cut(s, "/")
+	i, errI := strconv.Atoi(a)
+	n, errN := strconv.Atoi(b)
+	if !ok || errI != nil || errN != nil || i < 1 || n < i || n > 10_000 {
+		return 0, 0, i18n.Errorf("--shard: expected I/N with I from 1 to N, such as 2/8, found %q",
+			"--shard：应为 I/N，I 从 1 到 N，例如 2/8，实为 %q", s)
+	}
+	return i, n, nil
+}
+
+// batchWorkersFlag adds --workers to a command that grades many submissions.
+func (c *Commands) batchWorkersFlag(cmd *cobra.Command, p *int) {
+	c.Number(cmd, p, "workers", 0, 1, cli.MaxWorkers, c.Tr("grade `N` submissions in parallel (default: one per core)",
+		"同时评 `N` 份提交（默认每个核一份）"))
+}
+
+// cacheFlag is for the commands that grade many submissions.
+func (c *Commands) cacheFlag(cmd *cobra.Command, p *string) {
+	cmd.Flags().StringVar(p, "cache", "", c.Tr("keep the compiled standard library in `DIR` (default: Go's cache)",
+		"把编译好的标准库存放在 `DIR`（默认为 Go 的缓存）"))
+}
+
+func (c *Commands) prepare() string {
+	return c.Tr("preparing Go's standard library", "准备 Go 的标准库")
+}
+
+func (c *Commands) unlimited() string {
+	return c.Tr("This system can't limit the memory of a process. Each grading checks its own memory 4 times a second, but compilers have no limit. Grade untrusted code on Linux.",
+		"这个系统无法限制进程的内存。每次评分每秒检查 4 次自己的内存，但编译器没有限制。请在 Linux 上评不受信任的代码。")
+}
+
+// ofBatch returns the formats that grade batch can write.
+func ofBatch() []export.Format {
+	return slices.DeleteFunc(export.Formats(), func(f export.Format) bool { return f == export.Classroom50 })
+}
+
+// batchFormats parses --format of grade batch. By default, it returns all formats.
+func (c *Commands) batchFormats(s string) ([]export.Format, error) {
+	if s == "" {
+		return ofBatch(), nil
+	}
+	var list []export.Format
+	for _, name := range strings.Split(s, ",") {
+		f := export.Format(strings.TrimSpace(name))
+		if !slices.Contains(ofBatch(), f) {
+			return nil, cli.ErrBadChoice("--format", export.Names(ofBatch()), name)
+		}
+		list = append(list, f)
+	}
+	return list, nil
+}

@@ -1,0 +1,91 @@
+package instructor
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader/batch"
+)
+
+// batchProgress shows the progress of a batch: one line on a terminal, or a line for each
+// grading otherwise.
+type batchProgress struct {
+	c     *Commands
+	w     io.Writer
+	live  bool
+	mu    sync.Mutex
+	shown bool
+	last  batch.Progress
+}
+
+func newBatchProgress(c *Commands, w io.Writer) *batchProgress {
+	return &batchProgress{c: c, w: w, live: cli.IsTerminal(w)}
+}
+
+func (b *batchProgress) progress(p batch.Progress) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	begins := p.Stage != b.last.Stage
+	b.last = p
+	var line string
+	switch p.Stage {
+	case "read":
+		line = b.c.Tr("reading submissions  %d/%d  %s", "读取提交  %d/%d  %s", p.Done, p.Total, p.Student)
+	case "prepare":
+		line = b.c.prepare()
+	default:
+		if p.Student == "" {
+			line = fmt.Sprintf("%d/%d", p.Done, p.Total)
+		} else {
+			line = b.c.Tr("%d/%d  %s: %s", "%d/%d  %s：%s", p.Done, p.Total, p.Student, p.Verdict.Text().In(b.c.Lang))
+		}
+		if p.Reused > 0 {
+			line += "  (" + b.c.Tr("%d already done", "%d 份已完成", p.Reused) + ")"
+		}
+		if p.Left > 0 {
+			line += "  " + b.c.Tr("%s left", "还需 %s", p.Left)
+		}
+	}
+	switch {
+	case b.live:
+		const bar = 20
+		if p.Stage == "grade" && p.Total > 0 {
+			full := bar * p.Done / p.Total
+			line = "[" + strings.Repeat("=", full) + strings.Repeat(" ", bar-full) + "] " + line
+		}
+		width := cli.TerminalWidth(b.w)
+		if width <= 0 {
+			width = 80
+		}
+		if r := []rune(line); len(r) > width-1 {
+			line = string(r[:width-1])
+		}
+		fmt.Fprintf(b.w, "\r\x1b[K%s", line)
+		b.shown = true
+	case p.Stage == "grade" && p.Student != "", begins && p.Stage != "read":
+		fmt.Fprintln(b.w, line)
+	}
+}
+
+// say writes a message without disturbing the progress line.
+func (b *batchProgress) say(line string) {
+	if line == "" {
+		return
+	}
+	b.stop()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	fmt.Fprintln(b.w, line)
+}
+
+func (b *batchProgress) stop() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.shown {
+		fmt.Fprint(b.w, "\r\x1b[K")
+		b.shown = false
+	}
+}

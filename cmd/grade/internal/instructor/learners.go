@@ -1,0 +1,125 @@
+package instructor
+
+import (
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A learner is a progress file in numbers. site/src/lesson/progress.ts writes these files.
+type learner struct {
+	Name    string `json:"name"`
+	Lessons int    `json:"lessons"` // tasks and questions
+	Clinic  int    `json:"clinic"`
+	Labs    int    `json:"labs"` // parts
+	Before  *score `json:"before,omitempty"`
+	After   *score `json:"after,omitempty"`
+}
+
+type score struct {
+	Right int `json:"right"`
+	Of    int `json:"of"`
+}
+
+func (s *score) String() string {
+	if s == nil {
+		return "-"
+	}
+	return fmt.Sprintf("%d/%d", s.Right, s.Of)
+}
+
+func (c *Commands) ProgressCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "progress FILE...",
+		Short: c.Tr("Show what learners did on the page", "显示学习者在网页上完成了什么"),
+		Long: c.Tr(`Read the files that learners export on the page under Lessons. For each file, show how many
+tasks and questions of the lessons, cases of the bug clinic and parts of the labs are solved,
+and how many answers of the quiz were right before and after the lessons.`,
+			`读取学习者在网页的“课程”页面导出的文件。对每个文件，显示完成了多少个课程任务和问题、
+故障诊所的病例和实验的部分，以及学习前后的测验各答对几题。`),
+		Args: c.Args(1, -1),
+		RunE: func(_ *cobra.Command, args []string) error { return c.progress(args) },
+	}
+}
+
+// progress skips files that aren't progress files, and ends with an exit code that says so.
+func (c *Commands) progress(files []string) error {
+	var learners []learner
+	width, result := 0, error(nil)
+	for _, file := range files {
+		data, err := c.ReadLimited(file, 1<<20, i18n.New("%s: %v", "%s：%v").In(c.Lang))
+		if err != nil {
+			return err
+		}
+		l, ok := readLearner(data)
+		if !ok {
+			c.Note("grade: %s is not a progress file: learners export it on the page, under Lessons\n",
+				"grade：%s 不是进度文件。学习者可以在网页的“课程”页面导出\n", file)
+			result = cli.ExitWith(cli.ExitUsage)
+			continue
+		}
+		l.Name = strings.TrimSuffix(filepath.Base(file), ".json")
+		width = max(width, len(l.Name))
+		learners = append(learners, l)
+	}
+	if c.JSON {
+		if err := cli.WriteJSON(c.Stdout, learners); err != nil {
+			return err
+		}
+		return result
+	}
+
+	fmt.Fprintf(c.Stdout, "%*s%s\n", width, "", c.Tr("  lessons   clinic     labs   before    after",
+		"     课程     诊所     实验     之前     之后"))
+	var before, after float64
+	twice := 0
+	for _, l := range learners {
+		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s\n", width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After)
+		if l.Before != nil && l.After != nil {
+			before, after, twice = before+float64(l.Before.Right), after+float64(l.After.Right), twice+1
+		}
+	}
+	if twice > 0 {
+		c.Print("\nOn average, the quiz went from %.1f to %.1f right answers (%d learners took it twice).\n",
+			"\n测验平均从 %.1f 题对提高到 %.1f 题（%d 人做了两次）。\n", before/float64(twice), after/float64(twice), twice)
+	}
+	return result
+}
+
+func readLearner(data []byte) (l learner, ok bool) {
+	type answers struct {
+		Right []string `json:"right"`
+		Of    int      `json:"of"`
+	}
+	var file struct {
+		Raftlab string              `json:"raftlab"`
+		Done    []string            `json:"done"`
+		Quiz    map[string]*answers `json:"quiz"`
+	}
+	if err := json.Unmarshal(data, &file); err != nil || file.Raftlab != "progress" {
+		return l, false
+	}
+	for _, id := range file.Done {
+		switch section, name, _ := strings.Cut(id, "/"); {
+		case section == "code":
+			l.Labs++
+		case section == "steps": // neither a lesson nor a part
+		case section != "clinic":
+			l.Lessons++
+		case !strings.HasSuffix(name, "-property") && !strings.HasSuffix(name, "-moment"):
+			l.Clinic++
+		}
+	}
+	for when, s := range map[string]**score{"before": &l.Before, "after": &l.After} {
+		if a := file.Quiz[when]; a != nil {
+			*s = &score{len(a.Right), a.Of}
+		}
+	}
+	return l, true
+}

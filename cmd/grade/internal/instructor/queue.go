@@ -1,0 +1,266 @@
+package instructor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/batch/queue"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// queueFlags says where the queue is.
+type queueFlags struct {
+	url, creds, ca, cert, key string
+	patience                  time.Duration
+}
+
+func (c *Commands) queueFlags(cmd *cobra.Command, f *queueFlags) {
+	fl := cmd.Flags()
+	fl.StringVar(&f.url, "queue", "", c.Tr("connect to the queue at `URL`: nats://HOST:PORT, tls://HOST:PORT, or env:NAME to read the URL from a variable",
+		"连接 `URL` 处的队列：nats://HOST:PORT、tls://HOST:PORT，或用 env:NAME 从环境变量读取"))
+	fl.StringVar(&f.creds, "queue-creds", "", c.Tr("read the queue's credentials from `FILE` (.creds)",
+		"从 `FILE` 读取队列的凭据（.creds）"))
+	fl.StringVar(&f.ca, "queue-ca", "", c.Tr("trust the certificate authorities in `FILE`",
+		"信任 `FILE` 中的证书颁发机构"))
+	fl.StringVar(&f.cert, "queue-cert", "", c.Tr("identify with the client certificate in `FILE`",
+		"用 `FILE` 中的客户端证书表明身份"))
+	fl.StringVar(&f.key, "queue-key", "", c.Tr("read the certificate's private key from `FILE`", "从 `FILE` 读取证书的私钥"))
+	fl.DurationVar(&f.patience, "patience", queue.DefaultPatience, c.Tr("give up after `TIME` without the queue or, in a batch, without a worker (default 10m)",
+		"队列（对批次来说还有 worker）`TIME` 没有应答就放弃（默认 10m）"))
+	cli.OwnDefaults(cmd, "patience")
+}
+
+// queueOptions parses the flags. The queue's events go to tell.
+func (c *Commands) queueOptions(f *queueFlags, tell func(queue.Event)) (queue.Options, error) {
+	url := f.url
+	if name, ok := strings.CutPrefix(url, "env:"); ok {
+		if url = strings.TrimSpace(os.Getenv(name)); url == "" {
+			return queue.Options{}, i18n.Errorf("--queue: the environment variable %s is empty",
+				"--queue：环境变量 %s 是空的", name)
+		}
+	}
+	switch _, err := queue.Address(url); {
+	case err != nil:
+		return queue.Options{}, errBadAddress()
+	case (f.cert == "") != (f.key == ""):
+		return queue.Options{}, i18n.Errorf("--queue-cert and --queue-key need each other, found one of them",
+			"--queue-cert 和 --queue-key 必须同时给出，只找到其中一个")
+	case f.patience < time.Second:
+		return queue.Options{}, errBadSpan("--patience", time.Second, f.patience)
+	}
+	return queue.Options{URL: url, Creds: f.creds, CA: f.ca, Cert: f.cert, Key: f.key, Patience: f.patience, Tell: tell}, nil
+}
+
+// queueEvent formats an event as a line, or returns "" if there is nothing to print.
+func (c *Commands) queueEvent(e queue.Event, patience time.Duration) string {
+	verdict := batch.Verdict(e.Verdict).Text().In(c.Lang)
+	var line string
+	switch e.Kind {
+	case queue.Connected:
+		line = c.Tr("connected to %s", "已连接 %s", e.Server)
+	case queue.Lost:
+		line = c.Tr("%s does not answer (%v). Retrying for up to %v",
+			"%s 没有应答（%v），最多重试 %v", e.Server, e.Err, patience)
+	case queue.Damaged:
+		line = c.Tr("the queue contains unreadable data, which is sent again: %v",
+			"队列里有无法读取的数据，将重新发送：%v", e.Err)
+	case queue.Crew:
+		switch {
+		case e.Workers == 0:
+			line = c.Tr("no workers yet. Start some: grade batch worker --queue URL",
+				"还没有 worker。请启动：grade batch worker --queue URL")
+		case e.Others > 0:
+			line = c.Tr("workers: %d, but %d of them are %s and can't do this work",
+				"worker：%d 个，但其中 %d 个是 %s，不能做这里的工作", e.Workers, e.Others, e.Other)
+		default:
+			line = c.Tr("workers: %d", "worker：%d 个", e.Workers)
+		}
+	case queue.Took:
+		line = c.Tr("%.12s: started", "%.12s：开始", e.Key)
+		if e.Tries > 1 {
+			line = c.Tr("%.12s: started (attempt %d, because a worker was lost)",
+				"%.12s：开始（第 %d 次，因为丢失了 worker）", e.Key, e.Tries)
+		}
+	case queue.Finished:
+		line = c.Tr("%.12s: %s", "%.12s：%s", e.Key, verdict)
+		if e.Err != nil {
+			line = c.Tr("%.12s: left to another worker: %v", "%.12s：留给别的 worker：%v", e.Key, e.Err)
+		}
+	}
+	return cli.Printable(line)
+}
+
+// queueError explains why a queue can't be used. This is not a failure of the grader.
+func (c *Commands) queueError(err error) error {
+	var e *queue.Error
+	if !errors.As(err, &e) {
+		return cli.NoVerdict(err)
+	}
+	said := ""
+	switch e.Kind {
+	case queue.BadAddress:
+		return errBadAddress()
+	case queue.Unreachable:
+		said = c.Tr("the queue at %s did not answer for %v", "%s 的队列 %v 没有应答", e.Server, e.Waited)
+	case queue.Denied:
+		said = c.Tr("the queue at %s refuses the connection", "%s 的队列拒绝连接", e.Server)
+	case queue.NoJetStream:
+		said = c.Tr("the server at %s runs without JetStream: start it with nats-server -js",
+			"%s 的服务器没有 JetStream：请用 nats-server -js 启动", e.Server)
+	case queue.WrongSettings:
+		said = c.Tr("the queue at %s has unexpected settings", "%s 的队列的设置与预期不同", e.Server)
+	case queue.OtherGrader:
+		said = c.Tr("the queue at %s has only work for %s, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
+			"%s 的队列里只有 %s 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, e.Theirs, e.Ours)
+	case queue.NoWorkers:
+		said = c.Tr("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
+			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
+	case queue.OnlyOthers:
+		said = c.Tr("only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
+			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, e.Waited, e.Theirs, e.Ours)
+	}
+	if e.Err != nil && e.Kind != queue.NoJetStream {
+		said += ": " + e.Err.Error()
+	}
+	if c.JSON {
+		return cli.NoVerdict(errors.New(said))
+	}
+	fmt.Fprintf(c.Stderr, "grade: %s\n", said)
+	return cli.ExitWith(cli.ExitInternal)
+}
+
+func (c *Commands) WorkerCommand() *cobra.Command {
+	var f queueFlags
+	var workers int
+	var idle, ackWait time.Duration
+	var cache string
+	cmd := &cobra.Command{
+		Use:   "worker --queue URL",
+		Short: c.Tr("Grade submissions from a queue", "为队列里的提交评分"),
+		Long: c.Tr(`Grade the submissions that grade batch --queue sends to a NATS server with
+JetStream (nats-server -js). Run as many workers on as many machines as you like.
+If a worker dies, another one takes over its submission. No result is lost or
+counted twice.
+
+The batch and its workers need the same version of grade and of Go. A worker that
+finds only work for another version says so and stops. Anyone who can write to the
+queue can write grades, so protect it with users and TLS.`,
+			`为 grade batch --queue 送到 NATS 服务器的提交评分。服务器需要启用 JetStream
+（nats-server -js）。可以在任意多台机器上运行任意多个 worker。某个 worker 停止工作时，
+它的提交由别的 worker 接手，结果不会丢失，也不会重复。
+
+批次和 worker 的 grade 版本与 Go 版本必须相同。如果队列里只有别的版本的工作，worker 会
+说明原因并退出。能写队列的人就能写成绩，所以请用用户和 TLS 保护它。`),
+		Example: c.Tr(`  grade batch worker --queue nats://10.0.0.5:4222
+  QUEUE=tls://user:password@host:4222 grade batch worker --queue env:QUEUE --idle 10m`,
+			`  grade batch worker --queue nats://10.0.0.5:4222
+  QUEUE=tls://user:password@host:4222 grade batch worker --queue env:QUEUE --idle 10m`),
+		Args: c.Args(0, 0),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case f.url == "":
+				return i18n.Errorf("name the queue: --queue nats://HOST:PORT",
+					"请给出队列：--queue nats://HOST:PORT")
+			case idle < 0:
+				return errBadSpan("--idle", time.Duration(0), idle)
+			case ackWait < time.Second:
+				return errBadSpan("--ack-wait", time.Second, ackWait)
+			}
+			w := &queue.Worker{Slots: workers, Idle: idle, AckWait: ackWait, GoCache: cache}
+			return c.worker(cmd.Context(), &f, w)
+		},
+	}
+	c.queueFlags(cmd, &f)
+	fl := cmd.Flags()
+	c.batchWorkersFlag(cmd, &workers)
+	fl.DurationVar(&idle, "idle", 0, c.Tr("stop after `TIME` without work (default: never)",
+		"`TIME` 没有工作就退出（默认不退出）"))
+	fl.DurationVar(&ackWait, "ack-wait", queue.DefaultAckWait, c.Tr("hand a submission to another worker after `TIME` of silence; use the same value everywhere (default 30s)",
+		"worker 沉默 `TIME` 后把它的提交交给别的 worker；各处须用同一个值（默认 30s）"))
+	cli.OwnDefaults(cmd, "ack-wait")
+	c.cacheFlag(cmd, &cache)
+	fl.SortFlags = false
+	return cmd
+}
+
+func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) error {
+	// When a machine is shut down, it sends SIGTERM. Unfinished work then goes to another
+	// worker immediately.
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
+	defer stop()
+	say := lines{w: c.Stderr}
+	if memory, _ := batch.Unlimited(); memory {
+		fmt.Fprintln(c.Stderr, c.unlimited())
+	}
+	var err error
+	if w.Options, err = c.queueOptions(f, func(e queue.Event) { say.say(c.queueEvent(e, f.patience)) }); err != nil {
+		return err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	w.Command = []string{self, gradingName}
+	if w.GoCache != "" {
+		if w.GoCache, err = filepath.Abs(w.GoCache); err != nil {
+			return cli.NoVerdict(err)
+		}
+	}
+	if w.Slots == 0 {
+		w.Slots = runtime.GOMAXPROCS(0)
+	}
+	say.say(c.prepare())
+	if w.GoRelease, err = batch.Prepare(ctx, w.Command, w.GoCache, true); err != nil {
+		return cli.NoVerdict(err)
+	}
+	say.say(c.Tr("ready for %d submissions in parallel, grade %s, %s",
+		"可同时评 %d 份提交，grade %s，%s", w.Slots, batch.Version(), w.GoRelease))
+	switch err := w.Work(ctx); {
+	case err == nil:
+		say.say(c.Tr("no work for %v", "%v 没有工作", w.Idle))
+		return nil
+	case errors.Is(err, context.Canceled):
+		say.say(c.Tr("stopped. Another worker takes over unfinished submissions",
+			"已停止。未完成的提交由别的 worker 接手"))
+		return cli.ExitWith(cli.ExitInterrupted)
+	default:
+		return c.queueError(err)
+	}
+}
+
+// lines writes one line at a time, from any goroutine.
+type lines struct {
+	w  io.Writer
+	mu sync.Mutex
+}
+
+func (l *lines) say(s string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if s != "" {
+		fmt.Fprintln(l.w, s)
+	}
+}
+
+func errBadAddress() error {
+	return i18n.Errorf("--queue: expected nats://HOST:PORT or tls://HOST:PORT, if necessary with user:password@ or token@ before the host",
+		"--queue：应为 nats://HOST:PORT 或 tls://HOST:PORT，需要时在主机前加上 user:password@ 或 token@")
+}
+
+func errBadSpan(flag string, least, found time.Duration) error {
+	return i18n.Errorf("%s: expected a time of at least %v, found %v", "%s：应为至少 %v 的时间，实为 %v", flag, least, found)
+}

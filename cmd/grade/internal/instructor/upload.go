@@ -1,0 +1,157 @@
+package instructor
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// bookFlags are the flags of the commands that write a grade book.
+type bookFlags struct {
+	out, course, formats string
+	replace, confirm     []string
+}
+
+func (c *Commands) bookFlags(cmd *cobra.Command, f *bookFlags) {
+	fl := cmd.Flags()
+	fl.StringVarP(&f.out, "out", "o", "", c.Tr("write results to folder `DIR` (required)", "把结果写入文件夹 `DIR`（必填）"))
+	fl.StringVar(&f.course, "course", "", c.Tr("read points, seeds, deadline and feedback rules from `FILE` (default: the one used last)",
+		"从 `FILE` 读取分值、种子、截止时间和反馈规则（默认沿用上一次的）"))
+	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
+		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
+	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.Tr("let an upload replace grades in the grade book; for only some `STUDENTS`, write --replace-grades=ada,bob",
+		"上传时替换成绩册里已有的成绩；只替换部分学生 `STUDENTS` 时写成 --replace-grades=ada,bob"))
+	fl.Lookup("replace-grades").NoOptDefVal = "true"
+	fl.StringSliceVar(&f.confirm, "confirm", nil, c.Tr("confirm that the grades of these `STUDENTS` have fallen correctly (separated by commas, or all)",
+		"确认这些学生 `STUDENTS` 的成绩下降无误（用逗号分隔，或写 all）"))
+}
+
+// results is a locked results folder, with the course and the lab that apply to it.
+type results struct {
+	store   *batch.Store
+	unlock  func()
+	formats []export.Format
+	course  *batch.Course
+	lab     *grader.Lab
+}
+
+// readBookFlags checks the flags, before anything is written.
+func (c *Commands) readBookFlags(f *bookFlags) (r *results, err error) {
+	if f.out == "" {
+		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
+	}
+	r = &results{store: batch.ReadStore(f.out)}
+	if r.formats, err = c.batchFormats(f.formats); err != nil {
+		return nil, err
+	}
+	r.course, r.lab, err = c.Course(f.course)
+	return r, err
+}
+
+// lockResults creates the folder if necessary, and waits for other commands that use it.
+func (c *Commands) lockResults(ctx context.Context, r *results) error {
+	store, err := batch.OpenStore(r.store.Dir())
+	if err != nil {
+		return err
+	}
+	r.store, r.unlock, err = store.Lock(ctx, func(m i18n.Text) { fmt.Fprintln(c.Stderr, cli.Printable(m.In(c.Lang))) })
+	if err != nil {
+		return c.batchError(err)
+	}
+	return nil
+}
+
+// recall uses the folder's course file and lab, unless the flags name others.
+func (c *Commands) recall(r *results, f *bookFlags) (err error) {
+	if f.course == "" {
+		if r.course, err = r.store.Course(); err != nil {
+			return err
+		}
+		if c.Lab == "" && r.course.Lab != "" {
+			if r.lab, err = batch.OpenLab(r.course.Lab); err != nil {
+				return cli.NoVerdict(err)
+			}
+		}
+	}
+	for _, name := range f.replace {
+		if all, err := strconv.ParseBool(name); err == nil && len(f.replace) == 1 {
+			r.course.ReplaceGrades = all
+		} else {
+			r.course.ReplaceOnly = append(r.course.ReplaceOnly, name)
+		}
+	}
+	r.course.Confirm = f.confirm
+	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
+	return err
+}
+
+// printUploads says what an upload of each file would change.
+func (c *Commands) printUploads(book *batch.GradeBook) {
+	const most = 20 // grades that stay; those that change are all there
+	for _, u := range book.Uploads {
+		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
+			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
+		var zeros []string
+		kept, replaceable := 0, false
+		for _, s := range u.Students {
+			id, old := cli.Printable(s.ID), cli.Printable(s.Old)
+			switch {
+			case s.Outcome == lms.New && s.Nothing:
+				zeros = append(zeros, id)
+			case s.Outcome == lms.Changed:
+				c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
+			case s.Outcome != lms.Kept:
+			default:
+				replaceable = replaceable || !s.Final
+				if kept++; kept > most {
+					continue
+				}
+				switch {
+				case old == "":
+					c.Print("  %s: %s can't be uploaded, because the grade is locked\n",
+						"  %s：成绩已锁定，无法上传 %s\n", id, s.New)
+				case s.Final:
+					c.Print("  %s: %s stays\n", "  %s：保留 %s\n", id, old)
+				default:
+					c.Print("  %s: %s stays, although the new grade is %s\n",
+						"  %s：保留 %s，但新成绩是 %s\n", id, old, s.New)
+				}
+			}
+		}
+		if kept > most {
+			c.Print("  and %d more. grades.json lists them all.\n",
+				"  还有 %d 名。完整列表在 grades.json 中。\n", kept-most)
+		}
+		if len(zeros) > 0 {
+			c.Print("  0 points because nothing was submitted: %s\n",
+				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
+		}
+		if replaceable {
+			c.Print("To replace these grades, run the command again with --replace-grades.\n",
+				"要替换这些成绩，请再次运行同一条命令并加上 --replace-grades。\n")
+		}
+		fmt.Fprintln(c.Stdout)
+	}
+}
+
+// printUnresolved lists the grades that may be wrong.
+func (c *Commands) printUnresolved(book *batch.GradeBook) {
+	if len(book.Unresolved) == 0 {
+		return
+	}
+	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
+	for _, n := range book.Unresolved {
+		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(n.In(c.Lang)))
+	}
+	fmt.Fprintln(c.Stdout)
+}

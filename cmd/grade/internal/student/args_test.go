@@ -1,0 +1,48 @@
+package student
+
+import (
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+func TestNear(t *testing.T) {
+	for _, c := range []struct {
+		a, b string
+		want bool
+	}{
+		{"list", "list", true}, {"lits", "list", true}, {"lst", "list", true}, {"liist", "list", true}, {"lost", "list", true},
+		{"lstt", "list", false}, {"", "a", true}, {"agreement", "election", false}, {"lis", "list", true}, {"x", "list", false},
+	} {
+		if got := isTypo(c.a, c.b); got != c.want {
+			t.Errorf("near(%q, %q) = %v", c.a, c.b, got)
+		}
+	}
+}
+
+// A full name means that test alone, even if it is the beginning of another.
+func TestRunPattern(t *testing.T) {
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		run, name string
+		want      bool
+	}{
+		{"compaction/install", "compaction/install", true},
+		{"compaction/install", "compaction/install_crash", false},
+		{"3D/install", "compaction/install", true},
+		{"Install", "compaction/install_crash", true},
+		{"^compaction/", "compaction/install", true},
+		{"^compaction/", "election/initial", false},
+	} {
+		re, err := pattern(lab, c.run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := re.MatchString(c.name); got != c.want {
+			t.Errorf("--run %s matches %s: %v", c.run, c.name, got)
+		}
+	}
+}

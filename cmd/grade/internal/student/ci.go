@@ -1,0 +1,133 @@
+package student
+
+import (
+	"bytes"
+	"embed"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"text/template"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+//go:embed ci/*.yml
+var ciFiles embed.FS
+
+var ciTemplates = template.Must(template.ParseFS(ciFiles, "ci/*.yml"))
+
+// ciPaths says where each service expects its file.
+var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab": ".gitlab-ci.yml"}
+
+// release matches the versions that have a tag.
+var release = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
+
+// initCI writes the file that makes GitHub or GitLab grade dir on every push. Both read it only in
+// the repository's root. It uses the release of this command, so a new release can't change grades
+// in mid-term.
+func (c *Commands) initCI(dir, service string) error {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return errNoSkeleton(err)
+	}
+	root, inRepository := repositoryOf(dir)
+	settings := struct{ Version, Lang, Directory, Course string }{Version: "main", Lang: c.Lang}
+	if v := grader.Version(); release.MatchString(v) {
+		settings.Version = v
+	}
+	if root != dir {
+		settings.Directory = inRoot(root, dir)
+	}
+	for _, folder := range []string{dir, root} {
+		course := filepath.Join(folder, "grade.toml")
+		if _, err := os.Stat(course); err == nil {
+			settings.Course = inRoot(root, course)
+			break
+		}
+	}
+	var b bytes.Buffer
+	if err := ciTemplates.ExecuteTemplate(&b, service+".yml", settings); err != nil {
+		return err
+	}
+
+	name := filepath.Join(root, filepath.FromSlash(ciPaths[service]))
+	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+		return errNoSkeleton(err)
+	}
+	f, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)
+	if errors.Is(err, fs.ErrExist) {
+		return i18n.Errorf("%s already exists. Remove it first", "%s 已经存在，请先删除它", name)
+	}
+	if err == nil {
+		_, err = f.Write(b.Bytes())
+		err = errors.Join(err, f.Close())
+	}
+	if err != nil {
+		return errNoSkeleton(err)
+	}
+	if here, err := os.Getwd(); err == nil {
+		if rel, err := filepath.Rel(here, name); err == nil {
+			name = rel
+		}
+	}
+	if c.JSON {
+		return cli.WriteJSON(c.Stdout, struct {
+			File    string `json:"file"`
+			Version string `json:"version"` // of grade: a release, or a branch
+		}{name, settings.Version})
+	}
+	c.Print("Commit %s to grade every push.\n", "提交 %s，之后每次推送都会评分。\n", name)
+	if settings.Version == "main" {
+		c.Print(`This follows raftlab's main branch, because this grade isn't a release. So grades can
+change in mid-term. The repository github.com/raftlab/raftlab must be public. Until then,
+use your own copy, as docs/instructors/ci.md explains.
+`,
+			`它使用 raftlab 的 main 分支，因为当前的 grade 不是正式版本，所以学期中成绩可能会变。
+仓库 github.com/raftlab/raftlab 必须是公开的。在那之前请使用你自己的副本，参见
+docs/instructors/ci.md。
+`)
+	} else {
+		c.Print("This uses grade %s until you change it.\n",
+			"它一直使用 grade %s，直到你修改为止。\n", settings.Version)
+	}
+	if !inRepository {
+		c.Print("This folder isn't in a Git repository. Move the file to the root of yours.\n",
+			"当前文件夹不在 Git 仓库里。请把这个文件移到你的仓库的根目录。\n")
+	}
+	return nil
+}
+
+// repositoryOf returns the root of the Git repository that contains a folder. Outside of
+// repositories, it returns the folder itself.
+func repositoryOf(dir string) (root string, found bool) {
+	for root = dir; ; root = filepath.Dir(root) {
+		if _, err := os.Lstat(filepath.Join(root, ".git")); err == nil {
+			return root, true
+		}
+		if root == filepath.Dir(root) {
+			return dir, false
+		}
+	}
+}
+
+// inRoot returns the path of a file or folder relative to the repository's root, quoted for YAML if
+// necessary.
+func inRoot(root, name string) string {
+	rel, err := filepath.Rel(root, name)
+	if err != nil {
+		panic(err) // name lies below root, and both are absolute
+	}
+	rel = filepath.ToSlash(rel)
+	if plain.MatchString(rel) {
+		return rel
+	}
+	return strconv.Quote(rel)
+}
+
+// plain matches paths that need no quotes in YAML.
+var plain = regexp.MustCompile(`^[A-Za-z][\w./-]*$`)

@@ -1,0 +1,244 @@
+package student
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/labs/clinic"
+)
+
+// clinicCase is a case in the list of grade clinic --json.
+type clinicCase struct {
+	Number int       `json:"number"`
+	Name   string    `json:"name"`
+	Title  i18n.Text `json:"title"`
+}
+
+// clinicFlags are the flags of grade clinic.
+type clinicFlags struct {
+	show report.Options
+	html string
+}
+
+func (c *Commands) ClinicCommand() *cobra.Command {
+	var f clinicFlags
+	cmd := &cobra.Command{
+		Use: "clinic [CASE] [flags]",
+		Short: c.Tr("Find and repair bugs in broken servers",
+			"在有错误的服务器里找出并修复错误"),
+		Long: c.Tr(`List 20 broken servers, the easiest first, or work on one of them.
+
+The first call shows how the server fails. You name the property that breaks and the event
+that shows the mistake. Then you get the function with the bug as a Go file in the current
+folder. Repair it, and call the same command again to test it. The rest of the server is
+correct and comes with grade, so your editor may not know all names.`,
+			`列出 20 台有错误的服务器（从易到难），或者开始其中一个病例。
+
+第一次运行会显示服务器怎样出错。你先说出哪条性质被破坏、哪个事件暴露了错误，然后会在
+当前文件夹得到一个 Go 文件，里面是有错误的函数。改好之后，再运行同一条命令来测试。
+服务器的其余部分是正确的，包含在 grade 里，所以编辑器可能不认识某些名字。`),
+		Example: c.Tr(`  grade clinic                    list the cases
+  grade clinic 4                  start case 4, or test your repair
+  grade clinic 4 --html run.html  also write the failing run as a web page`,
+			`  grade clinic                    列出病例
+  grade clinic 4                  开始病例 4，或测试你的修改
+  grade clinic 4 --html run.html  同时把失败的运行写成网页`),
+		Args: c.Args(0, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			cases, err := clinic.Load()
+			if err != nil {
+				return cli.NoVerdict(err)
+			}
+			if len(args) == 0 && c.JSON {
+				list := make([]clinicCase, len(cases))
+				for i, k := range cases {
+					list[i] = clinicCase{i + 1, k.Name, k.Title}
+				}
+				return cli.WriteJSON(c.Stdout, list)
+			}
+			if len(args) == 0 {
+				for i, k := range cases {
+					fmt.Fprintf(c.Stdout, "%3d  %s\n", i+1, k.Title.In(c.Lang))
+				}
+				c.Print("\nStart with: grade clinic 1\n", "\n从这里开始：grade clinic 1\n")
+				return nil
+			}
+			n, err := strconv.Atoi(args[0])
+			if err != nil || n < 1 || n > len(cases) {
+				return i18n.Errorf("there is no case %q: expected a number from 1 to %d",
+					"没有病例 %q：应为 1 到 %d 之间的数", args[0], len(cases))
+			}
+			f.show.Replay = func(*grader.TestResult) string { return "grade clinic " + args[0] }
+			return c.clinicCase(cmd.Context(), &f, &cases[n-1])
+		},
+	}
+	c.htmlFlag(cmd, &f.html)
+	c.hintsFlag(cmd, &f.show)
+	return cmd
+}
+
+// clinicCase starts a case or, if the learner has its file already, tests the repair.
+func (c *Commands) clinicCase(ctx context.Context, f *clinicFlags, k *clinic.Case) error {
+	file := k.Name + ".go"
+	code, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return c.startCase(ctx, f, k, file)
+	}
+	if err != nil {
+		return err
+	}
+	program, res, err := c.gradeCase(ctx, k, string(code), grader.Spec{})
+	if err != nil {
+		return err
+	}
+	defer program.Close()
+	if c.JSON {
+		c.Stdout.Write(res.JSON())
+		return verdict(res)
+	}
+	if res.Status == grader.Passed {
+		c.say(c.Tr("The test passes. You have repaired the server.",
+			"测试通过。服务器修好了。"))
+		c.say(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) + plainText(k.Rule.In(c.Lang)))
+		return nil
+	}
+	if err := explain.Failures(ctx, program, res, explain.Options{Variables: true}); err != nil {
+		return cli.NoVerdict(err)
+	}
+	c.Report(c.Stdout, f.show).Failure(&res.Parts[0].Tests[0])
+	fmt.Fprintln(c.Stdout)
+	c.say(c.Tr("The server still fails. Change %s and try again, or delete the file to start over.",
+		"服务器还是有错。请修改 %s 再试，或删除这个文件重新开始。", file))
+	return verdict(res)
+}
+
+// startCase shows how the server fails, asks what is wrong, and writes the learner's file.
+func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case, file string) error {
+	code, err := k.Code()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	properties, err := clinic.Properties()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	program, res, err := c.gradeCase(ctx, k, code, grader.Spec{Seed: k.Seed, Seeds: 1})
+	if err != nil {
+		return err
+	}
+	defer program.Close()
+	test := &res.Parts[0].Tests[0]
+	if f.html != "" {
+		if err := c.writeFailure(ctx, program, res, f.show, f.html); err != nil {
+			return err
+		}
+	}
+
+	if c.JSON { // without the questions
+		if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
+			return err
+		}
+		c.Stdout.Write(res.JSON())
+		return nil
+	}
+	var steps, english []string
+	for _, s := range test.Failure.Steps {
+		steps = append(steps, fmt.Sprintf("%8.1f ms  %s", float64(s.Time)/1e6, s.What.In(c.Lang)))
+		english = append(english, s.What.En)
+	}
+	c.say(k.Title.In(c.Lang))
+	c.say(k.Story.In(c.Lang))
+	c.list(c.Tr("What happened in the run:", "这次运行里发生了什么："), steps)
+
+	names := append([]string{k.Property}, k.Others...)
+	slices.Sort(names)
+	var meanings []string
+	for _, name := range names {
+		meanings = append(meanings, plainText(properties[name].In(c.Lang)))
+	}
+	answers := bufio.NewScanner(os.Stdin)
+	c.list(c.Tr("Which property breaks?", "哪条性质被破坏了？"), meanings)
+	c.ask(answers, []int{slices.Index(names, k.Property)}, c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
+	c.say(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
+
+	c.say(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
+	c.ask(answers, k.Clue.Find(english), c.Tr("No. Raft allows this, or it only follows from the mistake.",
+		"不对。这是 Raft 允许的，或者只是那个错误的后果。"))
+	c.say(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
+
+	if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
+		return err
+	}
+	c.say(c.Tr("The function with the bug is in %s. Repair it, then test it:",
+		"有错误的函数在 %s 里。改好之后测试：", file))
+	fmt.Fprintf(c.Stdout, "    %s\n", f.show.Replay(test))
+	return nil
+}
+
+// gradeCase runs the case's test on the server with the learner's code. Close the program,
+// unless there is an error.
+func (c *Commands) gradeCase(ctx context.Context, k *clinic.Case, code string, spec grader.Spec) (*grader.Program, *grader.Result, error) {
+	files, err := k.Server(code)
+	if err != nil {
+		return nil, nil, cli.NoVerdict(err)
+	}
+	lab, err := c.OpenLab("")
+	if err != nil {
+		return nil, nil, err
+	}
+	spec.Match = regexp.MustCompile("^" + k.Test + "$")
+	run := c.StartQuietly()
+	defer run.Stop()
+	program, res, err := (&grading{lab: lab, source: submission.Source{Files: files, Dir: "."}, spec: spec}).grade(ctx, run)
+	return program, res, cli.NoVerdict(err)
+}
+
+// say writes a paragraph and an empty line.
+func (c *Commands) say(text string) {
+	c.Report(c.Stdout, report.Options{}).Text("", text)
+	fmt.Fprintln(c.Stdout)
+}
+
+// list writes a title, numbered lines and an empty line.
+func (c *Commands) list(title string, lines []string) {
+	r := c.Report(c.Stdout, report.Options{})
+	r.Text("", title)
+	for i, s := range lines {
+		r.Text(fmt.Sprintf("%3d  ", i+1), s)
+	}
+	fmt.Fprintln(c.Stdout)
+}
+
+// ask reads numbers until one of them is right, or until there are no more.
+func (c *Commands) ask(answers *bufio.Scanner, right []int, wrong string) {
+	for {
+		c.Print("Number: ", "编号：")
+		if !answers.Scan() {
+			fmt.Fprintln(c.Stdout, right[0]+1)
+			return
+		}
+		if n, err := strconv.Atoi(strings.TrimSpace(answers.Text())); err == nil && slices.Contains(right, n-1) {
+			return
+		}
+		fmt.Fprintln(c.Stdout, wrong)
+	}
+}
+
+// plainText removes the marks of emphasis.
+func plainText(s string) string { return strings.ReplaceAll(s, "*", "") }

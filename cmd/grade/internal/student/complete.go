@@ -1,0 +1,33 @@
+package student
+
+import (
+	"github.com/spf13/cobra"
+)
+
+// completeParts suggests the lab's parts. The shell suggests folders.
+func (c *Commands) completeParts(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	lab, err := c.OpenLab(c.Lab)
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveDefault
+	}
+	var out []string
+	for _, p := range lab.Parts {
+		out = append(out, p.Name+"\t"+p.Title.In(c.Lang))
+	}
+	return out, cobra.ShellCompDirectiveDefault
+}
+
+// completeTests suggests the full names of the lab's tests.
+func (c *Commands) completeTests(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	lab, err := c.OpenLab(c.Lab)
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	var out []string
+	for _, p := range lab.Parts {
+		for _, t := range p.Tests {
+			out = append(out, p.Name+"/"+t.Name+"\t"+t.Title.In(c.Lang))
+		}
+	}
+	return out, cobra.ShellCompDirectiveNoFileComp
+}

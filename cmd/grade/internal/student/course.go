@@ -1,0 +1,102 @@
+package student
+
+import (
+	"cmp"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// applyCourse reads a course file, and uses its settings for the flags of g that are not set.
+func (c *Commands) applyCourse(g *grading, file string) (*batch.Course, error) {
+	course, lab, err := c.Course(file)
+	if err != nil {
+		return nil, err
+	}
+	if err := course.Validate(file, lab); err != nil {
+		return nil, err
+	}
+	c.Lab = cmp.Or(c.Lab, course.Lab, labs.Names[0])
+	g.edition = cmp.Or(g.edition, course.Profile)
+	if course.Raft.IsReference() {
+		g.raft = string(course.Raft)
+	}
+	return course, nil
+}
+
+// follow makes a grading the same as the course's own.
+func (c *Commands) follow(g *grading, course *batch.Course) error {
+	seeds := &course.Seeds
+	if name := seeds.FirstEnv; name != "" && os.Getenv(name) == "" {
+		c.Note("%s isn't set, so the seeds differ from those of the final grading.\n",
+			"没有设置 %s，所以种子与最终评分不同。\n", name)
+		seeds.FirstEnv = ""
+	}
+	spec, err := batch.NewSpec(course, g.lab, "")
+	if err != nil {
+		return err
+	}
+	if len(g.spec.Parts) == 0 {
+		g.spec.Parts = spec.Parts
+	}
+	g.spec.Seed, g.spec.Seeds = cmp.Or(g.spec.Seed, spec.Seed), cmp.Or(g.spec.Seeds, spec.Seeds)
+	g.spec.Fuel = spec.Limits.Work
+	g.course = course
+	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
+	if g.source.Folder = course.Folder; course.Folder != "" {
+		g.inCourse = g.courseFolder()
+	}
+	return nil
+}
+
+// shown returns a result as the course shows it now, and the number of hidden tests.
+func (g *grading) shown(res *grader.Result) (*grader.Result, int) {
+	if g.course == nil {
+		return res, 0
+	}
+	return g.course.Apply(g.lab, res, time.Now())
+}
+
+// counts reports whether the report will show a failed test as a failure. A course can also drop or hide
+// it, or turn it into advice.
+func (g *grading) counts(failed *grader.TestResult) bool {
+	part := grader.PartResult{Name: failed.Part, Tests: []grader.TestResult{*failed}}
+	res, _ := g.shown(&grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}})
+	return res.Status == grader.Failed
+}
+
+// urgent returns the failures that count, or res if there are none. They share their Failure with res.
+func (g *grading) urgent(res *grader.Result) *grader.Result {
+	if g.course == nil {
+		return res
+	}
+	counted := res.Only(func(t *grader.TestResult) bool { return t.Status == grader.Failed && g.counts(t) })
+	if counted.Status != grader.Failed {
+		return res
+	}
+	return counted
+}
+
+// courseFolder returns the path of the folder that the course names, or "" if there is none. The commands
+// that a report suggests need it, because they have no course file.
+func (g *grading) courseFolder() string {
+	src := g.source
+	src.Lab = g.lab.Submission()
+	tree, err := submission.Prepare(src)
+	if err != nil {
+		return "" // the build reports it
+	}
+	for dir := tree.Edition.Dir; dir != path.Dir(dir); dir = path.Dir(dir) {
+		if strings.HasSuffix(strings.ToLower("/"+dir), strings.ToLower("/"+src.Folder)) {
+			return filepath.Join(src.Dir, filepath.FromSlash(dir))
+		}
+	}
+	return ""
+}

@@ -1,0 +1,251 @@
+package student
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/debug"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+func (c *Commands) DebugCommand() *cobra.Command {
+	var f struct {
+		selectFlags
+		editorFlags
+		print string
+	}
+	cmd := &cobra.Command{
+		Use:   "debug [PART...|FILE] [DIR] [flags]",
+		Short: c.Tr("Step through a failing run", "逐步查看失败的运行"),
+		Long: c.Tr(`Repeat a failing run and walk through it, forward and backward. At every step you see
+what the server handled, which of your variables changed, and what it sent.
+
+Select tests and seeds as you do for grade, or name a file from grade --save, grade hunt
+or --shrink. If several tests fail, debug takes the failure to fix first. The run is
+exactly the one that failed: looking at it changes nothing.
+
+With --editor, your servers run in your editor's debugger: VS Code, GoLand, Neovim or
+dlv in a terminal. The whole cluster waits at a breakpoint, and nothing times out. Your
+code then runs with all your permissions, so use this only for code you trust. It needs
+Delve and Go 1.26 or newer.`,
+			`重现一次失败的运行，可以前进也可以后退。每一步都显示服务器处理了什么、你的哪些变量变了、
+它发出了什么。
+
+选择测试和种子的方式与 grade 相同，也可以给出 grade --save、grade hunt 或 --shrink 写出的文件。
+如果有多项测试失败，debug 会选出最该先修复的失败。这就是失败的那次运行，查看不会改变它。
+
+加上 --editor，你的服务器就在编辑器的调试器中运行：VS Code、GoLand、Neovim，或终端里的 dlv。
+遇到断点时整个集群都会等待，不会有任何超时。这时代码以你的全部权限运行，所以只应该用于你信任的
+代码。它需要 Delve 和 Go 1.26 或更新版本。`),
+		Example: c.Tr(`  grade debug                                 take the first failure of the current folder
+  grade debug persistence/two_candidates mylab   take one test
+  grade debug --run agreement/rejoin --seed 7 --seeds 1   take one run
+  grade debug --editor election/initial       set breakpoints in your editor
+  grade debug hunt-1-42.star                  take what a hunt found
+  grade debug election/initial --print 'S1.currentTerm, S1.votedFor'
+  echo 'when S2.votedFor' | grade debug persistence/two_candidates`,
+			`  grade debug                                 当前文件夹的第一个失败
+  grade debug persistence/two_candidates mylab   某项测试
+  grade debug --run agreement/rejoin --seed 7 --seeds 1   某一次运行
+  grade debug --editor election/initial       在编辑器中设置断点
+  grade debug hunt-1-42.star                  搜索发现的失败
+  grade debug election/initial --print 'S1.currentTerm, S1.votedFor'
+  echo 'when S2.votedFor' | grade debug persistence/two_candidates`),
+		ValidArgsFunction: c.completeTests,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSaved) {
+				// Releases accept this, so it can't be an error.
+				c.Note("--seed is ignored, because the file has its own seed.\n", "文件里已经有种子，所以忽略 --seed。\n")
+				seed.Changed = false
+			}
+			file, args, err := takeSaved(cmd, args)
+			if err != nil {
+				return err
+			}
+			t := &debugTarget{f.grading(), f.course, file, args}
+			if f.on {
+				return c.debugInEditor(cmd.Context(), t, &f.editorFlags)
+			}
+			return c.debug(cmd.Context(), t, f.print)
+		},
+	}
+	fl := cmd.Flags()
+	c.selectFlags(cmd, &f.selectFlags)
+	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop", "输出运行结束时的变量 `VARS`，然后退出"))
+	c.editorFlags(cmd, &f.editorFlags)
+	fl.SortFlags = false
+	return cmd
+}
+
+// A debugTarget is the run that the command line of grade debug asks for.
+type debugTarget struct {
+	g            *grading
+	course, file string   // the course file and the saved run, or ""
+	args         []string // without file
+}
+
+func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) error {
+	run := c.StartQuietly()
+	defer run.Stop()
+	program, rec, err := c.recordRun(ctx, t, run)
+	run.Stop()
+	if err != nil {
+		return err
+	}
+	defer program.Close()
+
+	d := debug.New(rec, c.Lang, func(step, server int) (string, error) { return rec.Goroutines(ctx, step, server) })
+	if print != "" {
+		out, _ := d.Do("print " + print)
+		fmt.Fprint(c.Stdout, out)
+		return nil
+	}
+	c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
+		"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
+	if in, out := os.Stdin, os.Stdout; cli.IsTerminal(out) && term.IsTerminal(int(in.Fd())) {
+		return c.debugTerminal(d, in, out)
+	}
+	lines := bufio.NewScanner(os.Stdin)
+	for lines.Scan() {
+		fmt.Fprintf(c.Stdout, "%s%s\n", d.Prompt(), lines.Text())
+		out, quit := d.Do(lines.Text())
+		if quit {
+			break
+		}
+		fmt.Fprint(c.Stdout, out)
+	}
+	return lines.Err()
+}
+
+// recordRun records the run that the arguments name. Close the program afterwards.
+func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, *grader.Recording, error) {
+	program, r, err := c.findRun(ctx, t, run)
+	if err != nil {
+		return nil, nil, err
+	}
+	rec, err := program.Record(ctx, r, 0)
+	if err == nil {
+		rec.FindLines(ctx)
+	}
+	return program, rec, cli.NoVerdict(err)
+}
+
+// findRun returns the run that the arguments name, and its program. Close the program afterwards.
+func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, grader.Run, error) {
+	g := t.g
+	if t.file != "" {
+		r, err := c.readFailure(t.file)
+		if err != nil {
+			return nil, grader.Run{}, err
+		}
+		program, err := c.programFor(ctx, g, t.file, r, t.args, run)
+		if err != nil {
+			return nil, grader.Run{}, err
+		}
+		program, failed, err := r.On(program)
+		return program, failed, cli.NoVerdict(err)
+	}
+
+	// Unlike grade, debug also takes a pattern such as persistence/two_c as an argument.
+	args := t.args
+	if g.run == "" && len(args) > 0 && isPattern(args[0]) && !slices.ContainsFunc(args[1:], isPattern) {
+		g.run, args = args[0], args[1:]
+	}
+	if err := c.readSelection(g, t.course, args); err != nil {
+		return nil, grader.Run{}, err
+	}
+	g.spec.FailFast = true
+	program, res, err := g.grade(ctx, run)
+	if err != nil {
+		return nil, grader.Run{}, cli.NoVerdict(err)
+	}
+	if failedTests(res) > 1 { // the causes decide which failure comes first
+		if err := explain.Failures(ctx, program, res, explain.Options{Causes: true}); err != nil {
+			return nil, grader.Run{}, cli.NoVerdict(err)
+		}
+	}
+	if res, err = g.toInspect(res); err != nil {
+		return nil, grader.Run{}, err
+	}
+	test, shown := report.FixFirst(res), (*grader.RunResult)(nil)
+	if test == nil {
+		test, shown = firstRun(res, grader.Passed)
+		c.Print("No test fails. This is a run of %s that passed, with seed %d.\n",
+			"没有失败的测试。这是 %s 的一次通过的运行，种子 %d。\n", test.Part+"/"+test.Name, shown.Seed)
+	} else {
+		_, shown = firstRun(explain.Alone(test), grader.Failed)
+	}
+	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
+}
+
+func failedTests(res *grader.Result) (n int) {
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			if t.Status == grader.Failed {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// debugTerminal reads commands with history and completion.
+func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
+	old, err := term.MakeRaw(int(in.Fd()))
+	if err != nil {
+		return err
+	}
+	defer term.Restore(int(in.Fd()), old)
+	screen := term.NewTerminal(struct {
+		io.Reader
+		io.Writer
+	}{in, out}, "")
+	screen.AutoCompleteCallback = func(line string, pos int, key rune) (string, int, bool) {
+		if key != '\t' || pos != len(line) {
+			return "", 0, false
+		}
+		choices := d.Complete(line)
+		if len(choices) == 0 {
+			return line, pos, true
+		}
+		done := commonPrefix(choices)
+		return done, len(done), true
+	}
+	for {
+		screen.SetPrompt(d.Prompt())
+		line, err := screen.ReadLine()
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		text, quit := d.Do(line)
+		if quit {
+			return nil
+		}
+		fmt.Fprint(screen, text)
+	}
+}
+
+func commonPrefix(words []string) string {
+	p := words[0]
+	for _, w := range words {
+		n := 0
+		for n < len(p) && n < len(w) && p[n] == w[n] {
+			n++
+		}
+		p = p[:n]
+	}
+	return p
+}

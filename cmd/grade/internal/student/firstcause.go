@@ -1,0 +1,75 @@
+package student
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+const (
+	// With fewer runs left, a first cause would hardly be earlier than the report.
+	runsWorthWaitingFor = 8
+	// The search for a first cause takes time from the tests, so it gives up after some failures without a line.
+	firstCauseTries = 3
+)
+
+// withFirstCause returns options under which g.showCause gets a cause while the other tests go on. Which one it gets
+// depends on the workers, so it is never a part of the result. Call stop when the tests have ended.
+func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grader.Options) (_ grader.Options, stop func()) {
+	if g.showCause == nil || g.reference || g.hidesLines() {
+		return o, func() {}
+	}
+	failures, taken, show := make(chan *grader.TestResult, firstCauseTries), 0, o.Progress
+	o.Progress = func(at grader.Progress) {
+		show(at)
+		if taken < firstCauseTries && g.isWorthExplaining(at) {
+			taken++
+			failures <- at.Failed
+		}
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	var search sync.WaitGroup
+	search.Go(func() {
+		for t := range failures {
+			if ctx.Err() != nil {
+				return
+			}
+			if t = withLines(ctx, p, t); t != nil {
+				g.showCause(t)
+				return
+			}
+		}
+	})
+	return o, func() {
+		cancel()
+		close(failures)
+		search.Wait()
+	}
+}
+
+// isWorthExplaining reports whether a test has just failed in a way that is certain before the other tests end.
+// Only all of them together can tell that some code isn't written yet.
+func (g *grading) isWorthExplaining(at grader.Progress) bool {
+	if at.Failed == nil || at.Total-at.Done < runsWorthWaitingFor {
+		return false
+	}
+	return !at.Failed.Failure.Unfinished && g.counts(at.Failed)
+}
+
+// withLines returns a copy of a failed test whose cause has lines, or nil if it finds none.
+func withLines(ctx context.Context, p *grader.Program, failed *grader.TestResult) *grader.TestResult {
+	t, f := *failed, *failed.Failure
+	t.Failure, f.Hints, f.Evidence = &f, slices.Clone(f.Hints), slices.Clone(f.Evidence)
+	if f.Cause != nil {
+		f.Cause = new(*f.Cause)
+	}
+	err := explain.Failures(ctx, p, explain.Alone(&t), explain.Options{Causes: true})
+	if err != nil || f.Cause == nil || len(f.Cause.Lines) == 0 {
+		return nil
+	}
+	return &t
+}

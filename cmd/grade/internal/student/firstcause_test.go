@@ -1,0 +1,55 @@
+package student
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
+)
+
+// The progress reports a failure and nothing after it, so the cause must come without the other tests.
+func TestFirstCauseComesWhileTestsRun(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	source := submission.Source{Dir: "../../../../grader/testdata/example-bug"}
+	p, err := grader.Build(t.Context(), lab, source, build.Options{ModuleDir: cli.ModuleDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	match, err := pattern(lab, "persistence/two_candidates")
+	if err != nil {
+		t.Fatal(err)
+	}
+	res, err := grader.Grade(t.Context(), p, grader.Spec{Match: match}, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, shown := string(res.JSON()), make(chan *grader.TestResult)
+	g := &grading{lab: lab, showCause: func(t *grader.TestResult) { shown <- t }}
+	o, stop := g.withFirstCause(t.Context(), p, grader.Options{Progress: func(grader.Progress) {}})
+	defer stop()
+	o.Progress(grader.Progress{Done: 1, Total: 100, Failed: report.FixFirst(res)})
+
+	var status, stdout strings.Builder
+	report.New(&stdout, report.Options{}).Start(&status, false).FirstCause(<-shown)
+	for _, want := range []string{"persistence/two_candidates fails", "doesn't save its vote", "rf.votedFor = args.CandidateID"} {
+		if !strings.Contains(status.String(), want) {
+			t.Errorf("expected %q in:\n%s", want, status.String())
+		}
+	}
+	if d := cmp.Diff(before, string(res.JSON())); d != "" || stdout.Len() > 0 {
+		t.Errorf("the first cause has changed the result or the report:\n%s%s", d, stdout.String())
+	}
+}

@@ -1,0 +1,132 @@
+package student
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+// GradesFolder makes a command grade a submission: the folder dir or, without it, the one in the
+// arguments.
+func (c *Commands) GradesFolder(cmd *cobra.Command, dir ...string) {
+	var (
+		selected selectFlags
+		f        gradeFlags
+		formats  []string
+	)
+	cmd.Args, cmd.ValidArgsFunction = cobra.ArbitraryArgs, c.completeParts
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		g := selected.grading()
+		if err := c.readSelection(g, selected.course, append(dir, args...)); err != nil {
+			return err
+		}
+		f.runFlags = selected.runFlags
+		g.courseHints(cmd, &f.show)
+		if g.course == nil && formats == nil {
+			if done, err := c.gradeSteps(cmd.Context(), g, &f, stepHints(cmd, &f)); done {
+				return err
+			}
+		}
+		return c.grade(cmd.Context(), g, &f, formats, g.course)
+	}
+	c.selectFlags(cmd, &selected)
+	c.reportFlags(cmd, &f)
+	c.allFlag(cmd, &f)
+	c.formatFlag(cmd, &formats)
+	cmd.Flags().SortFlags = false
+}
+
+// grade runs the tests and reports the result. course is nil without a course file.
+func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats []string, course *batch.Course) error {
+	outs, err := c.outputs(formats)
+	if err != nil {
+		return err
+	}
+	f.show.Replay, f.show.WithFlags = g.replay, g.withFlags
+	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
+	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
+	run := c.Start(f.show)
+	defer run.Stop()
+	if !c.JSON {
+		run.Log()
+		g.showCause = run.FirstCause
+	}
+	program, res, err := g.grade(ctx, run)
+	if err != nil {
+		run.Stop()
+		cause := report.CauseOf(err)
+		if cause == report.Interrupt && !c.JSON {
+			run.Interrupted()
+			return cli.ExitWith(cli.ExitInterrupted)
+		}
+		if cause != report.Interrupt && cause != report.Usage {
+			if err := c.write(outs, g, f.show, nil, err); err != nil {
+				return err
+			}
+		}
+		return cli.NoVerdict(err)
+	}
+	defer program.Close()
+	if err := g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run); err != nil {
+		return cli.NoVerdict(err)
+	}
+
+	res, hidden, err := c.showResult(ctx, g, program, res, f.show, run)
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	if hidden > 0 {
+		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
+			"截止时间之后才显示的测试：%d 项\n", hidden))
+	}
+	if err := c.write(outs, g, f.show, res, nil); err != nil {
+		return err
+	}
+	if err := c.keepFailures(ctx, program, res, f); err != nil {
+		return err
+	}
+	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
+		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that is missing from its part's uses.\n",
+			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
+		return cli.ExitWith(cli.ExitFailed)
+	}
+	return verdict(res)
+}
+
+// mayStopEarly reports whether the flags ask only for what to fix next, and not for the outcome of every test.
+func (c *Commands) mayStopEarly(f *gradeFlags) bool {
+	return !f.all && !c.JSON && f.seeds == 0 && f.save == ""
+}
+
+// keepFailures writes the result as JSON, and the failures to files, as the flags say.
+func (c *Commands) keepFailures(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
+	if f.save != "" {
+		if err := c.saveFailures(program, failuresToKeep(res), f); err != nil {
+			return err
+		}
+	}
+	if c.JSON {
+		c.Stdout.Write(res.JSON())
+	}
+	if f.html != "" {
+		return c.writeFailure(ctx, program, res, f.show, f.html)
+	}
+	return nil
+}
+
+func verdict(res *grader.Result) error {
+	switch res.Status {
+	case grader.Passed:
+		return nil
+	case grader.Failed:
+		return cli.ExitWith(cli.ExitFailed)
+	}
+	return cli.ExitWith(cli.ExitInternal)
+}

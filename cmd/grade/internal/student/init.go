@@ -1,0 +1,118 @@
+package student
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/labs"
+)
+
+func (c *Commands) InitCommand() *cobra.Command {
+	service, step := "", 0
+	cmd := &cobra.Command{
+		Use:   "init [DIR]",
+		Short: c.Tr("Create a skeleton to start from", "生成实验的代码骨架"),
+		Long: c.Tr(`Write the lab's skeleton to DIR, or to the current folder. The code compiles,
+and gopls and go vet accept it without a network.
+
+The folder must be empty, except for files whose names start with a dot.`,
+			`把实验的代码骨架写入 DIR（省略时写入当前文件夹）。骨架可以直接编译，gopls 和
+go vet 不联网也不会报错。
+
+文件夹必须为空，但可以有以点开头的文件。`),
+		Args: c.Args(0, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			dir := append(args, ".")[0]
+			if service != "" {
+				return c.initCI(dir, service)
+			}
+			if cmd.Flags().Changed("step") {
+				return c.initStep(dir, step)
+			}
+			return c.init(dir)
+		},
+	}
+	cmd.Flags().StringVar(&service, "ci", "", c.Tr("only write the file that grades every push on `SERVICE`: github or gitlab",
+		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
+	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`", "从第 `N` 步开始，分步实现 Raft"))
+	cmd.MarkFlagsMutuallyExclusive("ci", "step")
+	c.Choice(cmd, "ci", "github", "gitlab")
+	return cmd
+}
+
+// init writes the lab's skeleton into dir. It never overwrites anything: the folder must be
+// empty, except for the hidden files of Git or an editor.
+func (c *Commands) init(dir string) error {
+	if err := c.mustBeEmpty(dir); err != nil {
+		return err
+	}
+	lab, err := c.OpenLab(c.Lab)
+	if err != nil {
+		return err
+	}
+	skeleton, err := labs.Skeleton(lab.Starter())
+	if err != nil {
+		return errNoSkeleton(err)
+	}
+	if !hasSkeleton(lab, skeleton) {
+		return i18n.Errorf("the lab %s has no skeleton. Run grade in a folder that has its package %s, such as a checkout of the course",
+			"实验 %s 没有代码骨架。请在含有 package %s 的文件夹里运行 grade，例如课程的代码仓库", lab.Name, lab.Packages[0])
+	}
+	if err := os.CopyFS(dir, skeleton); err != nil {
+		return errNoSkeleton(err)
+	}
+	if c.JSON {
+		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
+	}
+	cd := ""
+	if dir != "." {
+		cd = "    cd " + cli.Quote(dir) + "\n"
+	}
+	first := filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
+	if len(lab.Packages) == 1 {
+		c.Print("Your server goes into %s. Start with the election:\n\n%s    grade election\n",
+			"请在 %s 里编写你的服务器。先从选举开始：\n\n%s    grade election\n", first, cd)
+		return nil
+	}
+	var below []string // the folders of the labs that this one builds on
+	for _, p := range slices.Backward(lab.Packages[1:]) {
+		if slices.Contains(labs.Names, p) {
+			below = append(below, p+"/")
+		}
+	}
+	part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
+	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    grade --lab %s %s\n",
+		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n", first, strings.Join(below, ", "), cd, cli.Quote(c.Lab), part.Name)
+	return nil
+}
+
+// hasSkeleton reports whether a skeleton is the lab's own, or at least has the package that students write.
+func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
+	_, ownErr := fs.Stat(lab.Files(), "skeleton.txtar")
+	_, packageErr := fs.Stat(skeleton, lab.Packages[0])
+	return ownErr == nil || packageErr == nil
+}
+
+// mustBeEmpty returns an error for a folder with other files than hidden ones.
+func (c *Commands) mustBeEmpty(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !os.IsNotExist(err) {
+		return errNoSkeleton(err)
+	}
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") {
+			return i18n.Errorf("%s is not empty: it contains %s. Name a new folder, such as: grade init mylab",
+				"%s 不是空文件夹，里面有 %s。请换一个新文件夹，例如：grade init mylab", dir, e.Name())
+		}
+	}
+	return nil
+}

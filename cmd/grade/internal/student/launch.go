@@ -1,0 +1,119 @@
+package student
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+
+	"github.com/tailscale/hujson"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// launchName is the name of our entry in VS Code's launch.json.
+const launchName = "grade debug"
+
+var launchPort = regexp.MustCompile(`"port"\s*:\s*(\d+)`)
+
+// writeLaunch adds our entry to .vscode/launch.json, or updates it, and returns the folder to open in VS
+// Code: the repository that contains dir, or dir itself.
+func writeLaunch(dir string, port int) (folder string, err error) {
+	if folder, err = filepath.Abs(dir); err != nil {
+		return "", err
+	}
+	folder, _ = repositoryOf(folder)
+	file := filepath.Join(folder, ".vscode", "launch.json")
+	old, err := os.ReadFile(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	updated, err := withLaunchEntry(old, port)
+	if err != nil {
+		return "", i18n.Errorf("can't update %s: %v", "无法更新 %s：%v", file, err)
+	}
+	if bytes.Equal(old, updated) {
+		return folder, nil
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+		return "", err
+	}
+	return folder, os.WriteFile(file, updated, 0o666)
+}
+
+// withLaunchEntry returns the text of launch.json with our entry. It changes nothing else, and keeps
+// comments.
+func withLaunchEntry(text []byte, port int) ([]byte, error) {
+	entry := fmt.Sprintf(`{
+      "name": %q,
+      "type": "go",
+      "request": "attach",
+      "mode": "remote",
+      "debugAdapter": "dlv-dap",
+      "host": "127.0.0.1",
+      "port": %d,
+      "hideSystemGoroutines": true,
+      "showPprofLabels": ["server"]
+    }`, launchName, port)
+	if len(bytes.Trim(text, "\ufeff \t\r\n")) == 0 {
+		return fmt.Appendf(nil, "{\n  \"version\": \"0.2.0\",\n  \"configurations\": [\n    %s\n  ]\n}\n", entry), nil
+	}
+	replace := func(from, to int, by string) []byte {
+		return append(append(bytes.Clone(text[:from]), by...), text[to:]...)
+	}
+
+	plain, err := plainJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(plain, &struct{ Configurations []any }{}); err != nil {
+		return nil, err
+	}
+	d := json.NewDecoder(bytes.NewReader(plain))
+	d.Token() // {
+	for d.More() {
+		key, err := d.Token()
+		if err != nil {
+			return nil, err
+		}
+		if key != "configurations" {
+			if err := d.Decode(new(any)); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		d.Token() // [
+		begin := int(d.InputOffset())
+		if !d.More() {
+			return replace(begin, begin, "\n    "+entry+"\n  "), nil
+		}
+		for d.More() {
+			var raw json.RawMessage
+			if err := d.Decode(&raw); err != nil {
+				return nil, err
+			}
+			var has struct{ Name string }
+			if end := int(d.InputOffset()); json.Unmarshal(raw, &has) == nil && has.Name == launchName {
+				from := end - len(raw)
+				if at := launchPort.FindSubmatchIndex(raw); at != nil { // the user may have added settings
+					return replace(from+at[2], from+at[3], strconv.Itoa(port)), nil
+				}
+				return replace(from, end, entry), nil
+			}
+		}
+		return replace(begin, begin, "\n    "+entry+","), nil
+	}
+	return nil, errors.New("it has no configurations")
+}
+
+// plainJSON replaces what VS Code allows by spaces: a byte order mark, comments, and commas before a
+// closing bracket. All offsets stay the same.
+func plainJSON(text []byte) ([]byte, error) {
+	// A comment in the last line needs a line break.
+	return hujson.Standardize(append(bytes.Replace(text, []byte("\ufeff"), []byte("   "), 1), '\n'))
+}

@@ -1,0 +1,96 @@
+package student
+
+import (
+	"bytes"
+	"context"
+	"os"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// writeFailure writes the page of the first failing run, if there is one.
+func (c *Commands) writeFailure(ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string) error {
+	t, run := firstRun(failuresToKeep(res), grader.Failed)
+	if t == nil {
+		c.Note("grade: no test failed, so %s was not written\n",
+			"grade：没有测试失败，所以没有写 %s\n", file)
+		return nil
+	}
+	p, err := c.recordedPage(ctx, program, t, run, show)
+	if err != nil {
+		return err
+	}
+	return c.writePage(p, file)
+}
+
+// failuresToKeep returns res if it has a failing run, and otherwise the further tests that are only advice.
+func failuresToKeep(res *grader.Result) *grader.Result {
+	if t, _ := firstRun(res, grader.Failed); t != nil {
+		return res
+	}
+	return &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
+}
+
+// firstRun returns the first run with a status, and its test; nil if there is none.
+func firstRun(res *grader.Result, status grader.Status) (*grader.TestResult, *grader.RunResult) {
+	for _, p := range res.Parts {
+		for i := range p.Tests {
+			t := &p.Tests[i]
+			for k := range t.Runs {
+				if t.Runs[k].Status == status {
+					return t, &t.Runs[k]
+				}
+			}
+		}
+	}
+	return nil, nil
+}
+
+// recordedPage repeats a run to record it, and returns its page.
+func (c *Commands) recordedPage(ctx context.Context, program *grader.Program, t *grader.TestResult, run *grader.RunResult, show report.Options) (*report.ReplayPage, error) {
+	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: run.Seed}, 0)
+	if err != nil {
+		return nil, cli.NoVerdict(err)
+	}
+	return c.pageOf(program.Lab(), t, rec, show)
+}
+
+// pageOf returns the page of a test's recorded run, which is its first failing one or,
+// if all passed, its first.
+func (c *Commands) pageOf(lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options) (*report.ReplayPage, error) {
+	b, err := rec.Outcome.Trace.Encode()
+	if err != nil {
+		return nil, errNoPage(err)
+	}
+	variables, err := rec.Variables()
+	if err != nil {
+		return nil, err
+	}
+	p := &report.ReplayPage{
+		Lang: c.Lang, Lab: lab, Test: t, Run: &t.Runs[0], Trace: b, Variables: variables, Hints: show.Hints,
+	}
+	if t.Failure != nil {
+		p.Again = show.Replay(t)
+		for i := range t.Runs {
+			if t.Runs[i].Seed == t.Failure.Seed {
+				p.Run = &t.Runs[i]
+			}
+		}
+	}
+	return p, nil
+}
+
+// writePage writes the page.
+func (c *Commands) writePage(p *report.ReplayPage, file string) error {
+	var b bytes.Buffer
+	err := report.WriteReplayPage(&b, p)
+	if err == nil {
+		err = os.WriteFile(file, b.Bytes(), 0o666)
+	}
+	if err != nil {
+		return errNoPage(err)
+	}
+	return nil
+}

@@ -1,0 +1,123 @@
+package student
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/race"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func (c *Commands) RaceCommand() *cobra.Command {
+	var f struct {
+		runFlags
+		serverFlags
+		full bool
+	}
+	cmd := &cobra.Command{
+		Use:   "race [PART...] [DIR] [flags]",
+		Short: c.Tr("Find data races", "查找数据竞争"),
+		Long: c.Tr(`Run each test once with the race detector. For each variable with a data race, you see two
+lines that use it without synchronization, and what to change. grade itself checks only a
+few of the tests for races.
+
+The exit code is 1 if there is a data race, whether or not the tests pass.`,
+			`用竞争检测器把每项测试运行一次。对于每个有数据竞争的变量，race 会指出哪两行代码没有同步就使用
+了它，以及该怎么改。grade 本身只用少数几项测试检查数据竞争。
+
+只要有数据竞争，退出码就是 1，与测试是否通过无关。`),
+		Example: c.Tr(`  grade race                                   run the whole lab
+  grade race election                          run one part
+  grade race --run agreement/backup --seeds 5  run one test with five seeds`,
+			`  grade race                                   运行整个实验
+  grade race election                          运行一个部分
+  grade race --run agreement/backup --seeds 5  用五个种子运行一项测试`),
+		ValidArgsFunction: c.completeParts,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return c.race(cmd.Context(), &grading{runFlags: f.runFlags, serverFlags: f.serverFlags}, args, f.full)
+		},
+	}
+	fl := cmd.Flags()
+	c.runFlag(cmd, &f.run)
+	c.seedFlag(cmd, &f.seed)
+	c.raftFlag(cmd, &f.raft)
+	c.Number(cmd, &f.seeds, "seeds", 1, 1, maxSeeds, c.Tr("run each test with `N` seeds (default 1)",
+		"每项测试用 `N` 个种子运行（默认 1）"))
+	c.workersFlag(cmd, &f.workers)
+	fl.BoolVar(&f.full, "report", false, c.Tr("also show each pair of lines, with both stacks", "同时显示每一对代码行及其调用栈"))
+	fl.Bool("trust-native", false, "") // earlier releases ran the code without the sandbox
+	fl.MarkHidden("trust-native")
+	fl.SortFlags = false
+	return cmd
+}
+
+func (c *Commands) race(ctx context.Context, g *grading, args []string, full bool) error {
+	if err := c.readArgs(g, args); err != nil {
+		return err
+	}
+	run := c.StartQuietly()
+	defer run.Stop()
+	res, err := race.Run(ctx, g.lab, g.source, g.spec, g.options(run))
+	run.Stop()
+	switch {
+	case errors.Is(err, context.Canceled):
+		return cli.ExitWith(cli.ExitInterrupted)
+	case err != nil:
+		return cli.NoVerdict(err)
+	case c.JSON:
+		if err := cli.WriteJSON(c.Stdout, res); err != nil {
+			return err
+		}
+	default:
+		c.raceReport(res, g, full)
+	}
+	if len(res.Races) > 0 {
+		return cli.ExitWith(cli.ExitFailed)
+	}
+	return nil
+}
+
+func (c *Commands) raceReport(res *race.Result, g *grading, full bool) {
+	switch {
+	case len(res.Races) > 0:
+		c.Print("Data races: %d\n", "数据竞争：%d 处\n", len(res.Variables))
+	case len(res.Cut) > 0:
+		c.Print("The check stopped early in %d of %d runs, and found no data races in the part that it checked.\n",
+			"检查在 %d 次运行（共 %d 次）中提前停止，已检查的部分没有数据竞争。\n", len(res.Cut), res.Runs)
+	default:
+		c.Print("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.\n",
+			"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。\n", res.Runs, res.Tests)
+	}
+	c.Report(c.Stdout, report.Options{Verbose: true, WithFlags: g.withFlags}).Races(res.Variables)
+	if full {
+		for _, r := range res.Races {
+			fmt.Fprintln(c.Stdout)
+			for line := range strings.SplitSeq(r.Report, "\n") {
+				fmt.Fprintln(c.Stdout, cli.Printable(line))
+			}
+		}
+	}
+	if len(res.Cut) > 0 {
+		c.Print("\nThe check stopped early in these tests, because they took too much work: %s.\n",
+			"\n这些测试的计算量太大，因此检查提前停止了：%s。\n", testsOf(res.Cut))
+	}
+	if len(res.Failed) > 0 {
+		c.Print("\nThese tests failed, too: %s. Run grade to see why.\n",
+			"\n这些测试也没有通过：%s。原因请运行 grade 查看。\n", testsOf(res.Failed))
+	}
+}
+
+func testsOf(runs []grader.Run) string {
+	var tests []string
+	for _, run := range runs {
+		tests = append(tests, run.Part+"/"+run.Test)
+	}
+	return strings.Join(slices.Compact(tests), ", ")
+}

@@ -1,0 +1,324 @@
+package student
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+// replayFlags are the flags of grade replay.
+type replayFlags struct {
+	selectFlags
+	show   report.Options
+	shrink string
+}
+
+func (c *Commands) ReplayCommand() *cobra.Command {
+	var f replayFlags
+	cmd := &cobra.Command{
+		Use:   "replay FILE|TEST [DIR] [flags]",
+		Short: c.Tr("Repeat a saved failure", "重现保存的失败"),
+		Long: c.Tr(`Repeat one run exactly: a .star file from grade hunt, or a .zip file from grade --save.
+The .zip file contains the compiled server.
+
+Name DIR to run the code there instead and see whether the bug is fixed. Without DIR, a
+.zip file runs the server it contains, and a .star file runs the current folder. The
+exit code is 1 if the run fails, and 0 if it passes.
+
+Instead of a file, you can select one test and its seeds as you do for grade. Then replay
+takes the test's first failing run.`,
+			`原样重现一次运行：grade hunt 写出的 .star 文件，或 grade --save 写出的 .zip 文件。.zip 文件
+里有编译好的服务器。
+
+给出 DIR 时改用那里的代码，可以检查错误是否已经修复。省略 DIR 时，.zip 文件运行它自带的
+服务器，.star 文件运行当前文件夹。运行失败时退出码为 1，通过时为 0。
+
+也可以不给文件，而像 grade 那样选择一项测试和它的种子。这时 replay 取这项测试第一次失败的运行。`),
+		Example: c.Tr(`  grade replay hunt-1-42.star             repeat it on the current folder
+  grade replay agreement-rejoin-1.zip     repeat it with the saved server
+  grade replay agreement-rejoin-1.zip .   check whether the current code is fixed
+  grade replay agreement-rejoin-1.zip --shrink rejoin.star
+                                          write it as a short script
+  grade replay agreement/rejoin --seed 7 --seeds 1 --shrink rejoin.star
+                                          do the same without a saved file`,
+			`  grade replay hunt-1-42.star             在当前文件夹上重现
+  grade replay agreement-rejoin-1.zip     用保存的服务器重现
+  grade replay agreement-rejoin-1.zip .   检查现在的代码是否已经修复
+  grade replay agreement-rejoin-1.zip --shrink rejoin.star
+                                          写成简短的脚本
+  grade replay agreement/rejoin --seed 7 --seeds 1 --shrink rejoin.star
+                                          同上，但不需要保存的文件`),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			file, args, err := takeSaved(cmd, args)
+			if err != nil {
+				return err
+			}
+			if file != "" {
+				return c.replayFile(cmd.Context(), &f, file, args)
+			}
+			return c.replayTest(cmd, &f, args)
+		},
+	}
+	fl := cmd.Flags()
+	c.selectFlags(cmd, &f.selectFlags)
+	fl.StringVar(&f.shrink, "shrink", "", c.Tr("shrink the failure and write it to `FILE` as a script",
+		"把失败缩减成脚本，写入 `FILE`"))
+	c.verboseFlag(cmd, &f.show)
+	c.hintsFlag(cmd, &f.show)
+	fl.SortFlags = false
+	return cmd
+}
+
+// maxReplay limits the size of a saved failure or scenario file, in bytes.
+const maxReplay = 64 << 20
+
+// readFailure reads a file that grade hunt, --shrink or --save wrote.
+func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
+	b, err := c.ReadLimited(file, maxReplay, i18n.New("%s: expected a file from grade hunt or grade --save: %v",
+		"%s：应为 grade hunt 或 grade --save 写出的文件：%v").In(c.Lang))
+	if err != nil {
+		return nil, err
+	}
+	switch strings.ToLower(filepath.Ext(file)) {
+	case ".star":
+		r, err := grader.ReadScenario(filepath.Base(file), b)
+		if err != nil {
+			return nil, cli.NoVerdict(err)
+		}
+		if lab, err := r.Lab(); err == nil {
+			c.Hint(lab.Renamed()...)
+		}
+		return r, nil
+	case ".zip":
+		r, err := grader.ReadReproducer(b)
+		if err != nil {
+			return nil, i18n.Errorf("%s: %v", "%s：%v", file, err)
+		}
+		return r, nil
+	}
+	return nil, cli.ErrNotSaved(file)
+}
+
+// programFor returns the program to repeat the failure r of a file on: the folder in dirs or, without one,
+// the saved server or the current folder. g has the flags.
+func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress) (*grader.Program, error) {
+	if r.Kind != "" && len(dirs) == 0 {
+		program, err := r.Program(ctx, cli.ModuleDir())
+		return program, cli.NoVerdict(err)
+	}
+	lab, err := r.Lab()
+	if err != nil {
+		return nil, cli.NoVerdict(err)
+	}
+	c.Lab = lab.Service.Lab
+	if g.lab, err = c.OpenLab(c.Lab); err != nil {
+		return nil, err
+	}
+	g.raft = cmp.Or(g.raft, string(r.Raft))
+	for _, arg := range dirs {
+		switch {
+		case isDir(arg):
+		case testNamed(g.lab, arg) != nil: // releases accept this, so it can't be an error
+			c.Note("%s is ignored, because the file has its own test.\n", "文件里已经有测试，所以忽略 %s。\n", arg)
+		case partNamed(g.lab, arg) != nil:
+			return nil, errSelectsSaved(arg, file)
+		}
+	}
+	if err := c.readArgs(g, dirs); err != nil {
+		return nil, err
+	}
+	program, err := g.build(ctx, run)
+	return program, cli.NoVerdict(err)
+}
+
+// replaysFile returns what a report shows as the command that repeats a file's failure.
+func (g *grading) replaysFile(file string, dirs []string) func(*grader.TestResult) string {
+	command := "grade replay " + cli.Quote(file)
+	if len(dirs) > 0 {
+		command += " " + cli.Quote(dirs[0])
+	}
+	if g.edition != "" {
+		command += " --edition " + g.edition
+	}
+	command += grader.Raft(g.raft).Flag()
+	return func(*grader.TestResult) string { return command }
+}
+
+func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, dirs []string) error {
+	r, err := c.readFailure(file)
+	if err != nil {
+		return err
+	}
+	run := c.StartQuietly()
+	defer run.Stop()
+	g := f.grading()
+	program, err := c.programFor(ctx, g, file, r, dirs, run)
+	if err != nil {
+		return err
+	}
+	defer program.Close()
+	tr, _, err := grader.Replay(ctx, program, r)
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	f.show.Replay = g.replaysFile(file, dirs)
+	return c.reportReplay(ctx, f, &replayed{file, program, tr, r, r.Kind != "" && len(dirs) == 0}, run)
+}
+
+// replayTest repeats the first failing run of the test that the flags and the arguments select.
+func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string) error {
+	if len(args) > 0 {
+		if info, err := os.Stat(args[0]); err == nil && !info.IsDir() {
+			return cli.ErrNotSaved(args[0])
+		}
+	}
+	ctx, g := cmd.Context(), f.grading()
+	if err := c.readSelection(g, f.course, args); err != nil {
+		return err
+	}
+	if g.spec.Match == nil && len(g.spec.Parts) == 0 {
+		return i18n.Errorf("replay needs a file from grade hunt or grade --save, or one test. grade list shows the tests",
+			"replay 需要 grade hunt 或 grade --save 写出的文件，或者一项测试。grade list 会列出所有测试")
+	}
+	g.courseHints(cmd, &f.show)
+	g.spec.FailFast = true
+	run := c.StartQuietly()
+	defer run.Stop()
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	defer program.Close()
+	if err := c.mustBeOneTest(program, g.spec); err != nil {
+		return err
+	}
+	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
+	if err == nil {
+		err = g.explain(ctx, program, res, explain.Options{}, run)
+	}
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	if res, err = g.toInspect(res); err != nil {
+		return err
+	}
+	tr, _ := failedOrPassed(res)
+	p := &replayed{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
+	if tr.Failure != nil {
+		if p.failure, err = program.Reproducer(tr); err != nil {
+			return cli.NoVerdict(err)
+		}
+	}
+	f.show.Replay = g.replay
+	return c.reportReplay(ctx, f, p, run)
+}
+
+// mustBeOneTest returns an error if spec selects several tests. It needs the program, because the
+// edition decides which tests a name means.
+func (c *Commands) mustBeOneTest(program *grader.Program, spec grader.Spec) error {
+	spec.Seeds = 1
+	runs, err := program.Runs(spec)
+	if err != nil || len(runs) <= 1 {
+		return cli.NoVerdict(err)
+	}
+	var names []string
+	for _, r := range runs {
+		names = append(names, r.Part+"/"+r.Test)
+	}
+	return i18n.Errorf("replay repeats one test, but %d are selected: %s. Name one of them",
+		"replay 只重现一项测试，却选中了 %d 项：%s。请指定其中一项", len(names), report.TestNames(names, c.Lang))
+}
+
+// replayed is the outcome of grade replay.
+type replayed struct {
+	name        string // of the file or the test
+	program     *grader.Program
+	test        *grader.TestResult
+	failure     *grader.Reproducer // what was repeated; empty for a selected test that passes
+	savedServer bool               // program is the server in the file
+}
+
+// reportReplay shows a repeated run, and shrinks it if the flags say so.
+func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed, run *report.LiveProgress) (err error) {
+	tr, r := p.test, p.failure
+	o := grader.Options{Workers: f.workers, Progress: run.Progress}
+	err = explain.Failures(ctx, p.program, explain.Alone(tr), explain.Options{PointOfNoReturn: f.show.Verbose, Saved: r, Work: o})
+	var small *grader.Counterexample
+	if err == nil && f.shrink != "" && tr.Failure != nil {
+		small, err = grader.Shrink(ctx, p.program, r, o)
+	}
+	run.Stop()
+	if errors.Is(err, grader.ErrNoScript) {
+		return i18n.Errorf("%s can't become a short script, because the failure depends on a check of the test or the lab, or on a time limit",
+			"%s 不能变成简短的脚本，因为这个失败取决于测试或实验中的检查，或者时间限制", p.name)
+	}
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+
+	out := c.HumanOutput()
+	rep := c.Report(out, f.show)
+	if p.savedServer {
+		code, err := r.Code()
+		if err != nil {
+			return i18n.Errorf("%s: %v", "%s：%v", p.name, err)
+		}
+		rep = rep.WithCode(code)
+	}
+	if tr.Failure != nil {
+		rep.Failure(tr)
+		fmt.Fprintln(out)
+	} else {
+		rep.Test(tr)
+		if r.Property != "" {
+			fmt.Fprint(out, c.Tr("It passes now: %s no longer breaks.\n",
+				"现在通过了：%s 不再被破坏。\n", r.Property))
+		}
+	}
+	if small != nil {
+		if err := os.WriteFile(f.shrink, []byte(small.Script), 0o666); err != nil {
+			return errCannotWrite(f.shrink, err)
+		}
+		c.script(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。", small.ActionsBefore, small.Actions), f.shrink, small.Script)
+	}
+	if p.savedServer {
+		c.compare(out, r, tr.Runs[0].Hash)
+	}
+	if c.JSON {
+		if err := cli.WriteJSON(c.Stdout, tr); err != nil {
+			return err
+		}
+	}
+	if tr.Status == grader.Failed {
+		return cli.ExitWith(cli.ExitFailed)
+	}
+	return nil
+}
+
+// compare prints whether a run of the saved server is identical to the saved run.
+func (c *Commands) compare(out io.Writer, saved *grader.Reproducer, hash string) {
+	if hash == saved.Hash {
+		fmt.Fprint(out, c.Tr("This run is identical to the saved one (trace %.16s).\n",
+			"这次运行与保存的完全相同（轨迹 %.16s）。\n", hash))
+		return
+	}
+	fmt.Fprint(out, c.Tr("This run differs from the saved one: trace %.16s instead of %.16s.\n",
+		"这次运行与保存的不同：轨迹 %.16s，保存的是 %.16s。\n", hash, saved.Hash))
+	if v := grader.Version(); v != saved.Grader {
+		fmt.Fprint(out, c.Tr("It was saved by grade %s. This is grade %s, which may run the same code differently.\n",
+			"它由 grade %s 保存。现在是 grade %s，同样的代码可能有不同的运行结果。\n", saved.Grader, v))
+	}
+}

@@ -1,0 +1,103 @@
+package student
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// selectFlags say which runs to make, and on which code. grade, view, debug and replay share them, so
+// the command in a report works with each of them.
+type selectFlags struct {
+	runFlags
+	serverFlags
+	edition, course string
+}
+
+func (c *Commands) selectFlags(cmd *cobra.Command, f *selectFlags) {
+	c.runFlags(cmd, &f.runFlags)
+	c.editionFlag(cmd, &f.edition)
+	c.raftFlag(cmd, &f.raft)
+	cmd.Flags().StringVar(&f.course, "course", "", c.Tr("use the tests, points and limits of the course file `FILE`",
+		"使用课程文件 `FILE` 中的测试、分值和限制"))
+	c.workersFlag(cmd, &f.workers)
+}
+
+// grading returns a grading that has the flags, but not yet the course or the arguments.
+func (f *selectFlags) grading() *grading {
+	return &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
+}
+
+// readSelection completes g with the arguments and the course file, which may be "".
+func (c *Commands) readSelection(g *grading, courseFile string, args []string) error {
+	if courseFile == "" {
+		return c.readArgs(g, args)
+	}
+	course, err := c.applyCourse(g, courseFile)
+	if err != nil {
+		return err
+	}
+	if err := c.readArgs(g, args); err != nil {
+		return err
+	}
+	return c.follow(g, course)
+}
+
+// courseHints shows as many hints as the course allows, unless --hints is set.
+func (g *grading) courseHints(cmd *cobra.Command, show *report.Options) {
+	if g.course != nil && g.course.Feedback.Hints != nil && !cmd.Flags().Changed("hints") {
+		show.Hints = *g.course.Feedback.Hints
+	}
+}
+
+// takeSaved returns the saved run among the arguments, or "", and the other arguments. A saved run has its
+// own test and seed, so it is an error if a flag selects them too.
+func takeSaved(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
+	i := slices.IndexFunc(args, isSaved)
+	if i < 0 {
+		return "", args, nil
+	}
+	for _, name := range []string{"run", "seed", "seeds", "course"} {
+		if cmd.Flags().Changed(name) {
+			return "", nil, errSelectsSaved("--"+name, args[i])
+		}
+	}
+	return args[i], slices.Concat(args[:i], args[i+1:]), nil
+}
+
+func errSelectsSaved(selection, file string) error {
+	return i18n.Errorf("%s can't be combined with %s, which already says which run to show. Leave out one of them",
+		"%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行。请去掉其中一个", selection, file)
+}
+
+// toInspect returns the tests of a result that view, debug and replay choose from. They have at least one
+// run. Further tests count here even if they are only advice, because the report has commands for them.
+func (g *grading) toInspect(res *grader.Result) (*grader.Result, error) {
+	res, _ = g.shown(res)
+	further := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
+	for _, status := range []grader.Status{grader.Failed, grader.Passed} {
+		for _, tests := range []*grader.Result{res, further} {
+			if t, _ := firstRun(tests, status); t != nil {
+				return tests, nil
+			}
+		}
+	}
+	if g.course != nil {
+		return nil, i18n.Errorf("the course file hides or drops all selected tests. Select another test, or leave out --course",
+			"课程文件隐藏或去掉了所选的全部测试。请选择别的测试，或去掉 --course")
+	}
+	return nil, cli.NoVerdict(grader.ErrNoTests)
+}
+
+// failedOrPassed returns the first failing run of a result or else its first passing run, and the run's test.
+func failedOrPassed(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
+	if t, run := firstRun(res, grader.Failed); t != nil {
+		return t, run
+	}
+	return firstRun(res, grader.Passed)
+}

@@ -1,0 +1,128 @@
+package student
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// gradeSteps reports on a folder of steps with the check of its step, instead of the failures of all that
+// isn't written yet. The exit code is still the whole lab's.
+//
+// If it isn't done, the ordinary report follows: for flags that ask for the lab's result, for errors,
+// and for a finished Raft.
+func (c *Commands) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
+	wantsLab := c.JSON || f.html != "" || f.save != "" || f.show.Verbose || f.show.Budgets || f.show.State
+	if wantsLab || g.source.OnReference {
+		return false, nil
+	}
+	n, err := g.folderStep()
+	check := *g
+	if err != nil || n == 0 || check.chooseStep(n) != nil {
+		return false, nil
+	}
+	if files, _ := steps.Read(g.source.Dir); files.Lacks(n) {
+		return c.gradeUngrown(ctx, g, n)
+	}
+	run := c.StartQuietly()
+	program, res, err := check.gradeStep(ctx, n, run)
+	run.Stop()
+	if err != nil {
+		return false, nil
+	}
+	defer program.Close()
+
+	r := c.stepReport(g.source.Dir, n, res, c.Styled(c.Stdout, f.show), hints)
+	fmt.Fprintln(c.Stdout, r.head())
+	solved := n - 1
+	var exams []string // after a failed check, they would only repeat its failure
+	if res.Status == grader.Passed {
+		r.passed(c.Stdout)
+		solved, exams = n, steps.ExamsUpTo(n)
+	} else {
+		r.unsolved(c.Stdout)
+	}
+	if solved == len(steps.All()) { // the ordinary report has the races
+		fmt.Fprintln(c.Stdout)
+		return false, nil
+	}
+	if err := grader.FindRaces(ctx, program, res, check.options(run)); err != nil {
+		return true, cli.NoVerdict(err)
+	}
+	r.options.WithFlags = check.withFlags
+	r.races(c.Stdout, res)
+	fmt.Fprintln(c.Stdout)
+
+	run = c.StartQuietly()
+	failed, err := g.firstFailedPart(ctx, n, exams, run)
+	run.Stop()
+	if err != nil || failed == nil {
+		return false, nil
+	}
+	if part := failed.Parts[0].Name; slices.Contains(exams, part) {
+		c.Print("The exam %s fails.\n", "测验 %s 未通过。\n", part)
+		r.verdict = r.files.Blame(n, failed)
+		r.unsolved(c.Stdout)
+		fmt.Fprintln(c.Stdout)
+	} else if exams != nil {
+		c.Print("Exams passed: %s\n", "已通过的测验：%s\n", strings.Join(exams, ", "))
+	}
+	ahead := steps.ExamsUpTo(len(steps.All()))[len(steps.ExamsUpTo(solved)):]
+	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
+	c.Print("Go on with %s. To see all of the lab's tests, add --verbose to this command.\n",
+		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.inFolder("grade watch"))
+	return true, verdict(failed)
+}
+
+// gradeUngrown is gradeSteps for a folder whose number was raised by hand. Only grade watch writes to it.
+func (c *Commands) gradeUngrown(ctx context.Context, g *grading, n int) (done bool, _ error) {
+	run := c.StartQuietly()
+	failed, err := g.firstFailedPart(ctx, n, nil, run)
+	run.Stop()
+	if err != nil || failed == nil {
+		return false, nil
+	}
+	c.Print("This folder doesn't have the code for step %d yet. Run %s to add it and see the task.\n",
+		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, g.inFolder("grade watch"))
+	return true, verdict(failed)
+}
+
+// firstFailedPart runs the lab part by part, and returns the result of the first that doesn't pass, or nil.
+// That settles the exit code. If the part is one of the exams, its failure gets a cause.
+func (g *grading) firstFailedPart(ctx context.Context, n int, exams []string, run *report.LiveProgress) (*grader.Result, error) {
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+	spec := g.spec
+	spec.FailFast = true
+	for _, part := range g.lab.Parts {
+		spec.Parts = []string{part.Name}
+		res, err := grader.Grade(ctx, program, spec, g.stepOptions(run))
+		switch {
+		case err != nil:
+			return nil, err
+		case res.Status == grader.Passed:
+		case slices.Contains(exams, part.Name):
+			return res, findStepCause(ctx, program, res, n)
+		default:
+			return res, nil
+		}
+	}
+	return nil, nil
+}
+
+// inFolder adds the folder from the command line to a command.
+func (g *grading) inFolder(command string) string {
+	if g.dir == "" {
+		return command
+	}
+	return command + " " + cli.Quote(g.dir)
+}

@@ -1,0 +1,180 @@
+package student
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// A stepReport writes a step's task, its help, and the verdict on it.
+type stepReport struct {
+	c       *Commands
+	options report.Options
+	files   steps.Files
+	step    steps.Step    // the folder's
+	verdict steps.Verdict // zero unless a test has failed
+
+	hints int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
+	asked map[int]int // how many more pieces of help the learner has asked for, by step
+}
+
+// stepHints returns the value of --hints. Without the flag it is 0, because a step's first hint dictates its code.
+func stepHints(cmd *cobra.Command, f *gradeFlags) int {
+	if !cmd.Flags().Changed("hints") {
+		return 0
+	}
+	return f.show.Hints
+}
+
+// stepReport returns the report on step n. res may be nil.
+func (c *Commands) stepReport(dir string, n int, res *grader.Result, o report.Options, hints int) *stepReport {
+	files, _ := steps.Read(dir) // the grading reports a file that it can't read
+	r := &stepReport{c: c, options: o, files: files, step: steps.All()[n-1], hints: hints}
+	if res != nil {
+		r.verdict = files.Blame(n, res)
+	}
+	return r
+}
+
+// open returns the step to work on. That is an earlier one if it has the mistake.
+func (r *stepReport) open() steps.Step {
+	return steps.All()[cmp.Or(r.verdict.Step, r.step.Number)-1]
+}
+
+func (r *stepReport) head() string {
+	return r.c.Tr("Step %d of %d: %s", "第 %d/%d 步：%s", r.step.Number, len(steps.All()), r.step.In(r.c.Lang).Title)
+}
+
+// say writes paragraphs and lists, each after an empty line.
+func (r *stepReport) say(w io.Writer, text string) {
+	out := report.New(w, r.options)
+	for paragraph := range strings.SplitSeq(text, "\n\n") {
+		fmt.Fprintln(w)
+		for line := range strings.SplitSeq(paragraph, "\n") {
+			if item, ok := strings.CutPrefix(line, "- "); ok {
+				out.Text("  - ", item)
+			} else {
+				out.Text("", line)
+			}
+		}
+	}
+}
+
+func (r *stepReport) passed(w io.Writer) {
+	r.say(w, r.c.Tr("PASSED. %s", "通过。%s", r.step.In(r.c.Lang).Rule))
+}
+
+// races writes the data races of a result, which may be nil.
+func (r *stepReport) races(w io.Writer, res *grader.Result) {
+	if res == nil {
+		return
+	}
+	if res.Status == grader.Passed && !res.RacesUnchecked.IsZero() {
+		r.say(w, res.RacesUnchecked.In(r.c.Lang))
+	}
+	if found := res.Races(); len(found) > 0 {
+		r.say(w, r.c.Tr("Your code has a data race: two goroutines use the same variable, and nothing makes one wait for the other.",
+			"你的代码有数据竞争：两个 goroutine 使用同一个变量，却没有任何机制让一个等待另一个。"))
+		report.New(w, r.options).Races(found)
+	}
+}
+
+// unsolved writes the verdict, if there is one, and what the learner needs to go on.
+func (r *stepReport) unsolved(w io.Writer) {
+	c, step := r.c, r.open()
+	text, unwritten := step.In(c.Lang), r.files.Untouched(step)
+	if unwritten && step.Number < r.step.Number {
+		r.say(w, c.Tr("First write step %d: %s.", "请先完成第 %d 步：%s。", step.Number, text.Title))
+	} else if unwritten && r.verdict.Test != nil {
+		r.say(w, c.Tr("Step %d fails (%s), because it isn't written yet.", "第 %d 步还没有写，所以未通过（%s）。", step.Number, r.files.Place(step)))
+	}
+	if unwritten {
+		r.say(w, text.Problem)
+	} else if r.verdict.Test != nil {
+		r.failure(w)
+		r.say(w, c.Tr("The task of step %d:", "第 %d 步的任务：", step.Number))
+	}
+	r.say(w, text.Task)
+	if unwritten {
+		r.say(w, c.Tr("Write your code at %s, between STEP %d and END %[2]d, instead of what is there. "+
+			"Each step adds code, so reload the file if it is open.",
+			"请把代码写在 %s 处的 STEP %d 和 END %[2]d 之间，替换原有内容。每一步都会添加代码，文件已打开的话请重新加载。",
+			r.files.Place(step), step.Number))
+	}
+	r.help(w)
+}
+
+// failure writes which step has the mistake, and what happened.
+func (r *stepReport) failure(w io.Writer) {
+	c, v, step := r.c, r.verdict, r.open()
+	text := step.In(c.Lang)
+	switch other := steps.SameFunction(step); {
+	case v.Sure && other > 0:
+		r.say(w, c.Tr("The mistake is in step %d: %s (%s), or in step %d below it.", "错误在第 %d 步：%s（%s），或它下面的第 %d 步。",
+			step.Number, text.Title, r.files.Place(step), other))
+	case v.Sure:
+		r.say(w, c.Tr("The mistake is in step %d: %s (%s).", "错误在第 %d 步：%s（%s）。", step.Number, text.Title, r.files.Place(step)))
+	case v.Step > 0:
+		r.say(w, c.Tr("The mistake is probably in step %d: %s (%s).", "错误很可能在第 %d 步：%s（%s）。",
+			step.Number, text.Title, r.files.Place(step)))
+	default:
+		r.say(w, c.Tr("Your cluster fails, and we aren't sure why. The mistake may be in this step, in an earlier one, "+
+			"or in a change outside the steps.", "集群出错了，但我们不确定原因。错误可能在这一步、之前的某一步，或步骤之外的改动里。"))
+	}
+	f := v.Test.Failure
+	r.say(w, c.Tr("What happened: %s", "发生了什么：%s", cli.Printable(f.Message.In(c.Lang))))
+	if v.Cause != nil {
+		r.say(w, cli.Printable(v.Cause.What.In(c.Lang)))
+		for _, l := range v.Cause.Lines {
+			fmt.Fprintf(w, "  %s  %s\n", l.Place(), cli.Printable(l.Text))
+		}
+	} else if f.Code != "" {
+		fmt.Fprintf(w, "  %s\n", cli.Printable(f.Code))
+	}
+}
+
+// A helpPiece is a hint, the pseudocode or the solution.
+type helpPiece struct {
+	name, text string
+	code       bool
+}
+
+// helpPieces returns the open step's help that is shown, and the rest.
+func (r *stepReport) helpPieces() (shown, rest []helpPiece) {
+	c, step := r.c, r.open()
+	text := step.In(c.Lang)
+	var all []helpPiece
+	for _, hint := range text.Hints {
+		all = append(all, helpPiece{name: c.Tr("hint", "提示"), text: c.Tr("Hint: %s", "提示：%s", hint)})
+	}
+	all = slices.Concat(all, []helpPiece{
+		{name: c.Tr("pseudocode", "伪代码"), text: text.Pseudocode + "\n", code: true},
+		{name: c.Tr("solution", "答案"), text: step.Solution, code: true},
+	})
+	n := r.asked[step.Number]
+	if r.hints > 0 {
+		n += len(text.Hints) + min(r.hints, 3) - 1
+	}
+	n = min(n, len(all))
+	return all[:n], all[n:]
+}
+
+func (r *stepReport) help(w io.Writer) {
+	shown, _ := r.helpPieces()
+	for _, piece := range shown {
+		if piece.code {
+			fmt.Fprint(w, "\n", piece.text)
+		} else {
+			r.say(w, piece.text)
+		}
+	}
+}

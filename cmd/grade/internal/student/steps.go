@@ -1,0 +1,127 @@
+package student
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+// stepFile holds the number of the step that a folder is at. The page's zip has it too.
+const stepFile = "raft-step.txt"
+
+func writeStep(dir string, n int) error {
+	return os.WriteFile(filepath.Join(dir, stepFile), fmt.Appendln(nil, n), 0o666)
+}
+
+// readStep returns the folder's step, or 0 for an ordinary folder.
+func readStep(dir string) (int, error) {
+	file := filepath.Join(dir, stepFile)
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return 0, nil
+	}
+	// Editors add byte order marks, and some save UTF-16.
+	n, _ := strconv.Atoi(strings.Trim(strings.ReplaceAll(string(b), "\x00", ""), " \t\r\n\ufeff\ufffd"))
+	return n, checkStep(file, n)
+}
+
+func checkStep(where string, n int) error {
+	if last := len(steps.All()); n < 1 || n > last {
+		return i18n.Errorf("%s needs a number from 1 to %d", "%s 需要一个 1 到 %d 之间的数字", where, last)
+	}
+	return nil
+}
+
+// initStep writes a folder in which the steps before n are solved.
+func (c *Commands) initStep(dir string, n int) error {
+	checks, err := grader.OpenLab(steps.LabName)
+	if err != nil {
+		return err
+	}
+	if c.Lab != "" && !slices.Contains(checks.Extends, c.Lab) {
+		return i18n.Errorf("only the Raft lab has steps: leave out --lab", "只有 Raft 实验有步骤，请去掉 --lab")
+	}
+	if err := cmp.Or(checkStep("--step", n), c.mustBeEmpty(dir)); err != nil {
+		return err
+	}
+	if err := cmp.Or(steps.Folder(n-1, c.Lang).Write(dir), writeStep(dir, n)); err != nil {
+		return errNoSkeleton(err)
+	}
+	if c.JSON {
+		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
+	}
+	c.Print("This command shows step %d, and checks it after every save:\n\n    grade watch %s\n",
+		"这个命令会显示第 %d 步，并在每次保存后检查：\n\n    grade watch %s\n", n, cli.Quote(dir))
+	return nil
+}
+
+// folderStep returns the step that a folder is at. It is 0 for an ordinary folder, and if the command
+// line chooses tests.
+func (g *grading) folderStep() (int, error) {
+	checks, err := grader.OpenLab(steps.LabName)
+	if err != nil || len(g.spec.Parts) > 0 || g.spec.Match != nil || !slices.Contains(checks.Extends, g.lab.Name) {
+		return 0, err
+	}
+	return readStep(g.source.Dir)
+}
+
+// chooseStep makes g run the checks of the first n steps.
+func (g *grading) chooseStep(n int) (err error) {
+	g.labName, g.spec.Match = steps.LabName, only(steps.TestsUpTo(n))
+	g.lab, err = grader.OpenLab(steps.LabName)
+	return err
+}
+
+// stepOptions returns options whose progress names no failure, because only the verdict knows which
+// one matters.
+func (g *grading) stepOptions(run *report.LiveProgress) grader.Options {
+	o := g.options(run)
+	o.Progress = func(p grader.Progress) {
+		p.Failed = nil
+		run.Progress(p)
+	}
+	return o
+}
+
+// gradeStep is like grade for the checks of step n.
+func (g *grading) gradeStep(ctx context.Context, n int, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return nil, nil, err
+	}
+	res, err := grader.Grade(ctx, program, g.spec, g.stepOptions(run))
+	if err == nil {
+		err = findStepCause(ctx, program, res, n)
+	}
+	if err != nil {
+		program.Close()
+		return nil, nil, err
+	}
+	return program, res, nil
+}
+
+// findStepCause looks for a cause if the verdict depends on one.
+func findStepCause(ctx context.Context, program *grader.Program, res *grader.Result, n int) error {
+	if (steps.Files{}).Blame(n, res).Sure {
+		return nil
+	}
+	return explain.Failures(ctx, program, clusterFailure(res), explain.Options{Causes: true})
+}
+
+// clusterFailure returns a result with only the first failed test that runs a whole cluster.
+func clusterFailure(res *grader.Result) *grader.Result {
+	first := steps.ClusterFailure(res)
+	return res.Only(func(t *grader.TestResult) bool { return first != nil && t.Part == first.Part && t.Name == first.Name })
+}

@@ -1,0 +1,284 @@
+package student
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+// viewFlags are the flags of grade view.
+type viewFlags struct {
+	selectFlags
+	show report.Options
+	html string
+}
+
+func (c *Commands) ViewCommand() *cobra.Command {
+	var f viewFlags
+	cmd := &cobra.Command{
+		Use:   "view [PART...|FILE] [DIR] [flags]",
+		Short: c.Tr("Show a failing run in the browser", "在浏览器中查看失败的运行"),
+		Long: c.Tr(`Grade, then open the first failing run in the browser. You see the servers, every message
+with its fields, what each server saved and printed, the test's commands, and the moment
+the property broke. If nothing fails, you see the first run of the first test.
+
+Select tests and seeds as you do for grade.
+
+FILE is a saved run: a .zip file from grade --save, a .star file from grade hunt or
+--shrink, or a .trace file from the web page. A .zip or .star file runs again, on the code
+in DIR if you name one.
+
+The page is a single file that works offline, so you can keep it or send it to someone.`,
+			`评分，然后在浏览器中打开第一次失败的运行。你会看到各个服务器、每条消息的所有字段、每个服务器
+保存和输出的内容、测试的命令，以及性质被破坏的时刻。如果全部通过，就显示第一项测试的第一次
+运行。
+
+选择测试和种子的方式与 grade 相同。
+
+FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --shrink 写出的 .star 文件，
+或网页写出的 .trace 文件。.zip 和 .star 文件会再运行一次；给出 DIR 时，运行那里的代码。
+
+页面是一个文件，不联网也能打开，可以保存，也可以发给别人。`),
+		Example: c.Tr(`  grade view                                  show the first failure of the current folder
+  grade view election                         show the first failure of one part
+  grade view --run agreement/rejoin --seed 7  show one run
+  grade view hunt-1-42.star                   show what grade hunt found
+  grade view agreement-rejoin-1.zip           show a saved failure
+  grade view --html run.html                  write the page without opening it`,
+			`  grade view                                  当前文件夹的第一次失败
+  grade view election                         某个部分的第一次失败
+  grade view --run agreement/rejoin --seed 7  某一次运行
+  grade view hunt-1-42.star                   grade hunt 找到的失败
+  grade view agreement-rejoin-1.zip           保存的失败
+  grade view --html run.html                  只写出网页，不打开`),
+		ValidArgsFunction: c.completeParts,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			file, args, err := takeSaved(cmd, args)
+			if err != nil {
+				return err
+			}
+			if file != "" {
+				return c.viewSaved(cmd, &f, file, args)
+			}
+			return c.view(cmd, &f, args)
+		},
+	}
+	fl := cmd.Flags()
+	c.selectFlags(cmd, &f.selectFlags)
+	c.hintsFlag(cmd, &f.show)
+	fl.StringVar(&f.html, "html", "", c.Tr("write the page to `FILE` and do not open it", "把网页写入 `FILE`，不打开"))
+	fl.SortFlags = false
+	return cmd
+}
+
+// view shows the first failing run in the browser. Its exit code doesn't depend on the tests.
+func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
+	ctx, g := cmd.Context(), f.grading()
+	if err := c.readSelection(g, f.course, args); err != nil {
+		return err
+	}
+	g.courseHints(cmd, &f.show)
+	run := c.StartQuietly()
+	defer run.Stop()
+	program, res, err := g.grade(ctx, run)
+	if err == nil {
+		err = g.explain(ctx, program, res, explain.Options{}, run)
+	}
+	run.Stop()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	defer program.Close()
+	if res, err = g.toInspect(res); err != nil {
+		return err
+	}
+	t, shown := failedOrPassed(res)
+	f.show.Replay = g.replay
+	p, err := c.recordedPage(ctx, program, t, shown, f.show)
+	if err != nil {
+		return err
+	}
+	return c.show(p, f.html)
+}
+
+// isSaved reports whether an argument is a file that contains a run.
+func isSaved(word string) bool {
+	info, err := os.Stat(word)
+	return (err != nil || !info.IsDir()) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
+}
+
+// viewSaved shows the run in a file. It runs a saved failure or a scenario again, and shows a
+// trace as it is.
+func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs []string) error {
+	if strings.EqualFold(filepath.Ext(file), ".trace") {
+		return c.viewTrace(f, file, dirs)
+	}
+	if len(dirs) > 1 {
+		return errOneFolder("view FILE", len(dirs))
+	}
+	r, err := c.readFailure(file)
+	if err != nil {
+		return err
+	}
+	run := c.StartQuietly()
+	defer run.Stop()
+	g := f.grading()
+	program, err := c.programFor(cmd.Context(), g, file, r, dirs, run)
+	if err != nil {
+		return err
+	}
+	defer program.Close()
+	rec, err := grader.RecordReplay(cmd.Context(), program, r)
+	if err == nil {
+		rec.FindLines(cmd.Context())
+	}
+	run.Stop()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	lab, err := r.Lab()
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	f.show.Replay = g.replaysFile(file, dirs)
+	p, err := c.pageOf(lab, rec.Test, rec, f.show)
+	if err != nil {
+		return err
+	}
+	if err := c.show(p, f.html); err != nil {
+		return err
+	}
+	if r.Kind != "" && len(dirs) == 0 {
+		c.compare(c.HumanOutput(), r, p.Run.Hash)
+	}
+	return nil
+}
+
+// viewTrace shows a trace.
+func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
+	if len(dirs) > 0 {
+		return i18n.Errorf("%s is a trace and takes no other arguments, found %s",
+			"%s 是轨迹，不需要其他参数，却给了 %s", file, strings.Join(dirs, " "))
+	}
+	b, err := c.ReadLimited(file, maxShownTrace, i18n.New("%s: expected a trace: %v", "%s：应为轨迹文件：%v").In(c.Lang))
+	if err != nil {
+		return err
+	}
+	trace, err := sim.DecodeTrace(b)
+	if err != nil {
+		return i18n.Errorf("%s: %v", "%s：%v", file, err)
+	}
+	tr, lab, err := grader.ReadTrace(trace)
+	if err != nil {
+		return cli.NoVerdict(err)
+	}
+	return c.show(&report.ReplayPage{Lang: c.Lang, Lab: lab, Test: tr, Run: &tr.Runs[0], Trace: b, Hints: f.show.Hints}, f.html)
+}
+
+// maxShownTrace limits the size of a trace, in bytes. A run of a test has a few megabytes, and
+// larger pages open slowly.
+const maxShownTrace = 64 << 20
+
+// show writes a page to a file. Without one, it chooses a file and opens it.
+func (c *Commands) show(p *report.ReplayPage, html string) error {
+	file, err := html, error(nil)
+	if file == "" {
+		file, err = c.keepPage(p)
+	} else {
+		err = c.writePage(p, file)
+	}
+	if err != nil {
+		return err
+	}
+	name, seed := strings.Trim(p.Test.Part+"/"+p.Test.Name, "/"), p.Run.Seed
+	if c.JSON {
+		return cli.WriteJSON(c.Stdout, struct {
+			Test   string        `json:"test"`
+			Seed   uint64        `json:"seed"`
+			Status grader.Status `json:"status"`
+			Hash   string        `json:"hash"`
+			File   string        `json:"file"`
+		}{name, seed, p.Run.Status, p.Run.Hash, file})
+	}
+	if p.Run.Status == grader.Passed {
+		c.Print("No test fails. This is a passing run of %s, seed %d.\n",
+			"没有测试失败。这是 %s 的一次通过的运行，种子 %d。\n", name, seed)
+	}
+	switch {
+	case html == "" && openInBrowser(file):
+		c.Print("Opening %s, seed %d, in your browser: %s\n",
+			"正在浏览器中打开 %s，种子 %d：%s\n", name, seed, file)
+	default:
+		c.Print("%s, seed %d: %s\n", "%s，种子 %d：%s\n", name, seed, file)
+		if html == "" {
+			c.Print("No browser found. Open this file yourself: %s\n", "没有找到浏览器。请自行打开这个文件：%s\n", file)
+		}
+	}
+	return nil
+}
+
+// keepPage writes a page without --html, and returns its file. It is in the cache, so that the
+// submission's folder stays unchanged, or else in a temporary folder.
+func (c *Commands) keepPage(p *report.ReplayPage) (string, error) {
+	name := fmt.Sprintf("%s-%s-%d.html", fileName(p.Test.Part), fileName(p.Test.Name), p.Run.Seed)
+	file := filepath.Join(cli.CacheDir(), "views", name)
+	if cli.CacheDir() != "" && os.MkdirAll(filepath.Dir(file), 0o755) == nil && c.writePage(p, file) == nil {
+		return file, nil
+	}
+	dir, err := os.MkdirTemp("", "raftlab-view-")
+	if err != nil {
+		return "", errNoPage(err)
+	}
+	file = filepath.Join(dir, name)
+	return file, c.writePage(p, file)
+}
+
+// fileName makes an untrusted name safe for a file.
+func fileName(s string) string {
+	s = strings.Map(func(r rune) rune {
+		if r == '-' || r == '_' || '0' <= r && r <= '9' || 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z' {
+			return r
+		}
+		return '-'
+	}, s)
+	return s[:min(len(s), 80)]
+}
+
+// openInBrowser opens a file in the browser that $BROWSER or the system names. It reports
+// whether there is one, and does not wait for it.
+func openInBrowser(file string) bool {
+	path, err := filepath.Abs(file)
+	if err != nil {
+		return false
+	}
+	var words []string
+	switch b := os.Getenv("BROWSER"); {
+	case b != "":
+		b, _, _ = strings.Cut(b, string(os.PathListSeparator))
+		words = strings.Fields(b)
+	case runtime.GOOS == "darwin":
+		words = []string{"open"}
+	case runtime.GOOS == "windows":
+		words = []string{"rundll32", "url.dll,FileProtocolHandler"}
+	case os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != "":
+		words = []string{"xdg-open"}
+	}
+	if len(words) == 0 {
+		return false
+	}
+	cmd := exec.Command(words[0], append(words[1:], path)...)
+	return cmd.Start() == nil && cmd.Process.Release() == nil
+}

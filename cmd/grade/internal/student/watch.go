@@ -1,0 +1,255 @@
+package student
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"io/fs"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+)
+
+func (c *Commands) WatchCommand() *cobra.Command {
+	var f struct {
+		gradeFlags
+		serverFlags
+		edition string
+		until   bool
+	}
+	cmd := &cobra.Command{
+		Use:   "watch [PART...] [DIR] [flags]",
+		Short: c.Tr("Grade again after every save", "每次保存后重新评分"),
+		Long: c.Tr(`Grade the folder, and grade it again each time a Go file changes. Tests that failed last
+time run first. Saving a file cancels the grading in progress.
+
+In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
+
+  h  show the next hint            b  open the failing run in the browser
+  d  show or hide the details      n  go to the next part or step, after a pass
+  q  quit`,
+			`为文件夹评分，之后每当 Go 文件有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
+进行的评分。
+
+在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
+
+  h  显示下一条提示                b  在浏览器中打开失败的运行
+  d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
+  q  退出`),
+		Example: c.Tr(`  grade watch                   watch the current folder
+  grade watch election          run only one part
+  grade watch --until-pass 3A   stop when everything passes`,
+			`  grade watch                   监视当前文件夹
+  grade watch election          只运行一个部分
+  grade watch --until-pass 3A   全部通过时退出`),
+		ValidArgsFunction: c.completeParts,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			g := &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
+			return c.watch(cmd.Context(), g, args, &f.gradeFlags, stepHints(cmd, &f.gradeFlags), f.until)
+		},
+	}
+	c.gradeFlags(cmd, &f.gradeFlags)
+	c.allFlag(cmd, &f.gradeFlags)
+	c.workersFlag(cmd, &f.workers)
+	c.editionFlag(cmd, &f.edition)
+	c.raftFlag(cmd, &f.raft)
+	cmd.Flags().BoolVar(&f.until, "until-pass", false, c.Tr("stop when everything passes", "全部通过时退出"))
+	cmd.Flags().SortFlags = false
+	return cmd
+}
+
+func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, stepHints int, until bool) error {
+	if err := c.readArgs(g, args); err != nil {
+		return err
+	}
+	f.show.Replay = g.replay
+	ctx, quit := untilTerminated(ctx)
+	defer quit()
+	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
+	defer s.close()
+	var err error
+	if s.subject, err = findSubject(s, stepHints); err != nil {
+		return err
+	}
+	if !c.JSON && cli.IsTerminal(c.Stdout) && cli.IsTerminal(os.Stdin) {
+		s.takeTerminal(ctx, quit)
+	}
+	step, isStep := s.subject.(*stepWatch)
+	if isStep && s.screen == nil && !c.JSON {
+		step.readLines(ctx)
+	}
+	w := &watcher{
+		look:  func() uint64 { return fingerprint(g.source.Dir) + s.moves.Load() },
+		pause: 200 * time.Millisecond,
+		grade: s.grade, say: s.say, until: until, always: s.screen != nil, together: isStep,
+	}
+	return w.run(ctx)
+}
+
+type event int
+
+const (
+	changed event = iota
+	failingFirst
+	theRest
+	waiting
+)
+
+// watcher grades whenever a file changes.
+type watcher struct {
+	// look returns a number that changes when a file does.
+	look  func() uint64
+	pause time.Duration // between two looks
+	// grade runs the matching tests, or all for nil. A nil Result means that the code does
+	// not build.
+	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
+	say   func(what event, n int)
+	until bool
+	// always runs all tests, even if some that failed before still fail.
+	always bool
+	// together never runs the failed tests first, because a verdict on steps needs all tests.
+	together bool
+}
+
+func (w *watcher) run(ctx context.Context) error {
+	var failed []string
+	for {
+		seen := w.look()
+		all, left, err := w.round(ctx, seen, failed)
+		switch {
+		case errors.Is(err, errChanged):
+			w.say(changed, 0)
+			continue
+		case ctx.Err() != nil:
+			return cli.ExitWith(cli.ExitInterrupted)
+		case err != nil:
+			return err
+		}
+		failed = left
+		if w.until && all && len(failed) == 0 {
+			return nil
+		}
+		w.say(waiting, 0)
+		if !w.wait(ctx, seen) {
+			return cli.ExitWith(cli.ExitInterrupted)
+		}
+		w.say(changed, 0)
+	}
+}
+
+var errChanged = errors.New("a file changed")
+
+// round runs the tests that failed before and then, usually, all tests. It returns whether
+// it ran all tests, and which ones failed.
+func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all bool, left []string, err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		if w.wait(ctx, seen) {
+			cancel(errChanged)
+		}
+	}()
+	var res *grader.Result
+	first := len(failed) > 0 && !w.together
+	if first {
+		w.say(failingFirst, len(failed))
+		res, err = w.grade(ctx, only(failed))
+	}
+	if err == nil && (!first || res != nil && (w.always || res.Status == grader.Passed)) {
+		if first && !w.always {
+			w.say(theRest, 0)
+		}
+		all = true
+		res, err = w.grade(ctx, nil)
+	}
+	if err != nil {
+		if cause := context.Cause(ctx); cause != nil {
+			err = cause
+		}
+		return false, failed, err
+	}
+	if res == nil {
+		return false, failed, nil
+	}
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			if t.Status == grader.Failed {
+				left = append(left, p.Name+"/"+t.Name)
+			}
+		}
+	}
+	return all, left, nil
+}
+
+// wait returns true when files have changed and stopped changing, and false if ctx ends first.
+func (w *watcher) wait(ctx context.Context, seen uint64) bool {
+	tick := time.NewTicker(w.pause)
+	defer tick.Stop()
+	last := seen
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-tick.C:
+		}
+		now := w.look()
+		if now != seen && now == last {
+			return true
+		}
+		last = now
+	}
+}
+
+// only returns a pattern that matches exactly these tests.
+func only(tests []string) *regexp.Regexp {
+	var quoted []string
+	for _, t := range tests {
+		quoted = append(quoted, regexp.QuoteMeta(t))
+	}
+	return regexp.MustCompile("^(?:" + strings.Join(quoted, "|") + ")$")
+}
+
+// fingerprint returns a number that changes when a Go file or a go.mod below dir changes.
+// Polling works on every file system, and also when an editor replaces a whole folder.
+func fingerprint(dir string) uint64 {
+	h := fnv.New64a()
+	if target, err := filepath.EvalSymlinks(dir); err == nil {
+		dir = target // WalkDir follows no link
+	}
+	filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
+		if err != nil {
+			return nil // it went away meanwhile
+		}
+		if e.IsDir() {
+			if p != dir && strings.HasPrefix(e.Name(), ".") {
+				return fs.SkipDir
+			}
+			return nil
+		}
+		if filepath.Ext(p) != ".go" && e.Name() != "go.mod" {
+			return nil
+		}
+		if info, err := os.Stat(p); err == nil {
+			fmt.Fprintf(h, "%s %d %d\n", p, info.Size(), info.ModTime().UnixNano())
+		}
+		return nil
+	})
+	return h.Sum64()
+}
+
+// untilTerminated returns a context that also ends if the process is told to stop, or loses its terminal.
+// It is for commands that would leave something behind.
+func untilTerminated(ctx context.Context) (context.Context, context.CancelFunc) {
+	return signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGHUP)
+}

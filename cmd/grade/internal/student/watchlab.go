@@ -1,0 +1,170 @@
+package student
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/progress"
+)
+
+// A labWatch is the watchSubject of an ordinary folder.
+type labWatch struct {
+	*watchSession
+	seen progress.Tracker
+}
+
+func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+	g.spec.StopEarly = s.c.mayStopEarly(s.f)
+	showsFailure := !retry && s.last.retried && s.last.failed() != nil // of this very code
+	switch {
+	case s.c.JSON:
+	case s.screen == nil:
+		run.Log()
+		g.showCause = run.FirstCause
+	case !showsFailure:
+		g.showCause = s.showCause
+	}
+	verbose := s.f.show.Verbose
+	return func(ctx context.Context, o explain.Options) (r watchResult) {
+		if r.program, r.res, r.err = g.grade(ctx, run); r.err == nil {
+			r.runs, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
+			r.warnsLater = g.warnsLater(r.res, verbose)
+		}
+		return r
+	}
+}
+
+func (s *labWatch) compare(r *watchResult) {
+	if r.res == nil {
+		return
+	}
+	if r.change = s.seen.Add(r.res); r.retried {
+		r.change.From = r.change.To // the points of these tests aren't the grade
+	}
+}
+
+func (s *labWatch) races(res *grader.Result) { report.New(s.c.Stdout, s.options()).RaceNote(res) }
+
+func (s *labWatch) hint() bool {
+	if !s.hasHint() {
+		return false
+	}
+	s.last.hints++
+	return true
+}
+
+func (s *labWatch) next() error {
+	if part := s.nextPart(); part != "" {
+		s.g.spec.Parts = []string{part}
+		s.moves.Add(1)
+	}
+	return nil
+}
+
+// text returns the report of the last result. Retried tests get no points, which would look like the grade.
+func (s *labWatch) text() string {
+	var b bytes.Buffer
+	r := report.New(&b, s.options())
+	switch t := s.last.failed(); {
+	case s.last.err != nil:
+		r.Error(s.last.err)
+	case s.last.retried && t != nil:
+		s.last.change.Write(&b, s.options())
+		if s.f.show.Verbose {
+			r.Failure(t)
+			r.Races(s.last.res.Races())
+		} else {
+			r.Brief(t)
+		}
+		fmt.Fprintf(&b, "\n  %s\n", s.headline())
+		r.RaceNote(s.last.res)
+	case s.last.res != nil && !s.last.retried:
+		s.last.change.Write(&b, s.options())
+		r.Result(s.last.res)
+		r.RaceNote(s.last.res)
+		if next := s.nextPart(); next != "" {
+			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
+		}
+	}
+	return b.String()
+}
+
+// headline sums up the last result in a line.
+func (s *labWatch) headline() string {
+	c, res := s.c, s.last.res
+	if s.last.err != nil {
+		return c.Tr("No tests ran", "没有运行任何测试")
+	} else if res == nil {
+		return "grade watch"
+	}
+	count, all := map[grader.Status]int{}, 0
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			count[t.Status]++
+			all++
+		}
+	}
+	passed := count[grader.Passed]
+	if skipped := count[grader.Skipped]; skipped > 0 {
+		return c.Tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止", all-skipped, all)
+	}
+	if s.last.retried {
+		return c.Tr("Tests that still fail: %d of %d", "仍然失败的测试：%d/%d", all-passed, all)
+	}
+	word := c.Tr("PASSED", "通过")
+	if passed < all {
+		word = c.Tr("FAILED", "未通过")
+	}
+	return c.Tr("%s  tests: %d/%d  points: %.4g/%.4g", "%s  测试：%d/%d  得分：%.4g/%.4g", word, passed, all, res.Points, res.Max)
+}
+
+// nextPart returns the part after those that have just passed, or "". The student's year may lack some.
+func (s *labWatch) nextPart() string {
+	res, parts := s.last.res, s.g.lab.Parts
+	if res == nil || len(res.Parts) == 0 || res.Status != grader.Passed || s.last.retried || s.g.spec.Match != nil {
+		return ""
+	}
+	done := slices.IndexFunc(parts, func(p *script.Part) bool { return p.Name == res.Parts[len(res.Parts)-1].Name })
+	for _, p := range parts[done+1:] {
+		if _, err := s.last.program.Runs(grader.Spec{Parts: []string{p.Name}}); err == nil {
+			return p.Name
+		}
+	}
+	return ""
+}
+
+// hasHint reports whether the last failure has a hint that isn't shown yet.
+func (s *labWatch) hasHint() bool {
+	t := s.last.failed()
+	return t != nil && s.f.show.Hints+s.last.hints < len(t.Failure.Hints)
+}
+
+// page returns the last result with the keys that apply to it.
+func (s *labWatch) page() screen.Page {
+	if s.early != nil {
+		var b bytes.Buffer
+		report.New(&b, s.options()).FirstCause(s.early)
+		return screen.Page{Head: s.c.Tr("FAILED", "未通过"), Body: b.String(), Keys: s.c.Tr("q quit", "q 退出")}
+	}
+	c, next := s.c, s.nextPart()
+	var keys []string
+	add := func(applies bool, text string) {
+		if applies {
+			keys = append(keys, text)
+		}
+	}
+	add(next != "", c.Tr("n next part: %s", "n 下一部分：%s", next))
+	add(s.hasHint(), c.Tr("h hint", "h 提示"))
+	add(s.last.res != nil, c.Tr("d details", "d 细节"))
+	add(s.last.failed() != nil, c.Tr("b browser", "b 浏览器"))
+	add(true, c.Tr("q quit", "q 退出"))
+	return screen.Page{Head: s.headline(), Body: s.text(), Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
+}

@@ -1,6 +1,0 @@
-//go:build !windows
-
-package main
-
-// systemLocale returns "", because the environment has the locale on this system.
-func systemLocale() string { return "" }
