@@ -45,12 +45,9 @@ type Fact struct {
 	data []byte // its file, until it is saved
 }
 
-// Legacy reports whether the fact has format 1. That release gave some inputs another meaning, which they keep.
-func (f *Fact) Legacy() bool { return f.Format == 1 }
-
 // Ref names a File in a fact.
 type Ref struct {
-	Fact   string `json:"fact"`
+	Fact   string `json:"fact"` // its name, which survives merges and erasures
 	Source string `json:"source"`
 }
 
@@ -144,7 +141,7 @@ type Table struct {
 	// List means that Source is a class list, which the instructor can correct.
 	List bool `json:"list,omitempty"`
 
-	hash string
+	hash string // caches Hash; "" before the first call
 }
 
 // Hash identifies the contents of a table, which must not change afterwards.

@@ -12,9 +12,9 @@ import (
 
 // A File is what one argument of a command contained: a download, a student's archive or a table.
 type File struct {
-	Source   string
-	Contents string // a hash, which doesn't depend on Source
-	Attempts []*Attempt
+	Source   string     // its path, if that is known; unique within an input
+	Contents string     // a hash, which doesn't depend on Source
+	Attempts []*Attempt // these and Tables point into the Input
 	Tables   []*Table
 }
 
@@ -166,7 +166,7 @@ func (l Log) Everything() (all Log) {
 
 // resolution is the state of InForce.
 type resolution struct {
-	log       Log
+	log       Log            // copies of the facts so far, at their original indexes
 	status    map[Ref]Status // of the files that are not in use
 	corrected bool           // by the last input
 	kept      []*File        // see Log.Uncorrected
@@ -188,7 +188,7 @@ func (l Log) resolve() *resolution {
 				continue
 			}
 			if f.Input = f.Input.with(&File{Source: file.Source}); f.Input == nil {
-				f.Restored = nil
+				f.dropRestored()
 			}
 		}
 		if f.Input != nil {
@@ -201,9 +201,14 @@ func (l Log) resolve() *resolution {
 			r.corrected, r.kept = false, nil
 			dated := false
 			for _, file := range f.Input.Files() {
-				correctable := file.isList() || file.isBook() && !f.Legacy() && !known[file.Contents]
+				// A grade book with known contents is an old export, and not an edited one.
+				newBook := file.isBook() && f.correctsBooks() && !known[file.Contents]
+				correctable := file.isList() || newBook
 				corrects := correctable && r.correct(&f, file, newCode, undated)
-				known[file.Contents], dated = true, dated || file.hasTimes() && !corrects
+				known[file.Contents] = true
+				if !corrects && file.hasTimes() { // the times in a correction belong to earlier code
+					dated = true
+				}
 			}
 			undated = (undated || newCode) && !dated
 		}
@@ -216,19 +221,21 @@ func (l Log) resolve() *resolution {
 // than that version. Instructors overwrite the same file each week. A new export of a grade book corrects
 // nothing, but one that was edited does. correct reports whether the table was a correction.
 func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool {
-	var old *File
-	var places []*Fact
+	var old *File      // the latest version that the table can replace
+	var places []*Fact // each fact that has this version
 	downloads := next.Input.downloads()
 	found := false // a version that came with one of the downloads
 	for _, f := range slices.Backward(r.log) {
 		file := f.Input.file(list.Source)
+		// A merged folder may have used the same path for another list, so its facts correct only each other.
 		sameFolder := len(f.From) >= len(next.From) && slices.Equal(f.From[:len(next.From)], next.From)
 		if file == nil || !sameFolder {
 			continue
 		}
 		theirs := f.Input.downloads()
 		together := slices.ContainsFunc(theirs, func(d string) bool { return slices.Contains(downloads, d) })
-		if (list.describesCode() || file.describesCode()) && downloads != nil && theirs != nil && !together {
+		otherDownloads := downloads != nil && theirs != nil && !together
+		if otherDownloads && (list.describesCode() || file.describesCode()) {
 			continue
 		}
 		if old = cmp.Or(old, file); file.Contents == old.Contents {
@@ -236,10 +243,13 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool
 		}
 	}
 	switch {
-	case old == nil || old.Contents == list.Contents || list.isBook() && !backdates(old, list):
+	case old == nil || old.Contents == list.Contents:
+		return false
+	case list.isBook() && !backdates(old, list): // a new export
 		return false
 	case list.describesCode() || old.describesCode():
-		if newCode || downloads != nil && !found {
+		withOtherDownload := downloads != nil && !found
+		if newCode || withOtherDownload {
 			return false
 		}
 		if undated && postdates(old, list) { // it may be about the code that has no times yet
@@ -274,7 +284,9 @@ func backdates(old, table *File) bool {
 	before := old.rows()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
 		now, was := r.Submitted, before[r.Key()].Submitted
-		return now.Local != "" && now.Local < was.Local || !now.Time.IsZero() && now.Time.Before(was.Time)
+		earlierLocal := now.Local != "" && now.Local < was.Local // the layout sorts by time
+		earlierZoned := !now.Time.IsZero() && now.Time.Before(was.Time)
+		return earlierLocal || earlierZoned
 	})
 }
 
@@ -316,7 +328,10 @@ func corrected(old, list *File, fact int) *File {
 // Repeats reports whether an earlier command had the same input, and passing it again corrects nothing.
 func (l Log) Repeats(in *Input) bool {
 	r := append(slices.Clip(l), &Fact{Input: in}).resolve()
-	return in.Files() == nil || !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Fact) bool {
+	if in.Files() == nil {
+		return true
+	}
+	return !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Fact) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
 		return slices.EqualFunc(f.Input.Files(), in.Files(), sameFile) &&
 			slices.Equal(f.Input.Unused, in.Unused) && slices.Equal(f.Input.Notes, in.Notes)

@@ -64,6 +64,7 @@ func Read(dir string) (Log, error) {
 	}
 	for _, f := range files {
 		for id, held := range f.Holds {
+			// A held fact wins over its old file, which an interrupted Save may have left.
 			held.id, byID[id] = id, held
 		}
 		needed = append(needed, f.After...)
@@ -128,8 +129,7 @@ func compare(a, b *Fact) int { return cmp.Or(a.Received.Compare(b.Received), cmp
 // Add returns the log with one more fact, unless that is empty. The fact is the last one even if a clock
 // was wrong.
 func (l Log) Add(f Fact, now time.Time) Log {
-	if f.Input == nil && f.Course == nil && f.Results == nil &&
-		len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Holds) == 0 {
+	if f.empty() {
 		return l
 	}
 	f.Format, f.Received, f.After = Format, now.UTC(), l.latest()
@@ -141,6 +141,13 @@ func (l Log) Add(f Fact, now time.Time) Log {
 	return append(slices.Clip(l), &f)
 }
 
+// empty reports whether storing the fact would change nothing.
+func (f *Fact) empty() bool {
+	adds := f.Input != nil || f.Course != nil || f.Results != nil
+	return !adds && len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Holds) == 0
+}
+
+// latest returns the names of the facts that no later one has in After.
 func (l Log) latest() (ids []string) {
 	named := make(map[string]bool)
 	for _, f := range slices.Backward(l) {
@@ -192,6 +199,7 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 	known, own := make(map[string]bool), make(map[string]bool)
 	for _, f := range l {
 		known[f.id], own[f.id] = true, f.From == nil
+		// Two copies of an older folder may each have imported the same batch.json.
 		if f.Imported != "" {
 			known[f.Imported] = true
 		}
@@ -245,6 +253,7 @@ func (l Log) Save(dir string) error {
 			held[id] = true
 		}
 	}
+	// Remove files only now, so that an interruption loses no fact.
 	for id := range held {
 		if err := disk.Remove(filepath.Join(dir, id+".json")); err != nil {
 			return err
