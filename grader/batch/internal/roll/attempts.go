@@ -17,16 +17,17 @@ import (
 // An offer is code in one fact. Downloads repeat earlier attempts, so several offers can be one attempt.
 type offer struct {
 	*ledger.Attempt
-	fact     int
-	download string   // the contents of its file
-	serial   uint64   // Canvas numbers files in the order of their upload; 0 elsewhere
-	reverted bool     // its file has changed back to code that the folder already knows
-	by       *mention // nil if it is named after a team
-	author   *Student
-	group    *group    // at the time of the fact
+	fact     int       // an index in builder.log, like every fact in this package
+	download string    // the hash of its file, see ledger.File.Contents
+	serial   uint64    // Canvas numbers files in the order of their upload; 0 elsewhere
+	reverted bool      // its file has changed back to code that the folder already knows
+	by       *mention  // nil if it is named after a team
+	author   *Student  // the student that by means; nil if by is
+	group    *group    // at the time of the fact; nil if there is none, or its name is ambiguous
 	claim    statement // the time that its command gives it
 }
 
+// serial returns the highest number that Canvas gave to a file of an attempt, or 0.
 func serial(a *ledger.Attempt) (n uint64) {
 	if a.System != lms.Canvas {
 		return 0
@@ -54,14 +55,14 @@ type Attempt struct {
 	// Label names it in the course file: the beginning of the code's hash, and a number if that isn't unique.
 	Label    string
 	Team     []*Student // who made it; only the author without a team
-	TeamName string
-	TeamSet  bool // by SetTeam
+	TeamName string     // "" without a team, and after SetTeam
+	TeamSet  bool       // by SetTeam
 	// Apart means that the time comes from another command than the code, and was the only one that fits.
 	Apart bool
 
-	offers  []*offer
-	arrived int // the fact that brought it
-	when    statement
+	offers  []*offer  // in the order of their facts
+	arrived int       // the fact that brought it
+	when    statement // zero if the time is unknown
 }
 
 // When returns the time of the submission, which is zero if it is unknown.
@@ -78,8 +79,11 @@ func (a *Attempt) Author() *Student { return a.author }
 
 // order compares when two attempts were submitted. It returns 0 if that is unknown.
 func order(a, b *Attempt) int {
+	// Canvas's numbers come with the code, so they outrank the times in tables. Only the course file overrules them.
+	numbered := a.serial != 0 && b.serial != 0
+	corrected := a.when.final || b.when.final
 	switch {
-	case a.serial != 0 && b.serial != 0 && !a.when.final && !b.when.final:
+	case numbered && !corrected:
 		return cmp.Compare(a.serial, b.serial)
 	case a.when.known() && b.when.known():
 		return a.when.at.Compare(b.when.at)
@@ -88,6 +92,7 @@ func order(a, b *Attempt) int {
 }
 
 // sorted returns attempts in the order of their submission or, if that is unknown, of their arrival.
+// It can't use an ordinary sort, because an unknown order is not transitive.
 func sorted(arrived []*Attempt) (all []*Attempt) {
 	for _, a := range arrived {
 		i := slices.IndexFunc(all, func(x *Attempt) bool { return order(a, x) < 0 })
@@ -182,8 +187,10 @@ func (o *offer) repeats(old *offer) bool {
 		return o.serial == old.serial
 	}
 	// Each section may have its own "team 1", but a system's number stays with a team whose members change.
-	otherMembers := o.author == nil && o.group != nil && old.group != nil && o.group != old.group
-	return !otherMembers || o.Source == old.Source || o.Number != "" && o.Number == old.Number
+	bothOfGroups := o.author == nil && o.group != nil && old.group != nil
+	otherMembers := bothOfGroups && o.group != old.group
+	sameNumber := o.Number != "" && o.Number == old.Number
+	return !otherMembers || o.Source == old.Source || sameNumber
 }
 
 // attempts splits a work by the times of its offers.
@@ -206,11 +213,11 @@ func (w *work) attempts() (all []*Attempt) {
 // resubmits reports whether an offer is another attempt than a, although the code is the same.
 func (o *offer) resubmits(a *Attempt) bool {
 	switch first := a.offers[0]; {
-	case o.serial != 0:
+	case o.serial != 0: // a new upload has a new number, so findWorks has already told them apart
 		return false
-	case !o.claim.known() || !a.when.known():
+	case !o.claim.known() || !a.when.known(): // without times, only other code in between shows it
 		return o.reverted
-	case !o.claim.listed:
+	case !o.claim.listed: // a system goes on reporting the time that a class list has corrected
 		return !a.when.listed
 	case o.claim.source == a.when.source && o.Source == first.Source && o.fact != first.fact: // the list was edited
 		return o.reverted
@@ -232,7 +239,7 @@ func (b *builder) share(a *Attempt) {
 	for _, s := range owners {
 		if i := slices.IndexFunc(s.Attempts, a.isTwin); i < 0 {
 			s.Attempts = append(s.Attempts, a)
-		} else if twin := s.Attempts[i]; twin.Own && !a.Own || !twin.when.known() && a.when.known() {
+		} else if twin := s.Attempts[i]; a.outranks(twin) {
 			s.Attempts[i], a.when = a, cmp.Or(a.when, twin.when)
 		}
 		same := 0
@@ -253,8 +260,18 @@ func (b *builder) share(a *Attempt) {
 // isTwin reports whether x is the same submission as a, under the name of a teammate.
 func (a *Attempt) isTwin(x *Attempt) bool {
 	otherTime := a.when.known() && x.when.known() && !a.when.at.Equal(x.when.at)
-	return a.Submission == x.Submission && a.author != x.author && (!otherTime || x.Own && !a.Own)
+	copied := a.Submission == x.Submission && a.author != x.author
+	return copied && (!otherTime || a.widens(x.offer))
 }
+
+// outranks reports whether an attempt knows more than its twin about the team or the time, and so replaces it.
+func (a *Attempt) outranks(twin *Attempt) bool {
+	addsTime := !twin.when.known() && a.when.known()
+	return a.widens(twin.offer) || addsTime
+}
+
+// widens reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
+func (o *offer) widens(x *offer) bool { return x.Own && !o.Own }
 
 // Attempt returns the student's attempt with a label, or with a hash that begins with it, or nil.
 func (s *Student) Attempt(label string) *Attempt {

@@ -15,17 +15,17 @@ import (
 // A mention is a person in one file. Mentions of the same student form a tree, whose root is the oldest.
 type mention struct {
 	ledger.Person
-	index, fact int
-	rank        int  // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
-	enrolls     bool // it makes the student a member of the class
-	parent      *mention
+	index, fact int      // in registry.all and in builder.log
+	rank        int      // whose spelling of a name wins: a download's (0), a class list's (1), a grade book's (2)
+	enrolls     bool     // it makes the student a member of the class
+	parent      *mention // an older mention; nil for a root
 
 	// Only a root's fields below are valid.
 	files   []int             // that mention the student; a file mentions nobody twice
 	handles map[string]string // such as the number in Moodle; a student has one of each kind
 	account string            // the SIS ID and login in Canvas, which stay if it merges two accounts
-	removed bool
-	student *Student
+	removed bool              // according to the facts that were read so far
+	student *Student          // nil before enroll, and if no mention in the tree enrolls
 }
 
 func (m *mention) root() *mention {
@@ -61,6 +61,7 @@ func (l level) keys(p *ledger.Person) []string {
 		if !opaque {
 			keys = append(keys, p.Number)
 		}
+		// An ID that was made from the name is no better evidence than the name.
 		if !opaque && p.ID != SafeID(p.Name) {
 			keys = append(keys, p.ID)
 		}
@@ -88,10 +89,13 @@ func (l level) distinct(a, b *mention) bool {
 	for kind, x := range a.handles {
 		// Moodle numbers people anew in each assignment, so an identifier overrules it. Canvas doesn't.
 		final := kind == string(lms.Canvas) && (a.account == "" || a.account != b.account)
-		if y, ok := b.handles[kind]; ok && x != y && (l > byIdentifier || final) {
+		y, ok := b.handles[kind]
+		differs := ok && x != y
+		if differs && (l > byIdentifier || final) {
 			return true
 		}
 	}
+	// A file mentions nobody twice, so two people in the same file are namesakes.
 	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
 }
 
@@ -113,10 +117,10 @@ func (l level) candidates(m *mention, all []*mention) (found []*mention, clear b
 // registry answers the question "is this the same student?". An answer is final, so a namesake who arrives
 // later changes nothing.
 type registry struct {
-	all     []*mention
-	linked  int // mentions that link has seen
-	index   [levels]map[string][]*mention
-	unclear [levels][]string // keys that fitted several students
+	all     []*mention                    // the oldest first
+	linked  int                           // mentions that link has seen
+	index   [levels]map[string][]*mention // all[:linked], by each of their keys
+	unclear [levels][]string              // keys that fitted several students
 }
 
 func (r *registry) add(p ledger.Person, fact int) *mention {
@@ -149,6 +153,7 @@ func (r *registry) link(given []*mention) {
 			if l >= byName {
 				l.join(slices.DeleteFunc(r.with(l, key), func(m *mention) bool { return !here[m] }))
 			}
+			// A removed namesake must not keep a key ambiguous.
 			if !l.join(r.with(l, key)) && !l.join(present(r.with(l, key))) {
 				r.unclear[l] = append(r.unclear[l], key)
 			}
@@ -185,6 +190,7 @@ func (l level) join(all []*mention) (settled bool) {
 	}
 	for _, m := range all {
 		for _, x := range same[m] {
+			// The match must be clear from both sides, and this loop may already have merged either one.
 			if same[x] != nil && m.parent == nil && x.parent == nil {
 				m.adopt(x)
 			}
@@ -238,6 +244,7 @@ func (b *builder) joinAccounts() {
 		if x.index > y.index {
 			x, y = y, x
 		}
+		// adopt removes the student if either account is removed. Here, one account that is left is enough.
 		if removed := x.removed && y.removed; x != y {
 			x.adopt(y)
 			x.removed = removed

@@ -42,7 +42,7 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 // restore brings back the removed students whom a command's files name. A merge brings back nobody.
 func (b *builder) restore(f *ledger.Fact, named []*mention) {
 	b.restored = nil
-	if f.Legacy() || f.From != nil || f.Imported != "" {
+	if storesRestored(f) || f.From != nil || imported(f) {
 		return
 	}
 	for _, m := range named {
@@ -57,7 +57,7 @@ func (b *builder) leaveOut(f *ledger.Fact, named []*mention) {
 	if !f.OnlyThese {
 		return
 	}
-	f.OnlyThese = false
+	f.OnlyThese = false // or the call of build below would come here again
 	stays := make(map[*mention]bool)
 	for _, m := range named {
 		stays[m.root()] = true

@@ -43,8 +43,8 @@ type Roll struct {
 	Overruled []string
 
 	people  registry
-	first   map[string]*mention // by Person.Key
-	byID    map[string]*Student
+	first   map[string]*mention // the oldest mention, by Person.Key
+	byID    map[string]*Student // all Students, by the idKey of their ID
 	aliases map[string]*Student // by the IDs of joined accounts
 }
 
@@ -70,10 +70,10 @@ type Student struct {
 
 	erasedNamesake bool // so the name alone may mean someone else
 
-	memberships []membership
-	times       []statement // in the order of the facts
-	explained   []time.Time // those of times that belong to code, or that a class list overrules
-	offers      []*offer    // that the student is the author of
+	memberships []membership // in the order of the facts
+	times       []statement  // in the order of the facts
+	explained   []time.Time  // those of times that belong to code, or that a class list overrules
+	offers      []*offer     // that the student is the author of
 }
 
 // builder is the state of Build.
@@ -81,23 +81,23 @@ type builder struct {
 	*Roll
 	Options
 	log      ledger.Log // in force
-	last     int        // the last fact with an input
+	last     int        // the last fact with an input that was read so far
 	commands []command  // by fact
-	sheets   []*sheet
-	offers   []*offer
+	sheets   []*sheet   // in the order of the facts
+	offers   []*offer   // in the order of the facts
 	restored []*mention // by the last input
 
 	files     int                 // counts tables and downloads
 	tables    map[string]*sheet   // the latest fresh one, by hash
 	authors   map[string]*mention // by Person.Key
-	works     map[string]bool     // by Attempt.Work
+	works     map[string]bool     // the readable code so far, by Attempt.Work
 	atPlace   map[string][]string // the latest contents, by path
-	teamNames map[string]bool
+	teamNames map[string]bool     // see the function teamNames
 }
 
 // command is what matters about a fact as a whole.
 type command struct {
-	newCode  bool
+	newCode  bool      // it has a readable attempt whose Work no earlier fact has
 	hasTeams bool      // it has a table of groups that no later one overrules
 	latest   time.Time // of the submissions in its tables
 }
@@ -163,6 +163,7 @@ func (b *builder) read(f *ledger.Fact) (named []*mention) {
 			b.commands[b.last].newCode = b.commands[b.last].newCode || !b.works[work]
 			b.works[work], places[place], b.Revives = true, append(places[place], a.Submission), b.Revives || o.reverted
 		}
+		// A team is not a student. joinAttempts finds its members.
 		if !a.Own && b.teamNames[table.Fold(a.ID)] {
 			continue
 		}
@@ -178,6 +179,7 @@ func (b *builder) read(f *ledger.Fact) (named []*mention) {
 		o.by.enrolls = true
 		root := o.by.root()
 		root.files = append(root.files, files[a.Source])
+		// Similar names alone must not make one student of two folders.
 		if a.System == lms.Plain {
 			root.handles["folder"] = idKey(a.ID)
 		}
@@ -191,8 +193,10 @@ func (b *builder) read(f *ledger.Fact) (named []*mention) {
 		case known == nil:
 			s.rows = b.readTable(t, authors)
 		case b.changed(place, t.Hash()) && (t.Book != nil || b.commands[b.last].newCode), b.displaced(known):
+			// The instructor has gone back to an earlier table, so it counts as new.
 			s.rows, b.Revives = known.rows, true
 		default:
+			// Repeating an old command must not undo what later tables have said.
 			s.rows, s.since, s.fresh = known.rows, known.fact, false
 		}
 		if s.fresh {
@@ -269,8 +273,7 @@ func (b *builder) enroll() {
 			continue
 		}
 		if s.describe(&m.Person); m.Number != "" && m.Name != "" {
-			was := spelled[s]
-			s.Renamed = s.Renamed || was != nil && was.rank == m.rank && was.System == m.System && !SameName(was.Name, m.Name)
+			s.Renamed = s.Renamed || m.renames(spelled[s])
 			spelled[s] = m
 		}
 	}
@@ -291,6 +294,13 @@ func (b *builder) enroll() {
 		taken[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
 	}
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
+}
+
+// renames reports whether m shows another name than an earlier mention, which may be nil. Only files of the
+// same kind and system are compared, because others may spell the same name differently.
+func (m *mention) renames(was *mention) bool {
+	sameKind := was != nil && was.rank == m.rank && was.System == m.System
+	return sameKind && !SameName(was.Name, m.Name)
 }
 
 // keptIDs returns the IDs in Fact.Namesakes.

@@ -25,14 +25,14 @@ type Extension struct {
 	Resubmitted bool
 	Legacy      bool // see ledger.Fact.Legacy
 
-	submitted time.Time
+	submitted time.Time // the time in the same row, or zero; it tells an older export from a newer one
 }
 
 // sheet is a table in one fact.
 type sheet struct {
 	*ledger.Table
 	fact  int
-	rows  []*mention
+	rows  []*mention // one for each of Rows
 	fresh bool       // false if it only repeats an earlier one
 	since int        // the fact in which it was last fresh
 	gone  []*Student // whom the class list had in its version before
@@ -138,7 +138,8 @@ func (t *sheet) lacks(old *sheet) (gone []*Student) {
 // overrules reports whether t is the same kind of table as an older one, and about some of the same students.
 func (t *sheet) overrules(old *sheet) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
-	return (sameSystem || t.Grouping != "" && old.Grouping != "") && t.inBoth(old) != nil
+	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
+	return (sameSystem || bothHaveGroups) && t.inBoth(old) != nil
 }
 
 // inBoth returns a student who is in t and in another table, or nil.
@@ -180,14 +181,16 @@ func (b *builder) apply(t *sheet) {
 	}
 	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
 		for _, s := range t.gone {
-			s.extend(Extension{From: from, Resubmitted: b.log[t.fact].Legacy()})
+			s.extend(Extension{From: from, Resubmitted: keepsUnlisted(b.log[t.fact])})
 		}
 	}
 	if t.Book != nil && t.fresh {
 		b.Books = slices.Insert(b.Books, 0, book)
 	}
 	for _, x := range b.Books {
-		x.InLast = x.InLast || t.fact == b.last && x.Hash() == t.Hash()
+		if !x.InLast && t.fact == b.last { // a repeated export adds no Book, but it was passed again
+			x.InLast = x.Hash() == t.Hash()
+		}
 	}
 }
 
@@ -214,8 +217,11 @@ func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
 func (s *Student) extend(e Extension) {
 	before := s.lastExtension(e.From)
 	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)
-	if !e.Until.IsZero() || !before.Until.IsZero() && !olderExport {
-		e.Resubmitted = e.Resubmitted || !e.submitted.IsZero() && !e.submitted.Equal(before.submitted)
+	// An older export may predate the extension, so its empty cell takes nothing back.
+	takesBack := !before.Until.IsZero() && !olderExport
+	if !e.Until.IsZero() || takesBack {
+		otherTime := !e.submitted.IsZero() && !e.submitted.Equal(before.submitted)
+		e.Resubmitted = e.Resubmitted || otherTime
 		s.Extensions = append(s.Extensions, e)
 	}
 }

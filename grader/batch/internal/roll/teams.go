@@ -14,19 +14,19 @@ import (
 // A group is a team, a section or a tutorial. Groups of two tables are the same if they have the same name
 // and a common member, because each section may have its own "group 1".
 type group struct {
-	name     string
-	grouping ledger.Grouping
-	facts    []int            // with tables that name it
+	name     string           // as its first table spells it
+	grouping ledger.Grouping  // the strongest claim in its tables that it is a team
+	facts    []int            // with tables that name it, the oldest first; at least one
 	members  []*Student       // at any time
 	authors  map[*Student]int // members who submitted, with the fact in which they first did
-	team     bool
+	team     bool             // its members share their attempts; findTeams decides that
 }
 
 // membership says that a student is in a group, or in none, from a fact on.
 type membership struct {
 	fact  int
-	group *group
-	weak  bool // from a list that probably names sections
+	group *group // nil for none
+	weak  bool   // from a list that probably names sections
 	// belated means that the list came without new code. As the first one, it also applies to earlier facts.
 	belated bool
 }
@@ -34,7 +34,8 @@ type membership struct {
 // groupAt returns the student's group at the time of a fact.
 func (s *Student) groupAt(fact int) (g *group) {
 	for i, m := range s.memberships {
-		if m.fact <= fact || i == 0 && m.belated {
+		retroactive := i == 0 && m.belated
+		if m.fact <= fact || retroactive {
 			g = m.group
 		}
 	}
@@ -61,19 +62,12 @@ func teamNames(log ledger.Log) map[string]bool {
 			}
 		}
 	}
+	// A group may be named after a student, whose submissions stay that student's.
 	maps.DeleteFunc(names, func(name string, _ bool) bool { return people[name] || name == "" })
 	return names
 }
 
 func groupKey(name string) string { return cmp.Or(table.Fold(name), name) }
-
-// teamKey is the groupKey of a cell. Release 47a1d1d5 stored placeholders as the names of groups.
-func teamKey(cell string) string {
-	if slices.Contains([]string{"-", "n/a", "#n/a"}, strings.ToLower(cell)) {
-		return ""
-	}
-	return groupKey(cell)
-}
 
 // groups reads the groups of all tables, and returns them by their groupKey.
 func (b *builder) groups() map[string][]*group {
@@ -98,12 +92,13 @@ func (b *builder) groups() map[string][]*group {
 				all[key] = append(all[key], here[key])
 			}
 			if t.fresh {
-				belated := !b.commands[t.fact].newCode || b.log[t.fact].Legacy()
+				belated := !b.commands[t.fact].newCode || backdatesTeams(b.log[t.fact])
 				t.rows[i].root().student.join(membership{t.fact, here[key], t.Grouping == ledger.LikelySections, belated})
 			}
 		}
 		for _, s := range t.gone {
-			if g := s.groupAt(t.fact); g != nil && here[groupKey(g.name)] == g && !b.log[t.fact].Legacy() {
+			// A student whose row was deleted leaves the group only if the list still describes it.
+			if g := s.groupAt(t.fact); g != nil && here[groupKey(g.name)] == g && !keepsUnlisted(b.log[t.fact]) {
 				s.join(membership{fact: t.fact})
 			}
 		}
@@ -120,14 +115,18 @@ func (b *builder) groups() map[string][]*group {
 // noteUnlisted names the students whom a new class list leaves out of a team that it describes. They stay in
 // that team and get its points, although they may have left it.
 func (b *builder) noteUnlisted() {
-	isNewList := func(t *sheet) bool { return t.fact == b.last && t.fresh && t.Book == nil && t.Grouping != "" }
+	isNewList := func(t *sheet) bool {
+		listsGroups := t.Book == nil && t.Grouping != ""
+		return t.fact == b.last && t.fresh && listsGroups
+	}
 	if !slices.ContainsFunc(b.sheets, isNewList) {
 		return
 	}
 	var names []string
 	for _, s := range b.Students {
 		g := s.groupAt(b.last)
-		if g != nil && g.team && !s.Removed && slices.Contains(g.facts, b.last) && s.memberships[len(s.memberships)-1].fact < b.last {
+		inListedTeam := g != nil && g.team && slices.Contains(g.facts, b.last)
+		if inListedTeam && !s.Removed && s.memberships[len(s.memberships)-1].fact < b.last {
 			names = append(names, s.ID)
 		}
 	}
@@ -144,7 +143,11 @@ func (s *Student) join(m membership) {
 		s.memberships = slices.DeleteFunc(s.memberships, func(x membership) bool { return x.weak })
 	}
 	n := len(s.memberships)
-	if n > 0 && m.weak && !s.memberships[0].weak || m.group == nil && (n == 0 || s.memberships[n-1].fact == m.fact) {
+	sectionAfterTeam := n > 0 && m.weak && !s.memberships[0].weak
+	// An empty cell only ends a membership from an earlier command. Within one command, a table that names a
+	// group wins.
+	endsNothing := m.group == nil && (n == 0 || s.memberships[n-1].fact == m.fact)
+	if sectionAfterTeam || endsNothing {
 		return
 	}
 	s.memberships = append(s.memberships, m)
@@ -159,9 +162,11 @@ func (b *builder) home(offers []*offer) *offer {
 	h := offers[0]
 	for _, o := range offers[1:] {
 		was, c := b.commands[h.fact], b.commands[o.fact]
-		corrects := o.download == h.download && !c.newCode && (c.hasTeams || b.log[o.fact].Legacy())
-		older := c.hasTeams && !c.latest.IsZero() && c.latest.Before(was.latest) && o.download != h.download
-		if corrects || older || h.Own && !o.Own { // an earlier release didn't keep the name of the team
+		passedAgain := o.download == h.download && !c.newCode
+		corrects := passedAgain && (c.hasTeams || repeatCorrectsTeams(b.log[o.fact]))
+		earlierTimes := !c.latest.IsZero() && c.latest.Before(was.latest)
+		older := c.hasTeams && earlierTimes && o.download != h.download
+		if corrects || older || o.widens(h) { // an earlier release didn't keep the name of the team
 			h = o
 		}
 	}
@@ -174,7 +179,7 @@ func (o *offer) team() []*Student {
 	case o.author == nil && o.group == nil:
 		return nil
 	case o.author == nil:
-		return o.group.membersAt(max(o.fact, o.group.facts[0]))
+		return o.group.membersAt(max(o.fact, o.group.facts[0])) // the list may have come after the download
 	case o.group != nil && o.group.team:
 		return o.group.membersAt(o.fact)
 	}
@@ -209,7 +214,8 @@ func (b *builder) findTeams(groups map[string][]*group, works []*work) (all []*g
 func (b *builder) setMates(all []*group) {
 	for _, g := range all {
 		members := g.membersAt(len(b.log))
-		if !g.team && (b.Groups != "" || g.grouping != ledger.LikelyTeams || !sameCode(members)) {
+		actsAsTeam := b.Groups == "" && g.grouping == ledger.LikelyTeams && sameCode(members)
+		if !g.team && !actsAsTeam {
 			continue
 		}
 		for _, s := range members {
@@ -265,7 +271,7 @@ func (b *builder) classify(all []*group) {
 		case g.team || b.Groups == "sections":
 		case b.Groups == "teams" || g.grouping == ledger.Teams:
 			g.team = true
-		case len(facts) == 0 || len(g.members) == 1:
+		case len(facts) == 0 || len(g.members) == 1: // there is nothing to share, so a wrong guess is harmless
 			g.team = g.grouping == ledger.LikelyTeams
 		case len(facts) == 1:
 			single = append(single, g)
@@ -275,6 +281,7 @@ func (b *builder) classify(all []*group) {
 			sections++
 		}
 	}
+	// One submission may also be the first of a section, so the other groups decide.
 	for _, g := range single {
 		g.team = g.grouping == ledger.LikelyTeams && sections <= len(single)
 		if !g.team && (g.grouping == ledger.LikelyTeams || sections == 0) {

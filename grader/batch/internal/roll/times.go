@@ -20,16 +20,16 @@ import (
 
 // A statement says when something was submitted.
 type statement struct {
-	stamp  ledger.Stamp
-	at     time.Time // zero if nobody said
-	source string
-	number string // of the account that it is about, or ""
-	fact   int
-	since  int  // the fact in which it was first made
-	listed bool // by a class list, which can correct a time; a system only reports one
-	stale  bool // by a table that was passed before
-	firm   bool // by the download itself
-	final  bool // by the course file
+	stamp  ledger.Stamp // as the file has it
+	at     time.Time    // zero if nobody said
+	source string       // the file that says so
+	number string       // of the account that it is about, or ""
+	fact   int          // in which it was made
+	since  int          // the fact in which it was first made
+	listed bool         // by a class list, which can correct a time; a system only reports one
+	stale  bool         // by a table that was passed before
+	firm   bool         // by the download itself
+	final  bool         // by the course file
 }
 
 func (b *builder) statement(stamp ledger.Stamp, source string, fact int) statement {
@@ -52,14 +52,21 @@ func (s statement) beats(other statement) bool {
 // ofOtherAssignment reports whether a statement about the author of an offer comes from a worksheet that gives
 // them another number. Moodle numbers people anew in each assignment.
 func (s statement) ofOtherAssignment(o *offer) bool {
-	return !s.listed && o.System == lms.Moodle && s.number != "" && o.Number != "" && s.number != o.Number
+	otherNumber := s.number != "" && o.Number != "" && s.number != o.Number
+	return !s.listed && o.System == lms.Moodle && otherNumber
 }
 
 // corrects reports whether s counts rather than the time that an attempt has.
 func (s statement) corrects(old statement) bool {
-	return s.known() && (!old.known() || s.listed && !s.stale && (s.since >= old.since || !old.listed))
+	if !s.known() || !old.known() {
+		return s.known()
+	}
+	// Only a new class list changes a known time, and it can't undo a later list.
+	overruled := old.listed && s.since < old.since
+	return s.listed && !s.stale && !overruled
 }
 
+// explains reports whether a time is accounted for, so that it can't date another attempt.
 func (s *Student) explains(t time.Time) bool {
 	return slices.ContainsFunc(s.explained, t.Equal) ||
 		slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.when.at.Equal(t) })
@@ -78,6 +85,7 @@ func (s *Student) said(fact int, number string) (best statement) {
 	}
 	anyFresh := slices.ContainsFunc(all, func(st statement) bool { return !st.stale })
 	for _, st := range all {
+		// Last week's table may be passed again next to this week's. Its time must not date the new code.
 		aboutEarlierCode := st.stale && s.offers != nil && s.offers[0].fact <= st.since
 		if !(anyFresh && aboutEarlierCode) && st.beats(best) {
 			best = st
@@ -133,7 +141,10 @@ func (b *builder) ownTime(o *offer) statement {
 		return st
 	}
 	for _, t := range b.sheets {
-		if t.fact == o.fact && t.Source == o.Source && o.System != lms.Gradescope && b.log[o.fact].Imported == "" {
+		// A file with code and a table counts as a class list with paths. An export of Gradescope and
+		// an imported batch.json have both too, but they only report times.
+		sameFile := t.fact == o.fact && t.Source == o.Source
+		if sameFile && o.System != lms.Gradescope && !imported(b.log[o.fact]) {
 			st.listed, st.stale = true, !t.fresh
 		}
 	}
@@ -219,9 +230,11 @@ func settle(works []*work) {
 	hasOtherTime := func(c claim) bool {
 		return slices.ContainsFunc(c.offers, func(o *offer) bool { return o.claim.known() && !o.claim.at.Equal(c.claim.at) })
 	}
+	// Code that has another time loses to code that has only this one. Each loss can decide another contest.
 	for drop(func(c, rival claim) bool { return hasOtherTime(c) && !hasOtherTime(rival) }) {
 	}
 	drop(func(c, rival claim) bool {
+		// Among the rest of an author's code, the first claim wins.
 		first := slices.IndexFunc(c.offers, func(o *offer) bool { return o.claim.at.Equal(c.claim.at) })
 		return c.author == rival.author && first >= 0 && rival.fact < c.offers[first].fact
 	})
@@ -247,7 +260,8 @@ func (b *builder) matchLooseTimes(s *Student) {
 	// mine returns the attempts up to a fact that the student's row can be about.
 	mine := func(fact int) []*Attempt {
 		return slices.DeleteFunc(slices.Clone(s.Attempts), func(a *Attempt) bool {
-			return a.arrived > fact || a.author != nil && a.author != s && a.author.times != nil
+			datedByMate := a.author != nil && a.author != s && a.author.times != nil
+			return a.arrived > fact || datedByMate
 		})
 	}
 	use := func(a *Attempt, st statement) {
@@ -258,6 +272,7 @@ func (b *builder) matchLooseTimes(s *Student) {
 			a.when, a.Apart = st, !a.when.known() || a.Apart
 		}
 	}
+	// Go through the facts in order, so that later files can't make an earlier match ambiguous.
 	for fact := range b.log {
 		undated := slices.DeleteFunc(mine(fact), func(a *Attempt) bool { return a.when.known() })
 		for _, a := range undated {
@@ -270,9 +285,8 @@ func (b *builder) matchLooseTimes(s *Student) {
 	for _, st := range loose { // a class list corrects the time of the only attempt
 		all := sorted(mine(st.fact))
 		n := len(all)
-		// Release 47a1d1d5 corrected the last one. That stays if it leaves the order alone.
-		legacy := n > 1 && b.log[st.fact].Legacy() && st.at.After(all[n-2].when.at)
-		if st.listed && !s.explains(st.at) && (n == 1 || legacy) {
+		hasTarget := n == 1 || correctsLastAttempt(b.log[st.fact], st, all)
+		if st.listed && !s.explains(st.at) && hasTarget {
 			use(all[n-1], st)
 		}
 	}
@@ -285,7 +299,8 @@ func (s *Student) fits(a *Attempt, st statement) bool {
 	}
 	return !slices.ContainsFunc(s.Attempts, func(x *Attempt) bool {
 		place := cmp.Or(order(a, x), cmp.Compare(a.arrived, x.arrived))
-		return x.author == a.author && x.when.known() && place != 0 && place != st.at.Compare(x.when.at)
+		ordered := x.author == a.author && x.when.known() && place != 0
+		return ordered && place != st.at.Compare(x.when.at)
 	})
 }
 
@@ -295,12 +310,21 @@ func (b *builder) noteStrayTimes(s *Student) {
 		n := len(s.Attempts)
 		switch {
 		case n > 0 && s.Attempts[n-1].Failed:
-		case !st.listed && (n == 0 || s.Attempts[n-1].when.known() && st.at.After(s.Attempts[n-1].when.at)):
+		case !st.listed && s.allBefore(st.at):
 			s.Outdated = true
 		case st.listed || st.fact == b.last: // a worksheet may know of an attempt that was never downloaded
 			s.StrayTime = true
 		}
 	}
+}
+
+// allBefore reports whether the student has no attempt, or the last one is known to be earlier than t.
+func (s *Student) allBefore(t time.Time) bool {
+	if len(s.Attempts) == 0 {
+		return true
+	}
+	last := s.Attempts[len(s.Attempts)-1].when
+	return last.known() && t.After(last.at)
 }
 
 // Redated reports whether the student's last attempt has the code of an earlier one, and only a table says
@@ -311,5 +335,6 @@ func (s *Student) Redated() bool {
 		return false
 	}
 	last, before := s.Attempts[n-1], s.Attempts[n-2]
-	return last.Submission == before.Submission && last.serial == 0 && last.when.known() && !last.when.firm && !last.when.final
+	datedByTable := last.when.known() && !last.when.firm && !last.when.final
+	return last.Submission == before.Submission && last.serial == 0 && datedByTable
 }
