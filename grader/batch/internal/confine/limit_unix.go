@@ -52,8 +52,12 @@ func overCPU(state *os.ProcessState, lim Limits) bool {
 		return false
 	}
 	ws, ok := state.Sys().(syscall.WaitStatus)
-	return ok && ws.Signaled() && (ws.Signal() == syscall.SIGXCPU ||
-		ws.Signal() == syscall.SIGKILL && state.UserTime()+state.SystemTime() >= time.Duration(lim.CPU)*time.Second*3/4)
+	if !ok || !ws.Signaled() {
+		return false
+	}
+	nearLimit := state.UserTime()+state.SystemTime() >= time.Duration(lim.CPU)*time.Second*3/4
+	killedAtLimit := ws.Signal() == syscall.SIGKILL && nearLimit
+	return ws.Signal() == syscall.SIGXCPU || killedAtLimit
 }
 
 func signalled(state *os.ProcessState) bool {
