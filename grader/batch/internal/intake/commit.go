@@ -76,7 +76,9 @@ func gitDir(repo string) (string, error) {
 	} else if err == nil {
 		dir = git
 	}
-	if info, err := os.Lstat(filepath.Join(dir, "objects")); errors.Is(err, fs.ErrNotExist) || err == nil && info.Mode().IsRegular() {
+	objects, err := os.Lstat(filepath.Join(dir, "objects"))
+	isFile := err == nil && objects.Mode().IsRegular()
+	if errors.Is(err, fs.ErrNotExist) || isFile {
 		return "", fmt.Errorf("expected a git repository, found no .git folder in %s", repo)
 	}
 	for _, name := range []string{"HEAD", "objects", "refs", "packed-refs"} {

@@ -23,9 +23,9 @@ import (
 // Files is a submission in memory: the names of all files, and the contents of those that a
 // build may read. It never changes.
 type Files struct {
-	entries map[string]entry
-	size    int64 // bytes of contents kept
-	hash    string
+	entries map[string]entry // by path, with slashes; no folders
+	size    int64            // bytes of contents kept
+	hash    string           // set by importer.done
 }
 
 // entry is one file of a submission.
@@ -72,7 +72,7 @@ var (
 // importer collects the files of one submission.
 type importer struct {
 	files Files
-	seen  int
+	seen  int // names so far, including unwanted ones; see MaxEntries
 	// inner are archives in the submission. They matter only if there are no Go files.
 	inner  map[string][]byte
 	large  int64  // bytes of inner archives if they exceed the limit
@@ -110,7 +110,7 @@ func (t *importer) name(name string) (clean string, wanted bool, err error) {
 		return "", false, unreadable(handIn, i18n.Sprintf(
 			"the name %s contains control characters or is not valid UTF-8",
 			"名字 %s 含有控制字符，或不是有效的 UTF-8", shown(clean)))
-	case strings.Contains(clean, `\`) || len(clean) > 1 && clean[1] == ':':
+	case strings.Contains(clean, `\`) || hasDrive(clean):
 		return "", false, unreadable(i18n.New(
 			"Create the archive with a program that uses / as the path separator.",
 			"请用以 / 作为路径分隔符的程序来打包。"), i18n.Sprintf(
@@ -130,6 +130,8 @@ func (t *importer) name(name string) (clean string, wanted bool, err error) {
 	return full, true, nil
 }
 
+func hasDrive(name string) bool { return len(name) > 1 && name[1] == ':' }
+
 // shown returns an untrusted name on one line, shortened if necessary.
 func shown(name string) string {
 	if len(name) > 100 {
@@ -143,7 +145,8 @@ func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(na
 
 // read reports whether the contents of a file are needed.
 func (t *importer) read(name string) bool {
-	return IsSource(name) || ArchiveKind(name) != "" && t.depth < maxArchives
+	mayUnpack := ArchiveKind(name) != "" && t.depth < maxArchives
+	return IsSource(name) || mayUnpack
 }
 
 // add adds a file. It rejects a name that appears twice, because programs disagree on what that
