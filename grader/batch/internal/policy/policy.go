@@ -31,6 +31,7 @@ func (l Late) Days(due, submitted time.Time) int {
 		return 0
 	}
 	submitted = submitted.Add(-l.Grace)
+	// Start one day short and count up, because a day on which the clocks change doesn't have 24 hours.
 	days := max(0, int(submitted.Sub(due).Hours()/24)-1)
 	for submitted.After(l.End(due, days)) {
 		days++
@@ -72,7 +73,10 @@ func (l Late) Choose(deadlines [][]Option) []Choice {
 		if math.Abs(a.sum-b.sum) > 1e-9 {
 			return a.sum < b.sum
 		}
-		return a.free > b.free || a.free == b.free && a.days > b.days
+		if a.free != b.free {
+			return a.free > b.free
+		}
+		return a.days > b.days
 	}
 	best := make([]plan, l.FreeDays+1) // for the deadlines so far, by the free days that it may use
 	for i, options := range deadlines {
