@@ -46,8 +46,8 @@ const (
 // program is what is compared of a student's program.
 type program struct {
 	student   string
-	functions []*Function
-	size      int
+	functions []*Function       // without the given ones
+	size      int               // the sum of their sizes
 	shape     string            // of all functions, in any order
 	runs      map[string]string // behavior by test and seed
 }
@@ -224,7 +224,8 @@ func common(programs []*program, students [2]string) [][2]Function {
 }
 
 func (p *SimilarPair) suspicious() bool {
-	return p.Code >= minCode && float64(p.Code) >= minShare*float64(p.CodeOf) || p.Runs >= minRuns
+	sameCode := p.Code >= minCode && float64(p.Code) >= minShare*float64(p.CodeOf)
+	return sameCode || p.Runs >= minRuns
 }
 
 // share returns how similar the programs are, to sort pairs.
