@@ -20,7 +20,8 @@ func Clean(s string) string { return norm.NFC.String(strings.Join(strings.Fields
 func Fold(s string) string {
 	return strings.Map(func(r rune) rune {
 		accent := r >= 0x300 && r < 0x370 // marks of other scripts are vowels
-		if accent || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !unicode.IsMark(r) {
+		inWord := unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r)
+		if accent || !inWord {
 			return -1
 		}
 		return unicode.ToLower(r)

@@ -42,8 +42,8 @@ var notFound = []string{"#N/A", "#NV", "#N/D", "#N/B"}
 // placeholder reports whether a clean cell only says that there is no value. "NA", "nan" and "null" don't
 // count, because they are also names.
 func placeholder(cell string) bool {
-	return strings.Trim(cell, "-‐‑‒–—−－?？./ ") == "" || cell == "'-" || strings.EqualFold(cell, "n/a") ||
-		slices.Contains(notFound, cell)
+	onlySigns := strings.Trim(cell, "-‐‑‒–—−－?？./ ") == "" || cell == "'-"
+	return onlySigns || strings.EqualFold(cell, "n/a") || slices.Contains(notFound, cell)
 }
 
 // failure matches the other errors of formulas, such as #REF! and #NAME?, and the #### of a narrow column.

@@ -2,13 +2,15 @@ package table
 
 import (
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // Safe returns text for a cell of a spreadsheet. It puts an apostrophe before a possible formula,
 // replaces control characters with spaces, and cuts text at the length that spreadsheets accept.
 func Safe(s string) string {
 	s = strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 {
+		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
@@ -20,8 +22,8 @@ func Safe(s string) string {
 	if t == "" || t == "-" { // Moodle's "never"
 		return s
 	}
-	if strings.ContainsRune("=+-@|%", rune(t[0])) || strings.HasPrefix(t, "＝") || strings.HasPrefix(t, "＋") ||
-		strings.HasPrefix(t, "－") || strings.HasPrefix(t, "＠") {
+	const formulaSigns = "=+-@|%＝＋－＠"
+	if first, _ := utf8.DecodeRuneInString(t); strings.ContainsRune(formulaSigns, first) {
 		return "'" + s
 	}
 	return s

@@ -41,7 +41,7 @@ type Table struct {
 	// Notes name the parts of the file that were not used, or whose meaning was guessed.
 	Notes []i18n.Text
 
-	columns map[string]int
+	columns map[string]int // indexes in Header, by Column.Key
 }
 
 // Row is a row of a table. It has as many cells as the header.
@@ -209,7 +209,8 @@ func (t *Table) read(rows []Row) error {
 		}
 	}
 	for _, r := range rows[1:] {
-		if r.blank() || r.total() || len(r.Cells) > 1 && slices.Equal(r.Cells, header.Cells) { // joined files repeat the header
+		repeatsHeader := len(r.Cells) > 1 && slices.Equal(r.Cells, header.Cells) // as in joined files
+		if r.blank() || r.total() || repeatsHeader {
 			continue
 		}
 		if n := len(t.Header); len(r.Cells) > n {
@@ -253,11 +254,13 @@ var totals = []string{"total", "totals", "grandtotal", "sum", "average", "mean",
 // total reports whether a row adds up the rows above: after its title, it has only numbers.
 func (r Row) total() bool {
 	i := slices.IndexFunc(r.Cells, func(c string) bool { return Clean(c) != "" })
-	return i >= 0 && len(r.Cells) > 1 && slices.Contains(totals, Fold(r.Cells[i])) &&
-		!slices.ContainsFunc(r.Cells[i+1:], func(c string) bool {
-			_, ok := Number(c)
-			return !ok && Clean(c) != "" && !strings.HasPrefix(c, "=") && !strings.HasPrefix(c, "(")
-		})
+	titled := i >= 0 && len(r.Cells) > 1 && slices.Contains(totals, Fold(r.Cells[i]))
+	isText := func(c string) bool {
+		_, isNumber := Number(c)
+		formulaOrRemark := strings.HasPrefix(c, "=") || strings.HasPrefix(c, "(")
+		return !isNumber && Clean(c) != "" && !formulaOrRemark
+	}
+	return titled && !slices.ContainsFunc(r.Cells[i+1:], isText)
 }
 
 // records returns at most the first n rows, without those that can't be parsed.

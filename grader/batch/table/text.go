@@ -72,7 +72,7 @@ func isChinese(b []byte) bool {
 		if b[i] < 0x80 {
 			continue
 		}
-		if i+1 == len(b) || b[i] == 0x80 || b[i] == 0xff || b[i+1] < 0x30 || b[i+1] == 0x7f || b[i+1] == 0xff {
+		if i+1 == len(b) || !startsGB18030(b[i], b[i+1]) {
 			return false
 		}
 		switch lead, trail := b[i], b[i+1]; {
@@ -84,6 +84,13 @@ func isChinese(b []byte) bool {
 		i++
 	}
 	return frequent > others
+}
+
+// startsGB18030 reports whether a byte outside ASCII and the next one may begin a character.
+func startsGB18030(lead, trail byte) bool {
+	validLead := lead != 0x80 && lead != 0xff
+	validTrail := trail >= 0x30 && trail != 0x7f && trail != 0xff
+	return validLead && validTrail
 }
 
 // western returns an error if a line in Windows-1252 has characters that no Western European text has:

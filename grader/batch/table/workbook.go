@@ -146,5 +146,6 @@ func dateFormat(f *excelize.File, sheet string, x, y int) (date, clock bool) {
 		return strings.ContainsAny(code, "ydh"), strings.Contains(code, "h")
 	}
 	n := style.NumFmt // the built-in formats, including the East Asian ones
-	return n >= 14 && n <= 22 || n >= 27 && n <= 36 || n >= 50 && n <= 58, n >= 18 && n <= 22
+	between := func(first, last int) bool { return first <= n && n <= last }
+	return between(14, 22) || between(27, 36) || between(50, 58), between(18, 22)
 }
