@@ -173,7 +173,8 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 	for _, e := range entries {
 		p := path.Join(dir, e.Name())
 		switch people := meta[e.Name()]; {
-		case skipped(e.Name()) || e.Name() == gradescopeFile && meta != nil:
+		case skipped(e.Name()):
+		case e.Name() == gradescopeFile && meta != nil: // already read
 		case people != nil:
 			for _, s := range people {
 				s.Files = []File{{p, ".", true}}
@@ -291,7 +292,8 @@ func readReceipt(fsys fs.FS, name string) (called, user string) {
 // of returns the submission of the same student and attempt, and adds it if it is new.
 func (d *Download) of(s Submission) *Submission {
 	for _, x := range slices.Backward(d.Submissions) {
-		if x.System == s.System && x.ID == s.ID && x.Number == s.Number && x.attempt == s.attempt {
+		sameStudent := x.System == s.System && x.ID == s.ID && x.Number == s.Number
+		if sameStudent && x.attempt == s.attempt {
 			x.Late = x.Late || s.Late
 			return x
 		}
@@ -345,7 +347,12 @@ func (d *Download) drop(files []File) {
 // one again: lab-1.zip replaces lab.zip. A student may well have node-1.go and node-2.go.
 func replaces(name, old string) bool {
 	a, b := numbered.FindStringSubmatch(name), numbered.FindStringSubmatch(old)
-	if a == nil || b == nil || a[1] != b[1] || a[3] != b[3] || b[2] != "" && !isArchive(old) {
+	if a == nil || b == nil {
+		return false
+	}
+	sameName := a[1] == b[1] && a[3] == b[3] // apart from the number
+	numberedByStudent := b[2] != "" && !isArchive(old)
+	if !sameName || numberedByStudent {
 		return false
 	}
 	n, _ := strconv.Atoi(a[2])
@@ -379,7 +386,7 @@ func exists(fsys fs.FS, name string) bool {
 
 // skipped reports whether a file belongs to the operating system or an editor.
 func skipped(name string) bool {
-	return name[0] == '.' || name == "__MACOSX" || name == "Thumbs.db" || name == "desktop.ini"
+	return name[0] == '.' || slices.Contains([]string{"__MACOSX", "Thumbs.db", "desktop.ini"}, name)
 }
 
 func isCode(name string) bool { return path.Ext(name) == ".go" || name == "go.mod" }

@@ -72,5 +72,6 @@ func noteRows(t *table.Table, people []Person) {
 // addedByCanvas reports whether a row is the teacher's preview, or describes the assignments.
 func addedByCanvas(t *table.Table, r table.Row) bool {
 	name := table.Fold(t.Get(r, "name") + t.Get(r, "last") + t.Get(r, "first"))
-	return name == "studenttest" || name == "pointspossible" || name == "" && t.Get(r, "id") == ""
+	namesNobody := name == "" && t.Get(r, "id") == ""
+	return name == "studenttest" || name == "pointspossible" || namesNobody
 }

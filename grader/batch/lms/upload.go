@@ -131,8 +131,9 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 			if c.Outcome == New || c.Outcome == Changed {
 				cells[col] = c.New
 			}
-			if k := t.Column("comments"); k >= 0 && grade.Comment != "" &&
-				c.Outcome != Kept && (ourComment.MatchString(cells[k]) || strings.TrimSpace(cells[k]) == "") {
+			// The comment explains the new grade, so it would contradict one that is kept.
+			hasComment := grade.Comment != "" && c.Outcome != Kept
+			if k := t.Column("comments"); k >= 0 && hasComment && !byTeacher(cells[k]) {
 				cells[k] = moodleComment(grade.Comment)
 			}
 		}
@@ -152,6 +153,11 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	err = w.WriteAll(out)
 	u.CSV = b.Bytes()
 	return u, err
+}
+
+// byTeacher reports whether a cell has a comment that we didn't write, and so must not replace.
+func byTeacher(cell string) bool {
+	return !ourComment.MatchString(cell) && strings.TrimSpace(cell) != ""
 }
 
 // change decides about one grade.
@@ -259,7 +265,8 @@ func (g *GradeBook) maximum(t *table.Table, col int) (float64, error) {
 	found := 0.0
 	for i, c := range slices.Compact(cells) {
 		f, ok := parsePoints(t, c)
-		if !ok || i > 0 && f != found {
+		disagrees := i > 0 && f != found
+		if !ok || disagrees {
 			return 0, i18n.Errorf(
 				"the points of the assignment can't be read: the column %q has %s",
 				"无法读取作业的满分：列 %q 里有 %s", name, strings.Join(slices.Compact(cells), ", "))
