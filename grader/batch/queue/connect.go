@@ -108,12 +108,18 @@ func Address(urls string) (shown string, err error) {
 	for s := range strings.SplitSeq(urls, ",") {
 		// The error of url.Parse contains the URL, and with it the password.
 		u, err := url.Parse(strings.TrimSpace(s))
-		if err != nil || u.Host == "" || !slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme) || strings.Trim(u.Path, "/") != "" {
+		if err != nil || !namesServer(u) {
 			return "", &Error{Kind: BadAddress}
 		}
 		all = append(all, u.Scheme+"://"+u.Host)
 	}
 	return strings.Join(all, ","), nil
+}
+
+// namesServer reports whether a URL has a scheme of NATS, a host, and no path.
+func namesServer(u *url.URL) bool {
+	knownScheme := slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme)
+	return knownScheme && u.Host != "" && strings.Trim(u.Path, "/") == ""
 }
 
 // link is a connection to the queue that survives restarts of the server.

@@ -174,7 +174,7 @@ func TestIdempotentByKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := send(t.Context(), o, j)
-		if err != nil || got.Reason.En != "a reason" || rec != nil && !bytes.Equal(rec, got.JSON()) {
+		if err != nil || got.Reason.En != "a reason" || (rec != nil && !bytes.Equal(rec, got.JSON())) {
 			t.Fatalf("%v %v", got, err)
 		}
 		rec = got.JSON()

@@ -26,17 +26,17 @@ const (
 // sending is one call of Grade.
 type sending struct {
 	*link
-	pending map[string]*order
+	pending map[string]*order // the keys without a result; the values are nil
 	job     func(string) (*batch.Job, error)
 	done    func(string, *batch.Reply) error
 	grader  string // graderID of this batch
-	name    string
+	name    string // graderName of this batch
 
-	seen       map[string]presence
-	lastSeen   map[string]time.Time
-	lastSign   time.Time // of life: a fitting worker's answer, or a result
-	told       Event
-	unreadable map[string]int
+	seen       map[string]presence  // the workers that have answered recently, by ID
+	lastSeen   map[string]time.Time // has the same keys as seen
+	lastSign   time.Time            // of life: a fitting worker's answer, or a result
+	told       Event                // the last Crew event, so that only changes are reported
+	unreadable map[string]int       // damaged results so far, by key
 }
 
 // Grade sends the work and passes each result to done. It gives up when the queue, or every

@@ -44,7 +44,7 @@ type working struct {
 	grader   string // graderID of this worker
 	consumer jetstream.Consumer
 
-	busy     atomic.Int32
+	busy     atomic.Int32 // slots that are handling a message
 	did      atomic.Int64 // gradings
 	lastWork atomic.Int64 // when there was work, in ns
 }
@@ -157,7 +157,8 @@ func (k *working) next(ctx context.Context) (jetstream.Msg, error) {
 			}
 			err = some.Error()
 		}
-		if m != nil || err == nil && k.nc.IsConnected() {
+		noWork := err == nil && k.nc.IsConnected() // without a connection, silence says nothing
+		if m != nil || noWork {
 			return nil
 		}
 		if err == nil {
