@@ -151,7 +151,8 @@ func isLinux(name string) error {
 		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)
 	}
 	defer f.Close()
-	if f.Machine != elf.EM_X86_64 || f.Type != elf.ET_EXEC && f.Type != elf.ET_DYN {
+	executable := f.Type == elf.ET_EXEC || f.Type == elf.ET_DYN // the second is position-independent
+	if f.Machine != elf.EM_X86_64 || !executable {
 		return i18n.Errorf("%s: %v", "%s：%v", name, ErrNotLinux)
 	}
 	return nil

@@ -206,7 +206,8 @@ func result(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *met
 	}
 	r := store.Record(m.Entries[0].Key)
 	compares, earlier := course.Attempts == "best" || len(course.Deadlines) > 0, meta.history()
-	if r.Verdict == batch.Ungraded || o.Check && r.Verdict != batch.Graded {
+	failsCheck := o.Check && r.Verdict != batch.Graded // the skeleton builds on any machine that works
+	if r.Verdict == batch.Ungraded || failsCheck {
 		err := &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
 		if !compares || !earlier.graded() {
 			return nil, err
