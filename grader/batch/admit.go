@@ -30,6 +30,7 @@ func (b *batch) admit(ctx context.Context) error {
 		return err
 	}
 
+	// Try the input first. Names in Remove may come from it, and it is stored only if it changes something.
 	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
 	named := o.Course.roll(append(log, &ledger.Fact{Input: in}))
 	gone, err := leaving(named, o.Remove, o.OnlyThese)

@@ -40,9 +40,9 @@ type GradeBook struct {
 	// Changes are the grades that differ from those of the Report before. It is nil for the first one.
 	Changes []Change `json:"-"`
 
-	folder  *folder
-	labOf   func(*Record) *grader.Lab
-	similar []Similar
+	folder  *folder                   // nil in a grade book that was read from JSON
+	labOf   func(*Record) *grader.Lab // the tests that a record was graded with, without absent parts
+	similar []Similar                 // set by Report
 }
 
 // wrote adds a file to Files.
@@ -116,25 +116,6 @@ func (s *Store) labs(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab
 		}
 		return known[hash]
 	}
-}
-
-// labOfResults returns a lab that the folder doesn't contain, as the result with the most tests shows it.
-func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
-	lab, most := given, -1
-	for _, e := range m.Entries {
-		r := s.Record(e.Key)
-		if r == nil || r.Result == nil || r.Spec.Hash != hash {
-			continue
-		}
-		n := 0
-		for _, p := range r.Result.Parts {
-			n += len(p.Tests)
-		}
-		if n > most {
-			lab, most = given.LabOf(r.Result), n
-		}
-	}
-	return lab
 }
 
 // JSON returns the grade book as JSON.

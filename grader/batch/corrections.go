@@ -48,6 +48,7 @@ func (f *folder) findCorrections() {
 			}
 		}
 	})
+	// Apply them only now, because SetTeam changes which attempts findAttempt finds for a student.
 	for _, a := range corrected {
 		if t, ok := times[a]; ok {
 			a.SetTime(t, "course file")
@@ -136,7 +137,9 @@ func (f *folder) chosenBy(s *roll.Student) *roll.Attempt {
 func (f *folder) chosenByMate(s *roll.Student, counts func(*roll.Student) bool) *roll.Attempt {
 	for _, a := range s.Attempts {
 		for _, m := range a.Team {
-			if r := f.rules[m]; r != nil && r.Attempt != "" && s.Attempt(r.Attempt) == a && counts(m) {
+			r := f.rules[m]
+			choseIt := r != nil && r.Attempt != "" && s.Attempt(r.Attempt) == a
+			if choseIt && counts(m) {
 				return a
 			}
 		}
@@ -148,7 +151,10 @@ func (f *folder) chosenByMate(s *roll.Student, counts func(*roll.Student) bool) 
 // not, if the student has had other teams.
 func (f *folder) choosesAll(s *roll.Student, chosen *roll.Attempt) bool {
 	otherTeam := func(a *roll.Attempt) bool { return ids(a.Team) != ids(chosen.Team) }
-	return f.forParts[s] == nil && (len(f.course.deadlines) == 0 || f.chosenBy(s) != nil || !slices.ContainsFunc(s.Attempts, otherTeam))
+	if f.forParts[s] != nil {
+		return false
+	}
+	return len(f.course.deadlines) == 0 || f.chosenBy(s) != nil || !slices.ContainsFunc(s.Attempts, otherTeam)
 }
 
 // chosenFor is like chosen, for one part.

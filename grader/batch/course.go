@@ -81,11 +81,11 @@ type Course struct {
 	// Renamed has a hint for each old name in the file.
 	Renamed []i18n.Text `toml:"-"`
 
-	zone      *time.Location // nil without a TimeZone
-	deadlines map[string]time.Time
-	file      *ledger.Course // if ReadCourse has read it
-	stored    *ledger.Course // if it comes from a results folder
-	given     *Files         // that folder's copy of Given
+	zone      *time.Location       // nil without a TimeZone
+	deadlines map[string]time.Time // Deadlines, parsed; empty if all parts have Due
+	file      *ledger.Course       // if ReadCourse has read it
+	stored    *ledger.Course       // if it comes from a results folder
+	given     *Files               // that folder's copy of Given
 }
 
 const bestAttempt = "best"
@@ -145,6 +145,9 @@ type LateRules struct {
 	MaxDays  int      `toml:"max_days"`  // after them nothing is left; 0: no such day
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
+
+// countsDays reports whether any rule depends on the number of late days.
+func (r LateRules) countsDays() bool { return r.PerDay > 0 || r.MaxDays > 0 || r.FreeDays > 0 }
 
 // FeedbackRules control what students see.
 type FeedbackRules struct {
@@ -345,7 +348,9 @@ func lineOf(b []byte, key string) int {
 		}
 		k, _, _ := strings.Cut(line, "=")
 		k = strings.Trim(strings.TrimSpace(k), `"'`)
-		if at == table && k == name || at == "" && k == key {
+		inTable := at == table && k == name
+		dotted := at == "" && k == key
+		if inTable || dotted {
 			return n
 		}
 	}
@@ -395,7 +400,7 @@ func (c *Course) check() error {
 		return bad("folder", "expected a folder inside a submission, such as src/raft, found %q", "应为提交里的文件夹，例如 src/raft，实为 %q", c.Folder)
 	case c.Late.MaxDays < 0:
 		return bad("late.max_days", "expected a number of days, found %d", "应为天数，实为 %d", c.Late.MaxDays)
-	case (c.Late.PerDay > 0 || c.Late.MaxDays > 0 || c.Late.FreeDays > 0) && !c.hasDeadline():
+	case c.Late.countsDays() && !c.hasDeadline():
 		return bad("late.per_day", "a late policy needs a deadline. Set due", "迟交规则需要截止时间，请设置 due")
 	case len(c.Feedback.Hidden) > 0 && !c.hasDeadline():
 		return bad("feedback.hidden", "tests are hidden until the deadline, so set due", "测试会隐藏到截止时间，请设置 due")
@@ -425,6 +430,11 @@ func (c *Course) check() error {
 
 // outside reports whether a setting is there and out of range.
 func outside(x *float64, least, most float64) bool { return x != nil && !(*x >= least && *x <= most) }
+
+// grades reports whether the course grades a part.
+func (c *Course) grades(p *script.Part) bool {
+	return len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, p.HasName)
+}
 
 // limits returns the course's limits, or the defaults.
 func (c *Course) limits() (Limits, error) {

@@ -69,7 +69,7 @@ func (c *Course) fitDeadlines(file string, lab *grader.Lab) error {
 		}
 	}
 	for _, p := range lab.Parts {
-		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && (len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, p.HasName)) {
+		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.grades(p) {
 			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
 				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
 		}
@@ -122,6 +122,7 @@ func otherSeason(a, b time.Time) bool {
 func (c *Course) place(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
 	t, err := time.ParseInLocation(table.Local, s.Local, cmp.Or(c.zone, time.UTC))
 	if err != nil {
+		// The stamp has no local time: it has a zone, or it is unknown.
 		return s.Time, true
 	}
 	if c.zone != nil || !c.hasDeadline() {

@@ -89,7 +89,8 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	}
 	e.names = newRedactor(e.student.ID, persons, f.store.dir)
 	for _, a := range e.student.Attempts {
-		if a.Author() == e.student && !a.Own && len(a.Team) > 1 && f.Of(&e.student.Ref) == e.student {
+		forTeam := a.Author() == e.student && !a.Own && len(a.Team) > 1
+		if forTeam && f.Of(&e.student.Ref) == e.student { // an attempt in a withdrawn file needs no heir
 			e.shared = append(e.shared, a)
 		}
 	}

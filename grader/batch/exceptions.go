@@ -43,9 +43,9 @@ type StudentRules struct {
 	// SameAs names another account of the student.
 	SameAs string `toml:"same_as"`
 
-	submitted map[string]time.Time
-	due       time.Time
-	deadlines map[string]time.Time
+	submitted map[string]time.Time // Submitted, parsed
+	due       time.Time            // When, parsed; zero without an extension
+	deadlines map[string]time.Time // Deadlines, parsed
 }
 
 // readExceptions parses the extensions, and rejects exceptions without a reason.

@@ -61,7 +61,7 @@ func TestExceptionsInGuide(t *testing.T) {
 	shown, _ := cy.shown(false)
 	for _, p := range shown.Parts {
 		for _, x := range p.Tests {
-			if x.Name == "figure8" || x.Name == "backup" && x.Status != grader.Passed {
+			if x.Name == "figure8" || (x.Name == "backup" && x.Status != grader.Passed) {
 				t.Errorf("the student sees %s/%s: %s", x.Part, x.Name, x.Status)
 			}
 		}

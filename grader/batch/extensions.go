@@ -58,14 +58,16 @@ type grant struct {
 func (c *Course) grants(s *roll.Student, regular time.Time) []grant {
 	all := make(map[string]grant)
 	for _, e := range s.Extensions {
-		switch t, _ := c.place(e.Until); {
+		t, _ := c.place(e.Until)
+		takenBack := !e.Resubmitted && t.Before(all[e.From].until)
+		switch {
 		case c.extends(regular, t):
-			if e.Legacy { // in release 47a1d1d5, the last table decided
+			if replacesOtherTables(e) {
 				clear(all)
 			}
 			all[e.From] = grant{until: t, shown: true}
-		case !all[e.From].shown:
-		case len(c.deadlines) == 0 || !e.Resubmitted && t.Before(all[e.From].until):
+		case !all[e.From].shown: // the table has no extension for this deadline that it could take back
+		case len(c.deadlines) == 0 || takenBack:
 			delete(all, e.From)
 		default:
 			all[e.From] = grant{until: all[e.From].until, lapsed: t.IsZero()}
@@ -103,7 +105,9 @@ func (b *GradeBook) noteExtensions(lab *grader.Lab) {
 		b.who(func(g *Grade) bool {
 			return g.student.Extensions != nil && anyPart(func(p *script.Part) bool {
 				set, due := f.setDue(g.student, p), f.dueFor([]*roll.Student{g.student}, p)
-				return !set.IsZero() && set.Before(due) || slices.ContainsFunc(c.grants(g.student, c.deadline(p)), func(x grant) bool { return x.until.Before(due) })
+				setIsShorter := !set.IsZero() && set.Before(due)
+				isShorter := func(x grant) bool { return x.until.Before(due) }
+				return setIsShorter || slices.ContainsFunc(c.grants(g.student, c.deadline(p)), isShorter)
 			})
 		}))
 	b.noteWho(i18n.New("A teammate's extension doesn't count for a part that they did in different teams. To let it count, set deadlines.PART for the student",
@@ -142,11 +146,15 @@ func (b *GradeBook) noteUnmoved(g *Grade) {
 		for _, earlier := range g.counted {
 			q := part(earlier.name)
 			at, _ := c.place(a.When())
-			if named(p) || named(q) || !c.deadline(q).Before(c.deadline(p)) || c.late().Days(f.dueOf(g.student, a, q), at) == 0 {
+			decided := named(p) || named(q)
+			dueEarlier := c.deadline(q).Before(c.deadline(p))
+			if decided || !dueEarlier || c.late().Days(f.dueOf(g.student, a, q), at) == 0 {
 				continue
 			}
 			had, _ := c.capped(g.Tests, []string{q.Name})
-			if could, _ := c.capped(tests, []string{q.Name}); could > had || earlier.attempt == a && could > earlier.points.Unfree {
+			could, _ := c.capped(tests, []string{q.Name})
+			countsWithPenalty := earlier.attempt == a && could > earlier.points.Unfree
+			if could > had || countsWithPenalty {
 				b.Notes = append(b.Notes, i18n.Sprintf(
 					"The extension of %s moves only the deadline of %s, so the attempt is still late for %s. To move that deadline too, set deadlines.%[3]s in the course file",
 					"%s 的延期只推迟 %s 的截止时间，所以这次提交对 %s 仍算迟交。要一并推迟，请在课程文件里设置 deadlines.%[3]s", g.ID, p.Name, q.Name))

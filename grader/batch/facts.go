@@ -2,7 +2,6 @@ package batch
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,7 +36,7 @@ func (e *InputError) Message() i18n.Text { return e.Msg }
 // and Report lock the folder themselves, so only a sequence of them needs Lock. A lock ends with its
 // process. tell gets the messages of Lock and Merge, and may be nil.
 func (s *Store) Lock(ctx context.Context, tell func(i18n.Text)) (locked *Store, unlock func(), err error) {
-	if s.records != nil {
+	if s.records != nil { // the caller already has the lock
 		return s, func() {}, nil
 	}
 	if tell == nil {
@@ -71,7 +70,8 @@ func (s *Store) facts() (ledger.Log, error) {
 		return log, nil
 	}
 	m, err := s.Manifest()
-	if errors.Is(err, fs.ErrNotExist) || err == nil && m.Derived && len(log) > 0 {
+	restatesFacts := err == nil && m.Derived && len(log) > 0
+	if errors.Is(err, fs.ErrNotExist) || restatesFacts {
 		return log, nil
 	}
 	if err != nil {
@@ -80,13 +80,7 @@ func (s *Store) facts() (ledger.Log, error) {
 	if m.Derived {
 		return nil, ledger.Missing(s.factsDir())
 	}
-	f := m.fact()
-	if slices.ContainsFunc(log, func(x *ledger.Fact) bool { return x.Imported == f.Imported }) {
-		return log, nil
-	}
-	f.Results.Regrade = len(log) > 0
-	f.LostCourse = m.Spec.Seed > 1 || s.hadRules()
-	return log.Add(f, time.Time{}), nil
+	return s.importManifest(log, m), nil
 }
 
 // hasOurManifest reports whether batch.json looks exactly as save writes it. That is much faster than parsing it.
@@ -95,27 +89,18 @@ func (s *Store) hasOurManifest() bool {
 	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) && bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
 
-// fact converts the manifest of an earlier release.
-func (m *Manifest) fact() ledger.Fact {
-	results := &ledger.Results{Spec: indented(m.Spec), Keys: make(map[string]string)}
-	for _, e := range m.Entries {
-		results.Keys[e.Submission] = e.Key
-	}
-	return ledger.Fact{Imported: ledger.Hash(indented(m)), Input: settled(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
-}
-
 // folder is what follows from the facts of a results folder and a course.
 type folder struct {
 	*roll.Roll
 	store  *Store
-	log    ledger.Log
-	course *Course
+	log    ledger.Log          // all facts, including withdrawn inputs and facts that are not saved yet
+	course *Course             // never nil
 	spec   *Spec               // nil before the first batch
 	keys   map[string][]string // see ledger.Log.Results
 
-	rules    map[*roll.Student]*StudentRules
-	forParts map[*roll.Student][]choice // see findCorrections
-	nobodys  []string                   // names in the course file that fit no student
+	rules    map[*roll.Student]*StudentRules // only of students who are not removed
+	forParts map[*roll.Student][]choice      // see findCorrections
+	nobodys  []string                        // names in the course file that fit no student
 }
 
 // open derives the state of the folder from its stored facts.

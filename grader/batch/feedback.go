@@ -46,7 +46,9 @@ func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
 func (s *Store) returnFeedback(b *GradeBook, v view) error {
 	for _, system := range lms.FeedbackSystems {
 		all := slices.DeleteFunc(slices.Clone(b.Students), func(g *Grade) bool {
-			return g.System != system || g.Path == "" || g.Verdict == Ungraded && !g.record.Unrecognized
+			// An unknown layout gets feedback without a grade, because the student can fix it.
+			pending := g.Verdict == Ungraded && !g.record.Unrecognized
+			return g.System != system || g.Path == "" || pending
 		})
 		name := "feedback-" + strings.ToLower(string(system)) + ".zip"
 		if len(all) == 0 {
@@ -92,7 +94,9 @@ func (s *Store) addFeedback(w *lms.FeedbackWriter, g *Grade, v view) error {
 	if g.attempt.Author() == nil {
 		name, number = g.attempt.ID, g.attempt.Number
 	}
-	if g.attempt.Author() == nil || g.System == lms.Canvas && len(g.attempt.Team) > 1 { // all members get this file
+	canvasTeam := g.System == lms.Canvas && len(g.attempt.Team) > 1
+	if g.attempt.Author() == nil || canvasTeam {
+		// All members get this file, so it must not show anyone's personal points.
 		team := *g
 		team.ID, team.Final, team.Steps, team.deductedDays = cmp.Or(g.attempt.TeamName, g.Group, name), g.teamFinal, g.Steps[:g.teamSteps], 0
 		team.student = nil
@@ -228,7 +232,8 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 		}
 		for _, t := range p.Tests {
 			tg, counts := grades[t.Part+"/"+t.Name]
-			if !counts || tg.result == nil && !tg.FullMarks { // the attempt for this part did not run
+			ran := tg.result != nil || tg.FullMarks // in the attempt that counts for this part
+			if !counts || !ran {
 				continue
 			}
 			inCourse := t.InCourse // tg may be from an attempt that doesn't say
@@ -276,7 +281,10 @@ func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
 	}
 	g.player = kept.Test
 	for _, t := range g.Tests {
-		if t.Part+"/"+t.Name != kept.Test || t.result == nil || t.record != g.record || v.secret && t.Hidden {
+		// With several deadlines, the test may count from another attempt than the one with the trace.
+		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
+		hidden := v.secret && t.Hidden
+		if !traced || hidden {
 			continue
 		}
 		for i := range t.result.Runs {

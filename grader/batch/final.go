@@ -13,12 +13,13 @@ import (
 
 // An installment is the parts that a student has to submit by one deadline.
 type installment struct {
-	parts   []string
-	regular time.Time
+	parts   []string      // in the lab's order; at least one
+	regular time.Time     // the deadline without extensions; zero if there is none
 	dues    []time.Time   // for each attempt, with the extensions of its team
 	chosen  *roll.Attempt // by the instructor, or nil
 }
 
+// installments groups the graded parts that have the same deadlines and the same chosen attempt.
 func (f *folder) installments(s *roll.Student, attempts []*Grade) (all []installment) {
 	last := attempts[len(attempts)-1]
 	for _, p := range last.lab.Parts {
@@ -66,6 +67,7 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	for i, choice := range choices {
 		c.count(g, installments[i], choice, attempts[choice.Attempt], len(installments) > 1)
 	}
+	// With one installment, options has already capped the total, before the late penalty.
 	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(installments) > 1 {
 		g.Final, g.Steps = final, append(g.Steps, step...)
 	}
@@ -133,6 +135,7 @@ func combine(attempts []*Grade, installments []installment, choices []policy.Cho
 	var g Grade
 	for k, a := range attempts {
 		counts := len(choices) == 0 || slices.ContainsFunc(choices, func(c policy.Choice) bool { return c.Attempt == k })
+		// An attempt that didn't run must not hide the results of one that did.
 		if counts && (a.Verdict == Graded || g.Verdict != Graded) {
 			g = *a
 		}
@@ -168,7 +171,7 @@ func (c *Course) count(g *Grade, inst installment, choice policy.Choice, a *Grad
 		g.Steps = append(g.Steps, t)
 	}
 	if all := g.student.Attempts; len(all) > 1 {
-		points, _ := new(Course).capped(a.Tests, inst.parts)
+		points, _ := new(Course).capped(a.Tests, inst.parts) // an empty course has no caps
 		step(i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
 			slices.Index(all, a.attempt)+1, twoDecimals(points)))
 	}

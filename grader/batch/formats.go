@@ -26,7 +26,8 @@ type view struct {
 // viewOf returns what students may see at a time.
 func (c *Course) viewOf(now time.Time, extensions ...time.Time) view {
 	v := view{lang: "en", hints: feedbackHints, secret: c.secret(now, extensions...)}
-	v.seeds = !c.Feedback.HideSeeds || c.hasDeadline() && !v.secret
+	pastDeadline := c.hasDeadline() && !v.secret
+	v.seeds = !c.Feedback.HideSeeds || pastDeadline
 	if c.Feedback.Lang != "" {
 		v.lang = c.Feedback.Lang
 	}

@@ -58,7 +58,8 @@ func (c *Course) fitFurther(file string, lab *grader.Lab) error {
 		names []string
 	}{{"parts", c.Parts}, {"points", slices.Sorted(maps.Keys(c.Points))}} {
 		for _, name := range list.names {
-			if list.key == "points" && c.Points[name] == 0 || slices.ContainsFunc(counted, func(t *script.Test) bool {
+			worthNothing := list.key == "points" && c.Points[name] == 0
+			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
 				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.Contains(t.Replaces, name)
 			}) {
 				continue

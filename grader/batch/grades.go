@@ -41,12 +41,12 @@ type Grade struct {
 	// hideLines is the setting of the course.
 	hideLines bool
 
-	student  *roll.Student
+	student  *roll.Student // set by folder.conclude
 	attempt  *roll.Attempt // the one that Entry describes, or nil
-	counted  []countedPart
-	rejected *Grade // the last attempt, if it didn't run and an earlier one counts
+	counted  []countedPart // each graded part; nil if the verdict is Ungraded
+	rejected *Grade        // the last attempt, if it didn't run and an earlier one counts
 
-	record *Record
+	record *Record     // of attempt; nil after dropRecords
 	lab    *grader.Lab // with its tests
 	page   string      // with the first failing run, relative to the results folder, or ""
 	player string      // the test in it
@@ -168,8 +168,9 @@ func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 	key, sum := c.pointsKey(p), 0.0
 	for _, other := range lab.Parts {
-		graded := len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, other.HasName)
-		if other == p || graded && c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key]) {
+		sameName := c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key])
+		sharesPoints := c.grades(other) && sameName
+		if other == p || sharesPoints {
 			for _, t := range other.Tests {
 				sum += c.weight(lab, t)
 			}

@@ -87,7 +87,7 @@ func (p *player) run(args []string) string {
 		name, value, isFlag := strings.Cut(arg, "=")
 		if !isFlag {
 			args[i] = p.path(arg)
-		} else if name == "--merge" || name == "--withdraw" && !strings.HasPrefix(value, "#") {
+		} else if name == "--merge" || (name == "--withdraw" && !strings.HasPrefix(value, "#")) {
 			args[i] = name + "=" + p.path(value)
 		} else if name == "--withdraw" {
 			n, _ := strconv.Atoi(value[1:])

@@ -56,7 +56,7 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	for _, p := range book.People() {
 		var names []string
 		for _, name := range p.Names {
-			if name != "" && name != p.Name && name != p.ID && name != p.Number && name != p.Email {
+			if name != "" && !slices.Contains([]string{p.Name, p.ID, p.Number, p.Email}, name) {
 				names = append(names, name)
 			}
 		}
@@ -97,8 +97,7 @@ func settled(entries []Entry, c *Class) *ledger.Input {
 		if e.Path != "" {
 			a := e.attempt("")
 			a.Submission, a.Own = e.Submission, true
-			// Earlier releases took a wrong path for an empty submission.
-			a.Failed = e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
+			a.Failed = e.wasNotRead()
 			in.Attempts = append(in.Attempts, a)
 		}
 	}

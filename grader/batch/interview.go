@@ -60,7 +60,8 @@ func interview(ctx context.Context, program *grader.Program, res *grader.Result,
 			return nil, err
 		}
 		askable := len(grader.ChooseQuestions(questions, 0))
-		if askable < minAskable || best != nil && len(questions) <= len(best.Questions) {
+		better := best == nil || len(questions) > len(best.Questions)
+		if askable < minAskable || !better {
 			continue
 		}
 		trace, err := rec.Outcome.Trace.Encode()

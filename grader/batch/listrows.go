@@ -90,7 +90,9 @@ func (l *listRows) lookMerged() bool {
 		if len(lines) > 1 {
 			return false
 		}
-		startsWithTeam = startsWithTeam || len(l.alone) > 0 && lines[0] < l.alone[0]
+		if len(l.alone) > 0 && lines[0] < l.alone[0] {
+			startsWithTeam = true
+		}
 	}
 	return startsWithTeam
 }

@@ -68,7 +68,7 @@ func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
 		for _, t := range g.Tables {
 			rows = max(rows, len(t.Rows))
 		}
-		if g.Received.Year() > 1 { // earlier releases didn't store it
+		if hasReceivedTime(g) {
 			passed = g.Received.Format(time.RFC3339)
 		}
 		w.Write([]string{g.ID(), cell(g.Source), string(g.Status), passed, strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), cell(g.From)})

@@ -188,7 +188,8 @@ func (s *Store) take(from *Store, wanted map[string]bool) (int, error) {
 		}
 		for _, e := range entries {
 			key, ext, _ := strings.Cut(e.Name(), ".")
-			if !isKey(key) || !e.Type().IsRegular() || kind != "labs" && !wanted[key] {
+			needed := kind == "labs" || wanted[key]
+			if !isKey(key) || !e.Type().IsRegular() || !needed {
 				continue
 			}
 			b, err := os.ReadFile(filepath.Join(dir, e.Name()))
@@ -203,7 +204,8 @@ func (s *Store) take(from *Store, wanted map[string]bool) (int, error) {
 				}
 				if ours := s.Record(key); ours != nil && ours.Verdict.Final() {
 					// Attempts that can't be read share a key, although their reasons may differ.
-					if theirs.Verdict.Final() && ours.Verdict != Unreadable && ours.Verdict != TooBig && !bytes.Equal(ours.JSON(), theirs.JSON()) {
+					mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
+					if theirs.Verdict.Final() && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 						return n, i18n.Errorf(
 							"the records of %s in %s and %s contradict each other. Run grade batch verify on both",
 							"%s 在 %s 和 %s 中的记录互相矛盾。请对两者运行 grade batch verify", key, s.dir, from.dir)

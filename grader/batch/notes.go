@@ -126,7 +126,8 @@ func (b *GradeBook) noteExceptions(c *Course) {
 			"课程文件里的 attempt 对所有部分生效，包括之后的部分。只针对一个部分时，请设置 attempts.PART"),
 			func(g *Grade) bool {
 				a := b.folder.chosen(g.student)
-				return b.folder.chosenBy(g.student) != nil || a != nil && b.folder.choosesAll(g.student, a)
+				forAllParts := a != nil && b.folder.choosesAll(g.student, a)
+				return b.folder.chosenBy(g.student) != nil || forAllParts
 			})
 		b.noteAll(i18n.New("points in the course file replaces the total, so later parts add nothing. To add points, set adjust",
 			"课程文件里的 points 会替换总分，之后的部分不再加分。要加分，请设置 adjust"),
@@ -143,7 +144,9 @@ func (b *GradeBook) noteExceptions(c *Course) {
 
 // noteLateness says who loses points for lateness, and whose lateness can't be judged.
 func (b *GradeBook) noteLateness(c *Course) {
-	if len(c.deadlines) == 0 && (!c.hasDeadline() || c.Late.PerDay == 0 && c.Late.MaxDays == 0) {
+	// With a deadline for each part, times matter even without a penalty: they decide which attempt counts.
+	penalizes := c.hasDeadline() && (c.Late.PerDay != 0 || c.Late.MaxDays != 0)
+	if len(c.deadlines) == 0 && !penalizes {
 		return
 	}
 	b.noteWho(i18n.New("Late penalty", "迟交扣分"), func(g *Grade) bool { return g.penalized })
@@ -170,7 +173,10 @@ func (b *GradeBook) noteLateness(c *Course) {
 			if r := b.folder.rules[g.student]; r != nil && r.Points != nil {
 				return false
 			}
-			return g.restsOn(func(a *roll.Attempt) bool { return a.When().IsZero() && a.Late == late && (late || unmarked(a)) })
+			return g.restsOn(func(a *roll.Attempt) bool {
+				mayBeLate := late || unmarked(a)
+				return a.When().IsZero() && a.Late == late && mayBeLate
+			})
 		})
 	}
 	advice := i18n.New("Pass the download together with a table of its times, or set submitted in the course file",

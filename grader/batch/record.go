@@ -164,12 +164,7 @@ func ParseRecord(b []byte) (*Record, error) {
 	if err := json.Unmarshal(grader.FromFormat1(b), &r); err != nil {
 		return nil, fmt.Errorf("expected the JSON of a record: %w", err)
 	}
-	if r.Format == 1 {
-		r.Format = RecordFormat
-		if r.Verdict == "nothing there" {
-			r.Verdict = Nothing
-		}
-	}
+	r.upgrade()
 	switch {
 	case r.Format != RecordFormat:
 		return nil, fmt.Errorf("expected a record of format %d, found %d", RecordFormat, r.Format)

@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -97,10 +96,4 @@ func (s *Store) courseOrNone() *Course {
 		return &Course{}
 	}
 	return c
-}
-
-// hadRules reports whether the folder's grades have a deadline or an exception.
-func (s *Store) hadRules() bool {
-	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // an interrupted batch has none
-	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
 }

@@ -59,7 +59,8 @@ func leaving(r *roll.Roll, names []string, others bool) (gone []*roll.Student, e
 	}
 	left := false
 	for _, s := range r.Students {
-		if named[s] || others && !s.InLast && !s.Removed {
+		leftOut := others && !s.InLast && !s.Removed
+		if named[s] || leftOut {
 			gone = append(gone, s)
 		} else if !s.Removed || s.InLast {
 			left = true

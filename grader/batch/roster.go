@@ -112,7 +112,7 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 		case !again:
 			rows.add(&s, r.Line)
 			seen[key], all = len(all), append(all, s)
-		case s.LocalTime != "" && !all[i].Submitted.IsZero() || all[i].LocalTime != "" && !s.Submitted.IsZero():
+		case mixesZones(&s, &all[i]) || mixesZones(&all[i], &s):
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
 				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
 		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted): // the code is that of the last attempt
@@ -121,6 +121,9 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 	}
 	return all, rows.report(t)
 }
+
+// mixesZones reports whether a's time lacks a zone and b's has one. Without the course file, they have no order.
+func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.IsZero() }
 
 // typo returns an error if a column looks like a misspelled one. Without it, the times of submissions
 // could be missing, and nobody would be late.
@@ -153,7 +156,8 @@ func oneOff(a, b string) bool {
 	}
 	switch len(b) - len(a) {
 	case 0:
-		return i+2 <= len(a) && a[i] == b[i+1] && a[i+1] == b[i] && a[i+2:] == b[i+2:]
+		swapped := i+2 <= len(a) && a[i] == b[i+1] && a[i+1] == b[i]
+		return swapped && a[i+2:] == b[i+2:]
 	case 1:
 		return a[i:] == b[i+1:]
 	}

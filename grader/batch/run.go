@@ -144,14 +144,14 @@ type batch struct {
 	old, now *folder               // without and with this batch
 	fact     ledger.Fact           // what this batch adds
 	given    map[string]*Rejection // its submissions; nil for those that could be read
-	byKey    map[string]*grading
+	byKey    map[string]*grading   // what this shard has to grade
 
-	mu     sync.Mutex
-	begin  time.Time
-	done   int
-	total  int
-	reused int
-	kept   int // students of an earlier batch
+	mu     sync.Mutex // guards done, and the calls of Options.Progress during grading
+	begin  time.Time  // of the grading, for Progress.Left
+	done   int        // gradings finished, at most total
+	total  int        // gradings that this shard has to do
+	reused int        // gradings that already had a final record
+	kept   int        // students of an earlier batch
 }
 
 // grading is one distinct key.
@@ -256,12 +256,17 @@ func (b *batch) plan() (todo []*grading, err error) {
 		if b.pinned && kept != nil {
 			spec, g.key = &kept.Spec, kept.Key
 		}
-		if i := slices.Index(b.old.keys[g.submission], g.key); i < 0 || i > 0 && results.Regrade {
+		// The first key counts, so a regrade must name a known key again to move it to the front.
+		i := slices.Index(b.old.keys[g.submission], g.key)
+		movesUp := i > 0 && results.Regrade
+		if i < 0 || movesUp {
 			results.Keys[g.submission] = g.key
 		}
 		if !o.Store.hasSubmission(g.submission) {
 			rejection := b.given[g.submission]
-			if rejection == nil && kept != nil && kept.Result == nil && kept.Key != g.key {
+			// There is no code to grade again, so an earlier rejection carries over to the new key.
+			rejectedBefore := kept != nil && kept.Result == nil && kept.Key != g.key
+			if rejection == nil && rejectedBefore {
 				rejection = &Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
 			}
 			if rejection != nil {
@@ -276,7 +281,7 @@ func (b *batch) plan() (todo []*grading, err error) {
 		} else if o.Shards == 0 || turn%o.Shards == o.Shard-1 {
 			todo, b.byKey[g.key] = append(todo, g), g
 		}
-		turn++
+		turn++ // also for finished work, so that shards agree however far each has come
 	}
 	if b.total = len(todo); len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
 		b.fact.Results = results
@@ -351,7 +356,8 @@ func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 		if err != nil {
 			return nil, err
 		}
-		if rec.Verdict != Crashed && rec.Verdict != Ungraded || rec.Unrecognized || try == 2 {
+		mayBeMachine := (rec.Verdict == Crashed || rec.Verdict == Ungraded) && !rec.Unrecognized
+		if !mayBeMachine || try == 2 {
 			return r, nil
 		}
 	}

@@ -151,7 +151,7 @@ func (m *model) made(student int, x modelAttempt) bool {
 func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 	middle, apart := (m.due[0]+m.due[1])/2, false
 	for _, x := range given {
-		if due == m.due[0] && x.hour <= middle || due == m.due[1] && x.hour >= middle {
+		if (due == m.due[0] && x.hour <= middle) || (due == m.due[1] && x.hour >= middle) {
 			if m.made(student, x) && m.made(m.extended, x) {
 				return true
 			}

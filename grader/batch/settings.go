@@ -82,7 +82,9 @@ func (f *folder) anyResult() *grader.Result {
 // chooseSettings determines the Spec for new gradings.
 func (b *batch) chooseSettings(goRelease string) (err error) {
 	c, old := *b.o.Course, b.old.spec
-	if c.stored != nil && old != nil && c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == "" {
+	// The folder knows its seed, so a command that uses the stored course file doesn't need the secret again.
+	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
+	if c.stored != nil && old != nil && secretUnset {
 		c.Seeds.FirstEnv, c.Seeds.First = "", old.Seed
 	}
 	b.wanted, err = NewSpec(&c, b.o.Lab, goRelease)
@@ -100,7 +102,9 @@ func (b *batch) chooseSettings(goRelease string) (err error) {
 	was, now := old.Parts, b.wanted.Parts
 	apart := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
 	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
-	if apart || moved && !slices.Equal(was, now) {
+	otherAssignment := moved && !slices.Equal(was, now)
+	// The folder keeps its parts, so a new assignment would get the points for the old one.
+	if apart || otherAssignment {
 		return &InputError{i18n.Sprintf(
 			"the results in %s belong to other parts (%s). Name another folder for this assignment. To grade the same submissions with the new parts, add --regrade",
 			"%s 里的结果属于别的部分（%s）。请为这项作业另选一个文件夹。要用新的部分为同一批提交评分，请加上 --regrade",
@@ -179,9 +183,7 @@ func (b *batch) movedTests() []string {
 // grader and of Go.
 func (s Spec) settings() Spec {
 	s.Grader, s.Go = "", ""
-	if s.Raft == "core" { // its name in format 1
-		s.Raft = grader.ReferenceRaft
-	}
+	s.Raft = currentRaft(s.Raft)
 	return s
 }
 

@@ -78,10 +78,11 @@ func TestFirstSeed(t *testing.T) {
 		got, err := c.rules.FirstSeed(func(name string) string { return map[string]string{"S": c.env}[name] })
 		switch {
 		case c.err != "":
-			if err == nil || !strings.Contains(err.Error(), c.err) || c.env != "" && c.env != "0" && strings.Contains(err.Error(), c.env) {
+			isSecret := c.env != "" && c.env != "0"
+			if err == nil || !strings.Contains(err.Error(), c.err) || (isSecret && strings.Contains(err.Error(), c.env)) {
 				t.Errorf("%q: %v, expected %s and not the value", c.env, err, c.err)
 			}
-		case err != nil || c.want != 0 && got != c.want:
+		case err != nil || (c.want != 0 && got != c.want):
 			t.Errorf("%+v, %q: %d %v, expected %d", c.rules, c.env, got, err, c.want)
 		case c.want == 0 && (got < 1<<32 || got >= 1<<53):
 			t.Errorf("%q: the seed %d, expected a wide one of 53 bits", c.env, got)

@@ -106,7 +106,9 @@ func booksOf(r *roll.Roll, system lms.System) (all []book) {
 			continue
 		}
 		b := book{x.Book, x.Students, x.InLast}.only(func(s *roll.Student) bool {
-			return all == nil || s != nil && !s.Removed && !seen[s]
+			isNewest := all == nil
+			missingSoFar := s != nil && !s.Removed && !seen[s]
+			return isNewest || missingSoFar
 		})
 		for _, s := range b.students {
 			seen[s] = true
@@ -142,13 +144,17 @@ func unmatched(r *roll.Roll) (names []string, err error) {
 	}
 	for _, s := range enrolled(r) {
 		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System] // gets a new grade book
-		if len(exported) == 0 || len(s.Attempts) == 0 || found[s] || elsewhere {
+		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere
+		if !needsRow || found[s] {
 			continue
 		}
 		names = append(names, s.ID)
 		i := slices.IndexFunc(idle, func(p person) bool {
 			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
-			return !numbered || len(found) == 0 || roll.SameName(s.Name, p.Name) || roll.SameName(s.ID, p.Name)
+			sameName := func(name string) bool { return roll.SameName(name, p.Name) }
+			// Numbers tell two people apart only if the grade book fits at least one submission.
+			toldApart := numbered && len(found) > 0
+			return !toldApart || sameName(s.Name) || sameName(s.ID)
 		})
 		if i >= 0 && err == nil {
 			err = i18n.Errorf(
@@ -283,6 +289,7 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 			continue
 		}
 		earned := g.Path != "" || g.personal()
+		// Upload no zero for a student who may have submitted with a group, or who still has time.
 		if !earned && (groups || u.now.Before(g.Extension)) {
 			continue
 		}
@@ -317,8 +324,7 @@ func (u *uploader) noteGroups(books []book) bool {
 			case g == nil:
 			case g.Path == "":
 				without = append(without, g.ID)
-			case example == "" && g.Group == "" && g.System == lms.Canvas && g.attempt.Number != "" && g.Name != "" &&
-				!roll.Resembles(g.attempt.ID, g.Name):
+			case example == "" && g.Group == "" && g.hasOtherFileName():
 				example = g.attempt.ID + " (" + g.Name + ")"
 			}
 		}
@@ -333,6 +339,12 @@ func (u *uploader) noteGroups(books []book) bool {
 		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
 		example, few(without)))
 	return true
+}
+
+// hasOtherFileName reports whether Canvas has named the student's file after someone else. g must have an attempt.
+func (g *Grade) hasOtherFileName() bool {
+	identified := g.System == lms.Canvas && g.attempt.Number != "" && g.Name != ""
+	return identified && !roll.Resembles(g.attempt.ID, g.Name)
 }
 
 // notePoints says how the grades fit the assignment.

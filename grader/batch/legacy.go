@@ -1,0 +1,146 @@
+package batch
+
+import (
+	"bytes"
+	"cmp"
+	"embed"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// This file has the rules for the results folders of earlier releases, which must keep their grades. Such a
+// folder may lack its labs, its facts and its course file. Packages ledger and roll have a legacy.go too.
+
+// released contains the tests of the built-in labs in the releases whose results folders don't
+// contain them: labs/*/*.star of each commit.
+//
+//go:embed released/*.zip
+var released embed.FS
+
+// releasedLab returns a built-in lab of a former release by its Hash, or nil.
+func releasedLab(hash string) *grader.Lab {
+	releases, _ := fs.Glob(released, "released/*.zip") // the pattern is valid
+	for _, name := range releases {
+		b, err := released.ReadFile(name)
+		if err != nil {
+			panic(err) // it was listed a moment ago
+		}
+		all, err := zipFS(b)
+		if err != nil {
+			panic(err) // a test opens them all
+		}
+		alone := path.Base(name) == "2a099c0.zip" // what they extend had no name then, and is today's lab
+		for _, name := range labs.Names {
+			lab, err := grader.ReadLab(releasedFiles{all, name, alone})
+			if err == nil && lab.Hash == hash {
+				return lab
+			}
+		}
+	}
+	return nil
+}
+
+// releasedFiles is the folder of a lab as Lab.KeepFiles arranges it. all has a folder for each lab.
+type releasedFiles struct {
+	all   fs.FS
+	name  string
+	alone bool // its labs can't extend each other
+}
+
+func (r releasedFiles) Open(name string) (fs.File, error) {
+	if base, ok := strings.CutPrefix(name, "extends/"); ok {
+		if r.alone {
+			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+		}
+		return r.all.Open(base)
+	}
+	return r.all.Open(path.Join(r.name, name))
+}
+
+// labOfResults returns a lab that the folder doesn't contain, as the result with the most tests shows it.
+func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
+	lab, most := given, -1
+	for _, e := range m.Entries {
+		r := s.Record(e.Key)
+		if r == nil || r.Result == nil || r.Spec.Hash != hash {
+			continue
+		}
+		n := 0
+		for _, p := range r.Result.Parts {
+			n += len(p.Tests)
+		}
+		if n > most {
+			lab, most = given.LabOf(r.Result), n
+		}
+	}
+	return lab
+}
+
+// importManifest returns the log with a fact for a batch.json that an earlier release wrote.
+func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
+	f := m.fact()
+	if slices.ContainsFunc(log, func(x *ledger.Fact) bool { return x.Imported == f.Imported }) {
+		return log
+	}
+	// If there are facts, the earlier release has used the folder after them, so its results are the latest.
+	f.Results.Regrade = len(log) > 0
+	f.LostCourse = m.Spec.Seed > 1 || s.hadRules()
+	return log.Add(f, time.Time{})
+}
+
+// fact converts the manifest of an earlier release.
+func (m *Manifest) fact() ledger.Fact {
+	results := &ledger.Results{Spec: indented(m.Spec), Keys: make(map[string]string)}
+	for _, e := range m.Entries {
+		results.Keys[e.Submission] = e.Key
+	}
+	return ledger.Fact{Imported: ledger.Hash(indented(m)), Input: settled(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
+}
+
+// hadRules reports whether the folder's grades have a deadline or an exception.
+func (s *Store) hadRules() bool {
+	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // an interrupted batch has none
+	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
+}
+
+// hasReceivedTime reports whether the folder knows when it was given a file. batch.json didn't say.
+func hasReceivedTime(g *ledger.Given) bool { return g.Received.Year() > 1 }
+
+// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student.
+// Earlier releases took a wrong path for an empty submission.
+func (e *Entry) wasNotRead() bool {
+	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
+}
+
+// replacesOtherTables reports whether an extension ends those of other tables. In release 47a1d1d5, the last
+// table decided.
+func replacesOtherTables(e roll.Extension) bool { return e.Legacy }
+
+// upgrade converts a record of format 1. It leaves the Spec alone, because the key is made from it.
+func (r *Record) upgrade() {
+	if r.Format != 1 {
+		return
+	}
+	r.Format = RecordFormat
+	if r.Verdict == "nothing there" {
+		r.Verdict = Nothing
+	}
+}
+
+// currentRaft returns today's name for the Raft in a Spec. Format 1 called the reference Raft "core".
+func currentRaft(r grader.Raft) grader.Raft {
+	if r == "core" {
+		return grader.ReferenceRaft
+	}
+	return r
+}
