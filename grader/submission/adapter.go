@@ -352,7 +352,8 @@ func init() {
 // isHandler reports whether a function looks like an RPC handler: an exported method with two
 // parameters and no results.
 func isHandler(fn *ast.FuncDecl) bool {
-	return fn.Recv != nil && fn.Name.IsExported() && fn.Type.Params.NumFields() == 2 && fn.Type.Results.NumFields() == 0
+	exportedMethod := fn.Recv != nil && fn.Name.IsExported()
+	return exportedMethod && fn.Type.Params.NumFields() == 2 && fn.Type.Results.NumFields() == 0
 }
 
 // IsPackage reports whether a folder on disk is one of the lab's packages other than

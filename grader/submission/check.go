@@ -30,7 +30,7 @@ const (
 type pkg struct {
 	dir        string // in fsys
 	importPath string
-	files      []*file
+	files      []*file // only those that parse and are compiled
 	imports    []edge  // packages outside the standard library, in order of appearance
 	module     *Module // nil: the student's module
 	via        edge    // in another module: the student's import that leads to the package
@@ -50,11 +50,11 @@ type checker struct {
 	places  map[string]place     // of the packages of other modules, by import path
 	leftOut map[string]i18n.Text // names in other modules that are not compiled, with the reason
 	broken  problems             // syntax errors, and packages that don't fit together
-	refused problems
-	machine problems          // what is missing on this machine
-	pkgs    []*pkg            // the main package first
-	kit     map[string]string // package of the kit -> its import path in the module
-	dropped map[string]string // name -> the skipped file that declares it
+	refused problems             // broken rules for submissions
+	machine problems             // what is missing on this machine
+	pkgs    []*pkg               // the main package first
+	kit     map[string]string    // package of the kit -> its import path in the module
+	dropped map[string]string    // name -> the skipped file that declares it
 	// whyDropped has the reason for each of those files.
 	whyDropped map[string]i18n.Text
 	ownTester  map[string]bool // see addedToTester
@@ -62,9 +62,9 @@ type checker struct {
 	harnessFiles []*file
 	kvtest, rpc  string // import paths of the course's packages, "" if they are not imported
 	skipped      []Skipped
-	files        int
-	otherFiles   int // in other modules
-	totalSize    int64
+	files        int   // the student's Go files so far, for Limits.Files
+	otherFiles   int   // in other modules
+	totalSize    int64 // bytes so far, including other modules, for Limits.SourceSize
 	surveyed     int64 // bytes that survey has parsed
 	// importers lists the files that import each package of another module, with the
 	// name that they give it, if any.
@@ -357,5 +357,6 @@ func validName(name string) bool {
 // rejects names that look like a flag, a list of files or a command.
 func plainStart(name string) bool {
 	r, _ := utf8.DecodeRuneInString(name)
-	return r >= utf8.RuneSelf || r == '.' || r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r)
+	alphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)
+	return r >= utf8.RuneSelf || alphanumeric || strings.ContainsRune("._", r)
 }

@@ -125,9 +125,8 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 					e.ownMsg = params.NumFields() > 0 && gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
 					e.noDisk = e.ownMsg && params.NumFields() == 3
 					for _, p := range decl.Type.Params.List {
-						if star, ok := p.Type.(*ast.StarExpr); ok {
-							id, ok := star.X.(*ast.Ident)
-							e.makeTakes = e.makeTakes || ok && id.Name == "Persister"
+						if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
+							e.makeTakes = true
 						}
 					}
 				}
@@ -178,7 +177,9 @@ func (e *evidence) uses(name string) string {
 // lab with this number.
 func (e *evidence) test(prefix, number string) string {
 	for _, t := range e.tests {
-		if n := len(t); n > 2 && strings.HasPrefix(t, prefix) && t[n-2:n-1] == number && t[n-1] >= 'A' && t[n-1] <= 'D' {
+		n := len(t)
+		endsInPart := n > 2 && t[n-2:n-1] == number && strings.Contains("ABCD", t[n-1:])
+		if endsInPart && strings.HasPrefix(t, prefix) {
 			return t
 		}
 	}
@@ -248,7 +249,9 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
 	}
 	movedPersister := l.main.name == raftPackage && e.ownMsg && e.uses("tester1")+e.uses("tester")+e.uses("raftapi") == ""
-	if !e.makeTakes && !movedPersister && (!e.persister || e.uses("raftapi") != "") {
+	// Package raftapi came in 2025, so next to it a type Persister says nothing about the year.
+	ownPersister := e.persister && e.uses("raftapi") == ""
+	if classic := e.makeTakes || movedPersister || ownPersister; !classic {
 		tester, api := e.uses("tester1"), e.uses("raftapi")
 		switch {
 		case l.main.name != raftPackage && e.uses("labrpc") != "" && tester+api+e.uses("tester")+e.uses("kvapi") == "":
@@ -272,6 +275,7 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 		return "6.5840-2024", says(t)
 	}
 	if e.test("Test", "2") != "" {
+		// Each year has added a test of snapshots, so the newest one tells the year.
 		for _, y := range []struct{ name, test string }{
 			{"6.5840-2023", "TestSnapshotInit"}, {"6.824-2022", "TestSnapshotAllCrash"}, {"6.824-2021", "TestSnapshotBasic"},
 		} {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -21,19 +22,19 @@ import (
 // follows a symbolic link.
 type folder struct {
 	fsys      fs.FS
-	base      string   // the folder that the student passed, as a path in fsys
-	search    string   // the folder to search for packages, if it is not base
-	root      *os.Root // the folder behind fsys, or nil
-	dir       string   // absolute path of root
-	match     build.Context
+	base      string        // the folder that the student passed, as a path in fsys
+	search    string        // the folder to search for packages, if it is not base
+	root      *os.Root      // the folder behind fsys, or nil
+	dir       string        // absolute path of root
+	match     build.Context // selects the files that go compiles for the sandbox
 	goVersion string
 	lim       Limits
-	dirs      map[string]*dir
+	dirs      map[string]*dir // what list has returned, including nil, by path in fsys
 }
 
 // dir lists what the build needs to know about one folder.
 type dir struct {
-	path      string
+	path      string        // in fsys
 	sources   []source      // .go files that go would compile, by name
 	skipped   []Skipped     // skipped files, with the reason
 	testFiles []string      // names of _test.go files
@@ -42,7 +43,7 @@ type dir struct {
 	links     []string      // names of symbolic links
 	subdirs   []string      // names of folders to search
 	isMod     bool          // it has a go.mod
-	entries   int
+	entries   int           // of any kind, for searchEntries
 }
 
 // source is an unparsed .go file.
@@ -214,7 +215,7 @@ func (f *folder) list(p string) *dir {
 				d.links = append(d.links, name)
 			}
 		case typ.IsDir():
-			if !hidden && name != "vendor" && name != "testdata" && name != "node_modules" {
+			if !hidden && !slices.Contains([]string{"vendor", "testdata", "node_modules"}, name) {
 				d.subdirs = append(d.subdirs, name)
 			}
 		case name == "go.mod":

@@ -51,8 +51,12 @@ func (l *layout) addGiven(f *folder) error {
 	}
 	return fs.WalkDir(l.lab.Given, ".", func(name string, e fs.DirEntry, err error) error {
 		plain := strings.TrimSuffix(name, ".txt")
-		if err != nil || e.IsDir() || e.Name()[0] == '.' || plain != "go.mod" && path.Ext(plain) != ".go" {
+		if err != nil || e.IsDir() {
 			return err
+		}
+		isSource := plain == "go.mod" || path.Ext(plain) == ".go"
+		if e.Name()[0] == '.' || !isSource {
+			return nil
 		}
 		src, err := fs.ReadFile(l.lab.Given, name)
 		if err != nil {

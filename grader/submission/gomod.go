@@ -116,7 +116,8 @@ func validImport(p string) bool {
 			return false
 		}
 		for _, c := range elem {
-			if !('a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || strings.ContainsRune("-._~+", c)) {
+			letter := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z')
+			if !letter && !strings.ContainsRune("0123456789-._~+", c) {
 				return false
 			}
 		}

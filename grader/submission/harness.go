@@ -24,10 +24,12 @@ func (c *checker) dropHarness(p *pkg, part *labPackage) {
 	others := c.dropped // names of other packages have no meaning here
 	c.dropped = make(map[string]string)
 	defer func() { maps.Copy(c.dropped, others) }()
+	// Skipping a file removes its names, which can make another file part of the harness.
 	for changed := true; changed; {
 		changed = false
 		for _, f := range p.files {
-			if !reason[f].IsZero() || part != nil && part.holdsPart(f.ast) {
+			ofServer := part != nil && part.holdsPart(f.ast)
+			if !reason[f].IsZero() || ofServer {
 				continue
 			}
 			if why := c.whyHarness(f); !why.IsZero() {
@@ -126,8 +128,7 @@ func (c *checker) usesFramework(f *file) i18n.Text {
 	var why i18n.Text
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		if sel, ok := n.(*ast.SelectorExpr); ok && tester != "" && why.IsZero() {
-			id, ok := sel.X.(*ast.Ident)
-			if ok && id.Name == tester && !c.forServers(sel.Sel.Name) && !c.addedToTester(testerPath)[sel.Sel.Name] {
+			if isIdent(sel.X, tester) && !c.forServers(sel.Sel.Name) && !c.addedToTester(testerPath)[sel.Sel.Name] {
 				why = i18n.Sprintf("it uses tester.%s", "它用了 tester.%s", sel.Sel.Name)
 			}
 		}
@@ -215,7 +216,8 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 		}
 	}
 	for name, h := range declared {
-		if (used[name] || exported && ast.IsExported(name)) && !kept[h] {
+		forOthers := exported && ast.IsExported(name)
+		if (used[name] || forOthers) && !kept[h] {
 			keep(h)
 		}
 	}

@@ -62,9 +62,9 @@ func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
 			"不允许 import %q：评分器自己使用这个名称", imp), i18n.New(
 			"Use only labrpc, labgob, raftapi and tester.",
 			"请只使用 labrpc、labgob、raftapi 和 tester。")))
-	case imp == "sync":
+	case imp == "sync": // the kit's version yields when the run's seed says so
 		replace(c.kitPath("sync"))
-	case imp == "math/rand" && f.mentions(spec, "rand", "Seed"):
+	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
 	case imp == "encoding/gob" && c.l.year.plainGob && p.module == nil:
 		replace(c.kitPath("gob"))
@@ -78,6 +78,12 @@ func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
 			"import %q is not allowed: %v",
 			"不允许 import %q：%v", imp, reason), advice))
 	}
+}
+
+// seedsRand reports whether spec, whose path is imp, imports math/rand into a file that calls Seed. Servers with
+// the same seed would choose the same timeouts, so the kit has a Seed that differs between them.
+func (f *file) seedsRand(spec *ast.ImportSpec, imp string) bool {
+	return imp == "math/rand" && f.mentions(spec, "rand", "Seed")
 }
 
 // gopath returns the import path, in the module that the grader makes up, of a package

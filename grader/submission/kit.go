@@ -25,7 +25,8 @@ func (t *Tree) addKit() error {
 		if err == nil && e.Name() == "testdata" {
 			return fs.SkipDir
 		}
-		if err != nil || e.IsDir() || path.Ext(p) != ".go" || strings.HasSuffix(p, "_test.go") {
+		isSource := path.Ext(p) == ".go" && !strings.HasSuffix(p, "_test.go")
+		if err != nil || e.IsDir() || !isSource {
 			return err
 		}
 		name, rest, ok := strings.Cut(p, "/")
@@ -66,10 +67,13 @@ func (t *Tree) addKit() error {
 		return err
 	}
 	t.addKVTest()
-	if t.code.l.year.plainGob {
+	l := t.code.l
+	if l.year.plainGob {
+		// That year's code registers its types with encoding/gob, but the kit encodes RPCs with labgob.
+		// importSpec has redirected the import to this package.
 		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
 	}
-	switch l := t.code.l; {
+	switch {
 	case l.onReference:
 		return t.addCore()
 	case l.year.classic && l.ownRaft():

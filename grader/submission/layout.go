@@ -40,19 +40,19 @@ func (p *Edition) String() string { return p.Name + ": " + p.Why.En }
 // layout says where things are in the student's folder.
 type layout struct {
 	lab         Lab
-	edition     Edition
-	year        edition
-	onReference bool   // Source.OnReference
-	confined    bool   // Source.Confine
-	anyYear     bool   // the lab is the same in every year
-	root        string // the module's folder, in fsys
-	src         bool   // the root is the folder src of a workspace without modules
-	goLine      string
-	mod         goMod
+	edition     Edition           // what callers are told
+	year        edition           // the row of editions that edition.Name names
+	onReference bool              // Source.OnReference
+	confined    bool              // Source.Confine
+	anyYear     bool              // the lab is the same in every year
+	root        string            // the module's folder, in fsys
+	src         bool              // the root is the folder src of a workspace without modules
+	goLine      string            // the language version, such as "1.22"; also set without a go.mod
+	mod         goMod             // zero without a go.mod
 	local       map[string]string // other modules in the repository: their folders in fsys
-	adapter     *adapter
-	main        labPackage   // raft or, in a lab without a Raft, its first package
-	packages    []labPackage // all packages that the lab asks for, main first
+	adapter     *adapter          // the lab's adapter for year
+	main        labPackage        // raft or, in a lab without a Raft, its first package
+	packages    []labPackage      // all packages that the lab asks for, main first
 }
 
 // ownRaft reports whether the servers run the student's Raft.
@@ -97,6 +97,7 @@ func recognise(f *folder, src *Source) (*layout, error) {
 	if rel := within(l.root, l.main.dir); rel != "." {
 		p.Import += "/" + rel
 	}
+	// Generated code imports the package, so its path must be valid and must not mean another package.
 	if ok, _, _ := Allowed(p.Import); ok || p.Import == "main" || !validImport(p.Import) {
 		p.Import = p.Module + "/" + l.main.name
 	}

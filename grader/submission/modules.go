@@ -34,12 +34,12 @@ type modules struct {
 	vendor   string             // the folder vendor in own; "" if go would ignore it
 	vendored map[string]*Module // by package
 
-	cache    *folder           // Go's module cache; nil if there is none
-	versions map[string]string // by module, in the cache
-	replaced map[string]string // by module: its replacement in go.mod
-	local    map[string]string // by module: its folder in own
-	listed   []string          // modules that may be imported; nil: all
-	loaded   map[string]*Module
+	cache    *folder            // Go's module cache; nil if there is none
+	versions map[string]string  // by module, in the cache
+	replaced map[string]string  // by module: its replacement in go.mod
+	local    map[string]string  // by module: its folder in own
+	listed   []string           // modules that may be imported; nil: all
+	loaded   map[string]*Module // by path; one pointer for each module, because addModules uses it as a key
 }
 
 func newModules(f *folder, l *layout, src *Source) *modules {
@@ -300,6 +300,7 @@ func isStandard(importPath string) bool {
 // loadOther reads and checks the files of another module's package. It returns
 // false when a limit on the number or size of files is passed.
 func (c *checker) loadOther(p *pkg, at place) bool {
+	// Collect this package's problems separately. They need other advice, because the student can't edit it.
 	refused := c.refused
 	c.refused = problems{max: c.f.lim.Problems}
 	within := c.readOther(p, at)
@@ -315,7 +316,7 @@ func (c *checker) loadOther(p *pkg, at place) bool {
 			imp, err := strconv.Unquote(spec.Path.Value)
 			switch {
 			case err != nil || imp == "":
-			case imp == "sync" || imp == "math/rand" && f.mentions(spec, "rand", "Seed"):
+			case imp == "sync" || f.seedsRand(spec, imp):
 				f.replaceImport(spec, c.kitPath(path.Base(imp)))
 			case !isStandard(imp):
 				c.otherImport(p, f, spec, imp)
@@ -429,7 +430,8 @@ func (c *checker) leavesOut(f *file) bool {
 func unavailableImport(f *ast.File, except string) string {
 	for _, spec := range f.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
-		available := allowed[imp] || forModules[imp] || outsidePage[imp] && runtime.GOOS != "js"
+		onThisHost := outsidePage[imp] && runtime.GOOS != "js"
+		available := allowed[imp] || forModules[imp] || onThisHost
 		if isStandard(imp) && !available && imp != except {
 			return imp
 		}

@@ -54,8 +54,8 @@ func (c *checker) diskIn(files []*file) *disk {
 				if dl.Recv != nil && receiver(dl) == diskType && dl.Body != nil {
 					methods[dl.Name.Name], in[dl.Name.Name] = dl, f
 				}
-				if dl.Recv == nil && dl.Name.Name == "MakePersister" &&
-					dl.Type.Params.NumFields() == 0 && dl.Type.Results.NumFields() == 1 {
+				isConstructor := dl.Recv == nil && dl.Name.Name == "MakePersister"
+				if isConstructor && dl.Type.Params.NumFields() == 0 && dl.Type.Results.NumFields() == 1 {
 					d.made = true
 				}
 			case *ast.GenDecl:
@@ -109,7 +109,9 @@ func fieldIn(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 	found := ""
 	if self := self(fn); self != "" {
 		ast.Inspect(fn.Body, func(n ast.Node) bool {
-			if sel, ok := n.(*ast.SelectorExpr); ok && found == "" && isIdent(sel.X, self) && fields[sel.Sel.Name] {
+			sel, ok := n.(*ast.SelectorExpr)
+			readsField := ok && isIdent(sel.X, self) && fields[sel.Sel.Name]
+			if readsField && found == "" {
 				found = sel.Sel.Name
 			}
 			return true
@@ -125,7 +127,8 @@ func fieldIn(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 
 // self returns the name of a method's receiver if it is a pointer, or "".
 func self(fn *ast.FuncDecl) string {
-	if fn == nil || fn.Recv == nil || len(fn.Recv.List) == 0 || len(fn.Recv.List[0].Names) == 0 {
+	isMethod := fn != nil && fn.Recv != nil && len(fn.Recv.List) > 0
+	if !isMethod || len(fn.Recv.List[0].Names) == 0 {
 		return ""
 	}
 	if _, ok := fn.Recv.List[0].Type.(*ast.StarExpr); !ok {
@@ -269,7 +272,7 @@ func (c *checker) rejectDirectWrites(d *disk) {
 			}
 			for _, l := range as.Lhs {
 				sel, ok := l.(*ast.SelectorExpr)
-				if !ok || sel.Sel.Name != d.state && (d.snapshot == "" || sel.Sel.Name != d.snapshot) {
+				if !ok || !d.stores(sel.Sel.Name) {
 					continue
 				}
 				held := ""
@@ -290,6 +293,12 @@ func (c *checker) rejectDirectWrites(d *disk) {
 			}
 		})
 	}
+}
+
+// stores reports whether a field holds the Raft state or the snapshot.
+func (d *disk) stores(field string) bool {
+	isSnapshot := d.snapshot != "" && field == d.snapshot
+	return field == d.state || isSnapshot
 }
 
 // classicText is the generated file of package raft up to 2024, with placeholders
@@ -395,7 +404,8 @@ func (c *checker) applyFields() map[string]string {
 		}
 		begin, isIndex := strings.CutSuffix(want, "Index")
 		for _, n := range names {
-			if isIndex && has[n] == "int" && strings.HasPrefix(n, begin) && n != begin+"Term" {
+			looksLikeIndex := has[n] == "int" && strings.HasPrefix(n, begin) && n != begin+"Term"
+			if isIndex && looksLikeIndex {
 				fields[want] = "m." + n
 			}
 		}

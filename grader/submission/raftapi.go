@@ -13,7 +13,8 @@ import (
 
 // usesOwnAPI reports whether the student's raftapi replaces the kit's.
 func (c *checker) usesOwnAPI(importPath string) bool {
-	if c.l.onReference || !c.l.lab.HasRaft() || c.l.year.classic || !strings.HasPrefix(importPath, c.l.edition.Module+"/") {
+	implementsAPI := c.l.ownRaft() && !c.l.year.classic
+	if !implementsAPI || !strings.HasPrefix(importPath, c.l.edition.Module+"/") {
 		return false
 	}
 	d := c.f.list(c.ownDir(importPath))

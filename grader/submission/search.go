@@ -44,7 +44,8 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			found = append(found, p)
 		}
 	}
-	if len(found) == 0 || found[0] == base && len(found) == 1 {
+	onlyStrayCopy := len(found) == 1 && found[0] == base
+	if len(found) == 0 || onlyStrayCopy {
 		below, err := searchPackage(f, name, complete)
 		if err != nil && len(found) == 0 {
 			return "", err
@@ -168,10 +169,13 @@ func (f *folder) narrow(folder string, packages []string) error {
 			return hasPackage(f.list(path.Join(f.within(), p)), name)
 		})
 	})
+	oneIsHighest := len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/")
+	// A student may submit just the folder's content. Other code may belong to another assignment.
+	codeElsewhere := hasCode && !isContent
 	switch {
-	case len(found) == 1 || len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/"):
+	case len(found) == 1 || oneIsHighest:
 		f.search = found[0]
-	case len(found) > 1 || hasCode && !isContent:
+	case len(found) > 1 || codeElsewhere:
 		return unrecognized(i18n.Sprintf(
 			"expected one folder %s, found %d",
 			"应有一个文件夹 %s，实际有 %d 个", folder[1:], len(found)), i18n.New(
@@ -272,7 +276,8 @@ func (f *folder) hasAny(packages []string) bool {
 func hasPackage(d *dir, name string) bool {
 	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool {
 		n, _ := s.clause()
-		return n == name || n == "raftkv" && name == "kvraft" // its name until 2018
+		formerName := n == "raftkv" && name == "kvraft" // until 2018
+		return n == name || formerName
 	})
 }
 
@@ -281,7 +286,9 @@ func hasPackage(d *dir, name string) bool {
 func declaresFunc(d *dir, name string) bool {
 	for _, s := range d.sources {
 		file, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
-		if file != nil && findFunc(file, name) != nil || err != nil && bytes.Contains(s.src, []byte("\nfunc "+name+"(")) {
+		declares := file != nil && findFunc(file, name) != nil
+		seemsTo := err != nil && bytes.Contains(s.src, []byte("\nfunc "+name+"("))
+		if declares || seemsTo {
 			return true
 		}
 	}

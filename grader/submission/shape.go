@@ -140,7 +140,9 @@ func (p *pkg) find(of, name string) (*ast.FuncDecl, *file) {
 			if !ok || fn.Name.Name != name {
 				continue
 			}
-			if fn.Recv == nil && of == "" || fn.Recv != nil && of != "" && receiver(fn) == of {
+			wantedFunc := of == "" && fn.Recv == nil
+			wantedMethod := of != "" && fn.Recv != nil && receiver(fn) == of
+			if wantedFunc || wantedMethod {
 				return fn, f
 			}
 		}
@@ -152,7 +154,9 @@ func (p *pkg) find(of, name string) (*ast.FuncDecl, *file) {
 func (p *pkg) inOtherCase(of, name string) string {
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
-			if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil && receiver(fn) == of && strings.EqualFold(fn.Name.Name, name) {
+			fn, ok := d.(*ast.FuncDecl)
+			isMethod := ok && fn.Recv != nil && receiver(fn) == of
+			if isMethod && strings.EqualFold(fn.Name.Name, name) {
 				return fn.Name.Name
 			}
 		}
@@ -202,7 +206,9 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 		for _, part := range t.code.l.packages {
 			p := t.code.pkg(part.importPath)
 			for _, want := range part.functions {
-				if want.name != name[2] || qualified && want.of == "" && part.name != name[1] {
+				// Several of the lab's packages may have a function with this name.
+				otherPackage := qualified && want.of == "" && part.name != name[1]
+				if want.name != name[2] || otherPackage {
 					continue
 				}
 				if fn, f := p.find(want.of, want.name); fn != nil {

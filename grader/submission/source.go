@@ -87,7 +87,10 @@ func Prepare(src Source) (*Tree, error) {
 	t, err := l.prepare(f, &src)
 	if e, ok := err.(*Error); ok {
 		e.Edition = &l.edition
-		e.Unrecognized = e.Unrecognized || l.ownRaft() && lacksFunc(f.list(l.main.dir), l.lab.constructor())
+		// A Raft without the lab's constructor may be correct work for another interface, so it gets no zero.
+		if !e.Unrecognized && l.ownRaft() {
+			e.Unrecognized = lacksFunc(f.list(l.main.dir), l.lab.constructor())
+		}
 	}
 	return t, err
 }

@@ -20,7 +20,7 @@ type file struct {
 	given bool   // by the lab
 	shown string // path as the student sees it
 	path  string // in Tree.Files
-	src   []byte
+	src   []byte // what ast was parsed from, without the edits
 	ast   *ast.File
 	fset  *token.FileSet
 	edits []edit // sorted by offset when the file is written
@@ -60,9 +60,11 @@ func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 	ast.Inspect(f.ast, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
-			found = found || n.Sel.Name == member && isIdent(n.X, name)
+			qualified := n.Sel.Name == member && isIdent(n.X, name)
+			found = found || qualified
 		case *ast.Ident:
-			found = found || name == "." && n.Name == member
+			dotImported := name == "." && n.Name == member
+			found = found || dotImported
 		}
 		return !found
 	})
@@ -388,7 +390,9 @@ func (f *file) packageOf(name string) string {
 		if kit == "" {
 			kit = last
 		}
-		if spec.Name != nil && spec.Name.Name == name || spec.Name == nil && (kit == name || last == name) {
+		byAlias := spec.Name != nil && spec.Name.Name == name
+		byPath := spec.Name == nil && (kit == name || last == name)
+		if byAlias || byPath {
 			return kit
 		}
 	}

@@ -77,7 +77,10 @@ func (c *checker) findTesterDisk() *ownDisk {
 	broken, refused := c.broken, c.refused
 	own := c.adoptDisk(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
 	rejected := len(c.broken.list) > len(broken.list) || len(c.refused.list) > len(refused.list)
-	if own != nil && (needed || !rejected && !usesFiles(f)) {
+	// If the server needs this Persister, its problems are the student's to fix. Otherwise they must not
+	// fail a server that works with the kit's.
+	usable := !rejected && !usesFiles(f)
+	if own != nil && (needed || usable) {
 		return own
 	}
 	if !needed { // the server also compiles with the kit's Persister
@@ -103,8 +106,8 @@ func selects(f *file, match func(*ast.SelectorExpr) bool) bool {
 func usesFiles(f *file) bool {
 	harmless := []string{"Stdout", "Stderr", "Getenv", "Exit"}
 	return selects(f, func(sel *ast.SelectorExpr) bool {
-		pkg, ok := sel.X.(*ast.Ident)
-		return ok && (pkg.Name == "os" || pkg.Name == "ioutil") && !slices.Contains(harmless, sel.Sel.Name)
+		fromOS := isIdent(sel.X, "os") || isIdent(sel.X, "ioutil")
+		return fromOS && !slices.Contains(harmless, sel.Sel.Name)
 	})
 }
 

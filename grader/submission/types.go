@@ -75,11 +75,11 @@ func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 type typeRun struct {
 	c        *TypeChecker
 	t        *Tree
-	packages map[string]*Package
-	begun    map[string]bool
+	packages map[string]*Package // by import path, like begun and done
+	begun    map[string]bool     // importing a package that is begun but not done is a cycle
 	done     map[string]*gotypes.Package
 	ps       problems
-	typed    []Typed
+	typed    []Typed // the student's packages, each after those that it imports
 }
 
 // Import implements gotypes.Importer.
@@ -109,11 +109,14 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		goLine = other.GoLine
 	}
 	for _, name := range u.Files {
-		own = own || other == nil && r.t.files[name] != nil
+		byStudent := other == nil && r.t.files[name] != nil
+		own = own || byStudent
 		source += string(r.t.Files[name])
 	}
 	own = own || u.Dir == r.t.Main
-	if k := r.c.kit[importPath]; !own && k.pkg != nil && k.source == source && r.current(k.pkg) {
+	k := r.c.kit[importPath]
+	unchanged := k.pkg != nil && k.source == source
+	if !own && unchanged && r.current(k.pkg) {
 		r.done[importPath] = k.pkg
 		return k.pkg, nil
 	}
