@@ -47,7 +47,8 @@ func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, 
 	w := &watcher{module: m, symbols: s, stop: m.importIndex("stop")}
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		w.how = watch(i - m.imports)
-		if wanted := w.how.Loads || w.how.Stores || w.how.Entry || w.how.Exit; !wanted || !m.isGo(i) {
+		accesses, borders := w.how.Loads || w.how.Stores, w.how.Entry || w.how.Exit
+		if wanted := accesses || borders; !wanted || !m.isGo(i) {
 			return src
 		}
 		return w.rewrite(i, src)
@@ -60,11 +61,11 @@ type watcher struct {
 	*module
 	symbols *Symbols
 	stop    uint64 // the import that probes call
-	sites   []Site
+	sites   []Site // of all functions so far, by the probe's number
 
 	frame
-	how    Watch
-	out    []byte
+	how    Watch  // for the current function
+	out    []byte // its new code; the next function reuses the buffer
 	locals uint64 // how many the function had
 	span   span   // of the current instruction
 }
@@ -146,7 +147,7 @@ func (w *watcher) before(k int) {
 		w.local(opLocalTee, localAddress)
 		w.probe(Site{Kind: SiteStore, Size: accessSize[op-opI32Load], Offset: uint32(in.arg)}, w.get(localAddress))
 		w.local(opLocalGet, storedIn[op-opI32Store])
-	case op == opPrefix && in.arg >= opMemoryCopy && (how.Loads || how.Stores):
+	case in.isBulk() && (how.Loads || how.Stores):
 		w.local(opLocalSet, localI32)
 		w.local(opLocalSet, localSource)
 		w.local(opLocalTee, localAddress)
@@ -163,9 +164,15 @@ func (w *watcher) before(k int) {
 		if callee := w.symbols.At(PC(w.module.address(int(in.arg)))); callee != nil && how.Calls(callee) {
 			w.probe(Site{Kind: SiteCall, Callee: callee}, argumentsCode)
 		}
-	case op == opReturn && how.Exit && k > 0 && w.is(k-1, opI32Const) && w.code[k-1].arg == 0: // 1 unwinds the stack
+	case op == opReturn && how.Exit && w.returnsNormally(k):
 		w.probe(Site{Kind: SiteExit}, []byte{opGlobalGet, sp})
 	}
+}
+
+// returnsNormally reports whether the return at k has the result 0. With 1, Go only unwinds the stack, and
+// enters the function again later.
+func (w *watcher) returnsNormally(k int) bool {
+	return k > 0 && w.is(k-1, opI32Const) && w.code[k-1].arg == 0
 }
 
 func (w *watcher) local(op byte, n uint64) { w.out = appendU(append(w.out, op), w.locals+n) }

@@ -55,6 +55,7 @@ const (
 	opI64And      = 0x83
 	opI32Wrap     = 0xa7
 	opI64ExtendU  = 0xad
+	opI64Extend32 = 0xc4 // the last arithmetic instruction; opI32Eqz is the first
 	opPrefix      = 0xfc
 	opMemoryCopy  = 10
 	opMemoryFill  = 11
@@ -184,15 +185,15 @@ func (m *module) interruptible(i int) bool {
 
 // sites lists the places in a function where code is replaced.
 type sites struct {
-	start int // offset of the first instruction, after the locals
-	list  []site
-	loops bool
-	calls bool
+	start int    // offset of the first instruction, after the locals
+	list  []site // in the order of the code, without overlaps
+	loops bool   // a loop is left after forward jumps are replaced
+	calls bool   // the function calls another one, or itself
 }
 
 // site is a range of code that is replaced.
 type site struct {
-	from, to int
+	from, to int  // offsets in the function; to is exclusive
 	op       byte // opLoop, opBlock, opBr, opBrIf, opDrop, opMemorySize, opMemoryGrow, an and, or opPrefix (bulk copies)
 	label    int  // for opBr, opBrIf and opDrop
 }
@@ -212,6 +213,7 @@ func (m *module) insert(out, src []byte, sc sites, code []byte, i int) []byte {
 	if i == m.malg {
 		out = appendStackSize(out)
 	}
+	// Recursion can run forever without a loop, so it must use fuel too.
 	if !sc.loops && sc.calls && m.isGo(i) {
 		out = append(out, code...)
 	}
@@ -307,7 +309,7 @@ func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 		case in.op == opBrIf && unwinds[j.called()]:
 			at.op, at.label = opDrop, int(in.arg)
 			s.list = append(s.list, at)
-		case in.op == opLoop, in.op == opMemorySize, in.op == opMemoryGrow, in.op == opPrefix && in.arg >= opMemoryCopy:
+		case in.op == opLoop, in.op == opMemorySize, in.op == opMemoryGrow, in.isBulk():
 			s.list = append(s.list, at)
 		case mustHideAnd(in.op, f[in.end:]):
 			s.list = append(s.list, at)

@@ -27,12 +27,12 @@ const (
 
 // A frame rewrites functions, one after the other.
 type frame struct {
-	code  []instruction
-	edits []edit  // one for each instruction
-	outer []int64 // while planning: SP at the beginning of each enclosing block
-	open  []byte  // while writing: the enclosing blocks
-	size  int64   // of the function's frame
-	top   int64   // the end of its highest access, from the base
+	code  []instruction // of the current function; the next one reuses all buffers
+	edits []edit        // one for each instruction
+	outer []int64       // while planning: SP at the beginning of each enclosing block
+	open  []byte        // while writing: the enclosing blocks
+	size  int64         // of the function's frame
+	top   int64         // the end of its highest access, from the base
 }
 
 // An edit says what becomes of an instruction.
@@ -59,8 +59,10 @@ func (f *frame) rewrite(m *module, i int, out, src []byte) []byte {
 	}
 	begin := f.find(opGlobalGet, opLocalSet)   // local 1 = SP
 	table := f.find(opLocalGet, opBrTable) + 1 // jumps to a block by its number, which is in local 0
-	if r.err != nil || !m.isGo(i) || begin < 0 || f.code[begin].arg != sp || f.code[begin+1].arg != base ||
-		table > 0 && f.code[table-1].arg != 0 || !f.plan(m, i, begin) {
+	copiesSP := begin >= 0 && f.code[begin].arg == sp && f.code[begin+1].arg == base
+	usualTable := table == 0 || f.code[table-1].arg == 0
+	likeGo := m.isGo(i) && copiesSP && usualTable
+	if r.err != nil || !likeGo || !f.plan(m, i, begin) {
 		return append(out, src...)
 	}
 	return f.write(append(out, src[:locals]...), src, begin, table)
@@ -91,8 +93,11 @@ func (f *frame) is(i int, ops ...byte) bool {
 
 // moves returns by how much the five instructions from i on change SP, or 0 if they don't.
 func (f *frame) moves(i int) int64 {
-	if !f.is(i, opLocalGet, opI32Const) || f.code[i].arg != base ||
-		!f.is(i+3, opLocalTee, opGlobalSet) || f.code[i+3].arg != base || f.code[i+4].arg != sp {
+	if readsSP := f.is(i, opLocalGet, opI32Const) && f.code[i].arg == base; !readsSP {
+		return 0
+	}
+	writesSP := f.is(i+3, opLocalTee, opGlobalSet) && f.code[i+3].arg == base && f.code[i+4].arg == sp
+	if !writesSP {
 		return 0
 	}
 	switch f.code[i+2].op {
@@ -111,8 +116,8 @@ func (f *frame) plan(m *module, i, begin int) bool {
 	prologue := begin // where the function makes room for its frame
 	for k := begin; k < len(f.code); k++ {
 		by := f.moves(k)
-		if by >= 0 || f.is(k+5, opLocalGet, opI64Const, opI64Store) && f.code[k+6].arg>>16 == m.address(i)>>16 {
-			continue // no room is made, or that for a return address
+		if by >= 0 || f.storesReturnAddress(k+5, m.address(i)) {
+			continue // it makes no room, or only for a call
 		}
 		if f.size > 0 || by < -maxFrame {
 			return false
@@ -164,6 +169,11 @@ func (f *frame) plan(m *module, i, begin int) bool {
 	return true
 }
 
+// storesReturnAddress reports whether the instructions from i on store an address in the function at start.
+func (f *frame) storesReturnAddress(i int, start int64) bool {
+	return f.is(i, opLocalGet, opI64Const, opI64Store) && f.code[i+1].arg>>16 == start>>16
+}
+
 func (f *frame) drop(i, n int) {
 	for k := range n {
 		f.edits[i+k].drop = true
@@ -201,7 +211,7 @@ func (f *frame) address(i int) int {
 	for ; i < len(f.code); i++ {
 		pops, pushes := 0, 0
 		switch op := f.code[i].op; {
-		case op == opLocalGet || op == opGlobalGet || op >= opI32Const && op <= opF64Const:
+		case op == opLocalGet, op == opGlobalGet, op >= opI32Const && op <= opF64Const:
 			pushes = 1
 		case op == opLocalSet || op == opGlobalSet || op == opDrop:
 			pops = 1
@@ -233,8 +243,16 @@ func (f *frame) address(i int) int {
 // unary reports whether an arithmetic instruction has one operand: tests for zero, counts of
 // bits, absolute values, roots and conversions.
 func unary(op byte) bool {
-	return op == 0x45 || op == 0x50 || op >= 0x67 && op <= 0x69 || op >= 0x79 && op <= 0x7b ||
-		op >= 0x8b && op <= 0x91 || op >= 0x99 && op <= 0x9f || op >= opI32Wrap && op <= 0xc4
+	switch {
+	case op == opI32Eqz, op == opI64Eqz,
+		op >= 0x67 && op <= 0x69, // i32.clz to i32.popcnt
+		op >= 0x79 && op <= 0x7b, // i64.clz to i64.popcnt
+		op >= 0x8b && op <= 0x91, // f32.abs to f32.sqrt
+		op >= 0x99 && op <= 0x9f, // f64.abs to f64.sqrt
+		op >= opI32Wrap && op <= opI64Extend32:
+		return true
+	}
+	return false
 }
 
 // write appends the code with all edits to out.
@@ -278,7 +296,9 @@ func (f *frame) write(out, src []byte, begin, table int) []byte {
 				out = append(out, opLocalGet, base, opLocalSet, base)
 			}
 		}
-		if check && i > begin && (in.op == opLoop || !loop) {
+		// Read the highest address once, so that wazero needs no checks for the lower ones.
+		startsBody := i > begin && (in.op == opLoop || !loop)
+		if check && startsBody {
 			out = appendU(append(out, opLocalGet, base, opI64Load8U, 0), uint64(f.top-1))
 			out = append(out, opDrop)
 			check = false

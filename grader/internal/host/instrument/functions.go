@@ -142,7 +142,7 @@ func (s *Symbols) findData() bool {
 	lacksName := func(f Function) bool {
 		_, calls, ok := s.inlining(f.at)
 		name := s.memory.number(calls + inlinedName)
-		return ok && (name == 0 || s.name(name) == "" || s.name(name-1) != "")
+		return ok && !s.startsName(name)
 	}
 	for i := 0; module >= 0 && i < fields; i++ {
 		if s.data = s.memory.number(module + 8*i); !slices.ContainsFunc(s.Functions, lacksName) {
@@ -150,6 +150,11 @@ func (s *Symbols) findData() bool {
 		}
 	}
 	return false
+}
+
+// startsName reports whether a name other than the first begins at an offset. It follows the NUL of the one before.
+func (s *Symbols) startsName(offset int) bool {
+	return offset != 0 && s.name(offset) != "" && s.name(offset-1) == ""
 }
 
 // At returns the function that contains an address, or nil.

@@ -23,12 +23,12 @@ type jumps struct {
 
 	// The function's jump table. Blocks are numbered from the innermost.
 	state     tableState
-	loop      int // the loop's index in open
-	loopAt    int // the loop's offset in the code
-	blocks    int
-	table     []uint64
-	closed    int // number of blocks that have ended
-	backJumps int // number of jumps that still use the loop's head
+	loop      int      // the loop's index in open
+	loopAt    int      // the loop's offset in the code
+	blocks    int      // number of blocks between the loop and the table
+	table     []uint64 // the block for each value of the parameter; with tableSeen, all are below blocks
+	closed    int      // number of blocks that have ended
+	backJumps int      // number of jumps that still use the loop's head
 }
 
 type tableState byte
@@ -104,17 +104,21 @@ func (j *jumps) targetsLoop(label uint64) bool {
 // forwardJump returns the replacement for a branch to the loop's head if it is a forward jump.
 func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
 	set, number := j.recent[2], j.recent[1]
-	if in.op != opBr || set.op != opLocalSet || set.arg != 0 || number.op != opI32Const {
+	setsTarget := number.op == opI32Const && set.op == opLocalSet && set.arg == 0
+	if in.op != opBr || !setsTarget {
 		return site{}, false
 	}
 	to := j.table[min(uint64(uint32(number.arg)), uint64(len(j.table)-1))]
-	if to < uint64(j.closed) {
+	if to < uint64(j.closed) { // that block has ended, so this is a jump back
 		return site{}, false
 	}
 	s := site{from: int(number.at), to: int(in.end), op: opBr}
 	s.label = len(j.open) - 1 - (j.loop + j.blocks - int(to))
 	cond := j.recent[0]
-	if cond.op == opIf && cond.arg == blockEmpty-0x80 && int(in.end) < len(src) && src[in.end] == opEnd {
+	// An if that contains only the jump becomes a br_if, with one block less to leave.
+	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
+	endsIf := int(in.end) < len(src) && src[in.end] == opEnd
+	if opensIf && endsIf {
 		s.from, s.to, s.op = int(cond.at), int(in.end)+1, opBrIf
 		s.label--
 	}

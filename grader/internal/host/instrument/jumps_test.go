@@ -86,7 +86,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 			if seed%4 == 0 && targets[k] <= k {
 				targets[k] = -1
 			}
-			back = back || targets[k] >= 0 && targets[k] <= k
+			back = back || (targets[k] >= 0 && targets[k] <= k)
 		}
 		s := program.clone()
 		s.names, s.bodies = append(s.names, "main.blocks"), append(s.bodies, blocks(r, targets))

@@ -85,7 +85,8 @@ func (t lineTable) text(at int) string {
 // functions returns the offset of each function's description, by the name that it has in the module.
 func (t lineTable) functions(most int) map[string]int {
 	plain := func(r rune) rune {
-		if r == '.' || '0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' {
+		switch {
+		case r == '.', '0' <= r && r <= '9', 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z':
 			return r
 		}
 		return '_'
@@ -103,10 +104,11 @@ func (t lineTable) values(offset, most int) (list []int) {
 	r := reader{b: t.from(t.number(tableValues) + offset)}
 	for value := -1; offset > 0 && len(list) < most; {
 		change, n := int(r.u32()), int(r.u32())
-		if n == 0 || change == 0 && len(list) > 0 {
+		atEnd := change == 0 && len(list) > 0 // only the first entry may leave the value as it is
+		if n == 0 || atEnd {
 			break
 		}
-		value += change>>1 ^ -(change & 1)
+		value += change>>1 ^ -(change & 1) // zigzag encoding: the lowest bit is the sign
 		for range min(n, most-len(list)) {
 			list = append(list, max(-1, value))
 		}

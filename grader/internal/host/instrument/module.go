@@ -62,9 +62,9 @@ type module struct {
 	imports      int            // number of imported functions, which have the lowest indexes
 	types        []uint64       // the types of the other functions
 	names        map[int]string // function index -> name
-	globals      uint64
-	minPages     uint64 // initial size of the memory in pages
-	hasDataCount bool   // another section repeats the number of data segments
+	globals      uint64         // number of the module's own globals; ours follow them
+	minPages     uint64         // initial size of the memory in pages
+	hasDataCount bool           // another section repeats the number of data segments
 
 	// Function indexes, or -1 if a function is missing.
 	spin, exit, turn, osExit, runqget, malg, sigpanic int
@@ -275,7 +275,8 @@ func (m *module) findHooks() error {
 // isGo reports whether function i has the type that all Go functions have.
 func (m *module) isGo(i int) bool {
 	f := i - m.imports
-	return f >= 0 && f < len(m.types) && m.types[f] < uint64(len(m.goType)) && m.goType[m.types[f]]
+	hasCode := f >= 0 && f < len(m.types)
+	return hasCode && m.types[f] < uint64(len(m.goType)) && m.goType[m.types[f]]
 }
 
 // MemoryError reports that a program's variables do not fit into the memory.

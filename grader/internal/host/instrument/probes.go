@@ -37,8 +37,8 @@ type Block struct {
 // A prober adds probes to a module.
 type prober struct {
 	*module
-	stop   uint64 // the import that probes call
-	blocks []Block
+	stop   uint64  // the import that probes call
+	blocks []Block // blocks[i] has the probe ProbeBlock+i
 }
 
 // Probes returns wasm with a probe before each block of the functions in some files, and these blocks.
@@ -154,7 +154,9 @@ func (p *prober) atBlocks(src []byte, function int, lines []Line) (out []byte) {
 		if inherits && len(own) > 1 {
 			own, inherits = own[1:], false
 		}
-		if jumps, computes := r.skipBlock(); own != nil && (jumps || computes && !inherits) {
+		jumps, computes := r.skipBlock()
+		computesOwnLine := computes && !inherits
+		if own != nil && (jumps || computesOwnLine) {
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
 			p.blocks = append(p.blocks, Block{function, lines[0], own})
 		}

@@ -6,7 +6,7 @@ import "fmt"
 // can check once at the end.
 type reader struct {
 	b   []byte
-	pos int
+	pos int // at most len(b), and equal to it after an error
 	err error
 }
 
@@ -57,10 +57,13 @@ func (r *reader) u32() uint64 {
 // An instruction is what the package needs to know about one.
 type instruction struct {
 	op      byte
-	at, end int32
-	arg     int64 // its number: of a label, local, global, function or type; a constant; the offset of a load or store
-	table   *[]uint64
+	at, end int32     // offsets in the reader's bytes; end is exclusive
+	arg     int64     // its number: of a label, local, global, function or type; a constant; the offset of a load or store
+	table   *[]uint64 // the labels of opBrTable, the default last; nil for other instructions
 }
+
+// isBulk reports whether the instruction is memory.copy or memory.fill.
+func (in *instruction) isBulk() bool { return in.op == opPrefix && in.arg >= opMemoryCopy }
 
 // instruction reads an instruction. It fails for those that Go does not use.
 func (r *reader) instruction(in *instruction) {
@@ -77,7 +80,7 @@ func (r *reader) instruction(in *instruction) {
 		for n := r.u32() + 1; n > 0 && r.err == nil; n-- {
 			*in.table = append(*in.table, r.u32())
 		}
-	case op == opBr || op == opBrIf || op == opCall || op >= opLocalGet && op <= opGlobalSet:
+	case op == opBr, op == opBrIf, op == opCall, op >= opLocalGet && op <= opGlobalSet:
 		in.arg = int64(r.u32())
 	case op == opI32Const:
 		in.arg = r.s32()
@@ -102,8 +105,8 @@ func (r *reader) instruction(in *instruction) {
 		default:
 			r.fail("Go does not use instruction fc %d", in.arg)
 		}
-	case op <= opNop || op == opElse || op == opEnd || op == opReturn || op == opDrop || op == opSelect ||
-		op >= 0x45 && op <= 0xc4: // without arguments
+	case op <= opNop, op == opElse, op == opEnd, op == opReturn, op == opDrop, op == opSelect,
+		op >= opI32Eqz && op <= opI64Extend32: // without arguments
 	default:
 		r.fail("Go does not use instruction %#x", op)
 	}
@@ -118,14 +121,15 @@ func (r *reader) s33() int64 { return r.signed(33) }
 
 func (r *reader) signed(bits int) int64 {
 	var v int64
-	for s := 0; s < bits+6-(bits+6)%7; s += 7 {
+	maxBytes := (bits + 6) / 7 // each has 7 bits of the number
+	for s := 0; s < 7*maxBytes; s += 7 {
 		c := r.byte()
 		v |= int64(c&0x7f) << s
 		if c < 0x80 {
 			if c&0x40 != 0 {
 				v |= -1 << (s + 7)
 			}
-			if over := 64 - bits; v<<over>>over != v {
+			if over := 64 - bits; v<<over>>over != v { // it doesn't fit into that many bits
 				break
 			}
 			return v
@@ -159,7 +163,8 @@ func appendS(b []byte, v int64) []byte {
 	for {
 		c := byte(v & 0x7f)
 		v >>= 7
-		if v == 0 && c&0x40 == 0 || v == -1 && c&0x40 != 0 {
+		// The reader extends bit 6 of the last byte, so the number ends when only copies of that bit are left.
+		if sign := -int64(c >> 6); v == sign {
 			return append(b, c)
 		}
 		b = append(b, c|0x80)
