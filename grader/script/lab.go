@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/history"
+	"github.com/raftlab/raftlab/grader/internal/years"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -155,8 +156,8 @@ func (p *Part) HasName(name string) bool {
 
 // AliasInEdition reports whether an alias of the part is used in an edition of the course.
 func (p *Part) AliasInEdition(also, edition string) bool {
-	years, some := p.Editions[also]
-	return !some || slices.Contains(years, edition)
+	list, some := p.Editions[also]
+	return !some || years.Listed(list, edition)
 }
 
 // Source returns a line of the lab's source by its position, "file:line", without surrounding

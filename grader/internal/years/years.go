@@ -1,0 +1,29 @@
+// Package years lets a new year of the course inherit its parts and tests from the year before.
+package years
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Newest is the last edition that the labs list in their aliases and in course.json. Change it only if a year
+// renames a part or changes the tests, and then add that year to the labs' lists.
+const Newest = "6.5840-2026"
+
+// Inherits reports whether an edition is a later year than Newest.
+func Inherits(edition string) bool { return yearOf(edition) > yearOf(Newest) }
+
+// Listed reports whether a lab's list of editions applies to an edition.
+func Listed(list []string, edition string) bool {
+	return slices.ContainsFunc(list, func(listed string) bool {
+		passesOn := yearOf(Newest) <= yearOf(listed) && yearOf(listed) < yearOf(edition)
+		return listed == edition || passesOn
+	})
+}
+
+// yearOf returns the year at the end of an edition's name, or 0.
+func yearOf(edition string) int {
+	year, _ := strconv.Atoi(edition[strings.LastIndexByte(edition, '-')+1:])
+	return year
+}

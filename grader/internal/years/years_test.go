@@ -1,0 +1,23 @@
+package years
+
+import "testing"
+
+func TestOnlyLaterYearsInherit(t *testing.T) {
+	for _, c := range []struct {
+		listed, edition string
+		want            bool
+	}{
+		{Newest, Newest, true},
+		{Newest, "6.5840-2099", true},
+		{"6.5840-2098", "6.5840-2099", true},
+		{"6.5840-2099", "6.5840-2098", false},
+		{"6.5840-2024", "6.5840-2025", false},
+		{"6.5840-2024", "6.5840-2099", false},
+		{Newest, "raftlab", false},
+		{"no-disk", "no-disk", true},
+	} {
+		if got := Listed([]string{c.listed}, c.edition); got != c.want {
+			t.Errorf("a list with %s applies to %s: %v", c.listed, c.edition, got)
+		}
+	}
+}
