@@ -114,12 +114,12 @@ func (p *Program) lacks(name string) bool { return slices.Contains(p.edition.Lac
 
 // isAbsent reports whether a part needs something that the student's course doesn't ask for.
 func (p *Program) isAbsent(part *script.Part) bool {
-	return slices.ContainsFunc(part.Requires, p.lacks) || part.UsesDisk() && p.lacks("Persister")
+	return slices.ContainsFunc(part.Requires, p.lacks) || (part.UsesDisk() && p.lacks("Persister"))
 }
 
 // hasNoDisk reports whether the course's servers can't survive a crash.
 func (p *Program) hasNoDisk() bool {
-	return p.lacks("Persister") || exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk)
+	return p.lacks("Persister") || (exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
 }
 
 // wantsPartOf is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
@@ -159,7 +159,7 @@ func courseName(p *script.Part, e *submission.Edition) string {
 	name := ""
 	for _, also := range p.Aliases {
 		_, some := p.Editions[also]
-		if some && p.AliasInEdition(also, e.Name) || !some && e.Number != "" && strings.HasPrefix(also, e.Number) {
+		if (some && p.AliasInEdition(also, e.Name)) || (!some && e.Number != "" && strings.HasPrefix(also, e.Number)) {
 			name = also
 		}
 	}

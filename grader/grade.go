@@ -160,7 +160,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome) (*TestResult, error) {
 	res.Points = t.Points
 	for k := range t.seeds {
 		seed, out := pl.runs[t.first+k].seed, outcomes[t.first+k]
-		if out == nil || out.Run.Seed != seed || out.Run.Status != Passed && out.Run.Status != Failed {
+		if out == nil || out.Run.Seed != seed || (out.Run.Status != Passed && out.Run.Status != Failed) {
 			return nil, fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
 		}
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))

@@ -379,7 +379,7 @@ func (x *interviewer) setIn(field string) i18n.Text {
 
 // isValue reports whether a variable has numbers or bools as its value.
 func isValue(v string) bool {
-	return v == "true" || v == "false" || v != "" && strings.Trim(v, "-0123456789[] ") == ""
+	return v == "true" || v == "false" || (v != "" && strings.Trim(v, "-0123456789[] ") == "")
 }
 
 // numbersServer reports whether a value is the server's number, which no server forgets.

@@ -78,7 +78,7 @@ func (s *schedule) begin(n int, stop func()) (run int) {
 func (s *schedule) isPointless(run int) bool {
 	test := s.plan.runs[run].test
 	last, ended := s.lastRun[test]
-	return test >= s.tests || ended && run > last
+	return test >= s.tests || (ended && run > last)
 }
 
 // end takes the outcome of a run or its error, or neither if it was stopped.

@@ -62,14 +62,14 @@ func (s Spec) wantsPart(p *script.Part) bool {
 }
 
 func (s Spec) selects(t *script.Test) bool {
-	return s.wantsPart(t.Part) && s.matches(t) || s.namesMoved(t)
+	return (s.wantsPart(t.Part) && s.matches(t)) || s.namesMoved(t)
 }
 
 // namesMoved reports whether Match asks for t by its name in the part that it has moved from. A pattern
 // for that whole part, such as "election/", doesn't.
 func (s Spec) namesMoved(t *script.Test) bool {
 	from := t.MovedFrom
-	if from == nil || s.Match == nil || !s.wantsPart(from) && !s.wantsPart(t.Part) {
+	if from == nil || s.Match == nil || (!s.wantsPart(from) && !s.wantsPart(t.Part)) {
 		return false
 	}
 	return slices.ContainsFunc(append([]string{from.Name}, from.Aliases...), func(part string) bool {
@@ -102,7 +102,7 @@ const slowFailure = 8 * sim.Second
 
 // skipsRest reports whether o makes its test's remaining runs pointless.
 func (s Spec) skipsRest(o *Outcome) bool {
-	return o.Failure != nil && (s.FailFast || s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.tooMuchWork()))
+	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.tooMuchWork())))
 }
 
 // A plan lists what a Spec selects for a Program, in the lab's order.

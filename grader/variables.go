@@ -183,7 +183,7 @@ func markRelevant(rows []StateRow, f *Failure) {
 		}
 		// Servers that have all voted for themselves hold their own numbers, too.
 		me := numbersServers(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
-		if me || !differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0") {
+		if me || (!differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")) {
 			score = 0 // me and unused channels
 		}
 		all = append(all, scored{i, score})

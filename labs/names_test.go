@@ -49,7 +49,7 @@ func TestGoCodeNamesNoLab(t *testing.T) {
 			return err
 		}
 		rel := strings.TrimPrefix(filepath.ToSlash(name), "../")
-		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || strings.HasPrefix(e.Name(), ".") && rel != "..") {
+		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || (strings.HasPrefix(e.Name(), ".") && rel != "..")) {
 			return fs.SkipDir
 		}
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {

@@ -177,7 +177,7 @@ func (s *Server) onPreVoteGranted(m *Message) {
 // up-to-date (sections 5.2 and 5.4.1). The election timer restarts only if the
 // vote is granted.
 func (s *Server) onRequestVote(m *Message) {
-	if s.vote != None && s.vote != m.From || !s.mayElect(m) {
+	if (s.vote != None && s.vote != m.From) || !s.mayElect(m) {
 		s.refuse(m)
 		return
 	}

@@ -31,7 +31,7 @@ type position struct {
 // upToDate reports whether a log ending at p is at least as up-to-date as one
 // ending at q (section 5.4.1).
 func (p position) upToDate(q position) bool {
-	return p.Term > q.Term || p.Term == q.Term && p.Index >= q.Index
+	return p.Term > q.Term || (p.Term == q.Term && p.Index >= q.Index)
 }
 
 func (l *raftLog) last() uint64 { return l.base.Index + uint64(len(l.entries)) }

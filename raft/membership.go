@@ -44,7 +44,7 @@ func (m Membership) Contains(id ID) bool { return m.IsVoter(id) || slices.Contai
 func (m Membership) check() error {
 	for _, list := range [][]ID{m.Voters, m.Outgoing, m.Learners} {
 		for i, id := range list {
-			if id == None || i > 0 && list[i-1] >= id {
+			if id == None || (i > 0 && list[i-1] >= id) {
 				return errors.New("raft: membership: IDs must be positive, sorted and unique")
 			}
 		}

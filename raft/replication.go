@@ -233,7 +233,7 @@ func (s *Server) backtrack(p *peer, m *Message) {
 	if s.cfg.Unsafe.Persistence {
 		p.match = min(p.match, m.HintIndex) // the follower may have lost acknowledged entries
 	}
-	if m.Index <= p.match || !p.streaming && m.Index != p.next-1 {
+	if m.Index <= p.match || (!p.streaming && m.Index != p.next-1) {
 		return
 	}
 

@@ -129,7 +129,7 @@ func (g *guide) command(command string, shown []string) []string {
 	if slices.EqualFunc(now, shown, func(a, b string) bool { return passing.ReplaceAllString(a, "") == passing.ReplaceAllString(b, "") }) {
 		return shown
 	}
-	if !ok || !slices.Equal(now, shown) && !*update {
+	if !ok || (!slices.Equal(now, shown) && !*update) {
 		g.t.Errorf("the guide shows for %s\n%s\nand the command says\n%s\nrun make golden", command, strings.Join(shown, "\n"), said)
 		return shown
 	}

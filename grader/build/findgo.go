@@ -42,7 +42,7 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 			continue
 		}
 		tc, err := useGo(ctx, cmd, o)
-		if first == nil && !errors.Is(err, errOld) || err == nil {
+		if (first == nil && !errors.Is(err, errOld)) || err == nil {
 			return tc, err // a broken Go must not silently lead to another release
 		}
 		first = cmp.Or(first, err)

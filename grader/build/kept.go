@@ -35,7 +35,7 @@ func isWhole(wasm []byte) bool {
 		if n <= 0 || size > uint64(len(rest)-1-n) {
 			return false
 		}
-		named = named || rest[0] == 0 && bytes.HasPrefix(rest[1+n:], []byte("\x04name"))
+		named = named || (rest[0] == 0 && bytes.HasPrefix(rest[1+n:], []byte("\x04name")))
 		rest = rest[1+n+int(size):]
 	}
 	return named

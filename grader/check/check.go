@@ -253,7 +253,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		})
 		return
 	}
-	if r.Node < 0 || r.Node >= c.n && r.Kind != sim.RecFault {
+	if r.Node < 0 || (r.Node >= c.n && r.Kind != sim.RecFault) {
 		return
 	}
 	if c.groups != nil && r.Node < c.n {
@@ -388,7 +388,7 @@ func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
 	// GetState answers only at the end of a step, so an old leader may have stepped down already. Labs without
 	// NoUsurper overlook that, or else their saved failures would name another call.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
-	if s.leader && !mayBeDeposed || c.usurper != nil || c.settings.LeaderTerm == nil {
+	if (s.leader && !mayBeDeposed) || c.usurper != nil || c.settings.LeaderTerm == nil {
 		return
 	}
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
@@ -712,7 +712,7 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 			"服务器 %d 交付的快照标为 SnapshotIndex = %[3]d，但其状态只到索引 %[2]d", r.Node, idx, int64(r.Index)))
 		v.Expected = i18n.Verbatim(fmt.Sprintf("SnapshotIndex = %d", idx))
 		v.Found = i18n.Verbatim(fmt.Sprintf("SnapshotIndex = %d", int64(r.Index)))
-	case idx > uint64(len(c.log)) || idx > 0 && c.log[idx-1].digest != digest:
+	case idx > uint64(len(c.log)) || (idx > 0 && c.log[idx-1].digest != digest):
 		c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
 			"server %d delivered a snapshot up to index %d, but its state doesn't match the commands applied up "+
 				"to there",

@@ -35,7 +35,7 @@ func (o *ownEntries) boot(n int) { o.servers[n] = saves{state: o.servers[n].stat
 // that has stepped down only saved a new term.
 func (o *ownEntries) step(r *sim.Record, leads bool) {
 	s := &o.servers[r.Node]
-	o.found = o.found || s.other && leads
+	o.found = o.found || (s.other && leads)
 	s.other = false
 	if !leads {
 		s.starts = 0 // it has refused them

@@ -177,7 +177,7 @@ func TestHoverAndDefinition(t *testing.T) {
 		if h == nil {
 			h = &editor.Hover{}
 		}
-		if c.code != "" && h.Code != c.code || !strings.HasPrefix(h.Doc, c.doc) {
+		if (c.code != "" && h.Code != c.code) || !strings.HasPrefix(h.Doc, c.doc) {
 			t.Errorf("%s: want %q, %q, got %q, %q", c.src, c.code, c.doc, h.Code, h.Doc)
 		}
 		def := ""

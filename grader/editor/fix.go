@@ -126,7 +126,7 @@ func (f *folder) removeVariable(x *file, pos token.Pos) (Edit, bool) {
 		others := false
 		for _, l := range n.Lhs {
 			other, ok := l.(*ast.Ident)
-			others = others || ok && other != id && other.Name != "_" && f.isNew(x, other)
+			others = others || (ok && other != id && other.Name != "_" && f.isNew(x, other))
 		}
 		if !others { // := needs a new name
 			text := x.text[x.offset(id.End()):x.offset(n.TokPos)]

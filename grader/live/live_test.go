@@ -139,7 +139,7 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 				found := false
 				for _, f := range e.stack(stopped.ThreadID) {
 					seen = append(seen, stopped.Reason+" in "+f.Name)
-					found = found || stopped.Reason == c.reason && strings.Contains(f.Name, c.in)
+					found = found || (stopped.Reason == c.reason && strings.Contains(f.Name, c.in))
 				}
 				if found {
 					break

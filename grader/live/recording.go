@@ -91,7 +91,7 @@ const maxStops = 64
 // first line of the student's code in the step in which it happened.
 func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 	add := func(s *step, place string, e grader.TimelineEvent) {
-		if s == nil || place == "" && s.place == "" {
+		if s == nil || (place == "" && s.place == "") {
 			return
 		}
 		place = cmp.Or(place, s.place)
@@ -151,7 +151,7 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 	for at, h := range r {
 		for i := range h.steps {
 			s := &h.steps[i]
-			later := found == nil || s.begin > found.begin || s.begin == found.begin && at.node < node
+			later := found == nil || s.begin > found.begin || (s.begin == found.begin && at.node < node)
 			if s.caller >= f.Servers && s.place != "" && s.begin <= f.Time && later {
 				found, node = s, at.node
 			}

@@ -25,7 +25,7 @@ func causesFirst(groups [][]*grader.TestResult) [][]*grader.TestResult {
 		next := rest[0][0]
 		explains := func(t *grader.TestResult) bool { return stepBefore(next, t.Failure) != nil }
 		precedes := func(t *grader.TestResult) bool { return t.Part == next.Part && outranks(t.Failure, next.Failure) }
-		if next.Failure.Unfinished || !take(explains) && !take(precedes) {
+		if next.Failure.Unfinished || (!take(explains) && !take(precedes)) {
 			sorted, rest = append(sorted, rest[0]), rest[1:]
 		}
 		cause := sorted[len(sorted)-1][0].Failure
@@ -44,7 +44,7 @@ func outranks(f, fault *grader.Failure) bool {
 	case fault.Property == string(check.NoDeadlock):
 		return f.Kind == check.Safety
 	}
-	return !hasWrongStep(fault) && (hasWrongStep(f) || f.Kind == check.Safety && f.Cause != nil)
+	return !hasWrongStep(fault) && (hasWrongStep(f) || (f.Kind == check.Safety && f.Cause != nil))
 }
 
 // hasWrongStep reports whether a failure's cause is a step that Raft forbids, and that has done harm in its run.

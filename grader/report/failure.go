@@ -115,7 +115,7 @@ func (r *Report) difference(f *grader.Failure) {
 }
 
 func (r *Report) story(f *grader.Failure) {
-	if len(f.Steps) > 0 || f.Cause == nil && !f.Conclusion.IsZero() || f.PointOfNoReturn != nil {
+	if len(f.Steps) > 0 || (f.Cause == nil && !f.Conclusion.IsZero()) || f.PointOfNoReturn != nil {
 		r.section(r.m.chain, "")
 		r.chain(f)
 	}

@@ -95,7 +95,7 @@ func (r *Report) further(res *grader.Result) {
 		return
 	}
 	r.section(r.m.furtherHead, "")
-	if r.o.Verbose || len(res.Further) == 1 && len(res.Parts) == 0 {
+	if r.o.Verbose || (len(res.Further) == 1 && len(res.Parts) == 0) {
 		for _, t := range slices.Concat(groups...) {
 			r.Failure(t)
 		}

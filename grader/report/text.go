@@ -107,7 +107,7 @@ func words(s string) []string {
 	for i, r := range s {
 		breaks := space && r != ' '
 		if isWide, wasWide := unicode.Is(wide, r), unicode.Is(wide, last); (isWide || wasWide) && last != 0 && r != ' ' {
-			breaks = breaks || !closing(r) && !opening(last)
+			breaks = breaks || (!closing(r) && !opening(last))
 		}
 		if breaks && i > start {
 			out = append(out, s[start:i])

@@ -36,7 +36,7 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 		wait = r.catchUpBriefly
 	}
 	leader, err := wait(sim.Time(within))
-	if err != nil || leader >= 0 && len(r.behind(leader)) == 0 {
+	if err != nil || (leader >= 0 && len(r.behind(leader)) == 0) {
 		return starlark.None, err
 	}
 	v := r.notCaughtUp(leader, sim.Time(within))
@@ -49,7 +49,7 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 		if err == nil && repaired && !r.lazyRepair {
 			r.lazyRepair, err = r.repairsLazily(leader)
 		}
-		if err != nil || repaired && r.lazyRepair {
+		if err != nil || (repaired && r.lazyRepair) {
 			return starlark.None, err
 		}
 	}

@@ -310,7 +310,7 @@ func (r *runner) mUntil(a call) (starlark.Value, error) {
 	r.cluster.At(sim.Time(t), func() {})
 	_, err := r.wait(sim.Never, func() bool {
 		next := r.cluster.Next()
-		return next > sim.Time(t) || next == sim.Time(t) && r.steps() >= steps
+		return next > sim.Time(t) || (next == sim.Time(t) && r.steps() >= steps)
 	})
 	r.cluster.SkipTo(sim.Time(t))
 	return starlark.None, err

@@ -269,14 +269,14 @@ func (t *Test) validate(model string) error {
 	case t.fn.NumParams() != 1 || t.fn.HasVarargs() || t.fn.HasKwargs():
 		return fmt.Errorf("expected a function of one argument, the cluster; %s takes %d",
 			t.fn.Name(), t.fn.NumParams())
-	case t.Servers < 1 || t.Servers > maxServers && t.Config.GroupSize == 0 || t.Servers > maxGrouped:
+	case t.Servers < 1 || (t.Servers > maxServers && t.Config.GroupSize == 0) || t.Servers > maxGrouped:
 		return fmt.Errorf("expected 1 to %d servers, found %d; with group_size, up to %d", maxServers, t.Servers, maxGrouped)
-	case t.Config.GroupSize < 0 || t.Config.GroupSize > 0 && t.Servers%t.Config.GroupSize != 0:
+	case t.Config.GroupSize < 0 || (t.Config.GroupSize > 0 && t.Servers%t.Config.GroupSize != 0):
 		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers", t.Config.GroupSize, t.Servers)
-	case t.Clients < 0 || t.Clients > maxClients || t.Clients > 0 && model == "":
+	case t.Clients < 0 || t.Clients > maxClients || (t.Clients > 0 && model == ""):
 		return fmt.Errorf("expected 0 to %d clients, and those only in a lab with a model, found %d",
 			maxClients, t.Clients)
-	case maxState < 0 || maxState > 0 && (every > 0 || model == ""):
+	case maxState < 0 || (maxState > 0 && (every > 0 || model == "")):
 		return fmt.Errorf("max_state is a number of bytes for a service (it replaces snapshot_every), found %d",
 			maxState)
 	case every < 0:

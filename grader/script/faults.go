@@ -165,7 +165,7 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	p, ok := crashPoints[what]
-	if !ok || when != "after" && when != "before" || skip < 0 {
+	if !ok || (when != "after" && when != "before") || skip < 0 {
 		return nil, fmt.Errorf("crash_on: expected \"save\", \"send\", \"reply\" or \"apply\", "+
 			"and \"before\" or \"after\", found %q and %q", what, when)
 	}

@@ -23,7 +23,7 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 			for _, p := range l.Parts {
 				for _, x := range p.Tests {
 					sum += x.Points
-					if x.Title.Zh == x.Title.En || x.Doc == "" && !strings.Contains(x.Pos, "star") {
+					if x.Title.Zh == x.Title.En || (x.Doc == "" && !strings.Contains(x.Pos, "star")) {
 						t.Errorf("%s/%s: expected a title in English and Chinese", p.Name, x.Name)
 					}
 					if l.Source(x.Pos) == "" {

@@ -213,7 +213,7 @@ type commitCall struct {
 func (r *runner) agree(c *commitCall, end sim.Time) (bool, error) {
 	for r.cluster.Now() < end {
 		done, err := r.tryCommit(c, end)
-		if err != nil || done || c.accepted != nil && !c.retry {
+		if err != nil || done || (c.accepted != nil && !c.retry) {
 			return done, err
 		}
 		pause := min(r.cluster.Now()+20*sim.Millisecond, end)

@@ -317,7 +317,7 @@ func (p *CrashPoint) String() string {
 func (p *CrashPoint) hit(fx []Effect) (int, bool) {
 	for i := range fx {
 		e := &fx[i]
-		if e.Kind != p.Effect || p.Method != "" && e.Msg.Method != p.Method || p.Reply && e.Msg.Kind != MsgReply {
+		if e.Kind != p.Effect || (p.Method != "" && e.Msg.Method != p.Method) || (p.Reply && e.Msg.Kind != MsgReply) {
 			continue
 		}
 		if p.InStep && i+1 == len(fx) {

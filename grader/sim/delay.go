@@ -60,7 +60,7 @@ func (c *Cluster) deliverDelayed(n int, change Change) {
 func (c *Cluster) extraDelay(from, to int, kind MsgKind) (d Time, until Change) {
 	for i := 0; i < len(c.delays); i++ {
 		h := &c.delays[i]
-		if h.from != from || h.to != to || h.Kind != 0 && h.Kind != kind {
+		if h.from != from || h.to != to || (h.Kind != 0 && h.Kind != kind) {
 			continue
 		}
 		if h.Skip > 0 {

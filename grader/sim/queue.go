@@ -26,7 +26,7 @@ type queued struct {
 	until       Change // of node, at which a delayed message arrives
 }
 
-func (a *queued) before(b *queued) bool { return a.at < b.at || a.at == b.at && a.seq < b.seq }
+func (a *queued) before(b *queued) bool { return a.at < b.at || (a.at == b.at && a.seq < b.seq) }
 
 // queue is a binary heap. It recycles items, so a running simulation does not allocate.
 type queue struct {

@@ -34,7 +34,7 @@ func (b *Batch) addVariables(ctx context.Context, program *grader.Program, res *
 		}
 	}
 	first := report.FixFirst(res)
-	if first == nil || inCourse != nil && first.Failure == inCourse.Failure {
+	if first == nil || (inCourse != nil && first.Failure == inCourse.Failure) {
 		return nil
 	}
 	return b.record(ctx, program, first)

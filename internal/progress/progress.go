@@ -121,10 +121,10 @@ func shows(tests []grader.TestResult, t grader.TestResult) bool {
 // rename its function without fixing it, so it is enough that one of them stays.
 func same(a, b *grader.Failure) bool {
 	if !hasLines(a) || !hasLines(b) {
-		return symptom(a) == symptom(b) || a.Cause != nil && b.Cause != nil && a.Cause.Rule == b.Cause.Rule
+		return symptom(a) == symptom(b) || (a.Cause != nil && b.Cause != nil && a.Cause.Rule == b.Cause.Rule)
 	}
 	x, y := a.Cause.Lines[0], b.Cause.Lines[0]
-	return a.Cause.Rule == b.Cause.Rule && (x.Text == y.Text || x.Function != "" && x.Function == y.Function)
+	return a.Cause.Rule == b.Cause.Rule && (x.Text == y.Text || (x.Function != "" && x.Function == y.Function))
 }
 
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }

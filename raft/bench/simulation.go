@@ -29,7 +29,7 @@ type event struct {
 	node int32
 }
 
-func (a event) before(b event) bool { return a.at < b.at || a.at == b.at && a.seq < b.seq }
+func (a event) before(b event) bool { return a.at < b.at || (a.at == b.at && a.seq < b.seq) }
 
 func (w *eventQueue[M]) push(at time.Duration, node, slot int32) {
 	w.seq++

@@ -70,7 +70,7 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 			}
 			cause, found := failed.Failure.Cause, false
 			for _, l := range cause.Lines {
-				found = found || strings.HasPrefix(l.Text, c.line) && strings.Contains(shown.String(), l.Place())
+				found = found || (strings.HasPrefix(l.Text, c.line) && strings.Contains(shown.String(), l.Place()))
 			}
 			if !found || !regexp.MustCompile(c.what).MatchString(cause.What.En) {
 				t.Errorf("want %q at %q, got %+v", c.what, c.line, cause)

@@ -31,7 +31,7 @@ func TestCorrectServicePassesOnTheCore(t *testing.T) {
 			Match: regexp.MustCompile("^(snapshots/(restarts|install)|lock/many|rsm/basic)$"),
 		})
 		allPass(t, r)
-		if r.Raft != grader.ReferenceRaft || lab != "kvraft" && len(r.SkippedFiles) > 0 {
+		if r.Raft != grader.ReferenceRaft || (lab != "kvraft" && len(r.SkippedFiles) > 0) {
 			t.Errorf("%s: the result says that the Raft is %q, and that %q was left out", lab, r.Raft, r.SkippedFiles)
 		}
 	}

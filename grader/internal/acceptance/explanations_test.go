@@ -82,7 +82,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			if f.Conclusion.En != c.so {
 				t.Errorf("conclusion %q, want %q", f.Conclusion, c.so)
 			}
-			if c.hint == "" && len(f.Hints) > 0 || c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint)) {
+			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint))) {
 				t.Errorf("hints %v, want the first with %q", f.Hints, c.hint)
 			}
 			if !slices.ContainsFunc(f.Evidence, func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }) && c.evidence != "" {

@@ -92,7 +92,7 @@ func (s source) stub(method, results string) source {
 func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t))
 	for _, f := range list {
-		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || f.lab == "kvraft" && f.bug == nil) {
+		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && f.bug == nil)) {
 			f.name, f.onReference = f.name+"-on-reference", true
 			list = append(list, f)
 		}

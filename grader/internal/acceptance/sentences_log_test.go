@@ -106,7 +106,7 @@ var logSentences = []causeSentence{
 				return !old.leads && now.leads && old.matchOf(follower) == index && now.matchOf(follower) == index
 			})
 			c.require(now.term == term, "it leads that term")
-			c.require(now.text(variable) != "" || variable == "match" && now.text("peers") != "", "it has that variable")
+			c.require(now.text(variable) != "" || (variable == "match" && now.text("peers") != ""), "it has that variable")
 			c.hasConfirmed(follower, term, 0, index)
 		}},
 	{"match-too-high", "Server # records that server # has entry #, but server # has confirmed nothing in this term.",

@@ -43,7 +43,7 @@ func (l serverLog) at(index int) serverEntry {
 // lacks reports whether an entry is certain to be neither in the log nor before it.
 func (l serverLog) lacks(index, term int) bool {
 	found := l.at(index)
-	return index > l.last() || found != (serverEntry{}) && found.term != term
+	return index > l.last() || (found != (serverEntry{}) && found.term != term)
 }
 
 func (l serverLog) hasCommand(command string) bool {

@@ -151,8 +151,8 @@ func isReply(r *sim.Record, method string) bool {
 
 // leads reports whether a record shows that its server leads a term.
 func leads(r *sim.Record, term int) bool {
-	return r.Kind == sim.RecObserve && r.Status.Role == sim.Leader && r.Status.Term == uint64(term) ||
-		r.Kind == sim.RecRespond && r.Flag && r.Term == uint64(term)
+	return (r.Kind == sim.RecObserve && r.Status.Role == sim.Leader && r.Status.Term == uint64(term)) ||
+		(r.Kind == sim.RecRespond && r.Flag && r.Term == uint64(term))
 }
 
 // vote reports whether a reply grants a vote in a term.
@@ -207,7 +207,7 @@ func (w *witness) message(r *sim.Record, method int) bool {
 		return false
 	}
 	values, _ := w.types.Values(r.Data)
-	return w.words[method+1] == "" || len(values) == 1 && w.words[method+1] == " ("+values[0].Brief(64)+")"
+	return w.words[method+1] == "" || (len(values) == 1 && w.words[method+1] == " ("+values[0].Brief(64)+")")
 }
 
 type statement struct {

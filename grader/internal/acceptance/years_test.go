@@ -153,7 +153,7 @@ func TestEveryYear(t *testing.T) {
 			number := map[bool]string{true: "2", false: "3"}[name < "2024"]
 			for _, p := range r.Parts {
 				absent := name == "2020" && p.Name == "compaction"
-				if (p.Status == grader.Absent) != absent || absent && p.Max+p.Points != 0 {
+				if (p.Status == grader.Absent) != absent || (absent && p.Max+p.Points != 0) {
 					t.Errorf("part %s is %s with %g points of %g", p.Name, p.Status, p.Points, p.Max)
 				}
 				// The course has no part about partitions.

@@ -60,7 +60,7 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 	w := r.Last(s.id, r.bootOf(at), at, func(st *statement) bool {
 		persister := strings.HasPrefix(st.Function.Name.Name, "Save")
 		return !in("Make")(st) && !persister &&
-			(r.setting(r.Named.Snapshot)(st) || r.setting(r.Named.Base)(st) && !r.Named.Base.IsList())
+			(r.setting(r.Named.Snapshot)(st) || (r.setting(r.Named.Base)(st) && !r.Named.Base.IsList()))
 	})
 	if moved := r.writer(s.id, r.Named.Base, whole, at); moved > w && !saves(r.Statement(moved)) {
 		w = moved

@@ -121,7 +121,7 @@ func (r *replay) leftUnapplied(s *server, c *call) []Line {
 		return r.wrote(s, applied, whole)()
 	}
 	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
-	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return st.Tests && reads(st) || r.applies(st) })
+	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.applies(st) })
 	last := r.latest(applier, r.now)
 	return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.show(roleLast, last), r.show(roleUses(applied), r.before(last, reads)))
 }

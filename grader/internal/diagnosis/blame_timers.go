@@ -16,7 +16,7 @@ var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|upd
 // setsTimer reports whether a statement restarts a timer, or notes the time in a field.
 func setsTimer(s *statement) bool {
 	toField := slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && s.Assigns(n) != nil })
-	return toField && s.Call("Now") != nil ||
+	return (toField && s.Call("Now") != nil) ||
 		slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return timerFunction.MatchString(tape.Callee(c)) })
 }
 

@@ -35,7 +35,7 @@ func (r *replay) dropped(server, from, to int, target filter) []Line {
 	leads, copies := r.leadingTo(target), map[string]bool{}
 	for _, s := range r.Statements {
 		name := s.Function.Name.Name
-		copies[name] = copies[name] || leads[name] && r.returnsCopy(s.Function)
+		copies[name] = copies[name] || (leads[name] && r.returnsCopy(s.Function))
 	}
 	at := r.Last(server, from, to, func(s *statement) bool { return copies[ignoredCall(s)] })
 	if at < 0 {

@@ -59,7 +59,7 @@ func raises(s *statement, name string) bool {
 	}
 	n, assigns := s.Node.(*ast.AssignStmt)
 	_, computed := value.(*ast.BinaryExpr)
-	return !assigns || n.Tok == token.ADD_ASSIGN || computed && slices.Contains(tape.Names(value), name)
+	return !assigns || n.Tok == token.ADD_ASSIGN || (computed && slices.Contains(tape.Names(value), name))
 }
 
 func in(function string) filter {

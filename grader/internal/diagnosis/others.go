@@ -30,7 +30,7 @@ func (r *replay) others(c *Cause, f *finding) (others []Cause) {
 // repeats reports whether a finding shows the same mistake as another one.
 func (f *finding) repeats(first *finding) bool {
 	sameSentence := f.rule.recurs && f.rule == first.rule && f.sentence == first.sentence
-	return f.rule == first.latent || sameSentence && (f.healed == nil || !f.healed())
+	return f.rule == first.latent || (sameSentence && (f.healed == nil || !f.healed()))
 }
 
 // sharesCode reports whether the lines of a step have a function in common with others. Then a single repair may

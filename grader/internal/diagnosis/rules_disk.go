@@ -95,9 +95,9 @@ func (r *replay) lossIn(s *server, c crash) *loss {
 	term := r.termAt(old.log, i)
 
 	// A follower may lose a committed entry that it has never confirmed, as long as a majority keeps it.
-	confirmed := i > old.commit || p != nil && p.end() >= i
+	confirmed := i > old.commit || (p != nil && p.end() >= i)
 	keptElsewhere := r.majority(nil, func(peer *server) bool { return !peer.log.Lacks(i, term) })
-	if !s.log.Lacks(i, term) || keptElsewhere && !confirmed {
+	if !s.log.Lacks(i, term) || (keptElsewhere && !confirmed) {
 		return nil
 	}
 	movedBack := s.log.Base < old.log.Base

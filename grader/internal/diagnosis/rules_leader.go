@@ -64,7 +64,7 @@ func (r judge) notePreviousTerm(s *server, o *office, c *call) {
 	).healed = func() bool {
 		bareHeartbeat := c.logTerm() <= 0 && len(q.Entries) == 0
 		caughtUp := o.confirmed[c.To] > i || peer.applied > i
-		return c.isAppend() && (caughtUp || bareHeartbeat && peer.applied == i)
+		return c.isAppend() && (caughtUp || (bareHeartbeat && peer.applied == i))
 	}
 }
 
@@ -121,7 +121,7 @@ func (r *replay) miscounts(s *server, old state) (found []miscount) {
 			found = append(found, miscount{
 				peer: peer.id, index: i, confirmed: o.confirmed[peer.id], kept: kept, reply: c,
 				stale:  ofOldTerm && c.Returned > o.since,
-				healed: func() bool { return o.confirmed[peer.id] >= i || !beyond && r.regains(peer, i, term)() },
+				healed: func() bool { return o.confirmed[peer.id] >= i || (!beyond && r.regains(peer, i, term)()) },
 			})
 		}
 	}
@@ -175,7 +175,7 @@ var oldReply = &rule{
 // has a later one in its place.
 func (r *replay) survives(i, term int64) func() bool {
 	keeps := func(p *server) bool { return p.applied >= i && !p.log.Lacks(i, term) }
-	replaces := func(p *server) bool { return p.log.Term(i) > term || p.applied >= i && p.log.Lacks(i, term) }
+	replaces := func(p *server) bool { return p.log.Term(i) > term || (p.applied >= i && p.log.Lacks(i, term)) }
 	return func() bool { return r.majority(nil, keeps) && !slices.ContainsFunc(r.servers, replaces) }
 }
 

@@ -15,7 +15,7 @@ const (
 func (r *replay) getsOn(s *server, c *call) func() bool {
 	o := r.officeOf(s, c.term())
 	confirmed := o.confirmed[c.To]
-	return func() bool { return o.confirmed[c.To] > confirmed || s.term != c.term() && r.longAgo(c.Returned) }
+	return func() bool { return o.confirmed[c.To] > confirmed || (s.term != c.term() && r.longAgo(c.Returned)) }
 }
 
 var notSent = &rule{

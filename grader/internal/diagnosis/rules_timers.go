@@ -176,7 +176,7 @@ func (r judge) noteSilence(s *server, peer, limit int) {
 var noElection = &rule{
 	name: "no-election", topics: leaderless, hint: hintTimer,
 	ended: func(r judge, s *server, _ struct{}) {
-		leads := s.leads || r.Role == "" && s.led[s.observed]
+		leads := s.leads || (r.Role == "" && s.led[s.observed])
 		if leads || r.age(s.calm) < longestTimeout {
 			return
 		}

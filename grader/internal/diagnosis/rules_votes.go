@@ -56,7 +56,7 @@ func (r *replay) ballotOf(c *call) *ballot {
 	default: // without commands, no log is ahead
 		return b
 	}
-	b.older = term < ownTerm || term == ownTerm && index < ownIndex
+	b.older = term < ownTerm || (term == ownTerm && index < ownIndex)
 	b.understated = c.request.LogTerm.Below(term)
 	if term != 0 || ownTerm != 0 {
 		b.ends = i18n.Sprintf(" The candidate's log ends with entry %d of term %d, and its own with entry %d of term %d.",

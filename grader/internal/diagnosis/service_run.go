@@ -193,7 +193,7 @@ func (r *serviceRun) appended(key string) (list []*clientOp) {
 		case o.key != key || o.name == "Get":
 		case o.name == "Put" && put == nil && list == nil:
 			put = o
-		case o.name != "Append" || put != nil && (put.end < 0 || put.end > o.begin):
+		case o.name != "Append" || (put != nil && (put.end < 0 || put.end > o.begin)):
 			return nil
 		default:
 			list = append(list, o)

@@ -131,7 +131,7 @@ func (r *replay) source(at int, value ast.Expr) (int, ast.Expr) {
 		if found, result := r.result(at, v); found >= 0 {
 			return found, result
 		}
-		if _, plain := v.Fun.(*ast.Ident); plain && tape.Callee(v) != "len" || tape.Callee(v) == "Add" {
+		if _, plain := v.Fun.(*ast.Ident); (plain && tape.Callee(v) != "len") || tape.Callee(v) == "Add" {
 			parts = v.Args
 		}
 	}
@@ -229,7 +229,7 @@ func (r *replay) tests(server, from, to int, fields ...string) []Line {
 		}
 		function := s.Function.Name.Name
 		depends := func(name string) bool {
-			return name[0] == '.' && slices.Contains(fields, name[1:]) ||
+			return (name[0] == '.' && slices.Contains(fields, name[1:])) ||
 				depend[local{function, name}] || depend[local{function, slices.Index(parameters(s.Function), name)}]
 		}
 		if s.Tests && slices.ContainsFunc(s.Names, depends) {
@@ -325,7 +325,7 @@ func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	s.Inspect(func(n ast.Node) {
 		if literal, ok := n.(*ast.CompositeLit); ok {
 			hasField := slices.ContainsFunc(r.Structs[tape.Name(literal.Type)], func(name *ast.Ident) bool { return name.Name == field })
-			builds = builds || hasField && r.fieldValue(s, key) != nil
+			builds = builds || (hasField && r.fieldValue(s, key) != nil)
 		}
 	})
 	return builds

@@ -74,7 +74,7 @@ func yesNamed(reply []Field) (yes []Field) {
 	for _, f := range bools {
 		clear := mentions(f.Name, "succ", "grant", "accept") || named(f.Name, "ok")
 		vague := named(f.Name, "vote", "voted", "agree") // next to another bool, it may mean something else
-		if clear || vague && len(bools) == 1 {
+		if clear || (vague && len(bools) == 1) {
 			yes = append(yes, Field{Name: f.Name, Value: 1, Bool: true})
 		}
 	}

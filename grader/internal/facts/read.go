@@ -27,8 +27,8 @@ func (v *Vocabulary) Request(method string, body []byte) *Request {
 
 	strange := slices.ContainsFunc(others, func(f Field) bool { return !m.explains(f) && !switchedOff(f) })
 	// Commands that aren't ints or strings also set Other.
-	packed := len(flat.Blobs) > 0 || flat.Other && len(flat.Items) == 0
-	doubtful := packed || strange && !q.rpc.seen || !hasAll(flat.Numbers, q.rpc.when)
+	packed := len(flat.Blobs) > 0 || (flat.Other && len(flat.Items) == 0)
+	doubtful := packed || (strange && !q.rpc.seen) || !hasAll(flat.Numbers, q.rpc.when)
 	switch kind := q.rpc.kind; {
 	case kind == Snapshot:
 		q.Kind, q.Chunk = Snapshot, mayBeChunk(others, strange)

@@ -50,9 +50,9 @@ func TestReleaseFits(t *testing.T) {
 func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 	known := func(symbol string) bool {
 		name, ok := strings.CutPrefix(symbol, "runtime.")
-		return Symbols[symbol] != "" || ok && slices.ContainsFunc(Debug(), func(p Patch) bool {
+		return Symbols[symbol] != "" || (ok && slices.ContainsFunc(Debug(), func(p Patch) bool {
 			return strings.Contains(p.new, "//go:linkname "+name+"\n")
-		})
+		}))
 	}
 	private := regexp.MustCompile(`\bruntime\\*\.(\(|[a-z_])\w*|go:linkname \w+`)
 	used := map[string]bool{Goexit: true, PollOneoff: true, Malg: true, Sigpanic: true, Morestack: true, GodebugDefault: true} // through their constants

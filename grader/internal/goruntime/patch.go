@@ -66,7 +66,7 @@ func parse(data []byte) (all []Patch, _ error) {
 			all = append(all, Patch{File: file, new: text})
 			continue
 		}
-		if verb != "find" && verb != "try" || i+1 == len(sections) {
+		if (verb != "find" && verb != "try") || i+1 == len(sections) {
 			return nil, fmt.Errorf("expected append, or find or try with another section, found %q", sections[i].Name)
 		}
 		i++

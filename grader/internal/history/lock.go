@@ -85,7 +85,7 @@ func (l *lockFacts) judge(o *Operation) *check.Violation {
 	}
 	for _, t := range l.holdings {
 		before := t.acquire.Return < o.Call+LockLease // then o got the lock after t
-		if token := t.acquire.GotVersion; token == o.GotVersion || token > o.GotVersion && before {
+		if token := t.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {
 			return violation([]*Operation{t.acquire}, o, check.FencingToken,
 				i18n.Sprintf(
 					"client %d got the lock %q with token %d, but token %d had already been issued",

@@ -45,8 +45,8 @@ type Operation struct {
 // uncertain reports whether it is unknown if the operation took effect or will do so.
 func (o *Operation) uncertain() bool {
 	return o.Return == sim.Never ||
-		o.Maybe && o.Err == "ErrMaybe" ||
-		o.Direct && o.Err != "OK" && o.Err != "ErrNoKey"
+		(o.Maybe && o.Err == "ErrMaybe") ||
+		(o.Direct && o.Err != "OK" && o.Err != "ErrNoKey")
 }
 
 // end returns the number of the return, or math.MaxInt before the return.
@@ -195,9 +195,9 @@ func (o *Operation) applies(s keyState) (bool, keyState) {
 		if s.version == 0 {
 			ok = "ErrNoKey"
 		}
-		return open || o.Err == ok && o.Result == s.value && o.GotVersion == s.version, s
+		return open || (o.Err == ok && o.Result == s.value && o.GotVersion == s.version), s
 	case "append":
-		return open || o.Err == "OK" && (!o.Direct || o.GotVersion == s.version+1), write(s.value + o.Value)
+		return open || (o.Err == "OK" && (!o.Direct || o.GotVersion == s.version+1)), write(s.value + o.Value)
 	case "put", "testandset":
 		fits := o.Version == s.version
 		if o.Op == "testandset" {
@@ -205,7 +205,7 @@ func (o *Operation) applies(s keyState) (bool, keyState) {
 		}
 		if !fits {
 			// Both errors are allowed if the key does not exist.
-			return open || o.Err == "ErrVersion" || o.Err == "ErrNoKey" && s.version == 0, s
+			return open || o.Err == "ErrVersion" || (o.Err == "ErrNoKey" && s.version == 0), s
 		}
 		return open || o.Err == "OK", write(o.Value)
 	}

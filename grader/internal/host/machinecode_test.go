@@ -41,7 +41,7 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 		}
 		_, err = mod.ExportedFunction("f").Call(t.Context())
 		trapped := err != nil && strings.Contains(err.Error(), "out of bounds memory access")
-		if got, inside := mod.Memory().ReadUint64Le(at); inside == trapped || inside && got != uint64(at) {
+		if got, inside := mod.Memory().ReadUint64Le(at); inside == trapped || (inside && got != uint64(at)) {
 			t.Errorf("address %#x has %#x, and the error is %v", at, got, err)
 		}
 		e.close()

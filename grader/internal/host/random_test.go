@@ -40,7 +40,7 @@ func TestRandomNumbersDoNotRevealSeed(t *testing.T) {
 					unmix(unmix(known)-gamma^named) - gamma, unmix(known^named) - gamma,
 				}
 				for _, guess := range guesses {
-					if guess == seed || guess == preempt && known != preempt {
+					if guess == seed || (guess == preempt && known != preempt) {
 						t.Fatalf("seed %d: %#x leads to %#x", seed, known, guess)
 					}
 				}

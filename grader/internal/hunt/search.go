@@ -63,8 +63,8 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(max(o.Workers, 1))
 	over := func() bool {
-		return s.Found != nil || running.Err() != nil || o.Scenarios > 0 && next-o.First >= o.Scenarios ||
-			o.Time > 0 && time.Since(start) >= o.Time
+		return s.Found != nil || running.Err() != nil || (o.Scenarios > 0 && next-o.First >= o.Scenarios) ||
+			(o.Time > 0 && time.Since(start) >= o.Time)
 	}
 	run := running
 	if o.Time > 0 {

@@ -172,7 +172,7 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 		took.steps += out.Steps
 		var invalid *script.Error // for example, the test waits for something that cannot happen
 		switch {
-		case errors.As(out.Err, &invalid) || out.Err == nil && out.Violation == nil:
+		case errors.As(out.Err, &invalid) || (out.Err == nil && out.Violation == nil):
 			return "", nil
 		case out.Err != nil:
 			return "", out.Err

@@ -112,7 +112,7 @@ func (o *Observer) checkGap(n int, old *disk) bool {
 		return false
 	}
 	near := slices.ContainsFunc(d.entries, func(e *entry) bool { return !e.known() || e.index <= next.index })
-	if near || len(d.entries) == 0 && old.snapshot <= d.snapshot {
+	if near || (len(d.entries) == 0 && old.snapshot <= d.snapshot) {
 		return false
 	}
 	o.wrong(LogGap, n, nil, i18n.Sprintf(

@@ -220,7 +220,7 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 			// All votes of the scenes are for term 6.
 			mayBeLateVote := risk.Index == 0 && slices.ContainsFunc([]int{0, 1, 2}, func(n int) bool { return o.hasWon(n, 6) })
 			explained := len(o.WrongSteps()) > 0 || mayBeLateVote
-			if !explained || risk.Index > 0 && len(risk.Without) < 2 {
+			if !explained || (risk.Index > 0 && len(risk.Without) < 2) {
 				t.Fatalf("%+v after the wrong steps %v", risk, o.WrongSteps())
 			}
 		}

@@ -249,10 +249,10 @@ func (c *census) countMeetings(records []sim.Record) {
 			call = "Snapshot"
 		}
 		sameMoment := r.T == first.T && r.Node == first.Node
-		if !sameMoment || running && call != "" {
+		if !sameMoment || (running && call != "") {
 			first, calls, running = r, nil, false
 		}
-		running = running || r.Kind >= sim.RecSend && r.Kind <= sim.RecBusy
+		running = running || (r.Kind >= sim.RecSend && r.Kind <= sim.RecBusy)
 		if r.Kind == sim.RecApply && len(calls) > 0 {
 			call, applied = "the applier", r.Index
 		}

@@ -25,7 +25,7 @@ func (o *Observer) wrongVote(rule Rule, n int, late bool, what i18n.Text) {
 // hasWon reports whether server n has said that it leads a term, in GetState or in a request.
 func (o *Observer) hasWon(n int, term int64) bool {
 	leader, led := o.leaders[term]
-	return led && leader == n || o.servers[n].actedAsLeader.Is(term)
+	return (led && leader == n) || o.servers[n].actedAsLeader.Is(term)
 }
 
 // asked notes that a candidate has probably voted for itself. A request for a term that it had not begun yet
@@ -127,7 +127,7 @@ func (o *Observer) hasOlderLog(c *facts.Call, e *entry) bool {
 	if !o.lacks(c.From, e) || !q.Located() || !q.Term.Above(e.term) {
 		return false
 	}
-	older := q.LogTerm.Below(e.term) || q.LogTerm.Is(e.term) && q.Index.Below(e.index)
+	older := q.LogTerm.Below(e.term) || (q.LogTerm.Is(e.term) && q.Index.Below(e.index))
 	return older && o.inTerm(c.From, q.Term.Or(0))
 }
 

@@ -141,5 +141,5 @@ func (l *Layout) Read(t *tape.Tape, server, at int, compacted bool) Log {
 // isPlaceholder reports whether the first element of the slice only stands for the snapshot.
 func (l *Layout) isPlaceholder(offset, term, command int64) bool {
 	empty := command == 0 && term <= 0
-	return empty || l.placeholder && offset == 0
+	return empty || (l.placeholder && offset == 0)
 }

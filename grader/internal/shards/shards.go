@@ -194,7 +194,7 @@ func (s *shardTracker) receive(at int, r *sim.Record, m *shardMessage) {
 
 // know adds a configuration that the controller has sent.
 func (s *shardTracker) know(at int, c *shardConfig) {
-	if s.configs[c.num] != nil || len(c.groups) == 0 || s.newest != nil && len(c.groups) != len(s.newest.groups) {
+	if s.configs[c.num] != nil || len(c.groups) == 0 || (s.newest != nil && len(c.groups) != len(s.newest.groups)) {
 		return
 	}
 	s.configs[c.num] = c

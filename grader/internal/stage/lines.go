@@ -52,7 +52,7 @@ func (s *Stage) stepOf(ev *sim.Event, ran []*tape.Statement) *ServerStep {
 		step.Ran[file] = append(step.Ran[file], line)
 	}
 	// A reply first passes through functions such as sendRequestVote, which only return it.
-	isReply := ev.Kind == sim.CallFailed || ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply
+	isReply := ev.Kind == sim.CallFailed || (ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply)
 	i := slices.IndexFunc(ran, func(at *tape.Statement) bool {
 		return !isReply || at.Parent != nil || len(at.Function.Body.List) > 2
 	})

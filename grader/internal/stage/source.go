@@ -118,7 +118,7 @@ func (s *source) assign(field *ast.Ident, value ast.Expr) {
 	if c == nil {
 		return
 	}
-	if _, named := value.(*ast.Ident); named && c.Kind() == constant.Int || c.Kind() == constant.String {
+	if _, named := value.(*ast.Ident); (named && c.Kind() == constant.Int) || c.Kind() == constant.String {
 		s.assigned[v] = append(s.assigned[v], namedValue{types.ExprString(value), c.ExactString()})
 	}
 }

@@ -277,7 +277,7 @@ func TestStories(t *testing.T) {
 		}
 		for file, lines := range step.Ran {
 			for _, n := range lines {
-				if text := line(&stage.Span{File: file, From: n}); strings.TrimSpace(text) == "return" && file == step.Handler.File ||
+				if text := line(&stage.Span{File: file, From: n}); (strings.TrimSpace(text) == "return" && file == step.Handler.File) ||
 					strings.Contains(text, "return rf.currentTerm") {
 					t.Errorf("%s:%d is no part of a vote: %s", file, n, text)
 				}

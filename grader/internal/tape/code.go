@@ -115,7 +115,7 @@ func (c *Code) Breakpoint(s *Statement) int {
 	}
 	if s.Parent != nil {
 		_, clause := s.Node.(*ast.CaseClause)
-		if outer, ok := s.Parent.Node.(*ast.IfStmt); clause || ok && outer.Else == s.Node {
+		if outer, ok := s.Parent.Node.(*ast.IfStmt); clause || (ok && outer.Else == s.Node) {
 			return c.Breakpoint(s.Parent)
 		}
 	}
@@ -238,7 +238,7 @@ func (s *Statement) withNeighbours(unlisted func(*Statement) bool) (list []*Stat
 	}
 	_, mayWait := s.Node.(*ast.ExprStmt)
 	belongToNext := !last.branches && last.after != nil
-	if belongToNext || last.branches && mayWait {
+	if belongToNext || (last.branches && mayWait) {
 		last = s
 	}
 	for ; first != last.after; first = first.after {

@@ -92,10 +92,10 @@ func (s *Statement) note(n ast.Node) {
 	case *ast.BinaryExpr:
 		s.Tests = s.Tests || n.Op.Precedence() <= token.EQL.Precedence()
 	case *ast.BasicLit:
-		s.noise = s.noise || onlyCalls && n.Kind == token.STRING && strings.Contains(n.Value, "%")
+		s.noise = s.noise || (onlyCalls && n.Kind == token.STRING && strings.Contains(n.Value, "%"))
 	case *ast.CallExpr:
 		s.Calls = append(s.Calls, n)
-		s.noise = s.noise || onlyCalls && printing.MatchString(Callee(n))
+		s.noise = s.noise || (onlyCalls && printing.MatchString(Callee(n)))
 		if len(n.Args) == 0 || !storing.MatchString(Callee(n)) {
 			break
 		}

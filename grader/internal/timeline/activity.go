@@ -121,7 +121,7 @@ func (x *explainer) singlePeer() {
 			all = append(all, &calls{of: of{e.node, e.name}, peer: e.peer, at: -1})
 		}
 		c := all[k]
-		c.repeats = c.repeats || c.at == e.t && c.peer == e.peer
+		c.repeats = c.repeats || (c.at == e.t && c.peer == e.peer)
 		c.others = c.others || c.peer != e.peer
 		c.at = e.t
 		c.n++

@@ -103,7 +103,7 @@ func lastBoot(events []event, server int) int {
 // reads.
 func unreadSince(events []event, server int) int {
 	at := last(events, func(e *event) bool {
-		return e.node == server && (e.kind == sim.RecBoot || e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name)))
+		return e.node == server && (e.kind == sim.RecBoot || (e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))))
 	})
 	if at < 0 || !request.Pause.Is(events[at].name) {
 		return -1

@@ -70,7 +70,7 @@ func (e *event) isCall() bool { return e.kind == sim.RecSend && e.msg == sim.Msg
 
 // showsLeader reports whether the event shows that the node leads the event's term.
 func (e *event) showsLeader() bool {
-	return e.kind == sim.RecObserve && e.flag || e.kind == sim.RecRespond && e.leads
+	return (e.kind == sim.RecObserve && e.flag) || (e.kind == sim.RecRespond && e.leads)
 }
 
 // maxEvents limits the memory that a run takes. When it is reached, the older half of the events

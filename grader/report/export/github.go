@@ -65,7 +65,7 @@ func (s *Sheet) annotations(dir string) []annotation {
 	}
 	for i := range s.Tests {
 		t := &s.Tests[i]
-		if t.Status == grader.Passed || t.Status == grader.Skipped || t.Hidden && s.Secret {
+		if t.Status == grader.Passed || t.Status == grader.Skipped || (t.Hidden && s.Secret) {
 			continue
 		}
 		a := annotation{level: "error", title: t.ID() + ": " + t.Property, message: t.Message}

@@ -103,7 +103,7 @@ func (s *Sheet) suites() []*suite {
 		}
 		out = append(out, at)
 	}
-	if s.State != Graded && len(s.Tests) == 0 || s.Student != "" {
+	if (s.State != Graded && len(s.Tests) == 0) || s.Student != "" {
 		begin(s.name())
 	}
 	if s.State != Graded { // one case says why, the tests are skipped

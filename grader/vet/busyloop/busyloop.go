@@ -122,7 +122,7 @@ func (c *checker) mayWait(n ast.Node) bool {
 		case *ast.SendStmt:
 			found = found || !c.attempts[n.Arrow]
 		case *ast.UnaryExpr:
-			found = found || n.Op == token.ARROW && !c.attempts[n.OpPos]
+			found = found || (n.Op == token.ARROW && !c.attempts[n.OpPos])
 		case *ast.RangeStmt:
 			found = found || c.isChannel(n.X)
 		case *ast.SelectStmt:
@@ -162,7 +162,7 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 
 	if fn.Pkg() == c.pass.Pkg {
 		recv := fn.Signature().Recv()
-		return recv != nil && types.IsInterface(recv.Type()) || c.waits[fn]
+		return (recv != nil && types.IsInterface(recv.Type())) || c.waits[fn]
 	}
 	if fn.Pkg() == nil {
 		return false

@@ -76,7 +76,7 @@ func leavesLoop(n ast.Node, parents []ast.Node) bool {
 	case *ast.ReturnStmt:
 		return true
 	case *ast.BranchStmt:
-		return n.Tok == token.GOTO || n.Tok == token.BREAK && (n.Label != nil || !inInnerStatement(parents))
+		return n.Tok == token.GOTO || (n.Tok == token.BREAK && (n.Label != nil || !inInnerStatement(parents)))
 	}
 	return false
 }
@@ -166,7 +166,7 @@ func (l *loop) findDecisions() {
 
 	rpc.InspectImmediate(l.stmt.Body, func(n ast.Node) {
 		s, ok := n.(*ast.IfStmt)
-		if !ok || !l.mayWait(s.Body) && (s.Else == nil || !l.mayWait(s.Else)) {
+		if !ok || (!l.mayWait(s.Body) && (s.Else == nil || !l.mayWait(s.Else))) {
 			return
 		}
 		ast.Inspect(s.Cond, func(n ast.Node) bool {

@@ -100,7 +100,7 @@ func (c *checker) findWaits() {
 					return
 				}
 				fn := c.callee(call)
-				if _, isRPC := c.calls.Sites[call]; isRPC && !c.calls.Wrappers[fn] || c.waits[fn] {
+				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waits[fn] {
 					c.waits[f.Obj], again = true, true
 				}
 			})

@@ -122,7 +122,7 @@ func untilAnswered(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr) bool
 	var ok types.Object // what the call returns
 	succeeded := func(e ast.Expr) bool {
 		id, isIdent := ast.Unparen(e).(*ast.Ident)
-		return ast.Unparen(e) == call || isIdent && ok != nil && info.ObjectOf(id) == ok
+		return ast.Unparen(e) == call || (isIdent && ok != nil && info.ObjectOf(id) == ok)
 	}
 	ends := false
 	ast.Inspect(loop.Body, func(n ast.Node) bool {
@@ -139,14 +139,14 @@ func untilAnswered(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr) bool
 					}
 				}
 			}
-			ends = ends || succeeded(n.Cond) && endsLoop(n.Body, nil)
+			ends = ends || (succeeded(n.Cond) && endsLoop(n.Body, nil))
 		}
 		return true
 	})
-	return ends || loop.Cond != nil && slices.ContainsFunc(conjuncts(loop.Cond), func(e ast.Expr) bool {
+	return ends || (loop.Cond != nil && slices.ContainsFunc(conjuncts(loop.Cond), func(e ast.Expr) bool {
 		not, isNot := e.(*ast.UnaryExpr)
 		return isNot && not.Op == token.NOT && succeeded(not.X)
-	})
+	}))
 }
 
 // conjuncts returns the parts of a && b && c.
@@ -161,7 +161,7 @@ func conjuncts(e ast.Expr) []ast.Expr {
 // endsLoop reports whether a body ends with a return or break. If it contains the call, unless that is nil,
 // the loop makes the call at most once.
 func endsLoop(body *ast.BlockStmt, call *ast.CallExpr) bool {
-	if len(body.List) == 0 || call != nil && (call.Pos() < body.Pos() || body.End() < call.End()) {
+	if len(body.List) == 0 || (call != nil && (call.Pos() < body.Pos() || body.End() < call.End())) {
 		return false
 	}
 	switch last := body.List[len(body.List)-1].(type) {

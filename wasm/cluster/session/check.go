@@ -128,7 +128,7 @@ func (s *Script) hasName(name string) bool {
 	}
 	n, err := strconv.Atoi(name[1:])
 	return err == nil && name[1] != '+' && name[1] != '0' && n >= 1 &&
-		(name[0] == 'S' && n <= s.Servers || name[0] == 'C' && n <= s.Clients)
+		((name[0] == 'S' && n <= s.Servers) || (name[0] == 'C' && n <= s.Clients))
 }
 
 // checkText returns an error for invalid text.

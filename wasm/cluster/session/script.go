@@ -130,7 +130,7 @@ func (s *Script) parseLine(line string) error {
 		if err != nil {
 			return err
 		}
-		if n := len(s.Actions); n >= maxActions || n > 0 && s.Actions[n-1].At > t {
+		if n := len(s.Actions); n >= maxActions || (n > 0 && s.Actions[n-1].At > t) {
 			return fmt.Errorf("actions must be in the order of time, %d at most", maxActions)
 		}
 		s.Actions = append(s.Actions, Action{t, action})

@@ -99,7 +99,7 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 				return i18n.Errorf("--erase takes no files, --course, --regrade or --explain. Use a separate command for those",
 					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
 			}
-			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || f.withdraw != nil && !f.only || err == nil && !f.only {
+			if _, err := os.Stat(filepath.Join(f.out, "batch.json")); f.explain != "" || f.erase != "" || (f.withdraw != nil && !f.only) || (err == nil && !f.only) {
 				return nil
 			}
 			return c.Args(1, -1)(cmd, args)

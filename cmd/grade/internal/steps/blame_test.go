@@ -36,7 +36,7 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 			files := withMistake(t, len(All()), step, right, wrong)
 			res := grade(t, compile(t, LabName, files), own, 0)
 			v := files.Blame(len(All()), res)
-			if !v.Sure || v.Step != step.Number && SameFunction(All()[v.Step-1]) != step.Number {
+			if !v.Sure || (v.Step != step.Number && SameFunction(All()[v.Step-1]) != step.Number) {
 				failed, _ := failures(res)
 				t.Errorf("%q instead of %q names step %d: %q", wrong, right, v.Step, failed)
 			}

@@ -76,7 +76,7 @@ func mutantsOf(s Step) (all []mutant) {
 			for _, stmt := range n.List {
 				assign, ok := stmt.(*ast.AssignStmt)
 				_, returns := stmt.(*ast.ReturnStmt)
-				if !(ok && assign.Tok == token.DEFINE || returns && n == body) {
+				if !((ok && assign.Tok == token.DEFINE) || (returns && n == body)) {
 					change(stmt, "")
 				}
 			}

@@ -139,7 +139,7 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 	for _, s := range All() {
 		lines := strings.Count(s.Solution, "\n")
 		total += lines
-		if lines < 2 || lines > 15 || s.Number == 1 && lines > 5 || s.Name == "count" && total > 40 {
+		if lines < 2 || lines > 15 || (s.Number == 1 && lines > 5) || (s.Name == "count" && total > 40) {
 			t.Errorf("%s has %d lines, and %d with all earlier steps", s.Name, lines, total)
 		}
 		for _, text := range []Text{s.en, s.zh} {

@@ -17,8 +17,8 @@ func testNamed(lab *grader.Lab, word string) *script.Test {
 	part, name, _ := strings.Cut(word, "/")
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
-			inPart := p.HasName(part) || t.MovedFrom != nil && t.MovedFrom.HasName(part)
-			if inPart && strings.EqualFold(name, t.Name) || slices.Contains(t.Replaces, word) {
+			inPart := p.HasName(part) || (t.MovedFrom != nil && t.MovedFrom.HasName(part))
+			if (inPart && strings.EqualFold(name, t.Name)) || slices.Contains(t.Replaces, word) {
 				return t
 			}
 		}
@@ -37,7 +37,7 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	var tests, parts []string
 	for _, arg := range args {
 		switch t := testNamed(lab, arg); {
-		case isDir(arg) || t == nil && partNamed(lab, arg) == nil:
+		case isDir(arg) || (t == nil && partNamed(lab, arg) == nil):
 			rest = append(rest, arg)
 		case t != nil:
 			tests = append(tests, "^"+regexp.QuoteMeta(t.Part.Name+"/"+t.Name)+"$")
@@ -139,7 +139,7 @@ func isTypo(a, b string) bool {
 	case x == y:
 		return true
 	case len(x) == len(y):
-		return x[1:] == y[1:] || len(x) > 1 && x[0] == y[1] && x[1] == y[0] && x[2:] == y[2:]
+		return x[1:] == y[1:] || (len(x) > 1 && x[0] == y[1] && x[1] == y[0] && x[2:] == y[2:])
 	case len(x) == len(y)+1:
 		return x[1:] == y
 	case len(x)+1 == len(y):

@@ -42,7 +42,7 @@ func TestFolderTellsTheLab(t *testing.T) {
 		if c.Lab != want.lab {
 			t.Errorf("%s is graded as %q, expected %q", dir, c.Lab, want.lab)
 		}
-		if want.also == "" && said.Len() > 0 || !strings.Contains(said.String(), want.also) {
+		if (want.also == "" && said.Len() > 0) || !strings.Contains(said.String(), want.also) {
 			t.Errorf("%s: expected a note about %q, found %q", dir, want.also, &said)
 		}
 	}

@@ -249,7 +249,7 @@ func (c *Commands) keepPage(p *report.ReplayPage) (string, error) {
 // fileName makes an untrusted name safe for a file.
 func fileName(s string) string {
 	s = strings.Map(func(r rune) rune {
-		if r == '-' || r == '_' || '0' <= r && r <= '9' || 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z' {
+		if r == '-' || r == '_' || ('0' <= r && r <= '9') || ('A' <= r && r <= 'Z') || ('a' <= r && r <= 'z') {
 			return r
 		}
 		return '-'

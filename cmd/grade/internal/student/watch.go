@@ -166,7 +166,7 @@ func (w *watcher) round(ctx context.Context, seen uint64, failed []string) (all 
 		w.say(failingFirst, len(failed))
 		res, err = w.grade(ctx, only(failed))
 	}
-	if err == nil && (!first || res != nil && (w.always || res.Status == grader.Passed)) {
+	if err == nil && (!first || (res != nil && (w.always || res.Status == grader.Passed))) {
 		if first && !w.always {
 			w.say(theRest, 0)
 		}

@@ -132,7 +132,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 	res, err := r.res, r.err
 	run.Stop()
-	if cause := report.CauseOf(err); err != nil && (ctx.Err() != nil || cause != report.Build && cause != report.Usage) {
+	if cause := report.CauseOf(err); err != nil && (ctx.Err() != nil || (cause != report.Build && cause != report.Usage)) {
 		return nil, cli.NoVerdict(err)
 	}
 

@@ -153,7 +153,7 @@ func (s *stepWatch) next() error {
 func (s *stepWatch) readLines(ctx context.Context) {
 	info, err := os.Stdin.Stat()
 	piped := err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
-	if s.typed = piped || cli.IsTerminal(os.Stdin) && cli.IsTerminal(s.stdout); !s.typed {
+	if s.typed = piped || (cli.IsTerminal(os.Stdin) && cli.IsTerminal(s.stdout)); !s.typed {
 		return
 	}
 	go func() {

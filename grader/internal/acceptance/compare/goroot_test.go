@@ -43,7 +43,7 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 			c.skip(test.Name, refusal(t, test.Program)) {
 			continue
 		}
-		if len(pack) == packPrograms || size+sourceSize(test.Program) > packSource && len(pack) > 0 {
+		if len(pack) == packPrograms || (size+sourceSize(test.Program) > packSource && len(pack) > 0) {
 			c.compare(pack)
 			pack, size = nil, 0
 		}
@@ -128,7 +128,7 @@ func (c *goComparison) compare(pack []GoTest) {
 	var programs []Program
 	var want []Outcome
 	for i, test := range pack {
-		if o := native[i]; o.Output != test.Want || o.Fault != "" && o.Fault != exitedEarly {
+		if o := native[i]; o.Output != test.Want || (o.Fault != "" && o.Fault != exitedEarly) {
 			// For example, it looks at its package's path, or prints while its variables are initialized.
 			c.skip(test.Name, "fails natively when packed")
 			continue

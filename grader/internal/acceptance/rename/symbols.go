@@ -70,7 +70,7 @@ func isHandler(m *types.Func) bool {
 	if withoutPointer(reply) == reply {
 		return false
 	}
-	return m.Exported() || hasExportedField(request) && hasExportedField(reply)
+	return m.Exported() || (hasExportedField(request) && hasExportedField(reply))
 }
 
 func hasExportedField(t types.Type) bool {

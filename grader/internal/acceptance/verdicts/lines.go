@@ -24,7 +24,7 @@ func Near(correct, wrong string, line int) bool {
 		switch {
 		case i < len(a) && k < len(b) && a[i] == b[k]:
 			i, k = i+1, k+1
-		case k == len(b) || i < len(a) && common[i+1][k] >= common[i][k+1]:
+		case k == len(b) || (i < len(a) && common[i+1][k] >= common[i][k+1]):
 			changed, i = a[i], i+1
 		default:
 			changed, k = b[k], k+1

@@ -133,7 +133,7 @@ func (t *Table) Accept(got Row, deserved Result) (Row, error) {
 		return got, nil
 	}
 	old := t.Row(got.Program)
-	if old.Result != got.Result || old.Reason == "" || got.Result == Fails && old.Detail != got.Detail {
+	if old.Result != got.Result || old.Reason == "" || (got.Result == Fails && old.Detail != got.Detail) {
 		return old, fmt.Errorf("expected %q, but the verdict is\n%v\nFix the lab. If the verdict is right, "+
 			"write this row into the table, and add # and the reason", deserved, got)
 	}
