@@ -107,7 +107,7 @@ func escape(s string) string {
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;").Replace(s)
 }
 
-// about is what the player shows next to the trace: RunInfo in site/src/go.d.ts.
+// about is what the player shows next to the trace: RunInfo in site/src/base/go.d.ts.
 type about struct {
 	Test   string    `json:"test"`
 	Title  i18n.Text `json:"title"`

@@ -62,7 +62,7 @@ func TestPageTypes(t *testing.T) {
 	} {
 		w.typeOf(root)
 	}
-	const file = "../../site/src/go.d.ts"
+	const file = "../../site/src/base/go.d.ts"
 	if flag.Lookup("update").Value.String() == "true" {
 		if err := os.WriteFile(file, []byte(w.String()), 0o666); err != nil {
 			t.Fatal(err)

@@ -12,8 +12,10 @@ const out = `${site}../grader/report/player/player.html`;
 /** SHA-256 over the names and contents of the player's sources. */
 export function sourceHash() {
   const sum = createHash('sha256');
-  const folder = `${site}src/player/`;
-  for (const name of readdirSync(folder).sort())
+  const folder = `${site}src/`;
+  const names = ['base', 'player'].flatMap((dir) => readdirSync(folder + dir).map((f) => `${dir}/${f}`));
+  // Types leave nothing in the page, so a change to Go's types needs no new player.
+  for (const name of names.filter((f) => !f.endsWith('.d.ts')).sort())
     sum
       .update(`${name}\0`)
       .update(readFileSync(folder + name))
@@ -24,7 +26,7 @@ export function sourceHash() {
 if (process.argv.includes('--check')) {
   const first = readFileSync(out, 'utf8').slice(0, 200);
   if (!first.includes(sourceHash())) {
-    console.error('grader/report/player/player.html is older than site/src/player: run make player');
+    console.error('grader/report/player/player.html is older than its sources: run make player');
     process.exit(1);
   }
   process.exit(0);

@@ -24,7 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Manifest tells a page what there is. The JSON is read by site/src/code too.
+// Manifest tells a page what there is. The JSON is read by site/src/grader too.
 type Manifest struct {
 	build.Library
 	// Files are the pieces to fetch, by name: "compile", "link", "export",

@@ -1,13 +1,13 @@
 <script lang="ts">
   // One case: the learner names what breaks, finds the moment, and repairs the server.
   import { onMount, tick } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import type { Question as Asked, Text } from '../lesson/format.ts';
   import { inline } from '../lesson/inline.ts';
   import NotKept from '../lesson/NotKept.svelte';
   import Question from '../lesson/Question.svelte';
   import { page } from '../lesson/state.svelte.ts';
   import { milliseconds } from '../player/describe.ts';
-  import type { Lang } from '../player/messages.ts';
   import { Model } from '../player/model.ts';
   import { Run, type RunInfo } from '../player/run.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
   // All cases, with a tick at those that are solved.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { page } from '../lesson/state.svelte.ts';
-  import type { Lang } from '../player/messages.ts';
   import { clinicMessages } from './messages.ts';
 
   interface Props {

@@ -2,13 +2,14 @@
   // The function with the bug in an editor, and the grader that tests it.
   import { onMount, untrack } from 'svelte';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
-  import type { Files } from '../code/api.ts';
-  import { codeMessages } from '../code/messages.ts';
-  import Problems from '../code/Problems.svelte';
-  import { parseTxtar } from '../code/txtar.ts';
-  import { Workbench } from '../code/workbench.svelte.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Files } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
-  import { type Lang, messages } from '../player/messages.ts';
+  import { messages } from '../player/messages.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Problems from '../workbench/Problems.svelte';
+  import { parseTxtar } from '../workbench/txtar.ts';
+  import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { Case, Fix } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import { split, withImports } from './server.ts';

@@ -1,5 +1,5 @@
 // The texts of the bug clinic that are not a case's own.
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   clinic: 'Bug clinic',

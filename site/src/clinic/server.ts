@@ -1,6 +1,6 @@
 // The server around the function that the learner repairs. labs/clinic/server.go does
 // the same for the command and says why.
-import type { Files } from '../code/api.ts';
+import type { Files } from '../grader/api.ts';
 import type { Case } from './cases.ts';
 
 /** The correct server without the function that the case is about, and that function with the bug. */

@@ -1,10 +1,10 @@
 <script lang="ts">
   // What passing tests have seen, although it costs no points.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Result } from '../grader/api.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Place from '../workbench/Place.svelte';
   import { adviceOf } from './advice.ts';
-  import type { Result } from './api.ts';
-  import { codeMessages } from './messages.ts';
-  import Place from './Place.svelte';
 
   interface Props {
     lang: Lang;

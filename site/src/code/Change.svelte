@@ -1,7 +1,7 @@
 <script lang="ts">
   // Which causes are no longer seen since the code has changed, and which are new. Go writes the words.
-  import type { ChangeSummary } from './api.ts';
-  import Place from './Place.svelte';
+  import type { ChangeSummary } from '../grader/api.ts';
+  import Place from '../workbench/Place.svelte';
 
   interface Props {
     change: ChangeSummary | null | undefined;

@@ -2,22 +2,23 @@
   // The coding pages: a folder and its editor, next to the task, the result and the live cluster.
   import { onMount, tick } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
+  import { download } from '../base/download.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Edit, Files, Lab } from '../grader/api.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import type { Lang } from '../player/messages.ts';
-  import type { Edit, Files, Lab } from './api.ts';
-  import { applied, bytes } from './columns.ts';
+  import { applied, bytes } from '../workbench/columns.ts';
+  import { accept, FolderError, fromZip, toZip, validPath } from '../workbench/folder.ts';
+  import LiveCluster from '../workbench/LiveCluster.svelte';
+  import { LABS, labsOf, MAIN, PARTS, type Packages } from '../workbench/labs.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Problems from '../workbench/Problems.svelte';
+  import type { Choice, Subject } from '../workbench/studio.ts';
+  import { Workbench } from '../workbench/workbench.svelte.ts';
   import EditorBar from './EditorBar.svelte';
   import FileTabs from './FileTabs.svelte';
-  import { accept, download, FolderError, fromZip, toZip, validPath } from './folder.ts';
-  import LiveCluster from './LiveCluster.svelte';
-  import { LABS, labsOf, MAIN, PARTS, type Packages } from './labs.ts';
-  import { codeMessages } from './messages.ts';
-  import Problems from './Problems.svelte';
   import { Project } from './project.svelte.ts';
   import RunBar from './RunBar.svelte';
-  import type { Choice, Subject } from './studio.ts';
   import Verdict from './Verdict.svelte';
-  import { Workbench } from './workbench.svelte.ts';
 
   /** Where this browser keeps which Raft a service stands on. */
   const RAFT = 'raftlab-raft';

@@ -1,6 +1,6 @@
 <script lang="ts">
   // The line below the editor: what is wrong, and what can be done with the folder.
-  import type { CodeMessages } from './messages.ts';
+  import type { CodeMessages } from '../workbench/messages.ts';
 
   interface Props {
     m: CodeMessages;

@@ -1,12 +1,13 @@
 <script lang="ts">
+  import type { Lang } from '../base/lang.ts';
+  import type { Failure } from '../grader/api.ts';
   // A failure on a coding page. Its steps lead to their moments on the stage.
   import Why from '../player/Failure.svelte';
-  import { type Lang, messages } from '../player/messages.ts';
+  import { messages } from '../player/messages.ts';
   import Steps from '../player/Steps.svelte';
   import Witness from '../player/Witness.svelte';
   import type { Director } from '../stage/director.svelte.ts';
-  import type { Failure } from './api.ts';
-  import { codeMessages } from './messages.ts';
+  import { codeMessages } from '../workbench/messages.ts';
   import ShareRun from './ShareRun.svelte';
 
   interface Props {

@@ -1,8 +1,9 @@
 <script lang="ts">
   // The folder's files as tabs above the editor.
-  import type { Problem } from './api.ts';
-  import type { CodeMessages } from './messages.ts';
-  import { isGiven, type Project } from './project.svelte.ts';
+  import type { Problem } from '../grader/api.ts';
+  import { isGiven } from '../workbench/folder.ts';
+  import type { CodeMessages } from '../workbench/messages.ts';
+  import type { Project } from './project.svelte.ts';
 
   interface Props {
     m: CodeMessages;

@@ -2,15 +2,15 @@
   import { untrack } from 'svelte';
   // What a grading has come to so far: the verdict, a cell for each test, and the failure
   // that is looked at.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Outcome, RaceCheck, Review, Run, TestResult, Text } from '../grader/api.ts';
   import type { Director } from '../stage/director.svelte.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Races from '../workbench/Races.svelte';
+  import type { EarlyCause, Verdict } from '../workbench/studio.ts';
   import Advice from './Advice.svelte';
-  import type { Outcome, RaceCheck, Review, Run, TestResult, Text } from './api.ts';
   import Change from './Change.svelte';
   import Failure from './Failure.svelte';
-  import { codeMessages } from './messages.ts';
-  import Races from './Races.svelte';
-  import type { EarlyCause, Verdict } from './studio.ts';
 
   interface Props {
     lang: Lang;

@@ -1,9 +1,9 @@
 <script lang="ts">
   // What to run, and the button that runs it.
-  import type { Lang } from '../player/messages.ts';
-  import type { Lab } from './api.ts';
-  import { LABS } from './labs.ts';
-  import type { CodeMessages } from './messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Lab } from '../grader/api.ts';
+  import { LABS } from '../workbench/labs.ts';
+  import type { CodeMessages } from '../workbench/messages.ts';
 
   interface Props {
     m: CodeMessages;

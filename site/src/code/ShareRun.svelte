@@ -1,11 +1,11 @@
 <script lang="ts">
+  import { href } from '../base/i18n.ts';
+  import type { Lang } from '../base/lang.ts';
   // Gives a failing run away: a short link if a Worker stands behind the site and
   // takes it, else a link that carries the trace, else, where that does not fit,
   // the trace file. The page of runs opens all three.
   import { encodeTraceLink } from '../cluster/share.ts';
   import { keepRun, TRACE_TYPE } from '../cluster/short.ts';
-  import { href } from '../i18n.ts';
-  import type { Lang } from '../player/messages.ts';
 
   let { trace, name, lang }: { trace: Uint8Array; name: string; lang: Lang } = $props();
   interface Texts {

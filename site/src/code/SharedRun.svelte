@@ -1,13 +1,13 @@
 <script lang="ts">
   // A run told by its trace: from a short link, or from a file of the visitor's.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { decodeTraceLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, shortId, TRACE_TYPE } from '../cluster/short.ts';
-  import type { Lang } from '../player/messages.ts';
+  import { decode } from '../grader/grader.ts';
+  import { mb, sizes } from '../grader/load.ts';
   import type { Decoded } from '../player/run.ts';
   import { decodeTrace, traceIsIntact } from '../player/trace.ts';
-  import { decode } from './grader.ts';
-  import { mb, sizes } from './load.ts';
   import RunPlayer from './RunPlayer.svelte';
 
   let { lang }: { lang: Lang } = $props();

@@ -1,13 +1,13 @@
 <script lang="ts">
+  import { download } from '../base/download.ts';
   // The result's pane: how far a grading is, what it found, and what to do with it.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Finding, Lab, Text } from '../grader/api.ts';
   import type { Director } from '../stage/director.svelte.ts';
-  import type { Finding, Lab, Text } from './api.ts';
-  import { download } from './folder.ts';
-  import type { Grading } from './grading.svelte.ts';
-  import { PARTS } from './labs.ts';
-  import type { CodeMessages } from './messages.ts';
-  import Problems from './Problems.svelte';
+  import type { Grading } from '../workbench/grading.svelte.ts';
+  import { PARTS } from '../workbench/labs.ts';
+  import type { CodeMessages } from '../workbench/messages.ts';
+  import Problems from '../workbench/Problems.svelte';
   import Results from './Results.svelte';
   import { submission } from './submission.ts';
 

@@ -1,8 +1,8 @@
 // Collects the advice in a result.
 
-import type { Lang } from '../player/messages.ts';
-import type { CauseLine, Result, TestResult } from './api.ts';
-import { codeMessages } from './messages.ts';
+import type { Lang } from '../base/lang.ts';
+import type { CauseLine, Result, TestResult } from '../grader/api.ts';
+import { codeMessages } from '../workbench/messages.ts';
 
 export interface Advice {
   test: string;

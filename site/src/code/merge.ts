@@ -1,6 +1,6 @@
 // Two tabs can have the same folder open. Nothing that was written in either is lost.
 
-import type { Files } from './api.ts';
+import type { Files } from '../grader/api.ts';
 
 /**
  * Puts together what two pages have made of a folder. If both have changed a file, mine keeps

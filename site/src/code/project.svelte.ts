@@ -1,18 +1,13 @@
 // The learner's folder: what is in it, which file is shown, and that it is kept.
 
-import { persist } from '../persist.ts';
-import type { Files } from './api.ts';
+import { persist } from '../base/persist.ts';
+import type { Files } from '../grader/api.ts';
+import { isGiven } from '../workbench/folder.ts';
 import { merge } from './merge.ts';
 import { ConflictError, isNewer, leave, load, save } from './store.ts';
 
 /** Real ms after a change before it is saved. */
 const PAUSE = 400;
-
-/** Whether a file is one that nobody edits: the lab's framework, tests and texts. */
-export const isGiven = (name: string): boolean =>
-  /(^|\/)(labrpc|labgob|raftapi|kvapi|tester1?|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
-    name,
-  );
 
 export class Project {
   readonly skeleton: Files;

@@ -4,7 +4,7 @@
 // A page may also be of another release. Fields that it doesn't know stay. A release that
 // changes more raises the database's version, which closes it to the older ones.
 
-import type { Files } from './api.ts';
+import type { Files } from '../grader/api.ts';
 import { merge } from './merge.ts';
 
 export interface Saved {

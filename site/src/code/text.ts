@@ -1,9 +1,9 @@
 // The labs' texts and skeletons, read when the site is built.
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
-import type { Files } from './api.ts';
-import { PARTS } from './labs.ts';
-import { parseTxtar } from './txtar.ts';
+import type { Files } from '../grader/api.ts';
+import { PARTS } from '../workbench/labs.ts';
+import { parseTxtar } from '../workbench/txtar.ts';
 
 const labs = new URL('../../../labs/', import.meta.url);
 

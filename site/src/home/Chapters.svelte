@@ -1,10 +1,10 @@
 <script lang="ts">
   // The route in chapters. Each counts its finished lessons and steps, and links to the first open ones.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Stop } from '../lesson/stops.ts';
   import { chaptersOf } from './chapters.ts';
   import { followLearner } from './learner.svelte.ts';
   import { routeMessages } from './messages.ts';
-  import type { Stop } from './next.ts';
 
   let { lang, route, others }: { lang: Lang; route: Stop[]; others: Stop[] } = $props();
 

@@ -1,9 +1,9 @@
 <script lang="ts">
   // The way on: the first lesson, or where the learner last worked.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Stop } from '../lesson/stops.ts';
   import { followLearner } from './learner.svelte.ts';
   import { routeMessages } from './messages.ts';
-  import type { Stop } from './next.ts';
 
   interface Props {
     lang: Lang;

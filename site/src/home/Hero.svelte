@@ -1,9 +1,9 @@
 <script lang="ts">
   // A running cluster that can be broken at once.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { actorOf, LiveSession, runActions } from '../cluster/live.ts';
-  import type { Lang } from '../player/messages.ts';
   import { Role } from '../player/trace.ts';
   import Bench from '../playground/Bench.svelte';
   import { benchMessages } from '../playground/messages.ts';

@@ -1,8 +1,9 @@
 // The course in chapters. Each starts at the lesson or step of that name.
+
+import type { Lang } from '../base/lang.ts';
 import type { Progress } from '../lesson/progress.ts';
-import type { Lang } from '../player/messages.ts';
+import { finished, type Stop } from '../lesson/stops.ts';
 import { routeMessages } from './messages.ts';
-import { finished, type Stop } from './next.ts';
 
 const CHAPTERS: { from: string; title: Record<Lang, string> }[] = [
   { from: '00-crash-the-leader', title: { en: 'Why one server is not enough', zh: '为什么一台服务器不够' } },

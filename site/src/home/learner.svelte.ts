@@ -2,8 +2,8 @@
 import { onMount } from 'svelte';
 import { nothing } from '../lesson/progress.ts';
 import { page } from '../lesson/state.svelte.ts';
+import { continueAt, type Stop } from '../lesson/stops.ts';
 import { lastPlace } from './last.ts';
-import { continueAt, type Stop } from './next.ts';
 
 /** Follows the learner's progress while a component is mounted. Before that, nothing is done. */
 export function followLearner(route: () => Stop[], others: () => Stop[]) {

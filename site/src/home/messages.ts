@@ -1,5 +1,5 @@
 // The texts of the route through the site.
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   lesson: (n: number) => `Lesson ${n}`,

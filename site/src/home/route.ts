@@ -1,14 +1,14 @@
 // The one way through the site, in which lessons, steps and exams alternate.
 import { getCollection } from 'astro:content';
+import { href } from '../base/i18n.ts';
+import type { Lang } from '../base/lang.ts';
 import { clinicMessages } from '../clinic/messages.ts';
 import { CASES } from '../clinic/read.ts';
-import { GOALS, PARTS } from '../code/labs.ts';
-import { href } from '../i18n.ts';
 import { idsOf } from '../lesson/format.ts';
-import type { Lang } from '../player/messages.ts';
+import type { Stop } from '../lesson/stops.ts';
 import { loadPath } from '../steps/load.ts';
+import { GOALS, PARTS } from '../workbench/labs.ts';
 import { routeMessages } from './messages.ts';
-import type { Stop } from './next.ts';
 
 /** Lessons and steps keep their order, and each step comes as soon as its lesson is over. */
 export async function loadRoute(lang: Lang): Promise<Stop[]> {

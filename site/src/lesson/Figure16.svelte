@@ -1,8 +1,8 @@
 <script lang="ts">
   // Figure 16 of the paper, computed in a worker while one waits.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { Cluster, NoWasmError } from '../cluster/api.ts';
-  import type { Lang } from '../player/messages.ts';
   import { benchMessages } from '../playground/messages.ts';
   import { lessonMessages } from './messages.ts';
   import {

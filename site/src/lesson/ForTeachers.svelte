@@ -1,7 +1,7 @@
 <script lang="ts">
   // The switch for "Present".
   import { onMount } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import { lectures, setLectures } from './lectures.ts';
   import { lessonMessages } from './messages.ts';
 

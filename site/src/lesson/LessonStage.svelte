@@ -1,7 +1,7 @@
 <script lang="ts">
   // The lesson's live cluster. It belongs to the scene that is open.
   import { onMount } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import type Bench from '../playground/Bench.svelte';
   import { benchMessages } from '../playground/messages.ts';
   import { type Lesson, offersOf } from './format.ts';

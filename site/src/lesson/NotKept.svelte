@@ -1,6 +1,6 @@
 <script lang="ts">
   // Says why progress is not kept, if it isn't.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import { page } from './state.svelte.ts';
 

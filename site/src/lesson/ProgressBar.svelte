@@ -1,7 +1,7 @@
 <script lang="ts">
   // How much of the lesson is done.
   import { onMount } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import { page } from './state.svelte.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Progress as a file: out of this browser, and into it.
   import { onMount } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import NotKept from './NotKept.svelte';
   import { decodeProgress, encodeProgress, ProgressError } from './progress.ts';

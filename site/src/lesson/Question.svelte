@@ -1,7 +1,7 @@
 <script lang="ts">
   // One question: choices, and why each is right or wrong once it is picked.
   import { onMount } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import type { Question } from './format.ts';
   import { inline } from './inline.ts';
   import { lessonMessages } from './messages.ts';

@@ -2,7 +2,7 @@
   // Turns a lesson's sections into scenes: one is open, the others are cells in a row.
   // Without JavaScript all sections stand one below the other.
   import { onMount } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import type { Task } from './format.ts';
   import { lectures } from './lectures.ts';
   import { lessonMessages } from './messages.ts';

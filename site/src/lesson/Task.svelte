@@ -2,7 +2,7 @@
   // One task: the learner first says what will happen, then finds out step by step. A challenge
   // has only its goal. What comes after the task in the text appears once it is solved or watched.
   import { onMount, tick } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import { benchMessages, plainAction } from '../playground/messages.ts';
   import type { Task } from './format.ts';
   import { inline } from './inline.ts';

@@ -1,6 +1,6 @@
 // Texts of the lesson pages that are not a lesson's own.
 
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   lessons: 'Lessons',

@@ -2,9 +2,9 @@
 // The page's islands (cluster, tasks, questions, progress) share the one `page`.
 // It is touched in the browser only: on the server every page would share it.
 
+import { persist } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
 import { type Actor, actorOf, LiveSession, runActions } from '../cluster/live.ts';
-import { persist } from '../persist.ts';
 import { followed, subjectOf } from '../playground/next.ts';
 import { type Lesson, scriptOf, solutionOf, type Task, timed } from './format.ts';
 import { Goal } from './goals.ts';

@@ -2,7 +2,8 @@
   // Why a run failed: the broken property in words, the run, and what else was seen. Reports and the
   // coding pages show it.
   import type { Snippet } from 'svelte';
-  import { type Lang, messages } from './messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import { messages } from './messages.ts';
   import type { Failure } from './run.ts';
   import { runTexts } from './runTexts.ts';
   import Witness from './Witness.svelte';

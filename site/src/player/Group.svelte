@@ -1,6 +1,6 @@
 <script lang="ts">
   // The area of a group of servers on the stage: its name and its shards.
-  import type { ShardStep } from '../go.d.ts';
+  import type { ShardStep } from '../base/go.d.ts';
   import { groupName, groupNumber, groupText, shardsOf } from './groups.ts';
   import type { Box } from './layout.ts';
   import type { Messages } from './messages.ts';

@@ -2,11 +2,12 @@
   // One run of a cluster, recorded or live: the stage, the dock with its clock, and
   // the panel. The parts know one moment each; only the player knows the clock.
   import { onMount, type Snippet, untrack } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { beatAfter, beatsOf, caption, Pacer } from './beats.ts';
   import Dock from './Dock.svelte';
   import { describe, messageText, milliseconds, nodeName } from './describe.ts';
   import Later from './Later.svelte';
-  import { type Lang, messages } from './messages.ts';
+  import { messages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import Panel from './Panel.svelte';
   import Stage from './Stage.svelte';

@@ -1,9 +1,10 @@
 <script lang="ts">
+  import type { Lang } from '../base/lang.ts';
   // One run of a test on a student's servers: the verdict, the player, and what
   // the servers saved and printed, the test's source, the clients' history.
   import { milliseconds, nodeName } from './describe.ts';
   import Failure from './Failure.svelte';
-  import { type Lang, messages } from './messages.ts';
+  import { messages } from './messages.ts';
   import type { Model } from './model.ts';
   import type { Run, RunInfo } from './run.ts';
   import { runTexts } from './runTexts.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
+  import type { Lang } from '../base/lang.ts';
   // What a student's servers hold at a moment, as far as the run shows it: the
   // message that is selected, what each server saved, and what servers and clients printed and noted.
   import { milliseconds, nodeName, show } from './describe.ts';
-  import type { Lang } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
   import type { Run } from './run.ts';
   import { runTexts } from './runTexts.ts';

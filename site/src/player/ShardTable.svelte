@@ -1,6 +1,6 @@
 <script lang="ts">
   // The group that each shard belongs to, and the groups that serve it at the moment shown.
-  import type { ShardStep } from '../go.d.ts';
+  import type { ShardStep } from '../base/go.d.ts';
   import type { Messages } from './messages.ts';
 
   interface Props {

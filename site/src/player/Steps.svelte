@@ -1,6 +1,6 @@
 <script lang="ts">
   // What led to a failure: each step leads to its moment in the player.
-  import type { Lang } from './messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import type { Failure } from './run.ts';
 
   interface Props {

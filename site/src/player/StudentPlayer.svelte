@@ -2,7 +2,7 @@
   // The player with a student's run. Its first view shows what the servers hold,
   // once that is decoded.
   import type { Snippet } from 'svelte';
-  import type { Lang } from './messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import type { ClusterState, Model } from './model.ts';
   import Player from './Player.svelte';
   import type { Run } from './run.ts';

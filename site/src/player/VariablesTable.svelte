@@ -1,7 +1,7 @@
 <script lang="ts">
+  import type { Lang } from '../base/lang.ts';
   // The student's variables on all servers at a moment. Each leads to the event that set it.
   import { nodeName } from './describe.ts';
-  import type { Lang } from './messages.ts';
   import type { Model } from './model.ts';
   import { runTexts } from './runTexts.ts';
   import { Kind, type TraceRecord } from './trace.ts';

@@ -1,6 +1,6 @@
 // The page that `grade view` writes: shows the run that stands in it.
 import { mount } from 'svelte';
-import { type Lang, langOf } from './messages.ts';
+import { type Lang, langOf } from '../base/lang.ts';
 import { Model } from './model.ts';
 import Report from './Report.svelte';
 import { Run, type RunInfo } from './run.ts';

@@ -1,5 +1,5 @@
 // Runs with several groups of servers, each with its own Raft: a controller, and groups with shards.
-import type { ShardStep } from '../go.d.ts';
+import type { ShardStep } from '../base/go.d.ts';
 import type { Messages } from './messages.ts';
 
 /** The number of the first group with shards, as the tests' messages call it. The controller is group 0. */

@@ -1,7 +1,7 @@
 // Every text of the player, in both languages. Chinese must have each key that
 // English has, with the same parameters: the compiler checks it.
 
-export type Lang = 'en' | 'zh';
+import type { Lang } from '../base/lang.ts';
 
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;
 
@@ -547,9 +547,4 @@ const catalogue: Record<Lang, Messages> = { en, zh };
 
 export function messages(lang: Lang): Messages {
   return catalogue[lang];
-}
-
-/** The catalogue's language for a page's lang attribute. */
-export function langOf(tag: string | undefined): Lang {
-  return tag?.toLowerCase().startsWith('zh') ? 'zh' : 'en';
 }

@@ -1,8 +1,8 @@
 // What a student's run says beyond its trace.
-import type { ClientOperation, Decoded, Plain, ShardStep } from '../go.d.ts';
+import type { ClientOperation, Decoded, Plain, ShardStep } from '../base/go.d.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
-export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../go.d.ts';
+export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
 
 /**
  * The operations that a trace names as those that show what broke. A trace comes

@@ -1,5 +1,5 @@
 // The texts around the player where it shows a student's run.
-import type { Lang } from './messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   passed: 'passed',

@@ -1,8 +1,8 @@
 // What a student's variables held during a run.
-import type { VariablesInfo } from '../go.d.ts';
+import type { VariablesInfo } from '../base/go.d.ts';
 import { before } from './run.ts';
 
-export type { VariablesInfo } from '../go.d.ts';
+export type { VariablesInfo } from '../base/go.d.ts';
 
 /** A variable of a server at a moment. */
 export interface Cell {

@@ -2,10 +2,11 @@
   // A live cluster in the player, with everything that can be done to it. The home
   // page, the lessons and the playground share it; it knows none of them.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { ActionError } from '../cluster/api.ts';
   import type { Done, LiveSession } from '../cluster/live.ts';
   import { nodeName } from '../player/describe.ts';
-  import { type Lang, messages } from '../player/messages.ts';
+  import { messages } from '../player/messages.ts';
   import Player from '../player/Player.svelte';
   import type { Picked, View } from '../player/view.ts';
   import Actions from './Actions.svelte';

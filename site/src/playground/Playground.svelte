@@ -1,11 +1,11 @@
 <script lang="ts">
   // The playground: makes clusters, takes share links in and gives them out.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { actorOf, LiveSession, runActions } from '../cluster/live.ts';
   import { decodeLink, ENGINE, encodeLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, fromText, keepRun, SCRIPT_TYPE, shortId, toText } from '../cluster/short.ts';
-  import type { Lang } from '../player/messages.ts';
   import Bench from './Bench.svelte';
   import { benchMessages } from './messages.ts';
   import type { Prepared } from './scenarios.ts';

@@ -1,6 +1,6 @@
 // Texts of the panel under a live cluster and of the playground.
 
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   loading: 'Starting the cluster…',

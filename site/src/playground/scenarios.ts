@@ -1,5 +1,5 @@
 // Runs to start from in the playground. Each is a task's solution in a lesson.
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, string> }[] = [
   { lesson: '08-split-votes', task: 'for-ever', title: { en: 'Split vote', zh: '选票分散' } },

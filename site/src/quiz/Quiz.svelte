@@ -1,13 +1,13 @@
 <script lang="ts">
   // The same questions before and after the lessons. Only the second time explains them.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import type { Question } from '../lesson/format.ts';
   import { inline } from '../lesson/inline.ts';
   import NotKept from '../lesson/NotKept.svelte';
   import { type Score, today } from '../lesson/progress.ts';
   import { shuffled } from '../lesson/shuffle.ts';
   import { page } from '../lesson/state.svelte.ts';
-  import type { Lang } from '../player/messages.ts';
   import { quizMessages } from './messages.ts';
 
   interface Props {

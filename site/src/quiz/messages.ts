@@ -1,5 +1,5 @@
 // The texts of the quiz before and after the lessons.
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   quiz: 'What have you learned?',

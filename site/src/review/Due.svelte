@@ -1,9 +1,9 @@
 <script lang="ts">
   // Says how many questions are due, if any.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { today } from '../lesson/progress.ts';
   import { page } from '../lesson/state.svelte.ts';
-  import type { Lang } from '../player/messages.ts';
   import { reviewMessages } from './messages.ts';
   import { due } from './schedule.ts';
 

@@ -1,11 +1,11 @@
 <script lang="ts">
   // The questions that are due today, one at a time.
   import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import NotKept from '../lesson/NotKept.svelte';
   import { today } from '../lesson/progress.ts';
   import Question from '../lesson/Question.svelte';
   import { page } from '../lesson/state.svelte.ts';
-  import type { Lang } from '../player/messages.ts';
   import type { Card } from './deck.ts';
   import { reviewMessages } from './messages.ts';
   import { answer, due } from './schedule.ts';

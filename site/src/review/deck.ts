@@ -1,11 +1,11 @@
 // Everything that is asked again, collected when the site is built.
 import { getCollection } from 'astro:content';
+import { href } from '../base/i18n.ts';
+import type { Lang } from '../base/lang.ts';
 import { snippet } from '../clinic/cases.ts';
 import { clinicMessages } from '../clinic/messages.ts';
 import { CASES } from '../clinic/read.ts';
-import { href } from '../i18n.ts';
 import type { Question, Text } from '../lesson/format.ts';
-import type { Lang } from '../player/messages.ts';
 
 export interface Card {
   /** Where it comes from. */

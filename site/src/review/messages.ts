@@ -1,5 +1,5 @@
 // The texts of the review.
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   review: 'Review',

@@ -2,10 +2,11 @@
   // The lessons' bench with one show of the learner's program, and what has to be said about it.
   // Put it into {#key show}.
   import { onMount, type Snippet, untrack } from 'svelte';
-  import type { Failure } from '../code/api.ts';
-  import { download } from '../code/folder.ts';
+  import { download } from '../base/download.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Failure } from '../grader/api.ts';
   import { describe } from '../player/describe.ts';
-  import { type Lang, messages } from '../player/messages.ts';
+  import { messages } from '../player/messages.ts';
   import type { ClusterState } from '../player/model.ts';
   import { runTexts } from '../player/runTexts.ts';
   import Servers from '../player/Servers.svelte';

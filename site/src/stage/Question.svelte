@@ -1,6 +1,6 @@
 <script lang="ts">
   // Asks which of the learner's variables has a meaning.
-  import type { Meaning } from '../code/api.ts';
+  import type { Meaning } from '../grader/api.ts';
   import type { StageMessages } from './messages.ts';
 
   interface Props {

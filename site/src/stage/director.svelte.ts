@@ -1,13 +1,13 @@
 // Decides what is on the stage: a story or a scene with the learner's newest program, or the run of a test.
 // It knows no page and no editor.
 
+import type { Lang } from '../base/lang.ts';
 import { type Done, LiveSession } from '../cluster/live.ts';
-import type { Failure, Meaning, Outcome, Story } from '../code/api.ts';
-import type { GraderWorker } from '../code/grader.ts';
-import { Cancelled } from '../code/remote.ts';
-import type { Built } from '../code/studio.ts';
+import type { Built, Failure, Meaning, Outcome, Story } from '../grader/api.ts';
+import type { GraderWorker } from '../grader/grader.ts';
+import { Cancelled } from '../grader/remote.ts';
 import { describe } from '../player/describe.ts';
-import { type Lang, messages } from '../player/messages.ts';
+import { messages } from '../player/messages.ts';
 import type { Mark, Model } from '../player/model.ts';
 import { ask, ProgramEngine } from './engine.ts';
 import { firstDifference, type ProgramModel, SAME_MOMENT } from './model.ts';

@@ -2,8 +2,8 @@
 
 import { ActionError, type Engine, type News } from '../cluster/api.ts';
 import { readScript } from '../cluster/live.ts';
-import { type Decoded, type Failure, type Footage, GraderError, type Story } from '../code/api.ts';
-import type { GraderWorker } from '../code/grader.ts';
+import { type Decoded, type Failure, type Footage, GraderError, type Story } from '../grader/api.ts';
+import type { GraderWorker } from '../grader/grader.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
 

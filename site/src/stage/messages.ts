@@ -1,6 +1,6 @@
 // Texts of the stage on which the learner's program runs.
 
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   label: 'Your code as a live cluster',

@@ -1,6 +1,6 @@
 // A run of the learner's program: a Model that also knows variables, and the code behind each step.
 
-import type { Plain, ServerStep, Span } from '../go.d.ts';
+import type { Plain, ServerStep, Span } from '../base/go.d.ts';
 import { beatAfter } from '../player/beats.ts';
 import { type Mark, type MarkKind, Model } from '../player/model.ts';
 import { type ClientOperation, Run } from '../player/run.ts';

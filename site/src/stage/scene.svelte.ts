@@ -2,7 +2,7 @@
 // Its result is shown only if the cluster has really reached it.
 
 import type { LiveSession } from '../cluster/live.ts';
-import type { Text } from '../code/api.ts';
+import type { Text } from '../grader/api.ts';
 import type { ClusterState, NodeState } from '../player/model.ts';
 import { Kind } from '../player/trace.ts';
 import type { ProgramModel } from './model.ts';

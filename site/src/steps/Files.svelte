@@ -1,6 +1,6 @@
 <script lang="ts">
   // The menu with everything about the learner's folder: drafts, zips and working code.
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
   import type { Drafts } from './drafts.svelte.ts';
   import { stepMessages } from './messages.ts';
 

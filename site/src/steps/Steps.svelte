@@ -1,21 +1,21 @@
 <script lang="ts">
   // One step at a time: its task, its gap in the editor with the verdict below, and the learner's cluster.
   import { onMount, tick, untrack } from 'svelte';
-  import type { Edit, Files as Folder } from '../code/api.ts';
-  import { download, FolderError, fromZip, toZip } from '../code/folder.ts';
-  import LiveCluster from '../code/LiveCluster.svelte';
-  import { GOALS } from '../code/labs.ts';
-  import { codeMessages } from '../code/messages.ts';
-  import Problems from '../code/Problems.svelte';
-  import { isGiven } from '../code/project.svelte.ts';
-  import Races from '../code/Races.svelte';
-  import { Workbench } from '../code/workbench.svelte.ts';
-  import { finished, nextOf, type Stop } from '../home/next.ts';
+  import { download } from '../base/download.ts';
+  import type { Lang } from '../base/lang.ts';
+  import { persist } from '../base/persist.ts';
+  import type { Edit, Files as Folder } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import { persist } from '../persist.ts';
-  import type { Lang } from '../player/messages.ts';
+  import { finished, nextOf, type Stop } from '../lesson/stops.ts';
   import type { Script } from '../stage/director.svelte.ts';
+  import { FolderError, fromZip, isGiven, toZip } from '../workbench/folder.ts';
+  import LiveCluster from '../workbench/LiveCluster.svelte';
+  import { GOALS } from '../workbench/labs.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Problems from '../workbench/Problems.svelte';
+  import Races from '../workbench/Races.svelte';
+  import { Workbench } from '../workbench/workbench.svelte.ts';
   import { type Blame, blame, type Failed, isOwn, untouched, withCause } from './blame.ts';
   import { Drafts } from './drafts.svelte.ts';
   import Files from './Files.svelte';

@@ -1,8 +1,8 @@
 <script lang="ts">
   // A step's text, and its help, which the learner uncovers piece by piece.
   import { tick } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import { inline } from '../lesson/inline.ts';
-  import type { Lang } from '../player/messages.ts';
   import { stepMessages } from './messages.ts';
   import type { Step } from './steps.ts';
 

@@ -1,7 +1,7 @@
 <script lang="ts">
+  import type { Lang } from '../base/lang.ts';
   // Says why a check has failed, and where.
   import { inline } from '../lesson/inline.ts';
-  import type { Lang } from '../player/messages.ts';
   import { type Blame, plain } from './blame.ts';
   import { stepMessages } from './messages.ts';
   import type { Step } from './steps.ts';

@@ -1,5 +1,5 @@
 // Leads from a failure to a step and its lines. cmd/grade/internal/steps/blame.go has the same rules, with their reasons.
-import type { Failure, Files, Text } from '../code/api.ts';
+import type { Failure, Files, Text } from '../grader/api.ts';
 import { gapOf } from './folder.ts';
 import type { Step } from './steps.ts';
 

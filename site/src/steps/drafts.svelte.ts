@@ -1,5 +1,5 @@
 // The learner's folders for the steps. Other code always becomes a new draft, so nothing is overwritten.
-import type { Files } from '../code/api.ts';
+import type { Files } from '../grader/api.ts';
 
 const KEY = 'raftlab-steps';
 

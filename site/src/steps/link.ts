@@ -1,7 +1,7 @@
 // A folder as a link. The link carries the files that differ from the skeleton.
 import { decodeCodeLink, encodeCodeLink } from '../cluster/share.ts';
-import type { Files } from '../code/api.ts';
-import { accept, FolderError } from '../code/folder.ts';
+import type { Files } from '../grader/api.ts';
+import { accept, FolderError } from '../workbench/folder.ts';
 
 /** The most code that a link may carry. A finished Raft has about 17 KB in 650 lines. */
 export const LINK_LIMIT = { kb: 200, lines: 5000 };

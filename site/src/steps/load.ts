@@ -1,7 +1,7 @@
 // Asks Go for the steps while the site is built.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 import type { Path } from './steps.ts';
 
 const PROGRAM = 'github.com/raftlab/raftlab/cmd/grade/internal/steps/sitedata';

@@ -1,4 +1,4 @@
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   title: 'Raft in steps',

@@ -1,7 +1,7 @@
 // What the learner does to their cluster after each step, and what that shows. The next step opens with
 // the same scene, until its code changes the result. tests/long/steps.test.ts plays them all.
 
-import type { Text } from '../code/api.ts';
+import type { Text } from '../grader/api.ts';
 import { showEntry } from '../player/describe.ts';
 import type { NodeState } from '../player/model.ts';
 import { Role } from '../player/trace.ts';

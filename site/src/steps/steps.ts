@@ -1,5 +1,5 @@
 // The steps, as cmd/grade/internal/steps/sitedata prints them.
-import type { Files } from '../code/api.ts';
+import type { Files } from '../grader/api.ts';
 
 export interface Step {
   number: number;

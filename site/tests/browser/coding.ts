@@ -4,8 +4,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
-import type { Result } from '../../src/code/api.ts';
-import { toZip } from '../../src/code/folder.ts';
+import type { Result } from '../../src/grader/api.ts';
+import { toZip } from '../../src/workbench/folder.ts';
 import { openEmpty, type Site } from './browser.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));

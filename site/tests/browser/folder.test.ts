@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { fromZip } from '../../src/code/folder.ts';
+import { fromZip } from '../../src/workbench/folder.ts';
 import { tooWide, violations } from './accessible.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import { COMPILER, folder, kept, openCoding, root, TOOLCHAIN, use, withhold } from './coding.ts';

@@ -1,6 +1,6 @@
 // What a learner does on the English page of the steps.
 import type { Page } from 'playwright-core';
-import { fromZip } from '../../src/code/folder.ts';
+import { fromZip } from '../../src/workbench/folder.ts';
 import { saved } from './browser.ts';
 
 export function onSteps(page: Page) {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { ENGINE } from '../../src/cluster/share.ts';
-import type { Files } from '../../src/code/api.ts';
-import { fromZip } from '../../src/code/folder.ts';
+import type { Files } from '../../src/grader/api.ts';
 import { LATER } from '../../src/steps/folder.ts';
+import { fromZip } from '../../src/workbench/folder.ts';
 import {
   draftsOf,
   learnersCode,

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import type { Result } from '../../src/code/api.ts';
+import type { Result } from '../../src/grader/api.ts';
 import { openSite, type Site, saved } from '../browser/browser.ts';
 import { explainsAs, folder, planted, ready, root, run, use } from '../browser/coding.ts';
 import { Cli, verdict } from '../unit/studio.ts';

@@ -2,7 +2,7 @@
 // the same verdicts, the same hashes. `npm run compare` runs this file alone, and prints the hashes.
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { Failed, Result } from '../../src/code/api.ts';
+import type { Failed, Result } from '../../src/grader/api.ts';
 import { folder, planted, txtar } from '../browser/coding.ts';
 import { root } from '../unit/engine.ts';
 import { Cli, StudioInNode, verdict } from '../unit/studio.ts';

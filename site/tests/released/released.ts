@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { strFromU8, unzipSync } from 'fflate';
-import type { Files } from '../../src/code/api.ts';
 import type { Saved } from '../../src/code/store.ts';
+import type { Files } from '../../src/grader/api.ts';
 
 export interface Released {
   /** Names of tasks, questions, cases, parts and steps in the learner's progress. */

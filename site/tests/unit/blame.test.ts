@@ -1,7 +1,7 @@
 // Which step a failure names.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Failure } from '../../src/code/api.ts';
+import type { Failure } from '../../src/grader/api.ts';
 import { blame, plain, withCause } from '../../src/steps/blame.ts';
 import type { Step } from '../../src/steps/steps.ts';
 

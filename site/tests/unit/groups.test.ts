@@ -1,7 +1,7 @@
 // Groups of servers and their shards.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ShardStep } from '../../src/go.d.ts';
+import type { ShardStep } from '../../src/base/go.d.ts';
 import { groupText, moves, shardsOf } from '../../src/player/groups.ts';
 import { layout } from '../../src/player/layout.ts';
 import { messages } from '../../src/player/messages.ts';

@@ -1,8 +1,8 @@
 // What the home page counts, and where "Continue" leads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { continueAt, finished, type Stop } from '../../src/home/next.ts';
 import { type Kept, nothing } from '../../src/lesson/progress.ts';
+import { continueAt, finished, type Stop } from '../../src/lesson/stops.ts';
 
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { engine } from '../../../grader/internal/host/engine_js.mjs';
 import { Toolchain } from '../../../wasm/toolchain/toolchain.mjs';
-import type { Command, Failed, Manifest, Order, Outcome, Result, Run } from '../../src/code/api.ts';
+import type { Command, Failed, Manifest, Order, Outcome, Result, Run } from '../../src/grader/api.ts';
 import { GRADE, refuseIfShort } from '../tools.ts';
 import { root } from './engine.ts';
 

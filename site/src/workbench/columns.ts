@@ -1,6 +1,6 @@
 // Go counts in bytes of UTF-8, the editor in units of UTF-16.
 
-import type { Edit } from './api.ts';
+import type { Edit } from '../grader/api.ts';
 
 /** Turns a number of UTF-8 bytes at the beginning of text into UTF-16 units. */
 export function units(text: string, bytes: number): number {

@@ -1,9 +1,9 @@
 // Fetches what the coding pages need: first the editor's part, then the compiler.
 
-import type { Files } from './api.ts';
-import { LoadError, loadStock, mb, sizes } from './load.ts';
+import type { Files } from '../grader/api.ts';
+import { LoadError, loadStock, mb, sizes } from '../grader/load.ts';
+import { Cancelled } from '../grader/remote.ts';
 import type { CodeMessages } from './messages.ts';
-import { Cancelled } from './remote.ts';
 import { Studio } from './studio.ts';
 
 export class Downloads {

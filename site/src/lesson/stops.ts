@@ -1,5 +1,5 @@
 // What the learner has finished, and where they go on.
-import type { Kept, Progress } from '../lesson/progress.ts';
+import type { Kept, Progress } from './progress.ts';
 
 /** A place to work. Lessons, steps and exams form the route. A lab's parts and the clinic's cases are off it. */
 export interface Stop {
@@ -66,7 +66,7 @@ function latest(stops: Stop[], { done, answered }: Kept): Stop | undefined {
 
 /**
  * Returns where "Continue" leads: 'start' before any work, and 'end' once the route is finished.
- * `place` is from last.ts. Imported or older progress has none, so its dates decide.
+ * `place` is from home/last.ts. Imported or older progress has none, so its dates decide.
  */
 export function continueAt(route: Stop[], others: Stop[], kept: Kept, place: string): Stop | 'start' | 'end' {
   const stepping = [...finished(route, kept.done)].some((s) => s.kind === 'step');

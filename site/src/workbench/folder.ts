@@ -1,11 +1,17 @@
 // A learner's folder as zip files, and the limits that the grader has too.
 
 import { strFromU8, strToU8, unzipSync, type Zippable, zipSync } from 'fflate';
-import type { Files } from './api.ts';
+import type { Files } from '../grader/api.ts';
 
 /** Bytes of text in all: the grader's limit for Go files. */
 export const MAX_SIZE = 4 << 20;
 const MAX_FILES = 200;
+
+/** Whether a file is one that nobody edits: the lab's framework, tests and texts. */
+export const isGiven = (name: string): boolean =>
+  /(^|\/)(labrpc|labgob|raftapi|kvapi|tester1?|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
+    name,
+  );
 
 /** Why files could not be taken, for messages.ts. */
 export type Trouble = 'not-a-zip' | 'too-many' | 'too-large' | 'no-go' | 'bad-name';
@@ -78,13 +84,4 @@ export function toZip(files: Files): Uint8Array<ArrayBuffer> {
   for (const name of Object.keys(files).sort())
     z[name] = [strToU8(files[name]!), { mtime: '1980-01-01T00:00:00', level: 9 }];
   return zipSync(z) as Uint8Array<ArrayBuffer>;
-}
-
-export function download(name: string, data: Uint8Array<ArrayBuffer> | string, type: string): void {
-  const url = URL.createObjectURL(new Blob([data], { type }));
-  const a = document.createElement('a');
-  a.href = url;
-  a.download = name;
-  a.click();
-  setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }

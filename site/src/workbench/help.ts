@@ -10,7 +10,7 @@ import {
 } from '@codemirror/autocomplete';
 import type { Extension } from '@codemirror/state';
 import { EditorView, hoverTooltip, keymap } from '@codemirror/view';
-import type { Answers } from './api.ts';
+import type { Answers } from '../grader/api.ts';
 import { bytes, changes, units } from './columns.ts';
 
 /** Asks about a position in the text shown; undefined if nobody can answer. */

@@ -8,10 +8,10 @@ import {
   type RaceCheck,
   type Result,
   type Run,
-} from './api.ts';
-import { LoadError } from './load.ts';
+} from '../grader/api.ts';
+import { LoadError } from '../grader/load.ts';
+import { Cancelled } from '../grader/remote.ts';
 import type { CodeMessages } from './messages.ts';
-import { Cancelled } from './remote.ts';
 import type { Choice, EarlyCause, Hunted, Studio, Subject, Verdict, Watch } from './studio.ts';
 
 /** Why there is no verdict. */

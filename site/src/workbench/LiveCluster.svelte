@@ -1,14 +1,14 @@
 <script lang="ts">
   // The learner's folder as a live cluster: compiles it after each edit, and hands it to the stage.
   import { type Snippet, untrack } from 'svelte';
-  import type { Lang } from '../player/messages.ts';
+  import type { Lang } from '../base/lang.ts';
+  import { type Files, GraderError } from '../grader/api.ts';
+  import { Cancelled } from '../grader/remote.ts';
   import { stageMessages } from '../stage/messages.ts';
   import type { Spotlight } from '../stage/model.ts';
   import ProgramStage from '../stage/ProgramStage.svelte';
-  import { type Files, GraderError } from './api.ts';
   import type { Checked } from './checker.svelte.ts';
   import { codeMessages } from './messages.ts';
-  import { Cancelled } from './remote.ts';
   import type { Workbench } from './workbench.svelte.ts';
 
   /** Real ms between a check that finds no error and the compiler's start. */

@@ -1,4 +1,4 @@
-import type { Files } from './api.ts';
+import type { Files } from '../grader/api.ts';
 
 /** The files of a txtar archive. */
 export function parseTxtar(text: string): Files {

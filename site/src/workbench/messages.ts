@@ -1,7 +1,7 @@
 // Every text of the coding pages, in both languages. Chinese must have each key
 // that English has, with the same parameters: the compiler checks it.
 
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
 
 const en = {
   studio: 'Your server',

@@ -1,16 +1,16 @@
 // An editor with its checker, compiler, grader and live cluster. The steps, the lab pages and the clinic
 // each have one, and keep their files themselves.
 
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
+import { type Edit, GraderError } from '../grader/api.ts';
+import { mb, missing } from '../grader/load.ts';
 import { Director } from '../stage/director.svelte.ts';
 import type { Spotlight } from '../stage/model.ts';
-import { type Edit, GraderError } from './api.ts';
 import { type Checked, Checker } from './checker.svelte.ts';
 import { bytes } from './columns.ts';
 import { Downloads } from './downloads.svelte.ts';
 import { Editor } from './editor.ts';
 import { Grading } from './grading.svelte.ts';
-import { mb, missing } from './load.ts';
 import { type CodeMessages, codeMessages } from './messages.ts';
 import type { Choice, Studio, Subject } from './studio.ts';
 

@@ -2,6 +2,7 @@
 
 import {
   type Answers,
+  type Built,
   type Command,
   type Counterexample,
   type Failure,
@@ -17,11 +18,19 @@ import {
   type Result,
   type Review,
   type Run,
-} from './api.ts';
-import { GraderWorker } from './grader.ts';
-import { loadDocs, loadPack, loadStock, loadTools, type Progress, type Stock, type Tools } from './load.ts';
+} from '../grader/api.ts';
+import { GraderWorker } from '../grader/grader.ts';
+import {
+  loadDocs,
+  loadPack,
+  loadStock,
+  loadTools,
+  type Progress,
+  type Stock,
+  type Tools,
+} from '../grader/load.ts';
+import { Cancelled, Refused, Remote } from '../grader/remote.ts';
 import { codeMessages } from './messages.ts';
-import { Cancelled, Refused, Remote } from './remote.ts';
 
 /** What a grading tells while it runs. */
 export interface Watch {
@@ -40,12 +49,6 @@ export type EarlyCause = (run: number) => Promise<Failure | undefined> | undefin
 const EARLY_SEARCHES = 2;
 
 const quiet = { stage: () => undefined, progress: () => undefined };
-
-/** A compiled program, and what a worker needs to open it. */
-export interface Built {
-  wasm: Uint8Array;
-  order: Order;
-}
 
 export interface Verdict extends Built {
   result: Result;

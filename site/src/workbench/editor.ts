@@ -25,9 +25,9 @@ import {
   lineNumbers,
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import type { Lang } from '../player/messages.ts';
+import type { Lang } from '../base/lang.ts';
+import type { Edit, Files, Finding, Fix, Problem } from '../grader/api.ts';
 import type { Spotlight } from '../stage/model.ts';
-import type { Edit, Files, Finding, Fix, Problem } from './api.ts';
 import { changes, units } from './columns.ts';
 import { type Help, help } from './help.ts';
 import { shine, spotlight } from './spotlight.ts';

@@ -1,5 +1,5 @@
 // The two languages as routes: English at the root, Chinese under /zh/.
-import type { Lang } from './player/messages.ts';
+import type { Lang } from './lang.ts';
 
 export const localePaths = [
   { params: { lang: undefined }, props: { lang: 'en' as Lang } },

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The data races of a grading, which come some time after its verdict. Go writes most of the words.
-  import type { Lang } from '../player/messages.ts';
-  import type { RaceCheck, RacePlace } from './api.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { RaceCheck, RacePlace } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
   import Place from './Place.svelte';
 

@@ -1,7 +1,7 @@
 // Finds problems while the learner types.
 
-import type { Files, Finding, Fix, Problem } from './api.ts';
-import { Cancelled } from './remote.ts';
+import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
+import { Cancelled } from '../grader/remote.ts';
 import type { Studio } from './studio.ts';
 
 /** Real ms without a key before the types are checked. */

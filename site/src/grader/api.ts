@@ -1,8 +1,8 @@
 // What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
 
-import type { CodePlace, Edit, Hover, Item, Problem, Race, Result, Text } from '../go.d.ts';
+import type { CodePlace, Edit, Hover, Item, Problem, Race, Result, Text } from '../base/go.d.ts';
 
-export type * from '../go.d.ts';
+export type * from '../base/go.d.ts';
 
 /** A folder: path with slashes → text. */
 export type Files = Record<string, string>;
@@ -89,6 +89,12 @@ export interface Order {
   /** It runs as a live cluster. */
   stage?: boolean;
   lang: string;
+}
+
+/** A compiled program, and what a worker needs to open it. */
+export interface Built {
+  wasm: Uint8Array;
+  order: Order;
 }
 
 /** A failure of the grader or of a build, as an exception. */

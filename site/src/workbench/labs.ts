@@ -1,7 +1,7 @@
 // The labs: their names and parts, and which of them a folder can be graded as:
 // that on Raft always, those on top of it when their packages are there.
 
-import type { Files, Text } from './api.ts';
+import type { Files, Text } from '../grader/api.ts';
 
 export const LABS: Record<string, Text> = {
   raft: { en: 'Raft', zh: 'Raft' },

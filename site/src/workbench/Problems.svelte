@@ -1,7 +1,7 @@
 <script lang="ts">
   // What is wrong with the code, and what the lab's checks suspect.
-  import type { Lang } from '../player/messages.ts';
-  import type { Finding, Fix, Problem } from './api.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Finding, Fix, Problem } from '../grader/api.ts';
   import { fixesOf } from './editor.ts';
 
   interface Props {

@@ -1,7 +1,7 @@
 // A Web Worker that compiles and links.
 
 import { Toolchain, ToolError } from '../../../wasm/toolchain/toolchain.mjs';
-import type { Command, Manifest } from './api.ts';
+import type { Command, Manifest } from '../grader/api.ts';
 
 export type Call =
   | {
