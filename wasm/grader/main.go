@@ -63,6 +63,7 @@ func main() {
 		"cause":   call(a.cause),
 		"review":  call(a.review),
 		"races":   call(a.races),
+		"blame":   call(blameStep),
 		"hunt":    call(a.hunt),
 		"decoded": call(decoded),
 		"stage":   call(a.onStage),

@@ -1,6 +1,6 @@
 // What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
 
-import type { CodePlace, Edit, Hover, Item, Problem, Race, Result, Text } from '../base/go.d.ts';
+import type { CodePlace, Edit, Failure, Hover, Item, Problem, Race, Result, Text } from '../base/go.d.ts';
 
 export type * from '../base/go.d.ts';
 
@@ -62,6 +62,28 @@ export interface RaceCheck {
   races: Race[];
   /** Why the check was off, wholly or in part. */
   unchecked?: Text;
+}
+
+type Clues = { [K in 'message' | 'code' | 'cause']: Failure[K] };
+
+/** The Question of package internal/blame, which says what each field means. */
+export interface BlameQuestion {
+  files: Files;
+  steps: { number: number; name: string; file: string; given: string; sameFunction: number }[];
+  upTo: number;
+  failed: { part: string; name: string; failure: Clues }[];
+  explained?: Clues;
+}
+
+/** The Answer of package internal/blame. */
+export interface BlameAnswer {
+  step: number;
+  kind: 'unwritten' | 'wrong' | 'probable';
+  lines: { line: number; role?: Text }[];
+  shown: number;
+  cluster: number;
+  byCause: boolean;
+  shared?: [number, number];
 }
 
 /** What a function of the grader answers when it fails. */

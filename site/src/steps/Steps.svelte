@@ -16,17 +16,17 @@
   import Problems from '../workbench/Problems.svelte';
   import Races from '../workbench/Races.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import { type Blame, blame, type Failed, isOwn, untouched, withCause } from './blame.ts';
   import { Drafts } from './drafts.svelte.ts';
   import Files from './Files.svelte';
-  import { gapOf, grown, LATER, solvedFolder, withRoom } from './folder.ts';
+  import { gapOf, grown, LATER, solvedFolder, untouched, withRoom } from './folder.ts';
   import { focusOn } from './gap.ts';
   import { fromLink, LINK_LIMIT, toLink } from './link.ts';
   import { stepMessages } from './messages.ts';
   import { ACTS, FIRST, IDLE } from './scenes.ts';
-  import { LAB, type Path, STEP_FILE, type Step } from './steps.ts';
+  import { isOwn, LAB, type Path, STEP_FILE, type Step } from './steps.ts';
   import Task from './Task.svelte';
   import Verdict from './Verdict.svelte';
+  import { type Blame, blameOf, type Check, type Failed, questionOf } from './verdict.ts';
   import './steps.css';
 
   let { lang, path, route }: { lang: Lang; path: Path; route: Stop[] } = $props();
@@ -245,7 +245,11 @@
         persist();
       }
       if (of === stop) await celebrate(files);
-    } else if (of === stop) await explain(blame(steps, failed, files), files);
+    } else if (of === stop) {
+      await explain({ files, steps: path.steps, upTo: steps.length, failed }).catch(
+        (e) => (told = String(e)),
+      );
+    }
     if (of === stop) await grading.findRaces(verdict);
   }
 
@@ -260,7 +264,14 @@
     cluster.scrollIntoView({ block: 'nearest' });
   }
 
-  async function explain(blamed: Blame, files: Folder): Promise<void> {
+  const blame = async (of: Check): Promise<Blame> =>
+    blameOf(of, await downloads.studio!.blame(questionOf(of)));
+
+  async function explain(failing: Check): Promise<void> {
+    const [{ files }, { verdict }, of] = [failing, grading, stop];
+    const blamed = await blame(failing);
+    // Meanwhile, the learner may have opened another stop or started another check.
+    if (of !== stop || verdict !== grading.verdict) return;
     const { cluster: run } = blamed;
     const asked = (checked = { files, blamed, searching: run !== undefined });
     await tick(); // the verdict takes room from the editor
@@ -268,9 +279,10 @@
     markMistake();
     result.scrollIntoView({ block: 'nearest' });
     if (!run) return;
-    const failure = await grading.verdict!.withCause(run.index);
+    const explained = (await verdict!.withCause(run.index)) ?? run.failure;
+    const withCause = await blame({ ...failing, explained });
     if (checked !== asked) return;
-    checked = { files, blamed: withCause(blamed, failure ?? run.failure, soFar, files) };
+    checked = { files, blamed: withCause };
     if (checked.blamed!.lines.length > 0) markMistake();
   }
 

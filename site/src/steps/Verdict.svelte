@@ -2,9 +2,9 @@
   import type { Lang } from '../base/lang.ts';
   // Says why a check has failed, and where.
   import { inline } from '../lesson/inline.ts';
-  import { type Blame, plain } from './blame.ts';
   import { stepMessages } from './messages.ts';
   import type { Step } from './steps.ts';
+  import { type Blame, plain } from './verdict.ts';
 
   interface Props {
     lang: Lang;

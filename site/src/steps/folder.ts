@@ -62,6 +62,12 @@ export function gapOf(step: Step, files: Files): { code: string; first: number; 
   return { code, first, last: first + code.split('\n').length };
 }
 
+/** Whether a step's gap is empty, or still as the learner has found it. */
+export function untouched(step: Step, files: Files): boolean {
+  const code = gapOf(step, files)?.code.trim();
+  return code === '' || code === step.given.trim();
+}
+
 /** Gives each empty gap of the steps a line to type in. */
 export function withRoom(steps: Step[], old: Files): Files {
   const files = { ...old };

@@ -45,6 +45,8 @@ const en = {
   notYet: (n: number) => `Step ${n} isn’t right yet`,
   mistakeIn: (n: number) => `The mistake is in step ${n}`,
   mistakeInEither: (n: number, other: number) => `The mistake is in step ${n}, or in step ${other} below it`,
+  checkBoth: (failure: string, n: number, later: number) =>
+    `${failure} Steps ${n} and ${later} share this function, so check both.`,
   probablyIn: (n: number) => `The mistake is probably in step ${n}`,
   writeIt: (n: number) => `Your code goes in the tinted lines, between STEP ${n} and END ${n}.`,
   searching: 'Looking for the mistake…',
@@ -122,6 +124,7 @@ const zh: typeof en = {
   notYet: (n) => `第 ${n} 步还不对`,
   mistakeIn: (n) => `错误在第 ${n} 步`,
   mistakeInEither: (n, other) => `错误在第 ${n} 步，或它下面的第 ${other} 步`,
+  checkBoth: (failure, n, later) => `${failure}第 ${n} 步和第 ${later} 步在同一个函数里，请两处都检查。`,
   probablyIn: (n) => `错误很可能在第 ${n} 步`,
   writeIt: (n) => `代码写在带底色的地方，即 STEP ${n} 和 END ${n} 之间。`,
   searching: '正在查找错误…',

@@ -43,5 +43,8 @@ export interface Path {
   skeleton: Files;
 }
 
+/** A step's own check calls its function on prepared states, so no other function can break it. */
+export const isOwn = (test: string): boolean => test.startsWith('own/');
+
 export const LAB = 'raft-steps';
 export const STEP_FILE = 'raft-step.txt';

@@ -2,6 +2,8 @@
 
 import {
   type Answers,
+  type BlameAnswer,
+  type BlameQuestion,
   type Built,
   type Command,
   type Counterexample,
@@ -164,6 +166,11 @@ export class Studio {
   async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
     return (await this.editor.json<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft))
       .findings;
+  }
+
+  /** Which step has the mistake. The editor's worker answers, because the others may be looking for a cause. */
+  blame(question: BlameQuestion): Promise<BlameAnswer> {
+    return this.editor.json<BlameAnswer>('blame', JSON.stringify(question));
   }
 
   /** A new worker, which the caller has to end. */

@@ -1,6 +1,7 @@
 // The gaps of a folder, its link, and the verdict of a step.
 import './svelte.ts';
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EditorState } from '@codemirror/state';
 import { type DecorationSet, EditorView } from '@codemirror/view';
@@ -8,16 +9,22 @@ import { render } from 'svelte/server';
 import type { Lang } from '../../src/base/lang.ts';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import type { Failure } from '../../src/grader/api.ts';
-import { type Blame, blame } from '../../src/steps/blame.ts';
 import { gapOf, grown, LATER, solvedFolder, withRoom } from '../../src/steps/folder.ts';
 import { focusOn } from '../../src/steps/gap.ts';
 import { fromLink, toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
+import { type Blame, blameOf, type Check, plain, questionOf } from '../../src/steps/verdict.ts';
+import { root } from './engine.ts';
+import { graderApi } from './studio.ts';
 
 const { default: Verdict } = await import('../../src/steps/Verdict.svelte');
 const path = await loadPath('en', true);
 const { skeleton, steps } = path;
 const first = steps[0]!;
+
+const api = await graderApi();
+const blame = (check: Check): Blame =>
+  blameOf(check, JSON.parse(api.blame(JSON.stringify(questionOf(check)))));
 
 test('a gap lies between the lines of its marks', () => {
   const gap = (text: string) => gapOf(first, { [first.file]: text });
@@ -71,12 +78,42 @@ test('a verdict says that its case was prepared, also if two steps share the fun
   const failure = { message: { en: 'S0 is a follower', zh: '' } } as Failure;
   for (const open of [12, 19]) {
     const failed = [{ index: 0, test: 'own/store', failure }];
-    const blamed = blame(steps.slice(0, open), failed, solvedFolder(path, open));
+    const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(path, open) });
     assert.equal(blamed.step?.number, open);
     const rest = { searching: false, old: false, ongo() {}, onwatch: undefined };
     const { body } = render(Verdict, { props: { lang: 'en', blamed, steps, open, ...rest } });
     assert.match(body, /We tried this case: S0 is a follower/);
+    assert.equal(/Steps 12 and 19 share/.test(body), open === 19);
   }
+});
+
+test('a verdict shows the cause that has named its step', () => {
+  const files = solvedFolder(path, 2);
+  const failure = { message: { en: 'no leader', zh: '' } } as Failure;
+  const lines = [
+    { file: first.file, line: gapOf(first, files)!.first + 1, role: { en: 'votes', zh: '投票' } },
+  ];
+  const explained = { ...failure, cause: { lines } } as Failure;
+  const cluster = { index: 7, test: 'steps/timer', failure };
+  const check = { steps, upTo: 2, failed: [cluster], files };
+  assert.deepEqual(blame(check), { failure, cluster, kind: 'probable', lines: [] });
+  assert.deepEqual(blame({ ...check, explained }), {
+    failure: explained,
+    cluster,
+    kind: 'probable',
+    lines,
+    step: first,
+  });
+});
+
+test('the grader contains no solutions', () => {
+  const wasm = readFileSync(`${root}site/public/toolchain/grader.wasm`);
+  for (const { name } of steps) assert.ok(!wasm.includes(`//gap ${name}\n`), name);
+});
+
+test('sentences use the stage’s names', () => {
+  assert.equal(plain('server 1 and servers [0 2] wait for 5s of virtual time'), 'S1 and S0, S2 wait for 5s.');
+  assert.equal(plain('服务器 1 没有投票'), 'S1 没有投票。');
 });
 
 test('a folded editor shows the gap of another step only if it has code', () => {

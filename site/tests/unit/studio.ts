@@ -24,6 +24,28 @@ interface Api {
   open(order: string, wasm: Uint8Array): string;
   run(i: number): { outcome: string; trace?: Uint8Array } | string;
   result(outcomes: string): string;
+  blame(question: string): string;
+}
+
+/** Starts the grader without the toolchain. */
+export async function graderApi(): Promise<Api> {
+  if (!existsSync(`${folder}grader.wasm`))
+    throw new Error('site/public/toolchain is missing: run `npm run toolchain`');
+  runInThisContext(readFileSync(`${root}site/public/wasm/wasm_exec.js`, 'utf8'));
+  const { Go } = globalThis as unknown as {
+    Go: new () => { importObject: WebAssembly.Imports; run(i: WebAssembly.Instance): Promise<void> };
+  };
+  const go = new Go();
+  const eng = engine();
+  const { instance } = await WebAssembly.instantiate(readFileSync(`${folder}grader.wasm`), {
+    ...go.importObject,
+    raftlab_engine: eng.imports,
+  });
+  eng.bind(instance);
+  return new Promise<Api>((done) => {
+    (globalThis as unknown as { raftlabReady: (a: Api) => void }).raftlabReady = done;
+    void go.run(instance);
+  });
 }
 
 export class StudioInNode {
@@ -53,23 +75,7 @@ export class StudioInNode {
 
   static async load(): Promise<StudioInNode> {
     refuseIfShort();
-    if (!existsSync(`${folder}grader.wasm`))
-      throw new Error('site/public/toolchain is missing: run `npm run toolchain`');
-    runInThisContext(readFileSync(`${root}site/public/wasm/wasm_exec.js`, 'utf8'));
-    const { Go } = globalThis as unknown as {
-      Go: new () => { importObject: WebAssembly.Imports; run(i: WebAssembly.Instance): Promise<void> };
-    };
-    const go = new Go();
-    const eng = engine();
-    const { instance } = await WebAssembly.instantiate(readFileSync(`${folder}grader.wasm`), {
-      ...go.importObject,
-      raftlab_engine: eng.imports,
-    });
-    eng.bind(instance);
-    const api = await new Promise<Api>((done) => {
-      (globalThis as unknown as { raftlabReady: (a: Api) => void }).raftlabReady = done;
-      void go.run(instance);
-    });
+    const api = await graderApi();
     const manifest = JSON.parse(readFileSync(`${folder}go/manifest.json`, 'utf8')) as Manifest;
     const exported = readFileSync(`${folder}go/export.pack`);
     api.library(JSON.stringify(manifest), exported);

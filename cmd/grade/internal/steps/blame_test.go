@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/blame"
 )
 
 // withMistake returns a folder in which n steps are solved, and one of them has a mistake.
@@ -27,7 +28,7 @@ func withMistake(t *testing.T, n int, step Step, right, wrong string) Files {
 func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	var own []string
 	for _, s := range All() {
-		own = append(own, ownPart+"/"+s.Name)
+		own = append(own, blame.OwnPart+"/"+s.Name)
 	}
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
@@ -82,7 +83,7 @@ func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 		for _, step := range c.causeIn {
 			mark := 0
 			if step > 0 {
-				mark, _ = files.lines(All()[step-1])
+				mark, _ = files.withGaps().Marks(step)
 			}
 			lines = append(lines, fmt.Sprintf(`{"file": "raft/election.go", "line": %d}`, mark+1))
 		}
@@ -117,7 +118,7 @@ func TestStepsInTheSameFunction(t *testing.T) {
 func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 	for first, second := range sharesFunction {
 		s, later := *named(All(), first), *named(All(), second)
-		tests := []grader.TestResult{{Part: ownPart, Name: s.Name, Failure: new(grader.Failure)}}
+		tests := []grader.TestResult{{Part: blame.OwnPart, Name: s.Name, Failure: new(grader.Failure)}}
 		for _, c := range []struct {
 			code, laterCode string
 			n, step         int

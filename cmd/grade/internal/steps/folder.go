@@ -183,13 +183,7 @@ func Folder(solved int, lang string) Files {
 }
 
 // span returns the offsets of the code between a step's marks. Both are 0 if the learner has removed a mark.
-func (files Files) span(s Step) (from, to int) {
-	marks := regexp.MustCompile(fmt.Sprintf(`(?s)// STEP %d:.*?\n(.*?)[ \t]*// END %[1]d\b`, s.Number))
-	if m := marks.FindStringSubmatchIndex(files[s.File]); m != nil {
-		return m[2], m[3]
-	}
-	return 0, 0
-}
+func (files Files) span(s Step) (from, to int) { return files.withGaps().Span(s.Number) }
 
 func (files Files) fill(s Step, code string) {
 	from, to := files.span(s)
