@@ -6,7 +6,7 @@
   import type { ClusterState, Model } from './model.ts';
   import type { Run } from './run.ts';
   import { runTexts } from './runTexts.ts';
-  import { Kind, MsgKind, Role } from './trace.ts';
+  import { isReply, Kind, Role } from './trace.ts';
   import ValueTree from './ValueTree.svelte';
   import VariablesTable from './VariablesTable.svelte';
   import type { Variables } from './variables.ts';
@@ -42,7 +42,7 @@
     {@const r = model.record(sent)!}
     <section class="card">
       <h3>
-        {w.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{r.term === MsgKind.Reply
+        {w.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
           ? ` (${w.reply})`
           : ''}
       </h3>
@@ -60,8 +60,10 @@
   {#each state.nodes as node, i (i)}
     {@const client = i >= model.servers}
     {@const printed = run.printed(i, at, selected === i ? 40 : 4)}
-    {#if (selected < 0 || selected === i || (!client && selected >= model.servers)) &&
-      (!client || printed.length > 0)}
+    {@const servesSelected = !client && selected >= model.servers}
+    {@const wanted = selected < 0 || selected === i || servesSelected}
+    {@const silentClient = client && printed.length === 0}
+    {#if wanted && !silentClient}
       {@const save = run.saved(i, at)}
       <section class="card">
         <h3>

@@ -7,7 +7,7 @@
   import type { Messages } from './messages.ts';
   import type { Model } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
-  import { Kind, MsgKind, Role } from './trace.ts';
+  import { isReply, Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
     m: Messages;
@@ -164,8 +164,9 @@
       const x0 = Math.max(LEFT, x(o.invoked));
       const w = Math.max(2, x(Math.min(o.returned, model.end, until)) - x0);
       const row = y(o.client);
-      c.globalAlpha =
-        (selected >= 0 && selected !== o.client) || (model.witness.size > 0 && !witness) ? 0.35 : 1;
+      const otherSelected = selected >= 0 && selected !== o.client;
+      const outsideWitness = model.witness.size > 0 && !witness;
+      c.globalAlpha = otherSelected || outsideWitness ? 0.35 : 1;
       c.fillStyle = colour('--rl-sunk');
       c.strokeStyle = witness ? colour('--rl-witness') : accent;
       c.lineWidth = witness ? 3 : 1;
@@ -207,7 +208,7 @@
               sent: r.t,
               method: r.name,
               body: r.data,
-              reply: r.term === MsgKind.Reply,
+              reply: isReply(r),
               term: model.run?.termOf(at) ?? 0,
             });
           break;

@@ -4,7 +4,7 @@ import { moves } from './groups.ts';
 import type { Messages } from './messages.ts';
 import type { Model, NodeState } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
-import { Kind, MsgKind, Role, type TraceRecord } from './trace.ts';
+import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 const LONGEST = 40;
@@ -150,11 +150,7 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
       return say.send(
         n,
         peer,
-        messageText(
-          r.term === MsgKind.Reply && model.run ? `${r.name} reply` : r.name,
-          r.data,
-          model.run?.brief(at),
-        ),
+        messageText(isReply(r) && model.run ? `${r.name} reply` : r.name, r.data, model.run?.brief(at)),
       );
     case Kind.Save:
     case Kind.WriteAhead:

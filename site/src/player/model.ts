@@ -8,7 +8,7 @@
 
 import { decodeRaftMessage } from './raftMessage.ts';
 import type { ClientOperation, Run } from './run.ts';
-import { Kind, type LogEntry, MsgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
+import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type NodeState = Readonly<{
   up: boolean;
@@ -264,7 +264,7 @@ export function apply(s: ClusterState, r: TraceRecord): void {
         id: r.id,
         from: r.node,
         to: r.peer,
-        kind: r.term || MsgKind.OneWay,
+        kind: msgKind(r),
         method: r.name,
         body: r.data,
         sent: r.t,

@@ -88,6 +88,11 @@ export interface TraceRecord {
   entries: LogEntry[] | null;
 }
 
+/** The MsgKind of a Send record. A send has no term, so the trace keeps the kind in that field. */
+export const msgKind = (send: TraceRecord): number => send.term || MsgKind.OneWay;
+
+export const isReply = (send: TraceRecord): boolean => msgKind(send) === MsgKind.Reply;
+
 export interface TraceHeader {
   engine?: string;
   lab?: string;

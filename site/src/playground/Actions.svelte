@@ -221,7 +221,8 @@
     {@render own()}
     {@render opener()}
     {#if more}
-      {#if (kind === 'raft' || (kind === 'program' && model.clients === 0)) && node?.up}
+      {@const plainRaft = kind === 'raft' || (kind === 'program' && model.clients === 0)}
+      {#if plainRaft && node?.up}
         {#if kind === 'raft' && !offered.includes(`timeOut ${me}`)}
           <button type="button" onclick={() => act(`timeOut ${me}`)}>{m.timeOut}</button>
         {/if}

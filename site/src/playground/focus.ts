@@ -14,12 +14,13 @@ export class MenuFocus {
     if (!owner || !controls[0]) return;
     const at = controls.indexOf(e.target as HTMLElement);
     const tab = e.key === 'Tab';
+    const tabsOut = tab && this.entered && at === (e.shiftKey ? 0 : controls.length - 1);
     if (at < 0) {
       this.entered = tab && !e.shiftKey && e.target === owner;
       if (!this.entered) return;
       e.preventDefault();
       controls[0].focus();
-    } else if (e.key === 'Escape' || (tab && this.entered && at === (e.shiftKey ? 0 : controls.length - 1))) {
+    } else if (e.key === 'Escape' || tabsOut) {
       // Tab then moves on from the owner, to the next server.
       if (tab && e.shiftKey) e.preventDefault();
       this.entered = false;
