@@ -1,5 +1,5 @@
 // A learner's folder grows with the steps. cmd/grade/internal/steps/folder.go does the same in the terminal.
-import type { Files } from '../code/api.ts';
+import type { Files } from '../grader/api.ts';
 import type { Path, Step } from './steps.ts';
 
 /** Has the parts of later steps that the program needs to compile. The last step removes it. */
@@ -60,6 +60,12 @@ export function gapOf(step: Step, files: Files): { code: string; first: number; 
   const code = text.slice(gap.from, gap.to);
   const first = text.slice(0, gap.from).split('\n').length - 1;
   return { code, first, last: first + code.split('\n').length };
+}
+
+/** Whether a step's gap is empty, or still as the learner has found it. */
+export function untouched(step: Step, files: Files): boolean {
+  const code = gapOf(step, files)?.code.trim();
+  return code === '' || code === step.given.trim();
 }
 
 /** Gives each empty gap of the steps a line to type in. */

@@ -2,6 +2,9 @@
 
 import {
   type Answers,
+  type BlameAnswer,
+  type BlameQuestion,
+  type Built,
   type Command,
   type Counterexample,
   type Failure,
@@ -17,11 +20,19 @@ import {
   type Result,
   type Review,
   type Run,
-} from './api.ts';
-import { GraderWorker } from './grader.ts';
-import { loadDocs, loadPack, loadStock, loadTools, type Progress, type Stock, type Tools } from './load.ts';
+} from '../grader/api.ts';
+import { GraderWorker } from '../grader/grader.ts';
+import {
+  loadDocs,
+  loadPack,
+  loadStock,
+  loadTools,
+  type Progress,
+  type Stock,
+  type Tools,
+} from '../grader/load.ts';
+import { Cancelled, Refused, Remote } from '../grader/remote.ts';
 import { codeMessages } from './messages.ts';
-import { Cancelled, Refused, Remote } from './remote.ts';
 
 /** What a grading tells while it runs. */
 export interface Watch {
@@ -40,12 +51,6 @@ export type EarlyCause = (run: number) => Promise<Failure | undefined> | undefin
 const EARLY_SEARCHES = 2;
 
 const quiet = { stage: () => undefined, progress: () => undefined };
-
-/** A compiled program, and what a worker needs to open it. */
-export interface Built {
-  wasm: Uint8Array;
-  order: Order;
-}
 
 export interface Verdict extends Built {
   result: Result;
@@ -161,6 +166,11 @@ export class Studio {
   async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
     return (await this.editor.json<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft))
       .findings;
+  }
+
+  /** Which step has the mistake. The editor's worker answers, because the others may be looking for a cause. */
+  blame(question: BlameQuestion): Promise<BlameAnswer> {
+    return this.editor.json<BlameAnswer>('blame', JSON.stringify(question));
   }
 
   /** A new worker, which the caller has to end. */
