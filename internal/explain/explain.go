@@ -43,10 +43,13 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		return ctx.Err()
 	}
 	f := t.Failure
+	if p, err = o.withTests(p); err != nil {
+		return err
+	}
 	if p.Lab().Lab.Hints != 0 {
 		// A short report shows only the first piece of evidence, so the most specific one comes first.
 		// WithoutFinding relies on that too.
-		f.Evidence = slices.Concat(matchingFinding(f, o.Vet), compareRafts(ctx, t, o.OnReference), f.Evidence)
+		f.Evidence = slices.Concat(matchingFinding(f, o.Vet), compareRafts(ctx, t, o), f.Evidence)
 	}
 	switch {
 	case !o.Variables:
@@ -59,6 +62,15 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		f.PointOfNoReturn, err = pointOfNoReturn(ctx, p, t, o)
 	}
 	return cmp.Or(err, ctx.Err())
+}
+
+// withTests returns p with the lab that the result's tests come from.
+func (o Options) withTests(p *grader.Program) (*grader.Program, error) {
+	if o.Saved == nil {
+		return p, nil
+	}
+	p, _, err := o.Saved.On(p)
+	return p, err
 }
 
 // Alone returns a result with one test, whose Failure it shares.

@@ -17,15 +17,18 @@ const (
 
 // compareRafts repeats a test with the student's service on the reference Raft, and returns the outcome. It returns
 // none if the service can't be built that way.
-func compareRafts(ctx context.Context, t *grader.TestResult, onReference func() (*grader.Program, error)) []i18n.Text {
-	if onReference == nil || !eitherMayFail(t.Failure) || showsCulprit(t) {
+func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.Text {
+	if o.OnReference == nil || !eitherMayFail(t.Failure) || showsCulprit(t) {
 		return nil
 	}
-	p, err := onReference()
+	p, err := o.OnReference()
 	if err != nil {
 		return nil
 	}
 	defer p.Close()
+	if p, err = o.withTests(p); err != nil {
+		return nil
+	}
 
 	f, passed := t.Failure, 0
 	var seen i18n.Text

@@ -432,7 +432,7 @@ func (a *app) cause(args []js.Value) (any, error) {
 	}
 	out.Failure = cmp.Or(a.failureOf(r), out.Failure)
 	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
-	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true}); err != nil {
+	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true, Vet: a.findings}); err != nil {
 		return nil, err
 	}
 	return text(out.Failure), nil

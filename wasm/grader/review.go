@@ -21,7 +21,7 @@ func (a *app) review(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true}); err != nil {
+	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true, Vet: a.findings}); err != nil {
 		return nil, err
 	}
 	key := res.Lab + " " + string(res.Raft)

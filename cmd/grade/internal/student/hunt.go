@@ -122,8 +122,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	defer program.Close()
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
 	if err == nil && res.Found != nil {
-		o := explain.Options{PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run)}
-		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), o)
+		o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run)}
+		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, o))
 	}
 	run.Stop()
 	if err != nil {

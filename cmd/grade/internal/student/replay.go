@@ -175,7 +175,15 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 		return cli.NoVerdict(err)
 	}
 	f.show.Replay = g.replaysFile(file, dirs)
-	return c.reportReplay(ctx, f, &replayed{file, program, tr, r, r.Kind != "" && len(dirs) == 0}, run)
+	p := &replayed{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
+	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: r, Work: g.options(run)}
+	if !p.savedServer {
+		o = g.withEvidence(ctx, o)
+	}
+	if err := explain.Failures(ctx, program, explain.Alone(tr), o); err != nil {
+		return cli.NoVerdict(err)
+	}
+	return c.reportReplay(ctx, f, p, run)
 }
 
 // replayTest repeats the first failing run of the test that the flags and the arguments select.
@@ -207,7 +215,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	}
 	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
 	if err == nil {
-		err = g.explain(ctx, program, res, explain.Options{}, run)
+		err = g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run)
 	}
 	if err != nil {
 		return cli.NoVerdict(err)
@@ -255,9 +263,8 @@ type replayed struct {
 func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed, run *report.LiveProgress) (err error) {
 	tr, r := p.test, p.failure
 	o := grader.Options{Workers: f.workers, Progress: run.Progress}
-	err = explain.Failures(ctx, p.program, explain.Alone(tr), explain.Options{PointOfNoReturn: f.show.Verbose, Saved: r, Work: o})
 	var small *grader.Counterexample
-	if err == nil && f.shrink != "" && tr.Failure != nil {
+	if f.shrink != "" && tr.Failure != nil {
 		small, err = grader.Shrink(ctx, p.program, r, o)
 	}
 	run.Stop()
