@@ -3,7 +3,6 @@ package grader
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -118,18 +117,14 @@ func costLimit(i, symptoms, spent int) int {
 	return max(left/(symptoms-i), sampleCost)
 }
 
-// valuesInMessage matches what differs between the messages of one symptom.
-var valuesInMessage = regexp.MustCompile(`"[^"]*"|\d+`)
-
 // symptomKey returns a text that is equal for tests whose failing runs look the same without a tape.
 func (t *TestResult) symptomKey() string {
 	f := t.Failure
-	message, _, _ := strings.Cut(valuesInMessage.ReplaceAllString(f.Message.En, ""), ", ")
-	key := []string{f.Property, message, f.Code}
+	key := []string{f.Property, f.Code}
 	for _, step := range t.failingRun().WrongSteps {
 		key = append(key, string(step.Rule))
 	}
-	slices.Sort(key[3:])
+	slices.Sort(key[2:])
 	return strings.Join(key, "\n")
 }
 

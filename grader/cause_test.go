@@ -8,19 +8,19 @@ import (
 )
 
 func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
-	test := func(name, message string, records uint64, steps ...WrongStep) *TestResult {
+	test := func(name, property string, records uint64, steps ...WrongStep) *TestResult {
 		return &TestResult{
 			Name: name, Runs: []RunResult{{Seed: 1}, {Seed: 2, Records: records, WrongSteps: steps}},
-			Failure: &Failure{Property: "Agreement", Seed: 2, Message: i18n.Verbatim(message)},
+			Failure: &Failure{Property: property, Seed: 2, Message: i18n.Verbatim(name)},
 		}
 	}
 	sorted, symptoms := bySymptom([]*TestResult{
-		test("a1", `server 1 lacks "x"`, 900),
-		test("a2", `server 20 lacks "y", so it waits`, 1),
-		test("a3", `server 2 lacks "z"`, 1),
-		test("b1", "nobody leads", 500),
-		test("b2", "nobody leads", 1),
-		test("c1", "nobody leads", 100, WrongStep{Rule: "second-vote"}),
+		test("a1", "Agreement", 900),
+		test("a2", "Agreement", 1),
+		test("a3", "Agreement", 1),
+		test("b1", "Leader Elected", 500),
+		test("b2", "Leader Elected", 1),
+		test("c1", "Leader Elected", 100, WrongStep{Rule: "second-vote"}),
 	})
 	var names []string
 	for _, x := range sorted {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -115,10 +114,8 @@ func Reason(f *grader.Failure) string {
 	return Place(f)
 }
 
-func symptom(f *grader.Failure) string {
-	reason, _, _ := strings.Cut(withoutValues(f.Message.En), ", ") // the rest are consequences
-	return f.Property + "\n" + reason
-}
+// symptom doesn't read the message, because rewording that must not regroup failures.
+func symptom(f *grader.Failure) string { return f.Property }
 
 // FixFirst returns the failing test that a report shows in detail; nil if all pass.
 func FixFirst(res *grader.Result) *grader.TestResult {
@@ -126,21 +123,6 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 		return groups[0][0]
 	}
 	return nil
-}
-
-// withoutValues removes numbers and quoted texts, so that messages about different servers
-// or commands are equal.
-func withoutValues(message string) string {
-	quoted := false
-	return strings.Map(func(r rune) rune {
-		if r == '"' {
-			quoted = !quoted
-		}
-		if quoted || unicode.IsDigit(r) {
-			return -1
-		}
-		return r
-	}, message)
 }
 
 // TestNames lists the first of some tests, and says how many there are more.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/report"
 )
 
 // A Tracker remembers the gradings of one lab. Its zero value is ready to use.
@@ -121,15 +120,10 @@ func shows(tests []grader.TestResult, t grader.TestResult) bool {
 // rename its function without fixing it, so it is enough that one of them stays.
 func same(a, b *grader.Failure) bool {
 	if !hasLines(a) || !hasLines(b) {
-		return symptom(a) == symptom(b) || (a.Cause != nil && b.Cause != nil && a.Cause.Rule == b.Cause.Rule)
+		return a.Property == b.Property || (a.Cause != nil && b.Cause != nil && a.Cause.Rule == b.Cause.Rule)
 	}
 	x, y := a.Cause.Lines[0], b.Cause.Lines[0]
 	return a.Cause.Rule == b.Cause.Rule && (x.Text == y.Text || (x.Function != "" && x.Function == y.Function))
 }
 
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
-
-// symptom returns a text that is equal for failures that look the same.
-func symptom(f *grader.Failure) string {
-	return report.Reason(&grader.Failure{Property: f.Property, Message: f.Message})
-}
