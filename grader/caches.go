@@ -132,7 +132,7 @@ func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	known := len(runs)
 	for i, o := range outcomes {
 		if o != nil && o.Run.Status == Passed {
-			runs[passedKey(pl.tests[pl.runs[i].test].Test, o.Run.Seed)] = Outcome{Run: o.Run, Work: o.Work}
+			runs[passedKey(pl.tests[pl.runs[i].test].Test, o.Run.Seed)] = Outcome{Run: o.Run}
 		}
 	}
 	if file == "" || len(runs) == known {

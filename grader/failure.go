@@ -33,6 +33,9 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 	}
 
 	f.Stack = p.studentStack(v.Stack)
+	if v.Property == check.NoPanic && !events.Ended(v.Server) { // the stack comes from a dump
+		f.Stack = p.studentStack(host.TrimStack(v.Stack))
+	}
 	if v.Property == check.NoDeadlock { // the stack is the dump of a server
 		f.Stack = p.studentStack(host.Dump([]byte(v.Stack)))
 	}
@@ -71,6 +74,9 @@ func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.
 	if broken == check.NoDeadlock {
 		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
 	}
+	if broken == check.NoPanic && !f.Ended {
+		return nil // Code has its line, but nothing tells when it has happened
+	}
 	if f.Kind == check.Fault {
 		return diagnosis.Stopped(p.code(), f.Stack, f.Server, f.Time)
 	}
@@ -89,7 +95,7 @@ func replayCommand(part, test string, seed uint64) string {
 	return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", part, test, seed)
 }
 
-// fill is the only function that writes what the analysis says into a failure. A nil x keeps the explanation that
+// fill writes an explanation and a cause into a failure, with their hints. A nil x keeps the explanation that
 // f has, and c may be nil.
 func (p *Program) fill(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x != nil {

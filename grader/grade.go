@@ -9,12 +9,10 @@ import (
 	"fmt"
 	"math"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -133,7 +131,6 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	}
 	inCourse := p.courseTests()
 	judged := pl.testsToRun(outcomes)
-	outcomes = p.withoutFalseGaps(pl, judged, outcomes)
 	for i, t := range pl.tests {
 		test := t.result(Skipped)
 		if i < judged {
@@ -230,26 +227,4 @@ func (r *Result) sum() {
 		r.Points, r.Max = rounded(r.Points+p.Points), rounded(r.Max+p.Max)
 	}
 	r.Hash = hex.EncodeToString(h.Sum(nil))
-}
-
-// withoutFalseGaps returns the outcomes without any claim that a part of Raft is unwritten, if another run has
-// seen that part at work. Only the plan's first tests count.
-func (p *Program) withoutFalseGaps(pl *plan, tests int, outcomes []*Outcome) []*Outcome {
-	var seen timeline.Parts
-	for test := range tests {
-		decisive, _ := pl.decisive(test, outcomes)
-		for _, out := range decisive {
-			seen |= out.Work.Seen
-		}
-	}
-	outcomes = slices.Clone(outcomes)
-	for i, out := range outcomes {
-		if out == nil || out.Failure == nil || out.Work.Missing&seen == 0 {
-			continue
-		}
-		corrected, f := *out, *out.Failure
-		p.fill(&f, &timeline.Explanation{Steps: f.Steps, Conclusion: f.Conclusion}, f.Cause)
-		corrected.Failure, outcomes[i] = &f, &corrected
-	}
-	return outcomes
 }

@@ -28,8 +28,9 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 		return
 	}
 	newTaper, needsTape := p.taper, p.needsTape
-	// There is time for only one module with probes, and Raft comes before the service.
-	inService := !slices.ContainsFunc(failed, p.needsTape) && slices.ContainsFunc(failed, p.needsServiceTape)
+	// There is time for only one module with probes, so the first failure chooses between Raft and the service.
+	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsTape(t) || p.needsServiceTape(t) })
+	inService := first >= 0 && !p.needsTape(failed[first])
 	if inService {
 		newTaper, needsTape = p.serviceTaper, p.needsServiceTape
 	}
@@ -119,7 +120,10 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 				}
 				return costLimit(i, symptoms, spent)
 			},
-			read: func(taped *tape.Tape) { t.program.fill(f, nil, t.causeOf(f, test, taped)) },
+			read: func(taped *tape.Tape) {
+				t.program.fill(f, nil, t.causeOf(f, test, taped))
+				f.Steps = diagnosis.AddCode(taped, f.Steps)
+			},
 		})
 	}
 	return inquiries

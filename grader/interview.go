@@ -34,11 +34,11 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	if err != nil {
 		return nil, nil, err
 	}
-	rec, _, err := p.record(ctx, t, r.Seed, &recorder{details: true})
+	rec, err := p.record(ctx, t, r.Seed, &recorder{details: true})
 	if err != nil {
 		return nil, nil, err
 	}
-	x := &interviewer{Recording: rec, state: rec.initial, votes: make([]map[uint64]bool, rec.Servers()),
+	x := &interviewer{Recording: rec, state: rec.State(0), votes: make([]map[uint64]bool, rec.Servers()),
 		leads: make([]bool, rec.Servers()), heard: make([]sim.Time, rec.Servers()), before: make([][]host.Field, rec.Servers())}
 	if p.module != nil {
 		x.lines = scan.Assignments(p.module.Sources)

@@ -5,15 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/internal/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // A Recording is a run with the values of the student's variables after every step. The run
@@ -25,9 +22,17 @@ type Recording struct {
 
 	program  *Program
 	test     *script.Test
-	initial  [][]host.Field // of each server, before the first step
+	spans    []span      // of steps whose Changes are known
+	load     func(n int) // adds a span that has step n; nil if none is missing
+	tape     *tape.Tape  // nil without FindLines
 	messages []sentMessage
 	decoder  *timeline.Messages
+}
+
+// A span has the variables of each server after the first from steps. The steps up to to have their Changes.
+type span struct {
+	from, to int
+	state    [][]host.Field
 }
 
 // A Message is on its way between two nodes.
@@ -59,20 +64,31 @@ func (r *Recording) InFlight(n int) []Message {
 }
 
 // Servers returns the number of servers.
-func (r *Recording) Servers() int { return len(r.initial) }
+func (r *Recording) Servers() int { return r.test.Servers }
 
 // State returns the variables of each server after the first n steps; nil for a server that
 // isn't running.
 func (r *Recording) State(n int) [][]host.Field {
-	state := r.initial
-	for i := range n {
+	s := r.spanOf(max(0, n-1))
+	state := s.state
+	for i := s.from; i < n; i++ {
 		state = r.Apply(state, i)
 	}
 	return state
 }
 
+// spanOf returns the span that has step i, and reads its variables if necessary.
+func (r *Recording) spanOf(i int) span {
+	if k := slices.IndexFunc(r.spans, func(s span) bool { return s.from <= i && i < s.to }); k >= 0 {
+		return r.spans[k]
+	}
+	r.load(i)
+	return r.spans[len(r.spans)-1]
+}
+
 // Apply returns the state after step i, which state comes before.
 func (r *Recording) Apply(state [][]host.Field, i int) [][]host.Field {
+	r.spanOf(i)
 	s := &r.Steps[i]
 	if len(s.Changes) == 0 && !s.Down {
 		return state
@@ -126,8 +142,44 @@ func (p *Program) Record(ctx context.Context, r Run, from sim.Time) (*Recording,
 	if err != nil {
 		return nil, err
 	}
-	rec, _, err := p.record(ctx, t, r.Seed, &recorder{from: from})
-	return rec, err
+	return p.record(ctx, t, r.Seed, &recorder{from: from})
+}
+
+// firstSpan is how many steps RecordOnDemand reads at first. Each look at a server copies its memory.
+const firstSpan = 200
+
+// RecordOnDemand is like Record from the start, but reads the variables only around the steps that State and Apply are
+// asked for. Each time, it repeats the run, so the program must stay open. The other steps have no Changes yet.
+func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, error) {
+	t, err := p.lab.test(run.Part, run.Test)
+	if err != nil {
+		return nil, err
+	}
+	r, err := p.record(ctx, t, run.Seed, &recorder{span: &span{}})
+	if err != nil {
+		return nil, err
+	}
+	r.spans = nil
+	r.load = func(i int) {
+		reach := firstSpan << min(len(r.spans), 4) // a search for a value goes on and on
+		rec := &recorder{span: &span{from: max(0, i-reach), to: i + reach}}
+		r.repeat(ctx, rec)
+		for k := rec.span.from; k < min(rec.span.to, len(rec.steps), len(r.Steps)); k++ {
+			r.Steps[k].Changes = rec.steps[k].Changes
+			r.addLines(&r.Steps[k])
+		}
+		r.spans = append(r.spans, *rec.span)
+	}
+	return r, nil
+}
+
+// repeat shows the run to another recorder, until that has seen its span.
+func (r *Recording) repeat(ctx context.Context, rec *recorder) {
+	rec.prepare(r.test.Servers)
+	rec.timeline = timeline.New(r.test.Servers, r.test.Clients) // stays empty, because the steps have their events
+	run := &r.Outcome.Run
+	factory, _ := r.program.start(ctx, Run{r.test.Part.Name, r.test.Name, run.Seed}, Spec{}.runFuel(r.test))
+	r.program.watch(ctx, r.test, run, rec.wrap(factory), rec.Watch, func() bool { return len(rec.steps) >= rec.span.to })
 }
 
 // RecordReplay is Record for a saved failure, from its start.
@@ -136,8 +188,7 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 	if err != nil {
 		return nil, err
 	}
-	rec, _, err := p.record(ctx, t, r.Seed, &recorder{})
-	return rec, err
+	return p.record(ctx, t, r.Seed, &recorder{})
 }
 
 // FindLines repeats the run with probes. It adds the line that wrote each value, as far as it is known, and the
@@ -152,19 +203,24 @@ func (r *Recording) FindLines(ctx context.Context) {
 		return // the steps are right without their lines
 	}
 	defer taper.close()
-	t := taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 5*causesCost)
+	r.tape = taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 5*causesCost)
+	for i := range r.Steps {
+		r.addLines(&r.Steps[i])
+	}
+}
+
+func (r *Recording) addLines(step *Step) {
+	t := r.tape
 	if t == nil {
 		return
 	}
-	for _, step := range r.Steps {
-		from := t.Of(step.record)
-		for i, c := range step.Changes {
-			name := tape.Variable(c.Field)
-			at := t.Last(step.Server, from, t.StepEnd(from), func(s *tape.Statement) bool { return s.Sets(name) != nil })
-			if at >= 0 {
-				file, line := t.Position(t.Statement(at).Node.Pos())
-				step.Changes[i].Code, step.Changes[i].Source = fmt.Sprintf("%s:%d", file, line), t.Text(file, line)
-			}
+	from := t.Of(step.record)
+	for i, c := range step.Changes {
+		name := tape.Variable(c.Field)
+		at := t.Last(step.Server, from, t.StepEnd(from), func(s *tape.Statement) bool { return s.Sets(name) != nil })
+		if at >= 0 {
+			file, line := t.Position(t.Statement(at).Node.Pos())
+			step.Changes[i].Code, step.Changes[i].Source = fmt.Sprintf("%s:%d", file, line), t.Text(file, line)
 		}
 	}
 }
@@ -172,199 +228,26 @@ func (r *Recording) FindLines(ctx context.Context) {
 // Goroutines repeats a recorded run up to a step, and returns the locks that the server
 // held after it, an empty line, and where each of its goroutines was.
 func (r *Recording) Goroutines(ctx context.Context, step, server int) (string, error) {
-	_, dump, err := r.program.record(ctx, r.test, r.Outcome.Run.Seed, &recorder{dumpAt: step, dumpOf: server})
-	return r.program.studentStack(dump), err
+	rec := &recorder{span: &span{from: step, to: step}, dumpAt: step, dumpOf: server}
+	r.repeat(ctx, rec)
+	return r.program.studentStack(rec.dump), ctx.Err()
 }
 
-func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *recorder) (*Recording, string, error) {
-	rec.messages, rec.servers = p.messages(), t.Servers
+func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *recorder) (*Recording, error) {
+	rec.prepare(t.Servers)
+	rec.messages = p.messages()
 	if p.rpcLines != nil {
 		rec.lines = p.rpcLines()
 	}
-	rec.live, rec.initial = make([]sim.Server, t.Servers), make([][]host.Field, t.Servers)
 	out, err := p.run(ctx, t, seed, runOptions{record: true, recorder: rec})
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	rec.follow()
 	return &Recording{
 		Outcome: out, Test: testResult(t, out), Steps: rec.steps,
-		program: p, test: t, initial: rec.initial, messages: rec.sent, decoder: rec.messages,
-	}, rec.dump, nil
-}
-
-// A recorder watches the servers of one run.
-type recorder struct {
-	from     sim.Time
-	details  bool // keep those of each step
-	messages *timeline.Messages
-	lines    RPCLines
-	timeline *timeline.Timeline
-	position int // in the timeline
-
-	servers int
-	live    []sim.Server
-	initial [][]host.Field // see Recording
-	state   [][]host.Field // of each server, as last seen
-	steps   []Step
-	sent    []sentMessage
-	last    sim.Record // in the trace
-	records int        // in the trace so far
-
-	// dumpAt is the number of the step after which dump gets the goroutines of a server.
-	dumpAt, dumpOf int
-	dump           string
-}
-
-// Watch follows messages, and notices servers that stop.
-func (r *recorder) Watch(rec *sim.Record) {
-	r.last = *rec
-	r.records++
-
-	switch rec.Kind {
-	case sim.RecSend:
-		what := i18n.Verbatim(rec.Name)
-		if sim.MsgKind(rec.Term) == sim.MsgReply {
-			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
-		}
-		r.sent = append(r.sent, sentMessage{Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what}, rec.Data, rec.ID, len(r.steps), -1})
-	case sim.RecReceive, sim.RecDrop:
-		for i := len(r.sent) - 1; i >= 0; i-- {
-			if r.sent[i].id == rec.ID {
-				r.sent[i].to = len(r.steps)
-				if rec.T > r.sent[i].Sent && rec.T >= r.from { // it was still on its way after the last step
-					r.sent[i].to++
-				}
-				break
-			}
-		}
-	}
-	if (rec.Kind != sim.RecCrash && rec.Kind != sim.RecFault) || rec.Node >= r.servers {
-		return
-	}
-	r.live[rec.Node] = nil
-	if r.state != nil && r.state[rec.Node] != nil {
-		r.follow()
-		r.state[rec.Node] = nil
-		r.steps = append(r.steps, Step{Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1})
-	}
-}
-
-func (r *recorder) wrap(factory sim.Factory) sim.Factory {
-	return func(node, incarnation int, seed uint64) sim.Server {
-		s := factory(node, incarnation, seed)
-		if node >= r.servers {
-			return s // a client
-		}
-		r.live[node] = s
-		return &recordedServer{s, node, r}
-	}
-}
-
-type recordedServer struct {
-	sim.Server
-	node int
-	r    *recorder
-}
-
-func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	r := s.r
-	if now < r.from {
-		return s.Server.Step(now, ev, fx)
-	}
-	if r.state == nil {
-		for node := range r.live {
-			r.initial[node] = r.look(node)
-		}
-		r.state = slices.Clone(r.initial)
-		_, r.position = r.timeline.Since(r.position, nil)
-	}
-
-	r.follow()
-	step := Step{Time: now, Server: s.node, record: r.records}
-	if r.last.T == now && r.last.Node == s.node {
-		step.record-- // the cause is in the trace
-	}
-	step.Cause, step.Detail = r.cause(ev)
-	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
-		step.Code = r.lines[ev.Msg.Method]
-	}
-	before := len(fx)
-	fx, next := s.Server.Step(now, ev, fx)
-	if r.details {
-		step.details = details{*ev, slices.Clone(fx[before:])}
-	}
-	after := r.look(s.node)
-	step.Changes = changes(r.state[s.node], after)
-	r.state[s.node] = after
-	r.steps = append(r.steps, step)
-	if len(r.steps) == r.dumpAt {
-		if d, ok := r.live[r.dumpOf].(host.Inspector); ok {
-			r.dump = d.Goroutines()
-		}
-	}
-	return fx, next
-}
-
-// look returns the state of a server; nil if it isn't running, or if it can't be inspected.
-func (r *recorder) look(node int) []host.Field {
-	if s, ok := r.live[node].(host.Inspector); ok {
-		return s.State()
-	}
-	return nil
-}
-
-// follow adds to the last step what has happened since.
-func (r *recorder) follow() {
-	events, next := r.timeline.Since(r.position, r.messages)
-	r.position = next
-	if n := len(r.steps); n > 0 {
-		r.steps[n-1].Events = append(r.steps[n-1].Events, events...)
-	}
-}
-
-// cause says what a server reacts to.
-func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
-	from := check.NodeName(ev.From, r.servers)
-	switch ev.Kind {
-	case sim.Boot:
-		return i18n.New("starts", "启动"), ""
-	case sim.Receive:
-		detail = r.messages.Fields(ev.Msg.Body)
-		if ev.Msg.Kind == sim.MsgReply {
-			return i18n.Sprintf("gets the reply to %s from %v", "收到%[2]v 对 %[1]s 的回复", ev.Msg.Method, from), detail
-		}
-		return i18n.Sprintf("handles %s from %v", "处理%[2]v 的 %[1]s", ev.Msg.Method, from), detail
-	case sim.CallFailed:
-		return i18n.Sprintf("learns that its call of %s to %v failed", "得知它对%[2]v 的 %[1]s 调用失败", ev.Msg.Method, from), ""
-	case sim.RequestOp:
-		switch request.Op(ev.Req.Op) {
-		case request.Start:
-			return i18n.Sprintf("runs Start(%s)", "执行 Start(%s)", wire.CommandText(ev.Req.Data)), ""
-		case request.Snapshot:
-			return i18n.Sprintf("runs Snapshot(%d)", "执行 Snapshot(%d)", ev.Req.Index), ""
-		case request.Pause, request.Resume, request.Dump, request.Kill: // their names say enough
-		}
-		return i18n.Sprintf("is asked to %s", "收到请求：%s", ev.Req.Op), ""
-	}
-	return i18n.New("continues after a timer", "定时器到期后继续"), ""
-}
-
-// changes compares two states. Fields keep their order.
-func changes(before, after []host.Field) []Change {
-	var out []Change
-	for i, f := range after {
-		old := ""
-		if i < len(before) && before[i].Name == f.Name {
-			old = before[i].Value
-		} else if k := slices.IndexFunc(before, func(g host.Field) bool { return g.Name == f.Name }); k >= 0 {
-			old = before[k].Value
-		}
-		if old != f.Value {
-			out = append(out, Change{Field: f.Name, Before: old, After: f.Value})
-		}
-	}
-	return out
+		program: p, test: t, spans: []span{*rec.span}, messages: rec.sent, decoder: rec.messages,
+	}, nil
 }
 
 // RPCLines leads from RPCs to the student's code: "Raft.RequestVote" to the line

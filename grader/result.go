@@ -236,7 +236,7 @@ type Failure struct {
 	Replay string `json:"replay,omitempty"`
 	// Evidence is seen, but is not itself the failure: "sent before saved".
 	Evidence []i18n.Text `json:"evidence,omitempty"`
-	// Unfinished means that no run has seen a part of Raft at work. The first hint says which one to write.
+	// Unfinished means that the run needs a function that still has the skeleton's body. The first hint says which one to write.
 	Unfinished bool `json:"unfinished,omitempty"`
 	// Unread says what FindCauses could not read in the program, and which checks were therefore off.
 	Unread []i18n.Text `json:"unread,omitempty"`
@@ -356,11 +356,19 @@ func (t *TestResult) WithoutLines() *TestResult {
 	for _, r := range t.Races {
 		out.Races = append(out.Races, r.WithoutLines())
 	}
-	if t.Failure == nil || t.Failure.Cause == nil {
+	if t.Failure == nil {
 		return &out
 	}
-	f, c := *t.Failure, *t.Failure.Cause
-	out.Failure, f.Cause, c.Lines, c.Others = &f, &c, nil, nil
+	f := *t.Failure
+	out.Failure, f.Steps = &f, slices.Clone(f.Steps)
+	for i := range f.Steps {
+		f.Steps[i].Code, f.Steps[i].Built, f.Steps[i].Changes = "", "", ""
+	}
+	if f.Cause == nil {
+		return &out
+	}
+	c := *f.Cause
+	f.Cause, c.Lines, c.Others, c.Stack = &c, nil, nil, ""
 	if c.What.IsZero() {
 		f.Cause = nil
 	}

@@ -38,7 +38,7 @@ type Outcome struct {
 	Run     RunResult `json:"run"`
 	Failure *Failure  `json:"failure,omitempty"`
 	Trace   *Trace    `json:"-"` // nil if the run was not recorded
-	// Work lets Verdict tell a part of Raft that is not written yet from one that this run has not reached.
+	// Work says which part of Raft a failed run has found unwritten.
 	Work diagnosis.Work `json:"work"`
 	// Deadlines has the shortest time that the test has allowed for each thing that it waited for.
 	Deadlines map[i18n.Text]sim.Time `json:"-"`
@@ -142,7 +142,6 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps,
 	}}
 	res.strikes = out.Strikes
-	res.Work.Seen = events.Seen(p.vocabulary())
 	for _, stack := range out.Busy {
 		if at := p.firstLine(stack); !slices.Contains(res.Run.BusyLoops, at) {
 			res.Run.BusyLoops = append(res.Run.BusyLoops, at)
@@ -151,7 +150,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	if out.Violation == nil {
 		res.Run.Harmless = p.harmless(out.Harmless)
 	} else {
-		res.Run.Status = Failed
+		res.Run.Status, res.Work.Seen = Failed, events.Seen()
 		res.Failure, res.Work.Missing = p.failure(t, seed, out, events)
 		if out.Struck != nil {
 			res.Run.Strike = o.strike

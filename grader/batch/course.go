@@ -153,7 +153,7 @@ func (r LateRules) countsDays() bool { return r.PerDay > 0 || r.MaxDays > 0 || r
 // FeedbackRules control what students see.
 type FeedbackRules struct {
 	Lang  string `toml:"lang"`  // "en" or "zh"
-	Hints *int   `toml:"hints"` // steps of hints given away; default 2
+	Hints *int   `toml:"hints"` // steps of hints given away; default 1
 	// Hidden lists parts and tests that students see only after the deadline. * matches
 	// any text. Their points count immediately.
 	Hidden []string `toml:"hidden"`

@@ -24,7 +24,7 @@ import (
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.
-const feedbackHints = 2
+const feedbackHints = 1
 
 // feedback writes feedback.txt for a student and, if the trace of the first failing run was
 // kept, feedback.html. It counts hidden tests but does not name them.

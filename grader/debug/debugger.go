@@ -307,6 +307,7 @@ func (d *Debugger) Here() string {
 	if d.at == 0 {
 		return d.say("the start of the run", "运行的开始")
 	}
+	d.values() // the step may not have its changes yet
 	s := &d.rec.Steps[d.at-1]
 	var b strings.Builder
 	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.at, clock(s.Time), d.name(s.Server), s.Cause.In(d.lang))

@@ -14,13 +14,23 @@ func (r *Report) cause(f *grader.Failure) {
 	if f.Cause == nil {
 		return
 	}
+	r.holder(f.Cause)
 	r.causeHead(f.Cause)
 	for _, l := range f.Cause.Lines {
-		r.text("    ", fmt.Sprintf(r.m.inFunction, clean(l.Place()), cmp.Or(clean(l.Function), "package"), r.in(l.Role)), r.p.accent)
+		head := fmt.Sprintf(r.m.inFunction, clean(l.Place()), cmp.Or(clean(l.Function), "package"), r.in(l.Role))
+		r.text("    ", strings.TrimRight(head, ":： "), r.p.accent) // the role may be empty
 		r.quote(l.Line, clean(l.Text))
 	}
 	r.otherPlaces(f.Cause)
 	r.causePrints(f)
+}
+
+// holder writes the stack of the goroutine that holds the lock in a deadlock.
+func (r *Report) holder(c *grader.Cause) {
+	if c != nil && c.Stack != "" {
+		r.section(r.m.holder, "")
+		r.block(c.Stack, wholeStack, false)
+	}
 }
 
 // otherPlaces names the other lines at which a run shows the mistake of its cause.
@@ -63,7 +73,7 @@ func (r *Report) briefCause(f *grader.Failure, d detail) {
 func (r *Report) FirstCause(t *grader.TestResult) {
 	r.text("", fmt.Sprintf(r.m.firstCause, t.Part+"/"+t.Name), r.p.bad)
 	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
-		r.text("  ", r.sentence(t, nil), r.p.plain)
+		r.text("  ", r.sentence(t), r.p.plain)
 	}
 	r.briefCause(t.Failure, r.fullDetail(t.Failure, 0))
 	r.printf("\n")
@@ -123,8 +133,8 @@ func (r *Report) otherCauses(groups [][]*grader.TestResult, d detail) {
 	for _, tests := range shown {
 		column = max(column, width(placeOrName(tests)))
 	}
-	for i, tests := range shown {
-		f, place, what := tests[0].Failure, placeOrName(tests), r.sentence(tests[0], groups[:1+i])
+	for _, tests := range shown {
+		f, place, what := tests[0].Failure, placeOrName(tests), r.sentence(tests[0])
 		if d.sources && f.Cause != nil && len(f.Cause.Lines) > 0 {
 			r.sourceLine(place, clean(f.Cause.Lines[0].Text), "", false)
 			r.text("      ", what, r.p.plain)
@@ -151,20 +161,13 @@ func placeOrName(tests []*grader.TestResult) string {
 	return clean(cmp.Or(Place(tests[0].Failure), fullNames(tests)[0]))
 }
 
-// sentence says why a test fails. For a panic, it also names the earlier group whose wrong step its run shows.
-func (r *Report) sentence(t *grader.TestResult, earlier [][]*grader.TestResult) string {
+// sentence says why a test fails.
+func (r *Report) sentence(t *grader.TestResult) string {
 	f := t.Failure
 	if f.Cause != nil && !f.Cause.What.IsZero() {
 		return r.in(f.Cause.What)
 	}
-	what := f.Property + ": " + cut(strings.ReplaceAll(r.in(f.Message), "\n", " "), longestText)
-	for _, g := range earlier {
-		if step := stepBefore(t, g[0].Failure); step != nil {
-			what = strings.TrimRight(what, ".。") + r.m.period
-			return what + fmt.Sprintf(r.m.afterStep, float64(step.Time)/1e9, placeOrName(g))
-		}
-	}
-	return what
+	return f.Property + ": " + cut(strings.ReplaceAll(r.in(f.Message), "\n", " "), longestText)
 }
 
 // labeled writes a paragraph that begins with a label. Its further lines are indented.

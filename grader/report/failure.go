@@ -16,8 +16,9 @@ import (
 
 // Lines of each section that are shown without Verbose.
 const (
-	maxStack  = 14
-	maxOutput = 12
+	maxStack   = 14
+	wholeStack = 60 // only a recursion has more
+	maxOutput  = 12
 )
 
 // Failure writes everything that is known about a test's failure.
@@ -39,16 +40,24 @@ func (r *Report) Failure(t *grader.TestResult) {
 		}
 	}
 	r.code(f)
-	if f.Stack != "" {
-		r.section(r.m.stack, "")
-		r.block(f.Stack, maxStack, false)
-	}
+	r.stack(f)
 	r.output(f, maxOutput)
 	r.evidence(f)
 	r.hints(f)
 	if again := r.replay(t); again != "" {
 		r.section(r.m.again, "")
 		r.printf("    %s\n", r.p.command(again))
+	}
+}
+
+func (r *Report) stack(f *grader.Failure) {
+	lines := maxStack
+	if f.Property == string(check.NoPanic) {
+		lines = wholeStack
+	}
+	if f.Stack != "" {
+		r.section(r.m.stack, "")
+		r.block(f.Stack, lines, false)
 	}
 }
 
@@ -201,9 +210,19 @@ func (r *Report) chain(f *grader.Failure) {
 	room := r.o.Width - 4 - digits - 2
 	for _, e := range f.Steps {
 		at := clock(e.Time)
-		for _, l := range wrap(r.in(e.What), room) {
+		what := strings.TrimSpace(r.in(e.What) + "  " + clean(e.Code))
+		if e.Built != "" {
+			what += fmt.Sprintf(r.m.builtAt, clean(path.Base(e.Built)))
+		}
+		for _, l := range wrap(what, room) {
+			if e.Code != "" {
+				l = strings.Replace(l, e.Code, r.p.accent(e.Code), 1)
+			}
 			r.printf("    %s  %s\n", r.p.dim(padLeft(at, digits)), l)
 			at = ""
+		}
+		if e.Changes != "" {
+			r.text(strings.Repeat(" ", digits+8), clean(strings.ReplaceAll(e.Changes, "→", r.g.becomes)), r.p.dim)
 		}
 	}
 	if f.Cause == nil && !f.Conclusion.IsZero() {

@@ -74,7 +74,7 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	moveToFront(groups, unfinished)
 	for _, g := range groups { // in the earliest part, the shortest history is the easiest to understand
 		n := 1
-		for n < len(g) && g[n].Part == g[0].Part {
+		for n < len(g) && g[n].Part == g[0].Part && located(g[n]) == located(g[0]) {
 			n++
 		}
 		slices.SortStableFunc(g[:n], func(a, b *grader.TestResult) int {

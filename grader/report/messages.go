@@ -35,11 +35,12 @@ type messages struct {
 
 	// A cause.
 	causeAt    string // title, time
+	holder     string
+	builtAt    string // place
 	inFunction string // place, function, role
 	printedBy  string // server
 	moreCauses string // count
 	moreAt     string // count, places
-	afterStep  string // time, place
 	panicAfter string // test, place
 	seeLine    string // place, function
 	sameStep   string // places
@@ -122,8 +123,9 @@ var english = messages{
 	at:     "at %s of virtual time",
 	seedAt: "seed %d, at %s of virtual time", onServer: "on %s", onClient: "on %s",
 	expected: "Expected", found: "Found",
-	events: "Event log", testLine: "Test", yourCode: "Your code", stack: "Stack",
-	output: "Output", evidence: "Also seen", unread: "What the analysis could not read (this affects no points)", chain: "What happened",
+	events: "Event log", testLine: "Test", yourCode: "Your code", stack: "Stack", holder: "The goroutine that holds the lock",
+	builtAt: ", built at %s",
+	output:  "Output", evidence: "Also seen", unread: "What the analysis could not read (this affects no points)", chain: "What happened",
 	history:       "Client operations that show the failure",
 	certain:       "The failure became certain at %s. With %d other network schedules after that, it always happens. After %s, it happens with only %d of them.",
 	certainAlways: "The failure was certain from the start: it also happens with %d other network schedules.",
@@ -132,7 +134,6 @@ var english = messages{
 	nothingPrinted: "nothing",
 
 	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
-	afterStep:  "Before that, at %.3f s, its run shows the same kind of wrong step as %s.",
 	panicAfter: "In %s, a panic at %s follows such a step.",
 	seeLine:    " See %s, in %s.",
 	sameStep:   "The run also has such a step at %s.",
@@ -229,8 +230,9 @@ var chinese = messages{
 	at:     "虚拟时间 %s",
 	seedAt: "种子 %d，虚拟时间 %s", onServer: "服务器 %s", onClient: "客户端 %s",
 	expected: "应为", found: "实为",
-	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈",
-	output: "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", chain: "事情经过",
+	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈", holder: "持有锁的 goroutine",
+	builtAt: "，构造于 %s",
+	output:  "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", chain: "事情经过",
 	history:       "能说明问题的客户端操作",
 	certain:       "失败在 %s 已成定局：此后换用另外 %d 种网络调度，每次都失败。从 %s 起换用，只有 %d 种失败。",
 	certainAlways: "失败从一开始就已成定局：换用另外 %d 种网络调度，每次都失败。",
@@ -239,7 +241,6 @@ var chinese = messages{
 	nothingPrinted: "无",
 
 	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
-	afterStep:  "在那次运行中，更早的 %.3f s 处出现过与 %s 同类的错误步骤。",
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
 	seeLine:    "请看 %s（%s 中）。",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",

@@ -117,12 +117,12 @@ func newPalette(on bool) palette {
 
 // glyphs are the characters that diagrams are drawn with.
 type glyphs struct {
-	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd string
+	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, becomes string
 }
 
 var (
-	lines = glyphs{rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀", mark: "▶", bar: "│", barBegin: "├", barEnd: "┤"}
-	ascii = glyphs{rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<", mark: ">", bar: "|", barBegin: "[", barEnd: "]"}
+	lines = glyphs{rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀", mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", becomes: "→"}
+	ascii = glyphs{rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<", mark: ">", bar: "|", barBegin: "[", barEnd: "]", becomes: "->"}
 )
 
 // kind returns the word, the meaning and the style of a kind of failure.

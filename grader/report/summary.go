@@ -4,17 +4,19 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 )
 
 // screen is the number of lines that the default report of a failing grading fits in.
 const screen = 35
 
-// defaultHints is the number of hints that a reader gets without asking.
-const defaultHints = 2
+// defaultHints is the number of hints that a reader gets without asking. The first one rests on the run, or says
+// where to look. The others list usual causes, which can lead away.
+const defaultHints = 1
 
 // detail says how much a summary shows.
 type detail struct {
-	variables, advice, difference, runs, origin, prints, names, table, evidence bool
+	variables, advice, difference, runs, origin, prints, names, table, evidence, stack bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources              bool
 	steps, hints, others, lines int
@@ -22,51 +24,46 @@ type detail struct {
 
 // cuts returns the ways to shorten a summary, the least painful one first.
 func cuts(d *detail, f *grader.Failure) []func() {
-	// The hint of a cause comes first, and says more than those of the property.
-	explained := f.Cause != nil && !f.Cause.What.IsZero()
+	// Without a line, the steps are all that the reader has. In a service, they have the values.
+	needsSteps := f.Cause == nil || len(f.Cause.Lines) == 0 || f.Servers > 0
 	list := []func(){
-		func() {
-			if explained {
-				d.hints = min(d.hints, 1)
-			}
-		},
 		func() { d.variables = false },
 		func() { d.advice = false },
 		func() { d.difference = len(f.History) > 0 },
 		func() {
-			if f.Cause != nil {
+			if !needsSteps {
 				d.steps = 0
 			}
 		},
 		func() { d.runs = false },
-		func() { d.hints = min(d.hints, 1) },
 		func() { d.origin = false },
-		func() { d.steps = min(d.steps, 4) },
 		func() { d.prints = false },
 		func() { d.names = false },
-		func() { d.roles = false },
 		func() { d.sources = false },
 		func() { d.table = false },
+		func() { d.difference = d.difference && d.steps == 0 }, // the steps have the same operations
+		func() { d.roles = false },
 	}
 	for n := min(d.others-1, screen); n > 0; n-- {
 		list = append(list, func() { d.others = n })
 	}
-	return append(list,
+	list = append(list,
 		func() {
 			if !f.Unfinished {
 				d.hints = 0
 			}
 		},
-		func() { d.steps = 0 },
 		func() { d.others = 0 },
-		func() { d.evidence = false },
-		func() { d.lines = 1 },
 	)
+	for n := d.steps - 1; n > 0; n-- {
+		list = append(list, func() { d.steps = min(d.steps, n) })
+	}
+	return append(list, func() { d.evidence = false }, func() { d.lines = min(d.lines, 1) })
 }
 
 // fullDetail leaves nothing out.
 func (r *Report) fullDetail(f *grader.Failure, others int) detail {
-	d := detail{true, true, true, true, true, true, true, true, true, true, true, len(f.Steps), r.o.Hints, others, 0}
+	d := detail{true, true, true, true, true, true, true, true, true, true, true, true, len(f.Steps), r.o.Hints, others, 0}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
 	}
@@ -74,13 +71,15 @@ func (r *Report) fullDetail(f *grader.Failure, others int) detail {
 }
 
 // summary writes the default report of a failing grading: the failure to fix first, a sentence for each other cause,
-// and the points. It leaves out details until that fits on a screen. What the reader has asked for comes on top.
+// and the points. It leaves out details until that fits on a screen. A stack, and what the reader has asked for,
+// come on top.
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	var b strings.Builder
 	draft := *r
 	draft.w, draft.o.Budgets, draft.o.State, draft.o.Hints = &b, false, false, min(r.o.Hints, defaultHints)
 	f := groups[0][0].Failure
 	d := draft.fullDetail(f, len(groups)-1)
+	d.stack = false
 	for _, cut := range cuts(&d, f) {
 		b.Reset()
 		if draft.summarise(res, groups, d); strings.Count(b.String(), "\n") <= screen {
@@ -88,6 +87,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		}
 		cut()
 	}
+	d.stack = true
 	if d.variables = d.variables || r.o.State; r.o.Hints > defaultHints {
 		d.hints = r.o.Hints
 	}
@@ -135,12 +135,22 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 	if again := r.replay(t); again != "" {
 		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
 	}
+	if d.stack {
+		r.holder(f.Cause)
+	}
 	r.briefCause(f, d)
 	r.panicAfter(tests)
+	if d.stack && f.Property == string(check.NoPanic) {
+		r.stack(f)
+	}
 	if d.difference {
 		r.difference(f)
 	}
-	f.Steps = f.Steps[len(f.Steps)-d.steps:]
+	if f.Kind == check.Liveness { // a stall begins with its request
+		f.Steps = f.Steps[:d.steps]
+	} else {
+		f.Steps = f.Steps[len(f.Steps)-d.steps:]
+	}
 	r.story(f)
 	if f.Cause == nil {
 		r.code(f)

@@ -78,6 +78,9 @@ func (r *runner) deadlock(v *check.Violation, before map[int]string) *check.Viol
 		if waiting == 0 || changesHands(r.outcome.Dumps[n]) {
 			continue
 		}
+		if p := stuckPanic(v, n, r.outcome.Dumps[n]); p != nil {
+			return p
+		}
 		d := *v
 		d.Property, d.Server, d.Stack = check.NoDeadlock, n, r.outcome.Dumps[n]
 		d.Message = i18n.Sprintf(
@@ -92,4 +95,20 @@ func (r *runner) deadlock(v *check.Violation, before map[int]string) *check.Viol
 		return &d
 	}
 	return v
+}
+
+// stuckPanic returns the violation for a goroutine that waits in a deferred call while it panics, or nil. Go prints
+// a panic's message only after those calls, so the dump lacks it.
+func stuckPanic(v *check.Violation, server int, dump string) *check.Violation {
+	for _, g := range parseDump(dump) {
+		head, _, _ := strings.Cut(g.text, "\n")
+		if _, below, panics := strings.Cut(g.text, "\npanic("); panics && g.waitsForLock() {
+			return &check.Violation{
+				Property: check.NoPanic, Time: v.Time, Server: server, Peer: -1, Stack: head + "\npanic(" + below,
+				Message: i18n.Sprintf("server %d has panicked. A deferred call now waits for a lock, so Go never prints the panic's message",
+					"服务器 %d 发生 panic。随后一个 defer 调用一直在等待锁，所以 Go 没有输出 panic 的信息", server),
+			}
+		}
+	}
+	return nil
 }

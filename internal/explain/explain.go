@@ -34,7 +34,7 @@ type Options struct {
 // Failures explains the failures of a result, which p has produced.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
 	if o.Causes {
-		if err := grader.FindCauses(ctx, p, res); err != nil {
+		if err := grader.FindCauses(ctx, p, shownFirst(res)); err != nil {
 			return err
 		}
 	}
@@ -62,6 +62,17 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		f.PointOfNoReturn, err = pointOfNoReturn(ctx, p, t, o)
 	}
 	return cmp.Or(err, ctx.Err())
+}
+
+// shownFirst returns the tests of a result, beginning with the failure that a report would show now. The search gives
+// the first failure as much work as it would get alone. Another one takes its place only if that gets a line.
+func shownFirst(res *grader.Result) *grader.Result {
+	first := report.FixFirst(res)
+	if first == nil {
+		return res
+	}
+	rest := res.Only(func(t *grader.TestResult) bool { return t.Failure != first.Failure })
+	return &grader.Result{Parts: append(Alone(first).Parts, rest.Parts...)}
 }
 
 // withTests returns p with the lab that the result's tests come from.

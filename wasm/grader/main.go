@@ -38,7 +38,6 @@ type app struct {
 	program *grader.Program  // nil until open
 	spec    grader.Spec
 	runs    []grader.Run
-	verdict *grader.Result // of those runs, nil until there is one
 	seen    trackers
 
 	stage      func(stageCall) (any, error) // nil unless the order asks for it
@@ -325,7 +324,7 @@ func (a *app) open(args []js.Value) (any, error) {
 	}
 	if a.program != nil {
 		a.program.Close()
-		a.program, a.verdict = nil, nil
+		a.program = nil
 	}
 	m := build.NewModule(bytesFrom(args[1]), o.Go)
 	if o.Files != nil {
@@ -430,28 +429,11 @@ func (a *app) cause(args []js.Value) (any, error) {
 	if err := json.Unmarshal([]byte(args[1].String()), &out); err != nil {
 		return nil, fmt.Errorf("the outcome: %w", err)
 	}
-	out.Failure = cmp.Or(a.failureOf(r), out.Failure)
 	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
 	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true, Vet: a.findings}); err != nil {
 		return nil, err
 	}
 	return text(out.Failure), nil
-}
-
-// failureOf returns a copy of the verdict's failure for a run, or nil. Only the verdict knows whether another run
-// has used the code that this one has missed.
-func (a *app) failureOf(r grader.Run) *grader.Failure {
-	if a.verdict == nil {
-		return nil
-	}
-	for _, part := range a.verdict.Parts {
-		for _, t := range part.Tests {
-			if t.Failure != nil && r == (grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}) {
-				return new(*t.Failure)
-			}
-		}
-	}
-	return nil
 }
 
 // result(outcomes) is the verdict.
@@ -460,7 +442,6 @@ func (a *app) result(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.verdict = res
 	return text(res), nil
 }
 

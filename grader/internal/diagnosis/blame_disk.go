@@ -12,7 +12,7 @@ import (
 // unsaved shows a change of v that isn't on the disk at a position.
 func (r *replay) unsaved(s *server, v variable, at int) []Line {
 	w := r.writer(s.id, v, whole, at)
-	lines := slices.Concat(r.showWrite(v, r.outside(w), w), r.show(roleCaller, r.caller(r.outside(w))))
+	lines := slices.Concat(r.showWrite(v, r.outside(w), w), r.showCall(r.caller(r.outside(w))))
 	n, _ := slices.BinarySearch(s.saves, at)
 	if n > 0 && s.saves[n-1] > w {
 		return append(r.encoded(v, s.saves[n-1]), lines...)
@@ -52,7 +52,7 @@ func (r *replay) restored(s *server, v variable, at int) []Line {
 // savedSnapshot shows why the save at a position has another snapshot than its log needs.
 func (r *replay) savedSnapshot(s *server, at int) []Line {
 	w := r.own(at, saves)
-	return slices.Concat(r.show(roleSaves, w), top(1, r.keptSnapshot(s, at)), r.show(roleCaller, r.caller(w)))
+	return slices.Concat(r.show(roleSaves, w), top(1, r.keptSnapshot(s, at)), r.showCall(r.caller(w)))
 }
 
 // keptSnapshot shows where a server has last moved the start of its log, and so has had to keep a snapshot.
@@ -71,7 +71,7 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 		return restored[len(restored)-1:]
 	}
 	return append(r.dropped(s.id, r.Since(r.Time(w)), r.StepEnd(w), r.setting(r.Named.Snapshot)),
-		r.show(i18n.New("takes over a snapshot", "采用快照"), r.outside(w))...)
+		r.showAction(r.outside(w))...)
 }
 
 // keptTerm shows where a server has noted the term of the last entry in its snapshot, which should be want.

@@ -24,7 +24,7 @@ func (r *replay) changedLog(s *server, old state) blame {
 		handling := c != nil && (c.Answered == 0 || c.Answered > w)
 		if handling && c.isAppend() {
 			index := c.request.Index.Name()
-			lines = append(lines, r.show(roleUses(variable(index)), r.Last(s.id, c.Arrived, w, func(st *statement) bool {
+			lines = append(lines, r.showAction(r.Last(s.id, c.Arrived, w, func(st *statement) bool {
 				return st.Uses(index)
 			}))...)
 		}

@@ -43,13 +43,13 @@ func (r *replay) timeout(server, at int) []Line {
 
 // waitsForReply shows a call, and the loop in the same goroutine that has to wait for it.
 func (r *replay) waitsForReply(c *call) []Line {
-	return slices.Concat(r.show(roleCaller, r.own(r.sender(c), inLoop)), r.show(roleSends, r.sender(c)),
+	return slices.Concat(r.showCall(r.own(r.sender(c), inLoop)), r.show(roleSends, r.sender(c)),
 		r.show(roleStarts, r.starter(c.Sent)))
 }
 
 // restartedTimer blames the statement at a position, which sets a timer.
 func (r *replay) restartedTimer(at int) blame {
-	return func() []Line { return append(r.show(roleTimer, at), r.show(roleCaller, r.caller(at))...) }
+	return func() []Line { return append(r.show(roleTimer, at), r.showCall(r.caller(at))...) }
 }
 
 // timedOutEarly blames the timer that has led from a heartbeat to a request for votes.
@@ -63,7 +63,7 @@ func (r *replay) timedOutEarly(h, c *call) blame {
 			return append(top(2, r.timeout(h.To, c.Sent)), r.show(roleTimer, reset)...)
 		}
 		return slices.Concat(r.show(i18n.Sprintf("handles %s", "处理 %s", h.Method), r.readsTerm(h)),
-			r.show(roleTimer, r.timerReset(h.To, 0, h.Arrived)), r.show(roleDecides, r.guard(r.writer(h.To, r.Term, whole, c.Sent))))
+			r.show(roleTimer, r.timerReset(h.To, 0, h.Arrived)), r.show(roleCondition, r.guard(r.writer(h.To, r.Term, whole, c.Sent))))
 	}
 }
 
@@ -91,7 +91,7 @@ func (r *replay) fellSilent(s *server, c *call, since int) blame {
 func (r *replay) missedElection(s *server) []Line {
 	raisesTerm := func(st *statement) bool { return raises(st, "."+nameOf(r.Named.Term)) }
 	decides := r.missed(s.id, r.StepEnd(s.calm), r.now, raisesTerm)
-	lines := r.show(roleDecides, decides)
+	lines := r.show(roleCondition, decides)
 	if decides < 0 {
 		lines = r.waiting(r.waiter(s.id, s.boot, r.now, raisesTerm))
 	}

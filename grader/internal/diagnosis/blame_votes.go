@@ -12,9 +12,9 @@ func (r *replay) promoted(s *server, vote *call, at int) []Line {
 	sets := r.showWrite(r.Named.Role, w)
 	if vote == nil || w < vote.Returned {
 		answer := r.before(at, func(st *statement) bool { return in("GetState")(st) && st.Tests })
-		return slices.Concat(r.show(roleDecides, answer), sets, r.show(roleCondition, r.guard(w)))
+		return slices.Concat(r.show(roleCondition, answer), sets, r.show(roleCondition, r.guard(w)))
 	}
-	return slices.Concat(r.show(roleDecides, r.guard(w)), sets, r.show(roleSends, r.sender(vote)))
+	return slices.Concat(r.show(roleCondition, r.guard(w)), sets, r.show(roleSends, r.sender(vote)))
 }
 
 // letThrough shows the conditions that a reply has passed up to a position.
@@ -58,7 +58,7 @@ func (r *replay) builtRequest(c, reply *call) blame {
 		term := c.request.Term.Name()
 		lines, built := top(1, r.requested(c, term)), r.leading(c.Sent, r.filling(term))
 		if reply != nil && reply.Returned < built && built <= r.handling(reply) {
-			return slices.Concat(lines, r.show(roleCaller, r.caller(built)),
+			return slices.Concat(lines, r.showCall(r.caller(built)),
 				top(1, r.tests(c.From, reply.Returned, built, nameOf(r.Named.Term))))
 		}
 		checked := r.leading(c.Sent, func(st *statement) bool { return st.Tests && st.Uses(nameOf(r.Named.Role)) })
@@ -71,7 +71,7 @@ func (r *replay) countedVotes(c *call) blame {
 	return func() []Line {
 		counts := r.Last(c.From, c.Returned, r.handling(c), func(st *statement) bool { return st.Tests && !in("GetState")(st) })
 		waits := r.Last(c.From, r.Version(c.From, r.Term, c.Sent).At, r.handling(c), calling("Wait"))
-		return slices.Concat(r.show(roleDecides, counts), r.show(roleWaits, waits), r.show(roleSends, r.sender(c)))
+		return slices.Concat(r.show(roleCondition, counts), r.show(roleWaits, waits), r.show(roleSends, r.sender(c)))
 	}
 }
 

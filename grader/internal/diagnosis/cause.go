@@ -23,7 +23,9 @@ type Cause struct {
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
 	What   i18n.Text `json:"what,omitzero"`   // empty if the failure's message says it all
-	Lines  []Line    `json:"lines,omitempty"` // at most three, the most telling one first
+	Lines  []Line    `json:"lines,omitempty"` // up to three, the most telling one first, and perhaps an earlier write
+	// Stack is that of the goroutine that holds the lock in a deadlock, if it is known.
+	Stack string `json:"stack,omitempty"`
 	// Prints are the last lines that the server had printed at the end of the step.
 	Prints []string `json:"prints,omitempty"`
 	// Others are steps of the same kind in the same run that come from other functions.
@@ -49,7 +51,7 @@ type Line struct {
 	Line     int       `json:"line"`
 	Function string    `json:"function,omitempty"`
 	Text     string    `json:"text"`
-	Role     i18n.Text `json:"role"`
+	Role     i18n.Text `json:"role"` // what the line does; may be empty
 	// Server ran the line at Time. A debugger can stop for it in line Breakpoint, unless that is 0.
 	Server     int      `json:"server"`
 	Time       sim.Time `json:"time"`
@@ -64,10 +66,14 @@ const maxLines = 3
 
 func (c *Cause) addLines(lines []Line) {
 	for _, l := range lines {
-		if len(c.Lines) < maxLines && !slices.ContainsFunc(c.Lines, func(k Line) bool { return k.Place() == l.Place() }) {
+		if len(c.Lines) < maxLines && !c.has(l) {
 			c.Lines = append(c.Lines, l)
 		}
 	}
+}
+
+func (c *Cause) has(l Line) bool {
+	return slices.ContainsFunc(c.Lines, func(k Line) bool { return k.Place() == l.Place() })
 }
 
 func (c *Cause) addPrints(all []sim.Record) {
@@ -103,6 +109,11 @@ func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cau
 		title = titleWrong
 	}
 	c := r.causeOf(f, title, f.lines())
+	for _, l := range r.earlierWrite(f.server, f.at) {
+		if sure && c.Lines != nil && !c.has(l) {
+			c.Lines = append(c.Lines, l)
+		}
+	}
 	c.Others = r.others(c, f)
 	return c
 }

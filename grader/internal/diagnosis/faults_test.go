@@ -22,7 +22,7 @@ func TestStoppedNamesTheCallers(t *testing.T) {
 
 func TestSendsWithLockNeedsOneSenderInTheHolder(t *testing.T) {
 	code := tape.Parse([]tape.File{{Path: "a.go", Data: []byte("package a\nfunc f() {\nmu.Lock()\nch <- 1\n}")}})
-	const lock, sender = "Mutex held since 5 us by a.f at a.go:3", "\n\ngoroutine 7 [chan send]:\na.f(...)\n\ta.go:4"
+	const lock, sender = "Mutex held for 5 us by a.f at a.go:3", "\n\ngoroutine 7 [chan send]:\na.f(...)\n\ta.go:4"
 	if c := SendsWithLock(code, lock+sender, 0, 0); c == nil || c.Lines[0].Text != "ch <- 1" || c.Lines[1].Text != "mu.Lock()" {
 		t.Errorf("got %+v, want the send and the lock", c)
 	}

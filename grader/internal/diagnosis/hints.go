@@ -9,13 +9,9 @@ import (
 
 // Hints returns the hints for a failure, the most specific one first. general has those of its property. c may be nil.
 func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
-	var own i18n.Text
-	if c != nil {
-		own = ruleNamed(c.Rule).hint
-	}
 	switch {
-	case !own.IsZero():
-		return slices.Concat([]i18n.Text{own}, general)
+	case c != nil && HasHint(c):
+		return slices.Concat([]i18n.Text{ruleNamed(c.Rule).hint}, general)
 	case x.Advice != nil:
 		return slices.Clone(x.Advice)
 	case x.Missing != 0:
@@ -26,8 +22,8 @@ func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	return slices.Clone(general)
 }
 
-// HasHint reports whether a cause's rule has a hint.
-func HasHint(c *Cause) bool { return !ruleNamed(c.Rule).hint.IsZero() }
+// HasHint reports whether a cause gets the hint of its rule. A step that may be unrelated gets none.
+func HasHint(c *Cause) bool { return c.Title != titleUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
 
 // A hint states a rule of Raft or of the lab, and never a fact about the run.
 var (
@@ -44,9 +40,9 @@ var (
 			"it in that term, and only then (§5.2).",
 		"服务器启动时是跟随者。当且仅当超过半数的服务器在某个任期投票给它，它才成为该任期的领导者（§5.2）。")
 	hintUpToDate = i18n.New(
-		"Compare the terms of the last entries first. The length of the logs matters only if those terms are "+
-			"equal (§5.4.1).",
-		"先比较最后一个条目的任期。只有任期相同时，才比较日志的长度（§5.4.1）。")
+		"A candidate gets a vote only if its log is at least as new as the voter's: its last entry has a higher term, or "+
+			"the same term and at least the same index (§5.4.1).",
+		"只有日志至少和投票者一样新，候选人才能得票：它最后一个条目的任期更大，或者任期相同且索引不小（§5.4.1）。")
 	hintGrant = i18n.New(
 		"Each new term brings a new vote. Grant it if the candidate's last entry has a higher term than yours, or "+
 			"the same term and at least the same index (§5.4.1).",
@@ -129,9 +125,8 @@ var (
 			"the same numbers (§5.2).",
 		"每次选举都重新抽取超时时间，范围要有几百毫秒。各服务器抽到的随机数不能相同（§5.2）。")
 	hintApplier = i18n.New(
-		"Whenever commitIndex grows, wake the goroutine that applies entries. A signal is lost if nobody waits "+
-			"for it, so check for work before waiting.",
-		"commitIndex 每次增大，都要唤醒应用条目的 goroutine。没有人等待时发出的信号会丢失，所以要先检查是否有事可做，再等待。")
+		"Whenever commitIndex is above lastApplied, a server sends the next entry to applyCh (Figure 2).",
+		"只要 commitIndex 大于 lastApplied，服务器就要把下一个条目发送到 applyCh（图 2）。")
 	hintBackUp = i18n.New(
 		"After a refusal, the leader lowers nextIndex. Each request, even a heartbeat, brings the entries from "+
 			"there on, or the snapshot if they are gone (§5.3, §7).",

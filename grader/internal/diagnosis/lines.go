@@ -11,12 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The parts that a line can have in a cause.
+// Labels for the lines of a cause. The choice of lines is a guess, so a label only says what its line does.
 var (
-	roleSource    = i18n.New("the value comes from here", "值来自这里")
-	roleCondition = i18n.New("the condition before it", "此前的条件")
-	roleDecides   = i18n.New("decides what happens", "在这里做出判断")
-	roleCaller    = i18n.New("called from here", "从这里调用")
+	roleCondition = i18n.Text{} // the line shows that itself, and the tape can't tell whether it has mattered
 	roleReturns   = i18n.New("returns here", "在这里返回")
 	roleSends     = i18n.New("sends the request", "发出请求")
 	roleSaves     = i18n.New("saves the state", "保存状态")
@@ -109,14 +106,39 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showWrite is show for statements that change v, or that call a function which does.
+// showAction shows a statement with what it does, as far as its syntax says.
+func (r *replay) showAction(at int) []Line {
+	if s := r.Statement(at); s != nil {
+		if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
+			return r.show(roleSets(strings.TrimPrefix(s.Names[i], ".")), at)
+		}
+		if is[*ast.ReturnStmt](s) {
+			return r.show(roleReturns, at)
+		}
+	}
+	return r.showCall(at)
+}
+
+// showCall shows a statement with the first of the student's functions that it calls.
+func (r *replay) showCall(at int) []Line {
+	if s := r.Statement(at); s != nil {
+		for _, c := range s.Calls {
+			if name := tape.Callee(c); slices.ContainsFunc(r.Statements, in(name)) {
+				return r.show(i18n.Sprintf("calls %s", "调用 %s", name), at)
+			}
+		}
+	}
+	return r.show(i18n.Text{}, at)
+}
+
+// showWrite is show for statements that change v, or that may lead to one.
 func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	for _, at := range positions {
-		role := i18n.Sprintf("leads to a change of %s", "导致 %s 改变", nameOf(v))
 		if at >= 0 && r.setting(v)(r.Statement(at)) {
-			role = roleSets(nameOf(v))
+			lines = append(lines, r.show(roleSets(nameOf(v)), at)...)
+		} else {
+			lines = append(lines, r.showAction(at)...)
 		}
-		lines = append(lines, r.show(role, at)...)
 	}
 	return lines
 }
@@ -319,7 +341,7 @@ func (r *replay) skipped(c *call, target filter) []Line {
 			return s.Function == t.Function && s.Parent == outer.Parent && s.Node.Pos() > outer.Node.End()
 		})
 		if past >= 0 && !ran(func(s *statement) bool { return s.Parent == outer }) {
-			return []Line{r.showPart(roleDecides, past, outer.Node.Pos())}
+			return []Line{r.showPart(roleCondition, past, outer.Node.Pos())}
 		}
 	}
 	return nil
@@ -331,13 +353,13 @@ func (r *replay) decided(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		last := r.own(at, func(c *statement) bool { return c != s && c.Function == s.Function })
 		if inner := r.Statement(last); isLoop(s.Node) && inner != nil && inner.Parent == s && is[*ast.IfStmt](inner) {
-			return append(r.decided(last), r.show(roleDecides, at)...)
+			return append(r.decided(last), r.show(roleCondition, at)...)
 		}
 		if n, ok := s.Node.(*ast.IfStmt); ok {
-			return append(r.show(roleDecides, at), r.sources(at, n.Cond)...)
+			return append(r.show(roleCondition, at), r.sources(at, n.Cond)...)
 		}
 	}
-	return r.show(roleDecides, at)
+	return r.show(roleCondition, at)
 }
 
 // replied shows what has decided a reply.
@@ -368,3 +390,15 @@ func (r *replay) firstUses(lines []Line, field string) bool {
 	s := r.At(lines[0].File, lines[0].Line)
 	return s != nil && s.Uses(field)
 }
+
+// next returns the first statement from a position on that a node ran and that ok accepts.
+func (r *replay) next(node, from int, ok filter) int {
+	for at := from; at < len(r.Marks); at++ {
+		if s := r.Statement(at); s != nil && int(r.Marks[at].Server) == node && ok(s) {
+			return at
+		}
+	}
+	return -1
+}
+
+func decides(s *statement) bool { return s.Tests && (is[*ast.IfStmt](s) || is[*ast.CaseClause](s)) }

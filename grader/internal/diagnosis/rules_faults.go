@@ -54,9 +54,10 @@ func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
 	return nil
 }
 
-var lockHolder = regexp.MustCompile(` held since \d+ us by (\S+) at `)
+var lockHolder = regexp.MustCompile(` held for \d+ us by (\S+) at `)
 
 var (
+	roleCaller = i18n.New("called from here", "从这里调用")
 	roleLock   = i18n.New("takes the lock", "获得锁")
 	roleHolder = i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行")
 )
@@ -83,6 +84,7 @@ func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cau
 	lines[0].Role = roleHolder
 	c := &Cause{Rule: deadlock.name, Title: titleStall, Time: time, Server: server}
 	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
+	c.Stack = holderStack(dump, lines[0])
 	return c
 }
 
@@ -91,7 +93,7 @@ func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cau
 func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	locks, _, _ := strings.Cut(dump, "\n\n")
 	held := places(t.Code, locks, i18n.Text{}, server, 0)
-	if held == nil || t.Full || !strings.Contains(locks, " held since ") {
+	if held == nil || t.Full || !strings.Contains(locks, " held for ") {
 		return nil
 	}
 	r := newReplay(t, new(roles.Roles), nil, nil)
@@ -118,6 +120,7 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 		c.addLines(append(r.show(roleReturns, left), takes...))
 		return c
 	}
+	c.Stack = holderStack(dump, r.show(roleHolder, last)[0])
 	if deferred := r.defersUnlock(took, last); deferred >= 0 {
 		c.Rule, c.Title = lockedTwice.name, titleWrong
 		c.What = i18n.Sprintf("On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
@@ -128,9 +131,30 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	c.addLines(r.show(roleHolder, last))
 	c.addLines(takes)
 	if t.Statement(last).Function != lock.Function {
-		c.addLines(r.show(roleCaller, r.caller(last)))
+		c.addLines(r.showCall(r.caller(last)))
 	}
 	return c
+}
+
+// holderStack returns the stack of the goroutine that holds the first lock in a dump, and has reached a line. It
+// returns "" unless exactly one goroutine fits.
+func holderStack(dump string, reached Line) string {
+	locks, goroutines, _ := strings.Cut(dump, "\n\n")
+	lacks := func(text string) func(string) bool {
+		return func(g string) bool {
+			callers, _, _ := strings.Cut(g, "\ncreated by ")
+			return !strings.Contains(callers+"\n", text)
+		}
+	}
+	holder := lockHolder.FindStringSubmatch(locks)
+	found := slices.DeleteFunc(strings.Split(goroutines, "\n\n"), lacks("\t"+reached.Place()+"\n"))
+	if len(found) > 1 && holder != nil { // the others may wait for the lock in the same helper
+		found = slices.DeleteFunc(found, lacks("\n"+holder[1]+"("))
+	}
+	if len(found) != 1 {
+		return ""
+	}
+	return found[0]
 }
 
 // defersUnlock returns the deferred Unlock in a loop that has come back to its Lock, or -1. The loop has taken

@@ -221,7 +221,7 @@ var followerCommit = &rule{
 				"它最近收到的请求中 %s 为 %d，只涉及到条目 %d。", c.request.Commit.Name(), c.commit(), c.end())
 			if wrote, at := lines, s.at; c.index() < i && i <= committedBy(c) { // it has brought the right entry
 				lines = func() []Line {
-					return append(top(2, wrote()), r.show(roleDecides, r.missed(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
+					return append(top(2, wrote()), r.show(roleCondition, r.missed(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
 				}
 			}
 		}

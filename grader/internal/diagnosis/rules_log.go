@@ -63,7 +63,7 @@ var wrongEntry = &rule{
 			lacks := func(l roles.Log) bool { return l.Lacks(i, e.Term) }
 			if lacks(after) && r.always(c, lacks) {
 				r.note(s, r.now, func() []Line {
-					return append(r.show(roleDecides, r.missed(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))), r.replied(c)...)
+					return append(r.show(roleCondition, r.missed(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))), r.replied(c)...)
 				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).healed = r.regains(s, i, e.Term)
 				return

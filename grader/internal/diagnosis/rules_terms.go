@@ -24,7 +24,7 @@ var stepsDown = &rule{
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
 			r.note(s, at, func() []Line {
 				started := r.starter(c.Sent)
-				return slices.Concat(r.show(roleCaller, r.caller(started)), r.show(roleStarts, started), r.show(roleSends, r.sender(c)))
+				return slices.Concat(r.showCall(r.caller(started)), r.show(roleStarts, started), r.show(roleSends, r.sender(c)))
 			}, "Server %d leads term %d, sends %s to itself, and steps down.",
 				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method)
 			return

@@ -14,14 +14,12 @@ var (
 	roleEncodes  = i18n.New("writes the snapshot", "写入快照")
 	roleDecodes  = i18n.New("reads the snapshot", "读取快照")
 	roleReply    = i18n.New("the handler's last write before the reply", "处理函数回复前的最后一次写入")
-	roleHandsOn  = i18n.New("passes a result on", "传递结果")
+	roleHandsOn  = i18n.New("sends on a channel", "向 channel 发送")
 	roleReleases = i18n.New("the last Release before it", "此前最后一次 Release")
 	roleMakes    = i18n.New("makes the lock", "创建锁")
 	roleClient   = i18n.New("the last line that the client has reached", "客户端最后到达的一行")
 	roleHandler  = i18n.New("the last line of a handler that hasn't replied", "尚未回复的处理函数最后到达的一行")
 )
-
-func decides(s *statement) bool { return s.Tests && (is[*ast.IfStmt](s) || is[*ast.CaseClause](s)) }
 
 // lastIn returns the last statement of an operation that ok accepts. For a lock, it leaves out the clerk below it.
 func (r *serviceRun) lastIn(o *clientOp, ok filter) int {
@@ -42,7 +40,7 @@ func (r *serviceRun) gaveUp(o *clientOp) []Line {
 	sent := o.tries[len(o.tries)-1].sent
 	last := r.Last(o.node, sent, o.end, decides)
 	first := r.Last(o.node, sent, max(last, sent), is[*ast.ReturnStmt])
-	return slices.Concat(r.show(roleDecides, last), r.show(roleReturns, first), r.show(roleSends, r.own(sent, calling("Call"))))
+	return slices.Concat(r.show(roleCondition, last), r.show(roleReturns, first), r.show(roleSends, r.own(sent, calling("Call"))))
 }
 
 // origin shows where a field of a request comes from: first the last write to the clerk's own field.
@@ -86,7 +84,7 @@ func (r *serviceRun) repeated(o *clientOp, again tape.Change) []Line {
 	}
 	w := r.writerOf(again)
 	check := r.guard(r.caller(w))
-	return slices.Concat(top(2, renumbered), top(2, r.forgotten(o, again)), r.written(again), r.show(roleCaller, r.caller(w)),
+	return slices.Concat(top(2, renumbered), top(2, r.forgotten(o, again)), r.written(again), r.showCall(r.caller(w)),
 		r.show(roleCondition, check))
 }
 
@@ -128,7 +126,7 @@ func (r *serviceRun) diverged(c tape.Change) []Line {
 	if snapshot < 0 && !slices.ContainsFunc(r.servers[c.Server].crashes, func(at int) bool { return at < c.At }) {
 		atStart = -1
 	}
-	return slices.Concat(r.written(c), r.show(i18n.New("handles a snapshot", "处理快照"), snapshot), r.show(roleDecodes, atStart),
+	return slices.Concat(r.written(c), r.showAction(snapshot), r.show(roleDecodes, atStart),
 		r.show(roleCondition, r.guard(w)))
 }
 
@@ -182,7 +180,7 @@ func (r *serviceRun) computed(o *clientOp, c *try) []Line {
 	}
 	decision := r.Last(c.Peer, c.arrived, c.answered, func(s *statement) bool { return applies[s.Function] && decides(s) })
 	handsOn := r.Last(c.Peer, c.arrived, c.answered, is[*ast.SendStmt])
-	decided := r.show(roleDecides, decision)
+	decided := r.show(roleCondition, decision)
 	if o.name == "Get" {
 		decided, write = write, decided
 	}
@@ -217,7 +215,7 @@ func (r *serviceRun) acquired(o *clientOp) []Line {
 	}
 	for s := last; s != nil; s = s.Parent {
 		if s.Tests {
-			lines = append(lines, r.show(roleDecides, r.lastIn(o, func(c *statement) bool { return c == s }))...)
+			lines = append(lines, r.show(roleCondition, r.lastIn(o, func(c *statement) bool { return c == s }))...)
 		}
 	}
 	if len(lines) > 2 { // the one in between stands next to the first
@@ -233,7 +231,7 @@ func (r *serviceRun) lockName(o *clientOp) []Line {
 
 // waiting shows where an operation is when the run ends, and what keeps it there.
 func (r *serviceRun) waiting(o *clientOp) []Line {
-	decision := r.show(roleDecides, r.lastIn(o, decides))
+	decision := r.show(roleCondition, r.lastIn(o, decides))
 	if o.locks() {
 		reads := r.show(i18n.New("reads the lock", "读取锁"), r.lastIn(o, calling("Get")))
 		return slices.Concat(decision, r.released(o), reads, r.lockName(o))
@@ -243,10 +241,27 @@ func (r *serviceRun) waiting(o *clientOp) []Line {
 		if c.answered >= 0 {
 			server = top(1, r.replySource(c))
 		} else if c.arrived >= 0 {
-			server = r.show(roleHandler, r.latest(r.handlerOf(c), len(r.Marks)-1))
+			server = append(r.show(roleHandler, r.latest(r.handlerOf(c), len(r.Marks)-1)), r.nextDelivery(c)...)
 		}
 	}
 	return slices.Concat(r.show(roleClient, r.latest(r.firstOf(o), len(r.Marks)-1)), server, decision)
+}
+
+// nextDelivery shows where a service is done with the first message from Raft after a handler has called Start.
+func (r *serviceRun) nextDelivery(c *try) []Line {
+	start := r.own(r.latest(r.handlerOf(c), len(r.Marks)-1), calling("Start"))
+	waits := r.before(start, r.receives)
+	last := -1
+	for at := start; waits >= 0 && at < len(r.Marks); at++ {
+		switch s := r.Statement(at); {
+		case s == nil || r.Marks[at].Goroutine != r.Marks[waits].Goroutine:
+		case !r.receives(s):
+			last = at
+		case last >= 0:
+			return r.show(i18n.New("the last line for Raft's next message", "处理 Raft 下一条消息的最后一行"), last)
+		}
+	}
+	return nil
 }
 
 // firstOf returns the first statement of an operation, or -1.
@@ -254,15 +269,5 @@ func (r *serviceRun) firstOf(o *clientOp) int { return r.next(o.node, o.begin, i
 
 // handlerOf returns the first statement of a request's handler, or -1.
 func (r *serviceRun) handlerOf(c *try) int {
-	return r.next(c.Peer, c.arrived, in(c.Name[strings.LastIndexByte(c.Name, '.')+1:]))
-}
-
-// next returns the first statement from a position on that a node ran and that ok accepts.
-func (r *serviceRun) next(node, from int, ok filter) int {
-	for at := from; at < len(r.Marks); at++ {
-		if s := r.Statement(at); s != nil && int(r.Marks[at].Server) == node && ok(s) {
-			return at
-		}
-	}
-	return -1
+	return r.next(c.Peer, c.arrived, handles(c.Record))
 }

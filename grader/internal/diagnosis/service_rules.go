@@ -120,8 +120,8 @@ var appliedTwice = &rule{
 	name: "applied-twice",
 	hint: i18n.New(
 		"A retry can put an operation into the log twice. All tries carry the same client ID and number. Check them "+
-			"when you apply the entry, and keep that table in the snapshot.",
-		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，并把去重表存入快照。"),
+			"when you apply the entry. That table goes wherever the data goes.",
+		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
 	served: func(r serviceJudge) *finding {
 		appends := map[string][]*clientOp{}
 		for _, c := range r.stored() {

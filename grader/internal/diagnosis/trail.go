@@ -74,8 +74,8 @@ func (r *replay) assigned(v variable, w int) []Line {
 	}
 	sources, outer := r.sources(w, r.valueFor(r.Statement(w), v)), r.outside(w)
 	lines := append(top(1, sources), r.showWrite(v, w)...)
-	return slices.Concat(lines, r.show(roleCaller, outer), sources, r.show(roleCondition, r.guard(outer)),
-		r.show(roleCaller, r.caller(outer)))
+	return slices.Concat(lines, r.showCall(outer), sources, r.show(roleCondition, r.guard(outer)),
+		r.showCall(r.caller(outer)))
 }
 
 // wrote blames the last change of a variable up to now.
@@ -87,7 +87,7 @@ func (r *replay) wrote(s *server, v variable, element int) blame {
 // changed shows the last change of a variable, and the call that has led to it.
 func (r *replay) changed(server int, v variable, at int) []Line {
 	w := r.writer(server, v, whole, at)
-	return append(r.showWrite(v, w), r.show(roleCaller, r.caller(w))...)
+	return append(r.showWrite(v, w), r.showCall(r.caller(w))...)
 }
 
 // maxSources limits a trail to about two helpers, each with a parameter and a result.
@@ -103,14 +103,14 @@ func (r *replay) sources(at int, value ast.Expr) (lines []Line) {
 			copied = false
 		case *ast.SelectorExpr:
 			if copied {
-				return append(r.show(roleSource, r.inReply(at, v.Sel.Name)), lines...)
+				return append(r.showAction(r.inReply(at, v.Sel.Name)), lines...)
 			}
 		}
 		at, value = r.source(at, value)
 		if at < 0 {
 			break
 		}
-		lines = append(r.show(roleSource, at), lines...)
+		lines = append(r.showAction(at), lines...)
 	}
 	return lines
 }
@@ -250,7 +250,7 @@ func (r *replay) tests(server, from, to int, fields ...string) []Line {
 		return r.inlinedTest(server, from, to, fields)
 	}
 	slices.Reverse(found)
-	return top(maxLines, r.show(roleDecides, found...))
+	return top(maxLines, r.show(roleCondition, found...))
 }
 
 // inlinedTest shows the first comparison of some fields in a function that a condition between two positions calls
@@ -262,7 +262,7 @@ func (r *replay) inlinedTest(server, from, to int, fields []string) []Line {
 		}
 		at := r.Last(server, from, to, func(s *statement) bool { return s.Tests && s.Call(inner.Function.Name.Name) != nil })
 		if at >= 0 {
-			return []Line{r.showPart(roleDecides, at, inner.Node.Pos())}
+			return []Line{r.showPart(roleCondition, at, inner.Node.Pos())}
 		}
 	}
 	return nil

@@ -84,7 +84,7 @@ func (r *replay) waiting(at int) []Line {
 		return nil
 	}
 	lines := r.show(roleWaits, at)
-	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && r.isServerField(s, name) })
+	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
 	if i < 0 || s.Call("Sleep") != nil {
 		return append(lines, r.constants(lines)...)
 	}
@@ -94,7 +94,7 @@ func (r *replay) waiting(at int) []Line {
 }
 
 // isServerField reports whether a statement uses a name as a field of its function's receiver.
-func (r *replay) isServerField(s *statement, name string) (found bool) {
+func isServerField(s *statement, name string) (found bool) {
 	receiver := s.Function.Recv
 	if receiver == nil || len(receiver.List[0].Names) == 0 {
 		return false

@@ -160,5 +160,6 @@ func Dump(data []byte) string {
 	if locks == "" {
 		return TrimStack(stacks)
 	}
-	return locks + "\n\n" + TrimStack(stacks)
+	// The number is a duration. The kit keeps its words, because they are a part of saved runs.
+	return strings.ReplaceAll(locks, " held since ", " held for ") + "\n\n" + TrimStack(stacks)
 }

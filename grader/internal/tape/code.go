@@ -159,6 +159,7 @@ func (in scope) add(n ast.Stmt) *Statement {
 	}
 	s, inner := newStatement(n)
 	s.Function, s.Parent, s.number = in.function, in.parent, int32(len(in.Statements))
+	s.Tests = s.Tests && !printing.MatchString(in.function.Name.Name) // such a condition only switches the output
 	in.Statements = append(in.Statements, s)
 	claim := func(n ast.Node) {
 		if path, line := in.Position(n.Pos()); in.At(path, line) == nil {

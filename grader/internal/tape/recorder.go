@@ -2,6 +2,7 @@ package tape
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/host"
@@ -42,7 +43,8 @@ const (
 
 // NewRecorder returns a Recorder that stops at a violation, after a time, or at a limit for its Cost.
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
-	return &Recorder{tape: Tape{Code: code, Servers: servers, history: map[variableOf][]Version{}}, until: until, limit: limit}
+	t := Tape{Code: code, Servers: servers, history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{}}
+	return &Recorder{tape: t, until: until, limit: limit}
 }
 
 // Cost counts probes, records and data, in units that each take about as long as a probe.
@@ -203,6 +205,7 @@ func (s *server) findCells(m memory, at uint64) {
 	s.address, s.cells = m.cellsOf(at)
 	for _, c := range s.cells {
 		s.declare(c.name)
+		s.r.tape.kinds[c.name] = c.kind
 		c.update(m, s.address)
 		s.wrote(c)
 	}

@@ -1,7 +1,9 @@
 package tape
 
 import (
+	"reflect"
 	"sort"
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
@@ -20,6 +22,7 @@ type Tape struct {
 	violated bool
 	records  []record
 	changes  []Change
+	kinds    map[Variable]reflect.Kind
 	history  map[variableOf][]Version
 }
 
@@ -149,6 +152,48 @@ func (t *Tape) Of(number int) int {
 		return t.records[n].at
 	}
 	return len(t.Marks)
+}
+
+// Numbered is like Of, but returns -1 if the tape lacks the record.
+func (t *Tape) Numbered(number int) int {
+	if at := t.Of(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
+		return at
+	}
+	return -1
+}
+
+// First returns the position of the first record from a position on that ok accepts, or -1.
+func (t *Tape) First(from int, ok func(rec *sim.Record, at int) bool) int {
+	for i := range t.records {
+		if r := &t.records[i]; r.at >= from && ok(&r.Record, r.at) {
+			return r.at
+		}
+	}
+	return -1
+}
+
+// Difference describes the first difference between two values of a variable. name may be that of an element, or end
+// in .len. It is "" if there is none that can be shown: the tape has only checksums of texts, and large numbers are times.
+func (t *Tape) Difference(v Variable, a, b Version) (name, before, after string) {
+	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
+		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))
+	}
+	const large = 1_000_000
+	for i := range min(len(a.Value), len(b.Value)) {
+		x, y := a.Value[i], b.Value[i]
+		if x == y {
+			continue
+		}
+		name = strings.Replace(string(v), "[]", "["+strconv.Itoa(i)+"]", 1)
+		switch kind := t.kinds[v]; {
+		case kind == reflect.String, kind == reflect.Interface, max(x, y) >= large:
+		case kind == reflect.Bool:
+			return name, strconv.FormatBool(x != 0), strconv.FormatBool(y != 0)
+		default:
+			return name, strconv.FormatInt(x, 10), strconv.FormatInt(y, 10)
+		}
+	}
+	return "", "", ""
 }
 
 // StepEnd returns the last position of the step that a position is in.

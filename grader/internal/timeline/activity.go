@@ -22,71 +22,16 @@ func (x *explainer) recent(d sim.Time) int {
 	return from
 }
 
-// noProgress explains what each node did while the cluster made no progress.
+// noProgress looks for a conclusion about a cluster that makes no progress.
 func (x *explainer) noProgress() {
+	if x.GroupSize > 0 { // each group has its own leader and log
+		return
+	}
 	if x.v.Property == check.ClientProgress {
 		x.ignoredReplies()
 		x.slowOperations()
 	}
 	x.singlePeer()
-	from := x.recent(window)
-	for n := range x.nodes {
-		x.addActivity(n, from)
-	}
-}
-
-// addActivity summarises what a node did after position from.
-func (x *explainer) addActivity(n, from int) {
-	var calls, replies, served, terms int
-	term := uint64(0)
-	if i := last(x.events[:from], func(e *event) bool { return e.node == n && e.kind == sim.RecObserve }); i >= 0 {
-		term = x.events[i].term
-	}
-	for i := from; i < len(x.events); i++ {
-		e := &x.events[i]
-		if e.node != n {
-			continue
-		}
-		switch e.kind {
-		case sim.RecObserve:
-			if e.term > term {
-				terms++
-			}
-			term = e.term
-		case sim.RecSend:
-			if e.msg == sim.MsgCall {
-				calls++
-			}
-		case sim.RecReceive:
-			if m := x.sent(e.id); m != nil && m.msg == sim.MsgReply {
-				replies++
-			} else {
-				served++
-			}
-		}
-	}
-	state := last(x.events, func(e *event) bool {
-		return e.node == n && (e.kind == sim.RecBoot || e.kind == sim.RecCrash || e.kind == sim.RecFault)
-	})
-	switch span := durationText(min(window, x.v.Time)); {
-	case state >= 0 && x.events[state].kind != sim.RecBoot:
-		x.addSummary(n, "%v is down", "%v 已停机", x.node(n))
-	case calls == 0 && n >= x.servers: // a client that nobody asked for anything
-	case calls+served == 0:
-		x.addSummary(n, "in the last %s %v neither made nor got a call", "最近 %s 内，%v 既没有发起也没有收到调用", span, x.node(n))
-	case calls == 0:
-		x.addSummary(n,
-			"in the last %s %v made no calls and got %d",
-			"最近 %s 内，%v 没有发起调用，收到 %d 次调用", span, x.node(n), served)
-	case terms > 0:
-		x.addSummary(n,
-			"in the last %s %v made %d calls and got %d replies (new terms: %d)",
-			"最近 %s 内，%v 发起 %d 次调用，收到 %d 次回复（新任期：%d 个）", span, x.node(n), calls, replies, terms)
-	default:
-		x.addSummary(n,
-			"in the last %s %v made %d calls and got %d replies",
-			"最近 %s 内，%v 发起 %d 次调用，收到 %d 次回复", span, x.node(n), calls, replies)
-	}
 }
 
 // singlePeer looks for a server that calls the same peer several times at once and never calls
@@ -138,27 +83,6 @@ func (x *explainer) singlePeer() {
 
 // mayBlock reports whether an operation may wait for other clients, as operations on locks do.
 func (e *event) mayBlock() bool { return e.name == "acquire" || e.name == "release" }
-
-// operation holds the positions of a client operation's call and return. returned is -1 if it has
-// not returned.
-type operation struct{ invoked, returned int }
-
-func (x *explainer) operations() []operation {
-	var out []operation
-	open := map[uint64]int{}
-	for i := range x.events {
-		switch e := &x.events[i]; e.kind {
-		case sim.RecInvoke:
-			open[e.id] = len(out)
-			out = append(out, operation{i, -1})
-		case sim.RecReturn:
-			if k, ok := open[e.id]; ok {
-				out[k].returned = i
-			}
-		}
-	}
-	return out
-}
 
 // ignoredReplies looks for a client that gets replies from the leader while its operation does
 // not return.
@@ -287,11 +211,12 @@ func (x *explainer) busiestCallers() {
 	})
 	byMethod := map[string]int{}
 	for i, t := range all {
-		if i < 3 {
+		if i == 0 {
 			x.addSummary(t.node,
 				"in the last %s %v made %d calls of %s to %v, with %d bytes",
 				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
 				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
+			x.follow(x.exchanges(x.recent(period), len(x.events), func(e *event) bool { return t.kind == kind{e.node, e.peer, e.name} }))
 		}
 		byMethod[t.method] += t.calls
 		if byMethod[t.method] > calls/2 {

@@ -19,6 +19,16 @@ type TimelineEvent struct {
 	Detail string `json:"detail,omitempty"`
 	// Violation marks the event that violated the property.
 	Violation bool `json:"violation,omitempty"`
+
+	// Record is the number of a step's record in the trace, or 0. With it, the search for causes adds the rest.
+	Record int `json:"record,omitempty"`
+	// Code is the line that has made a call, or the last one of a handler that has returned or stored something.
+	// For a handler that never replies, it is the last one that it has reached.
+	Code string `json:"code,omitempty"`
+	// Built is the line that has made the arguments of a call.
+	Built string `json:"built,omitempty"`
+	// Changes lists variables with their old and new values. For a reply, it includes those of the caller.
+	Changes string `json:"changes,omitempty"`
 }
 
 // Size of the event log.

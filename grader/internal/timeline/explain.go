@@ -28,8 +28,7 @@ type Explanation struct {
 	// First is about a warning of labgob. It comes before the property's hints, and may be empty.
 	First i18n.Text
 	// Missing is the part of Raft that this run has needed and not seen at work, or 0.
-	Missing    Parts
-	AnswerName string // the field in which replies have refused votes
+	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 }
@@ -44,9 +43,11 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *facts.Vocabu
 	x.evidence()
 	kind := check.KindOf(v.Property)
 	switch {
-	case kind == check.Liveness && tl.GroupSize > 0: // each group has its own leader and log
 	case kind == check.Liveness:
 		x.noProgress()
+		x.stall()
+	case len(v.History) > 0:
+		x.history()
 	case v.Property == check.RPCBudget || v.Property == check.ByteBudget:
 		x.busiestCallers()
 	case kind == check.Fault:
@@ -65,6 +66,9 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *facts.Vocabu
 	default:
 		x.lastApplies()
 	}
+	if len(x.steps) == 0 && kind != check.Fault { // a fault has its stack
+		x.lastMoments()
+	}
 	if x.forgotEverything() { // then any other advice is about a consequence
 		x.out.Advice, x.out.First = nil, i18n.Text{}
 	}
@@ -76,6 +80,15 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *facts.Vocabu
 		x.out.Steps = append(x.out.Steps, s.TimelineEvent)
 	}
 	return x.out
+}
+
+// lastMoments shows what has happened just before the violation.
+func (x *explainer) lastMoments() {
+	if ops := x.operations(); len(ops) > 0 {
+		x.followOperation(slices.MaxFunc(ops, func(a, b operation) int { return a.returned - b.returned }))
+		return
+	}
+	x.followServer(x.v.Server, x.recent(sim.Second))
 }
 
 // group returns the events without those of the servers in other groups than this one. The others
@@ -107,7 +120,7 @@ type explainer struct {
 func (x *explainer) addStep(at int, en, zh string, args ...any) {
 	e := &x.events[at]
 	if !slices.ContainsFunc(x.steps, func(r row) bool { return r.position == at }) {
-		step := TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...)}
+		step := TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: i18n.Sprintf(en, zh, args...), Record: e.record}
 		x.steps = append(x.steps, row{step, at})
 	}
 }
@@ -136,8 +149,8 @@ func (x *explainer) conclude(a about, en, zh string, args ...any) {
 
 // messageText returns the fields of a message in parentheses, or "".
 func (x *explainer) messageText(e *event) string {
-	if s := x.m.fields(e); s != "" {
-		return " (" + s + ")"
+	if v := x.m.value(e); v != nil && v.Brief(maxFields) != "" {
+		return " (" + v.Brief(maxFields) + ")"
 	}
 	return ""
 }
@@ -203,15 +216,14 @@ func (x *explainer) addCrashes(server, from, to int) bool {
 // addSend adds the message that was sent at position i.
 func (x *explainer) addSend(i int) {
 	e := &x.events[i]
+	en, zh := "%v sends %v its %s%s", "%v 向%v 发送 %s%s"
 	if e.msg == sim.MsgReply {
-		x.addStep(i,
-			"%v replies to %v's %s%s",
-			"%v 回复%v 的 %s%s", x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
-	} else {
-		x.addStep(i,
-			"%v sends %v its %s%s",
-			"%v 向%v 发送 %s%s", x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
+		en, zh = "%v replies to %v's %s%s", "%v 回复%v 的 %s%s"
 	}
+	if e.flag {
+		en, zh = en+", which gets lost", zh+"，消息丢失"
+	}
+	x.addStep(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
 }
 
 // oldMessage is the age from which steps mention how old a message is.

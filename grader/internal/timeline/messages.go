@@ -14,8 +14,11 @@ type Messages struct{ types *payload.Types }
 // NewMessages returns a decoder for the messages of a module with these types.
 func NewMessages(types *payload.Types) *Messages { return &Messages{types: types} }
 
-// maxDetail limits the length of a message's fields in a report, in characters.
-const maxDetail = 64
+// Limits for the fields of a message, in characters.
+const (
+	maxDetail = 64  // in a row of the event log
+	maxFields = 120 // in a step
+)
 
 func (m *Messages) value(e *event) *payload.Value {
 	if m == nil || e == nil {
@@ -52,4 +55,16 @@ func (m *Messages) Fields(body []byte) string { return m.fields(&event{data: bod
 func (m *Messages) omits(e *event, name string) bool {
 	v := m.value(e)
 	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return f.Name == name && f.Value.Omitted })
+}
+
+// hasKey reports whether a message contains a map with a key, which is in quotes.
+func (m *Messages) hasKey(e *event, key string) bool {
+	var has func(payload.Value) bool
+	has = func(v payload.Value) bool {
+		return slices.ContainsFunc(v.Elems, has) ||
+			slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return has(f.Value) }) ||
+			slices.ContainsFunc(v.Entries, func(e payload.Entry) bool { return e.Key.Text == key || has(e.Value) })
+	}
+	v := m.value(e)
+	return v != nil && has(*v)
 }

@@ -21,6 +21,7 @@ type Timeline struct {
 	servers int // the nodes after them are clients
 	nodes   []node
 	events  []event
+	records int // so far
 	// dropped is the number of events that were removed to save memory. The positions in sends
 	// count from the start of the run, so they include dropped events.
 	dropped int
@@ -52,6 +53,7 @@ type event struct {
 	msg         sim.MsgKind
 	node, peer  int
 	incarnation int
+	record      int // its number in the trace
 	id, call    uint64
 	index, term uint64
 	name        string
@@ -92,8 +94,9 @@ func (tl *Timeline) Printed() uint64 { return tl.printed }
 func (tl *Timeline) Watch(r *sim.Record) {
 	e := event{
 		t: r.T, kind: r.Kind, node: r.Node, peer: r.Peer, id: r.ID, call: r.Call,
-		index: r.Index, term: r.Term, name: r.Name, data: r.Data, flag: r.Flag,
+		index: r.Index, term: r.Term, name: r.Name, data: r.Data, flag: r.Flag, record: tl.records,
 	}
+	tl.records++
 	if r.Kind == sim.RecInvoke || r.Kind == sim.RecReturn {
 		e.node, e.peer = r.Peer, -1 // the client
 	}

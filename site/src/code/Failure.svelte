@@ -65,7 +65,7 @@
 {#snippet run()}
   <Steps
     {lang}
-    steps={failure.steps ?? []}
+    steps={(explained ?? failure).steps ?? []}
     time={director!.time}
     ongo={(s) => onmoment(model!.momentOf(s.time, s.server))}
   />

@@ -6,6 +6,7 @@
   import { messages } from './messages.ts';
   import type { Failure } from './run.ts';
   import { runTexts } from './runTexts.ts';
+  import StepText from './StepText.svelte';
   import Witness from './Witness.svelte';
 
   interface Props {
@@ -60,7 +61,7 @@
         {what?.[lang]}
       </p>
       {#each lines as l (l)}
-        <p class="line" class:short={ongo} title="{l.text} // {l.role[lang]}">
+        <p class="line" class:short={ongo} title={[l.text, l.role[lang]].filter(Boolean).join(' // ')}>
           {@render place(l.file, l.line)}
           <code>{l.text}</code>
           <span class="quiet">{l.role[lang]}</span>
@@ -72,6 +73,12 @@
         {/each}
       {/each}
     </div>
+  {/if}
+  {#if f.cause?.stack}
+    <details open>
+      <summary>{w.holder}</summary>
+      <pre>{f.cause.stack}</pre>
+    </details>
   {/if}
   {#each hints.slice(0, hinted) as h, i (i)}
     <p class="hint"><strong>{w.hint(i + 1)}.</strong> {h[lang]}</p>
@@ -99,7 +106,7 @@
   {:else}
     <ol>
       {#each f.steps ?? [] as s, i (i)}
-        <li><small>{seconds(s.time)} s</small> {s.what[lang]}</li>
+        <li><small>{seconds(s.time)} s</small> <StepText {lang} step={s} /></li>
       {/each}
     </ol>
     {#if f.history}
@@ -134,7 +141,7 @@
     </details>
   {/if}
   {#if f.stack}
-    <details>
+    <details open={f.property === 'No Panic'}>
       <summary>{w.stack}</summary>
       <pre>{f.stack}</pre>
     </details>

@@ -2,6 +2,7 @@
   // What led to a failure: each step leads to its moment in the player.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './run.ts';
+  import StepText from './StepText.svelte';
 
   interface Props {
     lang: Lang;
@@ -19,7 +20,7 @@
     <li>
       <button type="button" aria-current={i === now ? 'step' : undefined} onclick={() => ongo(s)}>
         <small>{(s.time / 1e9).toFixed(3)} s</small>
-        {s.what[lang]}
+        <StepText {lang} step={s} />
       </button>
     </li>
   {/each}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strconv"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -110,8 +111,15 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		fmt.Fprint(c.Stdout, out)
 		return nil
 	}
-	c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
-		"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
+	if n := lastWithClient(rec); n > 0 {
+		here, _ := d.Do("jump " + strconv.Itoa(n))
+		f := rec.Test.Failure
+		c.Print("%s: %v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
+			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s", f.Property, f.Message, len(rec.Steps), here)
+	} else {
+		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
+			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
+	}
 	if in, out := os.Stdin, os.Stdout; cli.IsTerminal(out) && term.IsTerminal(int(in.Fd())) {
 		return c.debugTerminal(d, in, out)
 	}
@@ -127,13 +135,28 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 	return lines.Err()
 }
 
+// lastWithClient returns the number of the step in which a failing service has last dealt with the client that the
+// report follows, or 0. The run's very last step is nearly always one of Raft.
+func lastWithClient(rec *grader.Recording) int {
+	f := rec.Test.Failure
+	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }) {
+		return 0
+	}
+	for _, e := range slices.Backward(f.Steps) {
+		if i := slices.IndexFunc(rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }); i >= 0 {
+			return i + 1
+		}
+	}
+	return 0
+}
+
 // recordRun records the run that the arguments name. Close the program afterwards.
 func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.LiveProgress) (*grader.Program, *grader.Recording, error) {
 	program, r, err := c.findRun(ctx, t, run)
 	if err != nil {
 		return nil, nil, err
 	}
-	rec, err := program.Record(ctx, r, 0)
+	rec, err := program.RecordOnDemand(ctx, r)
 	if err == nil {
 		rec.FindLines(ctx)
 	}

@@ -2,9 +2,12 @@ package student
 
 import (
 	"context"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/explain"
 )
@@ -39,6 +42,7 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 				return
 			}
 			if t = withLines(ctx, p, t); t != nil {
+				g.firstCause = t
 				g.showCause(t)
 				return
 			}
@@ -72,4 +76,22 @@ func withLines(ctx context.Context, p *grader.Program, failed *grader.TestResult
 		return nil
 	}
 	return &t
+}
+
+// alsoNamed returns a sentence with the lines of the first cause that the final report lacks, or "". The report itself
+// can't have them, because they depend on the workers.
+func (c *Commands) alsoNamed(first *grader.TestResult, final string) string {
+	if first == nil {
+		return ""
+	}
+	var places []string
+	for _, l := range first.Failure.Cause.Lines {
+		if !regexp.MustCompile(regexp.QuoteMeta(l.Place()) + `\b`).MatchString(final) {
+			places = append(places, cli.Printable(l.Place()))
+		}
+	}
+	if places == nil {
+		return ""
+	}
+	return c.Tr("  The cause of %s/%s also has: %s\n", "  %s/%s 的原因还涉及：%s\n", first.Part, first.Name, strings.Join(places, ", "))
 }

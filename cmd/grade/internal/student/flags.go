@@ -103,7 +103,7 @@ func (c *Commands) verboseFlag(cmd *cobra.Command, show *report.Options) {
 }
 
 func (c *Commands) hintsFlag(cmd *cobra.Command, show *report.Options) {
-	c.Number(cmd, &show.Hints, "hints", 2, 0, maxHints, c.Tr("show the first `N` hints (default 2)", "显示前 `N` 条提示（默认 2）"))
+	c.Number(cmd, &show.Hints, "hints", 1, 0, maxHints, c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
 }
 
 func (c *Commands) htmlFlag(cmd *cobra.Command, p *string) {

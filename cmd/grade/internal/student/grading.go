@@ -23,7 +23,8 @@ type grading struct {
 	reference bool          // run the reference Raft instead
 	course    *batch.Course // nil without a course file
 	// showCause, unless it is nil, gets a failure with its lines while the other tests go on.
-	showCause func(*grader.TestResult)
+	showCause  func(*grader.TestResult)
+	firstCause *grader.TestResult // what it has got, once the tests have ended
 
 	// The rest comes from the arguments. See readArgs.
 	lab      *grader.Lab

@@ -2,6 +2,8 @@ package student
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
@@ -50,6 +52,11 @@ func (c *Commands) showResult(
 		run.Result(shown)
 	}
 	c.Report(c.HumanOutput(), o).RaceNote(shown)
+	if g.firstCause != nil {
+		var final strings.Builder
+		report.New(&final, c.Styled(c.Stdout, o)).Result(shown)
+		fmt.Fprint(c.Stderr, c.alsoNamed(g.firstCause, final.String()))
+	}
 	return shown, hidden, nil
 }
 

@@ -94,7 +94,7 @@ func (s *labWatch) text() string {
 			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
 		}
 	}
-	return b.String()
+	return b.String() + s.c.alsoNamed(s.last.firstCause, b.String())
 }
 
 // headline sums up the last result in a line.

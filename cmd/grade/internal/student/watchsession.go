@@ -57,12 +57,13 @@ type watchResult struct {
 	err        error // why the code doesn't build
 	program    *grader.Program
 	res        *grader.Result
-	runs       *grader.Result  // the tests of res whose runs can be explained
-	step       int             // that was graded
-	retried    bool            // res has only the tests that failed before
-	change     progress.Change // since the gradings of earlier code
-	warnsLater bool            // the report doesn't wait for data races
-	hints      int             // more than the flag asks for
+	runs       *grader.Result     // the tests of res whose runs can be explained
+	step       int                // that was graded
+	firstCause *grader.TestResult // see grading
+	retried    bool               // res has only the tests that failed before
+	change     progress.Change    // since the gradings of earlier code
+	warnsLater bool               // the report doesn't wait for data races
+	hints      int                // more than the flag asks for
 }
 
 // failed returns the test to fix first, or nil.
@@ -121,7 +122,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		r.program.Close()
 		r = watchResult{err: r.err}
 	}
-	r.retried = only != nil
+	r.retried, r.firstCause = only != nil, g.firstCause
 	// All tests follow those that pass again.
 	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
 	later := warns && r.warnsLater

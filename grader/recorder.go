@@ -1,0 +1,208 @@
+package grader
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/request"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A recorder watches the servers of one run.
+type recorder struct {
+	from     sim.Time // earlier steps aren't even listed
+	span     *span    // the steps after which it reads the variables; nil for all
+	details  bool     // keep those of each step
+	messages *timeline.Messages
+	lines    RPCLines
+	timeline *timeline.Timeline
+	position int // in the timeline
+
+	servers int
+	live    []sim.Server
+	state   [][]host.Field // of each server, as last seen
+	steps   []Step
+	sent    []sentMessage
+	last    sim.Record // in the trace
+	records int        // in the trace so far
+
+	// dumpAt is the number of the step after which dump gets the goroutines of a server.
+	dumpAt, dumpOf int
+	dump           string
+}
+
+func (r *recorder) prepare(servers int) {
+	r.servers, r.live, r.span = servers, make([]sim.Server, servers), cmp.Or(r.span, &span{to: math.MaxInt})
+	r.span.state = make([][]host.Field, servers)
+}
+
+// looks reports whether the next step is in the span. Before the first one, it reads the variables of all servers.
+func (r *recorder) looks() bool {
+	inSpan := r.span.from <= len(r.steps) && len(r.steps) < r.span.to
+	if inSpan && r.state == nil {
+		for node := range r.live {
+			r.span.state[node] = r.look(node)
+		}
+		r.state = slices.Clone(r.span.state)
+	}
+	return inSpan
+}
+
+// Watch follows messages, and notices servers that stop.
+func (r *recorder) Watch(rec *sim.Record) {
+	r.last = *rec
+	r.records++
+
+	switch rec.Kind {
+	case sim.RecSend:
+		what := i18n.Verbatim(rec.Name)
+		if sim.MsgKind(rec.Term) == sim.MsgReply {
+			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
+		}
+		r.sent = append(r.sent, sentMessage{Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what}, rec.Data, rec.ID, len(r.steps), -1})
+	case sim.RecReceive, sim.RecDrop:
+		for i := len(r.sent) - 1; i >= 0; i-- {
+			if r.sent[i].id == rec.ID {
+				r.sent[i].to = len(r.steps)
+				if rec.T > r.sent[i].Sent && rec.T >= r.from { // it was still on its way after the last step
+					r.sent[i].to++
+				}
+				break
+			}
+		}
+	}
+	if (rec.Kind != sim.RecCrash && rec.Kind != sim.RecFault) || rec.Node >= r.servers {
+		return
+	}
+	_, running := r.live[rec.Node].(host.Inspector)
+	r.live[rec.Node] = nil
+	if running && rec.Kind == sim.RecCrash && len(r.steps) > 0 {
+		r.follow()
+		if r.looks() {
+			r.state[rec.Node] = nil
+		}
+		r.steps = append(r.steps, Step{Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1})
+	}
+}
+
+func (r *recorder) wrap(factory sim.Factory) sim.Factory {
+	return func(node, incarnation int, seed uint64) sim.Server {
+		s := factory(node, incarnation, seed)
+		if node >= r.servers {
+			return s // a client
+		}
+		r.live[node] = s
+		return &recordedServer{s, node, r}
+	}
+}
+
+// look returns the state of a server; nil if it isn't running, or if it can't be inspected.
+func (r *recorder) look(node int) []host.Field {
+	if s, ok := r.live[node].(host.Inspector); ok {
+		return s.State()
+	}
+	return nil
+}
+
+// follow adds to the last step what has happened since.
+func (r *recorder) follow() {
+	events, next := r.timeline.Since(r.position, r.messages)
+	r.position = next
+	if n := len(r.steps); n > 0 {
+		r.steps[n-1].Events = append(r.steps[n-1].Events, events...)
+	}
+}
+
+// cause says what a server reacts to.
+func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
+	from := check.NodeName(ev.From, r.servers)
+	switch ev.Kind {
+	case sim.Boot:
+		return i18n.New("starts", "启动"), ""
+	case sim.Receive:
+		detail = r.messages.Fields(ev.Msg.Body)
+		if ev.Msg.Kind == sim.MsgReply {
+			return i18n.Sprintf("gets the reply to %s from %v", "收到%[2]v 对 %[1]s 的回复", ev.Msg.Method, from), detail
+		}
+		return i18n.Sprintf("handles %s from %v", "处理%[2]v 的 %[1]s", ev.Msg.Method, from), detail
+	case sim.CallFailed:
+		return i18n.Sprintf("learns that its call of %s to %v failed", "得知它对%[2]v 的 %[1]s 调用失败", ev.Msg.Method, from), ""
+	case sim.RequestOp:
+		switch request.Op(ev.Req.Op) {
+		case request.Start:
+			return i18n.Sprintf("runs Start(%s)", "执行 Start(%s)", wire.CommandText(ev.Req.Data)), ""
+		case request.Snapshot:
+			return i18n.Sprintf("runs Snapshot(%d)", "执行 Snapshot(%d)", ev.Req.Index), ""
+		case request.Pause, request.Resume, request.Dump, request.Kill: // their names say enough
+		}
+		return i18n.Sprintf("is asked to %s", "收到请求：%s", ev.Req.Op), ""
+	}
+	return i18n.New("continues after a timer", "定时器到期后继续"), ""
+}
+
+type recordedServer struct {
+	sim.Server
+	node int
+	r    *recorder
+}
+
+func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	r := s.r
+	if now < r.from {
+		return s.Server.Step(now, ev, fx)
+	}
+	looks := r.looks()
+	if len(r.steps) == 0 {
+		_, r.position = r.timeline.Since(r.position, nil)
+	}
+
+	r.follow()
+	step := Step{Time: now, Server: s.node, record: r.records}
+	if r.last.T == now && r.last.Node == s.node {
+		step.record-- // the cause is in the trace
+	}
+	step.Cause, step.Detail = r.cause(ev)
+	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
+		step.Code = r.lines[ev.Msg.Method]
+	}
+	before := len(fx)
+	fx, next := s.Server.Step(now, ev, fx)
+	if r.details {
+		step.details = details{*ev, slices.Clone(fx[before:])}
+	}
+	if looks {
+		after := r.look(s.node)
+		step.Changes = changes(r.state[s.node], after)
+		r.state[s.node] = after
+	}
+	r.steps = append(r.steps, step)
+	if len(r.steps) == r.dumpAt {
+		if d, ok := r.live[r.dumpOf].(host.Inspector); ok {
+			r.dump = d.Goroutines()
+		}
+	}
+	return fx, next
+}
+
+// changes compares two states. Fields keep their order.
+func changes(before, after []host.Field) []Change {
+	var out []Change
+	for i, f := range after {
+		old := ""
+		if i < len(before) && before[i].Name == f.Name {
+			old = before[i].Value
+		} else if k := slices.IndexFunc(before, func(g host.Field) bool { return g.Name == f.Name }); k >= 0 {
+			old = before[k].Value
+		}
+		if old != f.Value {
+			out = append(out, Change{Field: f.Name, Before: old, After: f.Value})
+		}
+	}
+	return out
+}
