@@ -218,7 +218,8 @@ edge-hostile: edge ## only the 1000 hostile requests to the Worker
 cross: ## compile and vet the command for other systems
 	@for t in windows/amd64 darwin/arm64 linux/arm64; do \
 		echo $$t; GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) build -o /dev/null ./cmd/grade || exit 1; \
-		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./grader/batch ./grader/build ./grader/submission || exit 1; done
+		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./cmd/grade/internal/cli ./cmd/grade/internal/student ./cmd/grade/internal/instructor \
+			./grader/batch ./grader/build ./grader/submission || exit 1; done
 
 ## Searches: many seeds and random inputs
 
