@@ -37,7 +37,7 @@ func (c *Course) viewOf(now time.Time, extensions ...time.Time) view {
 	return v
 }
 
-// openView returns the instructor's view.
+// open returns the instructor's view.
 func (v view) open() view { return view{lang: v.lang, hints: v.hints, seeds: true} }
 
 func (v view) options() report.Options {

@@ -1,5 +1,7 @@
 package script
 
+// This file separates harm from advice, in a lab with only_harm.
+
 import (
 	"errors"
 	"fmt"

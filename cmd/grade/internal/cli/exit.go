@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 )

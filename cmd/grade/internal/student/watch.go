@@ -16,7 +16,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 )
