@@ -81,7 +81,7 @@ func skipOperands(body []byte, at int) int {
 		op == wasm.OpcodeEnd, op == wasm.OpcodeReturn, op == wasm.OpcodeDrop, op == wasm.OpcodeSelect:
 	case op >= wasm.OpcodeI32Load && op <= wasm.OpcodeI64Store32, op == wasm.OpcodeCallIndirect:
 		numbers = 2
-	case op >= wasm.OpcodeBlock && op <= wasm.OpcodeIf && (body[at] == 0x40 || body[at] >= 0x7c && body[at] <= 0x7f):
+	case op >= wasm.OpcodeBlock && op <= wasm.OpcodeIf && (body[at] == 0x40 || (body[at] >= 0x7c && body[at] <= 0x7f)):
 		numbers = 1 // no result, or a number
 	case op == wasm.OpcodeBrTable:
 		n, _, _ := leb128.LoadUint32(body[at:])
