@@ -111,6 +111,7 @@ type server struct {
 	snapshotIndex uint64 // last index covered by the saved snapshot
 	wrappedIndex  uint64 // the same, if Raft has added its own data to the snapshot
 	unread        bool   // the test lets its service read no applyCh
+	held          bool   // its goroutines may be held for longer than Settings.Pause
 	ticks         int
 	tickStart     sim.Time
 	calls         int
@@ -166,6 +167,9 @@ func (c *Checker) Report(v *Violation) {
 		c.onFirst(v)
 	}
 }
+
+// Withdraw forgets the violation, because it has turned out not to count.
+func (c *Checker) Withdraw() { c.first = nil }
 
 // BrokenRule returns the first violation of a rule that had no consequences in the run, or nil.
 func (c *Checker) BrokenRule() *Violation {
@@ -296,7 +300,7 @@ func (c *Checker) Watch(r *sim.Record) {
 	case sim.RecObserve:
 		c.observe(r, s)
 	case sim.RecSend:
-		if s.observed && r.T-s.termSince >= c.settings.Pause { // it must have saved its term by now
+		if s.observed && !s.held && r.T-s.termSince >= c.settings.Pause { // it must have saved its term by now
 			s.mustRestore = max(s.mustRestore, s.term)
 		}
 		if c.together(r.Node, r.Peer) {
@@ -325,6 +329,8 @@ func (c *Checker) Watch(r *sim.Record) {
 			c.startCalled(r)
 		case "pause", "resume":
 			s.unread = r.Name == "pause"
+		case "begin holds", "end holds":
+			s.held, s.termSince = r.Name == "begin holds", r.T
 		}
 	case sim.RecRespond:
 		c.startReturned(r, s)

@@ -35,6 +35,51 @@ func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	}), nil
 }
 
+// An awaitedMessage is a call of wait_messages.
+type awaitedMessage struct {
+	a, b []int
+	sent []starlark.Value
+}
+
+type awaitedMessages []*awaitedMessage
+
+// Watch implements sim.Watcher.
+func (all *awaitedMessages) Watch(r *sim.Record) {
+	if r.Kind != sim.RecSend {
+		return
+	}
+	for _, m := range *all {
+		between := func(a, b int) bool { return slices.Contains(m.a, a) && slices.Contains(m.b, b) }
+		if between(r.Node, r.Peer) || between(r.Peer, r.Node) {
+			m.sent = append(m.sent, starlarkstruct.FromStringDict(starlark.String("message"), starlark.StringDict{
+				"source": starlark.MakeInt(r.Node), "target": starlark.MakeInt(r.Peer),
+				"method": starlark.String(r.Name), "reply": starlark.Bool(sim.MsgKind(r.Term) == sim.MsgReply),
+			}))
+		}
+	}
+}
+
+// mWaitMessages waits for the next step that sends messages between two sets of nodes, and returns them.
+func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
+	var one, other starlark.Value
+	var within duration
+	err := a.unpack("a", &one, "b", &other, "within", &within)
+	if err != nil {
+		return nil, err
+	}
+	m := new(awaitedMessage)
+	if m.a, err = numbers(one, r.checkNode); err != nil {
+		return nil, err
+	}
+	if m.b, err = numbers(other, r.checkNode); err != nil {
+		return nil, err
+	}
+	r.awaited = append(r.awaited, m)
+	_, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return m.sent != nil })
+	r.awaited = slices.DeleteFunc(r.awaited, func(x *awaitedMessage) bool { return x == m })
+	return starlark.NewList(m.sent), err
+}
+
 // messageKind is an argument that selects calls, replies or all messages.
 type messageKind sim.MsgKind
 

@@ -30,18 +30,26 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	if err := a.unpack("within?", &within); err != nil {
 		return nil, err
 	}
-	r.allow(forCatchUp, within)
+	return starlark.None, r.withoutHolds(func() error { return r.demandCatchUp(sim.Time(within), r.checker.KnownCommitted) })
+}
+
+// A goal returns the index that all servers must apply under a leader.
+type goal func(leader int) uint64
+
+// demandCatchUp does the work of mCatchUp.
+func (r *runner) demandCatchUp(within sim.Time, index goal) error {
+	r.allow(forCatchUp, duration(within))
 	wait := r.catchUp
 	if r.lazyRepair {
 		wait = r.catchUpBriefly
 	}
-	leader, err := wait(sim.Time(within))
-	if err != nil || leader >= 0 && len(r.behind(leader)) == 0 {
-		return starlark.None, err
+	leader, err := wait(within, index)
+	if err != nil || (leader >= 0 && len(r.behind(index(leader))) == 0) {
+		return err
 	}
-	v := r.notCaughtUp(leader, sim.Time(within))
+	v := r.notCaughtUp(leader, within, index)
 	if leader < 0 || r.lab.Service.Model != "" {
-		return nil, r.violate(v)
+		return r.violate(v)
 	}
 	v.Time = r.cluster.Now()
 	if v = r.findDeadlock(v); v.Property == check.Recovery {
@@ -50,26 +58,26 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 			r.lazyRepair, err = r.repairsLazily(leader)
 		}
 		if err != nil || repaired && r.lazyRepair {
-			return starlark.None, err
+			return err
 		}
 	}
-	return nil, r.report(v)
+	return r.report(v)
 }
 
-// catchUp waits until every reachable server has applied what the leader has applied, and returns
+// catchUp waits until every reachable server has reached the goal, and returns
 // the leader. After a timeout, some are still behind, or the leader is -1.
-func (r *runner) catchUp(within sim.Time) (leader int, err error) {
+func (r *runner) catchUp(within sim.Time, index goal) (leader int, err error) {
 	_, err = r.wait(r.cluster.Now()+within, func() bool {
 		leader = r.settledLeader()
-		return leader >= 0 && len(r.behind(leader)) == 0
+		return leader >= 0 && len(r.behind(index(leader))) == 0
 	})
 	return leader, err
 }
 
 // catchUpBriefly is like catchUp, but after soonEnough it waits only for a leader.
-func (r *runner) catchUpBriefly(within sim.Time) (leader int, err error) {
+func (r *runner) catchUpBriefly(within sim.Time, index goal) (leader int, err error) {
 	end := r.cluster.Now() + within
-	if leader, err = r.catchUp(min(soonEnough, within)); err == nil && leader < 0 {
+	if leader, err = r.catchUp(min(soonEnough, within), index); err == nil && leader < 0 {
 		_, err = r.wait(end, func() bool { return r.settledLeader() >= 0 })
 		leader = r.settledLeader()
 	}
@@ -115,15 +123,15 @@ func (r *runner) repairsLazily(leader int) (bool, error) {
 	if _, err := r.mRejoin(call{name: "rejoin", args: server}); err != nil {
 		return false, err
 	}
-	leader, err = r.catchUp(8 * sim.Second) // a call to the server that was cut off may last 7 s
-	if err != nil || leader < 0 || !slices.Contains(r.behind(leader), away) {
+	leader, err = r.catchUp(8*sim.Second, r.checker.KnownCommitted) // a call to the server that was cut off may last 7 s
+	if err != nil || leader < 0 || !slices.Contains(r.behind(r.checker.KnownCommitted(leader)), away) {
 		return false, err
 	}
 	return r.spread()
 }
 
 // notCaughtUp returns the violation for servers that are still behind, or that don't follow a leader.
-func (r *runner) notCaughtUp(leader int, within sim.Time) *check.Violation {
+func (r *runner) notCaughtUp(leader int, within sim.Time, goal goal) *check.Violation {
 	if leader < 0 {
 		return &check.Violation{
 			Property: check.LeaderElected, Server: -1, Peer: -1,
@@ -134,8 +142,8 @@ func (r *runner) notCaughtUp(leader int, within sim.Time) *check.Violation {
 			Found:    r.states(r.reachable()),
 		}
 	}
-	late := r.behind(leader)
-	index := r.checker.KnownCommitted(leader)
+	index := goal(leader)
+	late := r.behind(index)
 	v := &check.Violation{
 		Property: check.Recovery, Server: late[0], Peer: leader,
 		Message: i18n.Sprintf(
@@ -156,6 +164,12 @@ func (r *runner) notCaughtUp(leader int, within sim.Time) *check.Violation {
 			"all servers apply index %d, at the latest %d s after the next command",
 			"最迟在下一条命令之后 %[2]d 秒，所有服务器都应用到索引 %[1]d", index, commitTimeout/sim.Second)
 	}
+	if slices.Contains(late, leader) {
+		v.Server, v.Peer = leader, -1
+		v.Message = i18n.Sprintf(
+			"server %d, the leader, has not applied index %d, although it was committed in its term",
+			"领导者服务器 %d 没有应用索引 %d，尽管该索引已在它的任期内提交", leader, index)
+	}
 	return v
 }
 
@@ -172,12 +186,11 @@ func (r *runner) settledLeader() int {
 	return leader
 }
 
-// behind returns the reachable servers that have not applied what the leader knows to be
-// committed.
-func (r *runner) behind(leader int) []int {
+// behind returns the reachable servers that have not applied an index.
+func (r *runner) behind(index uint64) []int {
 	var late []int
 	for _, n := range r.reachable() {
-		if r.checker.Applied(n) < r.checker.KnownCommitted(leader) {
+		if r.checker.Applied(n) < index {
 			late = append(late, n)
 		}
 	}

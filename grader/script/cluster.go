@@ -80,13 +80,18 @@ var methods = map[string]method{
 	"resume_apply": (*runner).mResumeApply,
 	"snapshot":     (*runner).mSnapshot,
 
+	// long holds
+	"hold_goroutines": (*runner).mHoldGoroutines,
+	"quiet":           (*runner).mQuiet,
+
 	// aimed faults
-	"block":     (*runner).mBlock,
-	"unblock":   (*runner).mUnblock,
-	"deliver":   (*runner).mDeliver,
-	"repeat":    (*runner).mRepeat,
-	"gather":    (*runner).mGather,
-	"wait_risk": (*runner).mWaitRisk,
+	"block":         (*runner).mBlock,
+	"unblock":       (*runner).mUnblock,
+	"deliver":       (*runner).mDeliver,
+	"repeat":        (*runner).mRepeat,
+	"gather":        (*runner).mGather,
+	"wait_risk":     (*runner).mWaitRisk,
+	"wait_messages": (*runner).mWaitMessages,
 
 	// the service
 	"command":      (*runner).mCommand,
@@ -110,6 +115,7 @@ var methods = map[string]method{
 	"guarded_write": (*runner).mGuardedWrite,
 	"guarded_read":  (*runner).mGuardedRead,
 	"client":        (*runner).mClient,
+	"new_clerk":     (*runner).mNewClerk,
 	"reach":         (*runner).mReach,
 	"submit":        (*runner).mSubmit,
 	"machine":       (*runner).mMachine,
@@ -223,13 +229,26 @@ func (r *runner) checkServer(n int) error {
 	return nil
 }
 
+// checkNode is like checkServer, but also accepts a client, as c.client returns it.
+func (r *runner) checkNode(n int) error {
+	if n >= r.cluster.Servers() && n < r.cluster.Nodes() {
+		return nil
+	}
+	return r.checkServer(n)
+}
+
 // servers converts a list of servers. None stands for otherwise.
 func (r *runner) servers(v starlark.Value, otherwise []int) ([]int, error) {
 	if v == nil || v == starlark.None {
 		return otherwise, nil
 	}
+	return numbers(v, r.checkServer)
+}
+
+// numbers converts a node or a list of nodes, and checks each.
+func numbers(v starlark.Value, check func(int) error) ([]int, error) {
 	if n, err := starlark.AsInt32(v); err == nil {
-		return []int{n}, r.checkServer(n)
+		return []int{n}, check(n)
 	}
 	it, ok := v.(starlark.Iterable)
 	if !ok {
@@ -241,7 +260,7 @@ func (r *runner) servers(v starlark.Value, otherwise []int) ([]int, error) {
 		if err != nil {
 			return nil, fmt.Errorf("expected the number of a server, found %s", x)
 		}
-		if err := r.checkServer(n); err != nil {
+		if err := check(n); err != nil {
 			return nil, err
 		}
 		out = append(out, n)

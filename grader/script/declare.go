@@ -203,7 +203,7 @@ func (ld *loader) testCall(
 		"group_size?", &t.Config.GroupSize,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
 		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm,
-		"counts_in?", &countsIn, "short_log?", &shortLog); err != nil {
+		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.holdEvery); err != nil {
 		return nil, err
 	}
 	t.anyLog = t.OnlyHarm && !shortLog
@@ -242,6 +242,8 @@ func (ld *loader) testCall(
 	case t.CourseTest != "" && ld.part.Editions == nil && !courseTest.MatchString(t.CourseTest):
 		return nil, fmt.Errorf("test %s: like is a test of the course without the lab's number, such as "+
 			"TestBackupB, found %q", t.Name, t.CourseTest)
+	case t.holdEvery < 0:
+		return nil, fmt.Errorf("test %s: hold_every is a number of seeds, found %d", t.Name, t.holdEvery)
 	case within < 1:
 		return nil, fmt.Errorf("test %s: within is a virtual time above 0", t.Name)
 	}

@@ -204,10 +204,7 @@ func (r *runner) linkEnds(a call) (from, to int, err error) {
 		return 0, 0, err
 	}
 	for _, n := range []int{from, to} {
-		if n >= r.cluster.Servers() && n < r.cluster.Nodes() {
-			continue
-		}
-		if err := r.checkServer(n); err != nil {
+		if err := r.checkNode(n); err != nil {
 			return 0, 0, err
 		}
 	}

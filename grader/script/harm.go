@@ -54,7 +54,7 @@ func (r *runner) advising() bool { return r.running != nil && r.running.advising
 // advise notes a violation that doesn't end the run. It keeps the first one for each property.
 func (r *runner) advise(v *check.Violation) {
 	known := slices.ContainsFunc(r.outcome.Harmless, func(o *check.Violation) bool { return o.Property == v.Property })
-	if !known && r.checker.Violation() == nil {
+	if !known && !r.holds.excuses(v.Property) && r.checker.Violation() == nil {
 		v.Time = r.cluster.Now()
 		r.outcome.Harmless = append(r.outcome.Harmless, v)
 	}
@@ -84,6 +84,16 @@ func (r *runner) deadline(within duration, usual sim.Time) deadline {
 
 // meet calls try, which reports whether it has succeeded until a time. missed describes a failure after so long.
 func (r *runner) meet(d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
+	if r.holds.active() {
+		if ok, err := try(r.cluster.Now() + min(d.usual, heldTimeout)); err != nil || ok {
+			return err
+		}
+	}
+	return r.withoutHolds(func() error { return r.meetUnheld(d, try, missed) })
+}
+
+// meetUnheld is meet while no goroutine is held.
+func (r *runner) meetUnheld(d deadline, try func(sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
 	begin := r.cluster.Now()
 	ok, err := try(begin + d.usual)
 	if err == nil && !ok && d.last > d.usual {

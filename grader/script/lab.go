@@ -126,6 +126,7 @@ type Test struct {
 	// OnlyHarm is the setting of the lab or of the scenario.
 	OnlyHarm bool
 
+	holdEvery       int  // see holdsIn
 	anyLog          bool // the lab's MaxLog doesn't apply
 	fn              *starlark.Function
 	workPerFollower bool // the lab's setting

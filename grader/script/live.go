@@ -12,8 +12,11 @@ import (
 
 // body returns what the main thread of a run calls: the test's function, or the lines of
 // RunConfig.Live.
-func (r *runner) body(live func() (string, bool)) starlark.Callable {
+func (r *runner) body(seed uint64, live func() (string, bool)) starlark.Callable {
 	if live == nil {
+		if r.test.holdsIn(seed) {
+			return withHolds(r.test.fn)
+		}
 		return r.test.fn
 	}
 	r.live = true

@@ -150,6 +150,9 @@ type runner struct {
 	checker     *check.Checker
 	observer    *observer.Observer
 	striker     striker
+	holds       holds
+	accepted    map[started]bool // results of Start
+	awaited     awaitedMessages
 	timeLimit   sim.Time
 	requests    sentRequests
 	rng         *sim.RNG
@@ -244,7 +247,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
-		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}}
+		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}, accepted: map[started]bool{}}
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termOf(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses
@@ -259,6 +262,9 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
 		r.observer.Stop()
+		if r.holds.excused = r.holds.excuses(v.Property); r.holds.excused {
+			return
+		}
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
 	})
 	cfg := sim.Config{
@@ -270,6 +276,8 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.cluster = sim.New(cfg, o.Watch...)
 	r.cluster.AddWatcher(r.requests)
+	r.cluster.AddWatcher(&r.awaited)
+	r.cluster.AddWatcher(holdWatcher{r})
 	if l.Service.Model == "" && t.Groups() == 1 { // a service calls Start unseen
 		r.cluster.AddWatcher(r.observer)
 	}
@@ -290,7 +298,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.allow(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
-	main := r.spawn(t.Name, r.body(o.Live), starlark.Tuple{&clusterValue{r}}, nil)
+	main := r.spawn(t.Name, r.body(o.Seed, o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
 	if l.MaxLog > 0 && !t.anyLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.striker.due {
 		r.emitLine(t.Pos)
@@ -454,7 +462,7 @@ const stuckAfter = 500 * sim.Millisecond
 // time, it first checks whether the servers are deadlocked.
 func (r *runner) violate(v *check.Violation) error {
 	v.Time = r.cluster.Now()
-	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.advising() {
+	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.advising() && !r.holds.active() {
 		v = r.findDeadlock(v)
 	}
 	return r.report(v)
@@ -493,6 +501,9 @@ func (r *runner) dump() map[int]string {
 
 // finish checks the clients' history and fills in the outcome.
 func (r *runner) finish() {
+	if r.holds.excused { // what has happened until then is still judged
+		r.checker.Withdraw()
+	}
 	if r.checker.Violation() == nil && r.outcome.Err == nil {
 		v, undecided := r.history.Linearize()
 		r.outcome.Undecided = undecided

@@ -98,6 +98,7 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 var requests = map[string]byte{
 	"start": wire.EvStart, "snapshot": wire.EvSnapshot,
 	"pause": wire.EvPause, "resume": wire.EvResume, "dump": wire.EvDump, "kill": wire.EvKill,
+	"begin holds": wire.EvBeginHolds, "end holds": wire.EvEndHolds,
 }
 
 var typesRequest = wire.Frame{Kind: wire.EvTypes}

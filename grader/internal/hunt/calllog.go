@@ -156,7 +156,7 @@ func (e recordedLine) action() Action {
 // recorded after it.
 func waits(line string) bool {
 	for _, m := range []string{"wait_", "catch_up(", "commit(", "not_applied(", "no_leader(", "stable_leader(", "same_term(",
-		"short_log("} {
+		"short_log(", "quiet("} {
 		if len(line) > 2+len(m) && line[2:2+len(m)] == m {
 			return true
 		}

@@ -88,6 +88,11 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 		s.order.Lock()
 		defer s.order.Unlock()
 	}
+	if op == "new clerk" { // number counts the other clients, which may get new clerks too
+		s.makeClient(s.service.env, int(number))
+		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id})
+		return
+	}
 	texts, err := wire.ParseTexts(args)
 	do := s.client
 	if do == nil {

@@ -10,20 +10,26 @@ const (
 	// EvBoot: A me, B servers and, in the upper half, the size of their groups, C snapshot every or,
 	// for a service, maxraftstate, D seed of preemption, Flag level of preemption, Name component,
 	// X state, Y snapshot.
-	EvBoot     byte = iota + 1
-	EvCall          // A call, B from, Name method, X arguments, Flag if another event follows in this step
-	EvReply         // A call, X reply, Flag as for EvCall
-	EvFailed        // A call
-	EvStart         // A request, X command, Flag as for EvCall
-	EvSnapshot      // A request, B index, X snapshot, Flag as for EvCall
-	EvPause         // A request
-	EvResume        // A request
-	EvDump          // A request
-	EvTypes         // answered with FxTypes once Make has returned
-	EvInvoke        // A request, Name operation, B version, X texts: see AppendTexts
-	EvState         // answered with FxState
-	EvKill          // A request; the Flag of the answer says whether Kill is called
+	EvBoot       byte = iota + 1
+	EvCall            // A call, B from, Name method, X arguments, Flag if another event follows in this step
+	EvReply           // A call, X reply, Flag as for EvCall
+	EvFailed          // A call
+	EvStart           // A request, X command, Flag as for EvCall
+	EvSnapshot        // A request, B index, X snapshot, Flag as for EvCall
+	EvPause           // A request
+	EvResume          // A request
+	EvDump            // A request
+	EvTypes           // answered with FxTypes once Make has returned
+	EvInvoke          // A request, Name operation, B version, X texts: see AppendTexts
+	EvState           // answered with FxState
+	EvKill            // A request; the Flag of the answer says whether Kill is called
+	EvBeginHolds      // from now on, goroutines are held
+	EvEndHolds        // they all continue
 )
+
+// NoteHold is the Name of the FxNote about a goroutine that is held. Its details are the longest duration and the
+// innermost lines, as in "1.5s raft/raft.go:42 raft/raft.go:17".
+const NoteHold = "grade holds a goroutine"
 
 // Kinds of frames from the server to the host.
 const (
