@@ -126,3 +126,18 @@ def random_walk(c, kinds, snapshots = False):
 
     c.heal()
     retry(c, stranded, servers, servers)
+
+def many_clerks(c, most):
+    """Clerks come and go, and each writes once. If two have the same ID, the second write is taken for a retry."""
+    c.quiet()
+    each, end = c.rand(most // 2, most) // c.clients, c.now + 10 * s
+
+    def visit(client):
+        key = "guests%d" % client
+        for n in range(each):
+            if c.now < end: # a slow service gets fewer
+                c.new_clerk(client)
+                c.append(client, key, "<%d>" % n)
+        c.get(client, key)
+
+    join([c.spawn(visit, i) for i in range(c.clients)])

@@ -1,7 +1,7 @@
 # A walk has no script. Each round draws a leader, who hears it, what it is given, and what else happens. It demands
 # progress only while a majority is free of faults. The checks of every run and the strikes judge the rest.
 
-load("aim.star", "go_on_alone", "lost")
+load("aim.star", "go_on_alone", "hide", "lost")
 load("work.star", "others")
 
 usual = link(min = 3 * ms, max = 4 * ms) # slow enough to stop between a request and its reply
@@ -13,6 +13,21 @@ def connect(c, source, target, how):
         c.block(source, target)
     elif how == "arrive":
         c.unblock(source, target)
+
+def draw_commands(c):
+    """Returns a function that gives commands to a leader. The seed chooses how many of them are equal."""
+    favorite, share = c.command(), c.pick([0.2, 0.3, 0.7])
+    taken = {}
+
+    def give(leader, count):
+        for _ in range(count):
+            command = favorite if c.chance(share) else c.command()
+            r = c.start(leader, command)
+            if r != None and r.leader:
+                c.expect((r.term, r.index) not in taken, "Start Contract", text("Start accepted the command %d twice in term %d, but returned index %d both times, so one of the two is lost", "Start 在任期 %[2]d 两次接受了命令 %[1]d，却都返回索引 %[3]d，因此其中一条丢失了", command, r.term, r.index), server = leader, expected = text("a new index for each call, even if the commands are equal", "每次调用都得到新的索引，即使命令相同"), found = text("index %d twice", "索引 %d 出现两次", r.index))
+                taken[r.term, r.index] = True
+
+    return give
 
 def campaign(c, server, voters):
     """Only this server's requests arrive, and only at the voters. Reports whether it has won."""
@@ -34,15 +49,14 @@ def surprise(c, x):
         c.pick([repeat, repeat, deliver, deliver, start])()
     c.sleep(c.pick([1, 6]) * ms)
 
-def lead(c, leader, snapshots):
+def lead(c, leader, give, snapshots):
     """The leader gets commands, and reaches nobody, a bare majority, or all. Returns the followers that hear it."""
     followers = others(c, leader)
     hear = followers[:c.pick([0, 1, 1, 1, 1, 2]) * (c.servers // 2)]
     for i in followers:
         connect(c, leader, i, "arrive" if i in hear else c.pick(["vanish", "vanish", "wait"]))
         connect(c, i, leader, "arrive" if i in hear and c.chance(0.8) else c.pick(["vanish", "wait"]))
-    for _ in range(c.pick([0, 1, 1, 2, 5])):
-        c.start(leader, c.command())
+    give(leader, c.pick([0, 1, 1, 2, c.rand(3, 12)]))
     c.sleep(c.pick([7, 15, 130, 130, 250]) * ms)
     for i in range(c.servers):
         if snapshots and c.chance(0.25):
@@ -65,14 +79,40 @@ def next_leader(c, old, heard):
     return c.wait_leader(within = 20 * s)
 
 def random_walk(c, rounds, snapshots):
+    give = draw_commands(c)
     go_on_alone(c, range(c.servers))
     leader = c.wait_leader(within = 20 * s)
     for _ in range(rounds):
         heard = []
         for _ in range(c.rand(1, 3)):
-            heard = lead(c, leader, snapshots)
+            heard = lead(c, leader, give, snapshots)
         if c.chance(0.4):
             c.restart(c.pick(heard + [leader]))
             c.sleep(12 * ms)
         leader = next_leader(c, leader, heard)
+    go_on_alone(c, range(c.servers))
+
+def seesaw_walk(c):
+    """Two of three servers lead in turns, and the messages of their earlier terms are still under way.
+
+    The seed chooses the number of turns, and how far the logs diverge. The last leader is cut off as soon as it
+    applies something.
+    """
+    give = draw_commands(c)
+    go_on_alone(c, range(c.servers))
+    leader = c.wait_leader(within = 20 * s)
+    rival, voter = others(c, leader)
+    sizes = [c.pick([3, 12, 20, 40, 70]), c.pick([0, 1, 3, 12])] + [c.rand(0, 2) for _ in range(c.pick([0, 0, 1, 2]))]
+    for size in sizes:
+        hide(c, leader)
+        give(leader, size)
+        leader, rival = rival, leader
+        if not campaign(c, leader, [voter]):
+            break
+    applied = c.last_applied()
+    give(leader, c.rand(0, 1))
+    c.wait_until(lambda: c.last_applied() > applied, within = 500 * ms, every = 2 * ms)
+    hide(c, leader)
+    campaign(c, rival, [voter])
+    go_on_alone(c, [rival, voter])
     go_on_alone(c, range(c.servers))

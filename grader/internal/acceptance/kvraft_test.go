@@ -116,6 +116,9 @@ var courseBugs = []courseBug{
 	{"2024", "what was done is not in the snapshot", []string{
 		"src/kvraft/server.go", "e.Encode(kv.clients)", "e.Encode(map[int64]done{})",
 	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "clerk numbers have four digits", []string{
+		"src/kvraft/client.go", "Uint64(b[:]) >> 1", "Uint64(b[:]) % 10000",
+	}, "snapshots", []check.Property{"Lost Update", "Linearizability", "Client Progress"}},
 	{"2024", "the snapshot has no table of clients", []string{
 		"src/kvraft/server.go", "\te.Encode(kv.clients)\n", "",
 		"src/kvraft/server.go", " || d.Decode(&clients) != nil", "",

@@ -1,0 +1,40 @@
+# The scene for long holds aims at nothing. It passes through what a server can do, while the seed chooses which
+# goroutines fall behind. Each round ends quietly, because the next command would wake a goroutine that has missed
+# its signal.
+
+load("aim.star", "hide", "lost")
+load("work.star", "others")
+
+def burst(c, commands):
+    for _ in range(commands):
+        c.start(c.leader(otherwise = 0), c.command(), wait = False)
+        c.sleep(c.pick([0, 5, 60, 110]) * ms)
+
+def replace_leader(c):
+    """The leader gets commands that nobody hears of, and another leader overwrites them."""
+    old = c.wait_leader(within = 20 * s)
+    hide(c, old)
+    for _ in range(c.rand(0, 4)):
+        c.start(old, c.command(), wait = False)
+    c.wait_leader(within = 20 * s)
+    burst(c, c.rand(0, 2))
+    c.calm()
+
+def overtake(c):
+    """A follower misses so many commands that it may need a snapshot."""
+    c.network(lost, target = others(c, c.leader())[0])
+    burst(c, c.rand(2, 6))
+    c.calm()
+
+def held_rounds(c):
+    c.commit(servers = c.servers, within = 20 * s)
+    for moves in c.shuffle([[], [], [overtake], [overtake, replace_leader], [replace_leader, replace_leader]]):
+        c.hold_goroutines()
+        burst(c, 2)
+        for move in moves:
+            move(c)
+            burst(c, c.rand(0, 2))
+        burst(c, 1)
+        c.sleep(130 * ms) # until a heartbeat has told the followers
+        c.quiet()
+    c.commit(servers = c.servers, within = 20 * s)

@@ -1,0 +1,85 @@
+# Shards move back and forth, and each move gets one fault at one of its messages. Until 2024, those are the
+# messages between the two groups. Since 2025, they are those of the controller, which is client 0.
+
+load("work.star", "GROUP", "KEYS", "fill", "gid", "group", "joins", "leaves", "owner")
+
+MOST_MOVES = 8 # in one run, because of its work limit
+
+def kind_of(message):
+    return (message.method, message.reply)
+
+def is_follower(c, node):
+    return node >= GROUP and node < c.servers and c.leader(among = [node]) == None
+
+def next_messages(c, within):
+    """Waits for messages of a move. Those to and from followers mostly say who leads, so they count only without others."""
+    a, b = ([c.client(0)], range(c.servers)) if c.versions else (group(1), group(2))
+    return [m for m in c.wait_messages(a, b, within) if not is_follower(c, m.source) and not is_follower(c, m.target)]
+
+def lose(c, message):
+    c.intercept(message.source, message.target, "drop")
+
+def cut_off(c, leader):
+    """A leader loses its followers until they have another one. It still reaches everybody else."""
+    followers = [i for i in group(leader // GROUP) if i != leader]
+    for i in followers:
+        c.cut(leader, i)
+        c.cut(i, leader)
+    c.wait_until(lambda: c.leader(among = followers) != None)
+    c.restart(leader) # the course allows a call to wait at an old leader until the next command
+    c.heal()
+
+def cut_sender(c, message):
+    cut_off(c, message.source)
+
+def cut_receiver(c, message):
+    cut_off(c, message.target)
+
+def faults_for(c, message):
+    ends = [(message.source, cut_sender), (message.target, cut_receiver)]
+    return [lose] + [fault for node, fault in ends if node >= GROUP and node < c.servers]
+
+def watch(c, move):
+    """Returns the messages of a move without faults."""
+    messages, done = [], []
+    c.spawn(lambda: done.append(move() or c.now))
+    while not done or c.now < done[0] + 300 * ms: # old shards are deleted later
+        messages += next_messages(c, 50 * ms)
+    return messages
+
+def strike(c, kind, skip, fault):
+    """Causes the fault at a message of this kind, if there is one."""
+    end = c.now + 2 * s
+    while c.now < end:
+        for message in next_messages(c, end - c.now):
+            if kind_of(message) == kind and fault in faults_for(c, message):
+                if skip == 0:
+                    return fault(c, message)
+                skip -= 1
+
+def moves_under_faults(c):
+    joins(c, 1)
+    known = fill(c, client = 1)
+
+    def visit(keys):
+        for key in keys:
+            found = c.get(1, key).value
+            c.expect(found == known[key], "Lost Update", text("key %s lost what was written to it, after its shard moved", "键 %s 所在的分片移动之后，写入的内容丢失了", key), expected = known[key], found = found)
+
+    messages = watch(c, lambda: joins(c, 2, sure = False) or visit(KEYS))
+    moving = [k for k in KEYS if owner(c, k) == gid(2)] or KEYS
+    kinds = [kind_of(m) for m in messages]
+    plan = {(kind_of(m), fault): True for m in messages for fault in faults_for(c, m)}
+    for n, (kind, fault) in enumerate(c.shuffle(plan)[:MOST_MOVES]):
+        key = c.pick(moving)
+        c.append(1, key, "<m%d>" % n)
+        known[key] += "<m%d>" % n
+
+        change = c.spawn([leaves, joins][n % 2], c, 2, sure = False, within = 30 * s)
+        strike(c, kind, c.pick([0, c.rand(0, len([k for k in kinds if k == kind]) - 1)]), fault)
+        change.join()
+
+        # The end is quiet: a request for another shard could help a group that is stuck.
+        visit(c.shuffle(moving))
+        c.sleep(200 * ms)
+    visit(KEYS)
