@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/internal/years"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -57,7 +58,7 @@ func (c courseTable) add(files fs.FS) error {
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		for _, edition := range own[name].Except {
 			if !slices.Contains(submission.Editions(), edition) {
-				return fmt.Errorf("%s: expected editions such as %s, found %q", name, submission.Editions()[1], edition)
+				return fmt.Errorf("%s: expected editions such as %s, found %q", name, years.Newest, edition)
 			}
 		}
 	}
@@ -75,8 +76,8 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 		return false
 	}
 	entry, listed := l.course[p.Name+"/"+t.Name]
-	return (listed || t.CourseTest != "") && !slices.Contains(entry.Except, edition) &&
-		!slices.Contains(l.course[p.Name].Except, edition)
+	return (listed || t.CourseTest != "") && !years.Listed(entry.Except, edition) &&
+		!years.Listed(l.course[p.Name].Except, edition)
 }
 
 // courseTests returns the tests of the lab that the student's course has too. It is empty outside a checkout.
@@ -113,12 +114,12 @@ func (p *Program) lacks(name string) bool { return slices.Contains(p.edition.Lac
 
 // isAbsent reports whether a part needs something that the student's course doesn't ask for.
 func (p *Program) isAbsent(part *script.Part) bool {
-	return slices.ContainsFunc(part.Requires, p.lacks) || part.UsesDisk() && p.lacks("Persister")
+	return slices.ContainsFunc(part.Requires, p.lacks) || (part.UsesDisk() && p.lacks("Persister"))
 }
 
 // hasNoDisk reports whether the course's servers can't survive a crash.
 func (p *Program) hasNoDisk() bool {
-	return p.lacks("Persister") || exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk)
+	return p.lacks("Persister") || (exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
 }
 
 // wantsPartOf is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
@@ -158,7 +159,7 @@ func courseName(p *script.Part, e *submission.Edition) string {
 	name := ""
 	for _, also := range p.Aliases {
 		_, some := p.Editions[also]
-		if some && p.AliasInEdition(also, e.Name) || !some && e.Number != "" && strings.HasPrefix(also, e.Number) {
+		if (some && p.AliasInEdition(also, e.Name)) || (!some && e.Number != "" && strings.HasPrefix(also, e.Number)) {
 			name = also
 		}
 	}

@@ -16,29 +16,29 @@ import (
 
 // otherMeanings says where a string that is also a lab's name means something else.
 var otherMeanings = map[string]string{
-	"cmd/grade/flags.go":                        "the flag --raft",
-	"cmd/grade/renamed.go":                      "names of earlier releases",
-	"grader/batch/course.go":                    "the key raft of the course file",
-	"grader/batch/renamed.go":                   "names of earlier releases",
-	"grader/build/selftest.go":                  "package raft",
-	"grader/corpus/corpus.go":                   "the planted bugs, which are for tests of these labs",
-	"grader/legacy.go":                          "a key of an earlier release",
-	"grader/internal/diagnosis/rules_faults.go": "a word in the names of functions",
-	"grader/internal/history/history.go":        "models",
-	"grader/internal/rename/load.go":            "package raft",
-	"grader/internal/rename/rename.go":          "package raft",
-	"grader/report/export/sheet.go":             "a column: on which Raft a service ran",
-	"grader/script/client.go":                   "an argument of c.acquire",
-	"grader/script/renamed.go":                  "names of earlier releases",
-	"grader/tapes.go":                           "package raft",
-	"grader/variables.go":                       "words in the names of variables",
-	"grader/submission/adapter.go":              "package raft",
-	"grader/submission/core.go":                 "package raft",
-	"grader/submission/kit.go":                  "package raft",
-	"grader/submission/search.go":               "package kvraft, which was raftkv until 2018",
-	"grader/vet/lock/lock.go":                   "a check",
-	"grader/vet/vet.go":                         "package raft",
-	"wasm/cluster/session/script.go":            "kinds of servers in the playground",
+	"cmd/grade/internal/student/flags.go":         "the flag --raft",
+	"cmd/grade/internal/student/lab.go":           "names of earlier releases",
+	"grader/batch/course.go":                      "the key raft of the course file",
+	"grader/batch/renamed.go":                     "names of earlier releases",
+	"grader/build/selftest.go":                    "package raft",
+	"grader/corpus/corpus.go":                     "the planted bugs, which are for tests of these labs",
+	"grader/legacy.go":                            "a key of an earlier release",
+	"grader/internal/diagnosis/rules_faults.go":   "a word in the names of functions",
+	"grader/internal/history/history.go":          "models",
+	"grader/internal/acceptance/rename/load.go":   "package raft",
+	"grader/internal/acceptance/rename/rename.go": "package raft",
+	"grader/report/export/sheet.go":               "a column: on which Raft a service ran",
+	"grader/script/client.go":                     "an argument of c.acquire",
+	"grader/script/renamed.go":                    "names of earlier releases",
+	"grader/tapes.go":                             "package raft",
+	"grader/variables.go":                         "words in the names of variables",
+	"grader/submission/adapter.go":                "package raft",
+	"grader/submission/core.go":                   "package raft",
+	"grader/submission/kit.go":                    "package raft",
+	"grader/submission/search.go":                 "package kvraft, which was raftkv until 2018",
+	"grader/vet/lock/lock.go":                     "a check",
+	"grader/vet/vet.go":                           "package raft",
+	"wasm/cluster/session/script.go":              "kinds of servers in the playground",
 }
 
 // What is special about a lab is in its folder, so no other Go code names a lab.
@@ -49,7 +49,7 @@ func TestGoCodeNamesNoLab(t *testing.T) {
 			return err
 		}
 		rel := strings.TrimPrefix(filepath.ToSlash(name), "../")
-		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || strings.HasPrefix(e.Name(), ".") && rel != "..") {
+		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || (strings.HasPrefix(e.Name(), ".") && rel != "..")) {
 			return fs.SkipDir
 		}
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {

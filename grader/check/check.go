@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/limits"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -256,7 +257,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		})
 		return
 	}
-	if r.Node < 0 || r.Node >= c.n && r.Kind != sim.RecFault {
+	if r.Node < 0 || (r.Node >= c.n && r.Kind != sim.RecFault) {
 		return
 	}
 	if c.groups != nil && r.Node < c.n {
@@ -307,7 +308,7 @@ func (c *Checker) Watch(r *sim.Record) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
 			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
-				q := request{r.ID, r.Name, r.Data}
+				q := sentCall{r.ID, r.Name, r.Data}
 				c.votes.call(r.Node, q)
 				c.own.call(r.Node, q, c.termOf)
 			}
@@ -324,13 +325,14 @@ func (c *Checker) Watch(r *sim.Record) {
 			}
 		}
 	case sim.RecRequest:
-		switch r.Name {
-		case "start":
+		switch request.Op(r.Name) {
+		case request.Start:
 			c.startCalled(r)
-		case "pause", "resume":
-			s.unread = r.Name == "pause"
-		case "begin holds", "end holds":
-			s.held, s.termSince = r.Name == "begin holds", r.T
+		case request.Pause, request.Resume:
+			s.unread = request.Pause.Is(r.Name)
+		case request.BeginHolds, request.EndHolds:
+			s.held, s.termSince = request.BeginHolds.Is(r.Name), r.T
+		case request.Snapshot, request.Dump, request.Kill: // no property depends on these calls
 		}
 	case sim.RecRespond:
 		c.startReturned(r, s)
@@ -392,7 +394,7 @@ func (c *Checker) actsAsLeader(r *sim.Record, s *server) {
 	// GetState answers only at the end of a step, so an old leader may have stepped down already. Labs without
 	// NoUsurper overlook that, or else their saved failures would name another call.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
-	if s.leader && !mayBeDeposed || c.usurper != nil || c.settings.LeaderTerm == nil {
+	if (s.leader && !mayBeDeposed) || c.usurper != nil || c.settings.LeaderTerm == nil {
 		return
 	}
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
@@ -445,7 +447,7 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 }
 
 // termOf returns the term of a call, or 0 if it can't be read.
-func (c *Checker) termOf(q request) (term uint64) {
+func (c *Checker) termOf(q sentCall) (term uint64) {
 	if c.settings.LeaderTerm != nil {
 		term, _ = c.settings.LeaderTerm(q.method, q.body)
 	}
@@ -454,7 +456,7 @@ func (c *Checker) termOf(q request) (term uint64) {
 
 // elected checks that a new leader can have received the votes of a majority.
 func (c *Checker) elected(r *sim.Record, s *server) {
-	older := func(q request) bool {
+	older := func(q sentCall) bool {
 		term := c.termOf(q)
 		return term > 0 && term < s.term
 	}
@@ -716,7 +718,7 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 			"服务器 %d 交付的快照标为 SnapshotIndex = %[3]d，但其状态只到索引 %[2]d", r.Node, idx, int64(r.Index)))
 		v.Expected = i18n.Verbatim(fmt.Sprintf("SnapshotIndex = %d", idx))
 		v.Found = i18n.Verbatim(fmt.Sprintf("SnapshotIndex = %d", int64(r.Index)))
-	case idx > uint64(len(c.log)) || idx > 0 && c.log[idx-1].digest != digest:
+	case idx > uint64(len(c.log)) || (idx > 0 && c.log[idx-1].digest != digest):
 		c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
 			"server %d delivered a snapshot up to index %d, but its state doesn't match the commands applied up "+
 				"to there",

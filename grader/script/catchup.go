@@ -57,7 +57,7 @@ func (r *runner) demandCatchUp(within sim.Time, index goal) error {
 		if err == nil && repaired && !r.lazyRepair {
 			r.lazyRepair, err = r.repairsLazily(leader)
 		}
-		if err != nil || repaired && r.lazyRepair {
+		if err != nil || (repaired && r.lazyRepair) {
 			return err
 		}
 	}

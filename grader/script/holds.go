@@ -9,6 +9,7 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -79,11 +80,11 @@ func (r *runner) setHolds(wanted bool, suspended int) {
 }
 
 func (r *runner) tellHolds(server int) {
-	op := "end holds"
+	op := request.EndHolds
 	if r.holds.active() {
-		op = "begin holds"
+		op = request.BeginHolds
 	}
-	r.cluster.Request(server, op, 0, nil, nil)
+	r.cluster.Request(server, string(op), 0, nil, nil)
 }
 
 // withoutHolds calls wait while no goroutine is held, so that its time limit counts.
