@@ -19,14 +19,23 @@ const heldTimeout = 2 * sim.Second
 // holds is the state of a run's long holds.
 type holds struct {
 	wanted    bool // by the test
+	ever      bool // they were wanted at some time
+	resting   bool // between two waves
 	suspended int  // threads that wait for something that is overdue
 	excused   bool // the run has ended with a violation that doesn't count
 }
 
+// active reports whether holds may delay what the test waits for.
 func (h holds) active() bool { return h.wanted && h.suspended == 0 }
+
+// inForce reports whether the servers hold goroutines right now.
+func (h holds) inForce() bool { return h.active() && !h.resting }
 
 // excuses reports whether a held goroutine can break a property in a correct server.
 func (h holds) excuses(p check.Property) bool {
+	if p == check.Work { // it adds up over the whole run
+		return h.ever
+	}
 	kind := check.KindOf(p)
 	counts := kind == check.Safety || kind == check.Engine || p == check.NoPanic || p == check.NoExit
 	return h.active() && !counts
@@ -49,10 +58,21 @@ func withHolds(test starlark.Callable) starlark.Callable {
 		if _, err := method("hold_goroutines"); err != nil {
 			return nil, err
 		}
+		c.r.nextWave()
 		if _, err := starlark.Call(th, test, args, nil); err != nil {
 			return nil, err
 		}
 		return method("quiet")
+	})
+}
+
+// nextWave lets holds and rests take turns. Without the rests, a test that waits for each operation would take minutes.
+func (r *runner) nextWave() {
+	r.cluster.At(r.cluster.Now()+r.rng.Between(200*sim.Millisecond, 1800*sim.Millisecond), func() {
+		if r.holds.wanted {
+			r.changeHolds(func(h *holds) { h.resting = !h.resting })
+			r.nextWave()
+		}
 	})
 }
 
@@ -64,15 +84,16 @@ func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 	if on { // the observer would take a reply that was held for a promise about the present
 		r.observer.Stop()
 	}
-	r.setHolds(on, r.holds.suspended)
+	r.changeHolds(func(h *holds) { h.wanted, h.ever, h.resting = on, h.ever || on, false })
 	return starlark.None, nil
 }
 
-// setHolds changes the state, and tells the servers if that matters to them.
-func (r *runner) setHolds(wanted bool, suspended int) {
-	before := r.holds.active()
-	r.holds.wanted, r.holds.suspended = wanted, suspended
-	if r.holds.active() != before {
+// changeHolds changes the state, and tells the servers if that matters to them.
+func (r *runner) changeHolds(change func(*holds)) {
+	before := r.holds.inForce()
+	change(&r.holds)
+	if now := r.holds.inForce(); now != before {
+		r.recordInner(fmt.Sprintf("c.hold_goroutines(%v)", starlark.Bool(now)))
 		for n := range r.cluster.Servers() {
 			r.tellHolds(n)
 		}
@@ -81,7 +102,7 @@ func (r *runner) setHolds(wanted bool, suspended int) {
 
 func (r *runner) tellHolds(server int) {
 	op := request.EndHolds
-	if r.holds.active() {
+	if r.holds.inForce() {
 		op = request.BeginHolds
 	}
 	r.cluster.Request(server, string(op), 0, nil, nil)
@@ -92,14 +113,10 @@ func (r *runner) withoutHolds(wait func() error) error {
 	if !r.holds.wanted {
 		return wait()
 	}
-	suspend := func(by int) {
-		r.setHolds(r.holds.wanted, r.holds.suspended+by)
-		r.recordInner(fmt.Sprintf("c.hold_goroutines(%v)", starlark.Bool(r.holds.active())))
-	}
-	suspend(1)
+	r.changeHolds(func(h *holds) { h.suspended++ })
 	err := wait()
 	if err != errEnded && !r.ended() {
-		suspend(-1)
+		r.changeHolds(func(h *holds) { h.suspended-- })
 	}
 	return err
 }
@@ -110,7 +127,7 @@ type holdWatcher struct{ *runner }
 // Watch implements sim.Watcher.
 func (w holdWatcher) Watch(rec *sim.Record) {
 	switch server := rec.Node; {
-	case rec.Kind == sim.RecBoot && w.holds.active() && server < w.cluster.Servers():
+	case rec.Kind == sim.RecBoot && w.holds.inForce() && server < w.cluster.Servers():
 		w.cluster.At(rec.T, func() { w.tellHolds(server) })
 	case rec.Kind == sim.RecRespond && rec.Flag && rec.Term > 0: // only Start answers with a term
 		w.accepted[started{rec.Index, rec.Term, true}] = true
@@ -122,8 +139,7 @@ func (r *runner) mQuiet(a call) (starlark.Value, error) {
 	if err := a.unpack(); err != nil {
 		return nil, err
 	}
-	r.recordInner("c.hold_goroutines(False)")
-	r.setHolds(false, r.holds.suspended)
+	r.changeHolds(func(h *holds) { h.wanted = false })
 	r.recordInner("c.calm()")
 	if _, err := r.mCalm(a); err != nil || r.lab.Service.Model != "" { // a service applies unseen
 		return starlark.None, err

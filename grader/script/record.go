@@ -12,11 +12,11 @@ import (
 )
 
 // notRecorded lists methods that are not recorded automatically. They do not affect the cluster,
-// or their claims depend on values of the test. start and commit are recorded where they are
-// executed.
+// or their claims depend on values of the test. start, commit and hold_goroutines are recorded
+// where they are executed.
 var notRecorded = map[string]bool{
 	"sleep": true, "until": true, "spawn": true, "wait_until": true, "rand": true, "chance": true, "pick": true,
-	"shuffle": true, "wait_risk": true, "wait_messages": true,
+	"shuffle": true, "wait_risk": true, "wait_messages": true, "hold_goroutines": true,
 	"up": true, "reachable": true, "command": true, "start": true, "commit": true, "applied": true, "value": true,
 	"last_applied": true,
 	"leader":       true, "term": true, "rpcs": true, "bytes": true, "state_size": true, "snapshot_size": true,

@@ -114,6 +114,8 @@ type Message struct {
 //	resume        continue reading it
 //	dump          return the stacks of all goroutines in Data
 //	kill          call Kill if the course's tests rely on it; returns Flag if they do
+//	begin holds   hold some goroutines for seconds; no answer
+//	end holds     let them all continue; no answer
 //
 // Any other Op is an operation of the client on this node. Its arguments and results are
 // encoded in Data with wire.AppendTexts.

@@ -12,7 +12,7 @@ def is_follower(c, node):
     return node >= GROUP and node < c.servers and c.leader(among = [node]) == None
 
 def next_messages(c, within):
-    """Waits for messages of a move. Those to and from followers mostly say who leads, so they count only without others."""
+    """Waits for messages of a move. Those to and from followers are left out, because they mostly just say who leads."""
     a, b = ([c.client(0)], range(c.servers)) if c.versions else (group(1), group(2))
     return [m for m in c.wait_messages(a, b, within) if not is_follower(c, m.source) and not is_follower(c, m.target)]
 
@@ -76,7 +76,7 @@ def moves_under_faults(c):
         known[key] += "<m%d>" % n
 
         change = c.spawn([leaves, joins][n % 2], c, 2, sure = False, within = 30 * s)
-        strike(c, kind, c.pick([0, c.rand(0, len([k for k in kinds if k == kind]) - 1)]), fault)
+        strike(c, kind, c.pick([0, 0, c.rand(0, len([k for k in kinds if k == kind]) - 1)]), fault)
         change.join()
 
         # The end is quiet: a request for another shard could help a group that is stuck.

@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -369,6 +370,11 @@ var statements = []statement{
 			i := slices.IndexFunc(w.records, func(r sim.Record) bool { return r.Kind == sim.RecLine && strings.Contains(r.Name, "strike.star:") })
 			return i >= 0 && secondsText(w.records[i].T) == w.words[1]
 		}),
+	say("grade held a goroutine of N at ANY, from ANY s to ANY s.", func(w *witness) bool {
+		return w.any(sim.RecNote, w.number(0), func(r *sim.Record) bool {
+			return secondsText(r.T) == w.words[2] && strings.Contains(string(r.Data)+" ", "/"+path.Base(w.words[1])+" ")
+		})
+	}),
 	say("The loop at ANY runs again and again without waiting.", func(w *witness) bool {
 		return slices.ContainsFunc(w.records, func(r sim.Record) bool { return r.Kind == sim.RecBusy })
 	}),

@@ -48,6 +48,8 @@ type server struct {
 
 // life is what a crash erases.
 type life struct {
+	delayed []int32 // goroutines that have sent nothing since a long hold
+
 	running bool
 	made    bool // Make has returned
 	heard   bool // a message has arrived

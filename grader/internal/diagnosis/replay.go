@@ -30,6 +30,7 @@ type replay struct {
 	calls      *facts.Calls
 	starts     *roles.Starts
 	findings   []*finding
+	outdated   bool // the current record may stand for a state of seconds ago, so no rule judges it
 
 	servers     []*server
 	offices     map[int64]*office // by term
@@ -69,7 +70,7 @@ type wrongStep struct {
 	call  *call // that the step belongs to, or nil
 }
 
-// longestPause is longer than the simulation holds up a goroutine, in ms.
+// longestPause is longer than the simulation holds up a goroutine, in ms, except in a long hold.
 const longestPause = 50
 
 func newReplay(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, rules []*rule) *replay {
@@ -106,6 +107,7 @@ func (r *replay) play() {
 		case tape.Recorded:
 			r.watch(s, r.Record(at))
 			r.observer.Watch(r.Record(at))
+			r.outdated = false
 		}
 	}
 	for _, s := range r.servers {
@@ -160,6 +162,7 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 		s.holding = s.holding && r.Marks[r.now].Goroutine != s.writer
 		r.settle(s, r.now)
 	}
+	r.outdated = s.wasHeld(rec, r.Marks[r.now].Goroutine)
 	if c := r.starts.Watch(rec, r.now); c != nil {
 		judgeAll(r, s, c, func(x *rule) condition[*start] { return x.accepted })
 	}
@@ -187,6 +190,19 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 		s.heard = s.heard || rec.Kind == sim.RecReceive
 		r.message(s, newCall(r.calls.Watch(rec, r.now)))
 	}
+}
+
+// wasHeld reports whether a record is the first message or result of a goroutine after a long hold.
+func (s *server) wasHeld(rec *sim.Record, goroutine int32) bool {
+	i := slices.Index(s.delayed, goroutine)
+	switch {
+	case i < 0 && rec.Kind == sim.RecNote && rec.Name == wire.NoteHold:
+		s.delayed = append(s.delayed, goroutine)
+	case i >= 0 && (rec.Kind == sim.RecSend || rec.Kind == sim.RecRespond):
+		s.delayed = slices.Delete(s.delayed, i, i+1)
+		return true
+	}
+	return false
 }
 
 // reported notes an answer of GetState.

@@ -50,7 +50,7 @@ type condition[T any] func(r judge, s *server, moment T)
 // judgeAll calls one condition of each rule.
 func judgeAll[T any](r *replay, s *server, moment T, which func(*rule) condition[T]) {
 	for _, rule := range r.rules {
-		if holds := which(rule); holds != nil {
+		if holds := which(rule); holds != nil && !r.outdated {
 			holds(judge{r, rule}, s, moment)
 		}
 	}

@@ -29,6 +29,7 @@ type Timeline struct {
 	// violatedAt is the position of the first violation, or -1.
 	violatedAt int
 	printed    uint64 // bytes, by all nodes
+	holds      []hold
 	warnings   []Print
 
 	savedState, savedSnapshot bool // by any server
@@ -97,7 +98,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	if r.Kind == sim.RecInvoke || r.Kind == sim.RecReturn {
 		e.node, e.peer = r.Peer, -1 // the client
 	}
-	if e.node >= len(tl.nodes) {
+	if e.node >= len(tl.nodes) || tl.watchHolds(r) {
 		return
 	}
 	if r.Kind == sim.RecViolation && tl.violatedAt < 0 {
