@@ -1,32 +1,32 @@
 <script lang="ts">
   // One step at a time: its task, its gap in the editor with the verdict below, and the learner's cluster.
   import { onMount, tick, untrack } from 'svelte';
-  import type { Edit, Files as Folder } from '../code/api.ts';
-  import { download, FolderError, fromZip, toZip } from '../code/folder.ts';
-  import LiveCluster from '../code/LiveCluster.svelte';
-  import { GOALS } from '../code/labs.ts';
-  import { codeMessages } from '../code/messages.ts';
-  import Problems from '../code/Problems.svelte';
-  import { isGiven } from '../code/project.svelte.ts';
-  import Races from '../code/Races.svelte';
-  import { Workbench } from '../code/workbench.svelte.ts';
-  import { finished, nextOf, type Stop } from '../home/next.ts';
+  import { download } from '../base/download.ts';
+  import type { Lang } from '../base/lang.ts';
+  import { persist } from '../base/persist.ts';
+  import type { Edit, Files as Folder } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import { persist } from '../persist.ts';
-  import type { Lang } from '../player/messages.ts';
+  import { finished, nextOf, type Stop } from '../lesson/stops.ts';
   import type { Script } from '../stage/director.svelte.ts';
-  import { type Blame, blame, type Failed, isOwn, untouched, withCause } from './blame.ts';
+  import { FolderError, fromZip, isGiven, toZip } from '../workbench/folder.ts';
+  import LiveCluster from '../workbench/LiveCluster.svelte';
+  import { GOALS } from '../workbench/labs.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Problems from '../workbench/Problems.svelte';
+  import Races from '../workbench/Races.svelte';
+  import { Workbench } from '../workbench/workbench.svelte.ts';
   import { Drafts } from './drafts.svelte.ts';
   import Files from './Files.svelte';
-  import { gapOf, grown, LATER, solvedFolder, withRoom } from './folder.ts';
+  import { gapOf, grown, LATER, solvedFolder, untouched, withRoom } from './folder.ts';
   import { focusOn } from './gap.ts';
   import { fromLink, LINK_LIMIT, toLink } from './link.ts';
   import { stepMessages } from './messages.ts';
   import { ACTS, FIRST, IDLE } from './scenes.ts';
-  import { LAB, type Path, STEP_FILE, type Step } from './steps.ts';
+  import { isOwn, LAB, type Path, STEP_FILE, type Step } from './steps.ts';
   import Task from './Task.svelte';
   import Verdict from './Verdict.svelte';
+  import { type Blame, blameOf, type Check, type Failed, questionOf } from './verdict.ts';
   import './steps.css';
 
   let { lang, path, route }: { lang: Lang; path: Path; route: Stop[] } = $props();
@@ -245,7 +245,11 @@
         persist();
       }
       if (of === stop) await celebrate(files);
-    } else if (of === stop) await explain(blame(steps, failed, files), files);
+    } else if (of === stop) {
+      await explain({ files, steps: path.steps, upTo: steps.length, failed }).catch(
+        (e) => (told = String(e)),
+      );
+    }
     if (of === stop) await grading.findRaces(verdict);
   }
 
@@ -260,7 +264,14 @@
     cluster.scrollIntoView({ block: 'nearest' });
   }
 
-  async function explain(blamed: Blame, files: Folder): Promise<void> {
+  const blame = async (of: Check): Promise<Blame> =>
+    blameOf(of, await downloads.studio!.blame(questionOf(of)));
+
+  async function explain(failing: Check): Promise<void> {
+    const [{ files }, { verdict }, of] = [failing, grading, stop];
+    const blamed = await blame(failing);
+    // Meanwhile, the learner may have opened another stop or started another check.
+    if (of !== stop || verdict !== grading.verdict) return;
     const { cluster: run } = blamed;
     const asked = (checked = { files, blamed, searching: run !== undefined });
     await tick(); // the verdict takes room from the editor
@@ -268,9 +279,10 @@
     markMistake();
     result.scrollIntoView({ block: 'nearest' });
     if (!run) return;
-    const failure = await grading.verdict!.withCause(run.index);
+    const explained = (await verdict!.withCause(run.index)) ?? run.failure;
+    const withCause = await blame({ ...failing, explained });
     if (checked !== asked) return;
-    checked = { files, blamed: withCause(blamed, failure ?? run.failure, soFar, files) };
+    checked = { files, blamed: withCause };
     if (checked.blamed!.lines.length > 0) markMistake();
   }
 

@@ -1,5 +1,5 @@
 // The steps, as cmd/grade/internal/steps/sitedata prints them.
-import type { Files } from '../code/api.ts';
+import type { Files } from '../grader/api.ts';
 
 export interface Step {
   number: number;
@@ -42,6 +42,9 @@ export interface Path {
   /** The folder without the program. */
   skeleton: Files;
 }
+
+/** A step's own check calls its function on prepared states, so no other function can break it. */
+export const isOwn = (test: string): boolean => test.startsWith('own/');
 
 export const LAB = 'raft-steps';
 export const STEP_FILE = 'raft-step.txt';

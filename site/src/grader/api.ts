@@ -1,8 +1,8 @@
 // What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
 
-import type { CodePlace, Edit, Hover, Item, Problem, Race, Result, Text } from '../go.d.ts';
+import type { CodePlace, Edit, Failure, Hover, Item, Problem, Race, Result, Text } from '../base/go.d.ts';
 
-export type * from '../go.d.ts';
+export type * from '../base/go.d.ts';
 
 /** A folder: path with slashes → text. */
 export type Files = Record<string, string>;
@@ -64,6 +64,28 @@ export interface RaceCheck {
   unchecked?: Text;
 }
 
+type Clues = { [K in 'message' | 'code' | 'cause']: Failure[K] };
+
+/** The Question of package internal/blame, which says what each field means. */
+export interface BlameQuestion {
+  files: Files;
+  steps: { number: number; name: string; file: string; given: string; sameFunction: number }[];
+  upTo: number;
+  failed: { part: string; name: string; failure: Clues }[];
+  explained?: Clues;
+}
+
+/** The Answer of package internal/blame. */
+export interface BlameAnswer {
+  step: number;
+  kind: 'unwritten' | 'wrong' | 'probable';
+  lines: { line: number; role?: Text }[];
+  shown: number;
+  cluster: number;
+  byCause: boolean;
+  shared?: [number, number];
+}
+
 /** What a function of the grader answers when it fails. */
 export interface Failed {
   error: string;
@@ -89,6 +111,12 @@ export interface Order {
   /** It runs as a live cluster. */
   stage?: boolean;
   lang: string;
+}
+
+/** A compiled program, and what a worker needs to open it. */
+export interface Built {
+  wasm: Uint8Array;
+  order: Order;
 }
 
 /** A failure of the grader or of a build, as an exception. */
