@@ -139,7 +139,7 @@ func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
 			return i18n.Sprintf("runs Start(%s)", "执行 Start(%s)", wire.CommandText(ev.Req.Data)), ""
 		case request.Snapshot:
 			return i18n.Sprintf("runs Snapshot(%d)", "执行 Snapshot(%d)", ev.Req.Index), ""
-		case request.Pause, request.Resume, request.Dump, request.Kill: // their names say enough
+		case request.Pause, request.Resume, request.Dump, request.Kill, request.BeginHolds, request.EndHolds: // their names say enough
 		}
 		return i18n.Sprintf("is asked to %s", "收到请求：%s", ev.Req.Op), ""
 	}

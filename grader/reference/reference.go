@@ -177,7 +177,7 @@ func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]
 		if voters, learners, err = parseMembers(string(r.Data)); err == nil {
 			err = s.core.ChangeMembership(now, voters, learners)
 		}
-	case request.Kill: // the core has no goroutines to stop
+	case request.Kill, request.BeginHolds, request.EndHolds: // the core has no goroutines to stop
 		fallthrough
 	default:
 		err = fmt.Errorf("reference: unknown request %q", r.Op)

@@ -99,6 +99,7 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 var requests = map[request.Op]byte{
 	request.Start: wire.EvStart, request.Snapshot: wire.EvSnapshot,
 	request.Pause: wire.EvPause, request.Resume: wire.EvResume, request.Dump: wire.EvDump, request.Kill: wire.EvKill,
+	request.BeginHolds: wire.EvBeginHolds, request.EndHolds: wire.EvEndHolds,
 }
 
 var typesRequest = wire.Frame{Kind: wire.EvTypes}

@@ -15,6 +15,9 @@ const (
 	Resume   Op = "resume"   // read applyCh again
 	Dump     Op = "dump"     // list the locks and the goroutines
 	Kill     Op = "kill"     // call Kill
+
+	BeginHolds Op = "begin holds" // hold some goroutines for seconds
+	EndHolds   Op = "end holds"   // let them all continue
 )
 
 // Is reports whether a request or a record with this name is op.

@@ -30,6 +30,7 @@ type Timeline struct {
 	// violatedAt is the position of the first violation, or -1.
 	violatedAt int
 	printed    uint64 // bytes, by all nodes
+	holds      []hold
 	warnings   []Print
 
 	savedState, savedSnapshot bool // by any server
@@ -100,7 +101,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	if r.Kind == sim.RecInvoke || r.Kind == sim.RecReturn {
 		e.node, e.peer = r.Peer, -1 // the client
 	}
-	if e.node >= len(tl.nodes) {
+	if e.node >= len(tl.nodes) || tl.watchHolds(r) {
 		return
 	}
 	if r.Kind == sim.RecViolation && tl.violatedAt < 0 {
@@ -128,7 +129,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 			}
 			return
 		case request.Snapshot:
-		case request.Dump, request.Kill:
+		case request.Dump, request.Kill, request.BeginHolds, request.EndHolds:
 			return
 		default:
 			return

@@ -1,0 +1,157 @@
+package script
+
+// This file has the runs in which goroutines are held for seconds, and their quiet ends. A held goroutine excuses
+// any delay and any cost, so only safety violations and panics count meanwhile.
+
+import (
+	"fmt"
+
+	"go.starlark.net/starlark"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/request"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// heldTimeout is the time after which a method that waits releases the goroutines.
+const heldTimeout = 2 * sim.Second
+
+// holds is the state of a run's long holds.
+type holds struct {
+	wanted    bool // by the test
+	ever      bool // they were wanted at some time
+	resting   bool // between two waves
+	suspended int  // threads that wait for something that is overdue
+	excused   bool // the run has ended with a violation that doesn't count
+}
+
+// active reports whether holds may delay what the test waits for.
+func (h holds) active() bool { return h.wanted && h.suspended == 0 }
+
+// inForce reports whether the servers hold goroutines right now.
+func (h holds) inForce() bool { return h.active() && !h.resting }
+
+// excuses reports whether a held goroutine can break a property in a correct server.
+func (h holds) excuses(p check.Property) bool {
+	if p == check.Work { // it adds up over the whole run
+		return h.ever
+	}
+	kind := check.KindOf(p)
+	counts := kind == check.Safety || kind == check.Engine || p == check.NoPanic || p == check.NoExit
+	return h.active() && !counts
+}
+
+// holdsIn reports whether goroutines are held in the whole run with this seed.
+func (t *Test) holdsIn(seed uint64) bool { return t.holdEvery > 0 && seed%uint64(t.holdEvery) == 0 }
+
+// withHolds returns a function that runs a test between c.hold_goroutines() and c.quiet().
+func withHolds(test starlark.Callable) starlark.Callable {
+	return starlark.NewBuiltin(test.Name(), func(
+		th *starlark.Thread, _ *starlark.Builtin, args starlark.Tuple, _ []starlark.Tuple,
+	) (starlark.Value, error) {
+		c := args[0].(*clusterValue)
+		method := func(name string) (starlark.Value, error) {
+			c.r.emitLine(c.r.test.Pos)
+			m, _ := c.Attr(name)
+			return starlark.Call(th, m, nil, nil)
+		}
+		if _, err := method("hold_goroutines"); err != nil {
+			return nil, err
+		}
+		c.r.nextWave()
+		if _, err := starlark.Call(th, test, args, nil); err != nil {
+			return nil, err
+		}
+		return method("quiet")
+	})
+}
+
+// nextWave lets holds and rests take turns. Without the rests, a test that waits for each operation would take minutes.
+func (r *runner) nextWave() {
+	r.cluster.At(r.cluster.Now()+r.rng.Between(200*sim.Millisecond, 1800*sim.Millisecond), func() {
+		if r.holds.wanted {
+			r.changeHolds(func(h *holds) { h.resting = !h.resting })
+			r.nextWave()
+		}
+	})
+}
+
+func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
+	on := true
+	if err := a.unpack("on?", &on); err != nil {
+		return nil, err
+	}
+	if on { // the observer would take a reply that was held for a promise about the present
+		r.observer.Stop()
+	}
+	r.changeHolds(func(h *holds) { h.wanted, h.ever, h.resting = on, h.ever || on, false })
+	return starlark.None, nil
+}
+
+// changeHolds changes the state, and tells the servers if that matters to them.
+func (r *runner) changeHolds(change func(*holds)) {
+	before := r.holds.inForce()
+	change(&r.holds)
+	if now := r.holds.inForce(); now != before {
+		r.recordInner(fmt.Sprintf("c.hold_goroutines(%v)", starlark.Bool(now)))
+		for n := range r.cluster.Servers() {
+			r.tellHolds(n)
+		}
+	}
+}
+
+func (r *runner) tellHolds(server int) {
+	op := request.EndHolds
+	if r.holds.inForce() {
+		op = request.BeginHolds
+	}
+	r.cluster.Request(server, string(op), 0, nil, nil)
+}
+
+// withoutHolds calls wait while no goroutine is held, so that its time limit counts.
+func (r *runner) withoutHolds(wait func() error) error {
+	if !r.holds.wanted {
+		return wait()
+	}
+	r.changeHolds(func(h *holds) { h.suspended++ })
+	err := wait()
+	if err != errEnded && !r.ended() {
+		r.changeHolds(func(h *holds) { h.suspended-- })
+	}
+	return err
+}
+
+// A holdWatcher extends the holds to servers that restart, and notes what a quiet end may demand.
+type holdWatcher struct{ *runner }
+
+// Watch implements sim.Watcher.
+func (w holdWatcher) Watch(rec *sim.Record) {
+	switch server := rec.Node; {
+	case rec.Kind == sim.RecBoot && w.holds.inForce() && server < w.cluster.Servers():
+		w.cluster.At(rec.T, func() { w.tellHolds(server) })
+	case rec.Kind == sim.RecRespond && rec.Flag && rec.Term > 0: // only Start answers with a term
+		w.accepted[started{rec.Index, rec.Term, true}] = true
+	}
+}
+
+// mQuiet ends the holds and all faults, and starts nothing. Every server must apply what is committed.
+func (r *runner) mQuiet(a call) (starlark.Value, error) {
+	if err := a.unpack(); err != nil {
+		return nil, err
+	}
+	r.changeHolds(func(h *holds) { h.wanted = false })
+	r.recordInner("c.calm()")
+	if _, err := r.mCalm(a); err != nil || r.lab.Service.Model != "" { // a service applies unseen
+		return starlark.None, err
+	}
+	return starlark.None, r.demandCatchUp(catchUpTimeout, r.committedFor)
+}
+
+// committedFor returns the last index that a leader must know to be committed, even if its own applier is stuck.
+// An entry of an earlier term doesn't count, because the leader may need a new command to find out (§5.4.2).
+func (r *runner) committedFor(leader int) uint64 {
+	if last := r.checker.Committed(); r.accepted[started{last, r.cluster.Status(leader).Term, true}] {
+		return last
+	}
+	return r.checker.KnownCommitted(leader)
+}
