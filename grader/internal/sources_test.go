@@ -102,9 +102,6 @@ func TestMixedConditionsHaveParentheses(t *testing.T) {
 		return ok && b.Op == token.LAND
 	}
 	for _, src := range sources(t) {
-		if strings.HasPrefix(src.name, "labs/kit/") {
-			continue
-		}
 		for n := range ast.Preorder(src.File) {
 			if b, ok := n.(*ast.BinaryExpr); ok && b.Op == token.LOR && (isAnd(b.X) || isAnd(b.Y)) {
 				t.Errorf("%v: name the parts of this condition, or add parentheses", src.lines.Position(b.Pos()))

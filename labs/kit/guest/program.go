@@ -229,7 +229,7 @@ func Register(value interface{}) { labgob.Register(value) }
 
 // absent reports whether v is nil, or a nil pointer.
 func absent(v interface{}) bool {
-	return v == nil || reflect.ValueOf(v).Kind() == reflect.Ptr && reflect.ValueOf(v).IsNil()
+	return v == nil || (reflect.ValueOf(v).Kind() == reflect.Ptr && reflect.ValueOf(v).IsNil())
 }
 
 // Handlers sets the methods that other servers can call, each with a function that

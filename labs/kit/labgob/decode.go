@@ -126,7 +126,7 @@ func (d *decoder) message(body []byte, v interface{}) error {
 
 // checkRef returns an error if the stream has not defined the type with this number.
 func (d *decoder) checkRef(r uint64) (int, error) {
-	if r < firstComposite && basicWire[r] != nil || r >= firstComposite && r-firstComposite < uint64(d.ntypes) {
+	if (r < firstComposite && basicWire[r] != nil) || (r >= firstComposite && r-firstComposite < uint64(d.ntypes)) {
 		return int(r), nil
 	}
 	return 0, errors.New("labgob: damaged message: type " + strconv.FormatUint(r, 10) + " is not defined; were " +

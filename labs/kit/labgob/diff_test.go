@@ -162,7 +162,7 @@ func same(a, b reflect.Value, depth int) bool {
 	if depth > 200 {
 		return true
 	}
-	if a.IsValid() != b.IsValid() || a.IsValid() && a.Type() != b.Type() {
+	if a.IsValid() != b.IsValid() || (a.IsValid() && a.Type() != b.Type()) {
 		return false
 	}
 	if !a.IsValid() {
@@ -171,7 +171,7 @@ func same(a, b reflect.Value, depth int) bool {
 	depth++
 	switch a.Kind() {
 	case reflect.Float32, reflect.Float64:
-		return a.Float() == b.Float() || math.IsNaN(a.Float()) && math.IsNaN(b.Float())
+		return a.Float() == b.Float() || (math.IsNaN(a.Float()) && math.IsNaN(b.Float()))
 	case reflect.Complex64, reflect.Complex128:
 		return fmt.Sprint(a.Complex()) == fmt.Sprint(b.Complex())
 	case reflect.Ptr, reflect.Interface:
@@ -180,7 +180,7 @@ func same(a, b reflect.Value, depth int) bool {
 		}
 		return same(a.Elem(), b.Elem(), depth)
 	case reflect.Slice, reflect.Array:
-		if a.Kind() == reflect.Slice && a.IsNil() != b.IsNil() || a.Len() != b.Len() {
+		if (a.Kind() == reflect.Slice && a.IsNil() != b.IsNil()) || a.Len() != b.Len() {
 			return false
 		}
 		for i := 0; i < a.Len(); i++ {

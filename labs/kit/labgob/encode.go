@@ -462,7 +462,7 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 func (p *plan) receiver(q unsafe.Pointer) (v reflect.Value, ok bool) {
 	v = reflect.NewAt(p.typ, q).Elem()
 	for i := p.indir; i > 0; i-- {
-		if v = v.Elem(); v.Kind() == reflect.Ptr && v.IsNil() || !v.IsValid() {
+		if v = v.Elem(); (v.Kind() == reflect.Ptr && v.IsNil()) || !v.IsValid() {
 			return v, false
 		}
 	}

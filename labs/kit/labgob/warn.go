@@ -95,7 +95,7 @@ func mayBeUsed(t reflect.Type, depth int) bool {
 	case k == reflect.Ptr:
 		return mayBeUsed(t.Elem(), depth+1)
 	default:
-		return k >= reflect.Bool && k <= reflect.Uintptr || k == reflect.String
+		return (k >= reflect.Bool && k <= reflect.Uintptr) || k == reflect.String
 	}
 }
 
@@ -128,7 +128,7 @@ func warnUsed(v reflect.Value, depth int, name string) {
 		if !v.IsNil() {
 			warnUsed(v.Elem(), depth+1, name)
 		}
-	case k >= reflect.Bool && k <= reflect.Uintptr || k == reflect.String:
+	case (k >= reflect.Bool && k <= reflect.Uintptr) || k == reflect.String:
 		if v.IsZero() {
 			return
 		}

@@ -59,7 +59,7 @@ func ParseDigest(b []byte) (Digest, error) {
 	}
 	b = b[len(digestMagic):]
 	i, n := binary.Uvarint(b)
-	if n <= 0 || len(b) != n+8 || n > 1 && b[n-1] == 0 {
+	if n <= 0 || len(b) != n+8 || (n > 1 && b[n-1] == 0) {
 		return Digest{}, ErrDigest
 	}
 	return Digest{Index: i, Sum: binary.LittleEndian.Uint64(b[n:])}, nil
