@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/years"
+	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -58,7 +58,7 @@ func (c courseTable) add(files fs.FS) error {
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		for _, edition := range own[name].Except {
 			if !slices.Contains(submission.Editions(), edition) {
-				return fmt.Errorf("%s: expected editions such as %s, found %q", name, years.Newest, edition)
+				return fmt.Errorf("%s: expected editions such as %s, found %q", name, newyear.Newest, edition)
 			}
 		}
 	}
@@ -76,8 +76,8 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 		return false
 	}
 	entry, listed := l.course[p.Name+"/"+t.Name]
-	return (listed || t.CourseTest != "") && !years.Listed(entry.Except, edition) &&
-		!years.Listed(l.course[p.Name].Except, edition)
+	return (listed || t.CourseTest != "") && !newyear.Listed(entry.Except, edition) &&
+		!newyear.Listed(l.course[p.Name].Except, edition)
 }
 
 // courseTests returns the tests of the lab that the student's course has too. It is empty outside a checkout.

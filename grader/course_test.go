@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/raftlab/raftlab/grader/internal/years"
+	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -38,7 +38,7 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		"no-disk", "6.824-2016", "6.824-2020", "6.824-2021", "6.824-2022",
 		"6.5840-2023", "6.5840-2024", "6.5840-2025", "6.5840-2026", "raftlab",
 	}
-	if len(editions) != len(slices.DeleteFunc(submission.Editions(), years.Inherits)) {
+	if len(editions) != len(slices.DeleteFunc(submission.Editions(), newyear.Inherits)) {
 		t.Fatalf("add the new one of %v here and to the labs' %s", submission.Editions(), courseFile)
 	}
 	for name, want := range map[string][]int{
@@ -52,8 +52,8 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		lab := mustOpen(t, name)
 		for _, edition := range submission.Editions() {
 			i := slices.Index(editions, edition)
-			if years.Inherits(edition) {
-				i = slices.Index(editions, years.Newest)
+			if newyear.Inherits(edition) {
+				i = slices.Index(editions, newyear.Newest)
 			}
 			if got := courseTestsOf(lab, submission.Edition{Name: edition}); len(got) != want[i] {
 				t.Errorf("%s in %s: %d tests, expected %d: %v", name, edition, len(got), want[i], got)

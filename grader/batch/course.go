@@ -26,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/years"
+	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
@@ -392,7 +392,7 @@ func (c *Course) check() error {
 		return choice("tests.further", []string{furtherCount, furtherAdvice}, c.Tests.Further)
 	case c.Tests.Further == furtherAdvice && c.Profile == "":
 		return bad("tests.further", "the course's tests differ from year to year. Set edition, such as edition = %q",
-			"课程的测试每年不同。请设置 edition，例如 edition = %q", years.Newest)
+			"课程的测试每年不同。请设置 edition，例如 edition = %q", newyear.Newest)
 	case outside(c.Safety.PartCap, 0, 100):
 		return between("safety.part_cap", 0, 100, *c.Safety.PartCap)
 	case outside(c.Safety.TotalCap, 0, 100):

@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/history"
-	"github.com/raftlab/raftlab/grader/internal/years"
+	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -158,7 +158,7 @@ func (p *Part) HasName(name string) bool {
 // AliasInEdition reports whether an alias of the part is used in an edition of the course.
 func (p *Part) AliasInEdition(also, edition string) bool {
 	list, some := p.Editions[also]
-	return !some || years.Listed(list, edition)
+	return !some || newyear.Listed(list, edition)
 }
 
 // Source returns a line of the lab's source by its position, "file:line", without surrounding

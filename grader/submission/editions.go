@@ -32,7 +32,7 @@ type edition struct {
 	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
 }
 
-// editions are the known labs, the newest first. A new year inherits its parts and tests: see package years.
+// editions are the known labs, the newest first. A new year inherits its parts and tests: see package newyear.
 var editions = []edition{
 	{name: "raftlab"},
 	{name: "6.5840-2026", number: "3", noKill: true},

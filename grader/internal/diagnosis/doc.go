@@ -4,7 +4,7 @@
 //
 // [Find] needs a second run with probes. It replays that tape, and shows each moment to the rules. A rule is one
 // value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go
-// takes the one that explains the failure, and the files blame_*.go find its lines.
+// takes the one that explains the failure, and the files lines_*.go find its lines.
 //
 // [FindInService] does the same for a service and its clients, in the files service_*.go.
 //

@@ -1,5 +1,5 @@
-// Package years lets a new year of the course inherit its parts and tests from the year before.
-package years
+// Package newyear lets a new year of the course inherit its parts and tests from the year before.
+package newyear
 
 import (
 	"slices"

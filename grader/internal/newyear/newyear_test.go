@@ -1,4 +1,4 @@
-package years
+package newyear
 
 import "testing"
 
