@@ -107,7 +107,7 @@ func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 	}
 	if c := f.Cause; c != nil && f.Kind != check.Fault {
 		for _, l := range c.Lines {
-			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, l.Role)
+			what := i18n.Sprintf("%v, on server %d: %v", "%v，服务器 %d：%v", c.Title, l.Server, cmp.Or(l.Role, i18n.Verbatim(l.Text)))
 			if l.Breakpoint > 0 {
 				e := grader.TimelineEvent{Time: l.Time, Server: l.Server, Peer: -1, What: what}
 				add(r.at(l.Server, l.Time), fmt.Sprintf("%s:%d", l.File, l.Breakpoint), e)

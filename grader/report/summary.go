@@ -10,9 +10,8 @@ import (
 // screen is the number of lines that the default report of a failing grading fits in.
 const screen = 35
 
-// defaultHints is the number of hints that a reader gets without asking. The first one rests on the run, or says
-// where to look. The others list usual causes, which can lead away.
-const defaultHints = 1
+// fittedHints is the largest number of hints that a summary may reduce to fit on a screen.
+const fittedHints = 2
 
 // detail says how much a summary shows.
 type detail struct {
@@ -36,6 +35,7 @@ func cuts(d *detail, f *grader.Failure) []func() {
 			}
 		},
 		func() { d.runs = false },
+		func() { d.hints = min(d.hints, 1) },
 		func() { d.origin = false },
 		func() { d.prints = false },
 		func() { d.names = false },
@@ -76,7 +76,7 @@ func (r *Report) fullDetail(f *grader.Failure, others int) detail {
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	var b strings.Builder
 	draft := *r
-	draft.w, draft.o.Budgets, draft.o.State, draft.o.Hints = &b, false, false, min(r.o.Hints, defaultHints)
+	draft.w, draft.o.Budgets, draft.o.State, draft.o.Hints = &b, false, false, min(r.o.Hints, fittedHints)
 	f := groups[0][0].Failure
 	d := draft.fullDetail(f, len(groups)-1)
 	d.stack = false
@@ -88,7 +88,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		cut()
 	}
 	d.stack = true
-	if d.variables = d.variables || r.o.State; r.o.Hints > defaultHints {
+	if d.variables = d.variables || r.o.State; r.o.Hints > fittedHints {
 		d.hints = r.o.Hints
 	}
 	r.summarise(res, groups, d)

@@ -90,31 +90,18 @@ func TestMoreHintsHideNoCause(t *testing.T) {
 	}
 }
 
-func TestPanicFollowsItsCause(t *testing.T) {
-	const link = "same kind of wrong step as raft/a.go:2"
-	for _, c := range []struct {
-		name      string
-		part      string // of the panic; the wrong step is in part1
-		seed      uint64 // of the run with step; the panic has 4
-		step      grader.WrongStep
-		stepFirst bool
-		linked    bool
-	}{
-		{"its run shows the step", "part0", 4, grader.WrongStep{Rule: "entry-dropped"}, true, true},
-		{"another run shows it", "part1", 3, grader.WrongStep{Rule: "entry-dropped"}, true, false},
-		{"another kind of step", "part1", 4, grader.WrongStep{Rule: "second-vote"}, true, false},
-		{"nothing links it to a later part", "part0", 4, grader.WrongStep{Rule: "second-vote"}, false, false},
-	} {
+// A wrong step in the panic's run need not have caused the panic, so only the part decides the order.
+func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
+	for part, stepFirst := range map[string]bool{"part0": false, "part1": true} {
 		res := withCauses(1, 2)
 		panicked, wrong := &res.Parts[0].Tests[0], &res.Parts[1].Tests[0]
-		panicked.Part, panicked.Runs = c.part, []grader.RunResult{{Seed: c.seed, WrongSteps: []grader.WrongStep{c.step}}}
 		f := panicked.Failure
+		panicked.Part, panicked.Runs = part, []grader.RunResult{{Seed: f.Seed, WrongSteps: []grader.WrongStep{{Rule: "entry-dropped"}}}}
 		f.Kind, f.Property, f.Code = check.Fault, string(check.NoPanic), "raft/a.go:1"
 		f.Cause = &grader.Cause{Rule: "stopped", Lines: f.Cause.Lines}
 		wrong.Failure.Kind, wrong.Failure.Cause.Rule = check.Liveness, "entry-dropped"
-		out := unwrapped(report.Options{}, res)
-		if (report.FixFirst(res) == wrong) != c.stepFirst || strings.Contains(out, link) != c.linked {
-			t.Errorf("%s: want the step first: %t, and a link: %t, got:\n%s", c.name, c.stepFirst, c.linked, out)
+		if (report.FixFirst(res) == wrong) != stepFirst {
+			t.Errorf("a panic in %s: want the step first: %t", part, stepFirst)
 		}
 	}
 }

@@ -84,7 +84,7 @@ func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
 		stack    []string
 	}{
 		{"labgob.Register(Op{})", "_ = labgob.Register", check.Fault, []string{"kv.(*KVServer).Do(", "not registered"}},
-		{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n", check.Fault, []string{"Mutex held since", "kv.(*KVServer).Do("}},
+		{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n", check.Fault, []string{"Mutex held for", "kv.(*KVServer).Do("}},
 	} {
 		r := grade(t, setup{Dir: ".", Files: edited(t, x.old, x.new), Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^service/basic$"), Seeds: 1})
 		f := firstFailure(r)

@@ -72,7 +72,7 @@ var serviceSentences = []causeSentence{
 
 	{"lock-kept", "On server #, NAME returns without releasing its lock.", func(c *claim, _ int, function string) {
 		locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
-		held := regexp.MustCompile(`held since (\d+) us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
+		held := regexp.MustCompile(`held for (\d+) us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
 		c.require(held != nil, "the function has taken a lock that is still held")
 		age, _ := strconv.Atoi(held[1])
 		c.require(slices.ContainsFunc(c.dumps, func(t sim.Time) bool { return int((t-c.time)/sim.Microsecond) == age }),
@@ -86,7 +86,7 @@ var serviceSentences = []causeSentence{
 	{"locked-twice", "On server #, NAME waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
 		func(c *claim, _ int, function string) {
 			locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
-			held := regexp.MustCompile(`held since \d+ us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
+			held := regexp.MustCompile(`held for \d+ us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
 			c.require(held != nil, "the function has taken a lock that is still held")
 			waits := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(held[1]) + `\(.*\n\t` + regexp.QuoteMeta(held[2]) + `\b`)
 			c.require(waits.MatchString(goroutines), "it is at the same Lock again")

@@ -62,7 +62,11 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 		wrong = append(wrong, fmt.Sprintf("no rule checks %q", text))
 	}
 	for _, s := range f.Steps {
-		judge(s.Time, s.What.En)
+		m := stepRemarks.FindStringSubmatch(s.What.En)
+		judge(s.Time, m[2])
+		if !w.confirms(s.Record, m[1], m[3] != "", m[4]) {
+			wrong = append(wrong, fmt.Sprintf("the trace doesn't confirm the remarks in %q", s.What.En))
+		}
 	}
 	if !f.Conclusion.IsZero() {
 		judge(f.Time, f.Conclusion.En)
@@ -74,6 +78,24 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 		judge(f.Time, f.Message.En)
 	}
 	return wrong
+}
+
+// stepRemarks splits a step into a key that moves, the sentence, a loss, and the number of repeats.
+var stepRemarks = regexp.MustCompile(`(?s)^(?:the data of "(.*?)" moves: )?(.*?)(, which gets lost)?(?:; (?:at least )?(\d+) more like this)?$`)
+
+// confirms checks the remarks about the message in a record.
+func (w *witness) confirms(record int, key string, lost bool, repeats string) bool {
+	m, alike := w.sent(w.records[record].ID), 0
+	for _, r := range w.records {
+		if r.Kind == sim.RecReceive && r.ID == m.ID && lost {
+			return false
+		}
+		if r.Kind == sim.RecSend && r.ID != m.ID && r.Name == m.Name && r.Term == m.Term {
+			alike++
+		}
+	}
+	n, _ := strconv.Atoi(repeats)
+	return n <= alike && strings.Contains(string(m.Data), key)
 }
 
 // witness answers questions about a trace.
@@ -176,25 +198,6 @@ func (w *witness) cut(from, to int) (cut bool) {
 	return cut
 }
 
-// traffic counts a node's calls and what it received since a moment.
-func (w *witness) traffic(node int, since sim.Time) (calls, replies, served int) {
-	for i := range w.records {
-		r := &w.records[i]
-		if r.Node != node || r.T < since {
-			continue
-		}
-		switch {
-		case isCall(r, ""):
-			calls++
-		case r.Kind == sim.RecReceive && isReply(w.sent(r.ID), ""):
-			replies++
-		case r.Kind == sim.RecReceive:
-			served++
-		}
-	}
-	return calls, replies, served
-}
-
 func (w *witness) period(i int) sim.Time {
 	n, unit, _ := strings.Cut(w.words[i], " ")
 	d, _ := strconv.Atoi(n)
@@ -208,7 +211,7 @@ func (w *witness) message(r *sim.Record, method int) bool {
 		return false
 	}
 	values, _ := w.types.Values(r.Data)
-	return w.words[method+1] == "" || (len(values) == 1 && w.words[method+1] == " ("+values[0].Brief(64)+")")
+	return w.words[method+1] == "" || (len(values) == 1 && w.words[method+1] == " ("+values[0].Brief(120)+")")
 }
 
 type statement struct {
@@ -285,27 +288,20 @@ var statements = []statement{
 		first := slices.IndexFunc(w.records, func(r sim.Record) bool { return r.Node == w.number(0) && leads(&r, w.number(1)) })
 		return first >= 0 && w.records[first].T == w.at
 	}),
-	say("N is down", func(w *witness) bool {
-		up := false
-		for _, r := range w.records {
-			if r.Node == w.number(0) && (r.Kind == sim.RecBoot || r.Kind == sim.RecCrash || r.Kind == sim.RecFault) {
-				up = r.Kind == sim.RecBoot
-			}
-		}
-		return !up
+	say("N gets N's METHOD, and never replies", exists(sim.RecReceive, func(w *witness, r *sim.Record) bool {
+		answers := func(reply *sim.Record) bool { return isReply(reply, "") && reply.Call == r.ID }
+		return isCall(w.sent(r.ID), w.words[2]) && r.Peer == w.number(1) && !w.any(sim.RecSend, r.Node, answers)
+	})),
+	say("N calls ANY", func(w *witness) bool {
+		return w.any(sim.RecInvoke, -1, func(r *sim.Record) bool { return w.now(r) && r.Peer == w.number(0) })
 	}),
-	say("in the last D N neither made nor got a call", func(w *witness) bool {
-		calls, _, served := w.traffic(w.number(1), w.end-w.period(0))
-		return calls+served == 0
+	say("nobody has made any call", func(w *witness) bool {
+		return !slices.ContainsFunc(w.records, func(r sim.Record) bool { return isCall(&r, "") })
 	}),
-	say("in the last D N made no calls and got #", func(w *witness) bool {
-		calls, _, served := w.traffic(w.number(1), w.end-w.period(0))
-		return calls == 0 && served == w.number(2)
+	say("nobody has made a call since #.# s", func(w *witness) bool {
+		since := sim.Time(1000*w.number(0)+w.number(1)+1) * sim.Millisecond
+		return !slices.ContainsFunc(w.records, func(r sim.Record) bool { return isCall(&r, "") && r.T > since })
 	}),
-	{regexp.MustCompile(`^in the last (\d+ m?s) ((?:server|client) \d+) made (\d+) calls and got (\d+) replies( \(new terms: \d+\))?$`), func(w *witness) bool {
-		calls, replies, _ := w.traffic(w.number(1), w.end-w.period(0))
-		return calls == w.number(2) && replies == w.number(3)
-	}},
 	say("in the last D N made # calls of METHOD to N, with # bytes", func(w *witness) bool {
 		bytes := 0
 		n := w.count(sim.RecSend, w.number(1), func(r *sim.Record) bool {

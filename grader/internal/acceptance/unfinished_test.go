@@ -14,23 +14,35 @@ import (
 // A beginner's server lacks whole parts of Raft. The first hint says which one to write next.
 func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ test, file, old, new, hint string }{
-		{"election/initial", "election.go", "	rf.role = candidate\n	rf.currentTerm++\n", "	rf.resetElectionTimer()\n	return\n", "No server starts an election yet."},
-		// This server has the code, although it never gets there.
-		{"election/initial", "election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n", "The election timer lasts"},
-		{"election/initial", "election.go", "	reply.VoteGranted = true\n", "", "nobody votes yet."},
-		{"agreement/payload", "election.go", "	go rf.heartbeats(rf.currentTerm)\n", "", "it sends no heartbeats"},
-		{"agreement/basic", "raft.go", "	if rf.role != leader || rf.killed() {\n", "	if true {\n", "Start accepts no command yet"},
-		{"agreement/basic", "replication.go", "		Entries:      slices.Clone(rf.log[prev+1-rf.baseIndex:]),\n",
-			"		Entries: slices.Clone(rf.log[:0]),\n", "sends committed entries to applyCh"},
-		// This server already replicates entries, so it must not be told to write that.
-		{"agreement/basic", "apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n", "wake the goroutine that applies"},
-		{"persistence/all_restart", "persist.go", "	rf.persister.Save(w.Bytes(), rf.snapshot)\n", "", "No server has saved anything yet."},
-		{"compaction/basic", "snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n", "No server has saved a snapshot yet."},
+	// An edit renames a function, and puts the skeleton's in its place.
+	stub := func(file, name, rest, body string) corpus.Edit {
+		head := "func (rf *Raft) " + name
+		return corpus.Edit{File: "raft/" + file, Old: head + rest + " {\n", New: head + rest + " {" + body + "}\n" + head + "_" + rest + " {\n"}
+	}
+	edit := func(file, old, new string) corpus.Edit { return corpus.Edit{File: "raft/" + file, Old: old, New: new} }
+	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"
+	for _, c := range []struct {
+		test, hint string
+		edits      []corpus.Edit
+	}{
+		{"election/initial", "No server starts an election yet.", []corpus.Edit{
+			stub("election.go", "ticker", "()", ""), edit("election.go", "	rf.currentTerm++\n", ""),
+		}},
+		{"election/initial", "nobody votes yet.", []corpus.Edit{stub("election.go", "RequestVote", "(args *RequestVoteArgs, reply *RequestVoteReply)", "")}},
+		{"agreement/basic", "Start accepts no command yet", []corpus.Edit{
+			stub("raft.go", "Start", "(command interface{}) (int, int, bool)", "return -1, 0, false"),
+		}},
+		{"persistence/all_restart", "No server has saved anything yet.", []corpus.Edit{stub("persist.go", "persist", "()", ""), edit("persist.go", save, "")}},
+		{"compaction/basic", "No server has saved a snapshot yet.", []corpus.Edit{stub("snapshot.go", "Snapshot", "(index int, snapshot []byte)", "")}},
+
+		// These servers have the code, although it has no effect.
+		{"election/initial", "The election timer lasts", []corpus.Edit{edit("election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n")}},
+		{"agreement/basic", "sends the next entry to applyCh", []corpus.Edit{edit("apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n")}},
+		{"compaction/basic", "The old commands are", []corpus.Edit{edit("snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n")}},
 	} {
 		t.Run(c.hint, func(t *testing.T) {
-			edit := corpus.Bug{Edits: []corpus.Edit{{File: "raft/" + c.file, Old: c.old, New: c.new}}}
-			files, err := edit.Apply(os.DirFS("testdata/correct"))
+			bug := corpus.Bug{Edits: c.edits}
+			files, err := bug.Apply(os.DirFS("testdata/correct"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -72,7 +84,7 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 }
 
 // This server saves only its entries, so a run without commands sees no save.
-func TestCodeThatAnotherRunUsesIsNotUnwritten(t *testing.T) {
+func TestCodeThatARunMissesIsNotUnwritten(t *testing.T) {
 	t.Parallel()
 	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"
 	edit := corpus.Bug{Edits: []corpus.Edit{{File: "raft/persist.go", Old: save, New: "	if rf.lastIndex() > 0 {\n" + save + "	}\n"}}}
@@ -81,10 +93,8 @@ func TestCodeThatAnotherRunUsesIsNotUnwritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := setup{Dir: ".", Files: files}.mustBuild(t)
-	for tests, want := range map[string]bool{"persistence/one_vote": true, "persistence/one_vote|agreement/basic": false} {
-		f := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(tests), Seeds: 1})).Failure
-		if told := strings.Contains(f.Hints[0].En, "Write this next"); f.Unfinished != want || told != want {
-			t.Errorf("%s: %s, with the first hint %q", tests, f.Property, f.Hints[0].En)
-		}
+	f := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("persistence/one_vote"), Seeds: 1})).Failure
+	if f.Unfinished || strings.Contains(f.Hints[0].En, "Write this next") {
+		t.Errorf("%s, with the first hint %q", f.Property, f.Hints[0].En)
 	}
 }

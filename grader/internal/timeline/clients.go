@@ -73,7 +73,7 @@ func (x *explainer) history() {
 		x.addInvoke(o)
 		for _, p := range patterns[max(0, len(patterns)-room):] {
 			x.addOutcome(p.first)
-			x.addRepeats(p.count-1, len(tries) > maxFolded)
+			x.addRepeats(p, len(tries) > maxFolded)
 		}
 	}
 }

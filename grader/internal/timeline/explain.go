@@ -220,7 +220,8 @@ func (x *explainer) addSend(i int) {
 	if e.msg == sim.MsgReply {
 		en, zh = "%v replies to %v's %s%s", "%v 回复%v 的 %s%s"
 	}
-	if e.flag {
+	arrives := func(r event) bool { return r.kind == sim.RecReceive && r.id == e.id } // perhaps as a duplicate
+	if e.flag && !slices.ContainsFunc(x.events[i:], arrives) {
 		en, zh = en+", which gets lost", zh+"，消息丢失"
 	}
 	x.addStep(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))

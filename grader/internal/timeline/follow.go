@@ -18,6 +18,8 @@ const shownSteps = 8
 // An exchange has the positions of a call, its arrival and its reply. Those that haven't happened are -1.
 type exchange struct{ sent, arrived, replied int }
 
+func (c exchange) end() int { return max(c.sent, c.arrived, c.replied) }
+
 // exchanges returns the calls between two positions that ok accepts. It leaves out those that may still get a reply.
 func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []exchange) {
 	byID := map[uint64]int{}
@@ -32,7 +34,7 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 				list[k].arrived = i
 			}
 		case e.kind == sim.RecSend && e.msg == sim.MsgReply:
-			if k, ok := byID[e.call]; ok && list[k].replied < 0 {
+			if k, ok := byID[e.call]; ok && list[k].arrived >= 0 && list[k].replied < 0 {
 				list[k].replied = i
 			}
 		}
@@ -121,7 +123,7 @@ func (x *explainer) follow(list []exchange) {
 	for _, p := range patterns {
 		if hasRoom() {
 			x.addExchange(p.first)
-			x.addRepeats(p.count-1, len(list) > maxFolded)
+			x.addRepeats(p, len(list) > maxFolded)
 		}
 	}
 	for _, p := range patterns {
@@ -146,9 +148,10 @@ func (x *explainer) addOutcome(c exchange) {
 	}
 }
 
-// addRepeats tells the last step for how many others it stands.
-func (x *explainer) addRepeats(n int, uncounted bool) {
-	switch last := &x.steps[len(x.steps)-1]; {
+// addRepeats tells the last step of a pattern's first exchange for how many others it stands.
+func (x *explainer) addRepeats(p *pattern, uncounted bool) {
+	i := slices.IndexFunc(x.steps, func(r row) bool { return r.position == p.first.end() })
+	switch last, n := &x.steps[i], p.count-1; {
 	case n == 0:
 	case uncounted:
 		last.What = i18n.Sprintf("%v; at least %d more like this", "%v；类似的至少还有 %d 次", last.What, n)
@@ -181,16 +184,20 @@ func (x *explainer) stall() {
 
 // followServer follows the calls to and from a server, or those of all nodes for -1.
 func (x *explainer) followServer(server, from int) {
-	if last(x.events[from:], (*event).isCall) < 0 {
+	list := x.exchanges(from, len(x.events), func(e *event) bool { return server < 0 || e.node == server || e.peer == server })
+	if len(list) == 0 || last(x.events[x.recent(sim.Second):], (*event).isCall) < 0 {
 		x.addSilence()
 	}
-	x.follow(x.exchanges(from, len(x.events), func(e *event) bool { return server < 0 || e.node == server || e.peer == server }))
+	x.follow(list)
 }
 
-// addSilence adds the last call of the run.
+// addSilence adds the last call of the run, and says so if that was long ago.
 func (x *explainer) addSilence() {
 	if at := last(x.events, (*event).isCall); at >= 0 {
 		x.addSend(at)
+		if x.v.Time-x.events[at].t < sim.Second {
+			return
+		}
 		x.addSummary(-1, "nobody has made a call since %.3f s", "从 %.3f s 起，没有谁再发起调用", float64(x.events[at].t)/float64(sim.Second))
 	} else if x.dropped == 0 {
 		x.addSummary(-1, "nobody has made any call", "没有谁发起过任何调用")

@@ -117,7 +117,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			continue
 		}
 		c.Graded++
-		seen := make(map[string]bool)
+		keys := make(map[string]string) // of the student's mistakes, by cause
 		for i := range s.Tests {
 			t := &s.Tests[i]
 			k, ok := tests[t.ID()]
@@ -133,15 +133,22 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			if t.Cause == "" || t.Kind == check.Engine {
 				continue
 			}
-			k, ok = mistakes[t.Cause]
+			key, seen := keys[t.Cause]
+			if !seen {
+				// A property alone says too little about a mistake, so its first failing test counts too.
+				if key = t.Cause; strings.HasPrefix(t.Property, t.Cause) {
+					key += " " + t.ID()
+				}
+				keys[t.Cause] = key
+			}
+			k, ok = mistakes[key]
 			if !ok {
 				k = len(c.Mistakes)
-				mistakes[t.Cause] = k
+				mistakes[key] = k
 				c.Mistakes = append(c.Mistakes, Mistake{Property: t.Property, Message: t.Message,
 					Explain: t.Hints[:min(2, len(t.Hints))]})
 			}
-			if m := &c.Mistakes[k]; !seen[t.Cause] {
-				seen[t.Cause] = true
+			if m := &c.Mistakes[k]; !seen {
 				m.Students = append(m.Students, r)
 			}
 			if m := &c.Mistakes[k]; m.Player == "" && s.Player == t.ID() {

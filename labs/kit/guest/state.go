@@ -31,7 +31,7 @@ func (s *server) state() []string {
 	all := s.node.Remote
 	for i, x := range all {
 		v := indirect(reflect.ValueOf(x))
-		if v.Kind() != reflect.Struct {
+		if v.Kind() != reflect.Struct || uninformative(v.Type()) {
 			continue
 		}
 		prefix := ""
@@ -58,7 +58,8 @@ type describer struct {
 func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 	for i := 0; i < v.NumField() && len(d.out) < 2*maxFields; i++ {
 		t, f := v.Type().Field(i), v.Field(i)
-		if t.Name == "_" || uninformative(f.Type()) {
+		holdsOurs := f.Kind() == reflect.Interface && !f.IsNil() && uninformative(f.Elem().Type())
+		if t.Name == "_" || uninformative(f.Type()) || holdsOurs {
 			continue
 		}
 		if f.Kind() == reflect.Ptr && !f.IsNil() {
@@ -97,6 +98,7 @@ func uninformative(t reflect.Type) bool {
 		case "ClientEnd", "Persister", "WaitGroup", "Once", "Cond", "Pool", "noCopy":
 			return true
 		}
+		return strings.HasSuffix(t.PkgPath(), "/coreraft") // the reference Raft
 	}
 	return false
 }

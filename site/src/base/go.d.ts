@@ -53,6 +53,7 @@ export interface Cause {
   server: number;
   what?: Text;
   lines?: CauseLine[];
+  stack?: string;
   prints?: string[];
   others?: Cause[];
 }
@@ -64,6 +65,10 @@ export interface TimelineEvent {
   what: Text;
   detail?: string;
   violation?: boolean;
+  record?: number;
+  code?: string;
+  built?: string;
+  changes?: string;
 }
 
 export interface StateRow {

@@ -102,6 +102,8 @@ func (c *Commands) verboseFlag(cmd *cobra.Command, show *report.Options) {
 	cmd.Flags().BoolVarP(&show.Verbose, "verbose", "v", false, c.Tr("show all failures in full", "完整显示所有失败"))
 }
 
+// hintsFlag shows one hint by default. That one rests on the run, or says where to look. The others list usual
+// causes, which can lead away.
 func (c *Commands) hintsFlag(cmd *cobra.Command, show *report.Options) {
 	c.Number(cmd, &show.Hints, "hints", 1, 0, maxHints, c.Tr("show the first `N` hints (default 1)", "显示前 `N` 条提示（默认 1）"))
 }

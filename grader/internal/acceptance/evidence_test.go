@@ -1,0 +1,81 @@
+package acceptance
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+)
+
+func TestReportsShowTheirEvidence(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, lab, tests string
+		has, lacks          string // regular expressions for the default report, on one line
+	}{
+		{"restart-changes-term", "raft", "compaction/(walk|install_crash|crash_points)$",
+			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
+		{"vote-cleared-later", "raft", "election/(many|duels)", `election.go:54 rf.votedFor = nobody`, `decides`},
+		{"old-vote-repeated", "raft", "agreement/(earlier_vote|rejoin)$", `has set votedFor to \d at .* election.go:35 reads`, `Compare the terms`},
+		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `No Panic.* Stack .*sender.*replication.go:120`, `eadlock|Where it stops`},
+		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
+			`entry\(.*sendTo\(.*sendEntries\(.*created by.* S0.nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot`},
+		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$", `holds the lock │ goroutine \d+ \[chan send`, `held since`},
+		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
+			`gives index 1 to 100 S0.log.len 1→2 .*Entries:\[\].* built at replication.go:140.* \d+ more like this`, `Write this next|in the last`},
+		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
+			`gives index 2 to 200 S0.log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.* built at replication.go:139.*Success:false`, `refuses an entry`},
+		{"kv-repeat-not-answered", "kvraft", "service/one_key",
+			`server.go:103.* client \d calls Append.* never replies.*server.go:71`, `decides|never be committed|core\.`},
+		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
+			`Data\["\d"\] .* the data of "\d" moves: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`, `snapshot`},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(), OnCore: c.lab == "kvraft"}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
+			if err := explain.Failures(t.Context(), p, res, explain.Options{Causes: true, Variables: c.lab == "kvraft"}); err != nil {
+				t.Fatal(err)
+			}
+			var shown strings.Builder
+			report.New(&shown, report.Options{Hints: 1, Width: 100, State: true}).Result(res)
+			text := strings.Join(strings.Fields(shown.String()), " ")
+			if !regexp.MustCompile(c.has).MatchString(text) || regexp.MustCompile(c.lacks).MatchString(text) {
+				t.Errorf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
+			}
+			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
+				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
+					t.Errorf("a course that withholds lines shows %+v", step)
+				}
+			}
+		})
+	}
+}
+
+func TestVariablesOnDemandAreTheSame(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	run := grader.Run{Part: "persistence", Test: "churn", Seed: 1}
+	whole, err1 := p.Record(t.Context(), run, 0)
+	lazy, err2 := p.RecordOnDemand(t.Context(), run)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	last := len(whole.Steps)
+	if len(lazy.Steps) != last || lazy.Steps[0].Changes != nil {
+		t.Fatalf("got %d steps, want %d without changes", len(lazy.Steps), last)
+	}
+	crash := slices.IndexFunc(whole.Steps, func(s grader.Step) bool { return s.Down })
+	for _, n := range []int{last, crash, crash + 1, last / 2, 1} {
+		if !reflect.DeepEqual(lazy.State(n), whole.State(n)) || !reflect.DeepEqual(lazy.Steps[n-1], whole.Steps[n-1]) {
+			t.Errorf("step %d of %d differs:\n%+v\n%+v", n, last, lazy.Steps[n-1], whole.Steps[n-1])
+		}
+	}
+}
