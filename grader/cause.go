@@ -57,7 +57,7 @@ func (p *Program) needsTape(t *TestResult) bool {
 	if f.hasBadIndex() {
 		return p.lab.Service.Model == ""
 	}
-	return !f.explained() && (hasRules || broken == check.NoDeadlock)
+	return !f.Unfinished && (hasRules || broken == check.NoDeadlock)
 }
 
 // hasBadIndex reports whether the program has stopped with an index out of range, at a known line.
@@ -66,12 +66,12 @@ func (f *Failure) hasBadIndex() bool {
 	return stopped && f.Property == string(check.NoPanic) && timeline.IsBadIndex(f.Found.En)
 }
 
-// explained reports whether the first run has already said what there is to say.
+// explained reports whether the first run has already named the cause. Then a tape only completes the steps.
 func (f *Failure) explained() bool {
 	if f.Cause != nil {
 		return f.Cause.Lines != nil && f.Property != string(check.NoDeadlock) // a tape knows when the lock was taken
 	}
-	return f.Unfinished || !f.Conclusion.IsZero()
+	return !f.Conclusion.IsZero()
 }
 
 // FindCause is FindCauses for the outcome of a single run.
@@ -140,7 +140,7 @@ func (p *Program) needsServiceTape(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
 	hasClients := err == nil && f != nil && test.Clients > 0
-	return hasClients && p.lab.findsCauses() && f.Time > 0 && !f.explained() && diagnosis.ExplainsService(check.Property(f.Property))
+	return hasClients && p.lab.findsCauses() && f.Time > 0 && !f.Unfinished && diagnosis.ExplainsService(check.Property(f.Property))
 }
 
 // noteWrongStep says so if Raft has broken one of its rules before the failure.

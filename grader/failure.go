@@ -61,6 +61,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 				"The loop at %s runs again and again without waiting.",
 				"%s 处的循环反复运行，从不等待。", p.firstLine(stack)))
 		}
+		x.Evidence = slices.Compact(x.Evidence) // each server has the same loop
 	}
 	p.fill(f, x, c)
 	if t.Clients > 0 {

@@ -132,6 +132,8 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 func (t *taper) causeOf(f *Failure, test *script.Test, taped *tape.Tape) *Cause {
 	broken := check.Property(f.Property)
 	switch {
+	case f.explained() && !f.hasBadIndex():
+		return nil
 	case t.service:
 		return diagnosis.FindInService(taped, diagnosis.ServiceSymptom{
 			Property: broken, History: f.History, Servers: test.Servers, Groups: test.Groups(),

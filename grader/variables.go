@@ -2,6 +2,7 @@ package grader
 
 import (
 	"context"
+	"go/ast"
 	"slices"
 	"strings"
 
@@ -159,6 +160,9 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 // maxRelevant is how many rows fit into a short report.
 const maxRelevant = 6
 
+// serviceFirst lifts the maps and the changing variables of a service above most of Raft's.
+const serviceFirst = 12
+
 // markRelevant marks the rows that say most: those about what the property is about, and
 // those that differ between servers or changed shortly before the failure.
 func markRelevant(rows []StateRow, f *Failure) {
@@ -185,6 +189,15 @@ func markRelevant(rows []StateRow, f *Failure) {
 		me := numbersServers(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
 		if me || (!differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")) {
 			score = 0 // me and unused channels
+		}
+		// A service shows its Raft's variables a second time. Its own ones say more about a client's failure.
+		if owner, name, nested := strings.Cut(row.Field, "."); nested && f.Servers > 0 && owner != "Raft" && ast.IsExported(owner) {
+			_, inner, _ := strings.Cut(name, ".")
+			if slices.ContainsFunc(rows, func(o StateRow) bool { return o.Field == inner || o.Field == "Raft."+inner }) {
+				score = 0
+			} else if score > 1 || strings.HasPrefix(slices.Max(row.Values), "{") {
+				score += serviceFirst
+			}
 		}
 		all = append(all, scored{i, score})
 	}

@@ -94,7 +94,6 @@ func (r *Report) RaceNote(res *grader.Result) {
 	if len(list) == 0 || r.showsRaces(res) {
 		return
 	}
-	r.printf("\n")
 	r.text("  ", r.in(i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.variablesOf(list))), r.p.bold)
 	command := "grade race"
 	if !r.o.HideSeeds && !seenInSeveralTests(list) {

@@ -10,8 +10,14 @@ import (
 // screen is the number of lines that the default report of a failing grading fits in.
 const screen = 35
 
+// raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
+const raceNoteLines = 2
+
 // fittedHints is the largest number of hints that a summary may reduce to fit on a screen.
 const fittedHints = 2
+
+// fewSteps are a request, a call and its reply.
+const fewSteps = 3
 
 // detail says how much a summary shows.
 type detail struct {
@@ -23,8 +29,10 @@ type detail struct {
 
 // cuts returns the ways to shorten a summary, the least painful one first.
 func cuts(d *detail, f *grader.Failure) []func() {
-	// Without a line, the steps are all that the reader has. In a service, they have the values.
-	needsSteps := f.Cause == nil || len(f.Cause.Lines) == 0 || f.Servers > 0
+	// Without a line, the steps are all that the reader has. The lines of a stall are often not those of its
+	// cause, and in a service only the steps have the values.
+	located := f.Cause != nil && len(f.Cause.Lines) > 0
+	needsSteps := !located || f.Kind == check.Liveness || f.Servers > 0
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
@@ -42,7 +50,11 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		func() { d.sources = false },
 		func() { d.table = false },
 		func() { d.difference = d.difference && d.steps == 0 }, // the steps have the same operations
-		func() { d.roles = false },
+		func() {
+			if located && len(f.History) == 0 {
+				d.steps = min(d.steps, fewSteps)
+			}
+		},
 	}
 	for n := min(d.others-1, screen); n > 0; n-- {
 		list = append(list, func() { d.others = n })
@@ -54,6 +66,7 @@ func cuts(d *detail, f *grader.Failure) []func() {
 			}
 		},
 		func() { d.others = 0 },
+		func() { d.roles = false },
 	)
 	for n := d.steps - 1; n > 0; n-- {
 		list = append(list, func() { d.steps = min(d.steps, n) })
@@ -82,7 +95,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	d.stack = false
 	for _, cut := range cuts(&d, f) {
 		b.Reset()
-		if draft.summarise(res, groups, d); strings.Count(b.String(), "\n") <= screen {
+		if draft.summarise(res, groups, d); strings.Count(b.String(), "\n") <= screen-raceNoteLines {
 			break
 		}
 		cut()

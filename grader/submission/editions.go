@@ -87,8 +87,10 @@ type evidence struct {
 	methods   []string // of Raft
 	process   bool     // servers get a *tester.TesterClnt, as since 2026
 	tests     []string // names of the tests in its _test.go files
-	testFile  string   // the file of the first one
+	testFiles []string // the file of each of them
 }
+
+func (e *evidence) fileOf(test string) string { return e.testFiles[slices.Index(e.tests, test)] }
 
 var testName = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
@@ -145,9 +147,7 @@ func (l *layout) evidence(f *folder, imports []string) *evidence {
 			continue
 		}
 		for _, m := range testName.FindAllSubmatch(src, -1) {
-			if e.testFile == "" {
-				e.testFile = name
-			}
+			e.testFiles = append(e.testFiles, name)
 			e.tests = append(e.tests, string(m[1]))
 		}
 	}
@@ -266,7 +266,9 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 		}
 		return "raftlab", i18n.Text{}
 	}
-	says := func(name string) i18n.Text { return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.testFile, name) }
+	says := func(name string) i18n.Text {
+		return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.fileOf(name), name)
+	}
 	has := func(m string) bool { return slices.Contains(e.methods, m) }
 	if e.indexOnly {
 		return "6.824-2016", i18n.New("; ApplyMsg has the field Index", "；ApplyMsg 有字段 Index")
@@ -283,7 +285,7 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 				return y.name, says(t)
 			}
 		}
-		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.testFile)
+		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.fileOf(e.test("Test", "2")))
 	}
 	switch {
 	case !has("Snapshot"):

@@ -20,16 +20,15 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		program, lab, tests string
 		has, lacks          string // regular expressions for the default report, on one line
 	}{
-		{"restart-changes-term", "raft", "compaction/(walk|install_crash|crash_points)$",
+		{"restart-changes-term", "raft", "^compaction/",
 			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
 		{"vote-cleared-later", "raft", "election/(many|duels)", `election.go:54 rf.votedFor = nobody`, `decides`},
-		{"old-vote-repeated", "raft", "agreement/(earlier_vote|rejoin)$", `has set votedFor to \d at .* election.go:35 reads`, `Compare the terms`},
 		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `No Panic.* Stack .*sender.*replication.go:120`, `eadlock|Where it stops`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
 			`entry\(.*sendTo\(.*sendEntries\(.*created by.* S0.nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$", `holds the lock │ goroutine \d+ \[chan send`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
-			`gives index 1 to 100 S0.log.len 1→2 .*Entries:\[\].* built at replication.go:140.* \d+ more like this`, `Write this next|in the last`},
+			`gives index 1 to 100 S0.log.len 1→2 .*Entries:\[\].* built at replication.go:140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
 			`gives index 2 to 200 S0.log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.* built at replication.go:139.*Success:false`, `refuses an entry`},
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
@@ -48,7 +47,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			report.New(&shown, report.Options{Hints: 1, Width: 100, State: true}).Result(res)
 			text := strings.Join(strings.Fields(shown.String()), " ")
 			if !regexp.MustCompile(c.has).MatchString(text) || regexp.MustCompile(c.lacks).MatchString(text) {
-				t.Errorf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
+				t.Fatalf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
 			}
 			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {

@@ -26,7 +26,7 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 		edits      []corpus.Edit
 	}{
 		{"election/initial", "No server starts an election yet.", []corpus.Edit{
-			stub("election.go", "ticker", "()", ""), edit("election.go", "	rf.currentTerm++\n", ""),
+			stub("raft.go", "ticker", "()", ""), edit("election.go", "	rf.currentTerm++\n", ""),
 		}},
 		{"election/initial", "nobody votes yet.", []corpus.Edit{stub("election.go", "RequestVote", "(args *RequestVoteArgs, reply *RequestVoteReply)", "")}},
 		{"agreement/basic", "Start accepts no command yet", []corpus.Edit{
@@ -36,7 +36,7 @@ func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
 		{"compaction/basic", "No server has saved a snapshot yet.", []corpus.Edit{stub("snapshot.go", "Snapshot", "(index int, snapshot []byte)", "")}},
 
 		// These servers have the code, although it has no effect.
-		{"election/initial", "The election timer lasts", []corpus.Edit{edit("election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n")}},
+		{"election/initial", "An election has three steps", []corpus.Edit{edit("election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n")}},
 		{"agreement/basic", "sends the next entry to applyCh", []corpus.Edit{edit("apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n")}},
 		{"compaction/basic", "The old commands are", []corpus.Edit{edit("snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n")}},
 	} {

@@ -23,7 +23,7 @@ type Cause struct {
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
 	What   i18n.Text `json:"what,omitzero"`   // empty if the failure's message says it all
-	Lines  []Line    `json:"lines,omitempty"` // up to three, the most telling one first, and perhaps an earlier write
+	Lines  []Line    `json:"lines,omitempty"` // up to three, the most telling one first, and one where a restart has changed a value
 	// Stack is that of the goroutine that holds the lock in a deadlock, if it is known.
 	Stack string `json:"stack,omitempty"`
 	// Prints are the last lines that the server had printed at the end of the step.
@@ -109,7 +109,7 @@ func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cau
 		title = titleWrong
 	}
 	c := r.causeOf(f, title, f.lines())
-	for _, l := range r.earlierWrite(f.server, f.at) {
+	for _, l := range r.changedByRestart(r.servers[f.server], f.at) {
 		if sure && c.Lines != nil && !c.has(l) {
 			c.Lines = append(c.Lines, l)
 		}

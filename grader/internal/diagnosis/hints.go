@@ -112,18 +112,10 @@ var (
 		"A leader sends to each follower several times per election timeout. A call can take seconds, so the next "+
 			"one must not wait for it.",
 		"在一个选举超时之内，领导者要向每个跟随者发送好几次消息。一次调用可能耗时数秒，所以下一次调用不能等它返回。")
-	hintTimer = i18n.New(
-		"The election timer lasts several heartbeats, and each timeout begins a new term. Restart it when the "+
-			"current leader calls, when you grant a vote, and when you start an election (Figure 2).",
-		"选举超时应为心跳间隔的数倍，每次超时都开始一个新任期。收到现任领导者的请求、投出一票或发起选举时，才重置定时器（图 2）。")
 	hintLeaderTimer = i18n.New(
 		"Only followers and candidates start elections (Figure 2). Nobody sends heartbeats to the leader, so it must "+
 			"ignore its election timer.",
 		"只有跟随者和候选人才会发起选举（图 2）。没有人给领导者发心跳，所以它必须忽略自己的选举定时器。")
-	hintRandom = i18n.New(
-		"Draw a new timeout for each election, from a range of a few hundred milliseconds. Servers must not draw "+
-			"the same numbers (§5.2).",
-		"每次选举都重新抽取超时时间，范围要有几百毫秒。各服务器抽到的随机数不能相同（§5.2）。")
 	hintApplier = i18n.New(
 		"Whenever commitIndex is above lastApplied, a server sends the next entry to applyCh (Figure 2).",
 		"只要 commitIndex 大于 lastApplied，服务器就要把下一个条目发送到 applyCh（图 2）。")

@@ -1,7 +1,5 @@
 package diagnosis
 
-// The lines for findings about saves and snapshots.
-
 import (
 	"slices"
 	"strings"
@@ -94,4 +92,30 @@ func (r *replay) keeper(server int, v variable, at int) int {
 		return r.keeper(server, v, r.bootOf(made))
 	}
 	return w
+}
+
+// changedByRestart shows how a server has restored another value than it had at its last save, if it still has that
+// value at a position.
+func (r *replay) changedByRestart(s *server, at int) []Line {
+	for _, crash := range slices.Backward(s.crashes) {
+		n, _ := slices.BinarySearch(s.saves, crash)
+		if crash > at || n == 0 {
+			continue
+		}
+		for _, v := range r.Variables {
+			since := r.Versions(s.id, v, at)[len(r.Versions(s.id, v, crash)):]
+			saved := r.Version(s.id, v, s.saves[n-1])
+			// The tape has no values for a save within Make.
+			if !r.Persistent(v) || len(since) == 0 || saved.At <= r.bootOf(s.saves[n-1]) {
+				continue
+			}
+			restored, now := since[0], since[len(since)-1]
+			name, before, after := r.Difference(v, saved, restored)
+			if name != "" && saved.Element(0) != restored.Element(0) && now.Element(0) == restored.Element(0) {
+				return r.show(i18n.Sprintf("after a restart, %s is %s; it was %s at the last save", "重启后 %s 为 %s，而最后一次保存时是 %s",
+					name, after, before), r.Last(s.id, crash, restored.At, r.setting(v)))
+			}
+		}
+	}
+	return nil
 }

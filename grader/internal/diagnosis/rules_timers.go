@@ -14,7 +14,7 @@ const (
 )
 
 var timerRestarted = &rule{
-	name: "timer-restarted", topics: leaderless, hint: hintTimer, times: 10,
+	name: "timer-restarted", topics: leaderless, times: 10,
 	answered: func(r judge, s *server, c *call) {
 		b := r.ballotOf(c)
 		if b == nil || !b.older || !c.Refused() {
@@ -29,7 +29,7 @@ var timerRestarted = &rule{
 }
 
 var earlyElection = &rule{
-	name: "early-election", topics: unstable, hint: hintTimer,
+	name: "early-election", topics: unstable,
 	campaigned: func(r judge, s *server, c *call) {
 		h := s.heartbeat
 		if h == nil || h.term() != c.term()-1 {
@@ -115,7 +115,7 @@ func (r *replay) anyReply() bool {
 }
 
 var splitVotes = &rule{
-	name: "split-votes", topics: leaderless, hint: hintRandom, times: 3,
+	name: "split-votes", topics: leaderless, times: 3,
 	campaigned: func(r judge, s *server, c *call) {
 		own := r.failedCampaign(s, c.term()-1)
 		if own == nil || r.unasked(s, own) >= 0 {
@@ -174,7 +174,7 @@ func (r judge) noteSilence(s *server, peer, limit int) {
 }
 
 var noElection = &rule{
-	name: "no-election", topics: leaderless, hint: hintTimer,
+	name: "no-election", topics: leaderless,
 	ended: func(r judge, s *server, _ struct{}) {
 		leads := s.leads || (r.Role == "" && s.led[s.observed])
 		if leads || r.age(s.calm) < longestTimeout {

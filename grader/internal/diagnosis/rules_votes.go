@@ -146,6 +146,8 @@ var secondVote = &rule{
 		noted, cleared := r.fateOfVote(s, first, from, to)
 		f.at = to
 		switch {
+		case cleared >= 0 && r.Vote == "": // only its name says that v is the vote, which isn't enough for a sentence
+			f.lines = func() []Line { return append(r.changed(s.id, v, cleared), r.changed(s.id, v, to)...) }
 		case cleared >= 0:
 			f.rule, f.at = voteForgotten, cleared
 			f.lines = func() []Line { return r.changed(s.id, v, cleared) }
@@ -173,7 +175,7 @@ func (r *replay) fateOfVote(s *server, vote *call, from, to int) (noted bool, cl
 			return isVote(h) && r.Number(s.id, r.Term, r.StepEnd(h.At)) == vote.term()
 		})
 	}
-	if r.Vote == "" || i < 0 || i+1 == len(history) {
+	if i < 0 || i+1 == len(history) {
 		return i >= 0, -1
 	}
 	if next := history[i+1]; next.Element(0) < 0 && r.bootOf(next.At) < from {

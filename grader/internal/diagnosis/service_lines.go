@@ -255,6 +255,7 @@ func (r *serviceRun) nextDelivery(c *try) []Line {
 	for at := start; waits >= 0 && at < len(r.Marks); at++ {
 		switch s := r.Statement(at); {
 		case s == nil || r.Marks[at].Goroutine != r.Marks[waits].Goroutine:
+		case s.Function == r.Statement(waits).Function && s.Node.Pos() < r.Statement(waits).Node.Pos(): // the next round
 		case !r.receives(s):
 			last = at
 		case last >= 0:

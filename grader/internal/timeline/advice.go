@@ -33,9 +33,9 @@ var (
 			"每次调用都使用新的空回复变量，再把上面的回复与客户端返回的条件对照一下。"),
 	}
 	adviceSlow = []i18n.Text{
-		i18n.New("The operations succeed, but each takes too long. Find out in the event log where one operation "+
+		i18n.New("The operations succeed, but each takes too long. Find out where one operation "+
 			"spends its time.",
-			"操作都能成功，但每次耗时太长。在事件日志里看看一次操作的时间花在了哪里。"),
+			"操作都能成功，但每次耗时太长。看看一次操作的时间花在了哪里。"),
 		i18n.New("An operation needs one round trip from the client to the leader and one from the leader to a "+
 			"majority. Everything else is waiting.",
 			"一次操作只需要客户端与领导者之间、领导者与多数派之间各一个来回。除此之外都是等待。"),
@@ -66,8 +66,7 @@ var (
 			"服务器重启后从一个全新的结构体开始。readPersist 没有恢复的字段，必须在 Make 里初始化。"),
 	}
 	adviceStack = []i18n.Text{
-		i18n.New("Start with the line where the program stops. The event log shows which "+
-			"message or call led there.",
-			"先看程序停止的那一行。事件日志会显示是哪条消息或哪次调用走到了那里。"),
+		i18n.New("Start with the line where the program stops. The stack shows which calls led there.",
+			"先看程序停止的那一行。调用栈会显示是哪些调用走到了那里。"),
 	}
 )

@@ -3,6 +3,7 @@ package timeline
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -20,7 +21,10 @@ func (x *explainer) unserved(ops []operation) operation {
 	if len(open) == 0 {
 		return ops[len(ops)-1]
 	}
-	named := slices.IndexFunc(open, func(o operation) bool { return x.events[o.invoked].node == x.v.Server })
+	named := slices.IndexFunc(open, func(o operation) bool {
+		e := &x.events[o.invoked]
+		return e.node == x.v.Server || (x.v.Server < 0 && strings.Contains(x.v.Message.En, string(e.data)))
+	})
 	return open[max(0, named)]
 }
 

@@ -154,9 +154,9 @@ func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 	switch last, n := &x.steps[i], p.count-1; {
 	case n == 0:
 	case uncounted:
-		last.What = i18n.Sprintf("%v; at least %d more like this", "%v；类似的至少还有 %d 次", last.What, n)
+		last.What = i18n.Sprintf("%v; similar calls: at least %d more", "%v；结果类似的调用至少还有 %d 次", last.What, n)
 	default:
-		last.What = i18n.Sprintf("%v; %d more like this", "%v；类似的还有 %d 次", last.What, n)
+		last.What = i18n.Sprintf("%v; similar calls: %d more", "%v；结果类似的调用还有 %d 次", last.What, n)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestAStallFoldsItsCalls(t *testing.T) {
 	}
 	want := []string{
 		"server 0 sends server 1 its Raft.RequestVote (Term:1 LastLogIndex:0 LastLogTerm:0)",
-		"server 1 replies to server 0's Raft.RequestVote (Term:1 VoteGranted:false); 4 more like this",
+		"server 1 replies to server 0's Raft.RequestVote (Term:1 VoteGranted:false); similar calls: 4 more",
 		"server 0 sends server 1 its Raft.RequestVote (Term:5 LastLogIndex:0 LastLogTerm:0)",
 		"server 1 replies to server 0's Raft.RequestVote (Term:5 VoteGranted:false)",
 		"server 0 sends server 2 its Raft.RequestVote (Term:5 LastLogIndex:0 LastLogTerm:0)",
