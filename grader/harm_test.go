@@ -71,3 +71,56 @@ func TestOnlyHarmFails(t *testing.T) {
 		}
 	}
 }
+
+func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
+	const hold = "c.hold_goroutines(); "
+	for _, c := range []struct {
+		arguments, body string
+		failure         check.Property
+	}{
+		{"", hold + `c.fail("Recovery", "x")`, ""},
+		{"", hold + `c.fail("Recovery", "x", harm = False)`, ""},
+		{"", hold + `c.budget("RPC Budget", "x", 2, 1)`, ""},
+		{"", hold + `c.fail("Apply Order", "x")`, check.ApplyOrder},
+		{"", hold + `c.fail("No Panic", "x")`, check.NoPanic},
+		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery},
+		{"", hold + `c.quiet(); c.fail("Work", "x")`, ""},
+		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery},
+		// A wait gets its full time without holds, and then they continue.
+		{"", hold + `outage(c, 5 * s); c.wait_leader(within = 5 * s); c.fail("Recovery", "x")`, ""},
+		{"", hold + "outage(c, 8 * s); c.wait_leader(within = 5 * s)", check.LeaderElected},
+		{"", hold + "outage(c, 30 * s); c.catch_up()", check.LeaderElected},
+		{"", `c.isolate(0); c.commit(); c.quiet(); c.expect(c.last_applied(0) == c.last_applied(), "Recovery", "x")`, ""},
+		{"hold_every = 1", `c.fail("Recovery", "x")`, ""},
+		{"hold_every = 2", `c.fail("Recovery", "x")`, check.Recovery},
+	} {
+		out, err := runClaim(t.Context(), "only_harm = True", c.arguments, c.body)
+		if err != nil {
+			t.Fatalf("%+v: %v", c, err)
+		}
+		var failure check.Property
+		if out.Failure != nil {
+			failure = check.Property(out.Failure.Property)
+		}
+		if failure != c.failure || len(out.Run.Harmless) > 0 {
+			t.Errorf("%+v: found the failure %q and the advice %v", c, failure, out.Run.Harmless)
+		}
+	}
+}
+
+func TestAwaitedMessagesAreStillInFlight(t *testing.T) {
+	out, err := runClaim(t.Context(), "", "", `l = c.wait_leader(); a, b = (l + 1) % 3, (l + 2) % 3; c.sleep(1 * s)
+    c.expect(c.wait_messages(a, b, 1 * s) == [], "Agreement", "followers talk to each other")
+    m = c.wait_messages([a], l, 1 * s)[0]
+    c.expect(sorted([m.source, m.target]) == sorted([a, l]), "Agreement", "another link")
+    c.expect(c.intercept(m.source, m.target, "drop"), "Agreement", "it has arrived")`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out.Failure != nil {
+		t.Error(out.Failure.Message)
+	}
+	if _, err := runClaim(t.Context(), "", "", "c.wait_messages(0, 3, 1 * s)"); err == nil {
+		t.Error("a node that doesn't exist is accepted")
+	}
+}

@@ -64,6 +64,7 @@ func TestLabErrors(t *testing.T) {
 		{"servers", `lab(name="x", parts=["p.star"])`, head + "test(t, servers = 99)", "p.star:4:5",
 			"1 to 9 servers"},
 		{"seeds", `lab(name="x", parts=["p.star"])`, head + "test(t, seeds = 0)", "p.star:4:5", "seeds"},
+		{"holds", `lab(name="x", parts=["p.star"])`, head + "test(t, hold_every = -1)", "p.star:4:5", "hold_every"},
 		{"loss", `lab(name="x", parts=["p.star"])`, head + "test(t, net = link(loss = 2.0))", "p.star:4:19",
 			"probability"},
 		{"net", `lab(name="x", parts=["p.star"])`, head + "test(t, net = 3)", "p.star:4:5", "link(...)"},

@@ -1,0 +1,37 @@
+package acceptance
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+func TestReportNamesTheHeldLine(t *testing.T) {
+	t.Parallel()
+	bugs := plantedBugs(t)
+	bug := bugs[slices.IndexFunc(bugs, func(f fixture) bool { return f.name == "bugs-in/plain/signal-between-rounds" })]
+	p := setup{Dir: ".", Files: bug.files(t)}.mustBuild(t)
+	failed, _ := findings(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$"), Seeds: 20, FailFast: true})
+	if failed == nil {
+		t.Fatal("the test passes")
+	}
+	// The applier misses its signal between the Unlock in line 13 and the Lock in line 10.
+	want := regexp.MustCompile(fmt.Sprintf(`held a goroutine of server %d at raft/apply.go:1[03],`, failed.Failure.Server))
+	if got := fmt.Sprint(failed.Failure.Evidence); !want.MatchString(got) {
+		t.Errorf("expected %s, found %s", want, got)
+	}
+}
+
+// In the course, all clerks are in one process, so a counter gives each its own ID.
+func TestNewClerksCanCountTheirIDs(t *testing.T) {
+	t.Parallel()
+	counting := checkout("kvraft2024").with(
+		`(return &Clerk\{servers: servers, me: )(.*)\}\n\}`, "clerks++\n\t${1}clerks + 0*${2}}\n}\n\nvar clerks int64")
+	p := setup{Dir: ".", Files: counting(t), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
+	if failed, _ := findings(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/walk$"), Seeds: 1}); failed != nil {
+		t.Error(failed.Failure.Message)
+	}
+}
