@@ -31,7 +31,8 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 		{
 			name: "bugs/lock-held-while-applying", advice: `agreement/unread: Start.*applyCh`, // Snapshot never returns
 			fails: `compaction/basic compaction/install compaction/install_unreliable compaction/install_crash
-				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved`,
+				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved
+				compaction/held`,
 		},
 		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go.*takes the lock`},
 		{name: "term-saved-later", advice: `restarted in term.* See raft/raft.go:\d+, in becomeFollower`},
