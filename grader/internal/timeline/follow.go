@@ -72,7 +72,10 @@ func (x *explainer) fold(list []exchange) (patterns []*pattern) {
 	known := map[shape]*pattern{}
 	for _, c := range list {
 		call := &x.events[c.sent]
-		key := shape{call.name, nonZero.ReplaceAllString(x.fieldsOf(c), "1"), x.groupOf(call.peer), c.arrived >= 0, x.reachesLeader(c)}
+		key := shape{
+			method: call.name, fields: nonZero.ReplaceAllString(x.fieldsOf(c), "1"), group: x.groupOf(call.peer),
+			arrived: c.arrived >= 0, leader: x.reachesLeader(c),
+		}
 		if known[key] == nil {
 			known[key] = &pattern{first: c}
 			patterns = append(patterns, known[key])
@@ -92,8 +95,9 @@ func (x *explainer) fieldsOf(c exchange) string {
 	return fields
 }
 
+// reachesLeader reports whether a client's call arrives at a leader.
 func (x *explainer) reachesLeader(c exchange) bool {
-	return c.arrived >= 0 && x.events[c.arrived].leads
+	return x.events[c.sent].node >= x.servers && c.arrived >= 0 && x.events[c.arrived].leads
 }
 
 // groupOf returns the number of a server's group. Clients are in none.
@@ -112,7 +116,7 @@ func (x *explainer) follow(list []exchange) {
 		list = arrived
 	}
 	rank := func(p *pattern) int {
-		if fromClient := x.events[p.first.sent].node >= x.servers; fromClient && x.reachesLeader(p.first) {
+		if x.reachesLeader(p.first) {
 			return len(x.events) + p.last.sent
 		}
 		return p.last.sent
