@@ -341,7 +341,7 @@ func (d *Debugger) Here() string {
 		b.WriteString(strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n")
 	}
 	if f := d.rec.Test.Failure; f != nil && d.at == len(d.rec.Steps) {
-		fmt.Fprintf(&b, "%s: %s\n", f.Property, f.Message.In(d.lang))
+		fmt.Fprintf(&b, "%s: %s\n", f.Property, strings.Map(printable, f.Message.In(d.lang)))
 	}
 	if n := d.wrongStep(); n > 0 && (d.at == n || d.at == len(d.rec.Steps)) {
 		c := d.rec.Test.Failure.Cause

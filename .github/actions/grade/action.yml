@@ -24,7 +24,7 @@ inputs:
     description: The report's language, en or zh.
     default: en
   hints:
-    description: How many hints to show. The default is 2, or what the course file says.
+    description: How many hints to show. The default is 1, or what the course file says.
     default: ''
   junit:
     description: Write the result to this file as JUnit XML.

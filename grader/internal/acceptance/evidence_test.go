@@ -34,7 +34,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
 			`server.go:103.* client \d calls Append.* never replies.*server.go:71`, `decides|never be committed|core\.`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
-			`Data\["\d"\] .* the data of "\d" moves: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`, `snapshot`},
+			`Data\["\d"\] .* the key "\d" leaves or enters a group: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`, `snapshot`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()

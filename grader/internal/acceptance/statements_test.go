@@ -81,7 +81,7 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 }
 
 // stepRemarks splits a step into a key that moves, the sentence, a loss, and the number of repeats.
-var stepRemarks = regexp.MustCompile(`(?s)^(?:the data of "(.*?)" moves: )?(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
+var stepRemarks = regexp.MustCompile(`(?s)^(?:the key "(.*?)" leaves or enters a group: )?(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
 
 // confirms checks the remarks about the message in a record.
 func (w *witness) confirms(record int, key string, lost bool, repeats string) bool {

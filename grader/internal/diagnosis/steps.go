@@ -55,9 +55,7 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 		case r.replyTo(message) >= 0:
 			changes = r.changesBy(r.replyTo(message), at, r.replyTo(message))
 		case !r.Full:
-			if first := r.next(rec.Node, at, handles(message)); first < r.afterPause(at) {
-				code = r.latest(first, len(r.Marks)-1)
-			}
+			code = r.latest(r.beginOfHandler(message, at), len(r.Marks)-1)
 		}
 	}
 	step.Code, step.Changes = r.placeOf(code), strings.Join(changes, ", ")
@@ -76,6 +74,24 @@ func (r *replay) replyTo(call *sim.Record) int {
 	return r.First(0, func(rec *sim.Record, _ int) bool {
 		return rec.Kind == sim.RecSend && isReply(rec) && rec.Call == call.ID
 	})
+}
+
+// beginOfHandler returns the first statement of the handler of a call that arrives at a position. It returns -1 if
+// several such handlers begin in that step.
+func (r *replay) beginOfHandler(call *sim.Record, arrived int) int {
+	// The tape can lack a function's very first statements, so take those of its first call in the run.
+	first := r.Statement(r.next(call.Peer, 0, handles(call)))
+	found := -1
+	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
+		switch {
+		case first == nil || r.Statement(at) != first:
+		case found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine:
+			return -1
+		default:
+			found = at
+		}
+	}
+	return found
 }
 
 // builder returns the last literal of a call's arguments in its goroutine or in the one that has started it, or -1.
@@ -140,6 +156,8 @@ func (r *replay) changesBy(of, from, to int) (texts []string) {
 		for i := len(h) - 1; i > 0 && h[i].At >= from; i-- {
 			if r.Marks[h[i].At].Goroutine == r.Marks[of].Goroutine {
 				first, last = i, max(last, i)
+			} else if last >= 0 {
+				break // the rest would include the work of others
 			}
 		}
 		if first < 0 || shown[v.List()] || len(texts) == most {

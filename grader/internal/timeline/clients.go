@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,16 +15,22 @@ import (
 
 // unserved returns the operation that the violation names, or the first one that is still open, or else the last one.
 func (x *explainer) unserved(ops []operation) operation {
+	crashed := map[int]int{} // the last position, by node
+	for i := range x.events {
+		if e := &x.events[i]; e.kind == sim.RecCrash {
+			crashed[e.node] = i
+		}
+	}
 	open := slices.DeleteFunc(slices.Clone(ops), func(o operation) bool {
-		client := x.events[o.invoked].node
-		return o.returned >= 0 || last(x.events[o.invoked:], func(e *event) bool { return e.node == client && e.kind == sim.RecCrash }) >= 0
+		return o.returned >= 0 || crashed[x.events[o.invoked].node] > o.invoked
 	})
 	if len(open) == 0 {
 		return ops[len(ops)-1]
 	}
 	named := slices.IndexFunc(open, func(o operation) bool {
 		e := &x.events[o.invoked]
-		return e.node == x.v.Server || (x.v.Server < 0 && strings.Contains(x.v.Message.En, string(e.data)))
+		// Only the message names a client. Server and Peer are a part of saved runs, so they can't.
+		return e.node == x.v.Server || strings.HasPrefix(x.v.Message.En, fmt.Sprintf("client %d's %s", e.node-x.servers, e.data))
 	})
 	return open[max(0, named)]
 }
@@ -94,14 +101,18 @@ func (x *explainer) addMoves(key string, from int) {
 		}
 		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}
 		// Since 2025, a client carries the shard. Group 0 is the controller's.
-		if crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0; crosses && groups != route && x.m.hasKey(e, key) {
-			moves, route = append(moves, i), groups
+		if crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0; !crosses || !x.m.hasKey(e, key) {
+			continue
 		}
+		if groups == route { // the earlier one may have been refused
+			moves = moves[:len(moves)-1]
+		}
+		moves, route = append(moves, i), groups
 	}
 	for _, at := range moves[max(0, len(moves)-most):] {
 		x.addSend(at)
 		step := &x.steps[len(x.steps)-1]
-		step.What = i18n.Sprintf("the data of %s moves: %v", "%s 的数据发生迁移：%v", key, step.What)
+		step.What = i18n.Sprintf("the key %s leaves or enters a group: %v", "键 %s 随消息离开或进入一个组：%v", key, step.What)
 	}
 }
 

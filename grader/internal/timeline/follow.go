@@ -197,13 +197,14 @@ func (x *explainer) followServer(server, from int) {
 
 // addSilence adds the last call of the run, and says so if that was long ago.
 func (x *explainer) addSilence() {
+	oneGroup := x.GroupSize > 0 && x.v.Server >= 0 // the events of the others may be left out
 	if at := last(x.events, (*event).isCall); at >= 0 {
 		x.addSend(at)
-		if x.v.Time-x.events[at].t < sim.Second {
+		if x.v.Time-x.events[at].t < sim.Second || oneGroup {
 			return
 		}
 		x.addSummary(-1, "nobody has made a call since %.3f s", "从 %.3f s 起，没有谁再发起调用", float64(x.events[at].t)/float64(sim.Second))
-	} else if x.dropped == 0 {
+	} else if x.dropped == 0 && !oneGroup {
 		x.addSummary(-1, "nobody has made any call", "没有谁发起过任何调用")
 	}
 }
