@@ -282,3 +282,10 @@ func TestTerminalConnects(t *testing.T) {
 		t.Errorf("want ErrDisconnected after the debugger has left, got %v", err)
 	}
 }
+
+func TestNativeRunsHoldTheSameGoroutines(t *testing.T) {
+	s := prepare(t, "../testdata/correct", grader.Run{Part: "compaction", Test: "held", Seed: 1}, "")
+	if same, exactly := s.Same(); !same || !exactly {
+		t.Errorf("the native run is different: %+v", s.Native)
+	}
+}

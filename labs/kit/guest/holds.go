@@ -88,6 +88,9 @@ func (s *server) setHolds(on bool) {
 	}
 }
 
+// asInSandbox returns x. A server that is recorded also reports x, and the debugged server gets that value instead.
+var asInSandbox = func(x uint64) uint64 { return x }
+
 // hold may let the calling goroutine wait.
 func (s *server) hold() {
 	if s.unstarted || !s.holds.considers(sched.Now()) {
@@ -98,6 +101,8 @@ func (s *server) hold() {
 		return
 	}
 	d := s.holds.duration(lines, sched.Now())
+	// Without optimization, a deferred call can have another line. So a debugged server takes over the decision.
+	d, s.holds.random = time.Duration(asInSandbox(uint64(d))), asInSandbox(s.holds.random)
 	if d == 0 {
 		return
 	}
