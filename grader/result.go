@@ -364,6 +364,7 @@ func (t *TestResult) WithoutLines() *TestResult {
 	for i := range f.Steps {
 		f.Steps[i].Code, f.Steps[i].Built, f.Steps[i].Changes = "", "", ""
 	}
+	f.Evidence = slices.DeleteFunc(slices.Clone(f.Evidence), timeline.IsHold)
 	if f.Cause == nil {
 		return &out
 	}

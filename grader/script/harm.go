@@ -55,7 +55,7 @@ func (r *runner) advising() bool { return r.running != nil && r.running.advising
 // advise notes a violation that doesn't end the run. It keeps the first one for each property.
 func (r *runner) advise(v *check.Violation) {
 	known := slices.ContainsFunc(r.outcome.Harmless, func(o *check.Violation) bool { return o.Property == v.Property })
-	if !known && !r.holds.excuses(v.Property) && r.checker.Violation() == nil {
+	if !known && !r.holds.excuses(v) && r.checker.Violation() == nil {
 		v.Time = r.cluster.Now()
 		r.outcome.Harmless = append(r.outcome.Harmless, v)
 	}
@@ -67,7 +67,10 @@ func (r *runner) beyondCourse() bool {
 }
 
 // A deadline has the time that something should take, and the time after which the test fails.
-type deadline struct{ usual, last sim.Time }
+type deadline struct {
+	usual, last sim.Time
+	once        bool // a second try would do something twice
+}
 
 // unset is the value of a duration that the test has not passed.
 const unset duration = -1
@@ -76,16 +79,16 @@ const unset duration = -1
 func (r *runner) deadline(within duration, usual sim.Time) deadline {
 	switch {
 	case within != unset:
-		return deadline{sim.Time(within), sim.Time(within)}
+		return deadline{usual: sim.Time(within), last: sim.Time(within)}
 	case r.beyondCourse():
-		return deadline{usual, stallTimeout}
+		return deadline{usual: usual, last: stallTimeout}
 	}
-	return deadline{usual, usual}
+	return deadline{usual: usual, last: usual}
 }
 
 // meet calls try, which reports whether it has succeeded until a time. missed describes a failure after so long.
 func (r *runner) meet(d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
-	if r.holds.active() {
+	if r.holds.active() && !d.once {
 		if ok, err := try(r.cluster.Now() + min(d.usual, heldTimeout)); err != nil || ok {
 			return err
 		}

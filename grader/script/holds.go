@@ -1,10 +1,8 @@
 package script
 
-// This file has the runs in which goroutines are held for seconds, and their quiet ends. A held goroutine excuses
-// any delay and any cost, so only safety violations and panics count meanwhile.
-
 import (
 	"fmt"
+	"regexp"
 
 	"go.starlark.net/starlark"
 
@@ -31,14 +29,23 @@ func (h holds) active() bool { return h.wanted && h.suspended == 0 }
 // inForce reports whether the servers hold goroutines right now.
 func (h holds) inForce() bool { return h.active() && !h.resting }
 
-// excuses reports whether a held goroutine can break a property in a correct server.
-func (h holds) excuses(p check.Property) bool {
-	if p == check.Work { // it adds up over the whole run
+// excuses reports whether a held goroutine can cause a violation in a correct server.
+func (h holds) excuses(v *check.Violation) bool {
+	p := v.Property
+	if p == check.Work || givesUp(v) { // work adds up, and a watchdog may notice a hold only afterwards
 		return h.ever
 	}
 	kind := check.KindOf(p)
-	counts := kind == check.Safety || kind == check.Engine || p == check.NoPanic || p == check.NoExit
+	counts := kind == check.Safety || kind == check.Engine || p == check.NoPanic
 	return h.active() && !counts
+}
+
+// runtimePanic matches the messages of panics that Go raises, and not the program.
+var runtimePanic = regexp.MustCompile(`runtime error|interface conversion|nil map|(closed|nil) channel|concurrent map|sync: `)
+
+// givesUp reports whether a program has ended itself. It may have a watchdog that takes a hold for a deadlock.
+func givesUp(v *check.Violation) bool {
+	return v.Property == check.NoExit || (v.Property == check.NoPanic && !runtimePanic.MatchString(v.Message.En))
 }
 
 // holdsIn reports whether goroutines are held in the whole run with this seed.
@@ -114,6 +121,9 @@ func (r *runner) withoutHolds(wait func() error) error {
 		return wait()
 	}
 	r.changeHolds(func(h *holds) { h.suspended++ })
+	if r.ended() {
+		return errEnded
+	}
 	err := wait()
 	if err != errEnded && !r.ended() {
 		r.changeHolds(func(h *holds) { h.suspended-- })
@@ -140,6 +150,9 @@ func (r *runner) mQuiet(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	r.changeHolds(func(h *holds) { h.wanted = false })
+	if r.ended() { // a released goroutine has broken something
+		return nil, errEnded
+	}
 	r.recordInner("c.calm()")
 	if _, err := r.mCalm(a); err != nil || r.lab.Service.Model != "" { // a service applies unseen
 		return starlark.None, err

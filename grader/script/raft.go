@@ -56,7 +56,7 @@ func (r *runner) start(n int, cmd []byte) (*started, error) {
 		r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
 	}
 	r.reliesOn(featureLog)
-	limit := deadline{startTimeout, startTimeout}
+	limit := deadline{usual: startTimeout, last: startTimeout}
 	if r.test.OnlyHarm { // the course has no limit
 		limit.last = stallTimeout
 	}
@@ -183,7 +183,7 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	}
 	limit := r.deadline(within, commitTimeout)
 	if !retry { // a second try would start the command again
-		limit.usual = limit.last
+		limit.usual, limit.once = limit.last, true
 	}
 	r.recordInner(commitLine(r.decode(cmd), want, limit.last, retry))
 	r.allow(forCommit, duration(limit.last))

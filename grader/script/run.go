@@ -263,7 +263,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
 		r.observer.Stop()
-		if r.holds.excused = r.holds.excuses(v.Property); r.holds.excused {
+		if r.holds.excused = r.holds.excuses(v); r.holds.excused {
 			return
 		}
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
@@ -503,6 +503,9 @@ func (r *runner) dump() map[int]string {
 // finish checks the clients' history and fills in the outcome.
 func (r *runner) finish() {
 	if r.holds.excused { // what has happened until then is still judged
+		if v := r.checker.Violation(); givesUp(v) && r.test.OnlyHarm { // the program's own check may also be right
+			r.outcome.Harmless = append(r.outcome.Harmless, v)
+		}
 		r.checker.Withdraw()
 	}
 	if r.checker.Violation() == nil && r.outcome.Err == nil {

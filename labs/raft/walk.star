@@ -49,14 +49,14 @@ def surprise(c, x):
         c.pick([repeat, repeat, deliver, deliver, start])()
     c.sleep(c.pick([1, 6]) * ms)
 
-def lead(c, leader, give, snapshots):
+def lead(c, leader, snapshots, give = None):
     """The leader gets commands, and reaches nobody, a bare majority, or all. Returns the followers that hear it."""
     followers = others(c, leader)
     hear = followers[:c.pick([0, 1, 1, 1, 1, 2]) * (c.servers // 2)]
     for i in followers:
         connect(c, leader, i, "arrive" if i in hear else c.pick(["vanish", "vanish", "wait"]))
         connect(c, i, leader, "arrive" if i in hear and c.chance(0.8) else c.pick(["vanish", "wait"]))
-    give(leader, c.pick([0, 1, 1, 2, c.rand(3, 12)]))
+    (give or draw_commands(c))(leader, c.pick([0, 1, 1, 2, c.rand(3, 12)]))
     c.sleep(c.pick([7, 15, 130, 130, 250]) * ms)
     for i in range(c.servers):
         if snapshots and c.chance(0.25):
@@ -85,7 +85,7 @@ def random_walk(c, rounds, snapshots):
     for _ in range(rounds):
         heard = []
         for _ in range(c.rand(1, 3)):
-            heard = lead(c, leader, give, snapshots)
+            heard = lead(c, leader, snapshots, give)
         if c.chance(0.4):
             c.restart(c.pick(heard + [leader]))
             c.sleep(12 * ms)

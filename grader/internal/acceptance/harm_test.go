@@ -128,3 +128,12 @@ func TestSubmitMustReturnAfterKill(t *testing.T) {
 		t.Errorf("expected Kill Stops, found %+v", f)
 	}
 }
+
+func TestAWatchdogThatNoticesAHoldCostsNoPoints(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: layCase(t, "lock-with-watchdog")}.mustBuild(t)
+	test := &mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$")}).Parts[0].Tests[0]
+	if advice := p.Lab().EnforceAdvice(test).Failure; test.Failure != nil || advice == nil || advice.Property != string(check.NoPanic) {
+		t.Errorf("want only advice about the panic, got %+v and the advice %+v", test.Failure, advice)
+	}
+}
