@@ -161,13 +161,13 @@ func checkRun(t *testing.T, c Case) {
 
 // rightSteps are the steps of each recorded run for which the case's Moment is true.
 var rightSteps = map[string][]int{
-	"01-no-patience":               {0, 1, 2}, // each server starts elections
-	"02-one-vote-for-life":         {1, 2},
+	"01-no-patience":               {4},
+	"02-one-vote-for-life":         {1, 3},
 	"03-two-of-five":               {2, 5},
 	"04-forgotten-vote":            {6},
 	"05-too-sure":                  {1},
 	"06-skipped":                   {2},
-	"07-everybody-or-nobody":       {1},
+	"07-everybody-or-nobody":       {2, 4, 6},
 	"08-the-same-term-again":       {0, 2},
 	"09-second-thoughts":           {6},
 	"10-a-leader-with-gaps":        {4},
@@ -177,7 +177,7 @@ var rightSteps = map[string][]int{
 	"14-longer-is-not-newer":       {3},
 	"15-counted-too-early":         {1},
 	"16-saved-a-little-later":      {3},
-	"17-the-old-leader-talks-on":   {1},
+	"17-the-old-leader-talks-on":   {0, 4, 6},
 	"18-between-two-saves":         {0},
 	"19-the-second-time-as-leader": {1},
 	"20-figure-eight":              {6},
