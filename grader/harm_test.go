@@ -82,7 +82,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		{"", hold + `c.fail("Recovery", "x", harm = False)`, ""},
 		{"", hold + `c.budget("RPC Budget", "x", 2, 1)`, ""},
 		{"", hold + `c.fail("Apply Order", "x")`, check.ApplyOrder},
-		{"", hold + `c.fail("No Panic", "x")`, check.NoPanic},
+		{"", hold + `c.fail("No Panic", "runtime error: x")`, check.NoPanic},
 		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery},
 		{"", hold + `c.quiet(); c.fail("Work", "x")`, ""},
 		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery},

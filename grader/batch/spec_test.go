@@ -102,11 +102,11 @@ func TestWhatStudentsMaySee(t *testing.T) {
 		text          string
 		before, after view
 	}{
-		{head, view{"en", 2, true, true}, view{"en", 2, false, true}},
-		{"", view{"en", 2, false, true}, view{"en", 2, false, true}},
+		{head, view{"en", 1, true, true}, view{"en", 1, false, true}},
+		{"", view{"en", 1, false, true}, view{"en", 1, false, true}},
 		{head + "[feedback]\nlang = \"zh\"\nhints = 0", view{"zh", 0, true, true}, view{"zh", 0, false, true}},
-		{head + "[feedback]\nhide_seeds = true", view{"en", 2, true, false}, view{"en", 2, false, true}},
-		{"[feedback]\nhide_seeds = true", view{"en", 2, false, false}, view{"en", 2, false, false}},
+		{head + "[feedback]\nhide_seeds = true", view{"en", 1, true, false}, view{"en", 1, false, true}},
+		{"[feedback]\nhide_seeds = true", view{"en", 1, false, false}, view{"en", 1, false, false}},
 	} {
 		c, err := ParseCourse("grade.toml", []byte(x.text))
 		if err != nil {

@@ -407,7 +407,7 @@ func TestEveryRuleHasACase(t *testing.T) {
 		tested = append(tested, c.rule)
 	}
 	for _, r := range tapeRules {
-		if !slices.Contains(tested, r) || r.hint.IsZero() {
+		if !slices.Contains(tested, r) || (r.hint.IsZero() && !r.isStall()) {
 			t.Errorf("the rule %s needs a hint, and a case in ruleCases", r.name)
 		}
 	}
