@@ -165,6 +165,7 @@ test-go-all: ## all other Go packages
 
 .PHONY: test-types
 test-types: site ## the types of the website, which include those that Astro generates
+	@rm -rf site/.svelte-check # it keeps the files of components that have moved
 	cd site && npm run --silent check
 
 .PHONY: test-site test-pages test-coding
