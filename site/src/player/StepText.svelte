@@ -9,7 +9,9 @@
     step: NonNullable<Failure['steps']>[number];
   }
   let { lang, step }: Props = $props();
-  const code = $derived([step.code, step.built && runTexts(lang).builtAt(step.built), step.changes].filter(Boolean));
+  const code = $derived(
+    [step.code, step.built && runTexts(lang).builtAt(step.built), step.changes].filter(Boolean),
+  );
 </script>
 
 <span>
