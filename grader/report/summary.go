@@ -61,6 +61,11 @@ func cuts(d *detail, f *grader.Failure) []func() {
 	}
 	list = append(list,
 		func() {
+			if located && len(f.History) == 0 {
+				d.steps = 0
+			}
+		},
+		func() {
 			if !f.Unfinished {
 				d.hints = 0
 			}

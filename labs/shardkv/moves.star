@@ -1,7 +1,7 @@
 # Shards move back and forth, and each move gets one fault at one of its messages. Until 2024, those are the
 # messages between the two groups. Since 2025, they are those of the controller, which is client 0.
 
-load("work.star", "GROUP", "KEYS", "fill", "gid", "group", "joins", "leaves", "owner")
+load("work.star", "GROUP", "KEYS", "fill", "gid", "group", "joins", "leaves", "owner", "query")
 
 MOST_MOVES = 8 # in one run, because of its work limit
 
@@ -67,7 +67,10 @@ def moves_under_faults(c):
             c.expect(found == known[key], "Lost Update", text("key %s lost what was written to it, after its shard moved", "键 %s 所在的分片移动之后，写入的内容丢失了", key), expected = known[key], found = found)
 
     messages = watch(c, lambda: joins(c, 2, sure = False) or visit(KEYS))
-    moving = [k for k in KEYS if owner(c, k) == gid(2)] or KEYS
+    moving = [k for k in KEYS if owner(c, k) == gid(2)]
+    if not moving:
+        c.expect(gid(2) in query(c).groups, "Shard Assignment", text("Join has returned, but the configuration lacks the new group", "Join 已经返回，配置里却没有新加入的组"))
+        moving = KEYS
     kinds = [kind_of(m) for m in messages]
     plan = {(kind_of(m), fault): True for m in messages for fault in faults_for(c, m)}
     for n, (kind, fault) in enumerate(c.shuffle(plan)[:MOST_MOVES]):
