@@ -99,7 +99,8 @@ for (const [fault, says] of [
     await paste(page, code);
     await page.locator('.raftlab-player').press('Home');
     await stepTo(page, /^S2 (fails|is stuck)/);
-    await stepTo(page, /leader/); // the others go on
+    // The others go on. A busy loop is noticed only after they have elected a leader.
+    if ((await leader().count()) === 0) await stepTo(page, /leader/);
     assert.equal(await page.locator('.node:has(.fault)').getAttribute('data-node'), '2');
     const trouble = page.locator('.trouble', { hasText: says });
     await trouble.getByRole('button').click();
@@ -122,7 +123,7 @@ for (const [fault, says] of [
 }
 
 test('the simplest failure fits on the screen, at the moment that its text describes', async () => {
-  await paste(page, PART_1.replace('go rf.lead(rf.term)', ''));
+  await paste(page, PART_1.replace(VOTE, `return\n${VOTE}`));
   await restaged(page, () => run(page));
   assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
   for (const what of ['.failure h2', '.failure .place', '.live .stage'])
