@@ -139,7 +139,9 @@
     return untrack(() => beats).slice(0, shown); // what is ahead of them may change
   });
   /** The moment of a failure, unless the page tells it. */
-  const broken = $derived(story || model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
+  // A service's steps end with a reply, so only the banner leads to the moment of its failure.
+  const told = $derived(story && model.clients === 0);
+  const broken = $derived(told || model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
 
   $effect(() => {
     if (time > reached) reached = time;

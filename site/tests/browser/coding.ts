@@ -112,6 +112,7 @@ export async function explainsAs(page: Page, command: Result): Promise<void> {
     cause,
     conclusion,
     hints = [],
+    steps = [],
   } = command.parts.flatMap((p) => p.tests).find((t) => t.failure)!.failure!;
   const shown = page.locator('.failure[aria-busy=false]');
   await shown.waitFor();
@@ -120,6 +121,8 @@ export async function explainsAs(page: Page, command: Result): Promise<void> {
   const text = (await shown.textContent())!;
   for (const want of [cause?.title, conclusion, ...hints])
     if (want) assert.ok(text.includes(want.en), `${want.en} in ${text}`);
+  for (const want of steps.flatMap((s) => [s.code, s.built, s.changes]))
+    if (want) assert.ok(text.includes(want), `${want} in ${text}`);
   assert.deepEqual(
     await shown.locator('.cause .place').allInnerTexts(),
     (cause?.lines ?? []).map((l) => `${l.file}:${l.line}`),

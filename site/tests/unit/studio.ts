@@ -172,6 +172,12 @@ export function verdict(r: Result): unknown {
           conclusion: undefined,
           unread: undefined,
           hints: undefined,
+          steps: t.failure.steps?.map((s) => ({
+            ...s,
+            code: undefined,
+            built: undefined,
+            changes: undefined,
+          })),
           evidence: (t.failure.evidence ?? []).filter((e) => !/^grade vet|the reference Raft/.test(e.en)),
         },
       })),
