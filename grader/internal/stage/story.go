@@ -256,7 +256,7 @@ type callLog struct {
 // faults are the methods of a cluster that change it without waiting.
 var faults = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
 	"rejoin", "partition", "network", "reach", "pause_apply", "resume_apply", "snapshot", "goroutines",
-	"block", "unblock", "deliver", "repeat", "gather"}
+	"block", "unblock", "deliver", "repeat", "gather", "hold_goroutines"}
 
 func (l *callLog) Begin(sim.Time, string) {}
 func (l *callLog) End(sim.Time)           {}
