@@ -291,7 +291,7 @@ func (r *Result) Only(keep func(t *TestResult) bool) *Result {
 
 // ParseSubmission reads what the page saves for an instructor: a Result's JSON
 // with the graded folder in it, under "files", as texts by path. The files are
-// nil if there are none, as in the output of grade --json.
+// nil for a result without code, such as the output of grade --json.
 func ParseSubmission(b []byte) (*Result, fs.FS, error) {
 	var s struct {
 		Result

@@ -14,7 +14,7 @@ import (
 // An installment is the parts that a student has to submit by one deadline.
 type installment struct {
 	parts   []string      // in the lab's order; at least one
-	regular time.Time     // the deadline without extensions; zero if there is none
+	regular time.Time     // the deadline without extensions; zero without a deadline
 	dues    []time.Time   // for each attempt, with the extensions of its team
 	chosen  *roll.Attempt // by the instructor, or nil
 }

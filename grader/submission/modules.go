@@ -34,7 +34,7 @@ type modules struct {
 	vendor   string             // the folder vendor in own; "" if go would ignore it
 	vendored map[string]*Module // by package
 
-	cache    *folder            // Go's module cache; nil if there is none
+	cache    *folder            // Go's module cache, or nil
 	versions map[string]string  // by module, in the cache
 	replaced map[string]string  // by module: its replacement in go.mod
 	local    map[string]string  // by module: its folder in own

@@ -25,7 +25,7 @@ type Verdict struct {
 	shared []int // the step whose own check has failed and a later one, if both have code in that function
 }
 
-// Blame returns the verdict on the failed tests of the first n steps. Its Test is nil if there are none.
+// Blame returns the verdict on the failed tests of the first n steps. Its Test is nil if no test has failed.
 //
 // It names the earliest step whose own check fails. Without one, it names a step only if the first
 // failure's cause has lines in that step's gap and in no other.

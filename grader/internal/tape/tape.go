@@ -173,7 +173,8 @@ func (t *Tape) First(from int, ok func(rec *sim.Record, at int) bool) int {
 }
 
 // Difference describes the first difference between two values of a variable. name may be that of an element, or end
-// in .len. It is "" if there is none that can be shown: the tape has only checksums of texts, and large numbers are times.
+// in .len. It is "" if only texts or large numbers differ. The tape has only checksums of texts, and large
+// numbers are usually times.
 func (t *Tape) Difference(v Variable, a, b Version) (name, before, after string) {
 	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
 		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))

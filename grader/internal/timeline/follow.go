@@ -142,7 +142,7 @@ func (x *explainer) addExchange(c exchange) {
 	x.addOutcome(c)
 }
 
-// addOutcome adds the reply to a call, or says that there is none.
+// addOutcome adds the reply to a call, or says that the call gets no reply.
 func (x *explainer) addOutcome(c exchange) {
 	switch call := &x.events[c.sent]; {
 	case c.replied >= 0:

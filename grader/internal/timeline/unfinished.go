@@ -50,7 +50,7 @@ var WriteNext = map[Parts]i18n.Text{
 	Persistence: nextPersist, Compaction: nextSnapshot,
 }
 
-// Seen returns the parts of Raft that may be at work in the run.
+// Seen returns the parts of Raft that the run shows at work.
 func (tl *Timeline) Seen() (seen Parts) {
 	if tl.dropped > 0 {
 		seen = Elections | Voting | Commands
@@ -82,7 +82,7 @@ func (x *explainer) forgotEverything() bool {
 }
 
 // missing returns the first part of Raft that the failure needs, and that has done nothing although it had the
-// chance. It returns 0 if there is none.
+// chance. It returns 0 if no part is missing.
 func (x *explainer) missing() Parts {
 	had := func(ok func(*event) bool) bool { return last(x.events, ok) >= 0 }
 	callsStart := func(e *event) bool { return e.kind == sim.RecRequest && request.Start.Is(e.name) }

@@ -23,7 +23,7 @@ type offer struct {
 	reverted bool      // its file has changed back to code that the folder already knows
 	by       *mention  // nil if it is named after a team
 	author   *Student  // the student that by means; nil if by is
-	group    *group    // at the time of the fact; nil if there is none, or its name is ambiguous
+	group    *group    // at the time of the fact; nil without a group, or if its name is ambiguous
 	claim    statement // the time that its command gives it
 }
 
