@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -16,7 +17,11 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-const differencesPage = "../docs/students/mit-labs.md"
+// The guide says how many tests each difference costs, and the reference names them.
+const (
+	differencesGuide     = "../docs/students/mit-labs.md"
+	differencesReference = "../docs/students/mit-tests.md"
+)
 
 // An example is a program that differs from a correct one in only one way.
 type example struct {
@@ -37,26 +42,26 @@ var examples = map[string]example{
 // Each row of the table of differences has an example, which fails exactly the tests that the row names.
 func TestDifferencesInGuide(t *testing.T) {
 	t.Parallel()
-	rows := readDifferences(t)
-	if d := cmp.Diff(slices.Sorted(maps.Keys(rows)), slices.Sorted(maps.Keys(examples))); d != "" {
-		t.Fatalf("each row of %s needs an example (- rows, + examples):\n%s", differencesPage, d)
-	}
-	for what, cell := range rows {
-		t.Run(examples[what].name, func(t *testing.T) {
+	guide, reference := readDifferences(t, differencesGuide, 4), readDifferences(t, differencesReference, 2)
+	for what, x := range examples {
+		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
-			examples[what].check(t, cell)
+			x.check(t, guide[what][2], reference[what][1])
 		})
 	}
 }
 
-// check compares the tests that the example fails with those that the last cell of its row names.
-func (x example) check(t *testing.T, cell string) {
+// check compares the tests that the example fails with their number in the guide, and their cell in the reference.
+func (x example) check(t *testing.T, number, cell string) {
 	lab := labNamed(t, x.lab)
 	failing, passing, _ := strings.Cut(cell, " except ")
 	excepted := testsIn(t, lab, passing)
 	want := slices.DeleteFunc(testsIn(t, lab, failing), func(name string) bool { return slices.Contains(excepted, name) })
 	if len(want) == 0 {
 		t.Fatalf("the row names no test: %s", cell)
+	}
+	if number != strconv.Itoa(len(want)) {
+		t.Errorf("the guide counts %s tests, but the reference names %d", number, len(want))
 	}
 	x.failsOnly(t, want)
 }
@@ -102,9 +107,9 @@ func (x example) files(t *testing.T) fs.FS {
 	return nil
 }
 
-// readDifferences returns the last cell of each row, by the first one.
-func readDifferences(t *testing.T) map[string]string {
-	file, err := filepath.Abs(differencesPage) // see TestMain
+// readDifferences returns the cells of each row, by the first one. The table must have a row for each example, and no other.
+func readDifferences(t *testing.T, name string, columns int) map[string][]string {
+	file, err := filepath.Abs(name) // see TestMain
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,15 +119,18 @@ func readDifferences(t *testing.T) map[string]string {
 	}
 	table := regexp.MustCompile(`(?m)^\| what your server does .*\n.*\n((?:\|.*\n)+)`).FindSubmatch(page)
 	if table == nil {
-		t.Fatalf("%s has no table of differences", differencesPage)
+		t.Fatalf("%s has no table of differences", name)
 	}
-	rows := map[string]string{}
+	rows := map[string][]string{}
 	for line := range strings.Lines(string(table[1])) {
 		cells := strings.Split(strings.Trim(line, "| \n"), " | ")
-		if len(cells) != 3 || rows[cells[0]] != "" {
-			t.Fatalf("expected a new difference with three cells, found %s", line)
+		if len(cells) != columns || rows[cells[0]] != nil {
+			t.Fatalf("expected a new difference with %d cells, found %s", columns, line)
 		}
-		rows[cells[0]] = cells[2]
+		rows[cells[0]] = cells
+	}
+	if d := cmp.Diff(slices.Sorted(maps.Keys(rows)), slices.Sorted(maps.Keys(examples))); d != "" {
+		t.Fatalf("each row of %s needs an example (- rows, + examples):\n%s", name, d)
 	}
 	return rows
 }
