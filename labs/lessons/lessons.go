@@ -45,6 +45,7 @@ type (
 		Servers, Clients int
 		Seed             uint64
 		Exact            bool
+		FromZero         bool // the first server is S0, not S1
 		Speed            float64
 		Config           Config
 		Load             []ClientLoad
@@ -233,8 +234,8 @@ func (s *Scenario) UnmarshalJSON(data []byte) error {
 		case "load":
 			load = append(load, map[string]any{
 				"client": w[1], "op": w[2], "everyMs": value(w[3:4]), "value": strings.Join(w[4:], " ")})
-		case "exact":
-			head["exact"] = true
+		case "exact", "fromZero":
+			head[w[0]] = true
 		default:
 			head[w[0]] = value(w[1:])
 		}

@@ -19,16 +19,25 @@ func message(to int, method, body string) sim.Effect {
 	return sim.Effect{Kind: sim.Send, To: to, Msg: sim.Message{Kind: sim.MsgOneWay, Method: method, Body: []byte(body)}}
 }
 
-func serverName(node int) string          { return "S" + strconv.Itoa(node+1) }
+// firstServer returns the number in the name of node 0.
+func (s *Settings) firstServer() int {
+	if s.FromZero {
+		return 0
+	}
+	return 1
+}
+
+func (s *Settings) serverName(node int) string { return "S" + strconv.Itoa(node+s.firstServer()) }
+
 func clientName(node, servers int) string { return "C" + strconv.Itoa(node-servers+1) }
 
-// node reads a server's name; -1 if it is none.
-func nodeOf(name string) int {
+// nodeOf returns the server with this name, or -1.
+func (s *Settings) nodeOf(name string) int {
 	n, err := strconv.Atoi(strings.TrimPrefix(name, "S"))
-	if err != nil || n < 1 || !strings.HasPrefix(name, "S") {
+	if err != nil || n < s.firstServer() || !strings.HasPrefix(name, "S") {
 		return -1
 	}
-	return n - 1
+	return n - s.firstServer()
 }
 
 // program is what a client does with an operation: it asks servers, one
@@ -169,7 +178,7 @@ func (k *kvClient) answer(c *caller, words string) {
 		}
 		c.finish(rest)
 	case "ask":
-		k.lead = max(nodeOf(rest), 0)
+		k.lead = max(c.set.nodeOf(rest), 0)
 		k.try(c)
 	case "nobody":
 		k.lead = (k.lead + 1) % c.servers

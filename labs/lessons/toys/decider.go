@@ -1,16 +1,17 @@
 package toys
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The services that lean on one decider, S1.
+// The services that lean on one decider, S0.
 const (
-	VariantMapReduce = "mapreduce" // S1 gives out the work
-	VariantGFS       = "gfs"       // S1 knows where the chunks are
-	VariantVMFT      = "vmft"      // S1 decides which of S2 and S3 may go on alone
+	VariantMapReduce = "mapreduce" // S0 gives out the work
+	VariantGFS       = "gfs"       // S0 knows where the chunks are
+	VariantVMFT      = "vmft"      // S0 decides which of S1 and S2 may go on alone
 )
 
 const (
@@ -28,18 +29,19 @@ const (
 func newDeciderServer(node, servers int, set *Settings) sim.Server {
 	switch {
 	case set.Variant == VariantVMFT && node > 0:
-		return &twin{node: node}
+		return &twin{set: set, node: node}
 	case node == 0:
-		return &decider{servers: servers}
+		return &decider{set: set, servers: servers}
 	default:
 		return &worker{}
 	}
 }
 
-// decider is S1: the master of MapReduce, the master of GFS and the
+// decider is S0: the master of MapReduce, the master of GFS and the
 // test-and-set of VM fault tolerance in one, for they differ only in what they
 // are asked. What it decided is on its disk, a line each.
 type decider struct {
+	set     *Settings
 	servers int
 	jobs    []job
 	turn    int
@@ -78,7 +80,7 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 		case methodTaskDone:
 			fx = d.report(words, fx)
 		case methodWhere:
-			fx = append(fx, message(ev.From, methodReply, serial+" "+serverName(d.placeOf(words))))
+			fx = append(fx, message(ev.From, methodReply, serial+" "+d.set.serverName(d.placeOf(words))))
 		case methodTestAndSet:
 			if d.winner == "" {
 				d.winner = words
@@ -180,9 +182,9 @@ func (d *decider) restore(now sim.Time, state string) {
 			continue
 		}
 		// A client Ck is the node after the servers and the clients before it.
-		number := nodeOf("S" + strings.TrimPrefix(w[0], "C"))
+		number, _ := strconv.Atoi(strings.TrimPrefix(w[0], "C"))
 		d.jobs = append(d.jobs, job{id: w[0] + "." + w[1], client: w[0], serial: w[1], done: len(w) == 3,
-			nodeNum: d.servers + number, again: now})
+			nodeNum: d.servers + number - 1, again: now})
 	}
 }
 

@@ -61,7 +61,7 @@ func (d *deciderClient) answer(c *caller, words string) {
 		if d.place == nil {
 			d.place = map[string]place{}
 		}
-		worker := max(nodeOf(words), 1)
+		worker := max(c.set.nodeOf(words), 1)
 		d.place[d.arg] = place{worker, c.now + rememberFor}
 		d.read(c, worker)
 		return

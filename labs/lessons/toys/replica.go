@@ -159,7 +159,7 @@ func (s *replica) operate(now time.Duration, client int, method, body string, fx
 func (s *replica) elsewhere(client int, serial string) sim.Effect {
 	answer := "nobody"
 	if lead := s.core.Status().Lead; lead != raft.None && lead != s.cfg.ID {
-		answer = "ask " + serverName(int(lead)-1)
+		answer = "ask " + s.set.serverName(int(lead)-1)
 	}
 	return message(client, methodReply, serial+" "+answer)
 }

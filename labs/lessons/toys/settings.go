@@ -53,11 +53,13 @@ type Settings struct {
 	Sessions       string        // one of the Sessions constants
 	Lease          time.Duration // how long a client keeps the lock; 0: until it unlocks
 	Fencing        bool          // clients send their token with a write
-	Members        int           // how many servers vote, S1 first; 0: all of them
+	Members        int           // how many servers vote, from the first one on; 0: all of them
 	JointConsensus bool          // section 6
 
 	GoOnAlone bool   // lock: pass over a silent server
 	Variant   string // decider: mapreduce, gfs or vmft
+
+	FromZero bool // messages call the first server S0, not S1; it must not change during a run
 }
 
 // Default is a cluster that a human can follow.

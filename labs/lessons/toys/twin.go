@@ -16,10 +16,11 @@ const (
 	roleHalted  = "halted"
 )
 
-// twin is S2 or S3 of VM fault tolerance: the primary forwards each request to
+// twin is S1 or S2 of VM fault tolerance: the primary forwards each request to
 // the backup before it answers; either, when it does not hear the other, asks
 // the decider who may go on alone.
 type twin struct {
+	set   *Settings
 	node  int
 	role  string
 	peer  int
@@ -51,7 +52,7 @@ func (s *twin) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect,
 	switch ev.Kind {
 	case sim.Boot:
 		if s.node > 2 {
-			return fx, sim.Never // only S2 and S3 are twins
+			return fx, sim.Never // only S1 and S2 are twins
 		}
 		s.peer, s.heard, s.beat, s.forwarded = 3-s.node, now, now, map[string]forwarded{}
 		s.role = rolePrimary
@@ -136,7 +137,7 @@ func (s *twin) timers(now sim.Time, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	}
 	if now >= s.ask {
 		s.question++
-		fx = append(fx, message(0, methodTestAndSet, strconv.Itoa(s.question)+" "+serverName(s.node)))
+		fx = append(fx, message(0, methodTestAndSet, strconv.Itoa(s.question)+" "+s.set.serverName(s.node)))
 		s.ask = now + twinAsks
 	}
 	return fx, s.ask

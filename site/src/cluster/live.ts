@@ -16,6 +16,8 @@ export interface Head {
   servers: number;
   clients: number;
   seed: string;
+  /** The number in the first server's name. */
+  firstServer: number;
   /** Settings at the start, as words. */
   set: Map<string, string[]>;
   actions: Done[];
@@ -29,6 +31,7 @@ export function readScript(script: string): Head {
     servers: 5,
     clients: 0,
     seed: '1',
+    firstServer: 1,
     set: new Map(),
     actions: [],
     until: 0,
@@ -48,6 +51,9 @@ export function readScript(script: string): Head {
       case 'seed':
         head.seed = rest[0] ?? '1';
         break;
+      case 'fromZero':
+        head.firstServer = 0;
+        break;
       case 'set':
         head.set.set(rest[0] ?? '', rest.slice(1));
         break;
@@ -60,6 +66,13 @@ export function readScript(script: string): Head {
     }
   }
   return head;
+}
+
+/** Returns an empty model for the run of a script. */
+export function modelOf(head: Head): Model {
+  const model = new Model(head.servers, head.clients);
+  model.firstServer = head.firstServer;
+  return model;
 }
 
 /** A history: what was done in it, and how far it had run. */
@@ -101,7 +114,7 @@ export class LiveSession {
       .filter((l) => l !== '' && !/^(at|until) /.test(l))
       .join('\n');
     this.actions = head.actions;
-    this.model = model ?? new Model(head.servers, head.clients);
+    this.model = model ?? modelOf(head);
     if (!model)
       this.model.explains = (kind, t) =>
         (kind !== 'restart' || head.kind === 'raft') &&

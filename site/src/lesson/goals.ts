@@ -175,8 +175,8 @@ function matches(p: Predicate, f: Fact, servers: number): boolean {
 
 /** A name as a node: servers first, then clients. */
 function node(w: Tracker, name: string): number {
-  const i = Number(name.slice(1)) - 1;
-  return name.startsWith('C') ? w.n + i : i;
+  const i = Number(name.slice(1));
+  return name.startsWith('C') ? w.n + i - 1 : i - w.firstServer;
 }
 
 function stateOf(w: Tracker, p: Predicate): string | null {

@@ -9,8 +9,8 @@ export const text = z.strictObject({ en: word, zh: word });
 const id = z.string().regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words with dashes');
 const ms = z.number().min(0);
 
-const who = z.string().regex(/^(leader|staleLeader|follower|candidate|minority|majority|S[1-9])$/);
-const node = z.string().regex(/^[SC][1-9]$/);
+const who = z.string().regex(/^(leader|staleLeader|follower|candidate|minority|majority|S\d)$/);
+const node = z.string().regex(/^(S\d|C[1-9])$/);
 const number = z.number();
 const yes = z.literal(true);
 

@@ -126,7 +126,7 @@ class LessonState {
     const goal = new Goal(task.goal.steps, session.head);
     goal.feed(model.records);
     if (this.past || this.showing || goal.progress > 0) return false;
-    if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model.servers) < 0) return false;
+    if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
     this.reset(task, false);
     this.plays = false;
     this.hand(session);

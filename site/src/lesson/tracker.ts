@@ -31,6 +31,8 @@ const key = (index: number, term: number): string => `${index}/${term}`;
 
 export class Tracker {
   readonly n: number;
+  /** The number in the first server's name. */
+  readonly firstServer: number;
   readonly state: ClusterState;
   /** Settings in force, as words. */
   readonly config: Map<string, string[]>;
@@ -53,7 +55,8 @@ export class Tracker {
   private candidates = new Set<number>();
   private won = false;
 
-  constructor({ servers, clients, set }: Head) {
+  constructor({ servers, clients, firstServer, set }: Head) {
+    this.firstServer = firstServer;
     this.n = servers;
     this.config = new Map(set);
     this.state = newState(servers + clients);
@@ -214,7 +217,7 @@ export class Tracker {
   /** The classes that a server belongs to now, and its name. */
   classesOf(i: number): Set<string> {
     const s = this.state.nodes[i]!;
-    const c = new Set([`S${i + 1}`]);
+    const c = new Set([`S${i + this.firstServer}`]);
     if (s.role === Role.Follower) c.add('follower');
     if (s.role === Role.Candidate || s.role === Role.PreCandidate) c.add('candidate');
     if (s.role === Role.Leader) {

@@ -350,7 +350,7 @@
       actions['Home'] = () => seek(model.start);
       actions['End'] = () => seek(live ? reached : model.end);
     }
-    for (let i = 0; i < model.servers; i++) actions[String(i + 1)] = () => selectServer(i);
+    for (let i = 0; i < model.servers; i++) actions[String(i + model.firstServer)] = () => selectServer(i);
     const act = actions[e.key.length === 1 ? e.key.toLowerCase() : e.key];
     if (!act) return;
     e.preventDefault();

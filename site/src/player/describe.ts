@@ -31,21 +31,23 @@ export function showEntry(b: Uint8Array, most = LONGEST): string {
   return show(b, most).replace(/ #C\d+\.\d+$/, '');
 }
 
-/** S1, S2, ... for servers, C1, C2, ... for clients; from 0 where a test ran. */
-export function nodeName(model: Pick<Model, 'servers' | 'graded'>, node: number): string {
-  const first = model.graded ? 0 : 1;
-  return node < model.servers ? `S${node + first}` : `C${node - model.servers + first}`;
+type Naming = Pick<Model, 'servers' | 'graded' | 'firstServer'>;
+
+/** Returns a name such as S0 or C1. Only a test counts its clients from 0. */
+export function nodeName(model: Naming, node: number): string {
+  if (node < model.servers) return `S${node + model.firstServer}`;
+  return `C${node - model.servers + (model.graded ? 0 : 1)}`;
 }
 
 /** What a server has last printed, or what one without a role says about itself. */
-export function noteText(m: Messages, model: Pick<Model, 'graded'>, n: NodeState): string {
+export function noteText(m: Messages, model: Naming, n: NodeState): string {
   if (n.up && n.printed.length > 0) {
     const line = new TextDecoder().decode(n.printed).trim().split('\n').at(-1)!;
     const text = line.replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''); // package log's prefix
     return text.length > PRINT ? `${text.slice(0, PRINT - 1)}…` : text;
   }
   if (!n.up || !n.note || n.role !== Role.Unknown) return '';
-  return m.notes[n.note]?.(show(n.noteData)) ?? (model.graded ? '' : n.note);
+  return m.notes[n.note]?.(show(n.noteData), nodeName(model, 0)) ?? (model.graded ? '' : n.note);
 }
 
 /** A link's new state, as grader/sim writes it: "delay 80000-250000us loss 0.1". */
@@ -188,7 +190,7 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
     case Kind.Print:
       return say.print(n, show(r.data));
     case Kind.Note:
-      return say.note(n, m.notes[r.name]?.(show(r.data)) ?? `${r.name} ${show(r.data)}`);
+      return say.note(n, m.notes[r.name]?.(show(r.data), nodeName(model, 0)) ?? `${r.name} ${show(r.data)}`);
     case Kind.Busy:
       return say.busy(n);
     case Kind.Fault:

@@ -343,8 +343,10 @@ export class Model {
   first = 0;
   /** What a student's servers sent, saved and were asked for, decoded. */
   readonly run: Run | undefined;
-  /** A test's run of a student's servers: they are numbered from 0, as the program's `me` is. */
+  /** A test's run of a student's servers. */
   readonly graded: boolean;
+  /** The number in the first server's name: 0, like a program's `me`, or 1 in a script without `fromZero`. */
+  firstServer: number;
   /** The records have the roles, votes and logs of a student's servers, as those of the core do. */
   drawn = false;
   /** Why a graded run failed, in the reader's language. */
@@ -378,6 +380,7 @@ export class Model {
     this.run = run;
     this.witness = new Map(witness.map((o) => [o.id, o]));
     this.graded = graded;
+    this.firstServer = graded ? 0 : 1;
     this.servers = servers;
     this.clients = clients;
     this.head = newState(servers + clients);

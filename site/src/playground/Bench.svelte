@@ -132,7 +132,7 @@
   $effect(() => onshow?.(at, time));
 
   // The next action opens at the server or client that it is about, and closes there.
-  const target = $derived(subjectOf(next, frame, model.servers));
+  const target = $derived(subjectOf(next, frame, model));
   const line = $derived(withNames(next, frame, model));
   let invited = -1;
   $effect(() => {

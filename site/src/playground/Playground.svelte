@@ -65,7 +65,7 @@
     scenario = -1;
     if (location.hash) history.replaceState(null, '', location.pathname);
     await open(
-      `raftlab-cluster 1\nkind raft\nservers ${servers}\nclients ${clients}\nseed ${Math.max(0, Math.floor(seed || 0))}\n`,
+      `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${Math.max(0, Math.floor(seed || 0))}\n`,
     );
   }
 

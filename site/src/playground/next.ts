@@ -5,24 +5,25 @@ import { nodeName } from '../player/describe.ts';
 import { type ClusterState, leadersOf, type Model } from '../player/model.ts';
 
 /** The node that an action is about, or -1. */
-export function subjectOf(line: string, state: ClusterState, servers: number): number {
+export function subjectOf(line: string, state: ClusterState, model: Model): number {
   const name = line
     .split(/[ ,/]/)
     .slice(1)
     .find((word) => word !== 'all');
-  return nodeOf(name ?? '', state, servers);
+  return nodeOf(name ?? '', state, model);
 }
 
 /** An action with the servers' names in the place of their roles. */
 export function withNames(line: string, state: ClusterState, model: Model): string {
   return line.replace(/\b(leader|oldLeader|follower\d+|down\d+)\b/g, (role) => {
-    const node = nodeOf(role, state, model.servers);
+    const node = nodeOf(role, state, model);
     return node < 0 ? role : nodeName(model, node);
   });
 }
 
 /** The node with this name or role at a moment, or -1. */
-export function nodeOf(name: string, state: ClusterState, servers: number): number {
+export function nodeOf(name: string, state: ClusterState, model: Model): number {
+  const { servers } = model;
   const [, kind, number] = /^(\D+)(\d*)$/.exec(name) ?? [];
   const n = Number(number || 1) - 1;
   const all = state.nodes.slice(0, servers);
@@ -31,9 +32,8 @@ export function nodeOf(name: string, state: ClusterState, servers: number): numb
     all.flatMap((s, i) => (s.up === wanted && i !== leaders[0] ? [i] : []));
   switch (kind) {
     case 'S':
-      return n < servers ? n : -1;
     case 'C':
-      return servers + n < state.nodes.length ? servers + n : -1;
+      return state.nodes.findIndex((_, i) => nodeName(model, i) === name);
     case 'leader':
       return leaders[0] ?? -1;
     case 'oldLeader':
@@ -54,13 +54,13 @@ export function followed(solution: readonly { line: string }[], done: readonly D
     const wanted = solution[n]?.line;
     if (wanted === undefined) break;
     const before = model.stateAfter(model.countAt(at - 1));
-    if (alike(wanted.split(' '), line.split(' '), before, model.servers)) n++;
+    if (alike(wanted.split(' '), line.split(' '), before, model)) n++;
   }
   return n;
 }
 
 /** Whether two actions do the same to the same nodes; what they propose or write doesn't matter. */
-function alike(wanted: string[], done: string[], state: ClusterState, servers: number): boolean {
+function alike(wanted: string[], done: string[], state: ClusterState, model: Model): boolean {
   const same = (i: number): boolean => wanted[i] === done[i];
   if (!same(0)) return false;
   if (wanted[0] === 'partition') return true;
@@ -68,11 +68,11 @@ function alike(wanted: string[], done: string[], state: ClusterState, servers: n
   if (wanted[0] === 'client') return same(1) && same(2);
   return wanted.slice(1, 3).every((name, i) => {
     if (!/^(leader|oldLeader|follower\d+|down\d+)$/.test(name)) return !/^[SC]\d/.test(name) || same(i + 1);
-    const node = nodeOf(done[i + 1] ?? '', state, servers);
+    const node = nodeOf(done[i + 1] ?? '', state, model);
     // One follower is as good as another.
     const up = state.nodes[node]?.up;
     if (name.startsWith('down')) return up === false;
-    if (name.startsWith('follower')) return up === true && node !== nodeOf('leader', state, servers);
-    return node === nodeOf(name, state, servers);
+    if (name.startsWith('follower')) return up === true && node !== nodeOf('leader', state, model);
+    return node === nodeOf(name, state, model);
   });
 }

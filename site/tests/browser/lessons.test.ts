@@ -134,9 +134,9 @@ test('a learner solves a task with the keyboard alone', async () => {
     );
   };
   await setPace(page, '1');
-  for (const server of [2, 3]) {
+  for (const server of [1, 2]) {
     await timeOut(server);
-    await page.waitForSelector(`[data-node="${server - 1}"].leader`);
+    await page.waitForSelector(`[data-node="${server}"].leader`);
   }
   await over(page, id);
   assert.match((await page.textContent('.won')) ?? '', /\w/);

@@ -2,9 +2,8 @@
 // page suggests the next one.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Done, readScript, runActions } from '../../src/cluster/live.ts';
+import { type Done, modelOf, readScript, runActions } from '../../src/cluster/live.ts';
 import { scenarioOf, scriptOf, solutionOf } from '../../src/lesson/format.ts';
-import { Model } from '../../src/player/model.ts';
 import { followed, withNames } from '../../src/playground/next.ts';
 import { begin, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
@@ -13,8 +12,7 @@ const engine = await Engine.load();
 
 for (const { name, lesson, task } of TASKS) {
   test(name, async () => {
-    const { servers, clients } = readScript(scriptOf(scenarioOf(lesson, task)));
-    const model = new Model(servers, clients);
+    const model = modelOf(readScript(scriptOf(scenarioOf(lesson, task))));
     engine.onrecords = (records, now) => model.append(records, now);
     await begin(engine, lesson, task);
     const solution = solutionOf(task);

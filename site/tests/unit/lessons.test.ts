@@ -55,6 +55,12 @@ for (const { name, lesson, task } of TASKS) {
   });
 }
 
+test('every lesson counts its servers from S0, as the steps do', () => {
+  for (const { name, lesson, task } of TASKS)
+    for (const scenario of [lesson.scenario, scenarioOf(lesson, task)])
+      assert.equal(readScript(scriptOf(scenario)).firstServer, 0, name);
+});
+
 test('pages without a task open on the logs that they describe', async () => {
   for (const [name, page, want] of [
     ['03-majority', 5, ['down a', 'down a', 'a', '', '']],

@@ -90,7 +90,7 @@ func (s *Session) pin(names []string) (nodes []int, err error) {
 		if err != nil {
 			return nil, err
 		}
-		nodes, names[i] = append(nodes, n), s.nameOf(n)
+		nodes, names[i] = append(nodes, n), s.script.nameOf(n)
 	}
 	return nodes, nil
 }
@@ -165,7 +165,7 @@ func (s *Session) partition(a *action.Action) error {
 	for n := range s.script.Servers {
 		if _, named := group[n]; !named && rest >= 0 {
 			group[n] = rest
-			a.Groups[rest] = append(a.Groups[rest], s.nameOf(n))
+			a.Groups[rest] = append(a.Groups[rest], s.script.nameOf(n))
 		} else if !named {
 			group[n] = -1 - n // alone
 		}
@@ -202,18 +202,10 @@ func (s *Session) intercept(id uint64, a action.Action) bool {
 
 func millis(n float64) sim.Time { return sim.Time(n * float64(sim.Millisecond)) }
 
-// nameOf returns the fixed name of a node.
-func (s *Session) nameOf(n int) string {
-	if n < s.script.Servers {
-		return "S" + strconv.Itoa(n+1)
-	}
-	return "C" + strconv.Itoa(n-s.script.Servers+1)
-}
-
 // resolve returns the node that a name currently stands for.
 func (s *Session) resolve(name string) (int, error) {
 	for n := range s.script.Servers + s.script.Clients {
-		if s.nameOf(n) == name {
+		if s.script.nameOf(n) == name {
 			return n, nil
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -120,15 +119,12 @@ func isRole(name string) bool {
 
 // hasName reports whether a node of this cluster can have the name.
 func (s *Script) hasName(name string) bool {
-	if isRole(name) {
-		return true
+	for n := range s.Servers + s.Clients {
+		if s.nameOf(n) == name {
+			return true
+		}
 	}
-	if len(name) < 2 {
-		return false
-	}
-	n, err := strconv.Atoi(name[1:])
-	return err == nil && name[1] != '+' && name[1] != '0' && n >= 1 &&
-		((name[0] == 'S' && n <= s.Servers) || (name[0] == 'C' && n <= s.Clients))
+	return isRole(name)
 }
 
 // checkText returns an error for invalid text.

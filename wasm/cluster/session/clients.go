@@ -143,7 +143,7 @@ func (s *Session) continueWork(c, shift int, every sim.Time) {
 	again := func() { s.cluster.At(s.cluster.Now()+every, func() { s.continueWork(c, shift, every) }) }
 	verb, arg := "get", workKeys[s.rng.N(int64(len(workKeys)))]
 	if s.rng.Chance(0.5) {
-		verb, arg = "put", arg+" "+strings.ToLower(s.nameOf(c))+"."+strconv.FormatUint(s.lastOp+1, 10)
+		verb, arg = "put", arg+" "+strings.ToLower(s.script.nameOf(c))+"."+strconv.FormatUint(s.lastOp+1, 10)
 	}
 	if !s.invoke(c, verb, arg, -1, again) {
 		again() // the client is still busy with an operation of the learner

@@ -17,6 +17,7 @@ import (
 //	clients N
 //	seed N
 //	exact                        (optional)
+//	fromZero                     (optional) the first server is S0, not S1
 //	set NAME VALUE...            the configuration at the start
 //	load CLIENT OP MS [VALUE]    this client repeats OP
 //	at NS ACTION...              in order
@@ -39,6 +40,20 @@ type Script struct {
 	Load             []Load
 	Actions          []Action
 	Until            sim.Time
+	// FromZero numbers the servers from S0, as a student's code does. Links of earlier releases count from S1.
+	FromZero bool
+}
+
+// nameOf returns the fixed name of a node.
+func (s *Script) nameOf(n int) string {
+	switch {
+	case n >= s.Servers:
+		return "C" + strconv.Itoa(n-s.Servers+1)
+	case s.FromZero:
+		return "S" + strconv.Itoa(n)
+	default:
+		return "S" + strconv.Itoa(n+1)
+	}
 }
 
 // Load is an operation that a client repeats. Every is the pause between two operations.
@@ -108,6 +123,8 @@ func (s *Script) parseLine(line string) error {
 		return err
 	case "exact":
 		s.Exact = true
+	case "fromZero":
+		s.FromZero = true
 	case "set":
 		s.Set = append(s.Set, strings.Fields(rest))
 	case "load":
@@ -172,6 +189,9 @@ func (s *Script) String() string {
 	line("seed", strconv.FormatUint(s.Seed, 10))
 	if s.Exact {
 		line("exact")
+	}
+	if s.FromZero {
+		line("fromZero")
 	}
 	for _, w := range s.Set {
 		line("set", strings.Join(w, " "))

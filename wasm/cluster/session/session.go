@@ -38,12 +38,13 @@ type Session struct {
 func New(script *Script) (*Session, error) {
 	s := &Session{
 		script: &Script{Kind: script.Kind, Servers: script.Servers, Clients: script.Clients,
-			Seed: script.Seed, Exact: script.Exact, Set: script.Set, Load: script.Load},
+			Seed: script.Seed, Exact: script.Exact, FromZero: script.FromZero, Set: script.Set, Load: script.Load},
 		settings: toys.Default(), link: sim.Link{Min: 10 * sim.Millisecond, Max: 20 * sim.Millisecond},
 		hasher: sim.NewRecorder(false), recent: sim.NewRecorder(true), busy: map[int]bool{},
 		workShift: map[int]int{}, rng: sim.NewRNG(script.Seed, workStream),
 		servers: make([]sim.Server, script.Servers+script.Clients),
 	}
+	s.settings.FromZero = script.FromZero
 	for _, w := range script.Set {
 		if err := s.changeSetting(w); err != nil {
 			return nil, err

@@ -363,6 +363,37 @@ func TestDecider(t *testing.T) {
 	}
 }
 
+// fromZero changes the servers' names, also inside messages, and nothing else.
+func TestFromZeroOnlyRenames(t *testing.T) {
+	lower := strings.NewReplacer("S1", "S0", "S2", "S1", "S3", "S2")
+	records := func(script string) string {
+		tr, err := sim.DecodeTrace(run(t, "raftlab-cluster 1\nservers 3\nclients 1\n"+script+"until 3000000000\n").Trace())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var b strings.Builder
+		for _, r := range tr.Records {
+			fmt.Fprintf(&b, "%d %d %d %d %s %q\n", r.T, r.Kind, r.Node, r.Peer, r.Name, r.Data)
+		}
+		return b.String()
+	}
+	for _, script := range []string{
+		"load C1 get 100 x\nat 50000000 timeOut S3\nat 1000000000 partition S3/rest\n",
+		"kind decider\nset variant gfs\nload C1 read 150 1\nat 1000000000 crash S1\n",
+		"kind decider\nset variant vmft\nload C1 request 100\nat 1000000000 crash S2\n",
+	} {
+		fromOne, fromZero := records(script), records("fromZero\n"+lower.Replace(script))
+		if fromZero == fromOne || fromZero != lower.Replace(fromOne) {
+			t.Errorf("the runs should differ exactly in the servers' names:\n%s", script)
+		}
+	}
+	for _, lines := range []string{"at 1 crash S0\n", "fromZero\nat 1 crash S5\n"} {
+		if _, err := session.ParseScript(five + lines); err == nil {
+			t.Errorf("%q names no server, but was accepted", lines)
+		}
+	}
+}
+
 func TestBadScripts(t *testing.T) {
 	for _, text := range []string{"", "hello", "raftlab-cluster 2\n", five + "at x crash S1\n", five + "servers 10\n",
 		five + "at 5 wait\nat 4 wait\n", five + "kind paxos\n", five + "fly\n", five +
