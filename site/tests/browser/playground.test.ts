@@ -440,3 +440,12 @@ test('offline after the first visit', async () => {
     await kept.close();
   }
 });
+
+test('a new cluster counts from S0, and a link without fromZero from S1', async () => {
+  const { page: fresh } = await site.open('playground/');
+  const first = fresh.locator('[data-node="0"] .name');
+  assert.equal(await first.textContent(), 'S0');
+  await follow(fresh, start);
+  assert.equal(await first.textContent(), 'S1');
+  await fresh.close();
+});

@@ -46,7 +46,7 @@ interface Shown {
 }
 
 function shown(node: NodeState): Shown {
-  const note = noteText(m, { graded: false }, node);
+  const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
   const props = { m, node, name: 'S1', radius: 33, timer: 0, tally: null, note, follow: null };
   const html = render(Server, { props }).body.replace(/<!--.*?-->/g, '');
   const text = (name: string): string =>
@@ -68,7 +68,7 @@ function right(s: State | null, log: Shown['log']): Shown[] {
   if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }]; // the log is on its disk
   const [word = '', ...data] = s.note.split(' ');
   const values = Object.entries(s.store ?? {}).map(([key, value]) => `${key} = ${value}`.trim());
-  if (values.length === 0) values.push(m.notes[word]?.(data.join(' ')) ?? '');
+  if (values.length === 0) values.push(m.notes[word]?.(data.join(' '), 'S0') ?? '');
   const entries = s.log?.map((term, i): [number, boolean] => [term, s.first + i <= s.commit]) ?? [];
   return values.map((says) => ({ up: true, leads: s.leads, term: s.term, log: entries.slice(-6), says }));
 }
