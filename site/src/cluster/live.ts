@@ -163,21 +163,24 @@ export class LiveSession {
   act(line: string, t = Infinity): Promise<void> {
     return this.queue(async () => {
       const before = this.history;
-      const fork = t < this.model.end;
-      if (fork) await this.back(t, this.actions.length);
+      const fork = t < this.model.end ? await this.cluster.rewind(t, this.actions.length) : undefined;
+      const answers: { line: string; news: News }[] = [];
       try {
-        for (const one of line.split('\n')) {
-          const { line: done, news } = await this.cluster.act(one);
-          this.actions = [...this.actions, { at: news.now, line: done }];
-          this.take(news);
-        }
-        this.past.push(before);
-        this.future = [];
-        this.tell(false);
+        for (const one of line.split('\n')) answers.push(await this.cluster.act(one));
       } catch (e) {
-        if (fork || this.actions !== before.actions) await this.restore(before);
+        if (fork || answers.length > 0) await this.restore(before);
         throw e;
       }
+
+      // The model changes only now, or else the page would draw each part of the gesture while the next waits.
+      if (fork) this.cutTo(t, fork);
+      for (const { line: done, news } of answers) {
+        this.actions = [...this.actions, { at: news.now, line: done }];
+        this.take(news);
+      }
+      this.past.push(before);
+      this.future = [];
+      this.tell(false);
     });
   }
 
@@ -224,7 +227,8 @@ export class LiveSession {
   /** Gives up what ran beyond time t, unless something was done there. */
   backTo(t: number): Promise<void> {
     return this.queue(async () => {
-      if (t < this.model.end && (this.actions.at(-1)?.at ?? 0) <= t) await this.back(t, this.actions.length);
+      if (t < this.model.end && (this.actions.at(-1)?.at ?? 0) <= t)
+        this.cutTo(t, await this.cluster.rewind(t, this.actions.length));
     });
   }
 
@@ -283,10 +287,10 @@ export class LiveSession {
     return now;
   }
 
-  private async back(t: number, actions: number): Promise<void> {
+  /** Follows an engine that has gone back to time t. */
+  private cutTo(t: number, news: News): void {
     const keep = this.model.countAt(t);
-    const news = await this.cluster.rewind(t, actions);
-    this.actions = this.actions.slice(0, actions).filter((a) => a.at <= t);
+    this.actions = this.actions.filter((a) => a.at <= t);
     // The same run comes out again, so the records need not be taken anew.
     this.model.cutTo(keep, news.now);
     this.model.expect(news.flights);

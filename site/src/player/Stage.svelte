@@ -1,7 +1,7 @@
 <script lang="ts">
   // The cluster at one moment: its nodes on a plate, with water between those that can't
   // talk, and the messages on their way. The stage does not know the clock.
-  import type { Snippet } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
   import { messageText, nodeName, noteText, operationText, show } from './describe.ts';
   import Flying from './Flying.svelte';
   import Group from './Group.svelte';
@@ -9,7 +9,7 @@
   import Later from './Later.svelte';
   import { LOW, layout, NARROW, type Place, panelAt, way } from './layout.ts';
   import type { Messages } from './messages.ts';
-  import type { ClusterState, Flight, Model, NodeState } from './model.ts';
+  import { type ClusterState, type Flight, type Model, type NodeState, timerLeft } from './model.ts';
   import Server from './Server.svelte';
   import { Kind, MsgKind, Role } from './trace.ts';
 
@@ -71,7 +71,7 @@
     return layout(
       servers,
       model.clients,
-      cluster.cut,
+      untrack(() => cluster.cut),
       width,
       height,
       inset > 0 && (width < NARROW || height < LOW) ? inset + (width < NARROW ? 24 : 12) : inset,
@@ -113,12 +113,6 @@
     const path = way(l, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
     return [l.places[from]!, ...between, l.places[to]!].map((p) => `${p.x},${p.y}`).join(' ');
-  }
-
-  function timerLeft(n: NodeState): number {
-    if (!n.up || n.deadline === Infinity) return 0;
-    const left = Math.max(0, Math.min(1, (n.deadline - t) / Math.max(1, n.deadline - n.armedAt)));
-    return Math.round(left * 200) / 200; // in steps, so that not every frame redraws it
   }
 
   /** Votes that have reached a candidate, or copies of a leader's newest open entry. */
@@ -254,14 +248,17 @@
     }
   }
 
+  /** Where the selection is. A node's place outlasts a record, so the slow search below isn't repeated. */
+  const anchor = $derived.by(() => {
+    const f = cluster.flights.get(selectedMessage);
+    return f ? place(f).at : l.places[selected];
+  });
   /** Where the actions stand: next to what is selected, inside the stage. */
   const pop = $derived.by(() => {
-    const f = cluster.flights.get(selectedMessage);
-    const p = f ? place(f).at : l.places[selected];
-    if (!p) return null;
+    if (!anchor) return null;
     const box = popBox?.[0];
     const size = { x: Math.min(box?.inlineSize ?? 200, width), y: box?.blockSize ?? 48 };
-    return panelAt(l, p, size, model.servers);
+    return panelAt(l, anchor, size, model.servers);
   });
 </script>
 
@@ -364,7 +361,7 @@
                   node={n}
                   name={nodeName(model, i)}
                   radius={l.radius}
-                  timer={timerLeft(n)}
+                  timer={timerLeft(n, t)}
                   tally={tally(i)}
                   note={noteText(m, model, n)}
                   {follow}

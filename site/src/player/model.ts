@@ -184,6 +184,13 @@ export function leadersOf({ nodes }: ClusterState, servers: number): number[] {
   return all.sort((a, b) => nodes[b]!.term - nodes[a]!.term);
 }
 
+/** Returns the share of a server's timer that is left at time t, from 0 to 1. */
+export function timerLeft(n: NodeState, t: number): number {
+  if (!n.up || n.deadline === Infinity) return 0;
+  const left = Math.max(0, Math.min(1, (n.deadline - t) / Math.max(1, n.deadline - n.armedAt)));
+  return Math.round(left * 200) / 200; // in steps, so that not every frame redraws it
+}
+
 /** Replaces a node by one that differs. */
 function change(s: ClusterState, node: number, to: Partial<NodeState>): void {
   const n = s.nodes[node];

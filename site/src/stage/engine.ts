@@ -9,6 +9,8 @@ import { ProgramModel, type ProgramRecord } from './model.ts';
 
 /** Real ms of one piece of work. A gesture waits for it. */
 const BUDGET = 12;
+/** Real ms for which `follow` rests after it has caught up, and after a gesture. */
+const REST = 100;
 
 /** Asks the stage in a worker for something other than records. */
 export const ask = <T>(worker: GraderWorker, call: object): Promise<T> =>
@@ -27,6 +29,8 @@ export class ProgramEngine implements Engine {
   /** The moment shown, and whether the worker is on its way there. */
   private shown = 0;
   private following = false;
+  /** How many calls of a gesture are under way, or have just ended. */
+  private urgent = 0;
 
   constructor(worker: GraderWorker, failure?: Failure) {
     this.worker = worker;
@@ -51,14 +55,12 @@ export class ProgramEngine implements Engine {
   }
 
   rewind(t: number): Promise<News> {
-    return this.play(
-      { ...this.story, gestures: this.story.gestures.filter((g) => g.at <= t) },
-      Math.floor(t) + 1,
-    );
+    const gestures = this.story.gestures.filter((g) => g.at <= t);
+    return this.prioritize(this.play({ ...this.story, gestures }, Math.floor(t) + 1));
   }
 
   async act(action: string): Promise<{ line: string; news: News }> {
-    const { line, ...news } = await this.call({ op: 'act', line: action });
+    const { line, ...news } = await this.prioritize(this.call({ op: 'act', line: action }));
     this.story = { ...this.story, gestures: [...this.story.gestures, { at: news.now, line }] };
     return { line, news };
   }
@@ -74,10 +76,12 @@ export class ProgramEngine implements Engine {
     this.following = true;
     try {
       for (let reached = -1; reached !== this.shown && !this.closed; ) {
-        const until = this.shown;
-        if (!(await ask<boolean>(this.worker, { op: 'follow', until, budget: BUDGET }))) continue;
-        reached = until;
-        await new Promise((done) => setTimeout(done, 100));
+        if (this.urgent === 0) {
+          const until = this.shown;
+          if (!(await ask<boolean>(this.worker, { op: 'follow', until, budget: BUDGET }))) continue;
+          reached = until;
+        }
+        await new Promise((done) => setTimeout(done, REST));
       }
     } catch {
       // The gesture itself reports what is wrong.
@@ -89,6 +93,15 @@ export class ProgramEngine implements Engine {
   /** Leaves the worker to another engine. */
   close(): void {
     this.closed = this.ended = true;
+  }
+
+  /**
+   * Holds `follow` back until a call's effect is drawn. A gesture uses up the run that was prepared, and
+   * booting the servers of the next one takes several frames, whatever the budget.
+   */
+  private prioritize<T>(call: Promise<T>): Promise<T> {
+    this.urgent++;
+    return call.finally(() => setTimeout(() => this.urgent--, REST));
   }
 
   private async call(call: object): Promise<News & { line: string }> {
