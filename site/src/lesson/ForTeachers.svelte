@@ -15,7 +15,7 @@
 </script>
 
 <section class="lesson-card not-content" aria-labelledby="teach">
-  <h3 class="title" id="teach">{m.forTeachers}</h3>
+  <h2 class="title" id="teach">{m.forTeachers}</h2>
   <label>
     <input
       type="checkbox"

@@ -57,7 +57,7 @@
   data-keep
   data-ready={ready || undefined}
 >
-  <h3 class="title" id="keep-progress">{m.progress}</h3>
+  <h2 class="title" id="keep-progress">{m.progress}</h2>
   <p>{m.keptHere}</p>
   <NotKept {lang} />
   <div class="row">

@@ -163,7 +163,9 @@
     {#if ready && lectures()}
       <button type="button" title={m.presentTitle} onclick={present}>{m.present}</button>
     {/if}
-    <button type="button" disabled={!ready} onclick={() => print()}>{m.print}</button>
+    {#if open === scenes.length - 1}
+      <button type="button" onclick={() => print()}>{m.print}</button>
+    {/if}
     {#if below}
       <button type="button" class="below" onclick={() => below?.scrollIntoView({ block: 'start' })}>
         {m.toTask} ↓
