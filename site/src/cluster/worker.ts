@@ -3,7 +3,7 @@
 import type { Answer, Call } from './api.ts';
 
 /** What wasm/cluster/main.go puts at the page's service. */
-interface Engine {
+export interface Engine {
   engine: string;
   create(script: string): number | { error: string };
   rewind(t: number, actions: number): number | { error: string };
@@ -17,10 +17,11 @@ interface Engine {
   election(seed: number, min: number, max: number, limit: number): number;
 }
 
-declare const Go: new () => {
+export type GoLoader = new () => {
   importObject: WebAssembly.Imports;
   run(i: WebAssembly.Instance): Promise<void>;
 };
+declare const Go: GoLoader;
 
 const base = new URL(`${import.meta.env.BASE_URL.replace(/\/?$/, '/')}wasm/`, self.location.origin);
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The route in chapters. Each counts its finished lessons and steps, and links to the first open ones.
+  // The route in chapters. Each links to its first open lesson and step, and counts them once one is finished.
   import type { Lang } from '../base/lang.ts';
   import type { Stop } from '../lesson/stops.ts';
   import { chaptersOf } from './chapters.ts';
@@ -20,73 +20,114 @@
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
     {@const here = c.rows.some((row) => next && row.stops.includes(next))}
-    <li aria-current={here ? 'step' : undefined}>
-      <small>{m.chapter(i + 1)}{here ? ` · ${m.here}` : ''}</small>
-      <h3>{c.title}</h3>
-      {#each c.rows as { label, stops, done, href } (label)}
-        <a
-          href={next && stops.includes(next) ? next.href : href}
-          style:--done="{(100 * done) / stops.length}%"
-        >
-          <span>{label}</span>
-          <span class="count">{m.count(done, stops.length)}</span>
-        </a>
-      {/each}
+    <li class="t{i + 1}" aria-current={here ? 'step' : undefined}>
+      <span class="cell" aria-hidden="true">{i + 1}</span>
+      <div class="head">
+        <h3>{c.title}</h3>
+        {#if here}
+          <small>{m.here}</small>
+        {/if}
+      </div>
+      <p>{c.about}</p>
+      <div class="rows">
+        {#each c.rows as { label, stops, done, href } (label)}
+          <a href={next && stops.includes(next) ? next.href : href}>
+            <span class="label">{label}</span>
+            {#if done > 0}
+              <span class="count" style:--done="{(100 * done) / stops.length}%"
+                >{m.count(done, stops.length)}</span
+              >
+            {/if}
+          </a>
+        {/each}
+      </div>
     </li>
   {/each}
 </ol>
 
 <style>
   .chapters {
-    display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(100%, 17rem), 1fr));
-    gap: 0.75rem;
     margin: 0;
     padding: 0;
     list-style: none;
   }
   li {
+    position: relative;
     margin: 0;
-    padding: 0.75rem 1rem 1rem;
-    border: 1px solid var(--line);
-    border-radius: 14px;
+    padding: 0 0 1.4rem 3.75rem;
   }
-  li[aria-current] {
-    background: var(--now-soft);
-    border-color: var(--now);
+  /* The chapters look like the entries of a log, with a line from each to the next. */
+  li:not(:last-child) {
+    background: linear-gradient(var(--line) 0 0) calc(1.25rem - 1px) 0 / 2px 100% no-repeat;
   }
-  small {
-    color: var(--quiet);
-    font-size: var(--s1);
+  .cell {
+    position: absolute;
+    inset-inline-start: 0;
+    display: grid;
+    place-items: center;
+    inline-size: 2.5rem;
+    block-size: 2.9rem;
+    color: var(--on);
+    background: var(--t);
+    border-radius: 9px;
+    box-shadow: 0 0 0 6px var(--page);
+    font-size: var(--s4);
+    font-weight: 750;
+  }
+  .head,
+  .rows {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 1.25rem;
+    align-items: center;
   }
   h3 {
     margin: 0;
     color: var(--ink);
-    font-size: var(--s3);
+    font-size: var(--s4);
+    line-height: 1.2;
   }
-  /* The line below a row is its progress bar. */
+  small {
+    padding: 0.1rem 0.6rem;
+    color: var(--on-now);
+    background: var(--now);
+    border-radius: 1rem;
+    font-size: var(--s1);
+    font-weight: 650;
+  }
+  p {
+    margin: 0.15rem 0 0;
+    color: var(--quiet);
+  }
   a {
+    position: relative;
     display: flex;
-    gap: 0.5rem;
-    align-items: end;
-    justify-content: space-between;
-    min-block-size: 38px;
-    padding-block-end: 7px;
+    gap: 0.6rem;
+    align-items: center;
+    min-block-size: 36px;
     color: var(--ink);
-    background: linear-gradient(to right, var(--t1) var(--done), var(--line) 0) bottom / 100% 4px no-repeat;
     font-size: var(--s2);
     text-decoration: none;
   }
-  a > :first-child {
+  .label {
+    font-weight: 600;
     text-decoration: underline var(--edge);
-    text-underline-offset: 2px;
+    text-underline-offset: 3px;
   }
-  a:hover > :first-child {
+  a:hover .label {
     text-decoration-color: var(--ink);
   }
   .count {
-    flex: none;
     color: var(--quiet);
+  }
+  /* The progress bar, below the whole link. */
+  .count::after {
+    content: "";
+    position: absolute;
+    inset: auto 0 0;
+    block-size: 4px;
+    background: linear-gradient(to right, var(--t) var(--done), var(--line) 0);
+    border-radius: 2px;
   }
   @media (pointer: coarse) {
     a {

@@ -41,17 +41,24 @@
   .go {
     display: flex;
     flex-wrap: wrap;
-    gap: 1rem;
+    gap: 0.5rem 1rem;
     align-items: center;
   }
   a {
-    padding: 0.7rem 1.1rem;
-    color: var(--on-ink);
-    background: var(--ink);
-    border-radius: 8px;
-    font-size: var(--s3);
-    font-weight: 650;
+    padding: 0.85rem 1.4rem;
+    color: var(--on-now);
+    background: var(--now);
+    border-radius: 12px;
+    font-size: 1.15rem;
+    font-weight: 700;
     text-decoration: none;
+  }
+  a:hover {
+    filter: brightness(1.08);
+  }
+  a:focus-visible {
+    outline: 3px solid var(--ink);
+    outline-offset: 3px;
   }
   small {
     max-inline-size: 14rem;

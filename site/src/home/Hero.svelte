@@ -1,63 +1,148 @@
 <script lang="ts">
-  // A running cluster that can be broken at once.
+  // A cluster in slow motion. It starts from the still picture, and a press crashes or restarts a server.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
-  import { actorOf, LiveSession, runActions } from '../cluster/live.ts';
-  import { Role } from '../player/trace.ts';
-  import Bench from '../playground/Bench.svelte';
+  import { LiveSession } from '../cluster/live.ts';
+  import { messages } from '../player/messages.ts';
   import { benchMessages } from '../playground/messages.ts';
+  import { Autopilot, captionOf, OPENING, type Picture, pictureOf } from './film.ts';
+  import { heroMessages } from './messages.ts';
+  import Ring from './Ring.svelte';
 
-  let { lang }: { lang: Lang } = $props();
-  const m = $derived(benchMessages(lang));
+  let { lang, still }: { lang: Lang; still: Picture } = $props();
 
-  let session = $state.raw<LiveSession | null>(null);
-  let next = $state('');
+  /** Virtual ns per real ms. */
+  const SPEED = 1e6 / 28;
+  /** ms. After a longer gap, the cluster doesn't catch up. */
+  const LONGEST_FRAME = 100;
+
+  const m = $derived(heroMessages(lang));
+  const autopilot = new Autopilot();
+  let figure: HTMLElement;
+  let session = $state.raw<LiveSession>();
+  // svelte-ignore state_referenced_locally
+  let picture = $state.raw(still);
+  let playing = $state(false);
+  let visible = $state(true);
+  let touched = $state(false);
   let failure = $state('');
+  /** Servers that were pressed since the last frame. */
+  const pressed: number[] = [];
 
-  const SCRIPT = 'raftlab-cluster 1\nkind raft\nservers 5\nclients 1\nseed 7\n';
-  const CRASH = 'crash leader';
-  const RESTART = 'restart down1';
+  function fail(e: unknown): void {
+    const { noWasm, failed } = benchMessages(lang);
+    failure = e instanceof NoWasmError ? noWasm : failed(e instanceof Error ? e.message : String(e));
+    void session?.close();
+    session = undefined;
+  }
 
   onMount(() => {
-    let made: LiveSession | null = null;
-    void (async () => {
-      try {
-        made = await LiveSession.create(SCRIPT);
-        const cluster = made;
-        // It begins with a leader and a short log.
-        await runActions(
-          actorOf(cluster),
-          [400, 500, 600].map((at, i) => ({ at, line: `client C1 put - x ${i + 1}` })),
-        );
-        await cluster.runTo(900e6);
-        cluster.seal();
-        session = cluster;
-      } catch (e) {
-        failure = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
-      }
-    })();
-    return () => made?.close();
+    playing = !matchMedia('(prefers-reduced-motion: reduce)').matches;
+    LiveSession.create(OPENING).then((made) => {
+      session = made;
+      picture = pictureOf(made.model);
+    }, fail);
+    const watch = new IntersectionObserver((all) => (visible = all.at(-1)!.isIntersecting));
+    watch.observe(figure);
+    return () => {
+      watch.disconnect();
+      void session?.close();
+    };
   });
 
-  function show(at: number): void {
-    const servers = session!.model.stateAfter(at).nodes.slice(0, 5);
-    const leads = servers.some((s) => s.up && s.role === Role.Leader);
-    const down = servers.some((s) => !s.up);
-    next = leads ? (down ? RESTART : CRASH) : '';
+  /** Does at most one action, and runs the cluster on by ms of real time. */
+  async function step(cluster: LiveSession, ms: number): Promise<void> {
+    const server = pressed.shift();
+    const action =
+      server === undefined
+        ? autopilot.next(picture, touched)
+        : `${picture.servers[server]!.up ? 'crash' : 'restart'} S${server}`;
+    if (action) await cluster.act(action);
+    await cluster.advance(picture.t + Math.round(ms * SPEED));
+    picture = pictureOf(cluster.model);
+  }
+
+  let stepping = false;
+  $effect(() => {
+    const cluster = session;
+    if (!cluster || !playing || !visible) return;
+    let last: number | undefined;
+    let handle = requestAnimationFrame(function frame(now) {
+      handle = requestAnimationFrame(frame);
+      if (stepping) return;
+      stepping = true;
+      step(cluster, Math.min(now - (last ?? now), LONGEST_FRAME)).then(() => (stepping = false), fail);
+      last = now;
+    });
+    return () => cancelAnimationFrame(handle);
+  });
+
+  function press(server: number): void {
+    pressed.push(server);
+    touched = playing = true;
   }
 </script>
 
-{#if failure}
-  <p role="alert">{failure}</p>
-{:else if session}
-  <Bench {session} {lang} details={false} bare playing {next} onshow={show} />
-{:else}
-  <p role="status">{m.loading}</p>
-{/if}
+<figure bind:this={figure} aria-label={m.cluster} data-live={session ? '' : undefined}>
+  <Ring {lang} {picture} onpress={session && press} />
+  <figcaption>
+    <!-- A screen reader speaks only about what its user has caused. -->
+    <p class="caption" aria-live={touched ? 'polite' : 'off'}>{captionOf(m, picture)}</p>
+    <p class="hint">
+      {#if failure}
+        <span role="alert">{failure}</span>
+      {:else if session}
+        <button
+          type="button"
+          aria-label={messages(lang)[playing ? 'pause' : 'play']}
+          onclick={() => (playing = !playing)}
+        >
+          <svg viewBox="0 0 12 12" aria-hidden="true">
+            <path d={playing ? 'M2 1h3v10H2zM7 1h3v10H7z' : 'M2 1l9 5-9 5z'} />
+          </svg>
+        </button>
+        {m.hint}
+      {/if}
+    </p>
+  </figcaption>
+</figure>
 
 <style>
+  figure,
   p {
-    margin: 2rem;
+    margin: 0;
+    text-align: center;
+  }
+  .caption {
+    font-size: clamp(0.8rem, 3.9vw, 1.15rem);
+    font-weight: 650;
+  }
+  .hint {
+    display: flex;
+    align-items: center;
+    justify-content: center;
+    min-block-size: 44px;
+    padding-inline-end: 1rem;
+    color: var(--quiet);
+    font-size: clamp(0.75rem, 3.6vw, var(--s2));
+  }
+  button {
+    flex: none;
+    display: grid;
+    place-items: center;
+    inline-size: 44px;
+    block-size: 44px;
+    color: inherit;
+    background: none;
+    border: 0;
+    cursor: pointer;
+  }
+  button:hover {
+    color: var(--ink);
+  }
+  svg {
+    inline-size: 12px;
+    fill: currentcolor;
   }
 </style>

@@ -5,14 +5,60 @@ import type { Progress } from '../lesson/progress.ts';
 import { finished, type Stop } from '../lesson/stops.ts';
 import { routeMessages } from './messages.ts';
 
-const CHAPTERS: { from: string; title: Record<Lang, string> }[] = [
-  { from: '00-crash-the-leader', title: { en: 'Why one server is not enough', zh: '为什么一台服务器不够' } },
-  { from: '04-replicated-log', title: { en: 'One list of commands', zh: '同一份命令清单' } },
-  { from: '06-terms-and-elections', title: { en: 'Choosing a leader', zh: '选出领导者' } },
-  { from: 'start', title: { en: 'Replicating the log', zh: '复制日志' } },
-  { from: 'save', title: { en: 'Crashes and partitions', zh: '崩溃与分区' } },
-  { from: '11-reads', title: { en: 'Reads and snapshots', zh: '读取与快照' } },
-  { from: '13-exactly-once', title: { en: 'A service on top', zh: '建在它之上的服务' } },
+const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang, string> }[] = [
+  {
+    from: '00-crash-the-leader',
+    title: { en: 'Why one server is not enough', zh: '为什么一台服务器不够' },
+    about: {
+      en: 'Cause a split brain, and see how a majority prevents it.',
+      zh: '亲手制造脑裂，再看多数派怎样避免它。',
+    },
+  },
+  {
+    from: '04-replicated-log',
+    title: { en: 'One list of commands', zh: '同一份命令清单' },
+    about: {
+      en: 'Follow a command from the client to every server.',
+      zh: '跟着一条命令，从客户端走到每台服务器。',
+    },
+  },
+  {
+    from: '06-terms-and-elections',
+    title: { en: 'Choosing a leader', zh: '选出领导者' },
+    about: { en: 'Your first lines of Go win an election.', zh: '用你的头几行 Go 代码赢得一次选举。' },
+  },
+  {
+    from: 'start',
+    title: { en: 'Replicating the log', zh: '复制日志' },
+    about: {
+      en: 'Repair logs that disagree, and decide when an entry is safe.',
+      zh: '修复不一致的日志，判断条目何时才算安全。',
+    },
+  },
+  {
+    from: 'save',
+    title: { en: 'Crashes and partitions', zh: '崩溃与分区' },
+    about: {
+      en: 'Cut the power. Your servers must remember their promises.',
+      zh: '即使断电，你的服务器也要记得自己的承诺。',
+    },
+  },
+  {
+    from: '11-reads',
+    title: { en: 'Reads and snapshots', zh: '读取与快照' },
+    about: {
+      en: 'Never give a stale answer, and keep the log short.',
+      zh: '不返回过期的数据，也不让日志无限增长。',
+    },
+  },
+  {
+    from: '13-exactly-once',
+    title: { en: 'A service on top', zh: '建在它之上的服务' },
+    about: {
+      en: 'Handle retries, and replace servers while the cluster runs.',
+      zh: '处理重试，在不停机的情况下更换服务器。',
+    },
+  },
 ];
 
 /** A chapter's lessons, its steps, or its exam. */
@@ -26,8 +72,14 @@ interface Row {
   href: string;
 }
 
+interface Chapter {
+  title: string;
+  about: string;
+  rows: Row[];
+}
+
 /** Divides the route into chapters, and counts what is finished in each. */
-export function chaptersOf(route: Stop[], done: Progress, lang: Lang): { title: string; rows: Row[] }[] {
+export function chaptersOf(route: Stop[], done: Progress, lang: Lang): Chapter[] {
   const m = routeMessages(lang);
   const over = finished(route, done);
   const number = (s: Stop): number => s.step ?? Number.parseInt(s.name, 10);
@@ -44,6 +96,6 @@ export function chaptersOf(route: Stop[], done: Progress, lang: Lang): { title: 
   return CHAPTERS.map((c, i) => {
     const stops = route.slice(starts[i], starts[i + 1]);
     const rows = ['lesson', 'step', 'exam'].flatMap((kind) => row(stops.filter((s) => s.kind === kind)));
-    return { title: c.title[lang], rows };
+    return { title: c.title[lang], about: c.about[lang], rows };
   });
 }

@@ -1,4 +1,4 @@
-// The texts of the route through the site.
+// The texts of the route through the site, and of the home page's cluster.
 import type { Lang } from '../base/lang.ts';
 
 const en = {
@@ -8,7 +8,6 @@ const en = {
   steps: (from: number, to: number) => `Steps ${from}–${to}`,
   exam: 'Exam',
   lab: 'Lab',
-  chapter: (n: number) => `Chapter ${n}`,
   count: (done: number, all: number) => `${done} of ${all}`,
   here: 'You are here',
   start: 'Crash your first leader',
@@ -30,7 +29,6 @@ const zh: typeof en = {
   steps: (from, to) => `第 ${from}–${to} 步`,
   exam: '测验',
   lab: '实验',
-  chapter: (n) => `第 ${n} 章`,
   count: (done, all) => `${done}/${all}`,
   here: '你在这里',
   start: '让你的第一个领导者崩溃',
@@ -46,3 +44,32 @@ const zh: typeof en = {
 };
 
 export const routeMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
+
+// Each caption fits into one line on a phone, so that the page below doesn't move.
+const heroEn = {
+  cluster: 'A Raft cluster of five servers, in slow motion',
+  leads: (leader: string) => `${leader} leads. The others copy its log.`,
+  noLeader: 'The leader is gone. Who will notice first?',
+  election: 'A timer ran out. The servers vote.',
+  enough: (leader: string, up: number, all: number) => `${leader} leads. ${up} of ${all} servers are enough.`,
+  noMajority: 'No majority, so Raft waits. Restart a server.',
+  hint: 'It’s live. Press a server to crash or restart it.',
+  crash: (server: string) => `Crash ${server}`,
+  restart: (server: string) => `Restart ${server}`,
+};
+
+export type HeroMessages = typeof heroEn;
+
+const heroZh: HeroMessages = {
+  cluster: '五台服务器组成的 Raft 集群，慢速播放',
+  leads: (leader) => `${leader} 是领导者，其他服务器复制它的日志。`,
+  noLeader: '领导者不见了。谁会最先发现？',
+  election: '有计时器到时了，大家开始投票。',
+  enough: (leader, up, all) => `${leader} 是领导者。${all} 台里有 ${up} 台就够了。`,
+  noMajority: '凑不齐多数派，只能等待。重启一台试试。',
+  hint: '这不是录像。点击服务器，让它崩溃或重启。',
+  crash: (server) => `让 ${server} 崩溃`,
+  restart: (server) => `重启 ${server}`,
+};
+
+export const heroMessages = (lang: Lang): HeroMessages => (lang === 'zh' ? heroZh : heroEn);

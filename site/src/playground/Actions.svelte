@@ -16,8 +16,6 @@
     selectedMessage: number;
     /** The action that leads on, if it is about what is selected: the others wait behind "…". */
     next: string;
-    /** There are no others then. */
-    alone: boolean;
     /** Actions that get their own button; see Bench. */
     offers: readonly string[];
     /** The rarer actions are shown, too. */
@@ -33,7 +31,6 @@
     selected,
     selectedMessage,
     next,
-    alone,
     offers,
     more = $bindable(),
     act,
@@ -142,9 +139,7 @@
     <button type="button" class="now" onclick={() => act(next)}>{actionText(m, next)}</button>
   {/if}
   {#if next && !more}
-    {#if !alone}
-      {@render opener()}
-    {/if}
+    {@render opener()}
   {:else if selectedMessage > 0}
     {#if flight}
       <b

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // A live cluster in the player, with everything that can be done to it. The home
-  // page, the lessons and the playground share it; it knows none of them.
+  // A live cluster in the player, with everything that can be done to it. The coding
+  // pages, the lessons and the playground share it; it knows none of them.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { ActionError } from '../cluster/api.ts';
@@ -23,11 +23,6 @@
     begin?: number | undefined;
     /** The panel with logs and events is shown. */
     details?: boolean;
-    /**
-     * Only the action that leads on is offered, and no tools. After it the cluster
-     * plays until nothing more happens.
-     */
-    bare?: boolean;
     /** It stops once nothing more happens, until the next action. */
     rests?: boolean;
     /** Nothing can be done to the cluster. Of the tools, only `before` is shown. */
@@ -63,7 +58,6 @@
     playing = $bindable(false),
     begin,
     details = true,
-    bare = false,
     rests = false,
     locked = false,
     panel,
@@ -163,7 +157,6 @@
       time = session.actions.at(-1)?.at ?? time;
       at = model.countAt(time);
       said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
-      if (bare) playing = true;
       player?.wake();
       // The actions would hide what follows. They stay for the keyboard, and with their forms open.
       if (pointed && !rarer) {
@@ -226,7 +219,6 @@
     {selected}
     {selectedMessage}
     next={selected === target && selectedMessage === 0 ? line : ''}
-    alone={bare}
     {offers}
     bind:more={rarer}
     {act}
@@ -289,7 +281,7 @@
     live={session}
     fill
     {details}
-    rests={bare || rests}
+    {rests}
     {panel}
     {view}
     {onpick}
@@ -308,7 +300,7 @@
     onslice={divide}
     actions={locked ? undefined : actions}
     {news}
-    tools={bare ? undefined : locked ? own : tools}
+    tools={locked ? own : tools}
   />
 </div>
 

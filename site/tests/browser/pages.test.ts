@@ -16,6 +16,7 @@ after(async () => {
 
 for (const [path, theme, device] of [
   ['', 'light', 'desktop'],
+  ['zh/', 'dark', 'phone'],
   ['zh/playground/', 'dark', 'phone'],
   ['code/', 'dark', 'desktop'],
   ['zh/lessons/', 'light', 'phone'],
@@ -38,18 +39,6 @@ for (const [path, theme, device] of [
     await page.close();
   });
 }
-
-test('the cluster on the home page plays to the next decision and waits', async () => {
-  const { page, errors } = await site.open('');
-  const waits = page.locator('.play[aria-label=Play]');
-  await waits.waitFor();
-  await page.getByRole('button', { name: /^Crash S\d$/ }).click();
-  await page.locator('.play[aria-label=Pause]').waitFor();
-  await page.getByRole('button', { name: /^Restart S\d$/ }).waitFor({ timeout: 60_000 });
-  await waits.waitFor({ timeout: 60_000 });
-  assert.deepEqual(errors, []);
-  await page.close();
-});
 
 test('an address without a page leads on', async () => {
   const { page } = await site.open('zh/nothing/');

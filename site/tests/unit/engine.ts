@@ -1,26 +1,17 @@
 // The cluster's wasm in node, for tests without a browser.
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { runInThisContext } from 'node:vm';
 import { ActionError } from '../../src/cluster/api.ts';
 import type { Actor } from '../../src/cluster/live.ts';
+import { loadEngine } from '../../src/cluster/node.ts';
+import type { Engine as Raw } from '../../src/cluster/worker.ts';
 import { RecordDecoder, type TraceRecord } from '../../src/player/trace.ts';
 import { REPLAY } from '../tools.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
-
-interface Raw {
-  create(script: string): number | { error: string };
-  rewind(t: number, actions: number): number | { error: string };
-  act(action: string): { line?: string; error?: string };
-  advance(t: number, budget: number): number;
-  take(): Uint8Array;
-  hash(): string;
-  script(): string;
-}
 
 /** A cluster that runs on the calling thread. */
 export class Engine implements Actor {
@@ -33,23 +24,7 @@ export class Engine implements Actor {
   }
 
   static async load(): Promise<Engine> {
-    const folder = `${root}site/public/wasm/`;
-    if (!existsSync(`${folder}cluster.wasm`))
-      throw new Error('site/public/wasm/cluster.wasm is missing: run `npm run wasm`');
-    runInThisContext(readFileSync(`${folder}wasm_exec.js`, 'utf8'));
-    const { Go } = globalThis as unknown as {
-      Go: new () => { importObject: WebAssembly.Imports; run(i: WebAssembly.Instance): Promise<void> };
-    };
-    const go = new Go();
-    const { instance } = await WebAssembly.instantiate(
-      readFileSync(`${folder}cluster.wasm`),
-      go.importObject,
-    );
-    return new Promise((done) => {
-      (globalThis as unknown as { raftlabReady: (r: Raw) => void }).raftlabReady = (raw) =>
-        done(new Engine(raw));
-      void go.run(instance);
-    });
+    return new Engine(await loadEngine(`${root}site/public/wasm`));
   }
 
   create(script: string): void {
@@ -66,7 +41,7 @@ export class Engine implements Actor {
 
   async act(line: string): Promise<void> {
     const r = this.raw.act(line);
-    if (r.error !== undefined) throw new ActionError(r.error);
+    if ('error' in r) throw new ActionError(r.error);
     this.moved(this.now);
   }
 

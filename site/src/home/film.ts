@@ -1,0 +1,80 @@
+// What happens in the cluster on the home page, and what is drawn of it.
+import { type Flight, leadersOf, type Model, type NodeState } from '../player/model.ts';
+import { Role } from '../player/trace.ts';
+import type { HeroMessages } from './messages.ts';
+
+/** Leads to the first picture: logs with several terms, and a command in flight. */
+export const OPENING = `raftlab-cluster 1
+kind raft
+fromZero
+servers 5
+seed 7
+set latencyMs 18 24
+set preVote false
+at 50000000 timeOut S2
+at 200000000 propose S2 1 a
+at 250000000 propose S2 1 b
+at 400000000 timeOut S4
+at 550000000 propose S4 1 c
+at 600000000 propose S4 1 d
+at 750000000 timeOut S0
+at 900000000 propose S0 1 e
+at 1029000000 propose S0 1 f
+until 1042000000
+`;
+
+/** The cluster at one moment. It is plain data, so that the build can hand it to the page. */
+export interface Picture {
+  /** Virtual ns. */
+  t: number;
+  servers: NodeState[];
+  /** The leader of the newest term, or -1. */
+  leader: number;
+  /** `part` is how much of its way a message has covered, from 0 to 1. */
+  flights: { flight: Flight; part: number }[];
+}
+
+/** Returns the last moment of a run. */
+export function pictureOf(model: Model): Picture {
+  const t = model.end;
+  const state = model.stateAfter(model.count);
+  const flights = [...state.flights.values()].map((flight) => {
+    const arrives = model.fate(flight.id, t)?.t ?? t;
+    return { flight, part: (t - flight.sent) / Math.max(1, arrives - flight.sent) };
+  });
+  return { t, servers: state.nodes, leader: leadersOf(state, model.servers)[0] ?? -1, flights };
+}
+
+const countUp = (p: Picture): number => p.servers.filter((s) => s.up).length;
+const hasMajority = (p: Picture): boolean => 2 * countUp(p) > p.servers.length;
+
+/** Says in one sentence what a picture shows. */
+export function captionOf(m: HeroMessages, p: Picture): string {
+  if (!hasMajority(p)) return m.noMajority;
+  if (p.leader < 0) return p.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
+  const up = countUp(p);
+  return up < p.servers.length ? m.enough(`S${p.leader}`, up, p.servers.length) : m.leads(`S${p.leader}`);
+}
+
+/** Virtual ns with a leader between two moves. A command is committed everywhere in that time. */
+const PAUSE = 110e6;
+const MOVES = ['crash leader', 'propose', 'restart down1', 'propose', 'propose'];
+/** They continue those of the opening. */
+const COMMANDS = 'ghijklmnopqrstuvwxyzabcdef';
+
+/** Keeps the cluster busy with commands, and crashes one leader after another. */
+export class Autopilot {
+  private moves = 0;
+  private commands = 0;
+  private due: number | undefined;
+
+  /** Returns the action to do at this moment, if any. `onlyProposes` leaves the faults to the visitor. */
+  next(p: Picture, onlyProposes: boolean): string | undefined {
+    if (this.due === undefined || p.leader < 0 || !hasMajority(p)) this.due = p.t + PAUSE;
+    if (p.t < this.due) return undefined;
+
+    this.due = p.t + PAUSE;
+    const move = onlyProposes ? 'propose' : MOVES[this.moves++ % MOVES.length];
+    return move === 'propose' ? `propose leader 1 ${COMMANDS[this.commands++ % COMMANDS.length]}` : move;
+  }
+}
