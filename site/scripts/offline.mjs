@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** Kept from the start; what is not here is kept once it was used. */
-const FIRST = /\.(html|css|js|svg|wasm|woff2|run)$/;
+const FIRST = /\.(html|css|js|svg|wasm|woff2|run)$|^cards\.json$/;
 /** The Go toolchain is big and only for those who write code. Some hosts send 404.html as an error. */
 const LATER = /^(pagefind\/|toolchain\/|404\.html$)/;
 

@@ -5,7 +5,6 @@ const en = {
   review: 'Review',
   intro:
     'Questions and puzzles that you have solved come back after 1, 3, 7 and 21 days, because that is how they stay in your memory. After a mistake, a question starts over.',
-  due: (n: number) => (n === 1 ? '1 question to review' : `${n} questions to review`),
   left: (n: number) => (n === 1 ? 'This is the last one.' : `${n} questions left`),
   none: 'There is nothing to review today.',
   begin: 'Solve a lesson’s tasks and questions first. They appear here one day later.',
@@ -21,7 +20,6 @@ export type ReviewMessages = typeof en;
 const zh: ReviewMessages = {
   review: '复习',
   intro: '你做对的问题和谜题，会在 1、3、7 和 21 天后再次出现，这样才记得牢。答错的话，就从头开始。',
-  due: (n) => `有 ${n} 个问题要复习`,
   left: (n) => (n === 1 ? '最后一题。' : `还剩 ${n} 题`),
   none: '今天没有要复习的。',
   begin: '请先完成课程里的任务和问题。一天之后，它们会出现在这里。',

@@ -1,6 +1,7 @@
 // The way through the site: the home page, the header, and the end of the first lesson.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import type { Page } from 'playwright-core';
 import { encodeProgress, nothing } from '../../src/lesson/progress.ts';
 import { RELEASED } from '../released/released.ts';
@@ -41,19 +42,72 @@ const counts = async (page: Page): Promise<string[]> => {
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
+test('a new visitor sees one way in, no progress and no review', async () => {
+  const page = await having({});
+  assert.equal(await onward(page), '/lessons/00-crash-the-leader/');
+  assert.equal(await page.locator('.hero a').count(), 1);
+  assert.doesNotMatch(String(await counts(page)), / of /);
+  await page.waitForSelector('[data-due="0"]', { state: 'attached' });
+  assert.equal(await page.getByRole('link', { name: 'Review' }).count(), 0);
+  await page.close();
+});
+
+test('the still picture needs no script, and is the first frame of the live cluster', async () => {
+  const look = async (page: Page) => {
+    await page.evaluate(() => document.fonts.ready);
+    return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot()];
+  };
+  const page = await having({});
+  await page.emulateMedia({ reducedMotion: 'reduce' }); // the cluster waits for Play
+  await page.route('**/*.js', (r) => r.abort());
+  await page.goto(site.url);
+  assert.equal(await page.locator('.ring .token').count(), 5);
+  const still = await look(page);
+
+  await page.unrouteAll();
+  await page.reload();
+  await page.waitForSelector('[data-live]');
+  assert.ok(isDeepStrictEqual(await look(page), still), 'the picture has changed');
+  await page.close();
+});
+
+test('the visitor crashes the leader, and restarts it with the keyboard', async () => {
+  const { page, errors } = await openEmpty(site);
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto(site.url);
+  await page.getByRole('button', { name: 'Crash S0' }).click();
+  await page.getByText(/S[1-4] leads. 4 of 5/).waitFor();
+  await page.getByRole('button', { name: 'Restart S0' }).press('Enter');
+  await page.getByText(/S[1-4] leads. The others/).waitFor();
+  await page.getByRole('button', { name: 'Pause' }).click();
+  await page.getByRole('button', { name: 'Play' }).waitFor();
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('the cluster plays by itself, and its picture stays without WebAssembly', async () => {
+  const { page } = await site.open('');
+  await page.getByText('4 of 5 servers are enough').waitFor();
+  await page.addInitScript('delete globalThis.WebAssembly');
+  await page.reload();
+  await page.waitForSelector('[role=alert]:has-text("WebAssembly")');
+  assert.equal(await page.locator('.ring .token').count(), 5);
+  await page.close();
+});
+
 test('the chapters count what is finished, and no lab is called done', async () => {
   const page = await having(
     progress('00-crash-the-leader/crash-the-leader', 'steps/confirm', 'code/election'),
   );
   assert.equal(await onward(page), '/steps/#commit');
   assert.deepEqual(await counts(page), [
-    'Lessons 0–3 0 of 4',
-    'Lessons 4–5 0 of 2',
-    ...['Lessons 6–9 0 of 4', 'Steps 1–9 9 of 9', 'Exam 1 of 1'],
-    ...['Lesson 10 0 of 1', 'Steps 10–20 4 of 11', 'Exam 0 of 1'],
-    ...['Steps 21–24 0 of 4', 'Exam 0 of 1'],
-    ...['Lessons 11–12 0 of 2', 'Steps 25–26 0 of 2', 'Exam 0 of 1'],
-    'Lessons 13–14 0 of 2',
+    'Lessons 0–3',
+    'Lessons 4–5',
+    ...['Lessons 6–9', 'Steps 1–9 9 of 9', 'Exam 1 of 1'],
+    ...['Lesson 10', 'Steps 10–20 4 of 11', 'Exam'],
+    ...['Steps 21–24', 'Exam'],
+    ...['Lessons 11–12', 'Steps 25–26', 'Exam'],
+    'Lessons 13–14',
   ]);
   assert.equal(await page.innerText('.chapters [aria-current] h3'), 'Replicating the log');
   assert.equal(await page.locator('main a[href*="code/election"]').count(), 0);
@@ -71,7 +125,7 @@ test('the progress of each release shows, and continues', async () => {
     (await counts(page)).filter((row) => !row.startsWith('Lesson')),
     [
       ...['Steps 1–9 9 of 9', 'Exam 1 of 1', 'Steps 10–20 11 of 11', 'Exam 1 of 1'],
-      ...['Steps 21–24 4 of 4', 'Exam 0 of 1', 'Steps 25–26 2 of 2', 'Exam 1 of 1'],
+      ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1'],
     ],
   );
   await page.close();
@@ -99,19 +153,31 @@ test('Continue follows the learner’s work in either language, but not their re
   await page.close();
 });
 
-test('the home page announces exactly the questions that the review asks', async () => {
+test('the menu announces exactly the questions that the review asks', async () => {
   const page = await having(progress('03-majority/challenge', '03-majority/why-odd', 'steps/vote'));
   await page.goto(site.url);
   assert.equal(await page.getAttribute('[data-due]', 'data-due'), '1');
-  await page.click('[data-due]');
+  await page.getByRole('link', { name: 'Review' }).click();
   assert.equal(await page.getAttribute('[data-left]', 'data-left'), '1');
+
+  // Another tab follows.
+  const { page: other } = await site.open('lessons/');
+  await other.getByRole('link', { name: 'Review' }).waitFor();
+  await page.locator('[data-question] input').first().check();
+  await page.getByRole('button', { name: 'Next' }).click();
+  await other.getByRole('link', { name: 'Review' }).waitFor({ state: 'hidden' });
+  await other.close();
   await page.close();
 });
 
 test('lesson 0 ends by offering step 1, and the header leads to the steps and the labs', async () => {
   const page = await having({});
   await page.goto(`${site.url}lessons/00-crash-the-leader/`);
-  await page.locator('.scenes[data-ready] li a').last().click();
+  await page.waitForSelector('.scenes[data-ready]');
+  const print = page.getByRole('button', { name: 'Print the summary' });
+  assert.equal(await print.count(), 0);
+  await page.locator('.scenes li a').last().click();
+  await print.waitFor();
   await page.locator('[data-cluster=on] .clock').waitFor({ state: 'attached' });
   assert.equal(await page.isVisible('.clock'), false);
   await page.getByRole('link', { name: 'Start step 1' }).click();
