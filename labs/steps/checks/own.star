@@ -3,16 +3,22 @@
 # The exceptions are store and commit, whose functions also have a later gap. Once that is written, a verdict names both steps.
 # The states are ones that a cluster can reach, so that every right solution passes.
 
-load("trial.star", "checker", "differs", "differs_for", "entries", "entries_differ", "fault_of", "its_log", "joined", "leader",
-     "log_differs", "misuses_lock", "role_name", "run", "sentences", "server", "some_entries", "unfinished", "whole_log", "wrong_state")
+load("checker.star", "checker")
+load("trial.star", "LONGEST", "afterwards", "changes_wrongly", "command", "differs", "each_save", "entries", "entries_differ", "fault_of",
+     "first_of", "its_log", "joined", "leader", "lets_go", "log_differs", "misuses_lock", "others", "role_name", "run", "sentences", "server",
+     "shown", "some_entries", "unfinished", "whole_log", "wrong_requests", "wrong_state")
 
 part("own", title = text("Each step by itself", "单独检查每一步"), points = 26)
 
 NOBODY = -1
+STALL = 700 # seconds that a slow service stalls, in each of four trials
+LONG = 130 # entries, more than a learner's limit on a batch or a loop
+
+# A server with a past, whose indexes all differ.
+USED = dict(snapshotIndex = 10, log = [1, 2, 2], commitIndex = 12, lastApplied = 11)
 
 def persist_fault(c, state):
-    # The rival changes the state if persist unlocks, even for a moment.
-    return fault_of(c, "persist", state, more = {"how": "rival"}, saves = True)
+    return fault_of(c, "persist", state, saves = True, timer = False)
 
 def persist_is_wrong(c):
     return lambda state, _: persist_fault(c, state)
@@ -23,30 +29,55 @@ def in_term(state):
 def with_log(state):
     return sentences(in_term(state), its_log(state))
 
+def its_vote(state):
+    return text("It hasn't voted.", "它还没有投票。") if state["votedFor"] == NOBODY else text("It has voted for S%d.", "它已投票给 S%d。", state["votedFor"])
+
 def candidate(c):
     # Without a log, the call ends in voteArgs, before the goroutines of step 3 start.
     no_log = {"rf.log": ""}
-    check = checker(c, "Election Safety", "startElection",
-                    lambda state, _: any([fault_of(c, later, state, more = no_log, sets = dict(log = None)) for later in ["resetTimer", "persist"]]))
-    for state in [server(currentTerm = 0, me = 1, votes = 0), server(servers = 5, me = 2, role = "candidate", votedFor = 2, votes = 2), server(votedFor = 2, votes = 0)]:
-        got = run(c, "startElection", state, more = no_log)
-        fault = None if "crashIn.voteArgs" in got else unfinished("startElection", got)
-        sets = dict(currentTerm = state["currentTerm"] + 1, role = "candidate", votedFor = state["me"], votes = 1, log = None)
-        check.report(sentences(in_term(state), text("Its timer runs out.", "它的计时器到期了。")), got, fault or wrong_state(state, sets, got), state)
+
+    def later_is_wrong(state, _):
+        return any([fault_of(c, later, state, more = no_log, sets = dict(log = None)) for later in ["resetTimer", "persist"]])
+
+    def judge(c, method, state, got, sets):
+        fault = None if "crashIn.voteArgs" in got else unfinished(method, got)
+        fault = fault or lets_go(method, got) or wrong_state(state, sets, got)
+        if not fault and not goes_on(dict(state, **dict(sets, log = [])), got):
+            return text(
+                "The code below the gap should run next, and ask for the votes only once. But the gap returns or asks by itself",
+                "接下来应由空缺下方的代码请求投票，且只请求一次。实际上空缺中的代码提前返回了，或者自己请求了投票")
+        return fault
+
+    def goes_on(state, got):
+        return "crashIn.voteArgs" in got and ("saves" in got or "saves" not in run(c, "persist", state, more = no_log))
+
+    for state in [
+        server(currentTerm = 0, me = 1), server(servers = 5, me = 2, role = "candidate", votedFor = 2, votes = 2),
+        server(votedFor = 2, votes = 2, snapshotIndex = 10),
+    ]:
+        checker(c, "Election Safety", "startElection", later_is_wrong, judge).case(
+            sentences(in_term(state), text("Its timer runs out.", "它的计时器到期了。")), dict(state, deadline = -3), more = no_log,
+            sets = dict(currentTerm = state["currentTerm"] + 1, role = "candidate", votedFor = state["me"], votes = 1, log = None))
 
 def timer(c):
     def wrong_range(got):
+        if "kept" in got:
+            return text("Each call should restart the timer, but rf.deadline stays as it was", "每次调用都应重置计时器，rf.deadline 却保持原样")
         low, high = int(got["shortest"]), int(got["longest"])
         if low == high:
             return text("The timeout should be random, but it is always %d ms", "超时应是随机的，实际却总是 %d 毫秒", low)
         if low < 300 or high > 600 or high - low < 100:
             return text("The timeouts should vary from 300 to 600 ms, but they are %d to %d ms", "超时应在 300 到 600 毫秒之间变化，实际是 %d 到 %d 毫秒", low, high)
+        if int(got["different"]) < 3:
+            return text("The timeouts should vary from 300 to 600 ms, but they are only ever %d or %d ms", "超时应在 300 到 600 毫秒之间变化，实际却只有 %d 和 %d 毫秒两种", low, high)
         return None
 
-    checker(c, "Leader Stability", "resetTimer").case(text("S0 restarts its timer many times.", "S0 多次重置计时器。"), server(), more = {"how": "often"}, also = wrong_range)
-
-def others(state):
-    return [i for i in range(state["servers"]) if i != state["me"]]
+    for state in [server(deadline = 200), server(me = 2, role = "candidate", votedFor = 2, deadline = -3), server(deadline = 590), leader(deadline = 400)]:
+        checker(c, "Leader Stability", "resetTimer").case(
+            sentences(in_term(state), text(
+                "It restarts its timer many times, and before each, rf.deadline is %v.", "它多次重置计时器，每次重置前 rf.deadline 都是 %v。",
+                shown("rf.deadline", str(state["deadline"])))),
+            state, more = {"how": "often"}, also = wrong_range)
 
 def wrong_request(got, **fields):
     for name, want in fields.items():
@@ -57,23 +88,23 @@ def wrong_request(got, **fields):
 
 def ask(c):
     for servers, me in [(3, 0), (3, 2), (5, 1)]:
-        state = server(servers = servers, me = me, role = "candidate", votedFor = me, votes = 1, log = [2])
+        state = server(servers = servers, me = me, role = "candidate", votedFor = me, log = [2])
         args = dict(Term = 3, CandidateId = me, LastLogIndex = 1, LastLogTerm = 2)
         checker(c, "Leader Elected", "askAll").case(
             text("S%d is a candidate among %d servers. No reply arrives.", "S%d 是候选人，共有 %d 台服务器。它收不到任何回复。", me, servers),
             state, [args], asks = others(state), also = lambda got: wrong_request(got, **args))
 
 def term(c):
-    check = checker(c, "Election Safety", "seeTerm", persist_is_wrong(c))
-    for state in [server(role = "candidate", votedFor = 0), server(votedFor = 2), leader()]:
+    check = checker(c, "Election Safety", "seeTerm", persist_is_wrong(c), told = ["votedFor"])
+    for state in [server(role = "candidate", votedFor = 0), server(votedFor = 2), leader(), server(me = 1, **USED)]:
         for seen in [5, 4, 3, 2]:
             sets = dict(currentTerm = seen, role = "follower", votedFor = NOBODY, nextIndex = None, matchIndex = None) if seen > 3 else {}
             check.case(
-                sentences(in_term(state), text("It has voted for S%d, and now sees term %d.", "它已投票给 S%d，现在看到了任期 %d。", state["votedFor"], seen)),
+                sentences(in_term(state), its_vote(state), text("Now it sees term %d.", "现在它看到了任期 %d。", seen)),
                 state, [seen], sets = sets, saves = seen > 3, timer = None if state["role"] == "leader" else False)
 
 def count(c):
-    for servers, votes, granted in [(3, 1, True), (3, 1, False), (4, 1, True), (4, 2, True), (4, 2, False), (5, 1, True), (5, 1, False), (5, 2, True), (7, 2, True), (7, 3, True)]:
+    for servers, votes, granted in [(3, 1, True), (3, 1, False), (4, 1, True), (4, 2, True), (4, 2, False), (5, 1, True), (5, 1, False), (5, 2, True), (6, 2, True), (7, 2, True), (7, 3, True)]:
         after = votes + int(granted)
         sets = dict(role = "leader") if 2 * after > servers else dict(votes = after)
 
@@ -89,24 +120,30 @@ def count(c):
             server(servers = servers, role = "candidate", votedFor = 0, votes = votes), [dict(Term = 3, VoteGranted = granted)], sets = sets, also = unprepared)
 
 def vote(c):
-    check = checker(c, "Election Safety", "RequestVote", lambda state, args: persist_fault(c, state) or fault_of(c, "upToDate", state, args, returns = [True]))
-    for voted, asker in [(NOBODY, 2), (NOBODY, 0), (0, 2), (2, 0), (1, 2), (2, 2), (0, 0)]:
+    def excused(state, args):
+        return persist_fault(c, state) or fault_of(c, "upToDate", state, args, returns = [True], timer = False)
+
+    check = checker(c, "Election Safety", "RequestVote", excused, told = ["votedFor"])
+    for state, asker in [(server(me = 1, votedFor = voted), asker) for voted in [NOBODY, 0, 2] for asker in [2, 0]] + [
+        (server(me = 1, role = "candidate", votedFor = 1), 2), (leader(me = 1), 0), (server(servers = 5, me = 1, snapshotIndex = 10, log = [1, 1]), 4),
+    ]:
+        voted = state["votedFor"]
         grants = voted in [NOBODY, asker]
-        before = text("S1 hasn't voted in this term.", "S1 在本任期还没有投票。") if voted == NOBODY else text("S1 has voted for S%d in this term.", "S1 在本任期已投票给 S%d。", voted)
+        asks = text("Now S%d, whose log is new enough, asks for its vote in this term.", "现在 S%d 在本任期向它请求投票，其日志足够新。", asker)
         check.case(
-            sentences(before, text("Now S%d asks for its vote.", "现在 S%d 向它请求投票。", asker)),
-            server(me = 1, votedFor = voted, role = "candidate" if voted == 1 else "follower"), [dict(Term = 3, CandidateId = asker), {}],
-            also = lambda got: differs("reply.VoteGranted", grants, got["args.VoteGranted"]),
+            sentences(in_term(state), its_vote(state), asks), state, [dict(Term = 3, CandidateId = asker, LastLogIndex = 11, LastLogTerm = 2), {}],
+            also = lambda got: differs("reply.VoteGranted", grants, got["args.VoteGranted"]) or differs("reply.Term", 3, got["args.Term"]),
             sets = dict(votedFor = asker if grants else voted), timer = grants, saves = voted == NOBODY)
 
 def late(c):
     for asked, role, now in [
         ("candidate", "candidate", 3), ("candidate", "candidate", 4), ("candidate", "follower", 3), ("candidate", "leader", 3),
         ("candidate", "follower", 4), ("leader", "leader", 3), ("leader", "leader", 5), ("leader", "follower", 4),
+        ("candidate", "leader", 4), ("leader", "candidate", 5),
     ]:
         checker(c, "Election Safety", "still").case(
             text("S0 sent a request as %v in term 3. Now it is %v in term %d.", "S0 发出请求时是%v，任期为 3。现在它是%v，任期为 %d。", role_name(asked), role_name(role), now),
-            server(role = role, currentTerm = now), [asked, 3], returns = [asked == role and now == 3])
+            server(role = role, currentTerm = now, votedFor = 0), [asked, 3], returns = [asked == role and now == 3], timer = False)
 
 def heartbeat(c):
     for servers, me, due in [(3, 0, -500), (5, 2, -1), (3, 2, -9), (3, 0, 90), (3, 0, 1)]:
@@ -121,7 +158,7 @@ def heartbeat(c):
                 return text("Afterwards, the next heartbeat should be in %d ms, but it is %v", "之后，下一次心跳应在 %d 毫秒后，实际是%v", want, when)
             return None
 
-        checker(c, "Leader Stability", "heartbeat").case(
+        checker(c, "Leader Stability", "heartbeat", told = ["nextHeartbeat", "nextIndex"]).case(
             sentences(
                 text("S%d leads %d servers.", "S%d 是领导者，共有 %d 台服务器。", me, servers),
                 text("Its heartbeat has been due for %d ms.", "它的心跳已到期 %d 毫秒。", -due) if due < 0 else text("Its next heartbeat is due only in %d ms.", "它的下一次心跳还要 %d 毫秒才到期。", due)),
@@ -130,7 +167,7 @@ def heartbeat(c):
 def follow(c):
     check = checker(c, "Leader Stability", "follow", persist_is_wrong(c))
     follower, loser = server(votedFor = 1), server(role = "candidate", votedFor = 0)
-    for state, sender in [(follower, 3), (loser, 3), (follower, 4), (follower, 2), (follower, 1), (loser, 2), (leader(), 2)]:
+    for state, sender in [(follower, 3), (loser, 3), (follower, 4), (follower, 2), (follower, 1), (loser, 2), (leader(), 2), (server(me = 2, deadline = 290, **USED), 3)]:
         sets = dict(role = "follower") if sender >= 3 else {}
         if sender > 3:
             sets.update(currentTerm = sender, votedFor = NOBODY)
@@ -142,48 +179,39 @@ def start(c):
     check = checker(c, "Start Contract", "Start", persist_is_wrong(c))
     calls = text("The service calls Start.", "服务调用了 Start。")
 
-    def dawdles(got):
-        if int(got["rf.nextHeartbeat"]) > 0 and not got["sent"]:
+    def dawdles(state, got):
+        if int(got["rf.nextHeartbeat"]) <= 0:
+            return None
+        if not got["sent"]:
             return text("The entry should go out soon, but it waits for the next heartbeat", "条目应尽快发出，实际却要等到下一次心跳")
-        return None
+        return wrong_requests(others(state), got)
 
-    check.case(sentences(with_log(leader()), calls), leader(), ["c1t3"], returns = [1, 3, True], sets = dict(log = [3], nextIndex = None))
+    for state in [leader(), leader(me = 2, log = [1, 3]), leader(servers = 5, **USED)]:
+        index = state["snapshotIndex"] + len(state["log"]) + 1
+        check.case(sentences(with_log(state), calls), state, [command(index, 3)],
+                   returns = [index, 3, True], sets = dict(log = state["log"] + [3]), saves = True, also = lambda got: dawdles(state, got))
+    for state in [server(), server(role = "candidate", votedFor = 0)]:
+        check.case(sentences(in_term(state), calls), state, [command(1, 3)], returns = [None, 3, False], timer = False, asks = [])
     for state in [leader(), server()]:
-        got = run(c, "Start", state, ["c1t3"], {"locked": "yes"})
+        got = run(c, "Start", state, [command(1, 3)], {"locked": "yes"})
         if "stuck" not in got or wrong_state(state, {}, got):
             check.report(
                 text("Another goroutine has locked rf.mu, and the service calls Start.", "另一个 goroutine 锁住了 rf.mu，这时服务调用了 Start。"), got,
                 text("Start should wait for the lock, but it goes ahead", "Start 应当等待这把锁，实际却直接执行了"))
 
-    for state in [leader(log = [1, 2]), leader(log = [2], snapshotIndex = 10)]:
-        index = state["snapshotIndex"] + len(state["log"]) + 1
-        check.case(sentences(with_log(state), calls), state, ["c%dt3" % index],
-                   returns = [index, 3, True], sets = dict(log = state["log"] + [3], nextIndex = None), saves = True, also = dawdles)
-    for state in [server(), server(role = "candidate", votedFor = 0)]:
-        check.case(sentences(in_term(state), calls), state, ["c1t3"], returns = [None, 3, False])
-
-    # The rival makes the server the leader of term 4 only.
-    for state in [dict(leader(), role = "follower"), leader(currentTerm = 4)]:
-        got = run(c, "Start", state, ["mine"], {"how": "rival"})
-        found = [(str(i), e.split(":")[0]) for i, e in enumerate(got["rf.log"].split(",")) if e.endswith(":mine")]
-        accepted = [(got["result0"], got["result1"])] if got.get("result2") == "true" else []
-        mixed = found != accepted or any([term != "4" for _, term in found])
-        check.report(
-            text("Whenever rf.mu is free, another goroutine changes the server's role, term and log.", "每当 rf.mu 空闲时，另一个 goroutine 就会改变服务器的角色、任期和日志。"), got,
-            unfinished("Start", got) or mixed and text(
-                "Start should hold the lock from its first look at rf to its last, but it mixes old and new values",
-                "Start 从第一次到最后一次访问 rf 都应持有锁，实际却混用了新值和旧值"))
-
 def send(c):
-    for covered, log, next in [(0, [1, 2, 3], 3), (0, [1, 2, 3], 2), (0, [1, 2, 3], 1), (0, [1, 2], 3), (0, [], 1), (10, [2, 3], 12), (10, [2, 3], 11)]:
-        state = leader(snapshotIndex = covered, log = log, nextIndex = [covered + len(log) + 1] * 2 + [next])
+    for covered, log, done, next in [
+        (0, [1, 2, 3], 0, 3), (0, [1, 2, 3], 3, 2), (0, [1, 2, 3], 1, 1), (0, [1, 2], 1, 3), (0, [], 0, 1), (10, [2, 3], 10, 12), (10, [2, 3], 11, 11),
+        (0, [2] * LONG, 0, 2),
+    ]:
+        state = leader(snapshotIndex = covered, log = log, commitIndex = done, nextIndex = [covered + len(log) + 1] * 2 + [next])
         terms = [min(covered, 1)] + log
 
         def wrong(got):
-            return (wrong_request(got, Term = 3, PrevLogIndex = next - 1, PrevLogTerm = terms[next - 1 - covered]) or
-                    got["sent"] and entries_differ("args.Entries", entries(next, terms[next - covered:]), got["sent.Entries"]))
+            return (wrong_request(got, Term = 3, PrevLogIndex = next - 1, PrevLogTerm = terms[next - 1 - covered], LeaderCommit = done) or
+                    (got["sent"] and entries_differ("args.Entries", entries(next, terms[next - covered:]), got["sent.Entries"])))
 
-        checker(c, "Log Matching", "replicate").case(
+        checker(c, "Log Matching", "replicate", told = ["nextIndex"]).case(
             sentences(with_log(state), text("S2 needs the entries from index %d on.", "S2 需要从索引 %d 开始的条目。", next)),
             state, [2], asks = [2], also = wrong)
 
@@ -191,7 +219,7 @@ def gets_entry(state, index, term):
     return sentences(with_log(state), text("It gets an entry of term %d for index %d.", "它收到一个任期为 %d、索引为 %d 的条目。", term, index))
 
 def stored(index, term):
-    return [index, dict(Term = term, Command = "c%dt%d" % (index, term))]
+    return [index, dict(Term = term, Command = command(index, term))]
 
 def store(c):
     for covered, log, index, term in [(0, [], 1, 2), (0, [1, 2], 3, 2), (0, [1, 2], 2, 2), (0, [1, 2, 2], 1, 1), (10, [2], 12, 3), (10, [2, 3], 12, 3), (10, [2, 3], 11, 2)]:
@@ -200,16 +228,13 @@ def store(c):
         checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
 def confirm(c):
-    for match, next, index in [(0, 1, 1), (2, 3, 5), (0, 4, 3), (4, 5, 4), (4, 5, 3), (4, 5, 0)]:
-        best = max(match, index)
-
-        def wrong(got):
-            return differs_for(2, "matchIndex", best, got) or differs_for(2, "nextIndex", best + 1, got)
-
-        checker(c, "Log Matching", "confirm").case(
+    # No reply completes a majority, so a solution may also call advanceCommit.
+    for covered, match, next, index in [(0, 0, 1, 1), (0, 2, 3, 5), (0, 0, 4, 3), (0, 4, 5, 4), (0, 4, 5, 3), (0, 4, 5, 0), (10, 0, 4, 10), (10, 12, 13, 16)]:
+        best, end = max(match, index), covered + 7
+        checker(c, "Log Matching", "confirm", told = ["matchIndex"]).case(
             text("S2 has confirmed the entries up to index %d. Now a reply of S2 confirms them up to index %d.", "S2 已确认到索引 %d。现在 S2 的一个回复确认到索引 %d。", match, index),
-            leader(log = [3] * 6, matchIndex = [0, 1, match], nextIndex = [7, 2, next]), [2, index],
-            also = wrong, sets = dict(matchIndex = [0, 1, best], nextIndex = [7, 2, best + 1]))
+            leader(servers = 5, snapshotIndex = covered, log = [2, 2, 2, 3, 3, 3], commitIndex = covered + 1, matchIndex = [0, 1, match, 0, 0], nextIndex = [end, 2, next, 4, 4]),
+            [2, index], sets = dict(matchIndex = [0, 1, best, 0, 0], nextIndex = [end, 2, best + 1, 4, 4]))
 
 def with_copies(state):
     copies = [str(n) for i, n in enumerate(state["matchIndex"]) if i != state["me"]]
@@ -223,8 +248,8 @@ def saved_state(state):
 
 def copies_checker(c, property):
     """Returns a function that tries advanceCommit. If Start keeps the leader's own matchIndex, so do the states."""
-    keeps_own = run(c, "Start", leader(), ["c1t3"])["rf.matchIndex"].startswith("1,")
-    check = checker(c, property, "advanceCommit", persist_is_wrong(c)) # persist can end Start early
+    keeps_own = run(c, "Start", leader(), [command(1, 3)])["rf.matchIndex"].startswith("1,")
+    check = checker(c, property, "advanceCommit", persist_is_wrong(c), told = ["matchIndex"]) # persist can end Start early
 
     def case(state, commits):
         if keeps_own and state["log"][-1] == state["currentTerm"]:
@@ -238,68 +263,98 @@ def commit(c):
     for me, covered, match, want in [
         (0, 0, [0, 3, 0], 3), (0, 0, [0, 0, 0], 0), (0, 0, [0, 0, 1], 1), (2, 0, [2, 0, 0], 2), (0, 0, [0, 3, 0, 0], 0), (1, 0, [3, 0, 0, 3], 3),
         (0, 0, [0, 3, 2, 1, 0], 2), (0, 0, [0, 0, 0, 0, 0], 0), (4, 0, [0, 0, 3, 0, 0], 0), (0, 0, [0, 3, 3, 2, 1, 0, 0], 2), (0, 10, [0, 12, 10], 12),
+        (0, 0, [0, 3, 3], 3), (1, 0, [2, 0, 2, 2, 2], 2), (0, 0, [0, 1, 0, 0, 3], 1), (0, 0, [0, 3, 3, 0, 0, 0], 0),
     ]:
         case(leader(servers = len(match), me = me, snapshotIndex = covered, log = [3, 3, 3], matchIndex = match), want)
+    case(leader(log = [1, 3, 3, 3, 3], commitIndex = 2, lastApplied = 1, matchIndex = [0, 2, 4]), 4)
 
 def learn(c):
     for covered, log, done, prev, new, leader_commit in [
         (0, [1, 1], 0, 2, [], 2), (0, [1, 1], 0, 2, [], 1), (0, [1, 1], 0, 2, [3, 3], 4), (0, [1, 1], 0, 2, [3, 3], 3), (0, [1, 1], 0, 2, [3], 5),
         (0, [1, 2, 2], 0, 1, [], 3), (0, [1, 1], 2, 2, [], 1), (0, [1, 1], 2, 1, [], 2), (10, [2], 10, 11, [3], 12),
+        (0, [1, 1, 2], 0, 1, [1], 3), (0, [], 0, 0, [2, 3], 1), (0, [1], 0, 0, [], 1), (10, [], 10, 10, [3, 3], 14),
     ]:
         state = server(snapshotIndex = covered, log = log, commitIndex = done)
-        prev_term = log[prev - covered - 1]
+        prev_term = ([min(covered, 1)] + log)[prev - covered]
+
+        def log_with(n):
+            """Returns the log after the first n entries of the request, some of which it may have already."""
+            return log + new[covered + len(log) - prev:n]
 
         def excused(state, _):
-            faults = [persist_fault(c, state), fault_of(c, "has", state, [prev, prev_term], returns = [True])]
+            faults = [persist_fault(c, state), prev > covered and fault_of(c, "has", state, [prev, prev_term], returns = [True])]
             for i, term in enumerate(new):
-                faults.append(fault_of(c, "store", dict(state, log = log + new[:i]), stored(prev + 1 + i, term), sets = dict(log = log + new[:i + 1])))
+                faults.append(fault_of(c, "store", dict(state, log = log_with(i)), stored(prev + 1 + i, term), sets = dict(log = log_with(i + 1))))
             return any(faults)
 
-        checker(c, "Commit Without Majority", "AppendEntries", excused).case(
+        checker(c, "Commit Without Majority", "AppendEntries", excused, told = ["commitIndex"]).case(
             sentences(with_log(state), text(
                 "It has committed up to index %d. A request brings %v, after index %d. Its LeaderCommit is %d.",
                 "它已提交到索引 %d。一个请求带来 %v，接在索引 %d 之后，LeaderCommit 为 %d。", done, some_entries(new), prev, leader_commit)),
             state, [dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = prev_term, Entries = entries(prev + 1, new), LeaderCommit = leader_commit), {}],
-            sets = dict(log = log + new, commitIndex = max(done, min(leader_commit, prev + len(new)))))
+            also = lambda got: differs("reply.Success", True, got["args.Success"]),
+            sets = dict(log = log_with(len(new)), commitIndex = max(done, min(leader_commit, prev + len(new)))))
 
 def apply(c):
-    got = run(c, "apply", server(), [{}], {"how": "slow_service", "service": "yes"})
-    got.pop("took", None) # this call may wait
-    applied = [n for n in got.get("applied", "").split(",") if n]
-    fault = unfinished("apply", got) or misuses_lock("apply", got)
-    if not fault and applied != [str(n + 1) for n in range(10)]:
-        fault = text("The service should get them in this order, but it gets %v", "服务应按这个顺序收到它们，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
-    if got.get("waitsLocked") == "true" and (not fault or "stuck" in got):
-        fault = text("rf.mu should be unlocked while apply waits, but it is locked", "apply 等待时 rf.mu 应是解锁的，实际却锁着")
-    checker(c, "Apply Order", "apply").report(text("S0 applies the commands 1 to 10, and its service is slow.", "S0 依次应用命令 1 到 10，而它的服务很慢。"), got, fault)
+    def judge(c, method, state, got):
+        applied = [n for n in got.get("applied", "").split(",") if n]
+        fault = unfinished(method, dict(got, took = "0")) or misuses_lock(method, got) # this call may wait
+        if not fault and applied != [str(n) for n in range(max(state["snapshotIndex"], 1), 11)]:
+            fault = text("The service should get them all, in this order, but it gets %v", "服务应按这个顺序全部收到，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
+        if got.get("waitsLocked") == "true" and (not fault or "stuck" in got):
+            fault = text("rf.mu should be unlocked while apply waits, but it is locked", "apply 等待时 rf.mu 应是解锁的，实际却锁着")
+        if not fault and got["senders"] == "2":
+            fault = text("One message should be sent at a time, but several goroutines send at once, and can overtake each other", "消息应逐条发送，实际却有多个 goroutine 同时发送，顺序可能颠倒")
+        if not fault and "altered" in got:
+            fault = text("The service should get msg as it is, but some of its fields differ", "服务应收到原样的 msg，实际却有字段不同")
+        if not fault and "movedTo" in got:
+            fault = changes_wrongly("rf.lastApplied", got["movedFrom"], got["movedFrom"], got["movedTo"])
+        return fault or wrong_state(state, dict(lastApplied = None), got)
+
+    for state, applies in [
+        (leader(log = [3] * 10, commitIndex = 10), text("It applies the commands 1 to 10.", "它依次应用命令 1 到 10。")),
+        (server(snapshotIndex = 7, log = [2] * 3, commitIndex = 10), text("It applies a snapshot up to index 7, and then the commands 8 to 10.", "它先应用到索引 7 为止的快照，再应用命令 8 到 10。")),
+    ]:
+        checker(c, "Apply Order", "apply", judge = judge).case(
+            sentences(in_term(state), applies, text("Its service stalls for a very long time before it receives.", "它的服务停顿了很久才开始接收。")),
+            state, [{}], {"how": "slow_service", "service": "yes", "stall": STALL})
 
 def match(c):
-    for covered, asked in [(0, [(2, 2), (3, 3), (1, 1), (4, 3), (9, 3), (2, 1), (2, 3), (3, 2)]), (10, [(12, 2), (13, 3), (11, 2), (14, 3)])]:
-        state = server(snapshotIndex = covered, log = [1, 2, 3])
+    for state, asked in [
+        (server(log = [1, 2, 3]), [(2, 2), (3, 3), (1, 1), (4, 3), (9, 3), (2, 1), (2, 3), (3, 2)]),
+        (server(), [(1, 1)]),
+        (server(**USED), [(11, 1), (12, 2), (13, 2), (13, 3), (14, 2)]),
+    ]:
+        held = [(state["snapshotIndex"] + 1 + i, term) for i, term in enumerate(state["log"])]
         for index, term in asked:
             checker(c, "Log Matching", "has").case(
                 sentences(with_log(state), text("rf.has gets index %d and term %d.", "rf.has 的参数是索引 %d 和任期 %d。", index, term)),
-                state, [index, term], returns = [index - covered == term and term <= 3])
+                state, [index, term], returns = [(index, term) in held])
 
 def retry(c):
-    for prev, next, conflict in [(5, 6, 3), (5, 6, 5), (5, 6, 1), (5, 3, 4), (5, 5, 2), (3, 7, 2), (5, 7, 2)]:
+    for covered, prev, next, conflict in [
+        (0, 5, 6, 3), (0, 5, 6, 5), (0, 5, 6, 1), (0, 6, 7, 4), (0, 1, 2, 1), (0, 5, 3, 4), (0, 5, 5, 2), (0, 3, 7, 2), (0, 5, 7, 2), (3, 5, 6, 2),
+    ]:
         fresh = next == prev + 1
-        want = conflict if fresh else next
+        state = leader(snapshotIndex = covered, log = [2] * (6 - covered), commitIndex = 4, nextIndex = [7, 7, next], matchIndex = [0, 6, 6 if next > prev + 1 else 0])
+        sets = dict(nextIndex = [7, 7, conflict if fresh else next])
 
         def wrong(got):
-            fault = differs_for(2, "nextIndex", want, got)
+            fault = wrong_state(state, sets, got)
             if fault or not fresh or int(got["rf.nextHeartbeat"]) <= 0:
                 return fault
             if got["sent"] != "2":
                 return text("S2, and only S2, should get a new request at once, but that doesn't happen", "应立即只给 S2 重发一个请求，实际却没有")
-            return wrong_request(got, PrevLogIndex = conflict - 1)
+            return conflict > covered and wrong_request(got, PrevLogIndex = conflict - 1)
 
+        refused = [2] * (6 - prev)
+        refuses = text(
+            "S2 refuses a request with PrevLogIndex %d and %v. Its ConflictIndex is %d. When this reply arrives, rf.nextIndex[2] is %d.",
+            "S2 拒绝了一个请求，其 PrevLogIndex 为 %d，带有 %v。ConflictIndex 为 %d。这个回复到达时，rf.nextIndex[2] 是 %d。", prev, some_entries(refused), conflict, next)
         checker(c, "Log Matching", "sendEntries").case(
-            text(
-                "S2 refuses a request with PrevLogIndex %d, and its ConflictIndex is %d. When this reply arrives, rf.nextIndex[2] is %d.",
-                "S2 拒绝了 PrevLogIndex 为 %d 的请求，ConflictIndex 为 %d。这个回复到达时，rf.nextIndex[2] 是 %d。", prev, conflict, next),
-            leader(log = [2] * 6, nextIndex = [7, 7, next], matchIndex = [0, 6, 6 if next == 7 else 0]), [2, dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = 2)],
-            more = {"reply.Term": 3, "reply.ConflictIndex": conflict}, also = wrong, sets = dict(nextIndex = [7, 7, want]), asks = None if fresh else [])
+            sentences(with_log(state), refuses) if covered else refuses,
+            state, [2, dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = 2, Entries = entries(prev + 1, refused), LeaderCommit = 4)],
+            more = {"reply.Term": 3, "reply.ConflictIndex": conflict}, also = wrong, sets = sets, asks = None if fresh else [])
 
 def conflict(c):
     for covered in [0, 10]:
@@ -308,109 +363,123 @@ def conflict(c):
             checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
 def restrict(c):
-    for covered, log in [(0, [1, 2, 2]), (10, [1, 2, 2]), (10, [])]:
-        state = server(currentTerm = 5, snapshotIndex = covered, log = log)
-        last, last_term = covered + len(log), ([1] + log)[-1]
-        for term in [t for t in [last_term, last_term + 1, last_term - 1] if t > 0]:
-            for index in [last, last + 1, last - 1]:
-                checker(c, "Leader Completeness", "upToDate").case(
-                    sentences(with_log(state), text(
-                        "So its last entry has index %d and term %d. A candidate's last entry has index %d and term %d.",
-                        "所以它的最后一个条目索引为 %d、任期为 %d。候选人的最后一个条目索引为 %d、任期为 %d。", last, last_term, index, term)),
-                    state, [dict(Term = 5, CandidateId = 1, LastLogIndex = index, LastLogTerm = term)], returns = [(term, index) >= (last_term, last)])
+    def around(index, term):
+        return [(index + i, term + t) for t in [0, 1, -1] for i in [0, 1, -1] if term + t > 0]
 
-DURABLE = [server(votedFor = 2, log = [1, 2]), server(currentTerm = 4), server(me = 1, votedFor = 0, snapshotIndex = 10, log = [2, 3])]
+    for covered, log, candidates in [
+        (0, [1, 2, 2], around(3, 2) + [(0, 0), (1, 4), (5000000, 1)]), (10, [1, 2, 2], around(13, 2)), (10, [], around(10, 1)), (0, [], [(0, 0), (1, 1)]),
+    ]:
+        state = server(currentTerm = 5, snapshotIndex = covered, log = log)
+        last, last_term = covered + len(log), ([min(covered, 1)] + log)[-1]
+        for index, term in candidates:
+            checker(c, "Leader Completeness", "upToDate").case(
+                sentences(with_log(state), text(
+                    "So its last entry has index %d and term %d. A candidate's last entry has index %d and term %d.",
+                    "所以它的最后一个条目索引为 %d、任期为 %d。候选人的最后一个条目索引为 %d、任期为 %d。", last, last_term, index, term)),
+                state, [dict(Term = 5, CandidateId = 1, LastLogIndex = index, LastLogTerm = term)], returns = [(term, index) >= (last_term, last)], timer = False)
+
+DURABLE = [
+    server(votedFor = 2, log = [1, 2]), server(currentTerm = 4), server(me = 1, votedFor = 0, **USED),
+    server(me = 2, role = "candidate", votedFor = 2, snapshotIndex = 10), leader(log = [3, 3], commitIndex = 1),
+]
 
 def with_vote(state):
-    voted = text("It hasn't voted.", "它还没有投票。") if state["votedFor"] == NOBODY else text("It has voted for S%d.", "它已投票给 S%d。", state["votedFor"])
-    return sentences(in_term(state), voted, its_log(state))
+    return sentences(in_term(state), its_vote(state), its_log(state))
+
+def wrong_disk(state, save):
+    if save.get("readable") != "true":
+        return text("The disk should have an encoded savedState, but it doesn't", "磁盘上应有编码后的 savedState，实际却没有")
+    covered = state["snapshotIndex"]
+    fault = (differs("CurrentTerm", state["currentTerm"], save["disk.CurrentTerm"]) or differs("VotedFor", state["votedFor"], save["disk.VotedFor"]) or
+             differs("SnapshotIndex", covered, save["disk.SnapshotIndex"]) or log_differs("Log", covered + 1, min(covered, 1), state["log"], save["disk.Log"]) or
+             differs("snapshot", state["snapshot"], save["diskSnapshot"]))
+    return fault and text("On the disk, %v", "磁盘上的 %v", fault)
 
 def save(c):
-    check = checker(c, "Durable Term", "persist")
-    for state in DURABLE:
+    def case(state, calls, more = {}):
         def wrong(got):
-            if got.get("readable") != "true":
-                return text("The disk should have an encoded savedState, but it doesn't", "磁盘上应有编码后的 savedState，实际却没有")
-            fault = (differs("CurrentTerm", state["currentTerm"], got["disk.CurrentTerm"]) or differs("VotedFor", state["votedFor"], got["disk.VotedFor"]) or
-                     differs("SnapshotIndex", state["snapshotIndex"], got["disk.SnapshotIndex"]) or
-                     log_differs("Log", state["snapshotIndex"] + 1, state["log"], got["disk.Log"]) or
-                     differs("snapshot", state["snapshot"], got["diskSnapshot"]))
-            return fault and text("On the disk, %v", "磁盘上的 %v", fault)
+            faults = [wrong_disk(state, save) for save in each_save(got)]
+            if not faults:
+                return text("It should save its state, but it writes nothing to the disk", "它应保存自己的状态，实际却没有写磁盘")
+            early = first_of(faults[:-1])
+            return faults[-1] or (early and sentences(text("It saves more than once, and crashes in between.", "它保存了不止一次，并在两次保存之间崩溃。"), early))
 
-        check.case(sentences(with_vote(state), text("It calls persist.", "它调用了 persist。")), state, more = {"service": "yes"}, also = wrong)
+        checker(c, "Durable Term", "persist").case(sentences(with_vote(state), calls), state, more = dict(more, service = "yes"), also = wrong, timer = False)
 
-    check.report(
-        text("S0 calls persist, while another goroutine waits for rf.mu.", "S0 调用 persist 时，另一个 goroutine 正在等待 rf.mu。"), {},
-        run(c, "persist", server(), more = {"service": "yes", "how": "rival"})["rf.currentTerm"] != "3" and text(
-            "persist should keep rf.mu locked, but it lets the other goroutine change the state",
-            "persist 应让 rf.mu 一直锁着，实际却让另一个 goroutine 改变了状态"))
+    for state in DURABLE:
+        case(state, text("It calls persist.", "它调用了 persist。"))
+    for name, old in dict(currentTerm = 2, votedFor = NOBODY, log = whole_log(0, [1, 1])).items():
+        case(DURABLE[0], text("It calls persist, and only rf.%s has changed since the last call.", "它调用了 persist，自上次调用以来只有 rf.%s 变了。", name), {"earlier." + name: old})
 
 def restore(c):
     for state in DURABLE:
+        covered = state["snapshotIndex"]
+
+        def skips_commands(got):
+            return int(got["rf.lastApplied"]) > covered and afterwards(differs("rf.lastApplied", 0, got["rf.lastApplied"]))
+
+        restored = {name: state[name] for name in ["currentTerm", "votedFor", "log", "snapshotIndex", "snapshot"]}
         checker(c, "Durable Term", "").case(
             sentences(with_vote(state), text("It saves all that, crashes, and restarts.", "它保存了这些状态，然后崩溃并重启。")),
-            state, more = saved_state(state), sets = dict(commitIndex = None, lastApplied = None))
+            server(me = state["me"], currentTerm = 0), more = saved_state(state), also = skips_commands,
+            sets = dict(restored, placeholder = min(covered, 1), commitIndex = None, lastApplied = None))
 
 def figure8(c):
     case = copies_checker(c, "Leader Completeness")
     for covered in [0, 10]:
         for log, copied, want in [([1, 2], 2, 0), ([1, 2], 1, 0), ([1, 2, 3], 2, 0), ([1, 2, 3], 3, 3), ([2, 3, 3], 2, 2), ([3, 3, 3], 3, 3), ([3, 3, 3], 1, 1)]:
             case(leader(snapshotIndex = covered, log = log, matchIndex = [0, covered + copied, 0]), covered + want)
+    case(leader(log = [1, 2, 3], matchIndex = [0, 2, 2]), 0)
+    case(leader(log = [2, 2, 3], commitIndex = 1, matchIndex = [0, 0, 2]), 1)
+    case(leader(log = [2, 3, 3], commitIndex = 2, matchIndex = [0, 0, 3]), 3)
 
 def skip(c):
     for covered in [0, 10]:
         for log, done, position, want in [
             ([1, 2], 0, 9, 3), ([1, 2], 0, 3, 3), ([], 0, 4, 1), ([1, 1, 2, 2, 2], 0, 5, 3), ([1, 1, 2, 2, 2], 0, 4, 3), ([1, 1, 2, 2, 2], 0, 3, 3),
-            ([1, 1, 1, 2], 0, 3, 1), ([1, 1, 1, 1, 1], 2, 5, 3), ([1, 1, 1], 2, 3, 3),
+            ([1, 1, 1, 2], 0, 3, 1), ([1, 1, 1, 1, 1], 2, 5, 3), ([1, 1, 1], 2, 3, 3), ([1, 1, 2, 2], 1, 4, 3), ([2] * LONG, 0, LONG, 1),
         ]:
             state = server(snapshotIndex = covered, log = log, commitIndex = covered + done)
-            checker(c, "Log Matching", "conflictIndex").case(
+            checker(c, "Log Matching", "conflictIndex", told = ["commitIndex"]).case(
                 sentences(with_log(state), text(
                     "It has committed up to index %d, and lacks the leader's entry at index %d.",
                     "它已提交到索引 %d，但没有领导者在索引 %d 的条目。", covered + done, covered + position)),
                 state, [covered + position], returns = [covered + want])
 
-def wrong_placeholder(got, index, term):
-    if got["rf.snapshotIndex"] == str(index) and got["rf.log"]:
-        return differs("rf.log[0].Term", term, got["rf.log"].split(":")[0])
-    return None
-
 def snapshot(c):
     check = checker(c, "Snapshot Integrity", "Snapshot")
-    for covered, index in [(0, 2), (0, 1), (0, 4), (10, 11), (10, 13), (10, 10), (10, 7)]:
-        log = [1, 2, 3, 3]
-        state = server(snapshotIndex = covered, log = log, commitIndex = covered + 4, lastApplied = covered + 4)
+    log = [1, 2, 3, 3]
+    for role, covered, applied, index in [
+        (server, 0, 4, 2), (leader, 0, 2, 1), (server, 0, 4, 4), (server, 10, 11, 11), (leader, 10, 13, 13), (server, 10, 14, 10), (server, 10, 14, 7),
+    ]:
+        state = role(snapshotIndex = covered, log = log, commitIndex = min(applied + 1, covered + 4), lastApplied = applied)
         situation = sentences(with_log(state), text("The service gives it a snapshot up to index %d.", "服务交给它一个到索引 %d 为止的快照。", index))
         if index <= covered:
             check.case(situation, state, [index, "new"])
             continue
 
         def wrong(got):
-            fault = wrong_state(state, sets, got) or wrong_placeholder(got, index, log[index - covered - 1])
+            fault = wrong_state(state, sets, got)
             if not fault and not got["rf.log"].split(",")[0].endswith(":"):
                 return text("rf.log[0].Command should be nil, but it still has a command", "rf.log[0].Command 应为 nil，实际仍存有命令")
             return fault
 
-        sets = dict(snapshotIndex = index, snapshot = "new", log = log[index - covered:])
+        sets = dict(snapshotIndex = index, snapshot = "new", placeholder = log[index - covered - 1], log = log[index - covered:])
         check.case(situation, state, [index, "new"], sets = sets, also = wrong, saves = True)
 
 def install(c):
-    check = checker(c, "Snapshot Integrity", "install")
-    for covered in [0, 10]:
-        for position, term, kept in [(7, 3, []), (3, 2, [2, 2]), (4, 2, [2]), (5, 2, []), (3, 3, []), (2, 1, None), (1, 1, None)]:
-            state, index = server(snapshotIndex = covered, log = [1, 1, 2, 2, 2], commitIndex = covered + 2), covered + position
+    check = checker(c, "Snapshot Integrity", "install", told = ["commitIndex"])
+    for covered, more in [(0, [(6, 3, []), (3, 1, [])]), (10, [(0, 1, None), (-3, 1, None)])]:
+        for position, term, kept in [(7, 4, []), (3, 2, [2, 3]), (4, 2, [3]), (5, 3, []), (3, 4, []), (2, 1, None), (1, 1, None)] + more:
+            state, index = server(currentTerm = 5, votedFor = 1, snapshotIndex = covered, log = [1, 1, 2, 2, 3], commitIndex = covered + 2), covered + position
             situation = sentences(with_log(state), text(
                 "It has committed up to index %d. It gets a snapshot that ends with index %d and term %d.",
                 "它已提交到索引 %d。它收到一个快照，其最后的索引为 %d、任期为 %d。", covered + 2, index, term))
-            if kept == None:
-                check.case(situation, state, [index, term, "new"])
-                continue
-            sets = dict(snapshotIndex = index, snapshot = "new", log = kept, commitIndex = index)
-            check.case(situation, state, [index, term, "new"], sets = sets, saves = True,
-                       also = lambda got: wrong_state(state, sets, got) or wrong_placeholder(got, index, term))
+            sets = {} if kept == None else dict(snapshotIndex = index, snapshot = "new", placeholder = term, log = kept, commitIndex = index)
+            check.case(situation, state, [index, term, "new"], sets = sets, saves = kept != None)
 
 def own(check, title):
-    test(check, title = title, component = "raft", servers = 1, seeds = 1, preempt = 0)
+    test(check, title = title, component = "raft", servers = 1, seeds = 1, preempt = 0, within = LONGEST)
 
 own(candidate, text("startElection makes a candidate", "startElection 使服务器成为候选人"))
 own(timer, text("resetTimer draws a timeout", "resetTimer 随机选取超时"))

@@ -2,11 +2,19 @@
 #
 # Its request and its answer are pairs of a name and a text. "rf.role" is a field of the server, "0" is the
 # first argument, and "0.Term" is a field of it. "reply.", "sent." and "disk." precede the fields of the reply
-# to the server's request, of its last request, and of its saved state.
+# to the server's request, of its last request, and of its saved state. "save0." precedes all that is known about its
+# first save. "rival." precedes the fields that the rival sets, and "earlier." those that differed in an earlier call.
 
 # In these files, a log is a list of the terms after the placeholder. Each entry's command tells its index and term.
+def command(index, term):
+    return "c@%dt%d" % (index, term)
+
+def alike(value):
+    """Makes all commands in an encoded value equal."""
+    return ",".join([item.split("@")[0] for item in value.split(",")])
+
 def entry(index, term):
-    return "%d:c%dt%d" % (term, index, term)
+    return "%d:%s" % (term, command(index, term))
 
 def entries(first, terms):
     return ",".join([entry(first + i, term) for i, term in enumerate(terms)])
@@ -25,7 +33,8 @@ def server(**fields):
     state = dict(servers = 3, me = 0, role = "follower", currentTerm = 3, votedFor = -1, log = [], snapshotIndex = 0, deadline = 7)
     state.update(fields)
     covered = state["snapshotIndex"]
-    for name, value in dict(commitIndex = covered, lastApplied = covered, snapshot = "old" if covered else "").items():
+    votes = {"follower": 0, "candidate": 1, "leader": state["servers"] // 2 + 1}[state["role"]]
+    for name, value in dict(votes = votes, commitIndex = covered, lastApplied = covered, snapshot = "old" if covered else "").items():
         state.setdefault(name, value)
     return state
 
@@ -35,6 +44,9 @@ def leader(**fields):
     state.setdefault("nextIndex", [state["snapshotIndex"] + len(state["log"]) + 1] * state["servers"])
     return state
 
+def others(state):
+    return [i for i in range(state["servers"]) if i != state["me"]]
+
 # These methods are called without the lock. The method "" only calls Make.
 UNLOCKED = ["RequestVote", "AppendEntries", "Start", "Snapshot", "sendEntries", ""]
 
@@ -43,8 +55,10 @@ FIELDS = [
     "commitIndex", "lastApplied", "nextHeartbeat", "nextIndex", "matchIndex",
 ]
 
-def run(c, method, state, args = [], more = {}):
-    """Runs a trial, and returns its answer."""
+LONGEST = 3600 * s # the most that a test may take
+
+def run(c, method, state, args = [], more = {}, equal = False):
+    """Runs a trial, and returns its answer. With equal, all commands are the same."""
     request = {"call": method, "locked": "" if method in UNLOCKED else "yes"}
     for name, value in state.items():
         if name in ["servers", "me"]:
@@ -55,7 +69,8 @@ def run(c, method, state, args = [], more = {}):
         request.update({"%d.%s" % (i, name): value for name, value in arg.items()} if type(arg) == "dict" else {str(i): arg})
     request.update(more)
     c.until(10 * ms) # the server has started
-    answer = c.submit(0, " ".join([name + "=" + encoded(value) for name, value in request.items()])).value
+    pairs = [name + "=" + encoded(value) for name, value in request.items()]
+    answer = c.submit(0, " ".join([alike(pair) if equal else pair for pair in pairs]), within = LONGEST).value
     got = dict([line.split("=", 1) for line in answer.splitlines()])
     for name in FIELDS:
         if "rf." + name not in got:
@@ -64,14 +79,14 @@ def run(c, method, state, args = [], more = {}):
 
 # Words
 
-def joined(items):
-    """Returns "1, 2 and 3"."""
+def joined(items, zh = None):
+    """Returns "1, 2 and 3". In Chinese, clauses need another separator, zh."""
     if len(items) == 1:
         return items[0]
     out = items[0]
     for item in items[1:-1]:
-        out = text("%v, %v", "%v、%v", out, item)
-    return text("%v and %v", "%v 和 %v", out, items[-1])
+        out = text("%v, %v", "%v" + (zh or "、") + "%v", out, item)
+    return text("%v and %v", "%v" + (zh or " 和 ") + "%v", out, items[-1])
 
 def sentences(*all):
     out = all[0]
@@ -91,6 +106,8 @@ def some_entries(terms):
         return text("no entries", "0 个条目")
     if len(terms) == 1:
         return text("1 entry, of term %v", "1 个条目，任期为 %v", terms[0])
+    if len(terms) > 8 and terms == terms[:1] * len(terms):
+        return text("%d entries, all of term %v", "%d 个条目，任期都是 %v", len(terms), terms[0])
     return text("%d entries, of terms %v", "%d 个条目，任期依次为 %v", len(terms), joined(terms))
 
 def its_log(state):
@@ -106,6 +123,8 @@ def some_servers(numbers):
     return joined(["S%s" % n for n in numbers]) if numbers else text("nobody", "（无）")
 
 def shown(name, value):
+    if name in ["rf.deadline", "rf.nextHeartbeat"]:
+        return text("%s ms ago", "%s 毫秒前", value[1:]) if value.startswith("-") else text("%s ms ahead", "%s 毫秒后", value)
     if name.lower().endswith("votedfor") and value == "-1":
         return "nobody"
     if name.lower().endswith("snapshot"):
@@ -122,24 +141,35 @@ def differs(name, want, got):
 def afterwards(fault):
     return fault and text("Afterwards, %v", "之后，%v", fault)
 
-def differs_for(peer, name, want, got):
-    """Compares one server's number in a list such as nextIndex."""
-    return afterwards(differs("rf.%s[%d]" % (name, peer), want, (got["rf." + name].split(",") + [""] * peer)[peer]))
+def changes_wrongly(name, old, want, got):
+    """Is like differs, for a field that has had the value old before the call."""
+    if encoded(want) == got:
+        return None
+    was, wanted, found = [shown(name, encoded(value)) for value in [old, want, got]]
+    if encoded(old) == got:
+        return text("Afterwards, %s should be %v, but it is still %v", "之后，%s 应为 %v，实际仍是 %v", name, wanted, found)
+    if old == want:
+        return text("Afterwards, %s should still be %v, but it is %v", "之后，%s 应仍为 %v，实际是 %v", name, wanted, found)
+    return text("Afterwards, %s should be %v, but it has changed from %v to %v", "之后，%s 应为 %v，实际却从 %v 变成了 %v", name, wanted, was, found)
+
+def first_of(faults):
+    return ([fault for fault in faults if fault] + [None])[0]
 
 def entries_differ(name, want, got):
     if terms_of(want) != terms_of(got):
         return text("%v should have %v, but it has %v", "%v 应有 %v，实际有 %v", name, some_entries(terms_of(want)), some_entries(terms_of(got)))
-    if want != got:
+    if got not in [want, alike(want)]:
         return text("%v should have each entry with its command, but only the terms are right", "%v 中每个条目都应带着自己的命令，实际只有任期是对的", name)
     return None
 
-def log_differs(name, first, terms, got):
+def log_differs(name, first, placeholder_term, terms, got):
     placeholder, _, rest = got.partition(",")
     if not placeholder:
         return text("%s should begin with a placeholder, but it is empty", "%s 应以占位条目开头，实际却是空的", name)
+    wrong_placeholder = differs(name + "[0].Term", placeholder_term, terms_of(placeholder)[0])
     if first > 1: # a learner who has just made the placeholder would count it
         name = text("%s[1:], the part after the placeholder,", "%s[1:]（不含占位条目）", name)
-    return entries_differ(name, entries(first, terms), rest)
+    return entries_differ(name, entries(first, terms), rest) or wrong_placeholder
 
 def method_name(method):
     """Without "rf.", names such as still and has read as English words."""
@@ -158,33 +188,47 @@ def unfinished(method, got):
         return text("%s should return at once, but it waits for %s ms", "%s 应当立即返回，却等待了 %s 毫秒", method, got["took"])
     return None
 
+def lets_go(method, got):
+    """The caller holds the lock, and relies on what it has seen. Only askAll comes last and has all that it needs."""
+    if "openings" in got and method not in UNLOCKED + ["askAll"]:
+        return text(
+            "%s should keep rf.mu locked, but it unlocks it, and so lets another goroutine change the state",
+            "%s 应让 rf.mu 一直锁着，实际却中途解锁，另一个 goroutine 就能趁机改变状态", method_name(method))
+    return None
+
 def misuses_lock(method, got):
     if got.get("locked") == "true" and method in UNLOCKED:
         return text("rf.mu should be unlocked when %s returns, but it is still locked", "%s 返回时 rf.mu 应已解锁，实际仍锁着", method_name(method))
     if got.get("locked") == "false" and method not in UNLOCKED:
         return text("rf.mu should be locked when %s returns, because its caller unlocks it. But it is unlocked", "%s 返回时 rf.mu 应仍锁着，因为要由调用者来解锁。实际却已解锁", method_name(method))
+    if "changedUnlocked" in got:
+        return text("rf.%s should change only while rf.mu is locked, but it changes without the lock", "rf.%s 只应在 rf.mu 锁着时修改，实际修改时却没有持有锁", got["changedUnlocked"])
     if "raced" in got:
         return text("The request should be built while rf.mu is locked, but a new goroutine builds it without the lock", "请求应在 rf.mu 锁着时构造，实际却是新的 goroutine 在不持有锁时构造的")
     if "shared" in got:
         return text("args.Entries should be a copy, but it changes when rf.log changes", "args.Entries 应是一份副本，实际却会随 rf.log 一起改变")
-    return None
+    return lets_go(method, got)
 
 PERSISTENT = ["currentTerm", "votedFor", "log", "snapshotIndex", "snapshot"]
 
+def wrong_field(name, state, want, found):
+    if name == "log":
+        return afterwards(log_differs("rf.log", want["snapshotIndex"] + 1, want["placeholder"], want[name], found))
+    numbers = found.split(",")
+    if type(want[name]) == "list" and len(numbers) == state["servers"]: # the server may keep any number for itself
+        return first_of([changes_wrongly("rf.%s[%d]" % (name, i), state[name][i], want[name][i], numbers[i]) for i in others(state)])
+    return changes_wrongly("rf." + name, state[name], want[name], found)
+
 def wrong_state(state, sets, got):
-    """The fields that sets names have these values, unless that is None. The others are as before."""
-    want = {name: state[name] for name in ["role", "snapshotIndex", "commitIndex", "lastApplied", "nextIndex", "matchIndex"] + PERSISTENT if name in state}
+    """The fields that sets names have these values, unless that is None. The others are as before. "placeholder" is a term."""
+    want = dict(state, placeholder = min(state["snapshotIndex"], 1))
     want.update(sets)
-    for name, value in want.items():
-        if value == None:
-            continue
-        found = got["rf." + name]
-        if name in ["nextIndex", "matchIndex"]: # the server may keep any number for itself
-            numbers = found.split(",")
-            value = [numbers[i] if i == state["me"] and i < len(numbers) else n for i, n in enumerate(value)]
-        fault = log_differs("rf.log", want["snapshotIndex"] + 1, value, found) if name == "log" else differs("rf." + name, value, found)
+    if want["role"] != "candidate":
+        want["votes"] = None
+    for name in ["role", "currentTerm", "votedFor", "votes", "snapshotIndex", "log", "snapshot", "matchIndex", "nextIndex", "commitIndex", "lastApplied"]:
+        fault = want.get(name) != None and wrong_field(name, state, want, got["rf." + name])
         if fault:
-            return afterwards(fault)
+            return fault
     if (sets.get("commitIndex") or 0) > state["commitIndex"] and "woken" not in got:
         return text("The applier should wake up when rf.commitIndex rises, but it doesn't. rf.commitUpTo would wake it", "rf.commitIndex 增加时 applier 应被唤醒，实际却没有。rf.commitUpTo 会唤醒它")
     return None
@@ -193,6 +237,8 @@ def wrong_timer(restarts, state, got):
     deadline = int(got["rf.deadline"])
     if restarts == True and deadline <= state["deadline"]:
         return text("The election timer should restart, but it doesn't", "选举计时器应当重置，实际却没有")
+    if restarts == True and (deadline < 300 or deadline > 600):
+        return text("The election timer should restart with 300 to 600 ms, but it has %d ms", "选举计时器应重置为 300 到 600 毫秒，实际是 %d 毫秒", deadline)
     if restarts == False and deadline != state["deadline"]:
         return text("The election timer should run on, but it restarts", "选举计时器应当继续计时，实际却被重置了")
     return None
@@ -203,17 +249,31 @@ def wrong_requests(servers, got):
         return text("Requests should go to %v, but they go to %v", "请求应发给：%v。实际发给了：%v", some_servers(servers), some_servers(sent))
     return None
 
-def unsaved(c, got):
-    if "saveLocked" not in got:
-        if "saveLocked" not in run(c, "persist", server()): # an empty persist can't be watched
+def each_save(got):
+    """Returns the part of the answer about each save."""
+    prefixes = ["save%d." % i for i in range(int(got.get("saves", "0")))]
+    return [{name[len(prefix):]: value for name, value in got.items() if name.startswith(prefix)} for prefix in prefixes]
+
+def half_done(state, save, got):
+    """Returns a field that a crash right after this save would leave at odds with the others, or None."""
+    if save["rf.currentTerm"] != got["rf.currentTerm"] and state["votedFor"] not in [-1, int(save["rf.votedFor"])]:
+        return "currentTerm"
+    if got["rf.snapshotIndex"] == str(state["snapshotIndex"]):
+        return None
+    old = [str(state["snapshotIndex"]), state["snapshot"], terms_of(whole_log(state["snapshotIndex"], state["log"]))]
+    saved, new = [[at["rf.snapshotIndex"], at["rf.snapshot"], terms_of(at["rf.log"])] for at in [save, got]]
+    return first_of([name for name, a, b in zip(["snapshotIndex", "snapshot", "log"], saved, new) if a != b and saved != old])
+
+def unsaved(c, state, got):
+    saves = each_save(got)
+    if not saves:
+        if "saves" not in run(c, "persist", server()): # an empty persist can't be watched
             return None
         return text("The change should be saved at once, but rf.persist hasn't run", "这个改动应当立即保存，但 rf.persist 没有运行")
-    if got["saveLocked"] == "false":
+    if any([save["locked"] == "false" for save in saves]):
         return text("rf.persist should run while rf.mu is locked, but it runs without the lock", "rf.persist 应在 rf.mu 锁着时运行，实际运行时却没有持有锁")
-    for name in PERSISTENT:
-        if got["atSave." + name] != got["rf." + name]:
-            return text("rf.persist should come after all changes, but rf.%s changes after it", "rf.persist 应在所有改动之后调用，但 rf.%s 在它之后又变了", name)
-    return None
+    late = first_of([name for name in PERSISTENT if saves[-1]["rf." + name] != got["rf." + name]] + [half_done(state, save, got) for save in saves])
+    return late and text("rf.persist should come after all changes, but rf.%s changes after it", "rf.persist 应在所有改动之后调用，但 rf.%s 在它之后又变了", late)
 
 def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = None, saves = False, also = None):
     """returns has the results, asks has the servers that get a request, and also finds one more fault. None allows anything."""
@@ -224,27 +284,8 @@ def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = N
             wanted = ", ".join([got["result%d" % k] if w == None else encoded(w) for k, w in enumerate(returns)])
             fault = text("%s should return %s, but it returns %s", "%s 应返回 %s，实际返回 %s", method_name(method), wanted, found)
     return (fault or also and also(got) or wrong_state(state, sets, got) or wrong_timer(timer, state, got) or
-            wrong_requests(asks, got) or saves and unsaved(c, got) or None)
+            wrong_requests(asks, got) or saves and unsaved(c, state, got) or None)
 
 def fault_of(c, method, state, args = [], more = {}, **wants):
     got = run(c, method, state, args, more)
     return None if "missing" in got else judge(c, method, state, got, **wants)
-
-def checker(c, property, method, excused = None):
-    """Returns functions that end the test with a situation and its fault: case runs a trial, and report takes an answer and its fault.
-
-    The method may call the code of a later step. excused(state, args) tries that code alone. If it is wrong,
-    the fault belongs to that step, whose own check finds it.
-    """
-
-    def report(situation, got, fault, state = None, args = []):
-        if fault and not (excused and excused(state or server(), args)):
-            c.fail("No Deadlock" if "stuck" in got else property, sentences(situation, fault))
-
-    def case(situation, state, args = [], more = {}, **wants):
-        got = run(c, method, state, args, more)
-        if "missing" in got and method:
-            c.fail(property, text("The folder should have the method %s by this step, but it doesn't", "到这一步时文件夹里应有方法 %s，实际却没有", method))
-        report(situation, got, judge(c, method, state, got, **wants), state, args)
-
-    return struct(case = case, report = report)
