@@ -25,17 +25,61 @@ func table(file string) (rows [][]string) {
 	return rows
 }
 
-// learnersMistakes returns the wrong solutions in wrong.txt.
-func learnersMistakes(t *testing.T) (all []mutant) {
-	for _, row := range table("wrong.txt") {
-		s := *named(All(), row[0])
-		piece := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)).FindStringIndex(s.Solution)
-		if piece == nil {
-			t.Fatalf("the solution of %s has no %q", row[0], row[1])
-		}
-		all = append(all, mutant{s, row[1] + " → " + row[2], s.Solution[:piece[0]] + row[2] + s.Solution[piece[1]:]})
+// rewritten returns the solution that a row of wrong.txt or right.txt describes.
+func rewritten(t *testing.T, row []string) mutant {
+	s, piece := *named(All(), row[0]), strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)
+	if row[1] == "*" {
+		piece = `(?s).*`
+	}
+	at := regexp.MustCompile(piece).FindStringIndex(s.Solution)
+	if at == nil {
+		t.Fatalf("the solution of %s has no %q", row[0], row[1])
+	}
+	return mutant{s, row[1] + " → " + row[2], s.Solution[:at[0]] + row[2] + s.Solution[at[1]:]}
+}
+
+func solutionsIn(t *testing.T, file string) (all []mutant) {
+	for _, row := range table(file) {
+		all = append(all, rewritten(t, row))
 	}
 	return all
+}
+
+// The solutions in right.txt pass their steps, and all own checks of the finished program.
+// Those in wrong.txt fail, with the words that their rows name.
+func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
+	right, wrong := solutionsIn(t, "right.txt"), solutionsIn(t, "wrong.txt")
+	v := compileVersions(t, func(s Step) []string {
+		codes := []string{s.Solution, s.Given}
+		for _, m := range slices.Concat(right, wrong) {
+			if m.step.Number == s.Number {
+				codes = append(codes, m.code)
+			}
+		}
+		return codes
+	})
+	fresh := func(m mutant) *grader.Program { return v.with(solvedUpTo(m.step.Number, except(m.step, m.code))) }
+	for _, m := range right {
+		for _, f := range check(t, fresh(m), m.step.Tests, 0) {
+			t.Errorf("%v: %s", m, f)
+		}
+		for _, s := range All() {
+			if f := ownFailure(t, v.with(except(m.step, m.code)), s); f != nil {
+				t.Errorf("%v fails %s in the finished program: %s", m, s.Name, f.Message.En)
+			}
+		}
+	}
+	for i, row := range table("wrong.txt") {
+		m := wrong[i]
+		switch f := ownFailure(t, fresh(m), m.step); {
+		case f == nil:
+			t.Errorf("%v passes its step", m)
+		case len(row) > 3 && !strings.Contains(f.Message.En, row[3]):
+			t.Errorf("%v: %q doesn't say %q", m, f.Message.En, row[3])
+		default:
+			t.Logf("%v\n%s\n%s", m, f.Message.En, f.Message.Zh)
+		}
+	}
 }
 
 // ownFailure runs a step's own check, and returns nil if it passes.
@@ -77,7 +121,7 @@ var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 // A wrong solution fails the own check of its step, and of no earlier step in another function. Both hold
 // when the learner has just written it, and when all later steps are solved.
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
-	mutants, equivalent := learnersMistakes(t), map[string]bool{}
+	mutants, equivalent := solutionsIn(t, "wrong.txt"), map[string]bool{}
 	written := len(mutants)
 	for _, s := range All() {
 		mutants = append(mutants, mutantsOf(s)...)

@@ -48,6 +48,7 @@ func compileVersions(t *testing.T, codes func(Step) []string) *versions {
 	tier.Long(t)
 	v, files := new(versions), Folder(len(All()), "en")
 	files["raft/versions.go"] = fmt.Sprintf("package raft\n\nvar Versions [%d]int\n", len(All()))
+	files["raft/apply.go"] = strings.Replace(files["raft/apply.go"], "import ", "import \"time\"\nimport ", 1) + "var _ time.Time\n"
 	for i, s := range All() {
 		v.codes = append(v.codes, codes(s))
 		var chain strings.Builder // not a switch, which would catch a break
