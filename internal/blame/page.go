@@ -79,6 +79,9 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 	for _, l := range linesOf(failure) {
 		seen := slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line })
 		if !seen && f.stepAt(l.File, l.Line) == step {
+			if len(lines) == 0 && l.Role.En == "called from here" { // it refers to a line that isn't shown
+				l = Line{File: l.File, Line: l.Line}
+			}
 			lines = append(lines, l)
 		}
 	}

@@ -34,6 +34,16 @@ func causeAt(t *testing.T, lines []int) (failure *grader.Failure) {
 	return failure
 }
 
+func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
+	f, failure := folder("x\ny,,"), causeAt(t, []int{20, 2, 3})
+	for i, role := range []string{"stops here", "called from here", "called from here"} {
+		failure.Cause.Lines[i].Role = i18n.New(role, "")
+	}
+	if lines := f.linesIn(1, failure); len(lines) != 2 || !lines[0].Role.IsZero() || lines[1].Role.IsZero() {
+		t.Errorf("got %+v", lines)
+	}
+}
+
 func TestAnswer(t *testing.T) {
 	for _, c := range []struct {
 		name, gaps      string
