@@ -75,7 +75,7 @@ def timer(c):
     for state in [server(deadline = 200), server(me = 2, role = "candidate", votedFor = 2, deadline = -3), server(deadline = 590), leader(deadline = 400)]:
         checker(c, "Leader Stability", "resetTimer").case(
             sentences(in_term(state), text(
-                "It restarts its timer many times, and before each, rf.deadline is %v.", "它多次重置计时器，每次重置前 rf.deadline 都是 %v。",
+                "It restarts its timer many times. Before each restart, rf.deadline is %v.", "它多次重置计时器，每次重置前 rf.deadline 都是 %v。",
                 shown("rf.deadline", str(state["deadline"])))),
             state, more = {"how": "often"}, also = wrong_range)
 
@@ -129,7 +129,9 @@ def vote(c):
     ]:
         voted = state["votedFor"]
         grants = voted in [NOBODY, asker]
-        asks = text("Now S%d, whose log is new enough, asks for its vote in this term.", "现在 S%d 在本任期向它请求投票，其日志足够新。", asker)
+        asks = text(
+            "Now S%d asks for its vote in this term. That candidate's log is %v.", "现在 S%d 在本任期向它请求投票。该候选人的日志%v。",
+            asker, text("shorter, but newer", "更短，但比它的新") if state["log"] else text("longer and newer", "更长，也比它的新"))
         check.case(
             sentences(in_term(state), its_vote(state), asks), state, [dict(Term = 3, CandidateId = asker, LastLogIndex = 11, LastLogTerm = 2), {}],
             also = lambda got: differs("reply.VoteGranted", grants, got["args.VoteGranted"]) or differs("reply.Term", 3, got["args.Term"]),
@@ -146,9 +148,10 @@ def late(c):
             server(role = role, currentTerm = now, votedFor = 0), [asked, 3], returns = [asked == role and now == 3], timer = False)
 
 def heartbeat(c):
-    for servers, me, due in [(3, 0, -500), (5, 2, -1), (3, 2, -9), (3, 0, 90), (3, 0, 1)]:
+    confirmed, unconfirmed = dict(log = [3, 3], matchIndex = [2, 2, 2], commitIndex = 2), dict(log = [3, 3])
+    for servers, me, due, past in [(3, 0, -500, {}), (5, 2, -1, {}), (3, 2, -9, {}), (3, 0, 90, {}), (3, 0, 1, {}), (3, 1, -5, confirmed), (3, 1, -5, unconfirmed)]:
         # With this nextIndex, replicate returns before the code of step 11.
-        state = dict(leader(servers = servers, me = me, nextIndex = [0] * servers), nextHeartbeat = due)
+        state = dict(leader(servers = servers, me = me, nextIndex = [0] * servers, **past), nextHeartbeat = due)
         want = 100 if due < 0 else due
 
         def wrong_time(got):
@@ -158,9 +161,10 @@ def heartbeat(c):
                 return text("Afterwards, the next heartbeat should be in %d ms, but it is %v", "之后，下一次心跳应在 %d 毫秒后，实际是%v", want, when)
             return None
 
+        leads = text("S%d leads %d servers.", "S%d 是领导者，共有 %d 台服务器。", me, servers)
         checker(c, "Leader Stability", "heartbeat", told = ["nextHeartbeat", "nextIndex"]).case(
             sentences(
-                text("S%d leads %d servers.", "S%d 是领导者，共有 %d 台服务器。", me, servers),
+                sentences(leads, its_log(state)) if past else leads,
                 text("Its heartbeat has been due for %d ms.", "它的心跳已到期 %d 毫秒。", -due) if due < 0 else text("Its next heartbeat is due only in %d ms.", "它的下一次心跳还要 %d 毫秒才到期。", due)),
             state, asks = others(state) if due < 0 else [], also = wrong_time)
 
@@ -199,6 +203,14 @@ def start(c):
                 text("Another goroutine has locked rf.mu, and the service calls Start.", "另一个 goroutine 锁住了 rf.mu，这时服务调用了 Start。"), got,
                 text("Start should wait for the lock, but it goes ahead", "Start 应当等待这把锁，实际却直接执行了"))
 
+def floods(got):
+    """A leader with nothing new to send has made the next heartbeat due, as it will after each request."""
+    if int(got["rf.nextHeartbeat"]) <= 0:
+        return text(
+            "There is nothing new to send, so the next heartbeat should wait for its interval. But it is due at once",
+            "没有新内容要发送，下一次心跳应等满间隔再发，实际却立即到期")
+    return None
+
 def send(c):
     for covered, log, done, next in [
         (0, [1, 2, 3], 0, 3), (0, [1, 2, 3], 3, 2), (0, [1, 2, 3], 1, 1), (0, [1, 2], 1, 3), (0, [], 0, 1), (10, [2, 3], 10, 12), (10, [2, 3], 11, 11),
@@ -209,7 +221,8 @@ def send(c):
 
         def wrong(got):
             return (wrong_request(got, Term = 3, PrevLogIndex = next - 1, PrevLogTerm = terms[next - 1 - covered], LeaderCommit = done) or
-                    (got["sent"] and entries_differ("args.Entries", entries(next, terms[next - covered:]), got["sent.Entries"])))
+                    (got["sent"] and entries_differ("args.Entries", entries(next, terms[next - covered:]), got["sent.Entries"])) or
+                    (not log and floods(got)))
 
         checker(c, "Log Matching", "replicate", told = ["nextIndex"]).case(
             sentences(with_log(state), text("S2 needs the entries from index %d on.", "S2 需要从索引 %d 开始的条目。", next)),
@@ -228,13 +241,21 @@ def store(c):
         checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
 def confirm(c):
+    def case(state, index, **wants):
+        checker(c, "Log Matching", "confirm", told = ["matchIndex"]).case(
+            sentences(with_log(state), text(
+                "S2 has confirmed the entries up to index %d. Now a reply from S2 confirms them up to index %d.",
+                "S2 已确认到索引 %d。现在 S2 的一个回复确认到索引 %d。", state["matchIndex"][2], index)),
+            state, [2, index], **wants)
+
     # No reply completes a majority, so a solution may also call advanceCommit.
     for covered, match, next, index in [(0, 0, 1, 1), (0, 2, 3, 5), (0, 0, 4, 3), (0, 4, 5, 4), (0, 4, 5, 3), (0, 4, 5, 0), (10, 0, 4, 10), (10, 12, 13, 16)]:
         best, end = max(match, index), covered + 7
-        checker(c, "Log Matching", "confirm", told = ["matchIndex"]).case(
-            text("S2 has confirmed the entries up to index %d. Now a reply of S2 confirms them up to index %d.", "S2 已确认到索引 %d。现在 S2 的一个回复确认到索引 %d。", match, index),
-            leader(servers = 5, snapshotIndex = covered, log = [2, 2, 2, 3, 3, 3], commitIndex = covered + 1, matchIndex = [0, 1, match, 0, 0], nextIndex = [end, 2, next, 4, 4]),
-            [2, index], sets = dict(matchIndex = [0, 1, best, 0, 0], nextIndex = [end, 2, best + 1, 4, 4]))
+        state = leader(servers = 5, snapshotIndex = covered, log = [2, 2, 2, 3, 3, 3], commitIndex = covered + 1, matchIndex = [0, 1, match, 0, 0], nextIndex = [end, 2, next, 4, 4])
+        case(state, index, sets = dict(matchIndex = [0, 1, best, 0, 0], nextIndex = [end, 2, best + 1, 4, 4]))
+
+    # If the reply to a mere heartbeat causes a request, the requests never pause.
+    case(leader(log = [3, 3], commitIndex = 2, matchIndex = [0, 2, 2]), 2, asks = [], also = floods)
 
 def with_copies(state):
     copies = [str(n) for i, n in enumerate(state["matchIndex"]) if i != state["me"]]
@@ -300,7 +321,7 @@ def apply(c):
         applied = [n for n in got.get("applied", "").split(",") if n]
         fault = unfinished(method, dict(got, took = "0")) or misuses_lock(method, got) # this call may wait
         if not fault and applied != [str(n) for n in range(max(state["snapshotIndex"], 1), 11)]:
-            fault = text("The service should get them all, in this order, but it gets %v", "服务应按这个顺序全部收到，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
+            fault = text("The service should get all these messages in order, but it gets %v", "服务应按这个顺序全部收到，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
         if got.get("waitsLocked") == "true" and (not fault or "stuck" in got):
             fault = text("rf.mu should be unlocked while apply waits, but it is locked", "apply 等待时 rf.mu 应是解锁的，实际却锁着")
         if not fault and got["senders"] == "2":
@@ -352,7 +373,7 @@ def retry(c):
             "S2 refuses a request with PrevLogIndex %d and %v. Its ConflictIndex is %d. When this reply arrives, rf.nextIndex[2] is %d.",
             "S2 拒绝了一个请求，其 PrevLogIndex 为 %d，带有 %v。ConflictIndex 为 %d。这个回复到达时，rf.nextIndex[2] 是 %d。", prev, some_entries(refused), conflict, next)
         checker(c, "Log Matching", "sendEntries").case(
-            sentences(with_log(state), refuses) if covered else refuses,
+            sentences(with_log(state), refuses),
             state, [2, dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = 2, Entries = entries(prev + 1, refused), LeaderCommit = 4)],
             more = {"reply.Term": 3, "reply.ConflictIndex": conflict}, also = wrong, sets = sets, asks = None if fresh else [])
 

@@ -245,6 +245,8 @@ def wrong_timer(restarts, state, got):
 
 def wrong_requests(servers, got):
     sent = sorted([int(n) for n in got["sent"].split(",") if n])
+    if servers == [] and sent:
+        return text("No request should go out, but the server sends to %v", "不应发出任何请求，实际却发给了 %v", some_servers(sent))
     if servers != None and sent != servers:
         return text("Requests should go to %v, but they go to %v", "请求应发给：%v。实际发给了：%v", some_servers(servers), some_servers(sent))
     return None
