@@ -2,6 +2,8 @@
 //
 //   - order.txt has a line for each step: its name, its lesson, and its tests.
 //     A whole part of the Raft lab is the exam after that step.
+//   - suspects.txt has a line for each property: the steps that can break it, the likeliest first.
+//     A failed exam names them.
 //   - en.md and zh.md have a section for each step.
 //   - program is the finished Raft. A step's solution stands between "//gap NAME" and "//end".
 //     There, lines that start with "//-" are the code that the learner finds instead.
@@ -18,7 +20,7 @@ import (
 
 // Files holds the texts and the program.
 //
-//go:embed order.txt en.md zh.md program
+//go:embed order.txt suspects.txt en.md zh.md program
 var Files embed.FS
 
 // The checks are separate, so that the page's grader contains no solutions.

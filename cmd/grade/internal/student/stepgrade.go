@@ -67,7 +67,7 @@ func (c *Commands) gradeSteps(ctx context.Context, g *grading, f *gradeFlags, hi
 	}
 	if part := failed.Parts[0].Name; slices.Contains(exams, part) {
 		c.Print("The exam %s fails.\n", "测验 %s 未通过。\n", part)
-		r.verdict = r.files.Blame(n, failed)
+		r.blameExam(failed)
 		r.unsolved(c.Stdout)
 		fmt.Fprintln(c.Stdout)
 	} else if exams != nil {

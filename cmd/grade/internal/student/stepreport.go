@@ -23,6 +23,8 @@ type stepReport struct {
 	step    steps.Step    // the folder's
 	verdict steps.Verdict // zero unless a test has failed
 
+	suspects []int // the steps to look at, if the verdict on an exam names none
+
 	hints int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
 	asked map[int]int // how many more pieces of help the learner has asked for, by step
 }
@@ -45,8 +47,19 @@ func (c *Commands) stepReport(dir string, n int, res *grader.Result, o report.Op
 	return r
 }
 
+// blameExam sets the verdict on a failed exam.
+func (r *stepReport) blameExam(res *grader.Result) {
+	r.verdict = r.files.Blame(r.step.Number, res)
+	if v := r.verdict; v.Test != nil && v.Step == 0 {
+		r.suspects = steps.Suspects(r.step.Number)[string(v.Test.Failure.Property)]
+	}
+}
+
 // open returns the step to work on. That is an earlier one if it has the mistake.
 func (r *stepReport) open() steps.Step {
+	if len(r.suspects) > 0 {
+		return steps.All()[r.suspects[0]-1]
+	}
 	return steps.All()[cmp.Or(r.verdict.Step, r.step.Number)-1]
 }
 
@@ -126,6 +139,13 @@ func (r *stepReport) failure(w io.Writer) {
 	case v.Step > 0:
 		r.say(w, c.Tr("The mistake is probably in step %d: %s (%s).", "错误很可能在第 %d 步：%s（%s）。",
 			step.Number, text.Title, r.files.Place(step)))
+	case len(r.suspects) > 0:
+		list := c.Tr("These steps can cause this failure, the likeliest first:", "这些步骤可能导致这种错误，最可能的排在前面：")
+		for _, n := range r.suspects {
+			s := steps.All()[n-1]
+			list += "\n- " + c.Tr("Step %d: %s (%s)", "第 %d 步：%s（%s）", n, s.In(c.Lang).Title, r.files.Place(s))
+		}
+		r.say(w, list)
 	default:
 		r.say(w, c.Tr("Your cluster fails, and we aren't sure why. The mistake may be in this step, in an earlier one, "+
 			"or in a change outside the steps.", "集群出错了，但我们不确定原因。错误可能在这一步、之前的某一步，或步骤之外的改动里。"))

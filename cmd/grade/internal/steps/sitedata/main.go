@@ -16,6 +16,8 @@ type path struct {
 	Steps    []step        `json:"steps"`
 	Pieces   []steps.Piece `json:"pieces"`
 	Skeleton steps.Files   `json:"skeleton"`
+
+	Suspects map[string][]int `json:"suspects"` // see steps.Suspects
 }
 
 // A step is a steps.Step in one language.
@@ -43,7 +45,7 @@ func main() {
 	solutions := flag.Bool("solutions", true, "include the solutions")
 	flag.Parse()
 
-	p := path{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton()}
+	p := path{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Suspects: steps.Suspects(len(steps.All()))}
 	for _, s := range steps.All() {
 		text := s.In(*lang)
 		if !*solutions {

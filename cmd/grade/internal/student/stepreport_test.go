@@ -1,0 +1,26 @@
+package student
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
+	"github.com/raftlab/raftlab/grader"
+)
+
+func TestFailedExamNamesTheStepsOfItsProperty(t *testing.T) {
+	r := stepReport{c: &Commands{&cli.Session{}}, files: steps.Folder(24, "en"), step: steps.All()[23], hints: 1}
+	failure := &grader.Failure{Property: "Apply Order"}
+	r.blameExam(&grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{{Part: "agreement", Failure: failure}}}}})
+	var b strings.Builder
+	r.unsolved(&b)
+	for _, want := range []string{"- Step 16: Never wait", "- Step 22: ", "The task of step 16", "Hint: "} {
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("no %q in:\n%s", want, &b)
+		}
+	}
+	if strings.Contains(b.String(), "Step 26") {
+		t.Errorf("a later step is named:\n%s", &b)
+	}
+}
