@@ -17,18 +17,34 @@ export interface Stop {
 
 type Counted = Pick<Stop, 'kind' | 'ids'>;
 
+/** An exam is stored under the same names as a lab's parts. This id notes that a part was passed in the lab. */
+const inLab = (id: string): string => `lab/${id}`;
+
 /**
- * Returns the stops that are finished. A step's check includes the earlier steps, so it finishes them too.
- * An exam is stored under the same names as a lab's parts, so it counts only once a step is done.
+ * Returns the stops that are finished. The check of a step or an exam includes the earlier steps, so it
+ * finishes them too. An exam counts only once a step is done, because its ids may come from a lab.
  */
 export function finished<T extends Counted>(stops: readonly T[], done: Progress): Set<T> {
   const has = (s: T): boolean => s.ids.every((id) => done.has(id));
-  const furthest = stops.findLastIndex((s) => s.kind === 'step' && has(s));
-  return new Set(
-    stops.filter((s, i) =>
-      s.kind === 'step' ? i <= furthest : has(s) && (s.kind !== 'exam' || furthest >= 0),
-    ),
-  );
+  const stepping = stops.some((s) => s.kind === 'step' && has(s));
+  const counts = (s: T): boolean => has(s) && (s.kind !== 'exam' || stepping);
+  const checksSteps = (s: T): boolean =>
+    s.kind === 'step' || (s.kind === 'exam' && !s.ids.some((id) => done.has(inLab(id))));
+  const furthest = stops.findLastIndex((s) => checksSteps(s) && counts(s));
+  return new Set(stops.filter((s, i) => (s.kind === 'step' ? i <= furthest : counts(s))));
+}
+
+/** Returns the ids to store when a lab's part has passed. */
+export const partPassed = (id: string, done: Progress): Progress =>
+  new Set(done.has(id) ? [] : [id, inLab(id)]);
+
+/** Returns the ids to store when some of the steps and exams have passed. */
+export function stopsPassed(passed: readonly Counted[], stops: readonly Counted[], done: Progress): Progress {
+  const stored = (kind: Stop['kind']): string[] =>
+    stops.flatMap((s) => (s.kind === kind ? s.ids.filter((id) => done.has(id)) : []));
+  // Earlier releases didn't note where a part was passed. Before the first step, it was in the lab.
+  const parts = stored('step').length === 0 ? stored('exam') : [];
+  return new Set([...passed.flatMap((s) => s.ids), ...parts.map(inLab)]);
 }
 
 /**

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Kept, nothing } from '../../src/lesson/progress.ts';
-import { continueAt, finished, type Stop } from '../../src/lesson/stops.ts';
+import { continueAt, finished, partPassed, type Stop, stopsPassed } from '../../src/lesson/stops.ts';
 
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 
@@ -57,4 +57,13 @@ test('a step finishes those before it, and a lab finishes no exam', () => {
   assert.deepEqual(names('l1 s2'), ['s1', 's2']);
   assert.deepEqual(names('p1'), []);
   assert.deepEqual(names('s3 p1'), ['s1', 's2', 's3', 'e1']);
+});
+
+test('an exam finishes the steps before it, but the same part of a lab does not', () => {
+  const steps = (...done: string[]) =>
+    [...finished(route, new Set(done))].filter((s) => s.kind === 'step').length;
+  assert.equal(steps('s1', 'p1'), 3);
+  assert.equal(steps('s1', ...partPassed('p1', new Set(['s1']))), 1);
+  assert.equal(steps('s1', 'p1', ...partPassed('p1', new Set(['s1', 'p1']))), 3, 'the exam came first');
+  assert.equal(steps('p1', ...stopsPassed(stops('s1'), route, new Set(['p1']))), 1, 'the lab came first');
 });
