@@ -28,10 +28,13 @@
     if (model.record(at - 1)?.kind !== Kind.Send) while (within(model.record(end))) end++;
     return end;
   });
-  const order = $derived.by(() => {
+  const { order, main } = $derived.by(() => {
     void at; // a live run gets more fields
-    return variables.order;
+    return { order: variables.order, main: variables.main };
   });
+  /** In a service, other variables matter as much as Raft's. */
+  const folds = $derived(model.clients === 0 && main.length > 0 && main.length < order.length);
+  let all = $state(false);
   const servers = $derived(Array.from({ length: model.servers }, (_, i) => i));
 </script>
 
@@ -49,7 +52,7 @@
       </tr>
     </thead>
     <tbody>
-      {#each order as field (field)}
+      {#each folds && !all ? main : order as field (field)}
         <tr>
           <th scope="row">{variables.fields[field]}</th>
           {#each servers as s (s)}
@@ -79,6 +82,9 @@
       {/each}
     </tbody>
   </table>
+  {#if folds}
+    <label><input type="checkbox" bind:checked={all}> {w.allVariables(order.length)}</label>
+  {/if}
 </div>
 
 <style>
@@ -89,6 +95,10 @@
   table {
     border-collapse: collapse;
     font-size: 0.85rem;
+  }
+  label {
+    display: block;
+    padding-block: 0.4rem;
   }
   caption {
     font-weight: 700;

@@ -27,6 +27,19 @@ function add(tracks: Track[][], server: number, field: number, value: string, at
   return track;
 }
 
+/** The usual names of Raft's state, in the order in which one reads a server. */
+const RAFT_STATE = [
+  /^(role|state|status)$/i,
+  /^(cur\w*)?term$/i,
+  /^vote/i,
+  /^(logs?|entries)$/i,
+  /^commit/i,
+  /applied/i,
+  /^next_?i/i,
+  /^match/i,
+  /^(snap|base|lastIncluded)/i,
+];
+
 export class Variables {
   readonly fields: string[];
   /** By server and field. */
@@ -41,11 +54,17 @@ export class Variables {
     for (const [at, server, field, value] of disk) this.save(server, fields[field]!, values[value] ?? '', at);
   }
 
-  /** Numbers of the fields: those that change come first. */
+  /** Numbers of the fields that look like Raft's state, and change in this run. */
+  get main(): number[] {
+    const changing = [...this.changing].sort((a, b) => a - b);
+    const name = (field: number): string => this.fields[field]!.split('.').at(-1)!;
+    return [...new Set(RAFT_STATE.flatMap((usual) => changing.filter((field) => usual.test(name(field)))))];
+  }
+
+  /** Numbers of all fields: first the main ones, then the others that change. */
   get order(): number[] {
-    return this.fields
-      .map((_, i) => i)
-      .sort((a, b) => Number(this.changing.has(b)) - Number(this.changing.has(a)));
+    const all = [...this.fields.keys()];
+    return [...new Set([...this.main, ...all.filter((field) => this.changing.has(field)), ...all])];
   }
 
   /** Notes a value that holds after record `at`. */
