@@ -23,14 +23,12 @@
     director: Director;
     show: Show;
     lang: Lang;
-    /** The panel with variables, logs and events is shown. If this is left out, a button opens it. */
-    details?: boolean | undefined;
     /** The buttons for a learner who has finished a scene. */
     onward?: Snippet | undefined;
     /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
     onlight: (light: Spotlight | undefined, asked: boolean) => void;
   }
-  let { director, show, lang, details, onward, onlight }: Props = $props();
+  let { director, show, lang, onward, onlight }: Props = $props();
 
   const m = $derived(stageMessages(lang));
   // svelte-ignore state_referenced_locally
@@ -190,15 +188,10 @@
   {#if test}
     <button type="button" onclick={() => director.takeOver()}>{m.takeOver}</button>
     <button type="button" onclick={() => director.leaveTest()}>{m.leave}</button>
-    {#if !director.script}
-      <code class="name">{test.name}</code>
-    {/if}
   {:else if director.script && !scripted}
     <button type="button" onclick={() => director.direct(director.script!)}>{m.again}</button>
   {/if}
-  {#if details === undefined}
-    <button type="button" aria-pressed={opened} onclick={() => (opened = !opened)}>{m.details}</button>
-  {/if}
+  <button type="button" aria-pressed={opened} onclick={() => (opened = !opened)}>{m.details}</button>
 {/snippet}
 
 {#snippet news()}
@@ -208,12 +201,7 @@
       <button type="button" class="now" onclick={answer}>{performance!.named(asked.button[lang])}</button>
     </Prompt>
   {:else if asks}
-    <Prompt
-      kind="won"
-      title={scene.title?.[lang]}
-      lead={scene.succeeds ? '' : m.toFix}
-      text={performance!.named(scene.shows![lang])}
-    >
+    <Prompt kind="won" title={scene.title?.[lang]} text={performance!.named(scene.shows![lang])}>
       {@render onward?.()}
     </Prompt>
   {:else}
@@ -321,7 +309,7 @@
     bind:this={bench}
     {session}
     {lang}
-    details={details ?? opened}
+    details={opened}
     {offers}
     {before}
     {more}
@@ -409,16 +397,9 @@
     cursor: pointer;
     font-weight: 600;
   }
-  .test,
-  .name {
+  .test {
     margin: 0;
     font-size: var(--s1);
-  }
-  .name {
-    min-inline-size: 0;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
   }
   /* The stage shares its column, so the dock is lower than in a lesson. */
   .program-stage :global(.raftlab-player .dock) {

@@ -4,14 +4,12 @@
 
   interface Props {
     title?: string | undefined;
-    /** Stands before the text, in bold. */
-    lead?: string;
     text: string;
     kind: 'question' | 'won' | 'problem';
     /** Its buttons. */
     children: Snippet;
   }
-  let { title, lead = '', text, kind, children }: Props = $props();
+  let { title, text, kind, children }: Props = $props();
 </script>
 
 <div class="prompt {kind}" role="status">
@@ -19,7 +17,7 @@
     {#if title}
       <h2>{title}</h2>
     {/if}
-    <p><b>{lead}</b>{text}</p>
+    <p>{text}</p>
   </div>
   <div class="buttons">{@render children()}</div>
 </div>

@@ -209,6 +209,7 @@ export class Director {
     const show = { ...played, performance };
     this.own = { story, show };
     await performance.run();
+    if (scene.plays) return this.present(show);
     const missed = performance.state === 'missed';
     const begin = missed ? (performance.begin ?? 0) : performance.stop;
     this.present({ ...show, begin, plays: missed || !scene.shows });

@@ -45,8 +45,8 @@ export interface Scene {
   shows?: Text;
   /** The headline for a learner who has got there. */
   title?: Text;
-  /** The result is a success. Otherwise it is a problem that is still to fix. */
-  succeeds?: boolean;
+  /** It plays from its start, instead of opening at its first question or its result. */
+  plays?: boolean;
 }
 
 /** Virtual ns that a cue may take. */
