@@ -14,6 +14,7 @@
   import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
   import type { View } from '../player/view.ts';
+  import Desk from '../workbench/Desk.svelte';
   import { type Case, type Fix, moments, snippet } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import type Repair from './Repair.svelte';
@@ -25,10 +26,11 @@
     /** Where the recorded run is. */
     run: string;
     properties: Record<string, Text>;
+    cases: { name: string; href: string; title: string }[];
     /** The page of the next case, or of all. */
     next: string;
   }
-  let { lang, name, c, run: address, properties, next }: Props = $props();
+  let { lang, name, c, run: address, properties, cases, next }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   let ready = $state(false);
@@ -44,8 +46,6 @@
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
   let rule: HTMLElement | undefined = $state();
-  /** What the right side shows. */
-  let pane = $state<'run' | 'code'>('run');
   let Editor = $state.raw<typeof Repair | null>(null);
   /** The change that was chosen last. A new object puts it into the editor again. */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
@@ -105,7 +105,6 @@
 
   function showMoment(i: number): void {
     const s = steps[i]!;
-    pane = 'run';
     const record = shown?.model.momentOf(s.time, s.server) ?? -1;
     if (record >= 0) player?.go(record);
   }
@@ -113,7 +112,9 @@
   async function showCode(fix?: Fix): Promise<void> {
     Editor ??= (await import('./Repair.svelte')).default;
     if (fix) chosen = { fix };
-    pane = 'code';
+    // The text has become narrower.
+    await tick();
+    document.activeElement?.scrollIntoView({ block: 'nearest' });
   }
 
   async function finish(): Promise<void> {
@@ -137,56 +138,57 @@
   });
 </script>
 
-<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="text" tabindex="0" role="region" aria-label={c.title[lang]} data-case={info ? 'on' : undefined}>
-  <div class="lesson-scene open">
+<Desk
+  {lang}
+  class="repair"
+  data-case={info ? 'on' : undefined}
+  stops={cases.map((s) => (ready && page.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s))}
+  kind={m.all}
+  at={name}
+  without={Editor ? undefined : 'write'}
+>
+  {#snippet text()}
     <NotKept {lang} />
     <p class="kind">{m.case(Number(name.slice(0, 2)))} {repaired ? `· ✓ ${m.solved}` : ''}</p>
     <h2>{c.title[lang]}</h2>
     <p>{c.story[lang]}</p>
     <p>{m.watch}</p>
-    <Question lesson="clinic" question={property} {lang} />
-    {#if named && info}
-      <Question lesson="clinic" question={moment} {lang} moments onanswer={(_, i) => showMoment(i)} />
-    {/if}
-    {#if found}
-      <section class="task" aria-labelledby="repair">
-        <h3 id="repair">{m.repair}</h3>
-        <p>{m.choose}</p>
-        {#each c.fixes as f, i (i)}
-          <button
-            type="button"
-            class="choice"
-            aria-pressed={chosen?.fix === f}
-            aria-label={m.change(i + 1)}
-            onclick={() => void showCode(f)}
-          >
-            <pre>{snippet(f.code)}</pre>
-          </button>
-        {/each}
-        <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
-      </section>
-    {/if}
-    {#if repaired}
-      <section class="question" data-rule bind:this={rule}>
-        <p class="kind">{m.rule} · {m.paper(c.section)}</p>
-        <p><strong>{@html inline(c.rule[lang])}</strong></p>
-        <a href={next}>{name.startsWith('20') ? m.all : m.next} →</a>
-      </section>
-    {/if}
-  </div>
-</div>
-<div class="lesson-stage not-content">
-  {#if Editor}
-    <div class="panes" role="tablist" aria-label={m.views}>
-      {#each ['run', 'code'] as const as id (id)}
-        <button type="button" role="tab" aria-selected={pane === id} onclick={() => (pane = id)}>
-          {m[id]}
-        </button>
-      {/each}
+    <div class="lesson">
+      <Question lesson="clinic" question={property} {lang} />
+      {#if named && info}
+        <Question lesson="clinic" question={moment} {lang} moments onanswer={(_, i) => showMoment(i)} />
+      {/if}
+      {#if found}
+        <section class="task" aria-labelledby="repair">
+          <h3 id="repair">{m.repair}</h3>
+          <p>{m.choose}</p>
+          {#each c.fixes as f, i (i)}
+            <button
+              type="button"
+              class="choice"
+              aria-pressed={chosen?.fix === f}
+              aria-label="{m.change(i + 1)}: {snippet(f.code)}"
+              onclick={() => void showCode(f)}
+            >
+              <pre>{snippet(f.code)}</pre>
+            </button>
+          {/each}
+          <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
+        </section>
+      {/if}
+      {#if repaired}
+        <section class="question" data-rule bind:this={rule}>
+          <p class="kind">{m.rule} · {m.paper(c.section)}</p>
+          <p><strong>{@html inline(c.rule[lang])}</strong></p>
+          <a class="btn now" href={next}>{name.startsWith('20') ? m.all : m.next}</a>
+        </section>
+      {/if}
     </div>
-  {/if}
-  <div class="pane" class:away={pane !== 'run'}>
+  {/snippet}
+  {#snippet cluster()}
+    {#if Editor}
+      <p class="recorded">{m.recorded}</p>
+    {/if}
     {#if shown}
       <StudentPlayer
         bind:this={player}
@@ -202,17 +204,20 @@
     {:else}
       <p class="loading" role="status">{failure ? m.failed(failure) : m.loading}</p>
     {/if}
-  </div>
-  {#if Editor}
-    <div class="pane" class:away={pane !== 'code'}>
+  {/snippet}
+  {#snippet write()}
+    {#if Editor}
       <Editor {lang} {name} {c} {chosen} onpass={() => void finish()} />
-    </div>
-  {/if}
-</div>
+    {/if}
+  {/snippet}
+</Desk>
 
 <style>
-  .text :global(section) {
+  .lesson :global(section) {
     margin-block-start: 1.1rem;
+  }
+  section p {
+    margin-block-end: 0.7rem;
   }
   pre {
     margin: 0;
@@ -223,31 +228,37 @@
     font-size: var(--s1);
     line-height: 1.4;
     white-space: pre-wrap;
+    overflow-wrap: anywhere;
   }
   .choice[aria-pressed="true"] {
     border-color: var(--ink);
     background: var(--sunk);
   }
-  .lesson-stage {
-    display: flex;
-    flex-direction: column;
+  :global(.repair > .cluster > .raftlab-frame.fill:not(:first-child)) {
+    block-size: calc(100% - 1.8rem);
   }
-  .pane {
-    flex: 1;
-    min-block-size: 0;
-    overflow: auto;
+  .recorded {
+    block-size: 1.8rem;
+    padding: 0.5rem 0.75rem 0;
+    font-size: var(--s1);
   }
-  .away {
-    display: none;
+  /* On a phone, the run stays in view while the learner answers the questions. */
+  @media (max-width: 45rem) {
+    :global(.repair[data-without="write"] > .cluster) {
+      --cluster-on-phone: 46dvh;
+      position: sticky;
+      inset-block-start: 0;
+      z-index: 1;
+    }
   }
   .loading {
     margin: 2rem;
   }
   @media (max-width: 1000px) {
-    .pane :global(.raftlab-player > .side) {
+    :global(.repair .raftlab-player > .side) {
       display: none;
     }
-    .pane :global(.raftlab-player.fill.details) {
+    :global(.repair .raftlab-player.fill.details) {
       grid-template-rows: minmax(0, 1fr) auto;
     }
   }

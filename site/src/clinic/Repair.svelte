@@ -7,8 +7,9 @@
   import { inline } from '../lesson/inline.ts';
   import { messages } from '../player/messages.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Problems from '../workbench/Problems.svelte';
+  import { plain } from '../workbench/plain.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
+  import Writing from '../workbench/Writing.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { Case, Fix } from './cases.ts';
   import { clinicMessages } from './messages.ts';
@@ -35,7 +36,6 @@
   let told = $state('');
   const files = (): Files => ({ ...server, [file]: withImports(server, code) });
 
-  let place: HTMLElement;
   // svelte-ignore state_referenced_locally
   const bench = new Workbench({
     lang,
@@ -48,7 +48,7 @@
     run: () => void test(),
     tell: (text) => (told = text),
   });
-  const { downloads, grading, checker, lacks } = bench;
+  const { downloads, grading } = bench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
   /** The change that was graded, if it is one of the case's. */
@@ -67,93 +67,39 @@
     if (passed) onpass();
   }
 
-  onMount(() => {
-    const close = bench.mount(place);
-    bench.show(file, code);
-    return close;
-  });
+  onMount(() => bench.show(file, code));
   $effect(() => {
     if (chosen) untrack(() => bench.editor.replace(withFix(chosen.fix.code)));
   });
 </script>
 
-<div class="repair" data-ready={downloads.studio ? 'yes' : undefined}>
-  <div class="editor" bind:this={place}></div>
-  <Problems
-    {lang}
-    problems={checker.problems}
-    findings={[]}
-    fixes={[]}
-    onfix={() => undefined}
-    ongo={(_, line) => bench.editor.go(line)}
-  />
-  <div class="row">
-    {#if grading.stage}
-      <button type="button" class="btn" onclick={() => downloads.studio?.cancel()}>{m.cancel}</button>
-      <span role="status">{m.testing(grading.doing)}</span>
-    {:else}
-      <button type="button" class="btn main" disabled={!downloads.studio} onclick={() => void test()}>
-        {m.test}
-      </button>
-      <button type="button" class="btn" onclick={() => bench.editor.replace(broken)}>{m.reset}</button>
-      <span>{bench.loading}</span>
+<Writing {bench} label={passed && grading.graded?.version === version ? '' : m.test}>
+  {#snippet bar()}
+    <span>{bench.loading || c.file}</span>
+    <button type="button" class="btn aside" onclick={() => bench.editor.replace(broken)}>{m.reset}</button>
+  {/snippet}
+  <div role="status">
+    {#if told}
+      <p class="told">{told}</p>
+    {/if}
+    {#if grading.verdict && !grading.stage}
+      <div
+        class="card"
+        class:passed
+        class:wrong={!passed}
+        data-verdict={passed ? 'passed' : 'failed'}
+        {@attach (card) => card.scrollIntoView({ block: 'nearest' })}
+      >
+        <h2>{passed ? m.passes : m.stillFails}</h2>
+        {#if failure}
+          <p>
+            {messages(lang).properties[failure.property] ?? failure.property}: {plain(failure.message[lang])}
+          </p>
+        {/if}
+        {#if known}
+          <p>{@html inline(known.why[lang])}</p>
+        {/if}
+      </div>
     {/if}
   </div>
-  {#if lacks.length > 0}
-    <p role="alert">{cm.missing(lacks.join(', '))}</p>
-  {/if}
-  {#if downloads.error || told}
-    <p role="alert">{downloads.error || told}</p>
-  {/if}
-  {#if grading.trouble}
-    <p role="alert"><strong>{grading.trouble.head}</strong> {grading.trouble.text}</p>
-  {:else if grading.verdict && !grading.stage}
-    <div role="status" data-verdict={passed ? 'passed' : 'failed'}>
-      <p>
-        <strong>{passed ? m.passes : m.stillFails}</strong>
-        {#if failure}
-          {messages(lang).properties[failure.property] ?? failure.property}: {failure.message[lang]}
-        {/if}
-      </p>
-      {#if known}
-        <p>{@html inline(known.why[lang])}</p>
-      {/if}
-    </div>
-  {/if}
-</div>
-
-<style>
-  .repair {
-    display: flex;
-    flex-direction: column;
-    gap: 0.6rem;
-    block-size: 100%;
-    padding-block-end: 0.6rem;
-    background: var(--page);
-  }
-  .editor {
-    flex: 1;
-    min-block-size: 12rem;
-    overflow: hidden;
-  }
-  .row {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.6rem;
-    align-items: center;
-  }
-  .row,
-  p {
-    margin: 0;
-    padding-inline: 1rem;
-  }
-  .repair :global(.link) {
-    padding: 0;
-    color: inherit;
-    background: none;
-    border: 0;
-    font: inherit;
-    text-decoration: underline;
-    cursor: pointer;
-  }
-</style>
+</Writing>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
   // A failure on a coding page. Its steps lead to their moments on the stage.
@@ -8,6 +9,7 @@
   import Witness from '../player/Witness.svelte';
   import type { Director } from '../stage/director.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import { plain } from '../workbench/plain.ts';
   import ShareRun from './ShareRun.svelte';
 
   interface Props {
@@ -25,11 +27,25 @@
     director: Director | undefined;
     /** Shows the moment after a record of this run. */
     onmoment: (record: number) => void;
+    /** Gets the line to look at first, once it is known. */
+    oncause: (file: string, line: number) => void;
     /** Puts this run on the stage again. */
     onwatch: () => void;
   }
-  let { lang, name, seeded, failure, withCause, trace, ongo, onrun, director, onmoment, onwatch }: Props =
-    $props();
+  let {
+    lang,
+    name,
+    seeded,
+    failure,
+    withCause,
+    trace,
+    ongo,
+    onrun,
+    director,
+    onmoment,
+    oncause,
+    onwatch,
+  }: Props = $props();
 
   const m = $derived(codeMessages(lang));
   const model = $derived(director?.show?.test?.outcome.failure === failure ? director.show.model : undefined);
@@ -43,11 +59,24 @@
     const main = model?.spotlight(model.lastChange(failure.server))?.main;
     return main && `${main.file}:${main.from}`;
   });
+  const culprit = $derived.by(() => {
+    const first = explained?.cause?.lines?.[0];
+    return failure.code || (first ? `${first.file}:${first.line}` : explained && line);
+  });
+  $effect(() => {
+    const [, file, at] = /^(.+):(\d+)$/.exec(culprit ?? '') ?? [];
+    if (file) untrack(() => oncause(file, Number(at)));
+  });
+  /** Without the test's source line and the simulator's terms. */
+  const shown = $derived.by(() => {
+    const { test: _, message, ...rest } = explained ?? failure;
+    return { ...rest, message: { ...message, [lang]: plain(message[lang]).replace(/[.。]$/, '') } };
+  });
 </script>
 
 <Why
   {lang}
-  failure={explained ?? failure}
+  failure={shown}
   searching={!explained}
   {ongo}
   onmoment={model && ((t, server) => onmoment(model.momentOf(t, server)))}

@@ -103,15 +103,6 @@
   .short {
     overflow-wrap: anywhere;
   }
-  button {
-    font-size: 0.85rem;
-    padding: 0.25rem 0.6rem;
-    border: 1px solid var(--sl-color-gray-5);
-    background: var(--sl-color-bg);
-    color: var(--sl-color-text);
-    border-radius: 0.25rem;
-    cursor: pointer;
-  }
   button:disabled {
     opacity: 0.5;
     cursor: default;

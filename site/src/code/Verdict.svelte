@@ -1,15 +1,18 @@
 <script lang="ts">
+  // What a grading has found, and what to do with it.
   import { download } from '../base/download.ts';
-  // The result's pane: how far a grading is, what it found, and what to do with it.
   import type { Lang } from '../base/lang.ts';
-  import type { Finding, Lab, Text } from '../grader/api.ts';
+  import type { Finding, Lab, Review } from '../grader/api.ts';
   import type { Director } from '../stage/director.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { PARTS } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
-  import Problems from '../workbench/Problems.svelte';
-  import Results from './Results.svelte';
+  import Races from '../workbench/Races.svelte';
+  import Advice from './Advice.svelte';
+  import Change from './Change.svelte';
+  import { gain } from './gain.ts';
   import { submission } from './submission.ts';
+  import Tests from './Tests.svelte';
 
   interface Props {
     m: CodeMessages;
@@ -27,25 +30,49 @@
     /** What the lab's checks suspect in this version. */
     findings: readonly Finding[];
     ongo: (file: string, line: number) => void;
+    /** Marks the line that has caused the failure shown. */
+    oncause: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
   }
-  let { m, lang, grading, director, onmoment, lab, home, part, version, findings, ongo, onrun }: Props =
-    $props();
+  let {
+    m,
+    lang,
+    grading,
+    director,
+    onmoment,
+    lab,
+    home,
+    part,
+    version,
+    findings,
+    ongo,
+    oncause,
+    onrun,
+  }: Props = $props();
 
-  const { stage, done, total, runs, verdict, graded, trouble, hunted } = $derived(grading);
-  const titles = $derived(
-    new Map<string, Text>(
-      (lab?.parts ?? []).flatMap((p) => p.tests.map((t) => [`${p.name}/${t.name}`, t.title] as const)),
-    ),
-  );
-  $effect(() => {
+  const { runs, verdict, graded, hunted, races } = $derived(grading);
+  const earlier = new Map<string, boolean>();
+  let gained = $state.raw({ fixed: 0, broke: 0 });
+  /** Comes some time after the verdict. It is null if there is none. */
+  let review = $state.raw<Review | null>();
+  $effect.pre(() => {
     const of = verdict;
-    void of?.review().then(() => grading.findRaces(of));
+    review = undefined;
+    if (!of) return;
+    gained = gain(earlier, of.order, of.result);
+    void of.review().then((found) => {
+      if (of === verdict) review = found ?? null;
+      return grading.findRaces(of);
+    });
   });
+  const number = (n: number): string => String(Math.round(n * 100) / 100);
   const inRace = (f: Finding): boolean =>
-    grading.races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
-  /** Those in the code that was graded, except for what a data race shows. */
-  const warnings = $derived(verdict && graded?.version === version ? findings.filter((f) => !inRace(f)) : []);
+    races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
+  /** Those in the code that was graded. What a data race shows counts once. */
+  const warnings = $derived(
+    (graded?.version === version ? findings.filter((f) => !inRace(f)).length : 0) +
+      (races?.races.length ?? 0),
+  );
   const finished = $derived(verdict && grading.finished(part, lab));
   /** The part that follows, also in the next lab. */
   const next = $derived.by(() => {
@@ -65,23 +92,6 @@
   );
 </script>
 
-{#if stage}
-  <p class="fetch" role="status">
-    {grading.doing}
-    <progress max={total || 1} value={total ? done : undefined}></progress>
-  </p>
-{/if}
-{#if trouble}
-  <div class="told bad failed" role="alert">
-    <p><strong>{trouble.head}</strong></p>
-    {#if trouble.text}
-      <pre>{trouble.text}</pre>
-    {/if}
-    {#each trouble.problems as p (p)}
-      <p>{p.file ? `${p.file}:${p.line ?? 1}: ` : ''}{p.reason[lang]}</p>
-    {/each}
-  </div>
-{/if}
 {#if hunted?.found}
   {@const { found } = hunted}
   <details>
@@ -94,72 +104,81 @@
 {#if verdict && graded && 'files' in graded.subject && graded.version !== version}
   <p class="told">{m.stale}</p>
 {/if}
-{#if runs.length}
-  <section aria-label={m.parts}>
-    <Results
-      {lang}
-      {runs}
-      outcomes={grading.outcomes}
-      traces={grading.traces}
-      {verdict}
-      earlyCause={grading.earlyCause}
-      warnings={warnings.length + (grading.races?.races.length ?? 0)}
-      races={grading.races}
-      {titles}
-      {ongo}
-      {onrun}
-      {director}
-      {onmoment}
-    />
-    <Problems {lang} problems={[]} findings={warnings} fixes={[]} onfix={() => undefined} {ongo} />
-    {#if hunted}
-      <!-- A scenario has no points to hand in. -->
-    {:else if verdict && graded && 'files' in graded.subject}
-      {@const { files } = graded.subject}
-      <p class="actions">
-        <button
-          title={m.submissionTitle}
-          onclick={() => download('submission.json', submission(verdict.result, files), 'application/json')}
-        >
-          {m.submission}
-        </button>
-        {#if graded.version !== version}
-          <small>{m.submissionStale}</small>
-        {/if}
+<div role="status">
+  {#if verdict}
+    {@const { result } = verdict}
+    {@const tests = result.parts.flatMap((p) => p.tests)}
+    {@const count = m.testsPass(tests.filter((t) => t.status === 'passed').length, tests.length)}
+    {@const changed = gained.fixed + gained.broke > 0}
+    {@const better = gained.fixed > 0 && gained.broke === 0}
+    <div
+      class="card verdict"
+      class:passed={result.status === 'passed'}
+      class:better
+      data-status={result.status}
+    >
+      <h2>{changed ? m.gain(gained.fixed, gained.broke) : count}</h2>
+      <p>
+        {[
+          changed && count,
+          result.max > 0 && m.points(number(result.points), number(result.max)),
+          warnings > 0 && m.warnings(warnings),
+          result.raft === 'reference' && m.onCore,
+        ]
+          .filter(Boolean)
+          .join(' · ')}
       </p>
-    {:else if verdict}
-      <p><small>{m.onlyWasm}</small></p>
-    {/if}
-    {#if finished}
-      <p>{m.partDone(finished.title[lang] ?? part)} {m.cli}</p>
-      <pre><code>{command}</code></pre>
-      {#if next}
-        <p><a class="btn main" href="../{next}/">{m.nextPart} →</a></p>
+      {#if finished && next}
+        <p><a class="btn now" href="../{next}/">{m.nextPart}</a></p>
       {/if}
-    {/if}
-  </section>
-{/if}
-{#if !stage && !trouble && !runs.length && !hunted}
-  <p>{m.noResult}</p>
+    </div>
+  {/if}
+</div>
+{#if runs.length}
+  <Tests {lang} {grading} {lab} {ongo} {oncause} {onrun} {director} {onmoment} />
+  {#if verdict}
+    <Change change={review?.change} busy={review === undefined} {ongo} />
+    <Races {lang} check={races} {ongo} {onrun} />
+    <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
+  {/if}
+  {#if hunted}
+    <!-- A scenario has no points to hand in. -->
+  {:else if verdict && graded && 'files' in graded.subject}
+    {@const { files } = graded.subject}
+    <p class="actions">
+      <button
+        title={m.submissionTitle}
+        onclick={() => download('submission.json', submission(verdict.result, files), 'application/json')}
+      >
+        {m.submission}
+      </button>
+      {#if graded.version !== version}
+        <small>{m.submissionStale}</small>
+      {/if}
+    </p>
+  {:else if verdict}
+    <p><small>{m.onlyWasm}</small></p>
+  {/if}
+  {#if finished}
+    <p class="actions">
+      <small>{m.cli} <code>{command}</code></small>
+    </p>
+  {/if}
 {/if}
 
 <style>
-  a {
-    display: inline-grid;
-    place-items: center;
-    text-decoration: none;
+  .verdict.better:not(.passed) {
+    background: var(--now-soft);
   }
   .actions {
     display: flex;
     flex-wrap: wrap;
     gap: 0.6rem;
     align-items: center;
+    margin-block: 0.5rem;
   }
-  .failed pre,
   .script {
     white-space: pre-wrap;
-  }
-  .script {
     font-size: var(--s1);
   }
 </style>

@@ -4,30 +4,32 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import { persist } from '../base/persist.ts';
-  import type { Edit, Files as Folder } from '../grader/api.ts';
+  import type { Edit, Files as Folder, Result } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import { finished, nextOf, type Stop } from '../lesson/stops.ts';
+  import { finished, nextOf, type Stop, stopsPassed } from '../lesson/stops.ts';
   import type { Script } from '../stage/director.svelte.ts';
+  import Desk from '../workbench/Desk.svelte';
+  import { Drafts } from '../workbench/drafts.svelte.ts';
   import { FolderError, fromZip, isGiven, toZip } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import { GOALS } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Problems from '../workbench/Problems.svelte';
   import Races from '../workbench/Races.svelte';
+  import Writing from '../workbench/Writing.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import { Drafts } from './drafts.svelte.ts';
   import Files from './Files.svelte';
+  import Finale from './Finale.svelte';
   import { gapOf, grown, LATER, solvedFolder, untouched, withRoom } from './folder.ts';
   import { focusOn } from './gap.ts';
-  import { fromLink, LINK_LIMIT, toLink } from './link.ts';
+  import { fromLink, LINK_LIMIT } from './link.ts';
   import { stepMessages } from './messages.ts';
-  import { ACTS, FIRST, IDLE } from './scenes.ts';
+  import Survived from './Survived.svelte';
+  import { EXAMS, FINALE, IDLE, STEPS } from './scenes.ts';
   import { isOwn, LAB, type Path, STEP_FILE, type Step } from './steps.ts';
   import Task from './Task.svelte';
   import Verdict from './Verdict.svelte';
-  import { type Blame, blameOf, type Check, type Failed, questionOf } from './verdict.ts';
-  import './steps.css';
+  import { type Blame, blameOf, type Check, type Failed, questionOf, suspectsOf } from './verdict.ts';
 
   let { lang, path, route }: { lang: Lang; path: Path; route: Stop[] } = $props();
   const m = $derived(codeMessages(lang));
@@ -49,22 +51,21 @@
   });
   const { downloads, grading, checker } = bench;
 
-  let page: HTMLElement;
-  let place: HTMLElement;
-  let cluster: HTMLElement;
+  let desk: Desk;
   let result: HTMLElement;
   let told = $state('');
-  let link = $state('');
   let whole = $state(false);
   let done = $state.raw(progress.all.done);
   // svelte-ignore state_referenced_locally
   const stops = route.filter((s) => s.step);
   const last = stops.at(-1)!;
   let stop = $state.raw(stops[0]!);
+  /** The finale has the page. Behind it, the last exam is open. */
+  let finale = $state(false);
   /** What the cluster plays. */
   let script = $state.raw<Script>();
   /** The last check of the open stop. It has passed unless it blames something. */
-  let checked = $state.raw<{ files: Folder; blamed?: Blame; searching?: boolean }>();
+  let checked = $state.raw<{ files: Folder; blamed?: Blame; searching?: boolean; result?: Result }>();
 
   const number = $derived(stop.step!);
   const exam = $derived(stop.kind === 'exam');
@@ -74,11 +75,13 @@
   const skipped = $derived(
     soFar.slice(0, solved).find((s) => untouched(s, drafts.files) && !done.has(`steps/${s.name}`)),
   );
-  const [before, after] = $derived([-1, 1].map((by) => stops[stops.indexOf(stop) + by]));
-  /** An unread lesson between this stop and the next one. */
-  const lesson = $derived.by(() => {
-    const next = route[route.findIndex((s) => s.name === stop.name) + 1];
-    return next?.kind === 'lesson' && !isDone(next) ? next : undefined;
+  /** Where a passed stop leads. That is a lesson only for a learner who reads them. */
+  const next = $derived.by(() => {
+    const following = route[route.indexOf(stop) + 1];
+    if (stop === last) return { label: t.finale, href: '#finale' };
+    if (following?.kind === 'lesson' && nextOf(route, done, stop) === following) return following;
+    const { label, name } = stops[stops.indexOf(stop) + 1]!;
+    return { label, href: `#${name}` };
   });
   const fresh = $derived(checked?.files === drafts.files);
   const passed = $derived(fresh && !checked?.blamed);
@@ -90,6 +93,41 @@
 
   const over = $derived(finished(route, done));
   const isDone = (s: Stop): boolean => over.has(s);
+  const openExams = $derived(stops.filter((s) => s.kind === 'exam' && !isDone(s)));
+  const hasFinale = $derived(drafts.received !== undefined || stops.slice(-2).every(isDone));
+  const listed = $derived(
+    [
+      ...stops.map((s) => ({
+        name: s.name,
+        title: (isDone(s) ? '✓ ' : '') + (s.kind === 'exam' ? s.label + t.colon : `${s.step}. `) + s.title,
+      })),
+      ...(hasFinale ? [{ name: 'finale', title: t.finale }] : []),
+    ].map((s) => ({ ...s, href: `#${s.name}` })),
+  );
+  /** The lab's parts that an exam runs. The last one makes up for those that were left out. */
+  const parts = $derived(
+    [...new Set(stop === last ? [...openExams, stop] : [stop])].flatMap((s) => path.steps[s.step! - 1]!.exam),
+  );
+  const suspects = $derived(exam && checked?.blamed ? suspectsOf(path, number, checked.blamed) : []);
+
+  // The cluster
+
+  const problem = $derived(exam ? IDLE : STEPS[stop.name]!.problem);
+  const reward = $derived(exam ? EXAMS[stop.name] : STEPS[stop.name]!.repaired);
+  /** The scene in which the learner acts, once it is on the stage. */
+  const acting = $derived.by(() => {
+    const performance = bench.director?.show?.performance;
+    return performance?.asks && performance.scene === script?.scene ? performance : undefined;
+  });
+  /** That scene, while it waits at a question or at its end. */
+  const resting = $derived.by(() => {
+    const waits = acting?.state === 'asking' || acting?.state === 'done';
+    return waits && !bench.director!.busy && bench.director!.time >= acting!.stop ? acting : undefined;
+  });
+  /** No scene will end with the link to the next stop. */
+  const sceneless = $derived(
+    !reward || acting?.state === 'missed' || acting?.state === 'left' || Boolean(bench.director?.error),
+  );
 
   // The editor
 
@@ -137,37 +175,46 @@
 
   function open(to: Stop): void {
     stop = to;
-    told = link = '';
+    told = '';
     checked = undefined;
-    whole = false;
+    whole = finale = false;
     history.replaceState(null, '', `#${stop.name}`);
     readDraft();
     bench.point(undefined, false);
     showGap(step);
-    script = opening();
-    for (const pane of [page, page.querySelector('.text')!]) pane.scrollTo(0, 0);
+    const repaired = (isDone(stop) || drafts.received) && !untouched(step, drafts.files);
+    script = repaired && reward ? { scene: reward, asks: true } : { scene: problem, asks: false };
+    desk.show('text');
     checker.soon(0);
   }
 
-  /** A step opens with the act of the step before it. The end of the path can be played again. */
-  function opening(): Script {
-    if (stop === last && isDone(last)) return finale();
-    return { scene: exam ? IDLE : (ACTS[path.steps[number - 2]?.name ?? ''] ?? FIRST), asks: false };
+  /** A link's address stays, so that the visitor can reload it or pass it on. */
+  function openFinale(address = 'finale'): void {
+    openDraft(last);
+    if (!hasFinale) return;
+    finale = true;
+    history.replaceState(null, '', `#${address}`);
+    script = { scene: FINALE, asks: true };
   }
 
-  const finale = (): Script => ({ scene: ACTS[last.name]!, asks: true });
+  /** Opens the stop of that name, or else the one after the last that is done. */
+  function openNamed(name: string): void {
+    const to = stops.find((s) => s.name === name) ?? nextOf(stops, done);
+    if (to && name !== 'finale') open(to);
+    else openFinale();
+  }
 
-  /** Opens the step in the address, or the one after the last that is done. */
+  /** Opens what the address names. */
   async function resume(): Promise<void> {
     const hash = location.hash.slice(1);
-    open(stops.find((s) => s.name === hash) ?? nextOf(stops, done) ?? last);
+    openNamed(hash);
     try {
       const files = await fromLink(path.skeleton, hash);
       if (!files) return;
       drafts.received = files;
-      openDraft(last);
-      script = finale();
+      openFinale(hash);
     } catch (e) {
+      open(stop);
       told = e instanceof FolderError && e.trouble === 'too-large' ? t.largeLink(LINK_LIMIT) : t.badLink;
     }
   }
@@ -182,6 +229,8 @@
     drafts.choose(draft);
     openDraft(to);
   }
+
+  const openOwn = (): void => choose(drafts.at, nextOf(stops, done));
 
   function add(files: Folder, to: Stop): void {
     drafts.add(files);
@@ -202,36 +251,24 @@
   const save = (): void =>
     download('raft.zip', toZip({ ...drafts.files, [STEP_FILE]: `${number}\n` }), 'application/zip');
 
-  async function share(): Promise<void> {
-    const fragment = await toLink(path.skeleton, drafts.files);
-    if (!fragment) {
-      told = t.tooLong;
-      return;
-    }
-    link = new URL(`#${fragment}`, location.href).href;
-    const copied = await navigator.clipboard?.writeText(link).then(
-      () => true,
-      () => false,
-    );
-    told = t.shared(copied);
-    await tick();
-    result.scrollIntoView({ block: 'nearest' });
-  }
-
   // The check
 
   async function check(): Promise<void> {
     if (!downloads.studio || grading.stage) return;
-    const [{ files, received }, of, steps] = [drafts, stop, soFar];
+    // Formatting is an edit, which would make a draft of someone else's code.
+    const written = drafts.received ? [] : soFar.filter((s) => !untouched(s, drafts.files));
+    await bench.tidy([...new Set(written.map((s) => s.file))]);
+    if (grading.stage) return;
+    const [{ files, received }, of, steps, examined] = [drafts, stop, soFar, parts];
     const run = (tests: string[]) =>
       bench.grade({ lang, seed: 1, lab: LAB, run: `^(${tests.join('|')})$` }, { files });
     const tests = steps.flatMap((s) => s.tests);
-    told = link = '';
+    told = '';
     checked = undefined;
     // An exam starts with the steps' own checks, because only they can name a step for sure.
     await run(of.kind === 'exam' ? tests.filter(isOwn) : tests);
     if (of.kind === 'exam' && grading.verdict?.result.status === 'passed')
-      await bench.grade({ lang, seed: 1, lab: 'raft', parts: [...steps.at(-1)!.exam] }, { files });
+      await bench.grade({ lang, seed: 1, lab: 'raft', parts: examined }, { files });
     const { verdict, runs } = grading;
     if (!verdict) return;
     const failed = verdict.outcomes.flatMap(({ failure }, index) =>
@@ -239,12 +276,14 @@
     );
     if (verdict.result.status === 'passed') {
       if (!received) {
-        // A step's check includes those of all earlier steps.
-        progress.add(new Set(of.kind === 'exam' ? of.ids : steps.map((s) => `steps/${s.name}`)));
+        const upTo = stops.slice(0, stops.indexOf(of) + 1);
+        const covered = upTo.filter((s) => s.kind === 'step' || s === of || of === last);
+        progress.load();
+        progress.add(stopsPassed(covered, stops, progress.all.done));
         done = progress.all.done;
         persist();
       }
-      if (of === stop) await celebrate(files);
+      if (of === stop) await celebrate(files, verdict.result);
     } else if (of === stop) {
       await explain({ files, steps: path.steps, upTo: steps.length, failed }).catch(
         (e) => (told = String(e)),
@@ -253,15 +292,16 @@
     if (of === stop) await grading.findRaces(verdict);
   }
 
-  async function celebrate(files: Folder): Promise<void> {
-    checked = { files };
+  async function celebrate(files: Folder, of: Result): Promise<void> {
+    checked = { files, result: of };
     if (files !== drafts.files) return;
     bench.point(undefined, false);
-    const scene = ACTS[stop.name];
-    if (!scene) return;
-    script = { scene, asks: true };
+    if (reward) {
+      script = { scene: reward, asks: true };
+      desk.show('cluster');
+    }
     await tick();
-    cluster.scrollIntoView({ block: 'nearest' });
+    if (!reward) result.scrollIntoView({ block: 'nearest' });
   }
 
   const blame = async (of: Check): Promise<Blame> =>
@@ -272,6 +312,7 @@
     const blamed = await blame(failing);
     // Meanwhile, the learner may have opened another stop or started another check.
     if (of !== stop || verdict !== grading.verdict) return;
+    if (script?.asks) script = { scene: problem, asks: false };
     const { cluster: run } = blamed;
     const asked = (checked = { files, blamed, searching: run !== undefined });
     await tick(); // the verdict takes room from the editor
@@ -287,7 +328,7 @@
   }
 
   function markMistake(): void {
-    const { step: of, lines } = checked!.blamed!;
+    const { step: of = suspects[0], lines } = checked!.blamed!;
     if (!of || !fresh) return;
     const spans = lines.map(({ line }) => ({ file: of.file, from: line, to: line }));
     bench.point(spans[0] && { spans, notes: [], main: spans[0], wrong: true }, false);
@@ -297,13 +338,22 @@
   function watch({ index, test }: Failed): void {
     const { verdict } = grading;
     void bench.director?.watch(verdict!, { name: test, index, outcome: verdict!.outcomes[index]! });
-    cluster.scrollIntoView({ block: 'nearest' });
+    desk.show('cluster');
   }
 
-  onMount(() => {
-    const close = bench.mount(place);
-    void resume();
-    return close;
+  onMount(() => void resume());
+  // The finale is nothing without its cluster, so it starts on phones too.
+  $effect(() => {
+    if (finale && downloads.deferred) untrack(() => bench.fetchCompiler());
+  });
+  // The button that was pressed is gone, so the next action gets the keyboard focus.
+  $effect(() => {
+    const offered = resting || (passed && sceneless);
+    if (!offered || !(passed || finale)) return;
+    void tick().then(() => {
+      if (document.activeElement === document.body)
+        document.querySelector<HTMLElement>('.desk :is(a, button).now')?.focus({ preventScroll: true });
+    });
   });
   $effect(() => {
     if (!focused) return;
@@ -323,6 +373,9 @@
   });
 </script>
 
+<svelte:head>
+  <title>{finale ? (drafts.received ? t.theirRaft : t.built) : t.title} | raftlab</title>
+</svelte:head>
 <svelte:window
   onhashchange={resume}
   onstorage={(e) => {
@@ -334,78 +387,107 @@
   }}
 />
 
+<Desk
+  bind:this={desk}
+  {lang}
+  class={['stepper', { finale }]}
+  data-ended={grading.ended}
+  stops={finale && drafts.received ? [] : listed}
+  kind={t.step}
+  at={finale ? 'finale' : stop.name}
+  onopen={openNamed}
+  without={finale ? 'write' : undefined}
+  text={finale ? ending : task}
+  write={code}
+>
+  {#snippet cluster()}
+    <LiveCluster {lang} {bench} files={drafts.files} waits={grading.stage !== ''} {onward} />
+  {/snippet}
+</Desk>
+
 {#snippet onward()}
-  {#if after}
-    <a class="now" href="#{after.name}">{t.next(after.label)}</a>
+  {#if finale}
+    <button type="button" onclick={() => (script = { scene: FINALE, asks: true })}>{t.again}</button>
   {:else}
-    <button type="button" class="now" onclick={share}>{t.share}</button>
-    <button type="button" onclick={save}>{t.download}</button>
+    <a class="btn now" href={next.href}>{t.next(next.label)}</a>
   {/if}
 {/snippet}
 
-<div class="stepper" bind:this={page} data-ended={grading.ended}>
-  <nav class="stops" aria-label={t.title}>
-    <a class="btn" href={before && `#${before.name}`} aria-label={before && t.previous}>←</a>
-    <select
-      aria-label={t.step}
-      value={stop.name}
-      onchange={(e) => open(stops[e.currentTarget.selectedIndex]!)}
-    >
-      {#each stops as s (s.name)}
-        <option value={s.name}>
-          {isDone(s) ? '✓ ' : ''}{s.kind === 'exam' ? s.label + t.colon : `${s.step}. `}{s.title}
-        </option>
-      {/each}
-    </select>
-    <a class="btn" href={after && `#${after.name}`} aria-label={after && t.following}>→</a>
-  </nav>
+{#snippet ending()}
+  {#key drafts.received}
+    <Finale
+      {lang}
+      {path}
+      files={drafts.files}
+      received={drafts.received !== undefined}
+      {resting}
+      open={openExams}
+      code="#{stops[0]!.name}"
+      onsave={save}
+      onown={openOwn}
+    />
+  {/key}
+{/snippet}
 
-  <div class="cluster" bind:this={cluster}>
-    <LiveCluster {lang} {bench} files={drafts.files} waits={grading.stage !== ''} {onward} />
-  </div>
-
-  <div class="text">
-    <p class="kind">{exam ? stop.label : t.stepOf(number, path.steps.length)}{isDone(stop) ? ' ✓' : ''}</p>
-    <h2>{stop.title}</h2>
-    {#if skipped}
-      <p class="skipped">
-        {t.skipped} <a href="#{skipped.name}">{skipped.number}. {skipped.title}</a>
-        {#if startFresh}
-          <button type="button" class="link" onclick={startFresh}>{t.fresh}</button>
-        {/if}
-      </p>
-    {/if}
-    {#if exam}
-      <p><b>{t.examProblem}</b>{t.examTask}</p>
-      {#each step.exam as part (part)}
-        <p><a href="../code/{part}/">{GOALS[part]![lang]}</a></p>
-      {/each}
+{#snippet task()}
+  <p class="kind">{exam ? stop.label : t.stepOf(number, path.steps.length)}{isDone(stop) ? ' ✓' : ''}</p>
+  <h2>{stop.title}</h2>
+  {#if skipped}
+    <p class="skipped">
+      {t.skipped} <a href="#{skipped.name}">{skipped.number}. {skipped.title}</a>
+      {#if startFresh}
+        <button type="button" class="link" onclick={startFresh}>{t.fresh}</button>
+      {/if}
+    </p>
+  {/if}
+  {#if exam && focused && (suspects.length > 0 || checked?.blamed?.step)}
+    <h3>{focused.number}. {focused.title}</h3>
+    {#key focused}
+      <Task {lang} step={focused} />
+    {/key}
+  {:else if exam}
+    {#if passed}
+      <p>{t.examOver}</p>
+    {:else if stop === last && hasFinale && !checked}
+      <p>{t.examTask}</p>
+      <p>{@render onward()}</p>
     {:else}
-      {#key step}
-        <Task {lang} {step} />
-      {/key}
+      <p><b>{t.examProblem}</b>{t.examTask}</p>
     {/if}
-    {#if solved > 0}
-      <details class="rules">
-        <summary>{t.rules}</summary>
-        <ol>
-          {#each soFar.slice(0, solved) as s (s.name)}
-            <li>
-              {@html inline(s.rule)}
-              <button type="button" class="link" onclick={() => showGap(s, true)}>
-                {s.file.replace('raft/', '')}
-              </button>
-            </li>
-          {/each}
-        </ol>
-        <a href="https://raft.github.io/raft.pdf">{t.paper}</a>
-      </details>
+    <p class="kind">{t.examParts}</p>
+    {#each parts as part (part)}
+      <p><a href="../code/{part}/">{GOALS[part]![lang]}</a></p>
+    {/each}
+  {:else}
+    {#if !script?.asks}
+      <p class="problem">{@html inline(step.problem)}</p>
     {/if}
-  </div>
+    {#key step}
+      <Task {lang} {step} />
+    {/key}
+  {/if}
+  {#if solved > 0}
+    <details class="rules">
+      <summary>{t.rules}</summary>
+      <ol>
+        {#each soFar.slice(0, solved) as s (s.name)}
+          <li>
+            {@html inline(s.rule)}
+            <button type="button" class="link" onclick={() => showGap(s, true)}>
+              {s.file.replace('raft/', '')}
+            </button>
+          </li>
+        {/each}
+      </ol>
+      <a href="https://raft.github.io/raft.pdf">{t.paper}</a>
+    </details>
+  {/if}
+{/snippet}
 
-  <div class="write">
-    <div class="bar">
-      <select aria-label={t.file} value={bench.shown} onchange={(e) => bench.show(e.currentTarget.value)}>
+{#snippet code()}
+  <Writing {bench} label={passed ? '' : t.check}>
+    {#snippet bar()}
+      <select aria-label={m.file} value={bench.shown} onchange={(e) => bench.show(e.currentTarget.value)}>
         {#each Object.keys(drafts.files).filter(
           (f) => f === bench.shown || (!isGiven(f) && f !== LATER),
         ) as file (file)}
@@ -415,109 +497,85 @@
       {#if !exam && (focused !== step || bench.shown !== step.file)}
         <button type="button" class="link" onclick={() => showGap(step, true)}>{t.back(number)}</button>
       {/if}
-      <label><input type="checkbox" bind:checked={whole}> {t.whole}</label>
+      <label class="aside"><input type="checkbox" bind:checked={whole}> {t.whole}</label>
       <Files {lang} {drafts} onchoose={choose} onsave={save} onopen={openZip} onfresh={startFresh} />
-    </div>
-    <div class="editor" bind:this={place}></div>
-    <Problems
-      {lang}
-      problems={checker.problems}
-      findings={[]}
-      fixes={checker.fixes}
-      onfix={(fix) => change(fix.edits)}
-      ongo={goTo}
-    />
-    <div class="result" bind:this={result}>
-      <div class="go">
-        {#if grading.stage}
-          <button type="button" class="btn" onclick={() => downloads.studio?.cancel()}>{m.cancel}</button>
-          <span>{grading.stage === 'download' ? grading.doing : t.checking}</span>
-          <progress
-            max={grading.total}
-            value={grading.stage === 'run' ? grading.done : 0}
-            aria-label={t.checking}
-          ></progress>
-        {:else}
-          <button
-            type="button"
-            class="btn"
-            class:main={!passed}
-            title={m.runTitle}
-            onclick={check}
-            disabled={!downloads.studio}
-          >
-            {t.check}
-          </button>
-          {#if passed && after}
-            <a class="btn" class:main={!ACTS[stop.name]} href="#{after.name}">{t.next(after.label)}</a>
-          {:else if !after && isDone(stop)}
-            <button type="button" class="btn" onclick={share}>{t.share}</button>
+    {/snippet}
+    <div role="status" bind:this={result}>
+      {#if drafts.received}
+        <p class="told">
+          {t.received}
+          <button type="button" class="link" onclick={openOwn}>{t.ownCode}</button>
+        </p>
+      {/if}
+      {#if drafts.unsaved}
+        <p class="told bad">{m.notSaved}</p>
+      {/if}
+      {#if told}
+        <p class="told">{told}</p>
+      {/if}
+      {#if checked?.blamed}
+        {@const { blamed } = checked}
+        <Verdict
+          {lang}
+          {blamed}
+          steps={path.steps}
+          open={exam ? 0 : number}
+          searching={checked.searching ?? false}
+          old={!fresh}
+          {suspects}
+          {focused}
+          ongo={(of, line) => showGap(of, true, line)}
+          onwatch={blamed.cluster && (() => watch(blamed.cluster!))}
+        />
+      {:else if passed}
+        <div class="card passed">
+          <h2>{drafts.received ? t.receivedPassed : exam ? t.examPassed : t.passed(number)}</h2>
+          {#if exam}
+            <Survived {lang} result={checked!.result!} />
           {/if}
-        {/if}
-      </div>
-      <div class="news" role="status">
-        {#if drafts.received}
-          <p>
-            {t.received}
-            <button type="button" class="link" onclick={() => choose(drafts.at, nextOf(stops, done))}>
-              {t.ownCode}
-            </button>
-          </p>
-        {/if}
-        {#if drafts.unsaved}
-          <p class="bad">{m.notSaved}</p>
-        {/if}
-        {#if bench.lacks.length > 0}
-          <p class="bad">{m.missing(bench.lacks.join(', '))}</p>
-        {:else if downloads.error}
-          <p class="bad">
-            {downloads.error}
-            <button type="button" class="link" onclick={() => bench.load()}>{m.retry}</button>
-          </p>
-        {/if}
-        {#if told}
-          <p>
-            {#if link}
-              <a href={link}>{t.link}</a>
-            {/if}
-            {told}
-          </p>
-        {/if}
-        {#if grading.trouble && grading.graded?.version === drafts.version}
-          <p class="bad">{grading.trouble.head} {grading.trouble.text}</p>
-        {:else if checked?.blamed}
-          {@const { blamed } = checked}
-          <Verdict
-            {lang}
-            {blamed}
-            steps={path.steps}
-            open={exam ? 0 : number}
-            searching={checked.searching ?? false}
-            old={!fresh}
-            ongo={(line) => showGap(blamed.step!, true, line)}
-            onwatch={blamed.cluster && (() => watch(blamed.cluster!))}
-          />
-        {:else if passed}
-          <div class="passed">
-            <h2>
-              <span aria-hidden="true">✓</span>
-              {drafts.received ? t.receivedPassed : exam ? t.examPassed : t.passed(number)}
-            </h2>
-            {#if !exam}
-              <p>{@html inline(step.rule)}</p>
-            {/if}
-            {#if ACTS[stop.name]}
-              <p><b>{t.tryIt}</b></p>
-            {/if}
-            {#if lesson}
-              <p><a href={lesson.href}>{t.read(lesson.label, lesson.title)}</a></p>
-            {/if}
-          </div>
-        {/if}
-        {#if fresh}
-          <Races {lang} check={grading.races} ongo={showLine} />
-        {/if}
-      </div>
+          {#if sceneless}
+            <p>{@render onward()}</p>
+          {:else if !exam && resting?.state !== 'done'}
+            <p>{t.tryIt}</p>
+          {/if}
+        </div>
+      {/if}
+      {#if fresh}
+        <Races {lang} check={grading.races} ongo={showLine} />
+      {/if}
     </div>
-  </div>
-</div>
+  </Writing>
+{/snippet}
+
+<style>
+  :global(.stepper .clock) {
+    display: none;
+  }
+  h3,
+  .problem {
+    margin: 0 0 0.7rem;
+    font-size: var(--s3);
+    font-weight: 600;
+    line-height: 1.35;
+  }
+  .skipped {
+    padding: 0.5rem 0.7rem;
+    background: var(--now-soft);
+    border-radius: 8px;
+    font-size: var(--s1);
+  }
+  .skipped .link {
+    display: block;
+    min-block-size: 24px;
+    font-weight: 650;
+  }
+  .rules {
+    font-size: var(--s1);
+  }
+  summary {
+    color: var(--quiet);
+  }
+  ol {
+    padding-inline-start: 1.4rem;
+  }
+</style>

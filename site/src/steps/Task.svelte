@@ -27,7 +27,6 @@
   }
 </script>
 
-<p class="problem">{@html inline(step.problem)}</p>
 {#each step.task.split(/\n\n+/) as block (block)}
   {#if block.startsWith('- ')}
     <ul>
@@ -60,11 +59,6 @@
   p,
   ul {
     margin: 0 0 0.7rem;
-  }
-  .problem {
-    font-size: var(--s3);
-    font-weight: 600;
-    line-height: 1.35;
   }
   ul {
     padding-inline-start: 1.1rem;

@@ -2,9 +2,10 @@
   import type { Lang } from '../base/lang.ts';
   // Says why a check has failed, and where.
   import { inline } from '../lesson/inline.ts';
+  import { plain } from '../workbench/plain.ts';
   import { stepMessages } from './messages.ts';
   import type { Step } from './steps.ts';
-  import { type Blame, plain } from './verdict.ts';
+  import type { Blame } from './verdict.ts';
 
   interface Props {
     lang: Lang;
@@ -12,23 +13,27 @@
     steps: Step[];
     /** The number of the open step, or 0 in an exam. */
     open: number;
+    /** The steps to look at after a failed exam, and the one in the editor. */
+    suspects: Step[];
+    focused: Step | undefined;
     /** The cause may still come. */
     searching: boolean;
     /** The code was edited since. */
     old: boolean;
-    /** Opens the blamed step's gap, perhaps at a line. */
-    ongo: (line?: number) => void;
+    /** Opens a step's gap, perhaps at a line. */
+    ongo: (step: Step, line?: number) => void;
     onwatch: (() => void) | undefined;
   }
-  let { lang, blamed, steps, open, searching, old, ongo, onwatch }: Props = $props();
+  let { lang, blamed, steps, open, suspects, focused, searching, old, ongo, onwatch }: Props = $props();
 
   const t = $derived(stepMessages(lang));
   const { step, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
   /** The checks can't tell a mistake in this step from one in the blamed step. */
   const other = $derived(kind === 'wrong' ? steps.find((s) => s.number === step?.sameFunction) : undefined);
-  const suspects = $derived([step, other].filter((s) => s !== undefined));
+  const named = $derived([step, other].filter((s) => s !== undefined));
   const head = $derived.by(() => {
+    if (!step && suspects[0]) return t.lookAt(suspects[0].number);
     if (!step) return searching ? t.searching : t.fails;
     if (unwritten) return t.unwritten(step.number);
     if (kind === 'probable') return t.probablyIn(step.number);
@@ -39,9 +44,12 @@
   const prepared = $derived(kind === 'wrong' || blamed.shared);
   /** Without a line, the cause may describe code that is right. */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
+  /** The lab's hints are about a whole Raft, so only an exam offers them. */
+  const hints = $derived(open === 0 && !prepared && !unwritten ? (failure.hints ?? []) : []);
+  let hinted = $state(0);
 </script>
 
-<div class="failed" class:unwritten class:old aria-busy={searching} data-step={step?.number}>
+<div class="card failed" class:wrong={!unwritten && !old} aria-busy={searching} data-step={step?.number}>
   <h2>{head}</h2>
   {#if unwritten}
     <p>{t.writeIt(step!.number)}</p>
@@ -51,22 +59,40 @@
   {#if lines.length > 0 && !old}
     <p class="line">
       {#each lines as { line, role } (line)}
-        <button type="button" class="link" onclick={() => ongo(line)}>{t.line(line)}</button>{role
+        <button type="button" class="link" onclick={() => ongo(step!, line)}>{t.line(line)}</button>{role
           ? t.role(role[lang])
           : ''}{t.stop}
       {/each}
       {t.leadsTo}
     </p>
   {/if}
-  {#if step && !unwritten}
-    {#each suspects as s (s.name)}
+  {#if suspects.length > 0}
+    <p class="rule">{t.suspects(suspects.length)}</p>
+    <p class="links help suspects">
+      {#each suspects as s (s.name)}
+        <button type="button" class="btn" aria-pressed={s === focused} onclick={() => ongo(s)}>
+          {s.number}. {s.title}
+        </button>
+      {/each}
+    </p>
+    {#if focused}
+      <p class="rule"><b>{t.ruleOf(focused.number)}</b>{@html inline(focused.rule)}</p>
+    {/if}
+  {:else if step && !unwritten}
+    {#each named as s (s.name)}
       <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b>{@html inline(s.rule)}</p>
     {/each}
   {:else if !step && !searching}
-    <p class="rule">{t.unsure}</p>
+    <p class="rule">{open === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
+  {#each hints.slice(0, hinted) as hint, i (i)}
+    <p class="hint" {@attach (p) => p.scrollIntoView({ block: 'nearest' })}>{plain(hint[lang])}</p>
+  {/each}
   <p class="links">
-    {#each suspects.filter((s) => s.number !== open) as s (s.name)}
+    {#if hinted < hints.length}
+      <button type="button" class="link" onclick={() => hinted++}>{t.nextHint}</button>
+    {/if}
+    {#each named.filter((s) => s.number !== open && !suspects.includes(s)) as s (s.name)}
       <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
     {/each}
     {#if onwatch}
@@ -76,27 +102,14 @@
 </div>
 
 <style>
-  .failed {
-    padding: 0.6rem 0.9rem;
-    background: var(--broken-soft);
-    border-radius: 11px;
+  .hint {
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px solid var(--now);
+    scroll-margin: 3rem;
   }
-  h2 {
-    margin: 0;
-    color: var(--broken);
-    font-size: var(--s3);
-    line-height: 1.3;
-  }
-  .unwritten,
-  .old {
-    background: var(--sunk);
-  }
-  :is(.unwritten, .old) h2 {
-    color: var(--ink);
-  }
-  p {
-    margin: 0.3rem 0 0;
-    overflow-wrap: anywhere;
+  [aria-pressed="true"] {
+    color: var(--on-ink);
+    background: var(--ink);
   }
   .rule,
   .line,
@@ -106,6 +119,9 @@
   .links {
     display: flex;
     flex-wrap: wrap;
-    gap: 0 1rem;
+    gap: 0.3rem 1rem;
+  }
+  .suspects {
+    gap: 0.3rem;
   }
 </style>

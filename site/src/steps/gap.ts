@@ -2,7 +2,7 @@
 
 import { isolateHistory } from '@codemirror/commands';
 import { EditorState, type Extension, type Range, type Text, type Transaction } from '@codemirror/state';
-import { Decoration, type DecorationSet, EditorView, keymap, ViewPlugin, WidgetType } from '@codemirror/view';
+import { Decoration, type DecorationSet, EditorView, keymap, WidgetType } from '@codemirror/view';
 
 export interface Focus {
   step: number;
@@ -123,31 +123,14 @@ function allowed(tr: Transaction, { step, folded }: Focus): boolean {
   return ok;
 }
 
-/** A verdict or an error takes room from the editor's lower end. It must not cover the cursor's line. */
-const keepCursor = ViewPlugin.define((view) => {
-  const box = view.scrollDOM;
-  let height = 0;
-  const observer = new ResizeObserver(() => {
-    const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
-    const covered = bottom > box.scrollTop + box.clientHeight && top < box.scrollTop + height;
-    if (covered) box.scrollTop = Math.min(top, box.scrollTop + Math.max(0, height - box.clientHeight));
-    height = box.clientHeight;
-  });
-  observer.observe(box);
-  return { destroy: () => observer.disconnect() };
-});
-
 const look = EditorView.theme({
-  // The rest of a long line is indented.
-  '.cm-content .cm-line': { paddingLeft: 'calc(6px + 6ch)', textIndent: '-6ch' },
-  '.cm-note': { textIndent: 0 },
   '.cm-line.cm-gap': {
     backgroundColor: 'color-mix(in srgb, var(--t1) 9%, transparent)',
     boxShadow: 'inset 3px 0 var(--t1)',
   },
   '.cm-mark, .cm-mark span': { color: 'var(--quiet)' },
   '.cm-gap.cm-mark': { fontWeight: 700 },
-  '.cm-line.cm-gap.cm-lit': { backgroundColor: 'color-mix(in srgb, var(--now) 30%, transparent)' },
+  '.cm-line.cm-gap.cm-lit': { backgroundColor: 'color-mix(in srgb, var(--now) 20%, transparent)' },
   '.cm-fold': {
     display: 'block',
     width: '100%',
@@ -178,14 +161,6 @@ export function focusOn(focus: Focus): Extension {
       return [];
     }),
     keymap.of([{ key: 'Mod-a', run: selectGap }]),
-    // Without the focus, only the editor scrolls. On a phone, the page would leave the cluster.
-    EditorView.scrollHandler.of((view, { head }) => {
-      if (view.hasFocus) return false;
-      view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
-      return true;
-    }),
-    keepCursor,
-    EditorState.tabSize.of(2),
     look,
   ];
 }

@@ -41,6 +41,8 @@ export interface Path {
   pieces: Piece[];
   /** The folder without the program. */
   skeleton: Files;
+  /** For each property, the numbers of the steps that can break it. The likeliest comes first. */
+  suspects: Record<string, number[]>;
 }
 
 /** A step's own check calls its function on prepared states, so no other function can break it. */

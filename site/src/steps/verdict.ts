@@ -1,7 +1,8 @@
 // Asks Go which step has the mistake, and puts the answer into words. The rules are in internal/blame.
 import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
+import { plain } from '../workbench/plain.ts';
 import { stepMessages } from './messages.ts';
-import type { Step } from './steps.ts';
+import type { Path, Step } from './steps.ts';
 
 /** A run that has failed, with its number among the runs of a check. */
 export interface Failed {
@@ -62,14 +63,13 @@ export function blameOf({ steps, failed, explained }: Check, answer: BlameAnswer
   return { ...blamed, failure: { ...failure, message }, shared: true };
 }
 
-/** Rewrites a sentence of the grader with the stage's names for servers, and without the simulator's terms. */
-export function plain(sentence: string): string {
-  const text = sentence
-    .replace(/(?:servers |服务器 ?)\[([\d ]+)\]/gi, (_, list: string) =>
-      list.replace(/\d+/g, 'S$&').replaceAll(' ', ', '),
-    )
-    .replace(/(?:\bserver |服务器 )(\d+)/gi, 'S$1')
-    .replace(/ of virtual time|虚拟时间 ?| \(§[\d.]+\)|（§[\d.]+）/g, '');
-  const stop = /\p{Script=Han}/u.test(text) ? '。' : '.';
-  return text.charAt(0).toUpperCase() + text.slice(1) + (/[.。?？]$/.test(text) ? '' : stop);
+/** Returns the steps to look at after a failed exam, the likeliest first. A step's own check leaves no doubt. */
+export function suspectsOf(
+  { steps, suspects }: Path,
+  upTo: number,
+  { step, kind, shared, failure }: Blame,
+): Step[] {
+  if (kind !== 'probable' || shared) return [];
+  const related = (suspects[failure.property] ?? []).filter((n) => n <= upTo);
+  return [...new Set(step ? [step.number, ...related] : related)].map((n) => steps[n - 1]!);
 }

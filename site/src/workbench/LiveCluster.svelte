@@ -21,11 +21,10 @@
     files: Files;
     /** Nothing is compiled meanwhile. */
     waits: boolean;
-    /** See ProgramStage for these. */
-    details?: boolean;
+    /** See ProgramStage. */
     onward?: Snippet;
   }
-  let { lang, bench, files, waits, details, onward }: Props = $props();
+  let { lang, bench, files, waits, onward }: Props = $props();
 
   const { director, downloads, checker } = $derived(bench);
   const m = $derived(codeMessages(lang));
@@ -42,7 +41,7 @@
   });
   $effect(() => {
     const source = due;
-    if (!source || !director || !downloads.compiler || downloads.warming || waits || compiling) return;
+    if (!source || !director || !downloads.compiler || waits || compiling) return;
     const timer = setTimeout(() => void compile(source), untrack(() => compiled) ? PAUSE : 0);
     return () => clearTimeout(timer);
   });
@@ -74,7 +73,7 @@
     if (director?.error) return stageMessages(lang).failed(director.error);
     if (director?.busy) return stageMessages(lang).loading;
 
-    if (compiling || (downloads.warming && onward)) return `${m.stageCompile}…`;
+    if (compiling) return `${m.stageCompile}…`;
     return checker.problems.length > 0 ? m.clusterWaits : '';
   });
 
@@ -103,13 +102,13 @@
 >
   {#if director && show}
     {#key show}
-      <ProgramStage bind:this={stage} {director} {show} {lang} {details} {onward} onlight={light} />
+      <ProgramStage bind:this={stage} {director} {show} {lang} {onward} onlight={light} />
     {/key}
   {:else}
     <div class="empty actions">
       <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
-      <p>{m.clusterSoon}</p>
-      {#if downloads.fetching && onward}
+      <p>{bench.lacks.length > 0 ? m.missing(bench.lacks.join(', ')) : downloads.error || m.clusterSoon}</p>
+      {#if downloads.fetching}
         <progress
           max={downloads.fetching.total}
           value={downloads.fetching.done}
@@ -117,10 +116,13 @@
         ></progress>
         <small>{bench.loading}</small>
       {/if}
-      {#if downloads.studio && !downloads.compiler && !downloads.fetching}
-        <button type="button" class="btn" onclick={() => downloads.fetchCompiler(() => files, lang)}>
+      {#if downloads.deferred && !downloads.compiler}
+        <button type="button" class="btn" onclick={() => bench.fetchCompiler()}>
           {m.startCluster}
         </button>
+      {/if}
+      {#if downloads.sizes && !downloads.compiler}
+        <small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small>
       {/if}
     </div>
   {/if}
@@ -169,7 +171,7 @@
   }
   .status {
     position: absolute;
-    inset: 0.9rem 0.6rem auto auto;
+    inset: 3.6rem 1.6rem auto auto;
     max-inline-size: 90%;
     margin: 0;
     padding: 0.1rem 0.6rem;

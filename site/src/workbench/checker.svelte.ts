@@ -29,13 +29,16 @@ export class Checker {
   private readonly source: () => Checked;
   private readonly changed: () => void;
   private readonly failed: (e: unknown) => void;
+  /** The page shows findings. */
+  private readonly vets: boolean;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private vetTimer: ReturnType<typeof setTimeout> | undefined;
   private checking = false;
   /** The text changed during a check. */
   private stale = false;
 
-  constructor(source: () => Checked, changed: () => void, failed: (e: unknown) => void) {
+  constructor(source: () => Checked, changed: () => void, failed: (e: unknown) => void, vets: boolean) {
+    this.vets = vets;
     this.source = source;
     this.changed = changed;
     this.failed = failed;
@@ -44,6 +47,7 @@ export class Checker {
   /** Checks after the next pause. */
   soon(pause = PAUSE): void {
     clearTimeout(this.timer);
+    clearTimeout(this.vetTimer);
     this.timer = setTimeout(() => void this.check(), pause);
   }
 
@@ -84,7 +88,7 @@ export class Checker {
 
   private async vet(): Promise<void> {
     const { files, version, lab, raft } = this.source();
-    const findings = await this.studio!.vet(files, lab, raft).catch(() => []);
+    const findings = this.vets ? await this.studio!.vet(files, lab, raft).catch(() => []) : [];
     if (this.source().version !== version) return;
     this.findings = findings;
     this.changed();

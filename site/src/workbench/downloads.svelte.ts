@@ -1,8 +1,8 @@
 // Fetches what the coding pages need: first the editor's part, then the compiler.
 
-import type { Files } from '../grader/api.ts';
 import { LoadError, loadStock, mb, sizes } from '../grader/load.ts';
 import { Cancelled } from '../grader/remote.ts';
+import type { Checked } from './checker.svelte.ts';
 import type { CodeMessages } from './messages.ts';
 import { Studio } from './studio.ts';
 
@@ -12,6 +12,8 @@ export class Downloads {
   sizes = $state.raw<{ editor: string; tools: string }>();
   fetching = $state.raw<{ what: 'editor' | 'tools'; done: number; total: number }>();
   error = $state('');
+  /** The compiler comes only when it is asked for. */
+  deferred = $state(false);
   /** The compiler is here. */
   compiler = $state(false);
   /** The compiler runs once unseen, so that the browser has fast code for it. */
@@ -23,7 +25,7 @@ export class Downloads {
   }
 
   /** Opens the studio, calls ready, and fetches the compiler. */
-  async load(ready: (studio: Studio) => Promise<void>, files: () => Files, lang: string): Promise<void> {
+  async load(ready: (studio: Studio) => Promise<void>, source: () => Checked, lang: string): Promise<void> {
     this.error = '';
     try {
       await this.measure();
@@ -34,16 +36,17 @@ export class Downloads {
       this.fetching = undefined;
       await ready(this.studio);
       // Phones fetch the compiler when it is needed, because it is large.
-      if (!matchMedia('(pointer: coarse) and (max-width: 45rem)').matches)
-        await this.loadCompiler(this.studio, files, lang);
+      this.deferred = matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
+      if (!this.deferred) await this.loadCompiler(this.studio, source, lang);
     } catch (e) {
       this.fail(e);
     }
   }
 
   /** Fetches the compiler where load has left it out. */
-  fetchCompiler(files: () => Files, lang: string): Promise<void> {
-    return this.loadCompiler(this.studio!, files, lang).catch((e: unknown) => this.fail(e));
+  fetchCompiler(source: () => Checked, lang: string): Promise<void> {
+    this.deferred = false;
+    return this.loadCompiler(this.studio!, source, lang).catch((e: unknown) => this.fail(e));
   }
 
   private fail(e: unknown): void {
@@ -62,14 +65,15 @@ export class Downloads {
     };
   }
 
-  private async loadCompiler(studio: Studio, files: () => Files, lang: string): Promise<void> {
+  private async loadCompiler(studio: Studio, source: () => Checked, lang: string): Promise<void> {
     await studio.loadTools((done, total) => {
       this.fetching = { what: 'tools', done, total };
     });
     this.fetching = undefined;
     this.compiler = true;
     this.warming = true;
-    await studio.warm(files(), lang).finally(() => {
+    const { files, lab, raft } = source();
+    await studio.warm(files, lab, raft, lang).finally(() => {
       this.warming = false;
     });
   }

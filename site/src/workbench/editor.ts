@@ -6,14 +6,13 @@ import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } 
 import { go } from '@codemirror/lang-go';
 import {
   bracketMatching,
-  defaultHighlightStyle,
   HighlightStyle,
   indentOnInput,
   indentUnit,
   syntaxHighlighting,
 } from '@codemirror/language';
 import { type Diagnostic, lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
-import { unifiedMergeView } from '@codemirror/merge';
+import { diff, unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
 import { Compartment, EditorState, type Extension } from '@codemirror/state';
 import {
@@ -23,6 +22,7 @@ import {
   highlightActiveLineGutter,
   keymap,
   lineNumbers,
+  ViewPlugin,
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { Lang } from '../base/lang.ts';
@@ -32,12 +32,22 @@ import { changes, units } from './columns.ts';
 import { type Help, help } from './help.ts';
 import { shine, spotlight } from './spotlight.ts';
 
+// All colours have enough contrast on tinted lines too.
+const light = HighlightStyle.define([
+  { tag: tags.keyword, color: '#770088' },
+  { tag: [tags.string, tags.character], color: '#a01010' },
+  { tag: [tags.number, tags.bool], color: '#0f5c3d' },
+  { tag: tags.comment, color: '#4a5c65' },
+  { tag: [tags.typeName, tags.standard(tags.name)], color: '#005a70' },
+  { tag: tags.function(tags.variableName), color: '#1740b0' },
+]);
+
 const dark = HighlightStyle.define(
   [
-    { tag: tags.keyword, color: '#c792ea' },
+    { tag: tags.keyword, color: '#d7aef2' },
     { tag: [tags.string, tags.character], color: '#c3e88d' },
-    { tag: tags.number, color: '#f78c6c' },
-    { tag: tags.comment, color: '#8b98ad' },
+    { tag: tags.number, color: '#ffab91' },
+    { tag: tags.comment, color: '#aab6c8' },
     { tag: [tags.typeName, tags.standard(tags.name)], color: '#82d2ff' },
     { tag: tags.function(tags.variableName), color: '#9ecbff' },
   ],
@@ -47,11 +57,14 @@ const dark = HighlightStyle.define(
 const look = EditorView.theme({
   '&': {
     height: '100%',
-    fontSize: '0.8rem',
+    fontSize: '0.78rem',
     backgroundColor: 'var(--sl-color-bg)',
     color: 'var(--sl-color-text)',
   },
   '.cm-scroller': { fontFamily: 'var(--__sl-font-mono, ui-monospace, monospace)', lineHeight: '1.5' },
+  // The rest of a long line is indented.
+  '.cm-content .cm-line': { paddingLeft: 'calc(6px + 6ch)', textIndent: '-6ch' },
+  '.cm-note': { textIndent: 0 },
   '.cm-gutters': {
     backgroundColor: 'var(--sl-color-bg-nav)',
     color: 'var(--sl-color-gray-2)',
@@ -84,6 +97,27 @@ const look = EditorView.theme({
   '.cm-completionInfo, .cm-meaning': { maxWidth: '32rem', padding: '0.4rem 0.6rem', whiteSpace: 'pre-line' },
   '.cm-meaning pre': { margin: 0, whiteSpace: 'pre-wrap', fontWeight: 600 },
   '.cm-panels': { backgroundColor: 'var(--sl-color-bg-nav)', color: 'var(--sl-color-text)' },
+});
+
+/** A verdict or an error takes room from the editor's lower end. It must not cover the cursor's line. */
+const keepCursor = ViewPlugin.define((view) => {
+  const box = view.scrollDOM;
+  let height = 0;
+  const observer = new ResizeObserver(() => {
+    const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
+    const covered = bottom > box.scrollTop + box.clientHeight && top < box.scrollTop + height;
+    if (covered) box.scrollTop = Math.min(top, box.scrollTop + Math.max(0, height - box.clientHeight));
+    height = box.clientHeight;
+  });
+  observer.observe(box);
+  return { destroy: () => observer.disconnect() };
+});
+
+/** Without the focus, only the editor scrolls. On a phone, the page would leave the task or the cluster. */
+const scrollAlone = EditorView.scrollHandler.of((view, { head }) => {
+  if (view.hasFocus) return false;
+  view.scrollDOM.scrollTop = view.lineBlockAt(head).top - view.scrollDOM.clientHeight / 2;
+  return true;
 });
 
 /** What would remove a problem. */
@@ -143,7 +177,9 @@ export class Editor {
       closeBrackets(),
       highlightActiveLine(),
       highlightSelectionMatches(),
-      EditorState.tabSize.of(4),
+      EditorState.tabSize.of(2),
+      keepCursor,
+      scrollAlone,
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), help(this.hooks)] : [],
       keymap.of([
@@ -190,7 +226,7 @@ export class Editor {
     const isDark = document.documentElement.dataset['theme'] === 'dark';
     return [
       EditorView.theme({}, { dark: isDark }),
-      syntaxHighlighting(isDark ? dark : defaultHighlightStyle, { fallback: true }),
+      syntaxHighlighting(isDark ? dark : light, { fallback: true }),
     ];
   }
 
@@ -232,16 +268,10 @@ export class Editor {
   replace(text: string): void {
     const old = this.view.state.doc.toString();
     if (old === text) return;
-    let from = 0;
-    while (from < old.length && old[from] === text[from]) from++;
-    let end = 0;
-    while (
-      end < Math.min(old.length, text.length) - from &&
-      old[old.length - 1 - end] === text[text.length - 1 - end]
-    )
-      end++;
+    // Small changes keep the cursor in its place.
+    const pieces = diff(old, text, { scanLimit: 500 });
     this.view.dispatch({
-      changes: { from, to: old.length - end, insert: text.slice(from, text.length - end) },
+      changes: pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: text.slice(p.fromB, p.toB) })),
       annotations: isolateHistory.of('full'),
     });
   }

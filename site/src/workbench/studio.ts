@@ -61,8 +61,6 @@ export interface Verdict extends Built {
   review(): Promise<Review | undefined>;
   /** Repeats a few tests to find data races. It gives up when the next grading begins. Never rejects. */
   races(): Promise<RaceCheck>;
-  /** Wall ms of the stages. */
-  time: { compile: number; prepare: number; run: number; total: number };
 }
 
 /** What is to be graded: a folder, or a module compiled elsewhere. */
@@ -289,14 +287,12 @@ export class Studio {
     subject: Subject,
     choice: Choice,
     watch: Pick<Watch, 'stage' | 'progress'>,
-    compiled?: () => void,
   ): Promise<Opened> {
     const first = this.grader(0); // starts while the compiler works
     const wasm =
       'wasm' in subject
         ? subject.wasm
         : await this.compile(subject.files, choice.lab ?? '', choice.raft ?? '', watch);
-    compiled?.();
     watch.stage('prepare');
     const order: Order = {
       ...choice,
@@ -346,12 +342,7 @@ export class Studio {
   }
 
   private async doGrade(subject: Subject, choice: Choice, watch: Watch): Promise<Verdict> {
-    const begin = performance.now();
-    let compiled = begin;
-    const opened = await this.open(subject, choice, watch, () => {
-      compiled = performance.now();
-    });
-    const prepared = performance.now();
+    const opened = await this.open(subject, choice, watch);
     watch.runs(opened.runs);
     watch.stage('run');
     const texts: string[] = []; // seeds can be larger than JavaScript's whole numbers
@@ -386,7 +377,6 @@ export class Studio {
     const width = Math.min(this.width, outcomes.length);
     await Promise.all(Array.from({ length: width }, (_, n) => work(n)));
     const result = await this.grader(0).json<Result>('result', `[${texts.join()}]`);
-    const end = performance.now();
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
@@ -397,12 +387,6 @@ export class Studio {
       withCause,
       wasm: opened.wasm,
       order: opened.order,
-      time: {
-        compile: compiled - begin,
-        prepare: prepared - compiled,
-        run: end - prepared,
-        total: end - begin,
-      },
     };
   }
 
@@ -448,11 +432,10 @@ export class Studio {
    * Compiles and runs once, unseen, so that the browser has made fast code by
    * the time somebody waits for it.
    */
-  async warm(files: Files, lang: string): Promise<void> {
+  async warm(files: Files, lab: string, raft: string, lang: string): Promise<void> {
     try {
-      const wasm = await this.compile(files, '', '', quiet);
-      if (!this.running)
-        await this.grader(0).open({ go: this.go, files, lang, run: '^election/initial$', seeds: 1 }, wasm);
+      const { wasm, order } = await this.build(files, lab, raft, lang);
+      if (!this.running) await this.grader(0).open({ ...order, seeds: 1 }, wasm);
     } catch (e) {
       if (!(e instanceof Cancelled || e instanceof GraderError)) throw e;
     }

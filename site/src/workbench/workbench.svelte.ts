@@ -48,7 +48,7 @@ export class Workbench {
   director = $state.raw<Director>();
   /** The file in the editor. */
   shown = $state('');
-  private readonly page: Page;
+  readonly page: Page;
   private readonly m: CodeMessages;
   /** What the stage points at in this version of the folder. */
   private lit: { light: Spotlight | undefined; version: number } | undefined;
@@ -60,6 +60,7 @@ export class Workbench {
       page.source,
       () => this.mark(),
       (e) => page.tell(String(e)),
+      page.warns ?? false,
     );
   }
 
@@ -104,7 +105,12 @@ export class Workbench {
       this.checker.soon(0);
       await page.ready?.(studio);
     };
-    void this.downloads.load(ready, () => page.source().files, page.lang);
+    void this.downloads.load(ready, page.source, page.lang);
+  }
+
+  /** Fetches the compiler on a phone, where load leaves it out. */
+  fetchCompiler(): void {
+    void this.downloads.fetchCompiler(this.page.source, this.page.lang);
   }
 
   show(file: string, text = this.page.source().files[file] ?? ''): void {
@@ -147,6 +153,19 @@ export class Workbench {
     }
   }
 
+  /** Runs gofmt on some files. It skips those with syntax errors, which the compiler reports. */
+  async tidy(files: string[]): Promise<void> {
+    const { page } = this;
+    for (const file of files) {
+      const text = page.source().files[file]!;
+      const formatted = await this.downloads.studio!.format(text).catch(() => text);
+      if (formatted === text || page.source().files[file] !== text) continue;
+      if (file === this.shown) this.editor.replace(formatted);
+      else page.write(file, formatted);
+      this.checker.soon(0);
+    }
+  }
+
   private async define(at: number): Promise<void> {
     const { page, shown, editor } = this;
     if (!page.goTo) return;
@@ -164,7 +183,7 @@ export class Workbench {
     const here = ({ file }: { file?: string }): boolean => file === this.shown;
     this.editor.mark(
       checker.problems.filter(here),
-      page.warns ? checker.findings.filter(here) : [],
+      checker.findings.filter(here),
       page.change ? checker.fixes : [],
       page.lang,
     );

@@ -1,48 +1,30 @@
 <script lang="ts">
+  // The failure that is looked at, and the list of all tests from which another one can be chosen.
   import { untrack } from 'svelte';
-  // What a grading has come to so far: the verdict, a cell for each test, and the failure
-  // that is looked at.
   import type { Lang } from '../base/lang.ts';
-  import type { Outcome, RaceCheck, Review, Run, TestResult, Text } from '../grader/api.ts';
+  import type { Lab, TestResult } from '../grader/api.ts';
   import type { Director } from '../stage/director.svelte.ts';
+  import type { Grading } from '../workbench/grading.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Races from '../workbench/Races.svelte';
-  import type { EarlyCause, Verdict } from '../workbench/studio.ts';
-  import Advice from './Advice.svelte';
-  import Change from './Change.svelte';
   import Failure from './Failure.svelte';
 
   interface Props {
     lang: Lang;
-    runs: Run[];
-    outcomes: (Outcome | undefined)[];
-    traces: Map<number, Uint8Array>;
-    verdict: Verdict | undefined;
-    earlyCause: EarlyCause | undefined;
-    /** What the lab's checks suspect in this code. */
-    warnings: number;
-    races: RaceCheck | undefined;
-    titles: Map<string, Text>;
+    grading: Grading;
+    lab: Lab | undefined;
+    oncause: (file: string, line: number) => void;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
     director: Director | undefined;
     onmoment: (record: number) => void;
   }
-  let {
-    lang,
-    runs,
-    outcomes,
-    traces,
-    verdict,
-    earlyCause,
-    warnings,
-    races,
-    titles,
-    ongo,
-    onrun,
-    director,
-    onmoment,
-  }: Props = $props();
+  let { lang, grading, lab, oncause, ongo, onrun, director, onmoment }: Props = $props();
+  const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
+  const titles = $derived(
+    new Map<string, string>(
+      lab?.parts.flatMap((p) => p.tests.map((t) => [`${p.name}/${t.name}`, t.title[lang]] as const)),
+    ),
+  );
   const m = $derived(codeMessages(lang));
 
   interface Row {
@@ -66,7 +48,7 @@
           ?.tests.find((t) => t.name === r.test);
         row = {
           name,
-          title: titles.get(name)?.[lang] ?? '',
+          title: titles.get(name) ?? '',
           total: 0,
           done: 0,
           first: i,
@@ -85,7 +67,6 @@
   });
   const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
     r.failed >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
-  const passed = $derived(rows.filter((r) => statusOf(r) === 'passed').length);
   /** The run whose cause is looked for while the tests go on: the first one to fail for certain. */
   let early = $state(-1);
   $effect(() => {
@@ -104,7 +85,7 @@
 
   function watch(): void {
     if (!verdict) return;
-    listed = !failure;
+    listed = false;
     const index = shown && (shown.failed < 0 ? shown.first : shown.failed);
     if (index === undefined) void director?.leaveTest();
     else void director?.watch(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
@@ -114,49 +95,12 @@
     if (verdict) untrack(watch);
   });
   const failure = $derived(shown && outcomes[shown.failed]?.failure);
-  /** Comes some time after the verdict. */
-  let reviewed = $state.raw<{ verdict: Verdict; review: Review | undefined }>();
-  $effect(() => {
-    const of = verdict;
-    void of?.review().then((review) => (reviewed = { verdict: of, review }));
-  });
-  const review = $derived(reviewed?.verdict === verdict ? reviewed?.review : undefined);
 
-  const SIGNS = { passed: '✓', failed: '✕', running: '' };
   const number = (n: number): string => String(Math.round(n * 100) / 100);
-  const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 </script>
 
-{#if verdict}
-  {@const { result, time } = verdict}
-  <p class="verdict" data-status={result.status}>
-    <strong
-      >{result.status === 'passed' ? m.passed : m.failed}{warnings > 0
-        ? m.comma + m.warnings(warnings)
-        : ''}</strong
-    >
-    {#if result.max > 0}
-      {m.points(number(result.points), number(result.max))}
-    {/if}
-    {#if result.raft === 'reference'}
-      <span>{m.onCore}</span>
-    {/if}
-    <small>{m.took(seconds(time.total), seconds(time.compile), seconds(time.run + time.prepare))}</small>
-  </p>
-  <Change change={review?.change} busy={reviewed?.verdict !== verdict} {ongo} />
-{/if}
-{#if !failure}
-  {@render advised()}
-{/if}
-<details bind:open={listed}>
-  <summary>
-    <span class="cells" class:many={rows.length > 20} aria-hidden="true">
-      {#each rows as row (row.name)}
-        <span class={statusOf(row)} class:shown={row === shown}>{SIGNS[statusOf(row)]}</span>
-      {/each}
-    </span>
-    {m.testsPass(passed, rows.length)}
-  </summary>
+<details class="tests" bind:open={listed}>
+  <summary>{m.allTests}</summary>
   <ul>
     {#each rows as row (row.name)}
       {@const status = statusOf(row)}
@@ -170,6 +114,7 @@
         </span>
         {#if status !== 'running'}
           <button
+            class="link"
             title={m.watchTest}
             aria-pressed={row === shown}
             onclick={() => {
@@ -203,71 +148,19 @@
       {onrun}
       {director}
       {onmoment}
+      {oncause}
       onwatch={watch}
     />
   {/key}
-  {@render advised()}
 {/if}
 
-{#snippet advised()}
-  {#if verdict}
-    <Races {lang} check={races} {ongo} {onrun} />
-    <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
-  {/if}
-{/snippet}
-
 <style>
-  .verdict {
-    margin: 0;
-  }
-  .verdict strong {
-    font-size: var(--s3);
-  }
-  .verdict[data-status="failed"] strong,
   .mark.failed {
     color: var(--broken);
   }
-  .verdict small {
-    color: var(--quiet);
-  }
   summary {
-    cursor: pointer;
+    margin-block-end: 0.4rem;
     font-size: var(--s1);
-  }
-  .cells {
-    margin-inline-end: 0.4rem;
-  }
-  .cells span {
-    display: inline-block;
-    inline-size: 16px;
-    margin-inline-end: 3px;
-    vertical-align: middle;
-    block-size: 16px;
-    color: var(--on-ink);
-    background: var(--ink);
-    border: 1px solid var(--ink);
-    border-radius: 3px;
-    font-size: 11px;
-    line-height: 14px;
-    text-align: center;
-  }
-  .many span {
-    inline-size: 4px;
-    margin-inline-end: 1px;
-    font-size: 0;
-  }
-  .cells .running {
-    background: none;
-    border-color: var(--edge);
-  }
-  .cells .failed {
-    color: var(--page);
-    background: var(--broken);
-    border-color: var(--broken);
-  }
-  .cells .shown {
-    outline: 2px solid var(--ink);
-    outline-offset: 1px;
   }
   ul {
     margin: 0.4rem 0;
@@ -288,16 +181,8 @@
     font-weight: 650;
   }
   button {
-    padding: 0;
-    color: inherit;
-    background: none;
-    border: 0;
-    font-family: var(--mono);
-    font-size: inherit;
-    text-align: start;
-    text-decoration: underline;
+    min-block-size: 24px;
     overflow-wrap: anywhere;
-    cursor: pointer;
   }
   .title {
     flex: 1;

@@ -1,23 +1,24 @@
 <script lang="ts">
-  // The coding pages: a folder and its editor, next to the task, the result and the live cluster.
-  import { onMount, tick } from 'svelte';
-  import { MediaQuery } from 'svelte/reactivity';
+  // A part of a lab: its task, the learner's folder with the last grading, and the live cluster.
+  import { onMount } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Edit, Files, Lab } from '../grader/api.ts';
   import { ProgressStore } from '../lesson/progress.ts';
+  import { partPassed } from '../lesson/stops.ts';
   import { applied, bytes } from '../workbench/columns.ts';
-  import { accept, FolderError, fromZip, toZip, validPath } from '../workbench/folder.ts';
+  import Desk from '../workbench/Desk.svelte';
+  import { Drafts } from '../workbench/drafts.svelte.ts';
+  import { accept, FolderError, fromZip, isGiven, toZip, validPath } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
-  import { LABS, labsOf, MAIN, PARTS, type Packages } from '../workbench/labs.ts';
+  import { GOALS, LABS, labsOf, MAIN, PARTS, type Packages } from '../workbench/labs.ts';
+  import Menu from '../workbench/Menu.svelte';
   import { codeMessages } from '../workbench/messages.ts';
-  import Problems from '../workbench/Problems.svelte';
   import type { Choice, Subject } from '../workbench/studio.ts';
+  import Writing from '../workbench/Writing.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import EditorBar from './EditorBar.svelte';
-  import FileTabs from './FileTabs.svelte';
+  import Keys from './Keys.svelte';
   import { Project } from './project.svelte.ts';
-  import RunBar from './RunBar.svelte';
   import Verdict from './Verdict.svelte';
 
   /** Where this browser keeps which Raft a service stands on. */
@@ -51,7 +52,7 @@
     write: (file, text) => project.write(file, text),
     run: () => void run(),
     tell,
-    goTo: (file, line, focus) => void goTo(file, line, focus),
+    goTo,
     rename: (at) => void rename(at),
     change,
     ready: async (s) => {
@@ -60,30 +61,32 @@
     staged: true,
     warns: true,
   });
-  const { downloads, grading, checker, lacks } = bench;
+  const { downloads, grading, checker } = bench;
   const { director } = $derived(bench);
   const { studio } = $derived(downloads);
 
-  let place: HTMLElement;
-  let task: HTMLElement;
-  /** There is room for one pane at a time. */
-  const narrow = new MediaQuery('max-width: 62rem');
-  let chosenPane = $state<'code' | 'task' | 'result' | 'cluster'>('task');
-  /** What stands next to the editor; with little room, the editor is a pane, too. */
-  const pane = $derived(chosenPane === 'code' && !narrow.current ? 'task' : chosenPane);
-  let cluster: LiveCluster;
-  let hidden = $state(false);
-  /** The cluster is below the task and the result, where there is room. Its own pane adds the details. */
-  const staged = $derived(
-    pane === 'cluster' ||
-      (narrow.current ? pane === 'result' && director?.show?.test !== undefined : !hidden),
+  const stops = $derived(
+    Object.entries(PARTS).flatMap(([of, parts]) =>
+      parts.map((name, i) => ({
+        name,
+        href: `../${name}/`,
+        title: `${LABS[of]![lang]} ${i + 1} · ${GOALS[name]![lang]}`,
+      })),
+    ),
   );
+  let desk: Desk;
+  let task: HTMLElement;
+  let result: HTMLElement;
+  let picker: HTMLInputElement;
+  let live: LiveCluster;
   /** A cluster that the learner has hidden follows neither edits nor tests. */
-  const off = $derived(hidden && !narrow.current && pane !== 'cluster');
+  let hidden = $state(false);
+  /** The result has left its room to the editor. */
+  let folded = $state(false);
   let comparing = $state(false);
   let dropping = $state(false);
-  /** A message, perhaps with a way to undo what it tells of. */
-  let told = $state.raw<{ text: string; undo?: () => void; bad?: boolean }>();
+  /** A message, perhaps with a button. */
+  let told = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
 
   let lab = $state.raw<Lab>();
   /** What the folder is graded as; it can be more than Raft when it holds more. */
@@ -102,7 +105,9 @@
 
   // A part that is done has a tick on the home page.
   $effect(() => {
-    if (grading.finished(part, lab)) new ProgressStore(() => localStorage).add(new Set([`code/${part}`]));
+    if (!grading.finished(part, lab)) return;
+    const progress = new ProgressStore(() => localStorage);
+    progress.add(partPassed(`code/${part}`, progress.all.done));
   });
 
   // A folder that no longer holds the service is Raft's again.
@@ -125,14 +130,18 @@
     if (comparing) bench.editor.compare(begun(name));
   }
 
-  async function goTo(file: string, line: number, focus = true): Promise<void> {
+  function goTo(file: string, line: number, focus = true): void {
     if (!(file in project.files)) return;
     show(file);
-    if (focus && narrow.current) {
-      chosenPane = 'code';
-      await tick();
-    }
     bench.editor.go(line, focus);
+  }
+
+  /** Opens and marks the line of a failure's cause, unless the learner has edited since. */
+  function showCause(file: string, line: number): void {
+    const { graded } = grading;
+    if (graded?.version !== project.version || 'wasm' in graded.subject) return;
+    const main = { file, from: line, to: line };
+    bench.point({ spans: [main], notes: [], main, wrong: true }, false);
   }
 
   /** Opens the page's own file, at the first thing that its part asks for. */
@@ -224,13 +233,7 @@
   async function run(subject: Subject = { files: project.files }): Promise<void> {
     if (!begins()) return;
     if (!(await bench.grade(choice(), subject))) told = { text: m.cancelled };
-    // A panic or an endless loop opens its line.
-    const [, file, line] =
-      /^(.+):(\d+)$/.exec(grading.verdict?.outcomes.find((o) => o.failure)?.failure?.code ?? '') ?? [];
-    if (file && file in project.files && grading.graded?.version === project.version) {
-      const main = { file, from: Number(line), to: Number(line) };
-      bench.point({ spans: [main], notes: [], main }, false);
-    }
+    result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
   }
 
   /** Prepares the page for a run, unless there is one. */
@@ -238,7 +241,8 @@
     if (!studio || grading.stage) return false;
     void project.flush();
     told = undefined;
-    chosenPane = 'result';
+    folded = false;
+    bench.point(undefined, false);
     return true;
   }
 
@@ -272,14 +276,12 @@
   /** Shows a folder that has taken the place of another. */
   function replaced(text: string, undo: () => void): void {
     refresh();
-    told = {
-      text,
-      undo: () => {
-        undo();
-        refresh();
-        told = undefined;
-      },
+    const back = (): void => {
+      undo();
+      refresh();
+      told = undefined;
     };
+    told = { text, action: [m.undo, back] };
   }
 
   function refresh(): void {
@@ -293,6 +295,25 @@
     replaced(m.begun(LABS[home]![lang] ?? home), project.replace({ ...begin, ...project.files }));
     showTodo();
     void setLab(home);
+  }
+
+  /** Brings along the Raft of the steps. It asks first if the learner has written another one here. */
+  function adoptSteps(): void {
+    history.replaceState(null, '', location.pathname);
+    const { all, at } = new Drafts({});
+    const inRaft = ([name]: [string, string]): boolean => name.startsWith('raft/');
+    const theirs = Object.entries(all[at] ?? {}).filter(inRaft);
+    if (theirs.every(([name, text]) => project.files[name] === text)) return;
+    const adopt = (): void => {
+      const others = Object.entries(project.files).filter((file) => !inRaft(file));
+      replaced(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...theirs])));
+      setRaft('submitted');
+    };
+    const unwritten = Object.entries(project.files)
+      .filter(inRaft)
+      .every(([name, text]) => skeleton[name] === text);
+    if (unwritten) adopt();
+    else told = { text: m.ownRaft, action: [m.useOwnRaft, adopt] };
   }
 
   /** On a lab on top of Raft only the lab's own files begin anew. */
@@ -355,7 +376,6 @@
     // The task's text stands in the page itself, for those without JavaScript.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
-    const close = bench.mount(place);
     show(project.shown);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
@@ -364,6 +384,7 @@
       else if (MAIN['raft']! in project.files)
         beginLab(); // other layouts may not fit its skeleton
       else checker.soon(0);
+      if (location.hash === '#steps') adoptSteps();
     });
     const leave = (): void => project.leave();
     const save = (): void => void project.flush();
@@ -373,17 +394,20 @@
       removeEventListener('pagehide', leave);
       document.removeEventListener('visibilitychange', save);
       project.close();
-      close();
     };
   });
 </script>
 
-<!-- svelte-ignore a11y_no_static_element_interactions -->
-<div
+<Desk
+  bind:this={desk}
+  {lang}
+  {stops}
+  kind={m.part}
+  at={part}
+  without={hidden ? 'cluster' : undefined}
   class="coding"
   data-ready={studio ? 'yes' : 'no'}
   data-tools={downloads.compiler && !downloads.warming ? 'yes' : 'no'}
-  data-pane={pane}
   data-version={project.version}
   data-saving={project.saving}
   data-ended={grading.ended}
@@ -400,313 +424,180 @@
     if (e.dataTransfer) void take(e.dataTransfer.files);
   }}
 >
-  <div class="write">
-    <div class="top">
-      <RunBar
-        {m}
-        {lang}
-        part={labName === home ? title : ''}
-        {lab}
-        {labs}
-        {labName}
-        raft={below}
-        bind:what
-        bind:seed
-        bind:seeds
-        running={grading.stage !== ''}
-        ready={studio !== undefined}
-        found={scenario !== ''}
-        onrun={() => void run()}
-        onhunt={() => void hunt()}
-        oncancel={() => studio?.cancel()}
-        onlab={(name) => void setLab(name)}
-        onraft={setRaft}
-      />
-      {#if lacks.length}
-        <p class="told bad" role="alert">{m.missing(lacks.join(', '))}</p>
+  {#snippet text()}
+    <p class="kind">{m.partOf(LABS[home]![lang], PARTS[home]!.indexOf(part) + 1, PARTS[home]!.length)}</p>
+    <h2>{GOALS[part]![lang]}</h2>
+    <div bind:this={task}></div>
+  {/snippet}
+  {#snippet write()}
+    <Writing {bench} label={m.run} {bar} {options}>
+      {#if dropping}
+        <p class="told">{m.dropHere}</p>
       {/if}
       {#if !labs.includes(home)}
         <p class="told">
-          {m.notBegun(LABS[home]![lang] ?? home)} <button onclick={beginLab}>{m.begin}</button>
+          {m.notBegun(LABS[home]![lang] ?? home)} <button class="link" onclick={beginLab}>{m.begin}</button>
         </p>
       {/if}
       {#if told}
         <p class="told" class:bad={told.bad} role="status">
           {told.text}
-          {#if told.undo}
-            <button onclick={told.undo}>{m.undo}</button>
+          {#if told.action}
+            <button class="link" onclick={told.action[1]}>{told.action[0]}</button>
           {/if}
         </p>
       {/if}
-      {#if project.saving === 'failed'}
-        <p class="told bad" role="alert">{m.notSaved}</p>
-      {:else if project.saving === 'newer'}
-        <p class="told bad" role="alert">{m.newerPage}</p>
+      {#if project.saving === 'failed' || project.saving === 'newer'}
+        <p class="told bad" role="alert">{project.saving === 'failed' ? m.notSaved : m.newerPage}</p>
       {/if}
-    </div>
-    <div class="editing">
-      <FileTabs
-        {m}
-        {project}
-        problems={checker.problems}
-        onshow={show}
-        onremove={removeFile}
-        onadd={newFile}
-      />
-      <div class="editor" class:dropping bind:this={place}></div>
-      {#if dropping}
-        <p class="drop">{m.dropHere}</p>
-      {/if}
-      <Problems
-        {lang}
-        problems={checker.problems}
-        findings={checker.findings}
-        fixes={checker.fixes}
-        onfix={(fix) => change(fix.edits)}
-        ongo={(file, line) => void goTo(file, line)}
-      />
-      <EditorBar
-        {m}
-        ready={studio !== undefined}
-        problems={checker.problems.length}
-        warnings={checker.findings.length}
-        {comparing}
-        onformat={() => void bench.format()}
-        oncompare={compare}
-        onreset={startOver}
-        onimport={(files) => void take(files)}
-        onexport={() => download(`${home}.zip`, toZip(project.files), 'application/zip')}
-      />
-    </div>
-  </div>
-  <div class="reader">
-    <div class="panes" role="tablist" aria-label={m.panes}>
-      {#each [
-        ...(narrow.current ? (['code'] as const) : []),
-        'task',
-        'result',
-        'cluster',
-      ] as const as id (id)}
-        <button role="tab" aria-selected={pane === id} onclick={() => (chosenPane = id)}>
-          {m.pane[id]}
-        </button>
-      {/each}
-    </div>
-    {#if !narrow.current && pane !== 'cluster'}
-      <button class="fold" onclick={() => (hidden = !hidden)}>
-        {hidden ? m.showCluster : m.hideCluster}
-      </button>
-    {/if}
-    <div class="reading">
-      <div class="task" class:away={pane !== 'task'} bind:this={task}></div>
-      <div class="result" class:away={pane !== 'result'}>
+      <div class="grading" hidden={folded} bind:this={result}>
         <Verdict
           {m}
           {lang}
           {grading}
-          director={off ? undefined : director}
-          onmoment={(record) => cluster.go(record)}
+          director={hidden ? undefined : director}
+          onmoment={(record) => {
+            desk.show('cluster');
+            live.go(record);
+          }}
           {lab}
           {home}
           {part}
           version={project.version}
           findings={checker.findings}
-          ongo={(file, line) => void goTo(file, line)}
+          ongo={goTo}
+          oncause={showCause}
           onrun={runTest}
         />
-        {#if downloads.compiler && studio && !grading.stage && !grading.verdict}
-          <p class="fetch">{m.goRelease(studio.go)} <a href={licences}>{m.licences}</a></p>
-        {/if}
       </div>
-      <div class="cluster" class:away={!staged}>
-        <LiveCluster
-          bind:this={cluster}
-          {lang}
-          {bench}
-          files={project.files}
-          waits={off || grading.stage !== '' || project.saving === 'opening'}
-          details={pane === 'cluster'}
-        />
-      </div>
-      {#if downloads.fetching}
-        {@const { done, total } = downloads.fetching}
-        <p class="fetch">
-          {bench.loading}
-          <progress max={total} value={done}></progress>
-        </p>
-      {:else if downloads.warming && !grading.stage}
-        <p class="fetch">{m.warming}</p>
-      {/if}
-      {#if downloads.sizes && !downloads.compiler}
-        <p class="fetch"><small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small></p>
-      {/if}
-      {#if downloads.error}
-        <p class="told bad" role="alert">
-          {downloads.error} <button onclick={() => bench.load()}>{m.retry}</button>
-        </p>
-      {/if}
-    </div>
-  </div>
-</div>
+    </Writing>
+  {/snippet}
+  {#snippet cluster()}
+    <LiveCluster
+      bind:this={live}
+      {lang}
+      {bench}
+      files={project.files}
+      waits={hidden || grading.stage !== '' || project.saving === 'opening'}
+    />
+  {/snippet}
+</Desk>
+
+{#snippet files(given: boolean)}
+  {#each project.names().filter((name) => isGiven(name) === given) as name (name)}
+    <option value={name}>{name}</option>
+  {/each}
+{/snippet}
+
+{#snippet bar()}
+  <select
+    class="file"
+    aria-label={m.file}
+    value={project.shown}
+    onchange={(e) => show(e.currentTarget.value)}
+  >
+    {@render files(false)}
+    <optgroup label={m.otherFiles}>{@render files(true)}</optgroup>
+  </select>
+  {#if labs.length > 1}
+    <select class="lab" aria-label={m.lab} value={labName} onchange={(e) => setLab(e.currentTarget.value)}>
+      {#each labs as name (name)}
+        <option value={name}>{LABS[name]![lang]}</option>
+      {/each}
+    </select>
+  {/if}
+  {#if below}
+    <select
+      class="raft"
+      aria-label={m.raftTitle}
+      value={raft}
+      onchange={(e) => setRaft(e.currentTarget.value)}
+    >
+      <option value="submitted">{m.onOwn}</option>
+      <option value="reference">{m.onCore}</option>
+    </select>
+  {/if}
+  <span class="aside problems" role="status">
+    {#if checker.clean}
+      {checker.problems.length > 0 ? m.problems(checker.problems.length) : m.noProblems}
+    {/if}
+  </span>
+  <Menu label={m.menu}>
+    <button onclick={() => bench.format()} disabled={!studio} title={m.formatTitle}>{m.format}</button>
+    <button aria-pressed={comparing} onclick={compare}>{m.compare}</button>
+    <button onclick={newFile}>{m.newFile}</button>
+    {#if project.names().length > 1}
+      <button onclick={() => removeFile(project.shown)}>{m.removeFile(project.shown)}</button>
+    {/if}
+    <button title={m.importTitle} onclick={() => picker.click()}>{m.importZip}</button>
+    <button
+      title={m.exportTitle}
+      onclick={() => download(`${home}.zip`, toZip(project.files), 'application/zip')}
+    >
+      {m.exportZip}
+    </button>
+    <button onclick={startOver}>{m.reset}</button>
+    <button onclick={() => (hidden = !hidden)}>{hidden ? m.showCluster : m.hideCluster}</button>
+    <label>{m.seed} <input type="number" min="1" max="9007199254740991" bind:value={seed}></label>
+    <label title="0: {m.seedsAuto}"
+      >{m.seeds} <input type="number" min="0" max="1000" bind:value={seeds}></label
+    >
+    <Keys {m} />
+    <a href={licences} title={studio && m.goRelease(studio.go)}>{m.licences}</a>
+  </Menu>
+  <input
+    type="file"
+    accept=".zip,.go,.wasm"
+    multiple
+    hidden
+    bind:this={picker}
+    onchange={() => {
+      void take(picker.files ?? []);
+      picker.value = '';
+    }}
+  >
+{/snippet}
+
+{#snippet options()}
+  <select class="what" aria-label={m.what} bind:value={what}>
+    {#if labName === home}
+      <option value="part">{m.thisPart(title)}</option>
+    {/if}
+    <option value="all">{m.allParts}</option>
+    {#if scenario}
+      <option value="found">{m.foundScenario}</option>
+    {/if}
+    {#each lab?.parts ?? [] as p (p.name)}
+      <optgroup label={p.title[lang] ?? p.name}>
+        {#each p.tests as t (t.name)}
+          <option value="{p.name}/{t.name}">{p.name}/{t.name}</option>
+        {/each}
+      </optgroup>
+    {/each}
+  </select>
+  <button class="btn" onclick={hunt} disabled={!studio} title={m.huntTitle}>{m.hunt}</button>
+  {#if grading.verdict}
+    <button class="link aside" onclick={() => (folded = !folded)}>
+      {folded ? m.showResult : m.hideResult}
+    </button>
+  {/if}
+{/snippet}
 
 <style>
-  .coding {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) min(39rem, 50%);
-    block-size: 100%;
-    min-block-size: 0;
+  /* Whole files need 80 columns. */
+  @media (width > 68rem) {
+    :global(.desk.coding:not([data-without])) {
+      grid-template-columns: minmax(0, 21fr) minmax(0, min(48%, 50rem)) minmax(0, 32fr);
+    }
   }
-  .write,
-  .reader,
-  .editing,
-  .reading {
-    display: flex;
-    flex-direction: column;
-    min-inline-size: 0;
-    min-block-size: 0;
+  .what {
+    align-self: stretch;
+    max-inline-size: 14rem;
   }
-  .editing,
-  .reading {
-    flex: 1;
+  [type="number"] {
+    inline-size: 5.5rem;
   }
-  .top > :global(*),
-  .editing > :global(*) {
-    margin: 0;
-  }
-  .cluster {
-    flex: 0 0 57%;
-    min-block-size: 0;
-    border-block-start: 1px solid var(--line);
-  }
-  [data-pane="cluster"] .cluster {
-    flex: 1;
-  }
-  .fold {
-    position: absolute;
-    inset: 0.6rem 0.75rem auto auto;
-    color: var(--quiet);
-    background: none;
-    border: 0;
-    font-size: var(--s1);
-    text-decoration: underline;
-    cursor: pointer;
-  }
-  .reader {
-    position: relative;
-    border-inline-start: 1px solid var(--line);
-  }
-  .task,
-  .result {
-    flex: 1;
-    overflow: auto;
-    padding: 1rem 1.25rem;
-  }
-  .result {
-    padding-block: 0.5rem;
-    font-size: var(--s2);
-    line-height: 1.45;
-  }
-  .result :global(.failure h2) {
+  .grading :global(.failure h2) {
     font-size: var(--s3);
-  }
-  .away {
-    display: none;
-  }
-  .task :global(a) {
-    color: inherit;
-  }
-  .editor {
-    position: relative;
-    flex: 1;
-    min-block-size: 10rem;
-    border-block-start: 1px solid var(--line);
-  }
-  .editor.dropping {
-    outline: 3px dashed var(--now);
-  }
-  .editor :global(.cm-editor) {
-    height: 100%;
-  }
-  .editor :global(.cm-lintRange-error) {
-    background: none;
-    text-decoration: underline wavy #d32f2f;
-    text-underline-offset: 3px;
-  }
-  .drop {
-    text-align: center;
-    font-size: 0.9rem;
-  }
-
-  /* What the parts of this page share. */
-  .coding :global(.bar) {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.35rem;
-    align-items: center;
-  }
-  .coding :global(:is(.bar, .told, .actions) :is(button, .button)) {
-    padding: 0.25rem 0.6rem;
-    color: var(--ink);
-    background: var(--plate);
-    border: 1px solid var(--edge);
-    border-radius: 0.25rem;
-    font-size: 0.85rem;
-    cursor: pointer;
-  }
-  .coding :global(.bar button:disabled) {
-    opacity: 0.5;
-    cursor: default;
-  }
-  .coding :global(.bar button[aria-pressed="true"]) {
-    background: var(--sl-color-accent-low);
-  }
-  .coding :global(.bar .main) {
-    color: var(--on-ink);
-    background: var(--ink);
-    font-weight: 650;
-  }
-  .coding :global(.told) {
-    flex: none;
-    padding: 0.35rem 0.6rem;
-    border-inline-start: 3px solid var(--now);
-    font-size: 0.9rem;
-    overflow-wrap: anywhere;
-  }
-  .coding :global(.told.bad) {
-    border-color: var(--broken);
-  }
-  .coding :global(.fetch) {
-    font-size: 0.85rem;
-  }
-  .coding :global(.fetch progress) {
-    inline-size: 10rem;
-    vertical-align: middle;
-  }
-  .reading > .fetch {
-    margin: 0;
-    padding: 0.4rem 1.25rem;
-    border-block-start: 1px solid var(--line);
-  }
-  @media (max-width: 62rem) {
-    /* One pane at a time, below the same bar. */
-    .coding {
-      display: flex;
-      flex-direction: column;
-    }
-    .write,
-    .reader {
-      display: contents;
-    }
-    .panes {
-      order: 1;
-    }
-    .editing,
-    .reading {
-      order: 2;
-    }
-    .coding[data-pane="code"] .reading,
-    .coding:not([data-pane="code"]) .editing {
-      display: none;
-    }
   }
 </style>

@@ -1,0 +1,36 @@
+<script lang="ts">
+  // The editor's shortcuts.
+  import type { CodeMessages } from '../workbench/messages.ts';
+
+  let { m }: { m: CodeMessages } = $props();
+
+  const keys = $derived({
+    'Ctrl+Enter': m.keyRun,
+    'Ctrl+S': m.keyFormat,
+    'Ctrl+F': m.keyFind,
+    'Ctrl+Z': m.keyUndo,
+    'Ctrl+/': m.keyComment,
+    'Ctrl+Space': m.keyComplete,
+    F12: m.keyDefine,
+    F2: m.keyRename,
+    F8: m.keyNext,
+    'Esc, Tab': m.keyLeave,
+  });
+</script>
+
+<details>
+  <summary>{m.keys}</summary>
+  {#each Object.entries(keys) as [key, what] (key)}
+    <p><kbd>{key}</kbd> {what}</p>
+  {/each}
+</details>
+
+<style>
+  details {
+    padding: 0.5rem 0.6rem;
+  }
+  kbd {
+    display: inline-block;
+    inline-size: 11ch;
+  }
+</style>

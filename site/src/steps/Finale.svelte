@@ -1,0 +1,173 @@
+<script lang="ts">
+  // The text of the finale, for the learner who has written the Raft or for a visitor with their link.
+  import type { Lang } from '../base/lang.ts';
+  import type { Files } from '../grader/api.ts';
+  import type { Stop } from '../lesson/stops.ts';
+  import type { Performance } from '../stage/scene.svelte.ts';
+  import { gapOf } from './folder.ts';
+  import { toLink } from './link.ts';
+  import { stepMessages } from './messages.ts';
+  import { FINALE } from './scenes.ts';
+  import type { Path } from './steps.ts';
+
+  interface Props {
+    lang: Lang;
+    path: Path;
+    files: Files;
+    /** The code is someone else's. */
+    received: boolean;
+    /** The finale's scene, while it waits at a question or at its end. */
+    resting: Performance | undefined;
+    /** The exams that the learner has left out. */
+    open: Stop[];
+    /** The address of the code in the editor. */
+    code: string;
+    onsave: () => void;
+    /** The visitor wants to write their own Raft. */
+    onown: () => void;
+  }
+  let { lang, path, files, received, resting, open, code, onsave, onown }: Props = $props();
+
+  const t = $derived(stepMessages(lang));
+  const lines = $derived(path.steps.flatMap((s) => gapOf(s, files)?.code.match(/\S.*/g) ?? []).length);
+  const questions = FINALE.cues.flatMap((cue) => ('do' in cue && cue.ask ? [cue.ask.say] : []));
+  /** A trial is survived when the next question comes. The last one has two questions. */
+  let survived = $state(0);
+  $effect(() => {
+    if (resting?.state === 'done') survived = t.trials.length;
+    else if (resting?.question)
+      survived = Math.min(questions.indexOf(resting.question.say), t.trials.length - 1);
+  });
+  const over = $derived(survived === t.trials.length);
+  let link = $state('');
+  let told = $state('');
+
+  async function share(): Promise<void> {
+    const fragment = await toLink(path.skeleton, files);
+    if (!fragment) {
+      told = t.tooLong;
+      return;
+    }
+    link = new URL(`#${fragment}`, location.href).href;
+    const copied = await navigator.clipboard?.writeText(link).then(
+      () => true,
+      () => false,
+    );
+    told = t.shared(copied);
+  }
+</script>
+
+<header>
+  <p class="kind">{received ? t.fromLink : t.finale}</p>
+  <h2>{received ? t.theirRaft : t.built}</h2>
+  <p>{received ? t.whatRaftIs : t.underFire(lines)}</p>
+</header>
+<ol class="trials">
+  {#each t.trials as trial, i (trial)}
+    <li class:survived={i < survived} aria-current={i === survived ? 'step' : undefined}>
+      <span>{i < survived ? '✓' : i + 1}</span>
+      {trial}
+    </li>
+  {/each}
+</ol>
+<p class="row">
+  {#if !received}
+    <button type="button" class="btn" class:now={over && !told} onclick={share}>{t.share}</button>
+  {/if}
+  <a href={code}>{t.readCode}</a>
+  <button type="button" class="link" onclick={onsave}>{t.download}</button>
+</p>
+<p role="status">
+  {#if link}
+    <a href={link}>{t.link}</a>
+  {/if}
+  {told}
+</p>
+<div class="card">
+  {#if received}
+    <h3>{t.yourTurn}</h3>
+    <p>{t.invitation(path.steps.length)}</p>
+    <p class="row">
+      <button type="button" class="btn" class:now={over} onclick={onown}>{t.writeOwn}</button>
+      <a href="../">{t.learnFirst}</a>
+    </p>
+  {:else}
+    <h3>{t.buildOn}</h3>
+    <p>{t.keyValue}</p>
+    <p class="row"><a class="btn" class:now={over && told} href="../code/service/#steps">{t.toLab}</a></p>
+  {/if}
+</div>
+{#each received ? [] : open as exam (exam.name)}
+  <p>{t.openExam}<a href="#{exam.name}">{exam.title}</a></p>
+{/each}
+
+<style>
+  h2 {
+    margin: 0 0 0.6rem;
+    font-size: clamp(var(--s5), 3vw, 2.5rem);
+    line-height: 1.1;
+    text-wrap: balance;
+  }
+  h2 + p,
+  h3 {
+    font-size: var(--s3);
+  }
+  .trials {
+    margin: 1rem 0 1.2rem;
+    padding: 0;
+    font-size: var(--s3);
+  }
+  li {
+    display: flex;
+    gap: 0.7rem;
+    align-items: center;
+    padding-block: 0.3rem;
+  }
+  [aria-current] {
+    font-weight: 700;
+  }
+  li span {
+    display: grid;
+    place-items: center;
+    inline-size: 30px;
+    block-size: 30px;
+    border: 2px solid var(--edge);
+    border-radius: 50%;
+    font-size: var(--s2);
+    font-weight: 700;
+  }
+  .survived span {
+    color: var(--on-now);
+    background: var(--now);
+    border-color: var(--now);
+  }
+  .row {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem 1rem;
+    align-items: center;
+    padding-block: 0.3rem;
+  }
+  /* On a phone, the cluster comes between the headline and the rest. */
+  @media (max-width: 45rem) {
+    :global(.workspace .desk.finale[data-pane]) {
+      grid-template-areas: "stops" "panes" "cluster";
+      grid-template-rows: none;
+      grid-auto-rows: max-content;
+    }
+    :global(.desk.finale > .text) {
+      display: contents;
+    }
+    :global(.desk.finale > .text > :is(ol, p, .card)) {
+      margin-inline: 1rem;
+    }
+    header {
+      grid-area: stops / 1 / cluster-start;
+      padding: 0.8rem 1rem;
+    }
+    :global(.desk.finale > .stops) {
+      grid-area: auto;
+      order: 1;
+    }
+  }
+</style>

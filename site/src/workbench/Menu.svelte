@@ -1,0 +1,73 @@
+<script lang="ts">
+  // The menu "⋯" above the editor. Each of its buttons closes it, and so does a choice from a list.
+  import type { Snippet } from 'svelte';
+
+  let { label, children }: { label: string; children: Snippet } = $props();
+
+  let menu: HTMLDetailsElement;
+
+  function close(): void {
+    if (menu.contains(document.activeElement)) menu.querySelector('summary')!.focus();
+    menu.open = false;
+  }
+</script>
+
+<svelte:window
+  onpointerdown={(e) => (menu.open &&= menu.contains(e.target as Node))}
+  onclick={(e) => e.target instanceof HTMLButtonElement && close()}
+  onchange={(e) => e.target instanceof HTMLSelectElement && close()}
+  onkeydown={(e) => e.key === 'Escape' && close()}
+/>
+
+<details class="files" bind:this={menu}>
+  <summary class="btn" aria-label={label} title={label}>⋯</summary>
+  <div>{@render children()}</div>
+</details>
+
+<style>
+  details {
+    position: relative;
+  }
+  summary {
+    display: grid;
+    place-items: center;
+    list-style: none;
+  }
+  summary::-webkit-details-marker {
+    display: none;
+  }
+  div {
+    position: absolute;
+    z-index: 300;
+    inset: calc(100% + 6px) 0 auto auto;
+    display: grid;
+    gap: 2px;
+    inline-size: max-content;
+    max-inline-size: 90vw;
+    max-block-size: 75dvh;
+    overflow: auto;
+    padding: 0.4rem;
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 11px;
+    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
+  }
+  div > :global(:is(button, label, a)) {
+    display: flex;
+    gap: 1rem;
+    align-items: center;
+    justify-content: space-between;
+    min-block-size: 36px;
+    padding-inline: 0.6rem;
+    color: inherit;
+    background: none;
+    border: 0;
+    border-radius: 8px;
+    font: inherit;
+    text-align: start;
+    cursor: pointer;
+  }
+  div > :global(button:hover) {
+    background: var(--sunk);
+  }
+</style>
