@@ -108,7 +108,7 @@ try {
   rmSync(dir, { recursive: true, force: true });
 }
 
-// A step that works, next to its cluster. The lines of a vote are lit.
+// A step that works, next to its cluster. Its problem is repaired.
 const site = await openSite({
   serviceWorkers: 'block',
   viewport: { width: 1366, height: 768 },
@@ -120,10 +120,7 @@ try {
   await steps.fromWorkingCode();
   await steps.write((await loadPath('en')).steps[5]!.solution);
   await steps.check();
-  await page.locator('.prompt.question').waitFor();
-  for (const key of ['ArrowLeft', 'ArrowRight']) await page.locator('.raftlab-player').press(key);
-  await page.locator('.raftlab-player').blur();
-  await page.locator('.cm-gap .cm-note').first().waitFor();
+  await steps.act();
   await page.waitForTimeout(500);
   await page.screenshot({ path: `${root}docs/live-cluster.png` });
 } finally {

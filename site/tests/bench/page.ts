@@ -73,7 +73,7 @@ async function grade(page: Page, what: string): Promise<{ seconds: number; text:
     await new Promise<void>((done) => {
       let gone = !document.querySelector('.verdict');
       const look = (): void => {
-        const there = document.querySelector('.verdict, .told.failed');
+        const there = document.querySelector('.verdict, .told.refused');
         gone ||= !there;
         if (gone && there) done();
         else requestAnimationFrame(look);
@@ -84,7 +84,7 @@ async function grade(page: Page, what: string): Promise<{ seconds: number; text:
   });
   return {
     seconds,
-    text: (await page.locator('.verdict, .told.failed').first().innerText()).replace(/\s+/g, ' '),
+    text: (await page.locator('.verdict, .told.refused').first().innerText()).replace(/\s+/g, ' '),
   };
 }
 

@@ -33,3 +33,13 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   assert.deepEqual(errors, []);
   await page.close();
 });
+
+test('a case opens with the variables that matter', async () => {
+  const { page } = await site.open('clinic/04-forgotten-vote/');
+  const names = page.locator('.servers tbody th');
+  await names.first().waitFor();
+  assert.deepEqual(await names.allInnerTexts(), ['role', 'currentTerm', 'votedFor', 'nextIndex']);
+  await page.getByLabel('Show all 16 variables').check();
+  assert.equal(await names.count(), 16);
+  await page.close();
+});

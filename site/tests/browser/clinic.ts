@@ -43,7 +43,6 @@ export async function diagnose(
 /** Has the change tested, too. */
 export async function solve(site: Site, lang: 'en' | 'zh', name: string): Promise<void> {
   const { page, errors } = await diagnose(site, lang, name);
-  await page.locator('.repair[data-ready=yes]').waitFor();
   await page.getByRole('button', { name: clinicMessages(lang).test, exact: true }).click();
   await page.waitForSelector('[data-verdict=passed]');
   await page.waitForSelector('[data-rule]');

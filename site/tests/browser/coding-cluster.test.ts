@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { Locator } from 'playwright-core';
 import { GRADE } from '../tools.ts';
 import { saved } from './browser.ts';
-import { folder, PART_1, paste, restaged, root, run, stepTo, txtar, use } from './coding.ts';
+import { folder, openFile, PART_1, paste, restaged, root, run, stepTo, txtar, use } from './coding.ts';
 import { button, cli, page } from './coding-page.ts';
 
 const leader = () => page.locator('.node.leader');
@@ -35,7 +35,7 @@ async function replaceTheLeader(): Promise<void> {
 
 test('the editor opens at the first TODO, next to the skeleton’s five servers', async () => {
   assert.match(await activeLine(), /TODO part 1/);
-  assert.equal(await page.locator('.files .tab').count(), 1);
+  assert.equal(await page.locator('select.file > option').count(), 1);
   await page.getByText('they send no messages').waitFor();
   assert.equal(await page.locator('.node:not(.down)').count(), 5);
 });
@@ -66,7 +66,7 @@ test('a message leads to its handler, and a variable to its last change', async 
   await page.locator('.cm-lit', { hasText: 'Granted = true' }).waitFor();
 
   await page.locator('.raftlab-player').press('Escape');
-  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
   await page
     .locator('.servers tr', { hasText: 'role' })
     .getByRole('button', { name: 'candidate' })
@@ -144,7 +144,7 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await page.locator('.runbar select.what').selectOption('agreement/basic');
   await restaged(page, async () => assert.match(await run(page), /PASSED/));
   // A vote that is saved in its own step doesn't count as missing from the disk.
-  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('.raftlab-player').press('Home');
   await stepTo(page, /votes for/);
   assert.doesNotMatch(await page.locator('.servers table').first().innerText(), /disk:/);
@@ -158,7 +158,7 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await leader().click();
   await button('Propose a').click();
   await leader().locator('.entry:not(.open)', { hasText: 'a' }).waitFor();
-  await button('raft/raft.go').click();
+  await openFile(page, 'raft/raft.go');
   await paste(page, `${odd['raft/raft.go']}\n`);
   await leader().locator('.entry', { hasText: 'a' }).waitFor();
   assert.equal(await page.locator('.question').count(), 0, 'it asks only once');
@@ -173,7 +173,7 @@ test('the clients of a service take operations', async () => {
     ['kv', 'append', /→ OK/],
     ['lock', 'acquire', /→ .*\d/],
   ] as const) {
-    await restaged(page, () => page.locator('.runbar select.lab').selectOption(lab));
+    await restaged(page, () => page.locator('select.lab').selectOption(lab));
     await stepTo(page, /leader/);
     await page.locator('.node.client').first().click();
     await button(operation).click();

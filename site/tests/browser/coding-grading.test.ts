@@ -11,15 +11,15 @@ import { fromZip } from '../../src/workbench/folder.ts';
 import { verdict } from '../unit/studio.ts';
 import { openSite, saved } from './browser.ts';
 import { caseOf } from './clinic.ts';
-import { explainsAs, folder, kept, planted, root, run, use } from './coding.ts';
+import { explainsAs, folder, fromMenu, kept, openFile, planted, root, run, use } from './coding.ts';
 import { button, cli, page, site } from './coding-page.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 
 beforeEach(async () => {
-  await page.locator('.runbar summary').click();
+  await page.locator('.files > summary').click();
   await page.getByLabel('Seeds').fill('2'); // for a single run, the command looks deeper
-  await page.locator('.runbar summary').click();
+  await page.locator('.files > summary').click();
 });
 
 async function choose(test: string): Promise<void> {
@@ -41,6 +41,7 @@ test('the correct server passes, and the command verifies the submission', async
   await use(page, correct);
   await choose('election/initial');
   assert.match(await run(page), /PASSED/);
+  await page.locator('.tests summary').click();
   assert.match(await page.locator('li[data-test="election/initial"]').innerText(), /ok/);
   const s = await submission();
   assert.equal(s.format, 2);
@@ -91,13 +92,13 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
 
   await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
-  assert.match(await run(page), /FAILED/);
+  assert.match(await run(page), /FAILED 1 test broke/);
   assert.match(
     await change(),
     /from [\d.]+ to 0 points\s+new raft\/replication\.go:\d+ Server \d starts an election/,
   );
   await use(page, correct);
-  assert.match(await run(page), /PASSED/);
+  assert.match(await run(page), /PASSED 1 more test passes, none broke/);
   const before = (await submission()).text;
   assert.match(await change(), /no longer seen AppendEntries Server \d starts an election/);
   assert.equal((await submission()).text, before, 'the comparison changes no result');
@@ -127,6 +128,9 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   // The cause follows the verdict, and its lines lead into the editor.
   await explainsAs(page, theirs);
   const failure = page.locator('.failure');
+  await page.locator('.cm-activeLine.cm-wrong', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
+  assert.doesNotMatch(await page.locator('.result').innerText(), /\.star|virtual time|compiled in/);
+  await openFile(page, 'raft/raft.go');
   await failure.locator('.cause .place').first().click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.match(await failure.innerText(), /Election Safety/);
@@ -136,7 +140,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   assert.equal(await crash.getAttribute('aria-current'), 'step');
   const stage = page.locator('.live');
   await stage.locator('.caption', { hasText: 'crashes' }).waitFor();
-  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
   assert.match(await stage.locator('.test').innerText(), /c\.\w+\(/);
   // What the servers sent and saved is shown field by field.
   await stage.locator('.servers').getByText('On its disk').first().waitFor();
@@ -146,7 +150,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
     .getByText(/RequestVote.*\{Term: \d+/)
     .first()
     .waitFor();
-  await page.getByRole('tab', { name: 'Result' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
 
   await button('Share this run').click();
   const link = (await page.getAttribute('a.short', 'href'))!;
@@ -208,8 +212,8 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
   const service = planted(folder(`${root}grader/testdata/correct-kv`), 'put-version-ignored', 'bugs-kv');
   // Without a Raft. With this go.mod, the page has what the kit compiles to.
   await use(page, { ...service.files, 'go.mod': correct['go.mod']! });
-  await page.locator('.runbar select.lab').selectOption('kv');
-  await page.locator('.runbar select.raft').selectOption('reference');
+  await page.locator('select.lab').selectOption('kv');
+  await page.locator('select.raft').selectOption('reference');
   await choose('service/concurrent');
   assert.match(await run(page), /FAILED[\s\S]*on the grader’s own Raft/);
 
@@ -218,13 +222,13 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
   assert.match(await failure.innerText(), /Linearizability/);
   const operations = (where: string): Promise<(string | undefined)[]> =>
     page.locator(where).evaluateAll((l) => l.map((e) => (e as HTMLElement).dataset['operation']).sort());
-  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('[role=tabpanel] li.witness').first().waitFor();
   const listed = await operations('section.witness li');
   assert.ok(listed.length >= 2);
   assert.deepEqual(await operations('[role=tabpanel] li.witness'), listed);
   assert.ok((await page.locator('[role=tabpanel] li.quiet').count()) > 0);
-  await page.getByRole('tab', { name: 'Result' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
 
   const file = await saved(page, () => button('Share this run').click());
   assert.match(file.name, /^service-concurrent-\d+\.trace$/);
@@ -274,7 +278,7 @@ test('a repaired function of the bug clinic fits into the correct server', async
 
 test('errors stand on their lines while one types; Run says the same', async () => {
   await use(page, { ...correct, 'raft/x.go': 'package raft\n\nfunc three() int {\n\treturn 3\n}\n' });
-  await button('raft/x.go').click();
+  await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'return 3' }).click();
   await page.keyboard.press('End');
   await page.keyboard.type(' + "x"');
@@ -293,7 +297,7 @@ test('errors stand on their lines while one types; Run says the same', async () 
 test('the editor completes, explains, finds, fixes and renames', async () => {
   const src = 'package raft\n\nimport "time"\n\nfunc (rf *Raft) x() {\n\trf.\n}\n';
   await use(page, { ...correct, 'raft/x.go': src });
-  await page.locator('.files').getByText('raft/x.go').click();
+  await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'rf.' }).click();
   await page.keyboard.press('End');
   await page.keyboard.type('pers');
@@ -334,17 +338,17 @@ test('a hunt finds a scenario in which the server fails; after the fix, the scen
 
 test('gofmt, compare, start over and its undo, zip', async () => {
   await use(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
-  await button('raft/x.go').click();
-  await button('Format').click();
+  await openFile(page, 'raft/x.go');
+  await fromMenu(page, 'Format');
   await page.locator('.cm-line', { hasText: 'var x = 1' }).waitFor();
-  await button('Compare with the skeleton').click();
+  await fromMenu(page, 'Compare with the skeleton');
   await page.locator('.cm-changedLine, .cm-insertedLine').first().waitFor();
-  await button('Compare with the skeleton').click();
-  await button('Start over').click();
-  await page.locator('.files', { hasText: 'labrpc/labrpc.go' }).waitFor();
+  await fromMenu(page, 'Compare with the skeleton');
+  await fromMenu(page, 'Start over');
+  await page.locator('select.file', { hasText: 'labrpc/labrpc.go' }).waitFor();
   await kept(page);
   await button('Undo').click();
-  const { bytes } = await saved(page, () => button('Save as zip').click());
+  const { bytes } = await saved(page, () => fromMenu(page, 'Save as zip'));
   assert.deepEqual(fromZip(bytes), { ...correct, 'raft/x.go': 'package raft\n\nvar x = 1\n' });
 });
 

@@ -94,16 +94,33 @@ export async function use(page: Page, files: Record<string, string>): Promise<vo
   await counted(page, 'version', () => page.locator('input[type=file]').setInputFiles(zip));
 }
 
+export async function openFile(page: Page, name: string): Promise<void> {
+  await page.locator('select.file').selectOption(name);
+}
+
+/** Presses a button in the menu above the editor. */
+export async function fromMenu(page: Page, name: string): Promise<void> {
+  await page.locator('.files > summary').click();
+  await page.locator('.files').getByRole('button', { name, exact: true }).click();
+}
+
+/** The verdict's text after PASSED or FAILED, or the complaint's. */
+const outcome = (page: Page): Promise<string> =>
+  page
+    .locator('.verdict, .told.refused')
+    .first()
+    .evaluate((e: HTMLElement) => `${e.dataset['status']?.toUpperCase() ?? ''} ${e.innerText}`);
+
 /** Drops a module compiled elsewhere and waits for its verdict. */
 export async function drop(page: Page, file: string): Promise<string> {
   await counted(page, 'ended', () => page.locator('input[type=file]').setInputFiles(file));
-  return page.locator('.verdict, .told.failed').first().innerText();
+  return outcome(page);
 }
 
 /** Presses Run and waits for how it ends: the verdict's text or the complaint's. */
 export async function run(page: Page): Promise<string> {
   await counted(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
-  return page.locator('.verdict, .told.failed').first().innerText();
+  return outcome(page);
 }
 
 /** Asserts that the page shows the cause, lines and hints that the command has found for a single test. */

@@ -6,7 +6,18 @@ import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { tooWide, violations } from './accessible.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
-import { COMPILER, folder, kept, openCoding, root, TOOLCHAIN, use, withhold } from './coding.ts';
+import {
+  COMPILER,
+  folder,
+  fromMenu,
+  kept,
+  openCoding,
+  openFile,
+  root,
+  TOOLCHAIN,
+  use,
+  withhold,
+} from './coding.ts';
 import { PHONE } from './pages.ts';
 
 let site: Site;
@@ -129,7 +140,7 @@ test('two tabs show the same files, and lose nothing when both write', async () 
   await mine.close();
   await other.reload();
   await kept(other);
-  const { bytes } = await saved(other, () => other.getByRole('button', { name: 'Save as zip' }).click());
+  const { bytes } = await saved(other, () => fromMenu(other, 'Save as zip'));
   const all = Object.values(fromZip(bytes)).join();
   assert.match(all, /\/\/ mine/);
   assert.match(all, /\/\/ more/);
@@ -141,7 +152,7 @@ test('files that were chosen are added to the folder', async () => {
   const file = (name: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from('package raft\n') });
   await page.locator('input[type=file]').setInputFiles([file('a.go'), file('b.go')]);
   await page.locator('.told', { hasText: '2 files were opened' }).waitFor();
-  await page.getByRole('button', { name: 'raft/raft.go', exact: true }).waitFor();
+  await openFile(page, 'raft/raft.go');
   await page.close();
 });
 
@@ -149,17 +160,17 @@ test('a service begins with its skeleton, next to the other files', async () => 
   const { page } = await openCoding(site, 'code/service/', {
     'raft/raft.go': 'package raft\n\n// nothing yet\n',
   });
-  await page.locator('.tab.on', { hasText: 'kv/server.go' }).waitFor();
+  await page.getByLabel('Editor: kv/server.go').waitFor();
   await page.locator('.cm-activeLine', { hasText: 'TODO' }).waitFor();
-  assert.equal(await page.locator('.runbar select.lab').inputValue(), 'kv');
+  assert.equal(await page.locator('select.lab').inputValue(), 'kv');
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'part');
-  await page.getByRole('button', { name: 'raft/raft.go', exact: true }).click();
+  await openFile(page, 'raft/raft.go');
   await line(page, '// nothing yet');
   // Which Raft it stands on is kept, as the folder is.
-  await page.locator('.runbar select.raft').selectOption('reference');
+  await page.locator('select.raft').selectOption('reference');
   await page.reload();
-  await page.locator('.runbar select.raft').waitFor();
-  assert.equal(await page.locator('.runbar select.raft').inputValue(), 'reference');
+  await page.locator('select.raft').waitFor();
+  assert.equal(await page.locator('select.raft').inputValue(), 'reference');
   await page.close();
 });
 
@@ -175,7 +186,7 @@ test('the page speaks Chinese, fits a phone, and is accessible', async () => {
     own.context.on('request', (r) => asked.push(r.url()));
     const { page } = await own.open('zh/code/persistence/');
     await page.getByRole('button', { name: '运行', exact: true }).waitFor();
-    await page.getByRole('tab', { name: '代码' }).click();
+    assert.ok((await page.locator('.editor').boundingBox())!.y < PHONE.height - 150, 'the editor is in view');
     await page.locator('.coding[data-ready=yes]').waitFor();
     await use(page, {
       ...folder(`${root}grader/testdata/correct`),

@@ -13,8 +13,9 @@ import { toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
 import { fromZip, toZip } from '../../src/workbench/folder.ts';
 import { GRADE } from '../tools.ts';
+import { violations } from './accessible.ts';
 import { openSite, type Site } from './browser.ts';
-import { folder } from './coding.ts';
+import { folder, stepTo } from './coding.ts';
 import { onSteps } from './steps.ts';
 
 test('a build without solutions contains none', async () => {
@@ -95,10 +96,14 @@ describe('a learner on a laptop', () => {
 
   test('step 1 opens on its problem, and only its gap can be edited', async () => {
     await page.locator('.prompt', { hasText: 'nothing happens' }).waitFor();
-    const [cluster, ...others] = await Promise.all(
-      ['.cluster', '.write', '.text'].map(async (pane) => (await page.locator(pane).boundingBox())!.width),
+    const height = async (hasText: string) =>
+      (await page.locator('.cm-line', { hasText }).boundingBox())!.height;
+    assert.equal(
+      await height('// startElection runs'),
+      await height('rf.persist()'),
+      'the comment fits a line',
     );
-    assert.ok(cluster! > Math.max(...others));
+    assert.ok((await page.locator('.cluster').boundingBox())!.width > 480);
 
     const code = () => page.locator('.cm-content').innerText();
     assert.doesNotMatch(await code(), /timedOut/);
@@ -115,7 +120,7 @@ describe('a learner on a laptop', () => {
     assert.equal(await verdict(), 'Step 1 isn’t written yet');
   });
 
-  test('a step fails, passes, and ends with an act', async () => {
+  test('a step fails, passes, and shows its success before the next problem', async () => {
     await steps.write(own.replace('votes = 1', 'votes = 0'));
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
@@ -123,6 +128,11 @@ describe('a learner on a laptop', () => {
     await steps.check();
     await page.getByText('Step 1 works').waitFor();
     assert.equal(await steps.act(), 'Your servers run for election');
+    assert.doesNotMatch(await page.locator('.stepper').innerText(), /Still to fix|time out together/);
+    assert.equal(await page.getByRole('link', { name: 'Next: ' }).count(), 1);
+    await page.locator('a:focus', { hasText: 'Next: Step 2' }).waitFor();
+    assert.match((await steps.files())['raft/election.go']!, /\n\trf.currentTerm \+= 1\n\trf.role/, 'gofmt');
+    assert.deepEqual(await violations(page), []);
     await page.locator('.prompt').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
     for (const help of ['Hint 1', 'Hint 2', 'Pseudocode', 'Solution']) await steps.press(help);
@@ -151,8 +161,13 @@ describe('a learner on a laptop', () => {
     await steps.check();
     assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 6);
 
+    assert.equal(await steps.act(), 'One vote in each term');
+    assert.equal(await page.locator('.node.leader').count(), 1);
+
     // A selected message lights its lines.
-    await page.locator('.prompt.question', { hasText: 'Delay that vote' }).waitFor();
+    await stepTo(page, /votes for/, 'ArrowLeft');
+    await page.locator('.raftlab-player').press('Shift+ArrowRight');
+    await page.locator('.raftlab-player').press('Shift+ArrowRight');
     await page.locator('.message').last().dispatchEvent('click');
     await page
       .locator('.cm-lit', { hasText: /role: candidate → leader/ })
@@ -226,6 +241,10 @@ describe('a visitor with a link', async () => {
   let errors: string[];
   let steps: ReturnType<typeof onSteps>;
   const notice = () => page.getByText('This is someone else’s code');
+  async function readCode(): Promise<void> {
+    await page.getByRole('link', { name: 'Read the code' }).click();
+    await notice().waitFor();
+  }
   const ticks = () => page.locator('.stops option', { hasText: '✓' }).count();
   const follow = (fragment: string | null) => page.goto(`${site.url}steps/#${fragment}`);
 
@@ -239,8 +258,18 @@ describe('a visitor with a link', async () => {
     assert.deepEqual(errors, []);
   });
 
+  test('it opens on the running cluster, also after a reload', async () => {
+    await page.getByText('Can you break this Raft?').waitFor();
+    await page.reload();
+    await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
+    assert.doesNotMatch(await page.locator('.stepper').innerText(), /Check|Exam|You have built/);
+    assert.deepEqual(await violations(page), []);
+    await steps.press('Write your own Raft');
+    await page.waitForURL(/#candidate$/);
+  });
+
   test('its code is not stored, and its check finishes no step', async () => {
-    await notice().waitFor();
+    await readCode();
     await steps.open('candidate');
     await steps.check();
     await page.getByText('This code passes').waitFor();
@@ -254,7 +283,7 @@ describe('a visitor with a link', async () => {
   });
 
   test('a link with too much code is refused', async () => {
-    await notice().waitFor();
+    await readCode();
     await steps.press('Go to your own code');
     await notice().waitFor({ state: 'detached' });
     const drafts = await steps.stored();
@@ -265,7 +294,7 @@ describe('a visitor with a link', async () => {
   });
 
   test('the first edit makes a new draft, and keeps the first one', async () => {
-    await notice().waitFor();
+    await readCode();
     await steps.open('candidate');
     await steps.write('// mine');
     await page.getByText('This is a new draft').waitFor();
@@ -276,7 +305,7 @@ describe('a visitor with a link', async () => {
     assert.match(drafts['raftlab-steps/1']!, /\/\/ mine/);
 
     await follow(link);
-    await notice().waitFor();
+    await readCode();
     assert.deepEqual(await steps.stored(), drafts);
     await page.reload();
     await steps.open('candidate');

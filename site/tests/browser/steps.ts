@@ -26,7 +26,9 @@ export function onSteps(page: Page) {
     },
 
     async check(): Promise<void> {
+      const ended = await page.locator('.stepper').getAttribute('data-ended');
       await press('Check');
+      await page.locator(`.stepper:not([data-ended="${ended}"])`).waitFor();
       await page.locator('.passed, .failed[aria-busy=false]').waitFor();
     },
 

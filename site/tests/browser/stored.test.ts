@@ -16,7 +16,7 @@ import {
   unzipped,
 } from '../released/released.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
-import { kept, TOOLCHAIN, withhold } from './coding.ts';
+import { fromMenu, kept, openFile, TOOLCHAIN, withhold } from './coding.ts';
 import { onSteps } from './steps.ts';
 
 let site: Site;
@@ -102,7 +102,7 @@ const press = (page: Page, name: string): Promise<void> =>
 
 /** All files of the folder that the page has open. */
 const openFiles = async (page: Page): Promise<Files> =>
-  fromZip((await saved(page, () => press(page, 'Save as zip'))).bytes);
+  fromZip((await saved(page, () => fromMenu(page, 'Save as zip'))).bytes);
 
 const releases = new Map(RELEASED);
 
@@ -152,8 +152,8 @@ const SHOWS = {
     time: /957\.89/,
   },
   '40a43ab2': {
-    // The later steps are written, but only the exams have checked them.
-    finished: [...releases.get('40a43ab2')!.steps!.slice(0, 19), 'exam-agreement', 'exam-compaction'],
+    // Only the exams have checked the steps after 19.
+    finished: [...releases.get('40a43ab2')!.steps!, 'exam-agreement', 'exam-compaction'],
     crashed: /S2/,
     run: /agreement\/old_leader.*hash 3f479539e2d2fb3c/s,
     property: /State Machine Safety/,
@@ -265,6 +265,27 @@ describe('release 40a43ab2', () => {
     await page.close();
   });
 
+  test('the finale names the open exams, and takes the Raft along without replacing another', async () => {
+    const raft = (files: Files) =>
+      Object.entries(files)
+        .filter(([name]) => name.startsWith('raft/'))
+        .sort();
+    for (const folders of [{}, r.indexedDB.folders]) {
+      const page = await stored({ ...storageOf(r), folders }, 'steps/#finale');
+      await page.getByRole('link', { name: 'Survive crashes' }).waitFor();
+      await page.getByRole('link', { name: 'Open the key/value lab' }).click();
+      if (folders === r.indexedDB.folders) {
+        await page.getByText('That replaces the files').waitFor();
+        assert.deepEqual(raft(await openFiles(page)), raft(r.indexedDB.folders['raft']!.files));
+        await press(page, 'Use that Raft');
+      }
+      await page.getByText('now runs on the Raft from your steps').waitFor();
+      assert.deepEqual(raft(await openFiles(page)), raft(draftsOf(r)[0]!));
+      await kept(page);
+      await page.close();
+    }
+  });
+
   test('Continue leads to where the learner last worked', async () => {
     const page = await stored(storageOf(r), '');
     assert.equal(await page.locator('.go[data-ready] a').getAttribute('href'), '/clinic/04-forgotten-vote/');
@@ -273,6 +294,7 @@ describe('release 40a43ab2', () => {
 
   test('the link to a finished Raft opens all of its code', async () => {
     const page = await stored({ folders: {} }, r.links.code);
+    await page.getByRole('link', { name: 'Read the code' }).click();
     await page.getByText('This is someone else’s code').waitFor();
     assert.deepEqual(
       learnersCode(await onSteps(page).files()),
@@ -334,8 +356,7 @@ test('two pages that could not save before they were closed lose nothing', async
     folders: { raft: { files: { 'raft/raft.go': 'package raft\n' }, revision: 3, by: 'x', change: 9 } },
     localStorage: { 'raftlab-code-a': note('a'), 'raftlab-code-b': note('b') },
   });
-  for (const name of ['a', 'b'])
-    await page.getByRole('button', { name: `raft/${name}.go`, exact: true }).waitFor();
+  for (const name of ['a', 'b']) await openFile(page, `raft/${name}.go`);
   assert.equal(await page.evaluate(() => localStorage.length), 0);
   await page.close();
 });

@@ -76,12 +76,12 @@ async function inPage(
   seed = '1',
 ): Promise<Result> {
   await use(page, files);
-  if ((await page.locator('.runbar select.lab').count()) > 0)
-    await page.locator('.runbar select.lab').selectOption(lab);
+  if ((await page.locator('select.lab').count()) > 0) await page.locator('select.lab').selectOption(lab);
   await page.locator('.runbar select.what').selectOption(what);
-  await page.locator('.runbar summary').click();
+  await page.locator('.files > summary').click();
   await page.getByLabel('First seed').fill(seed);
   await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2'); // for a single run, the command looks deeper
+  await page.keyboard.press('Escape');
   await run(page);
   const file = await saved(page, () => page.getByRole('button', { name: 'Save the submission' }).click());
   return JSON.parse(file.bytes.toString()) as Result;

@@ -60,7 +60,8 @@ test('after a panic, the editor is at its line, and the step before it has the v
   const server = Number(
     await page.locator('[data-test="agreement/backup"] .node:has(.fault)').getAttribute('data-node'),
   );
-  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByLabel(/Show all \d+ variables/).check();
   for (let n = 0; n < 2; n++) await page.locator('.raftlab-player').press('Shift+ArrowLeft');
   await page
     .locator('.servers tr', { hasText: 'commitIndex' })
@@ -87,7 +88,7 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
     });
 
     // On the learner's Raft it does not compile.
-    await p.locator('.runbar select.raft').selectOption('reference');
+    await p.locator('select.raft').selectOption('reference');
     await p.locator('.problems', { hasText: 'No errors' }).waitFor();
     assert.match(await run(p), /FAILED[\s\S]*on the grader’s own Raft/);
     await use(p, folder(`${root}grader/testdata/correct-kv`));

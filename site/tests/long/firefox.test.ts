@@ -142,7 +142,7 @@ test('Firefox runs the live cluster, and grades as the command does', async () =
       select.value = 'part'; select.dispatchEvent(new Event('change', { bubbles: true }));
       const begin = performance.now();
       document.querySelector('.runbar .main').click();
-      await ${until(`document.querySelector('.verdict, .told.failed')`)};
+      await ${until(`document.querySelector('.verdict, .told.refused')`)};
       const seconds = (performance.now() - begin) / 1000;
       if (!document.querySelector('.verdict')) throw new Error(document.querySelector('.told.bad').innerText);
       document.querySelector('.result .actions button').click();

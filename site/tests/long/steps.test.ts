@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { solvedFolder } from '../../src/steps/folder.ts';
+import { toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
-import { openSite, type Site } from '../browser/browser.ts';
+import { EXAMS, STEPS } from '../../src/steps/scenes.ts';
+import { fromZip } from '../../src/workbench/folder.ts';
+import { openSite, type Site, saved } from '../browser/browser.ts';
 import { onSteps } from '../browser/steps.ts';
 
 const path = await loadPath('en', true);
@@ -22,19 +26,44 @@ afterEach(async () => {
   assert.deepEqual(errors, []);
 });
 
-test('each step’s solution ends its problem, and together they pass the last step', async () => {
+async function endsWell(name: string): Promise<void> {
+  assert.notEqual(await steps.scene(), 'missed', name);
+  assert.equal(await steps.act(), (STEPS[name]?.repaired ?? EXAMS[name]!).title!.en);
+}
+
+test('each step’s solution ends its problem, and its check shows the repair', async () => {
   for (const { number, name, solution } of path.steps) {
     await steps.open(name);
     assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
     await page.locator('.prompt.problem').waitFor();
     await steps.write(solution);
     assert.equal(await steps.scene(), 'missed', `the problem of step ${number} is gone`);
+    await steps.check();
+    await endsWell(name);
   }
+});
 
-  await steps.fromWorkingCode(); // the learner's own code stays in the first draft
-  await steps.draft(0);
+test('each scene also ends well when all later steps are written', async () => {
+  await page.goto(`${site.url}steps/#${await toLink(path.skeleton, solvedFolder(path, path.steps.length))}`);
+  await page.getByRole('link', { name: 'Read the code' }).click();
+  for (const name of [...Object.keys(STEPS), ...Object.keys(EXAMS)]) {
+    await steps.open(name);
+    await endsWell(name);
+  }
+});
+
+test('a failed exam opens the likeliest step, and offers hints', async () => {
+  await steps.open('exam-agreement');
+  await steps.fromWorkingCode();
+  await steps.open('apply');
+  // The step's own check doesn't get as far as this index.
+  await steps.write(`if msg.CommandIndex == 45 { return }\n${path.steps[15]!.solution}`);
+  await steps.open('exam-agreement');
   await steps.check();
-  assert.equal(await steps.act(), 'You have written every step');
+  assert.match(await page.locator('.suspects [aria-pressed=true]').innerText(), /^16\. /);
+  assert.match(await page.locator('.cm-gap').first().innerText(), /STEP 16/);
+  await steps.press('Show a hint');
+  await page.locator('.failed .hint').waitFor();
 });
 
 /** A step, a part of its solution, what replaces that part, and what the scene may then say. */
@@ -59,15 +88,16 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await steps.fromWorkingCode();
   await steps.write(path.steps[8]!.solution);
   await steps.check();
+  await page.locator('.prompt').getByRole('link', { name: 'Next: Exam' }).click();
+  await page.getByText('There is nothing new to write').waitFor();
+  await steps.check();
+  assert.match(await page.locator('.passed').innerText(), /You passed the exam.*split votes.*\d+ tests/s);
   // The gesture can also be made on the server itself.
   await page.locator('.prompt.question', { hasText: 'Crash it' }).waitFor();
   await page.locator('.node.leader').click();
   await steps.press('Crash');
   await page.locator('.prompt.question', { hasText: 'has taken over' }).waitFor();
-  assert.equal(await steps.act(), 'Your cluster survives a crash');
-  await page.locator('.prompt').getByRole('link', { name: 'Next: Exam' }).click();
-  await steps.check();
-  await page.getByText('You passed the exam').waitFor();
+  assert.equal(await steps.act(), 'Your cluster survives two crashes');
 
   const { page: home } = await site.open('');
   await home.getByRole('link', { name: 'Continue: Step 10' }).first().waitFor();
@@ -78,12 +108,17 @@ test('the finished Raft survives everything, and its link runs the same code', a
   await steps.open('exam-compaction');
   await steps.fromWorkingCode();
   await steps.check();
-  assert.equal(await steps.act(), 'You have built Raft');
+  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
+  assert.equal(await page.locator('.passed li').count(), 5, 'the open exams have run too');
   const files = await steps.files();
+  await page.getByRole('link', { name: 'Next: Finale' }).click();
+  await page.getByRole('heading', { name: 'You have built Raft' }).waitFor();
+  assert.equal(await steps.act(), 'Nothing was lost');
+  assert.equal(await page.locator('.trials .survived').count(), 3);
 
   await steps.press('Share your Raft');
   await page.getByRole('link', { name: 'This link' }).click();
-  await page.getByText('This is someone else’s code').waitFor();
+  await page.getByText('Can you break this Raft?').waitFor();
   await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
-  assert.deepEqual(await steps.files(), files);
+  assert.deepEqual(fromZip((await saved(page, () => steps.press('Download it'))).bytes), files);
 });

@@ -13,7 +13,8 @@ import { gapOf, grown, LATER, solvedFolder, withRoom } from '../../src/steps/fol
 import { focusOn } from '../../src/steps/gap.ts';
 import { fromLink, toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
-import { type Blame, blameOf, type Check, plain, questionOf } from '../../src/steps/verdict.ts';
+import { type Blame, blameOf, type Check, questionOf, suspectsOf } from '../../src/steps/verdict.ts';
+import { plain } from '../../src/workbench/plain.ts';
 import { root } from './engine.ts';
 import { graderApi } from './studio.ts';
 
@@ -64,7 +65,18 @@ test('a verdict names both steps of one function', () => {
   const failure = { message: { en: 'wrong', zh: '不对' } } as Failure;
   function shown(lang: Lang, open: number, kind: Blame['kind'] = 'wrong'): (string | undefined)[] {
     const blamed = { failure, cluster: undefined, step: steps[open - 1]!, kind, lines: [] };
-    const props = { lang, blamed, steps, open, searching: false, old: false, ongo() {}, onwatch: undefined };
+    const props = {
+      lang,
+      blamed,
+      steps,
+      open,
+      suspects: [],
+      focused: undefined,
+      searching: false,
+      old: false,
+      ongo() {},
+      onwatch: undefined,
+    };
     const { body } = render(Verdict, { props });
     return [/<h2[^>]*>([^<]*)/, /href="#(\w+)/].map((part) => part.exec(body)?.[1]);
   }
@@ -80,7 +92,14 @@ test('a verdict says that its case was prepared, also if two steps share the fun
     const failed = [{ index: 0, test: 'own/store', failure }];
     const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(path, open) });
     assert.equal(blamed.step?.number, open);
-    const rest = { searching: false, old: false, ongo() {}, onwatch: undefined };
+    const rest = {
+      suspects: [],
+      focused: undefined,
+      searching: false,
+      old: false,
+      ongo() {},
+      onwatch: undefined,
+    };
     const { body } = render(Verdict, { props: { lang: 'en', blamed, steps, open, ...rest } });
     assert.match(body, /We tried this case: S0 is a follower/);
     assert.equal(/Steps 12 and 19 share/.test(body), open === 19);
@@ -137,4 +156,16 @@ test('a folded editor shows the gap of another step only if it has code', () => 
     assert.deepEqual(marks(number, number - 1), sameFunction ? [number, sameFunction] : [number]);
   assert.deepEqual(marks(12, 19), [19, 12]);
   assert.ok(marks(12, 11, false).includes(19));
+});
+
+test('a failed exam names the steps of its property, after the one that the cause points to', () => {
+  const failure = { property: 'Apply Order' } as Failure;
+  const named = (upTo: number, more: Partial<Blame> = {}) =>
+    suspectsOf(path, upTo, { failure, cluster: undefined, kind: 'probable', lines: [], ...more }).map(
+      (s) => s.number,
+    );
+  assert.deepEqual(named(20), [16]);
+  assert.deepEqual(named(26), [16, 26, 25, 22]);
+  assert.deepEqual(named(26, { step: steps[24]! }), [25, 16, 26, 22]);
+  assert.deepEqual(named(26, { step: first, kind: 'wrong' }), []);
 });
