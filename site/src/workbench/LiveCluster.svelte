@@ -11,9 +11,6 @@
   import { codeMessages } from './messages.ts';
   import type { Workbench } from './workbench.svelte.ts';
 
-  /** Real ms between a check that finds no error and the compiler's start. */
-  const PAUSE = 150;
-
   interface Props {
     lang: Lang;
     bench: Workbench;
@@ -42,8 +39,7 @@
   $effect(() => {
     const source = due;
     if (!source || !director || !downloads.compiler || waits || compiling) return;
-    const timer = setTimeout(() => void compile(source), untrack(() => compiled) ? PAUSE : 0);
-    return () => clearTimeout(timer);
+    untrack(() => void compile(source));
   });
 
   /** The compiler and the tests need the processor. */
