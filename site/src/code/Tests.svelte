@@ -100,7 +100,7 @@
 </script>
 
 <details class="tests" bind:open={listed}>
-  <summary>{m.allTests}</summary>
+  <summary>{m.allTests}{shown ? m.showing(shown.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
       {@const status = statusOf(row)}

@@ -108,8 +108,7 @@
     scroll-margin: 3rem;
   }
   [aria-pressed="true"] {
-    color: var(--on-ink);
-    background: var(--ink);
+    box-shadow: 0 0 0 2px var(--ink);
   }
   .rule,
   .line,

@@ -128,6 +128,7 @@ const en = {
     return `${fixed} more ${fixed === 1 ? 'test passes' : 'tests pass'}, ${broke || 'none'} broke`;
   },
   allTests: 'All tests',
+  showing: (test: string) => ` (showing ${test})`,
   testPassed: 'ok',
   testFailed: 'FAIL',
   refused: 'The code breaks a rule for graded servers',
@@ -284,6 +285,7 @@ const zh: CodeMessages = {
     return fixed === 0 ? lost : `多通过了 ${fixed} 项测试，${lost}`;
   },
   allTests: '全部测试',
+  showing: (test) => `（当前显示 ${test}）`,
   testPassed: '通过',
   testFailed: '失败',
   refused: '代码违反了评分规则',
