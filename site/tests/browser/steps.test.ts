@@ -165,9 +165,11 @@ describe('a learner on a laptop', () => {
     assert.equal(await page.locator('.node.leader').count(), 1);
 
     // A selected message lights its lines.
-    await stepTo(page, /votes for/, 'ArrowLeft');
-    await page.locator('.raftlab-player').press('Shift+ArrowRight');
-    await page.locator('.raftlab-player').press('Shift+ArrowRight');
+    const player = page.locator('.raftlab-player');
+    await player.press('Home');
+    await stepTo(page, /leader/);
+    while (!/sends.*reply/.test(await page.locator('.live .caption').innerText()))
+      await player.press('Shift+ArrowLeft');
     await page.locator('.message').last().dispatchEvent('click');
     await page
       .locator('.cm-lit', { hasText: /role: candidate → leader/ })

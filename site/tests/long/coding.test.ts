@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { openSite, type Site, saved, serveSite } from '../browser/browser.ts';
-import { drop, folder, openCoding, planted, ready, root, run, use } from '../browser/coding.ts';
+import { drop, folder, openCoding, openFile, planted, ready, root, run, use } from '../browser/coding.ts';
 import { Cli } from '../unit/studio.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
@@ -75,7 +75,7 @@ test('closing in the midst of a compilation loses nothing', async () => {
   await use(page, { ...correct, 'raft/x.go': 'package raft\n\nvar kept = 1\n\nvar _ = kept\n' });
   await page.getByRole('button', { name: 'Run', exact: true }).click();
   await page.reload();
-  await page.getByRole('button', { name: 'raft/x.go', exact: true }).click();
+  await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'var kept = 1' }).waitFor();
   await ready(page);
 });
