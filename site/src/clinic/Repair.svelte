@@ -69,7 +69,11 @@
 
   onMount(() => bench.show(file, code));
   $effect(() => {
-    if (chosen) untrack(() => bench.editor.replace(withFix(chosen.fix.code)));
+    if (!chosen) return;
+    untrack(() => {
+      bench.editor.replace(withFix(chosen.fix.code));
+      bench.editor.go(broken.split(`${c.broken}\n`)[0]!.split('\n').length, false);
+    });
   });
 </script>
 
