@@ -348,9 +348,7 @@
   }
   /* On phones only the signs of the buttons have room. */
   @container (max-width: 36rem) {
-    .tools button span {
-      display: none;
-    }
+    .tools button span,
     .said {
       position: absolute;
       inline-size: 1px;
