@@ -184,6 +184,13 @@ export function leadersOf({ nodes }: ClusterState, servers: number): number[] {
   return all.sort((a, b) => nodes[b]!.term - nodes[a]!.term);
 }
 
+/** Returns the share of a server's timer that is left at time t, from 0 to 1. */
+export function timerLeft(n: NodeState, t: number): number {
+  if (!n.up || n.deadline === Infinity) return 0;
+  const left = Math.max(0, Math.min(1, (n.deadline - t) / Math.max(1, n.deadline - n.armedAt)));
+  return Math.round(left * 200) / 200; // in steps, so that not every frame redraws it
+}
+
 /** Replaces a node by one that differs. */
 function change(s: ClusterState, node: number, to: Partial<NodeState>): void {
   const n = s.nodes[node];
@@ -343,8 +350,10 @@ export class Model {
   first = 0;
   /** What a student's servers sent, saved and were asked for, decoded. */
   readonly run: Run | undefined;
-  /** A test's run of a student's servers: they are numbered from 0, as the program's `me` is. */
+  /** A test's run of a student's servers. */
   readonly graded: boolean;
+  /** The number in the first server's name: 0, like a program's `me`, or 1 in a script without `fromZero`. */
+  firstServer: number;
   /** The records have the roles, votes and logs of a student's servers, as those of the core do. */
   drawn = false;
   /** Why a graded run failed, in the reader's language. */
@@ -378,6 +387,7 @@ export class Model {
     this.run = run;
     this.witness = new Map(witness.map((o) => [o.id, o]));
     this.graded = graded;
+    this.firstServer = graded ? 0 : 1;
     this.servers = servers;
     this.clients = clients;
     this.head = newState(servers + clients);
