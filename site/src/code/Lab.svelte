@@ -276,10 +276,13 @@
   /** Shows a folder that has taken the place of another. */
   function replaced(text: string, undo: () => void): void {
     refresh();
+    const { version } = project;
     const back = (): void => {
+      const edited = project.version !== version && project.files;
       undo();
       refresh();
       told = undefined;
+      if (edited) replaced(m.editsUndone, () => project.replace(edited));
     };
     told = { text, action: [m.undo, back] };
   }
@@ -298,11 +301,11 @@
   }
 
   /** Brings along the Raft of the steps. It asks first if the learner has written another one here. */
-  function adoptSteps(): void {
+  function adoptSteps(draft: number): void {
     history.replaceState(null, '', location.pathname);
-    const { all, at } = new Drafts({});
     const inRaft = ([name]: [string, string]): boolean => name.startsWith('raft/');
-    const theirs = Object.entries(all[at] ?? {}).filter(inRaft);
+    const theirs = Object.entries(new Drafts({}).all[draft] ?? {}).filter(inRaft);
+    if (theirs.length === 0) tell(m.noOwnRaft);
     if (theirs.every(([name, text]) => project.files[name] === text)) return;
     const adopt = (): void => {
       const others = Object.entries(project.files).filter((file) => !inRaft(file));
@@ -312,8 +315,12 @@
     const unwritten = Object.entries(project.files)
       .filter(inRaft)
       .every(([name, text]) => skeleton[name] === text);
+    const saveAndAdopt = (): void => {
+      download('raft-before.zip', toZip(project.files), 'application/zip');
+      adopt();
+    };
     if (unwritten) adopt();
-    else told = { text: m.ownRaft, action: [m.useOwnRaft, adopt] };
+    else told = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
   }
 
   /** On a lab on top of Raft only the lab's own files begin anew. */
@@ -384,7 +391,8 @@
       else if (MAIN['raft']! in project.files)
         beginLab(); // other layouts may not fit its skeleton
       else checker.soon(0);
-      if (location.hash === '#steps') adoptSteps();
+      const draft = /^#steps-(\d+)$/.exec(location.hash)?.[1];
+      if (draft) adoptSteps(Number(draft));
     });
     const leave = (): void => project.leave();
     const save = (): void => void project.flush();
@@ -518,7 +526,7 @@
     </select>
   {/if}
   <span class="aside problems" role="status">
-    {#if checker.clean}
+    {#if checker.clean || checker.problems.length > 0}
       {checker.problems.length > 0 ? m.problems(checker.problems.length) : m.noProblems}
     {/if}
   </span>

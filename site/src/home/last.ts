@@ -6,7 +6,8 @@ const TOOLS = 'main :is(button, input, [role=button], [contenteditable])';
 
 /** Returns the place that an address names, as in Stop, or '' if there is nothing to continue there. */
 function placeOf(path: string, hash: string): string {
-  if (path === 'steps/') return hash && path + hash;
+  // The finale and a link with someone's code are no stops.
+  if (path === 'steps/') return /^#(?!finale$)[\w-]{1,40}$/.test(hash) ? path + hash : '';
   return /^(lessons|code|clinic)\/[^/]+\/$/.test(path) ? path : '';
 }
 

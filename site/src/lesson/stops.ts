@@ -18,7 +18,7 @@ export interface Stop {
 type Counted = Pick<Stop, 'kind' | 'ids'>;
 
 /** An exam is stored under the same names as a lab's parts. This id notes that a part was passed in the lab. */
-const inLab = (id: string): string => `lab/${id}`;
+export const inLab = (id: string): string => `lab/${id}`;
 
 /**
  * Returns the stops that are finished. The check of a step or an exam includes the earlier steps, so it

@@ -39,6 +39,8 @@ const RAFT_STATE = [
   /^match/i,
   /^(snap|base|lastIncluded)/i,
 ];
+/** The first so many of them are the core: up to the commit index. */
+const CORE = 5;
 
 export class Variables {
   readonly fields: string[];
@@ -54,11 +56,17 @@ export class Variables {
     for (const [at, server, field, value] of disk) this.save(server, fields[field]!, values[value] ?? '', at);
   }
 
-  /** Numbers of the fields that look like Raft's state, and change in this run. */
+  /** Numbers of the fields that look like Raft's state. A core one counts even if it never changes, which may be the bug. */
   get main(): number[] {
     const changing = [...this.changing].sort((a, b) => a - b);
     const name = (field: number): string => this.fields[field]!.split('.').at(-1)!;
-    return [...new Set(RAFT_STATE.flatMap((usual) => changing.filter((field) => usual.test(name(field)))))];
+    return [
+      ...new Set(
+        RAFT_STATE.flatMap((usual, i) =>
+          (i < CORE ? [...this.fields.keys()] : changing).filter((field) => usual.test(name(field))),
+        ),
+      ),
+    ];
   }
 
   /** Numbers of all fields: first the main ones, then the others that change. */

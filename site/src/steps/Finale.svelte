@@ -14,6 +14,8 @@
     lang: Lang;
     path: Path;
     files: Files;
+    /** The number of the draft that has these files. */
+    draft: number;
     /** The code is someone else's. */
     received: boolean;
     /** The finale's scene, while it waits at a question or at its end. */
@@ -26,7 +28,7 @@
     /** The visitor wants to write their own Raft. */
     onown: () => void;
   }
-  let { lang, path, files, received, resting, open, code, onsave, onown }: Props = $props();
+  let { lang, path, files, draft, received, resting, open, code, onsave, onown }: Props = $props();
 
   const t = $derived(stepMessages(lang));
   const lines = $derived(path.steps.flatMap((s) => gapOf(s, files)?.code.match(/\S.*/g) ?? []).length);
@@ -94,7 +96,9 @@
   {:else}
     <h3>{t.buildOn}</h3>
     <p>{t.keyValue}</p>
-    <p class="row"><a class="btn" class:now={over && told} href="../code/service/#steps">{t.toLab}</a></p>
+    <p class="row">
+      <a class="btn" class:now={over && told} href="../code/service/#steps-{draft}">{t.toLab}</a>
+    </p>
   {/if}
 </div>
 {#each received ? [] : open as exam (exam.name)}

@@ -7,7 +7,7 @@
   import type { Edit, Files as Folder, Result } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import { finished, nextOf, type Stop, stopsPassed } from '../lesson/stops.ts';
+  import { finished, inLab, nextOf, type Stop, stopsPassed } from '../lesson/stops.ts';
   import type { Script } from '../stage/director.svelte.ts';
   import Desk from '../workbench/Desk.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
@@ -192,6 +192,10 @@
   function openFinale(address = 'finale'): void {
     openDraft(last);
     if (!hasFinale) return;
+    if (!drafts.received && untouched(step, drafts.files)) {
+      told = t.noFinale;
+      return;
+    }
     finale = true;
     history.replaceState(null, '', `#${address}`);
     script = { scene: FINALE, asks: true };
@@ -283,7 +287,7 @@
         done = progress.all.done;
         persist();
       }
-      if (of === stop) await celebrate(files, verdict.result);
+      if (of === stop && !finale) await celebrate(files, verdict.result);
     } else if (of === stop) {
       await explain({ files, steps: path.steps, upTo: steps.length, failed }).catch(
         (e) => (told = String(e)),
@@ -311,7 +315,7 @@
     const [{ files }, { verdict }, of] = [failing, grading, stop];
     const blamed = await blame(failing);
     // Meanwhile, the learner may have opened another stop or started another check.
-    if (of !== stop || verdict !== grading.verdict) return;
+    if (finale || of !== stop || verdict !== grading.verdict) return;
     if (script?.asks) script = { scene: problem, asks: false };
     const { cluster: run } = blamed;
     const asked = (checked = { files, blamed, searching: run !== undefined });
@@ -341,7 +345,22 @@
     desk.show('cluster');
   }
 
-  onMount(() => void resume());
+  /** Older progress doesn't say whether a part was passed in the lab or in an exam, but an exam needs the code. */
+  function noteLabParts(): void {
+    const written = (s: Step): boolean => drafts.all.some((files) => gapOf(s, files) && !untouched(s, files));
+    if (!path.steps.some(written)) return; // the progress may come from another browser
+    const ids = stops
+      .filter((s) => s.kind === 'exam' && !written(path.steps[s.step! - 1]!))
+      .flatMap((s) => s.ids.filter((id) => done.has(id) && !done.has(inLab(id))));
+    if (ids.length === 0) return;
+    progress.add(new Set(ids.map(inLab)));
+    done = progress.all.done;
+  }
+
+  onMount(() => {
+    noteLabParts();
+    void resume();
+  });
   // The finale is nothing without its cluster, so it starts on phones too.
   $effect(() => {
     if (finale && downloads.deferred) untrack(() => bench.fetchCompiler());
@@ -401,7 +420,7 @@
   write={code}
 >
   {#snippet cluster()}
-    <LiveCluster {lang} {bench} files={drafts.files} waits={grading.stage !== ''} {onward} />
+    <LiveCluster {lang} {bench} files={drafts.files} waits={grading.stage !== ''} retries={finale} {onward} />
   {/snippet}
 </Desk>
 
@@ -414,11 +433,15 @@
 {/snippet}
 
 {#snippet ending()}
+  {#if drafts.unsaved}
+    <p class="told bad">{m.notSaved}</p>
+  {/if}
   {#key drafts.received}
     <Finale
       {lang}
       {path}
       files={drafts.files}
+      draft={drafts.at}
       received={drafts.received !== undefined}
       {resting}
       open={openExams}
@@ -448,7 +471,7 @@
   {:else if exam}
     {#if passed}
       <p>{t.examOver}</p>
-    {:else if stop === last && hasFinale && !checked}
+    {:else if stop === last && hasFinale && !checked && !grading.stage}
       <p>{t.examTask}</p>
       <p>{@render onward()}</p>
     {:else}

@@ -53,8 +53,10 @@ const en = {
   requests: 'requests sent',
   lookAt: (n: number) => `Not yet. Look at step ${n} first`,
   suspects: (n: number): string =>
-    n === 1 ? 'This step can cause that:' : 'These steps can cause that, the likeliest first:',
-  unsureInExam: 'Any step can cause that. The hints and the failing cluster can narrow it down.',
+    n === 1
+      ? 'This step can cause this failure:'
+      : 'These steps can cause this failure, the likeliest first:',
+  unsureInExam: 'Any step can cause this failure. The hints and the failing cluster can narrow it down.',
   nextHint: 'Show a hint',
   unwritten: (n: number) => `Step ${n} isn’t written yet`,
   notYet: (n: number) => `Step ${n} isn’t right yet`,
@@ -80,9 +82,10 @@ const en = {
   next: (label: string) => `Next: ${label}`,
 
   finale: 'Finale',
+  noFinale: 'The finale needs the code of all steps. Open your finished draft or its zip.',
   built: 'You have built Raft',
   underFire: (lines: number) =>
-    `You wrote ${lines} lines of Go, and five servers are running them right now. Try to break them.`,
+    `You wrote ${lines} lines of Go, and five servers are running your code. Try to break the cluster.`,
   theirRaft: 'Can you break this Raft?',
   whatRaftIs:
     'Raft makes servers agree on a list of commands, even when some of them fail. Someone wrote this one in Go and shared it. It runs on five simulated servers in your browser.',
@@ -92,7 +95,7 @@ const en = {
   buildOn: 'Next: build a database on it',
   keyValue: 'Turn your Raft into a key/value store that survives the same failures. Your code comes along.',
   toLab: 'Open the key/value lab',
-  openExam: 'You haven’t taken this exam yet: ',
+  openExam: 'You haven’t passed this exam yet: ',
   yourTurn: 'You can build this too',
   invitation: (steps: number) =>
     `It takes ${steps} steps of a few lines each, and there is nothing to install.`,
@@ -149,7 +152,7 @@ const zh: typeof en = {
   check: '检查',
   passed: (n) => `第 ${n} 步完成了`,
   examPassed: '测验通过了',
-  tryIt: '你的集群正带着新代码，再次面对同一个问题。',
+  tryIt: '现在用你的新代码重演刚才的场景。',
   survived: '你的 Raft 挺过了：',
   ordeals: {
     election: '领导者失联、选票瓜分和单向连接',
@@ -188,8 +191,9 @@ const zh: typeof en = {
   next: (label) => `接下来：${label}`,
 
   finale: '终章',
+  noFinale: '终章需要全部步骤的代码。请打开已完成的草稿或它的 zip。',
   built: '你实现了 Raft',
-  underFire: (lines) => `你写了 ${lines} 行 Go，此刻有五台服务器正在运行它们。试试看能不能把它们弄垮。`,
+  underFire: (lines) => `你写了 ${lines} 行 Go，此刻有五台服务器正在运行你的代码。试试能不能弄垮这个集群。`,
   theirRaft: '你能弄垮这个 Raft 吗？',
   whatRaftIs:
     'Raft 让多台服务器就一串命令达成一致，即使有些服务器出了故障。这一份是别人用 Go 写好后分享的，正在你的浏览器里的五台模拟服务器上运行。',
@@ -199,7 +203,7 @@ const zh: typeof en = {
   buildOn: '接下来：用它搭一个数据库',
   keyValue: '把你的 Raft 变成一个同样不怕故障的键值存储。你的代码会一起带过去。',
   toLab: '打开键值服务实验',
-  openExam: '这场测验你还没有做：',
+  openExam: '这场测验你还没有通过：',
   yourTurn: '你也能写出来',
   invitation: (steps) => `一共 ${steps} 步，每步几行代码，不用安装任何东西。`,
   writeOwn: '写你自己的 Raft',

@@ -18,10 +18,12 @@
     files: Files;
     /** Nothing is compiled meanwhile. */
     waits: boolean;
+    /** Offers to repeat a failed download, for a page that hides the editor. */
+    retries?: boolean;
     /** See ProgramStage. */
     onward?: Snippet;
   }
-  let { lang, bench, files, waits, onward }: Props = $props();
+  let { lang, bench, files, waits, retries = false, onward }: Props = $props();
 
   const { director, downloads, checker } = $derived(bench);
   const m = $derived(codeMessages(lang));
@@ -112,7 +114,9 @@
         ></progress>
         <small>{bench.loading}</small>
       {/if}
-      {#if downloads.deferred && !downloads.compiler}
+      {#if downloads.error && retries}
+        <button type="button" class="btn" onclick={() => bench.load()}>{m.retry}</button>
+      {:else if downloads.deferred && !downloads.compiler}
         <button type="button" class="btn" onclick={() => bench.fetchCompiler()}>
           {m.startCluster}
         </button>

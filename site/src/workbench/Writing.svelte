@@ -64,7 +64,8 @@
       <button type="button" class="link" onclick={() => bench.load()}>{m.retry}</button>
     </p>
   {/if}
-  {#if grading.trouble && grading.graded?.version === page.source().version}
+  {#if grading.trouble &&
+    (grading.trouble.problems.length === 0 || grading.graded?.version === page.source().version)}
     {@const { head, text, problems } = grading.trouble}
     <div class="told bad refused" role="alert">
       <b>{head}</b>

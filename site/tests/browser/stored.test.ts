@@ -237,6 +237,24 @@ describe('release 47a1d1d5', () => {
     await page.close();
   });
 
+  test('a part of the lab ticks no unwritten step, and the finale needs the code', async () => {
+    const withEarlyDraft = (done: string[]) => {
+      const localStorage = {
+        'raftlab-progress': JSON.stringify({ raftlab: 'progress', version: 1, done }),
+        'raftlab-steps/0': JSON.stringify(draftsOf(r)[1]),
+      };
+      return stored({ localStorage, folders: {} }, 'steps/#finale');
+    };
+    let page = await withEarlyDraft(['steps/term', 'code/compaction']);
+    await line(page, '// STEP 26');
+    assert.equal(await page.locator('option', { hasText: /✓ \d+\./ }).count(), 4);
+    await page.close();
+
+    page = await withEarlyDraft(['steps/install', 'code/compaction']);
+    await page.getByText('The finale needs the code of all steps').waitFor();
+    await page.close();
+  });
+
   test('both drafts of the steps open whole', async () => {
     const [complete, { [LATER]: _, ...begun } = {}] = draftsOf(r);
     const page = await stored(storageOf(r), 'steps/#install');
@@ -277,7 +295,8 @@ describe('release 40a43ab2', () => {
       if (folders === r.indexedDB.folders) {
         await page.getByText('That replaces the files').waitFor();
         assert.deepEqual(raft(await openFiles(page)), raft(r.indexedDB.folders['raft']!.files));
-        await press(page, 'Use that Raft');
+        const [backup] = await Promise.all([page.waitForEvent('download'), press(page, 'Use that Raft')]);
+        assert.equal(backup.suggestedFilename(), 'raft-before.zip');
       }
       await page.getByText('now runs on the Raft from your steps').waitFor();
       assert.deepEqual(raft(await openFiles(page)), raft(draftsOf(r)[0]!));

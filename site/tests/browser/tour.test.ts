@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
-import { folder, openCoding, ready, root, run } from './coding.ts';
+import { folder, openCoding, openFile, ready, root, run } from './coding.ts';
 import { study } from './lessons.ts';
 
 let site: Site;
@@ -24,7 +24,10 @@ test('the tour compiles a bug, and sees its line', async () => {
   assert.match(await failure.innerText(), /Election Safety/);
   const line = failure.locator('.cause .place').first();
   assert.equal(await line.innerText(), 'raft/election.go:41');
+  const shown = page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' });
+  await shown.waitFor();
+  await openFile(page, 'raft/raft.go');
   await line.click();
-  await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
+  await shown.waitFor();
   assert.deepEqual(errors, []);
 });
