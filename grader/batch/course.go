@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"math"
 	"os"
 	"path"
@@ -147,8 +148,18 @@ type LateRules struct {
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
 
-// countsDays reports whether any rule depends on the number of late days.
-func (r LateRules) countsDays() bool { return r.PerDay > 0 || r.MaxDays > 0 || r.FreeDays > 0 }
+// dayRule returns a setting that depends on the number of late days, or "".
+func (r LateRules) dayRule() string {
+	switch {
+	case r.PerDay > 0:
+		return "late.per_day"
+	case r.MaxDays > 0:
+		return "late.max_days"
+	case r.FreeDays > 0:
+		return "late.free_days"
+	}
+	return ""
+}
 
 // FeedbackRules control what students see.
 type FeedbackRules struct {
@@ -378,9 +389,9 @@ func (c *Course) check() error {
 		return bad("seeds.first_env", "set either first or first_env, not both", "first 和 first_env 只能设置一个")
 	case c.Seeds.Count < 0 || c.Seeds.Count > 10_000:
 		return between("seeds.count", 1, 10_000, c.Seeds.Count)
-	case c.Limits.Work < 0 || c.Limits.Work > 1e9:
+	case outside(&c.Limits.Work, 0, 1e9):
 		return between("limits.work", 1, 1e9, c.Limits.Work)
-	case c.Late.PerDay < 0 || c.Late.PerDay > 100:
+	case outside(&c.Late.PerDay, 0, 100):
 		return between("late.per_day", 0, 100, c.Late.PerDay)
 	case c.Late.FreeDays < 0 || c.Late.FreeDays > 60:
 		return between("late.free_days", 0, 60, c.Late.FreeDays)
@@ -401,8 +412,8 @@ func (c *Course) check() error {
 		return bad("folder", "expected a folder inside a submission, such as src/raft, found %q", "应为提交里的文件夹，例如 src/raft，实为 %q", c.Folder)
 	case c.Late.MaxDays < 0:
 		return bad("late.max_days", "expected a number of days, found %d", "应为天数，实为 %d", c.Late.MaxDays)
-	case c.Late.countsDays() && !c.hasDeadline():
-		return bad("late.per_day", "a late policy needs a deadline. Set due", "迟交规则需要截止时间，请设置 due")
+	case c.Late.dayRule() != "" && !c.hasDeadline():
+		return bad(c.Late.dayRule(), "a late policy needs a deadline. Set due", "迟交规则需要截止时间，请设置 due")
 	case len(c.Feedback.Hidden) > 0 && !c.hasDeadline():
 		return bad("feedback.hidden", "tests are hidden until the deadline, so set due", "测试会隐藏到截止时间，请设置 due")
 	case c.Feedback.Lang != "" && c.Feedback.Lang != "en" && c.Feedback.Lang != "zh":
@@ -415,8 +426,8 @@ func (c *Course) check() error {
 			return bad("modules", "expected a module with its version, such as go.uber.org/zap@v1.27.0, found %q", "应为模块及其版本，例如 go.uber.org/zap@v1.27.0，实为 %q", m)
 		}
 	}
-	for name, points := range c.Points {
-		if points < 0 || math.IsInf(points, 0) || math.IsNaN(points) {
+	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
+		if points := c.Points[name]; points < 0 || math.IsInf(points, 0) || math.IsNaN(points) {
 			return bad("points."+name, "points can't be %g", "分值不能是 %g", points)
 		}
 	}
@@ -463,7 +474,7 @@ func parseBytes(s string) (int64, error) {
 	for unit, n := range map[string]float64{"MiB": 1 << 20, "GiB": 1 << 30, "MB": 1e6, "GB": 1e9} {
 		if digits, ok := strings.CutSuffix(s, unit); ok {
 			f, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
-			if err != nil || f < 0 || f*n > 1<<50 {
+			if err != nil || outside(&f, 0, (1<<50)/n) {
 				return 0, errors.New("not a size")
 			}
 			return int64(f * n), nil
@@ -506,7 +517,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",
 			"实验 %s 评的就是 Raft 本身。只有建立在 Raft 之上的实验（例如 kv）才能使用参考 Raft", lab.Name)}
 	}
-	for n := range c.Points {
+	for _, n := range slices.Sorted(maps.Keys(c.Points)) {
 		if !known(n) {
 			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf("the lab %s has no part or test %q. Write a test as part/test", "实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}

@@ -198,3 +198,20 @@ func TestCellsAreNoFormulas(t *testing.T) {
 		}
 	}
 }
+
+func TestCourseErrorsNameTheFirstWrongSetting(t *testing.T) {
+	for text, want := range map[string]string{
+		"late.per_day = nan":                      "late.per_day: expected a number",
+		"limits.work = nan":                       "limits.work: expected a number",
+		"late.max_days = 2":                       "late.max_days: a late policy needs",
+		"late.free_days = 2":                      "late.free_days: a late policy needs",
+		"points = {c = -1, a = -1, b = -1}":       "points.a:",
+		"students = {b.adjust = 1, a.adjust = 1}": "students.a:",
+	} {
+		for range 20 { // the order of a map must not decide
+			if _, err := ParseCourse("c.toml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+				t.Fatalf("%s: %v, expected %q", text, err, want)
+			}
+		}
+	}
+}

@@ -50,12 +50,13 @@ type StudentRules struct {
 
 // readExceptions parses the extensions, and rejects exceptions without a reason.
 func (c *Course) readExceptions() error {
-	for id, s := range maps.Clone(c.Students) { // macOS writes accents as separate characters
+	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
+		s := c.Students[id]
 		delete(c.Students, id)
-		c.Students[table.Clean(id)] = s
+		c.Students[table.Clean(id)] = s // macOS writes accents as separate characters
 	}
-	for id, s := range c.Students {
-		key := "students." + id
+	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
+		s, key := c.Students[id], "students."+id
 		var err error
 		if s.due, err = c.readTime(s.When); err != nil {
 			return &CourseError{Key: key, Msg: i18n.Message(err)}
