@@ -44,6 +44,7 @@ type dir struct {
 	subdirs   []string      // names of folders to search
 	isMod     bool          // it has a go.mod
 	entries   int           // of any kind, for searchEntries
+	crowded   bool          // it has too many Go files, so sources lacks some
 }
 
 // source is an unparsed .go file.
@@ -237,6 +238,8 @@ func (f *folder) list(p string) *dir {
 			d.links = append(d.links, name)
 		case len(d.sources) <= f.lim.Files: // one more than the limit is enough to report it
 			f.addSource(d, name)
+		default:
+			d.crowded = true
 		}
 	}
 	f.dirs[p] = d

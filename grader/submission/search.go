@@ -31,7 +31,10 @@ const (
 func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	base := f.within()
 	constructor := lab.constructor()
-	complete := func(p string) bool { return name != raftPackage || declaresFunc(f.list(p), constructor) }
+	complete := func(p string) bool {
+		// In a crowded folder, the constructor may be in a file that was not read.
+		return name != raftPackage || f.list(p).crowded || declaresFunc(f.list(p), constructor)
+	}
 	inModule := func(p string) bool { return f.inModule(p, confined) }
 	var found []string
 	if hasPackage(f.list(base), name) {
@@ -297,6 +300,6 @@ func declaresFunc(d *dir, name string) bool {
 
 // lacksFunc reports whether all files of a folder could be read, and none declares a function.
 func lacksFunc(d *dir, name string) bool {
-	unread := len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.bad != "" })
+	unread := d.crowded || len(d.links) > 0 || slices.ContainsFunc(d.sources, func(s source) bool { return s.bad != "" })
 	return !unread && !declaresFunc(d, name)
 }
