@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -16,14 +17,20 @@ import (
 func (b *batch) admit(ctx context.Context) error {
 	o := b.o
 	in := o.Class.input()
+	b.fact.Home = absolute(o.Store.dir)
+	known := b.old.log.Paths(b.fact.Home)
+	for i := range in.Tables {
+		in.Tables[i].Source = known(in.Tables[i].Source)
+	}
 	for i := range in.Attempts {
+		in.Attempts[i].Source = known(in.Attempts[i].Source)
 		b.progress(Progress{Stage: "read", Done: i, Total: len(in.Attempts), Student: in.Attempts[i].ID})
 		if err := b.read(ctx, &in.Attempts[i]); err != nil {
 			return err
 		}
 	}
 	var err error
-	if b.fact.Withdrawn, err = b.withdrawals(); err != nil {
+	if b.fact.Withdrawn, err = b.withdrawals(known); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
 	if b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course); err != nil {
@@ -58,18 +65,14 @@ func (b *batch) admit(ctx context.Context) error {
 	if b.now, err = o.Store.derive(b.old.log.Add(b.fact, time.Now()), o.Course); err != nil {
 		return err
 	}
+	b.now.code = b.old.code
 	if err := b.check(); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
+	b.tellFiles(in, named.Overruled)
 	b.tellReplaced(passed)
 	if b.fact.Input != nil && b.old.Last != nil {
-		corrected := b.tellCorrected() // they count in the place of their earlier versions
-		named.Overruled = slices.DeleteFunc(named.Overruled, func(source string) bool { return slices.Contains(corrected, source) })
 		tellNewTeams(b.old, b.now, b.tell)
-	}
-	if len(named.Overruled) > 0 {
-		b.tell(i18n.Sprintf("These files were passed before, and a later table overrules them: %s. To go back to them, add --withdraw with the later one",
-			"这些文件之前已经给出过，现在以更晚的表格为准：%s。要恢复使用它们，请用 --withdraw 撤回更晚的表格", few(named.Overruled)))
 	}
 	return nil
 }
@@ -111,7 +114,7 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx)
 	if err == nil {
 		a.Submission = files.Hash()
-		b.given[a.Submission] = nil
+		b.given[a.Submission], b.old.code[a.Submission] = nil, slices.ContainsFunc(intake.Names(files), isGoFile)
 		if b.o.Store.hasSubmission(a.Submission) {
 			return nil
 		}
@@ -138,7 +141,9 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 func (b *batch) tellReplaced(passed map[string][]string) {
 	var names []string
 	for _, s := range enrolled(b.now.Roll) {
-		given := func(a *roll.Attempt) bool { return slices.Contains(passed[s.ID], a.Submission) }
+		given := func(a *roll.Attempt) bool {
+			return slices.Contains(passed[s.ID], a.Submission) && b.now.hasCode(a.Submission)
+		}
 		if slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.now.candidates(s), given) {
 			names = append(names, s.ID)
 		}
@@ -170,6 +175,6 @@ func tellNewTeams(old, now *folder, tell func(i18n.Text)) {
 		return
 	}
 	tell(i18n.Sprintf(
-		"Earlier attempts now have other teams: %s. If these teams are only for future work, take the list back with --withdraw, and pass it together with the next download",
-		"之前的提交换了小组：%s。如果新的分组只适用于以后的作业，请用 --withdraw 撤回名单，再和下一次下载的文件一起给出", few(names)))
+		"Earlier attempts now have other teams: %s. If these teams began later, take the list back with --withdraw, and pass it together with their first download",
+		"之前的提交换了小组：%s。如果新的分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出", few(names)))
 }

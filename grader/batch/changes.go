@@ -136,7 +136,7 @@ func (g *Grade) since(was *pastGrade) i18n.Text {
 	case len(steps) == 0:
 		why = append(why, i18n.New("a deduction or an exception no longer applies", "某项扣分或例外不再适用"))
 	}
-	return i18n.Join(append(why, steps...), i18n.New("; ", "；"))
+	return i18n.Join(append(why, steps...), semicolon)
 }
 
 // origin says where a student's attempt comes from.

@@ -148,3 +148,15 @@ func (b *GradeBook) writeSimilar(w io.Writer) error {
 	}
 	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
 }
+
+// noteCopies names the students with similar programs. The class report has a section for them instead.
+func (b *GradeBook) noteCopies() {
+	var groups []string
+	for _, g := range b.similar {
+		groups = append(groups, "["+few(g.Students)+"]")
+	}
+	if groups != nil {
+		b.Notes = append(b.Notes, i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",
+			"相似的程序，可能是抄袭：%s。证据见 report.html", few(groups)))
+	}
+}

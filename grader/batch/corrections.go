@@ -12,6 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
+// byCourse is the source of a time that the course file sets.
+const byCourse = "course file"
+
 // A choice is an attempt that the instructor has chosen for a part.
 type choice struct {
 	part    string
@@ -51,7 +54,7 @@ func (f *folder) findCorrections() {
 	// Apply them only now, because SetTeam changes which attempts findAttempt finds for a student.
 	for _, a := range corrected {
 		if t, ok := times[a]; ok {
-			a.SetTime(t, "course file")
+			a.SetTime(t, byCourse)
 		}
 		if team, ok := teams[a]; ok {
 			a.SetTeam(team)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 	"golang.org/x/mod/module"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
@@ -30,6 +31,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/coursefile"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -83,6 +85,7 @@ type Course struct {
 	// Renamed has a hint for each old name in the file.
 	Renamed []i18n.Text `toml:"-"`
 
+	written   coursefile.Settings  // tells a zero from a missing setting
 	zone      *time.Location       // nil without a TimeZone
 	deadlines map[string]time.Time // Deadlines, parsed; empty if all parts have Due
 	file      *ledger.Course       // if ReadCourse has read it
@@ -246,7 +249,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err != nil {
 		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
-	b = plainTOML(text)
+	b = coursefile.Plain(text)
 	var file struct {
 		Course
 		OldProfile string `toml:"profile"`
@@ -256,6 +259,9 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 		return nil, courseError(name, err)
 	}
 	c := file.Course
+	if c.written, err = coursefile.Decode(norm.NFC.String(text)); err != nil {
+		return nil, courseError(name, err)
+	}
 	c.rename(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
 	if c.Folder != "" {
@@ -286,20 +292,6 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 
 // quotedNumber matches the decoder's error for a text where a number belongs.
 var quotedNumber = regexp.MustCompile(`TOML string into .*\b(u?int|float)\d*$`)
-
-// fences are the lines around a file that was copied from Markdown.
-var fences = regexp.MustCompile("(?m)^```.*$")
-
-// plainTOML removes what copying from a web page adds to a course file.
-func plainTOML(text string) []byte {
-	return []byte(fences.ReplaceAllString(strings.ReplaceAll(text, "\u00a0", " "), ""))
-}
-
-// decodeCourse returns the settings in a course file without checking them.
-func decodeCourse(text string) (all map[string]any, err error) {
-	err = toml.Unmarshal(plainTOML(text), &all)
-	return all, err
-}
 
 func courseError(name string, err error) error {
 	var missing *toml.StrictMissingError

@@ -86,6 +86,11 @@ func (c *Course) allDeadlines() []time.Time {
 
 func (c *Course) hasDeadline() bool { return !c.Due.IsZero() || len(c.deadlines) > 0 }
 
+func (c *Course) penalizes() bool { return c.Late.PerDay != 0 || c.Late.MaxDays != 0 }
+
+// needsTimes reports whether lateness matters. With several deadlines, it decides which attempt counts.
+func (c *Course) needsTimes() bool { return c.penalizes() || len(c.deadlines) > 0 }
+
 // ofPart returns a part's time in a table, under any of its names, or zero.
 func ofPart(times map[string]time.Time, p *script.Part) time.Time {
 	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {

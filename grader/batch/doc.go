@@ -8,7 +8,8 @@
 //	facts.go                 derives the state of the folder
 //	grades.go, final.go      apply the course file, with corrections.go and extensions.go
 //	report.go                writes the files
-//	notes.go, falls.go       say what the instructor should check
+//	taken.go                 says what each file was taken for
+//	notes.go                 lists what needs a decision, from effects.go, guesses.go and falls.go
 //
 // Its internal packages read untrusted archives (intake), limit processes (confine), store facts (ledger),
 // decide who is who (roll), count late days (policy) and find copies (similar). None of them builds or runs

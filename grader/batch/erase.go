@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
 // Erase removes a student's names, rows, exceptions, code and results from every file of the folder, if ask
@@ -247,7 +248,7 @@ func (e *eraser) removeFromInput(f *ledger.Fact, index int) {
 
 // courseText returns a course file without the student. If it changes, it loses its comments.
 func (e *eraser) courseText(text string) (string, error) {
-	settings, err := decodeCourse(text)
+	settings, err := coursefile.Decode(text)
 	if err != nil {
 		return "", err
 	}

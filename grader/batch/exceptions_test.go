@@ -3,6 +3,7 @@ package batch
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -73,8 +74,8 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 	c.Students["eve"] = &StudentRules{}
 	b.folder = folderOf(c, ada.Entry, bob.Entry)
-	if b.noteExceptions(c); !strings.Contains(fmt.Sprint(b.Notes), "not in the grade book: eve") {
-		t.Error(b.Notes)
+	if !slices.Contains(b.folder.nobodys, "eve") {
+		t.Error(b.folder.nobodys)
 	}
 	for text, want := range map[string]string{
 		"[students.ada]\npoints = 3\n":                              "grade.toml:1: students.ada: an exception needs a reason",

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"archive/zip"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -97,6 +99,7 @@ type folder struct {
 	course *Course             // never nil
 	spec   *Spec               // nil before the first batch
 	keys   map[string][]string // see ledger.Log.Results
+	code   map[string]bool     // caches hasCode
 
 	rules    map[*roll.Student]*StudentRules // only of students who are not removed
 	forParts map[*roll.Student][]choice      // see findCorrections
@@ -122,7 +125,7 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 }
 
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
-	f := &folder{Roll: c.roll(log), store: s, course: c}
+	f := &folder{Roll: c.roll(log), store: s, course: c, code: make(map[string]bool)}
 	f.findExceptions()
 	return f, f.setLog(log)
 }
@@ -195,9 +198,50 @@ func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
 	case chosen != nil && f.choosesAll(s, chosen):
 		return []*roll.Attempt{chosen}
 	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
+		return f.withCode(s)
+	}
+	all := f.withCode(s)
+	return all[len(all)-1:]
+}
+
+// withCode returns a student's attempts without uploads such as a write-up, unless the instructor has chosen
+// one of them, or there is nothing else.
+func (f *folder) withCode(s *roll.Student) []*roll.Attempt {
+	if len(s.Attempts) < 2 {
 		return s.Attempts
 	}
-	return s.Attempts[len(s.Attempts)-1:]
+	all := slices.DeleteFunc(slices.Clone(s.Attempts), func(a *roll.Attempt) bool {
+		return !f.hasCode(a.Submission) && !slices.ContainsFunc(f.forParts[s], func(c choice) bool { return c.attempt == a })
+	})
+	if len(all) == 0 {
+		return s.Attempts
+	}
+	return all
+}
+
+// hasCode reports whether a submission has a Go file. An archive that can't be read may have one.
+func (f *folder) hasCode(submission string) bool {
+	has, known := f.code[submission]
+	if known {
+		return has
+	}
+	z, err := zip.OpenReader(f.store.path("submissions", submission, ".zip"))
+	if err == nil {
+		defer z.Close()
+		has = slices.ContainsFunc(z.File, func(file *zip.File) bool { return isGoFile(file.Name) })
+	}
+	if !has { // a record takes much longer to read
+		has = err != nil
+		if r := f.result(submission); r != nil {
+			has = r.Verdict != Nothing
+		}
+	}
+	f.code[submission] = has
+	return has
+}
+
+func isGoFile(name string) bool {
+	return filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
 }
 
 // manifest lists the students with their latest attempts that can count.

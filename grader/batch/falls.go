@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -20,6 +19,8 @@ const everyone = "all"
 type peak struct {
 	Final float64               `json:"final"`
 	Parts map[string]partPoints `json:"parts,omitempty"`
+	// Notes has a hash of each current guess about the student, and whether it is confirmed.
+	Notes map[string]bool `json:"notes,omitempty"`
 }
 
 func (s *Store) peaksFile() string { return filepath.Join(s.dir, "highest.json") }
@@ -45,44 +46,33 @@ func (s *Store) writePeaks(all map[string]peak) error {
 	return disk.Write(s.peaksFile(), append(data, '\n'))
 }
 
-// noteFalls lists the grades that are below their peaks, and stores the new peaks. past is the last grade
+// checkFalls lists the grades that are below their peaks, and sets the new peaks. past is the last grade
 // book, which is all that an earlier release has left.
-func (s *Store) noteFalls(b *GradeBook, past *pastBook) error {
-	old, err := s.peaks()
-	if err != nil {
-		return err
-	}
-	c, peaks, before := b.folder.course, make(map[string]peak), past.graded()
-	for _, student := range b.folder.Students {
-		if p, ok := old[student.ID]; ok {
-			peaks[student.ID] = p
-		} else if was := before[student.ID]; was != nil {
-			peaks[student.ID] = peak{Final: was.Final}
+func (r *review) checkFalls(past *pastBook) {
+	c, peaks, before := r.folder.course, r.peaks, past.graded()
+	for _, s := range r.folder.Students {
+		switch p, ok := r.old[s.ID]; {
+		case r.confirms(s.ID):
+		case ok:
+			peaks[s.ID] = peak{Final: p.Final, Parts: p.Parts}
+		case before[s.ID] != nil:
+			peaks[s.ID] = peak{Final: before[s.ID].Final}
 		}
-	}
-	for _, name := range c.Confirm {
-		if student, _ := b.folder.Find(name); student != nil { // unanswered has checked it
-			delete(peaks, student.ID)
-		}
-	}
-	if slices.Contains(c.Confirm, everyone) {
-		clear(peaks)
 	}
 	var falls []i18n.Text
-	for _, g := range b.Students {
+	for _, g := range r.Students {
 		if g.Verdict == Ungraded {
 			continue
 		}
 		var lost []i18n.Text
 		if peaks[g.ID], lost = peaks[g.ID].after(g, len(c.deadlines) > 0); lost != nil {
-			falls = append(falls, i18n.Sprintf("%s (%s)", "%s（%s）", g.ID, i18n.Join(lost, i18n.New("; ", "；"))))
+			falls = append(falls, i18n.Sprintf("%s (%s)", "%s（%s）", g.ID, i18n.Join(lost, semicolon)))
 		}
 	}
 	if falls != nil {
-		b.unresolved(i18n.Sprintf("Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
-			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(falls, i18n.New(", ", "、"))))
+		r.unresolved(i18n.Sprintf("Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
+			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(falls, comma)))
 	}
-	return s.writePeaks(peaks)
 }
 
 // after returns the peak with a new grade, and where that grade is below it.

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 	"math"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -16,7 +14,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
-	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
@@ -42,79 +39,24 @@ func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
 	return err
 }
 
-// returnFeedback writes the archives that Canvas and Moodle take in one upload.
-func (s *Store) returnFeedback(b *GradeBook, v view) error {
-	for _, system := range lms.FeedbackSystems {
-		all := slices.DeleteFunc(slices.Clone(b.Students), func(g *Grade) bool {
-			// An unknown layout gets feedback without a grade, because the student can fix it.
-			pending := g.Verdict == Ungraded && !g.record.Unrecognized
-			return g.System != system || g.Path == "" || pending
-		})
-		name := "feedback-" + strings.ToLower(string(system)) + ".zip"
-		if len(all) == 0 {
-			if err := disk.Remove(filepath.Join(s.dir, name)); err != nil {
-				return err
-			}
-			continue
-		}
-		if err := disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
-			w := lms.NewFeedbackWriter(out, system)
-			for _, g := range all {
-				if err := s.addFeedback(w, g, v); err != nil {
-					return err
-				}
-			}
-			return w.Close()
-		}); err != nil {
-			return err
-		}
-		b.wrote(name)
-	}
-	return nil
-}
+// heading returns the name that people read. An ID never changes, so it may spell a former name.
+func (g *Grade) heading() string { return cmp.Or(roll.SafeID(g.Name), g.ID) }
 
-// addFeedback adds what feedback has written for a student.
-func (s *Store) addFeedback(w *lms.FeedbackWriter, g *Grade, v view) error {
-	files := g.Files
-	if len(files) == 0 {
-		name := filepath.Base(g.Path)
-		files = []lms.File{{Path: name, Name: name}}
+// due returns the grade without the tests of the parts that aren't due yet.
+func (g *Grade) due() *Grade {
+	if g.notDue == nil {
+		return g
 	}
-	text, err := os.ReadFile(filepath.Join(s.dir, "students", g.ID, "feedback.txt"))
-	if err != nil {
-		return err
-	}
-	var page []byte
-	if g.page != "" {
-		if page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.page))); err != nil {
-			return err
-		}
-	}
-	name, number := cmp.Or(g.Name, g.ID), g.Number
-	if g.attempt.Author() == nil {
-		name, number = g.attempt.ID, g.attempt.Number
-	}
-	canvasTeam := g.System == lms.Canvas && len(g.attempt.Team) > 1
-	if g.attempt.Author() == nil || canvasTeam {
-		// All members get this file, so it must not show anyone's personal points.
-		team := *g
-		team.ID, team.Final, team.Steps, team.deductedDays = cmp.Or(g.attempt.TeamName, g.Group, name), g.teamFinal, g.Steps[:g.teamSteps], 0
-		team.student = nil
-		text = team.text(v)
-	}
-	return w.Add(name, number, files, text, page)
-}
-
-// heading returns the name that the student reads. An ID never changes, so it may spell a former name.
-func (g *Grade) heading() string {
-	if g.student != nil && g.student.Renamed {
-		return roll.SafeID(g.Name)
-	}
-	return g.ID
+	d, early := *g, func(t TestGrade) bool { return slices.Contains(g.notDue, t.Part) }
+	d.Tests, d.further = slices.DeleteFunc(slices.Clone(g.Tests), early), slices.DeleteFunc(slices.Clone(g.further), early)
+	d.Steps = append(slices.Clip(g.Steps), i18n.Sprintf("Not due yet, and not shown below: %s. The total includes their points so far.",
+		"尚未截止，下面不显示：%s。总分已包含这些部分目前的得分。", strings.Join(g.notDue, ", ")))
+	return &d
 }
 
 // text returns the feedback as plain text.
 func (g *Grade) text(v view) []byte {
+	g = g.due()
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s\n", g.heading())
 	if g.Verdict != Ungraded {
@@ -280,7 +222,7 @@ func (s *Store) replayPage(file string, g *Grade, v view) (bool, error) {
 		return false, nil
 	}
 	g.player = kept.Test
-	for _, t := range g.Tests {
+	for _, t := range g.due().Tests {
 		// With several deadlines, the test may count from another attempt than the one with the trace.
 		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
 		hidden := v.secret && t.Hidden

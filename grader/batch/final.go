@@ -64,6 +64,11 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 	}
 	choices := c.choose(installments, attempts)
 	g := combine(attempts, installments, choices)
+	for i, a := range s.Attempts {
+		if !slices.Contains(f.withCode(s), a) && a != g.attempt {
+			g.Steps = append(g.Steps, i18n.Sprintf("upload %d has no Go code, so it doesn't count", "第 %d 次上传没有 Go 代码，不计入", i+1))
+		}
+	}
 	for i, choice := range choices {
 		c.count(g, installments[i], choice, attempts[choice.Attempt], len(installments) > 1)
 	}

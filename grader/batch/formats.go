@@ -111,7 +111,11 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	for _, g := range b.Students {
 		all = append(all, g.sheet(title, v.open()))
 		seen := g.sheet(title, v)
-		seen.Student = g.heading()
+		due := seen // an autograder also shows the part that the student is working on
+		if g.notDue != nil {
+			due = g.due().sheet(title, v)
+		}
+		seen.Student, due.Student = g.heading(), g.heading()
 		g.dropRecords()
 		for f, pattern := range perStudent {
 			if err := s.put(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
@@ -121,7 +125,7 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 				case export.Classroom:
 					return export.WriteClassroom(w, seen)
 				}
-				return export.WriteMarkdown(w, seen)
+				return export.WriteMarkdown(w, due)
 			}); err != nil {
 				return err
 			}
@@ -130,22 +134,63 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	return s.exportClass(b, v, formats, title, all)
 }
 
+// forPeople returns the sheets for the class report, which has names instead of IDs, and only the parts that
+// are due. It also returns those names by ID.
+func (b *GradeBook) forPeople(all []*export.Sheet) (sheets []*export.Sheet, names map[string]string) {
+	names, namesakes := make(map[string]string), make(map[string]int)
+	for _, g := range b.Students {
+		namesakes[g.heading()]++
+	}
+	for i, g := range b.Students {
+		s := *all[i]
+		if s.Name = ""; g.heading() != g.ID {
+			s.Student, s.Name = g.heading(), g.ID
+		}
+		if s.Name != "" && namesakes[s.Student] > 1 {
+			s.Student, s.Name = s.Student+" ("+g.ID+")", ""
+		}
+		if g.notDue != nil {
+			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool { return slices.Contains(g.notDue, t.Part) })
+		}
+		sheets, names[g.ID] = append(sheets, &s), s.Student
+	}
+	return sheets, names
+}
+
+// onTrack reports whether some parts aren't due yet, and the student has half the points of the others.
+func (g *Grade) onTrack() bool {
+	points, most := 0.0, 0.0
+	for _, t := range g.due().Tests {
+		points, most = points+t.Points, most+t.Max
+	}
+	return g.notDue != nil && g.Verdict == Graded && points >= most/2
+}
+
 // exportClass writes the files that cover all students.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
-	class := export.ClassOf(title, all)
+	sheets, names := b.forPeople(all)
+	class, onTrack := export.ClassOf(title, sheets), make(map[string]bool)
+	for _, g := range b.Students {
+		onTrack[names[g.ID]] = g.onTrack()
+	}
+	class.Help = slices.DeleteFunc(class.Help, func(r export.Row) bool { return onTrack[r.Student] })
 	for _, n := range b.Notes {
 		class.Notes = append(class.Notes, n.In(v.lang))
 	}
 	for _, group := range b.similar {
-		var evidence []string
+		var students, evidence []string
+		for _, id := range group.Students {
+			students = append(students, names[id])
+		}
 		for _, p := range group.Pairs[:min(shownPairs, len(group.Pairs))] {
+			p.Students = [2]string{names[p.Students[0]], names[p.Students[1]]}
 			evidence = append(evidence, p.Evidence().In(v.lang))
 		}
 		if n := len(group.Pairs) - shownPairs; n > 0 {
 			evidence = append(evidence, i18n.Sprintf("%d more pairs are in similar.json.",
 				"还有 %d 对，见 similar.json。", n).In(v.lang))
 		}
-		class.AddSimilar(group.Students, evidence)
+		class.AddSimilar(students, evidence)
 	}
 	if err := s.put(b, "report.html", "", true, func(w *bytes.Buffer) error { return export.WriteClass(w, class) }); err != nil {
 		return err
@@ -162,7 +207,7 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 			if f == export.Annotations {
 				return export.WriteAnnotations(w, "", all)
 			}
-			return export.WriteSummary(w, class, all, export.MaxSummary)
+			return export.WriteSummary(w, class, sheets, export.MaxSummary)
 		}); err != nil {
 			return err
 		}

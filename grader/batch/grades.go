@@ -45,6 +45,7 @@ type Grade struct {
 	attempt  *roll.Attempt // the one that Entry describes, or nil
 	counted  []countedPart // each graded part; nil if the verdict is Ungraded
 	rejected *Grade        // the last attempt, if it didn't run and an earlier one counts
+	notDue   []string      // parts that the feedback sets apart; set by Report
 
 	record *Record     // of attempt; nil after dropRecords
 	lab    *grader.Lab // with its tests
@@ -78,9 +79,12 @@ func (g *Grade) partsOf(a *roll.Attempt) (names []string) {
 	return names
 }
 
-// restsOn reports whether one of the attempts that count meets a condition.
-func (g *Grade) restsOn(condition func(*roll.Attempt) bool) bool {
-	return slices.ContainsFunc(g.counted, func(p countedPart) bool { return p.attempt != nil && condition(p.attempt) })
+// countedFor returns what counts for a part. It is zero if the part is not graded.
+func (g *Grade) countedFor(p *script.Part) countedPart {
+	if i := slices.IndexFunc(g.counted, func(x countedPart) bool { return x.name == p.Name }); i >= 0 {
+		return g.counted[i]
+	}
+	return countedPart{}
 }
 
 // TestGrade is one test of a Grade.

@@ -42,6 +42,8 @@ func Merge(s *Store, dirs []string) (int, error) {
 	var logs []ledger.Log
 	var taken ledger.Log
 	spec, first, empty := old.spec, s.dir, len(old.log) == 0
+	home := absolute(s.dir)
+	known := old.log.Paths(home)
 	for _, dir := range dirs {
 		// Its files never change, and a fact is written after its code. So reading needs no lock.
 		from := ReadStore(dir)
@@ -56,14 +58,14 @@ func Merge(s *Store, dirs []string) (int, error) {
 			return 0, i18n.Errorf(
 				"%s was graded in another way than the other folders. Different: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
-				dir, i18n.Join(a.changes(&b), i18n.New(", ", "、")), dir, first)
+				dir, i18n.Join(a.changes(&b), comma), dir, first)
 		}
 		others, logs = append(others, other), append(logs, other.log)
-		taken = append(taken, slices.Concat(old.log, taken).Take(other.log, absolute(dir), empty)...)
+		taken = append(taken, slices.Concat(old.log, taken).Take(other.log, known(absolute(dir)), empty)...)
 	}
 	taken = append(taken, old.log.Retake(logs)...)
 
-	log, n := old.log.Hold(ledger.Fact{}, taken, time.Now()), 0
+	log, n := old.log.Hold(ledger.Fact{Home: home}, taken, time.Now()), 0
 	wanted := referenced(log, spec)
 	for _, other := range others {
 		added, err := s.take(other.store, wanted)
@@ -72,7 +74,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 		}
 	}
 	if empty {
-		log = old.log.Hold(ledger.Fact{Removed: removedEverywhere(new(Course).roll(log), others)}, taken, time.Now())
+		log = old.log.Hold(ledger.Fact{Home: home, Removed: removedEverywhere(new(Course).roll(log), others)}, taken, time.Now())
 	}
 	if err := log.Save(s.factsDir()); err != nil {
 		return n, err
@@ -115,6 +117,14 @@ func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 			f.store.tell(i18n.Sprintf("%s %s: %s", "%s %s：%s", other.store.dir, i18n.New(en, zh), strings.Join(names, ", ")))
 		}
 	}
+	var files []string
+	for _, g := range other.log.Given() {
+		if g.Status == ledger.InUse && !ours[g.ID()] && g.Source != "" {
+			files = append(files, filepath.Base(g.Source))
+		}
+	}
+	tell("is merged with its files", "已合并，包含这些文件", files)
+
 	removed := make(map[bool][]string)
 	for _, theirs := range other.Students {
 		if s := f.Of(&theirs.Ref); s != nil && s.Removed != theirs.Removed {
@@ -135,7 +145,7 @@ func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 
 	if courses, _ := f.log.Courses(); len(courses) < 2 { // otherwise the instructor has to choose
 		tell("has other settings in its course file, which don't apply here", "的课程文件里有不同的设置，在这里不生效",
-			differences("", settingsOf(f.course), settingsOf(other.course)))
+			differences("", f.course.written, other.course.written))
 	}
 }
 
@@ -146,15 +156,6 @@ func withdrawnFiles(log ledger.Log) map[string]bool {
 		others, known := all[g.ID()]
 		all[g.ID()] = g.Status == ledger.Withdrawn && (others || !known)
 	}
-	return all
-}
-
-// settingsOf returns the contents of a stored course file, or nil.
-func settingsOf(c *Course) map[string]any {
-	if c.stored == nil {
-		return nil
-	}
-	all, _ := decodeCourse(c.stored.Text) // it has been parsed before
 	return all
 }
 

@@ -14,6 +14,11 @@ import (
 // madeFor reports whether an attempt can be meant for a part: no other deadline is closer to its time.
 func (c *Course) madeFor(a *roll.Attempt, p *script.Part) bool {
 	at, _ := c.place(a.When())
+	return c.closest(at, p)
+}
+
+// closest is madeFor for a time, which may be zero.
+func (c *Course) closest(at time.Time, p *script.Part) bool {
 	distance := at.Sub(c.deadline(p)).Abs()
 	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return at.Sub(t).Abs() < distance })
 }
@@ -46,4 +51,26 @@ func (f *folder) dueOf(s *roll.Student, a *roll.Attempt, p *script.Part) time.Ti
 	return f.dueFor(slices.DeleteFunc(slices.Clone(a.Team), func(m *roll.Student) bool {
 		return m != s && !f.course.didTogether(s, m, p)
 	}), p)
+}
+
+// notDue returns the parts that a student still has time for, and hasn't submitted yet. The parts with the
+// first deadline are never among them, so that the feedback always has something to show.
+func (f *folder) notDue(g *Grade, now time.Time) (parts []string) {
+	c := f.course
+	for _, p := range g.lab.Parts {
+		a := g.countedFor(p).attempt
+		if a == nil || !now.Before(f.dueOf(g.student, a, p)) {
+			continue
+		}
+		var earlier []*roll.Attempt // those that count for earlier deadlines
+		for _, q := range g.lab.Parts {
+			if x := g.countedFor(q).attempt; x != nil && c.deadline(q).Before(c.deadline(p)) {
+				earlier = append(earlier, x)
+			}
+		}
+		if earlier != nil && (slices.Contains(earlier, a) || !c.madeFor(a, p)) {
+			parts = append(parts, p.Name)
+		}
+	}
+	return parts
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/report/export"
 )
@@ -38,7 +39,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err != nil {
 		return nil, err
 	}
-	f.log = f.log.Add(ledger.Fact{Course: course}, time.Now())
+	f.log = f.log.Add(ledger.Fact{Home: absolute(s.dir), Course: course}, time.Now())
 	if err := f.save(); err != nil {
 		return nil, err
 	}
@@ -50,15 +51,15 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		}
 	}
 	v := c.viewOf(now, extended)
-	b.noteInput()
+	for _, g := range b.Students {
+		g.notDue = f.notDue(g, now)
+	}
+	b.Notes = append(b.Notes, b.Class.Notes...)
 	if err := s.uploads(b, v, now); err != nil {
 		return nil, err
 	}
-	b.noteExceptions(c)
-	b.noteLateness(c)
-	b.noteExtensions(lab)
-	b.noteAttempts()
-	if err := s.noteFalls(b, past); err != nil {
+	b.noteGrades()
+	if err := s.review(b, lab, past, now); err != nil {
 		return nil, err
 	}
 	if err := s.compare(b, past); err != nil {
@@ -67,6 +68,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.writeFiles(b, lab, v, formats); err != nil {
 		return nil, err
 	}
+	b.noteCopies()
 	// This comes last, so that the command after an interrupted one still lists the changes.
 	b.wrote("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
@@ -95,8 +97,10 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.removeOutdated(current); err != nil {
 		return err
 	}
-	if err := s.returnFeedback(b, v); err != nil {
-		return err
+	for _, system := range lms.FeedbackSystems {
+		if err := s.returnFeedback(b, v, system); err != nil {
+			return err
+		}
 	}
 	return s.export(b, v, formats)
 }

@@ -217,7 +217,7 @@ func (b *batch) needed() []*grading {
 	for _, s := range enrolled(b.now.Roll) {
 		candidates := b.now.candidates(s)
 		for _, a := range s.Attempts {
-			if slices.Contains(candidates, a) || b.given[a.Submission] != nil {
+			if slices.Contains(candidates, a) || b.given[a.Submission] != nil || !b.now.hasCode(a.Submission) {
 				students[a.Submission] = cmp.Or(students[a.Submission], s.ID)
 			}
 		}

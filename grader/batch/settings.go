@@ -46,10 +46,6 @@ func (b *batch) openResults() error {
 	if b.old, err = o.Store.derive(log, course); err != nil {
 		return err
 	}
-	if o.Course.edited() {
-		b.tell(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course.",
-			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本。", o.Course.stored.Source))
-	}
 	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
 	b.lab, b.pinned = o.Lab, o.Regrade == KeepResults && b.old.anyResult() != nil
 	if !b.pinned || b.old.spec.Hash == o.Lab.Hash {
@@ -79,15 +75,20 @@ func (f *folder) anyResult() *grader.Result {
 	return nil
 }
 
-// chooseSettings determines the Spec for new gradings.
-func (b *batch) chooseSettings(goRelease string) (err error) {
-	c, old := *b.o.Course, b.old.spec
+// wantedSpec is NewSpec for a folder with the settings old, which may be nil.
+func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, error) {
 	// The folder knows its seed, so a command that uses the stored course file doesn't need the secret again.
 	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
 	if c.stored != nil && old != nil && secretUnset {
 		c.Seeds.FirstEnv, c.Seeds.First = "", old.Seed
 	}
-	b.wanted, err = NewSpec(&c, b.o.Lab, goRelease)
+	return NewSpec(&c, lab, goRelease)
+}
+
+// chooseSettings determines the Spec for new gradings.
+func (b *batch) chooseSettings(goRelease string) (err error) {
+	c, old := b.o.Course, b.old.spec
+	b.wanted, err = c.wantedSpec(b.o.Lab, goRelease, old)
 	if b.spec = b.wanted; err != nil || !b.pinned {
 		return err
 	}
@@ -138,16 +139,12 @@ func (b *batch) tellKept() {
 		return
 	}
 	b.o.Tell(i18n.Sprintf(
-		"Students who keep their results: %d. Changed since then: %s.",
-		"保留原有结果的学生：%d 名。此后有变化的是：%s。", kept, i18n.Join(why, i18n.New(", ", "、"))))
+		"Students who keep their results: %d. Changed since then: %s. To see what grading everyone again would change, add --regrade.",
+		"保留原有结果的学生：%d 名。此后有变化的是：%s。想知道重新评分会改变哪些成绩，请加上 --regrade。", kept, i18n.Join(why, comma)))
 	if lost {
 		b.o.Tell(i18n.New(
 			"Their tests are not in the results folder, so new submissions are graded with others.",
 			"结果文件夹里没有他们的测试，所以新的提交使用别的测试评分。"))
-	} else {
-		b.o.Tell(i18n.New(
-			"New submissions are graded with the same tests and settings as theirs.",
-			"新的提交使用与他们相同的测试和设置评分。"))
 	}
 	if moved := b.movedTests(); len(moved) > 0 {
 		b.o.Tell(i18n.Sprintf(
@@ -156,9 +153,6 @@ func (b *batch) tellKept() {
 			"在他们的结果里，有些测试需要后面部分的代码，却计入了前面的部分，所以正确的作业也可能被扣分：%s。重新评分可以纠正这一点。",
 			few(moved)))
 	}
-	b.o.Tell(i18n.New(
-		"To see which grades would change if you grade everyone again, add --regrade.",
-		"想知道重新为所有人评分会改变哪些成绩，请加上 --regrade。"))
 }
 
 // movedTests returns the tests of the kept results that count in a later part today.

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -120,6 +121,49 @@ func booksOf(r *roll.Roll, system lms.System) (all []book) {
 	return all
 }
 
+// dropouts returns the students who are missing from a newer export of their section. An export says nothing
+// about a section of which it lacks most. Without sections, an assistant's export says nothing at all.
+func dropouts(r *roll.Roll) map[*roll.Student]lms.System {
+	gone, seen := make(map[*roll.Student]lms.System), make(map[*roll.Student]*roll.Book)
+	for _, b := range r.Books {
+		sections, of := sectionsOf(b.Book), make(map[*roll.Student]string)
+		for k, s := range b.Students {
+			if s != nil && !s.Removed {
+				of[s] = sections[b.Rows[k].Number]
+			}
+		}
+		size, exported := make(map[string]int), make(map[string]int)
+		for s, section := range of {
+			size[section]++
+			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
+				exported[section]++
+			}
+		}
+		for s, section := range of {
+			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
+				gone[s] = b.Book.System
+			}
+			seen[s] = cmp.Or(seen[s], b)
+		}
+	}
+	return gone
+}
+
+// sectionsOf returns the sections in a grade book by the students' numbers, or nil if it has none.
+func sectionsOf(b *lms.GradeBook) map[string]string {
+	id, section := slices.Index(b.Rows[0], "ID"), slices.Index(b.Rows[0], "Section")
+	if id < 0 || section < 0 {
+		return nil
+	}
+	all := make(map[string]string)
+	for _, row := range b.Rows[1:] {
+		if len(row) > max(id, section) {
+			all[table.ID(row[id])] = row[section]
+		}
+	}
+	return all
+}
+
 // unmatched returns the students who submitted and are in none of the exported grade books. It returns
 // an error if one of them could be a person in a grade book without a submission, who would get 0.
 func unmatched(r *roll.Roll) (names []string, err error) {
@@ -218,6 +262,11 @@ func (u *uploader) system(system lms.System, wrong error) {
 	c, stem := u.folder.course, "grades-"+strings.ToLower(string(system))
 	books := booksOf(u.folder.Roll, system)
 	exported := books != nil
+	if exported && !books[0].recent {
+		u.Notes = append(u.Notes, i18n.Sprintf(
+			"The grade book of %s is from an earlier batch. If grades have changed there since, export it again and pass it, too",
+			"%s 的成绩册来自之前的批次。如果之后那里的成绩有变化，请重新导出，并同时给出", system))
+	}
 	if !exported {
 		var b book
 		var people []lms.Person

@@ -10,13 +10,15 @@ import (
 )
 
 // withdrawals returns the files that Options.Withdraw names, each time that they were given.
-func (b *batch) withdrawals() (list []ledger.Withdrawal, err error) {
+// known is the result of ledger.Log.Paths.
+func (b *batch) withdrawals(known func(string) string) (list []ledger.Withdrawal, err error) {
 	if b.o.Withdraw == nil {
 		return nil, nil
 	}
 	all := b.old.log.Given()
 	for _, name := range b.o.Withdraw {
-		found, err := findGiven(all, name)
+		path := known(absolute(name))
+		found, err := findGiven(all, name, path)
 		if err != nil {
 			return nil, err
 		}
@@ -27,7 +29,7 @@ func (b *batch) withdrawals() (list []ledger.Withdrawal, err error) {
 				b.tell(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeGiven(g)))
 			}
 			for _, ref := range g.Refs {
-				list = append(list, ledger.Withdrawal{Ref: ref, Folder: g.From == absolute(name)})
+				list = append(list, ledger.Withdrawal{Ref: ref, Folder: g.From == path})
 			}
 		}
 	}
@@ -36,11 +38,10 @@ func (b *batch) withdrawals() (list []ledger.Withdrawal, err error) {
 
 // findGiven returns the files that an instructor means by an ID, a merged folder, a path or the end of one.
 // It is an error if a path had several contents, unless all but one are withdrawn.
-func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
+func findGiven(all []*ledger.Given, name, path string) ([]*ledger.Given, error) {
 	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
 		return slices.DeleteFunc(slices.Clone(all), func(g *ledger.Given) bool { return !fits(g) })
 	}
-	path := absolute(name)
 	if found := where(func(g *ledger.Given) bool { return g.ID() == name || g.From == path }); len(found) > 0 {
 		return found, nil
 	}
@@ -67,24 +68,3 @@ func findGiven(all []*ledger.Given, name string) ([]*ledger.Given, error) {
 }
 
 func describeGiven(g *ledger.Given) string { return g.Source + " (" + g.ID() + ")" }
-
-// tellCorrected names the class lists that this batch replaces, and those that it may have meant to replace.
-// It returns the paths of the replaced ones.
-func (b *batch) tellCorrected() (sources []string) {
-	for _, old := range b.now.log.Uncorrected() {
-		b.tell(i18n.Sprintf("%s has new times, which may belong to the submissions that came without any. So its earlier version still counts, with its extensions and teams. To replace it: --withdraw %s",
-			"%s 里有新的时间，可能属于之前没有时间的提交，所以它的上一个版本仍然有效，包括其中的延期和小组。要取代上一个版本：--withdraw %s", old.Source, old.ID()))
-	}
-	inUse := make(map[string]bool)
-	for _, g := range b.old.log.Given() {
-		inUse[g.ID()+g.From] = g.Status == ledger.InUse
-	}
-	for _, g := range b.now.log.Given() {
-		if g.Status == ledger.Corrected && inUse[g.ID()+g.From] {
-			b.tell(i18n.Sprintf("The new version replaces everything that %s said. If you meant to add to it, withdraw the new version and pass it under another name",
-				"新版本取代了 %s 的全部内容。如果你只是想补充，请撤回新版本，换一个文件名再给出", describeGiven(g)))
-			sources = append(sources, g.Source)
-		}
-	}
-	return sources
-}

@@ -50,7 +50,7 @@ type metadata struct {
 		Name  string          `json:"name"`
 		Email string          `json:"email"`
 		SID   json.RawMessage `json:"sid"`
-		// Assignment is there if a student has individual dates.
+		// Assignment may have a student's individual dates. The documentation of January 2025 lacks it.
 		Assignment assignment `json:"assignment"`
 	} `json:"users"`
 }
@@ -193,6 +193,7 @@ func courseIn(file string, meta *metadata) (*batch.Course, error) {
 	course.Given, course.Groups = "", "teams"
 	for _, s := range course.Students {
 		// These name attempts of a results folder. On Gradescope, instructors activate a submission instead.
+		// coursefile.Settings.Gradescope tells them.
 		s.Attempt, s.Attempts, s.Submitted, s.Team = "", nil, nil, nil
 	}
 	return course, nil

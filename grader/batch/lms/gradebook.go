@@ -149,6 +149,9 @@ func person(system System, t *table.Table, r table.Row) *Person {
 			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
 			p.Extension, _, _ = strings.Cut(p.Extension, " -")
 			p.Draft = strings.HasPrefix(status, "Draft")
+			if strings.HasPrefix(status, "Reopened") { // an empty attempt, with the time of the reopening
+				p.Submitted = ""
+			}
 		}
 		if p.Number == "" {
 			return nil

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,7 +19,6 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
-	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
@@ -178,6 +177,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 			return err
 		}
 	}
+	r.class = class
 	if err := c.lockResults(ctx, r); err != nil {
 		return err
 	}
@@ -199,7 +199,6 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	}
 	regrade := batch.Regrade(f.regrade)
 	show := newBatchProgress(c, c.Stderr)
-	show.say(strings.Join(c.systems(class), "\n"))
 	o := batch.Options{
 		Class: class, Course: r.course, CourseFile: f.course, Lab: r.lab, Store: r.store, Remove: f.remove, OnlyThese: f.only,
 		Withdraw: f.withdraw,
@@ -268,8 +267,31 @@ func (c *Commands) explainGrade(r *results, f *batchFlags) error {
 	return nil
 }
 
-// printChanges lists the grades that a command changes, and why.
-func (c *Commands) printChanges(s *batch.Summary) {
+// most limits the lists at the end of a command.
+const most = 10
+
+// printGrades shows the grades of a small class, or the distribution of a large one.
+func (c *Commands) printGrades(book *batch.GradeBook) {
+	var all []string
+	var points []float64
+	for _, g := range book.Students {
+		if g.Verdict != batch.Ungraded {
+			all, points = append(all, fmt.Sprint(cli.Printable(g.ID), " ", math.Round(g.Final*100)/100)), append(points, g.Final)
+		}
+	}
+	n, text := len(points), strings.Join(all, ", ")
+	if n == 0 {
+		return
+	}
+	if slices.Sort(points); n > most {
+		text = c.Tr("lowest %.4g, median %.4g, highest %.4g; the middle half has %.4g to %.4g", "最低 %.4g，中位数 %.4g，最高 %.4g；中间一半为 %.4g 到 %.4g",
+			points[0], (points[(n-1)/2]+points[n/2])/2, points[n-1], points[n/4], points[n-1-n/4])
+	}
+	c.Print("Grades out of %v: %s\n\n", "成绩（满分 %v）：%s\n\n", book.Students[0].Max, text)
+}
+
+// printChanges lists the grades that a command changes, and why. With brief, it lists only the first rises.
+func (c *Commands) printChanges(s *batch.Summary, brief bool) {
 	points := func(x float64, none bool) string {
 		if none {
 			return c.Tr("no grade", "没有成绩")
@@ -277,10 +299,17 @@ func (c *Commands) printChanges(s *batch.Summary) {
 		return fmt.Sprint(x)
 	}
 	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
+	rises := 0
 	for _, g := range s.Changes {
+		if brief && !g.Gone && g.After >= g.Before {
+			if rises++; rises > most {
+				continue
+			}
+		}
 		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", cli.Printable(g.Student), points(g.Before, g.New), points(g.After, g.Gone),
 			cli.Printable(g.Reason.In(c.Lang)))
 	}
+	c.printRest(rises, "report.html")
 	if s.Preview && len(s.Changes) > 0 {
 		c.Print("The results folder still has the old grades. To use the new ones, run the same command with --regrade=accept.\n",
 			"结果文件夹里仍是原来的成绩。要采用新成绩，请用 --regrade=accept 再运行同一条命令。\n")
@@ -288,17 +317,11 @@ func (c *Commands) printChanges(s *batch.Summary) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// systems says where the submissions come from.
-func (c *Commands) systems(class *batch.Class) (lines []string) {
-	for _, s := range slices.Sorted(maps.Keys(class.Systems)) {
-		if s == lms.Plain {
-			lines = append(lines, c.Tr("Submissions in folders and archives named after the student: %d",
-				"以学生命名的文件夹和压缩包：%d 份", class.Systems[s]))
-		} else {
-			lines = append(lines, c.Tr("Submissions from %[2]s: %[1]d", "来自 %[2]s 的提交：%[1]d 份", class.Systems[s], s))
-		}
+// printRest ends a list of n items, of which only the first were shown.
+func (c *Commands) printRest(n int, file string) {
+	if n > most {
+		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-most, file)
 	}
-	return lines
 }
 
 // printUnused lists files that were not graded.
@@ -306,16 +329,11 @@ func (c *Commands) printUnused(class *batch.Class) {
 	if class == nil || len(class.Unused) == 0 {
 		return
 	}
-	const most = 20
 	c.Print("Files not used: %d\n", "没有使用的文件：%d 个\n", len(class.Unused))
-	for i, u := range class.Unused {
-		if i == most {
-			c.Print("  and %d more. batch.json lists them all.\n",
-				"  还有 %d 个。完整列表在 batch.json 中。\n", len(class.Unused)-most)
-			break
-		}
+	for _, u := range class.Unused[:min(most, len(class.Unused))] {
 		fmt.Fprintf(c.Stdout, "  %s: %s\n", cli.Printable(u.Path), u.Reason.In(c.Lang))
 	}
+	c.printRest(len(class.Unused), "batch.json")
 	fmt.Fprintln(c.Stdout)
 }
 
@@ -376,17 +394,13 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
 	}
 	if s.Changes != nil {
-		c.printChanges(s)
+		c.printChanges(s, !s.Preview && r.class != nil && len(r.class.Systems) > 0) // a download raises most grades
 	}
 	if s.Preview {
 		return nil
 	}
 	c.Print("%d students, %d different submissions: %d already done, %d graded now\n",
 		"%d 名学生，%d 份不同的提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Distinct, s.Reused, s.Graded)
-	if s.Kept > 0 {
-		c.Print("Students from earlier batches in this folder: %d. To remove them: --only-these\n",
-			"此文件夹中之前批次的学生：%d 名。要删除他们：--only-these\n", s.Kept)
-	}
 	fmt.Fprintln(c.Stdout)
 	for _, v := range []batch.Verdict{batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild, batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded} {
 		if n := s.Verdicts[v]; n > 0 {
@@ -398,7 +412,8 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 		}
 	}
 	fmt.Fprintln(c.Stdout)
-	c.printUnused(book.Class)
+	c.printGrades(book)
+	c.printUnused(r.class)
 	for _, n := range book.Notes {
 		if !slices.Contains(book.Unresolved, n) {
 			fmt.Fprintf(c.Stdout, "%s\n\n", cli.Printable(n.In(c.Lang)))
@@ -411,7 +426,7 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	} else if n := len(book.Missing); n > 0 {
 		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
 	}
-	c.Print("Files in %s: %s\n", "%s 中的文件：%s\n", store.Dir(), strings.Join(book.Files, ", "))
+	c.Print("Open %s\n", "请打开 %s\n", filepath.Join(store.Dir(), "report.html"))
 	if ungraded > 0 {
 		return cli.ExitWith(cli.ExitInternal)
 	}
@@ -420,7 +435,6 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 
 // names lists the students with a verdict, because someone has to look at them.
 func names(book *batch.GradeBook, v batch.Verdict) string {
-	const most = 10
 	var list []string
 	for _, g := range book.Students {
 		if g.Verdict == v {

@@ -14,7 +14,9 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/batch/gradescope"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/coursefile"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -86,6 +88,9 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil { // a secret seed may be in it
 		return err
 	}
+	if err := c.noteIdleSettings(content.Course); err != nil {
+		return err
+	}
 	if len(course.Students) > 0 {
 		c.Note("Exceptions apply to students with that name, email address or student ID in Gradescope. A team has one score, so points and adjust must be the same for all its members.\n",
 			"例外按 Gradescope 里的姓名、邮箱或学号对应到学生。一个小组只有一个分数，所以全体成员的 points 和 adjust 必须相同。\n")
@@ -99,6 +104,25 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	c.Print("Wrote %s (%d bytes). Upload it in Gradescope under Configure Autograder. Choose 1 CPU and 1.5 GB of memory.\n",
 		"已写入 %s（%d 字节）。请在 Gradescope 的 Configure Autograder 中上传，并选择 1 个 CPU 和 1.5 GB 内存。\n", out, b.Len())
 	return nil
+}
+
+// noteIdleSettings names the settings of a course file that have no effect in an autograder.
+func (c *Commands) noteIdleSettings(file string) error {
+	if file == "" {
+		return nil
+	}
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	text, _, _ := table.Text(data) // Pack has checked it
+	settings, err := coursefile.Decode(text)
+	for _, f := range append(settings.Check(), settings.Gradescope()) {
+		if len(f.Keys) > 0 {
+			fmt.Fprintln(c.Stderr, cli.Printable(f.Message().In(c.Lang)))
+		}
+	}
+	return err
 }
 
 // GradescopeRunCommand returns the command that run_autograder and setup.sh start.

@@ -3,6 +3,7 @@ package instructor
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,8 +33,8 @@ func (c *Commands) bookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.Tr("let an upload replace grades in the grade book; for only some `STUDENTS`, write --replace-grades=ada,bob",
 		"上传时替换成绩册里已有的成绩；只替换部分学生 `STUDENTS` 时写成 --replace-grades=ada,bob"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
-	fl.StringSliceVar(&f.confirm, "confirm", nil, c.Tr("confirm that the grades of these `STUDENTS` have fallen correctly (separated by commas, or all)",
-		"确认这些学生 `STUDENTS` 的成绩下降无误（用逗号分隔，或写 all）"))
+	fl.StringSliceVar(&f.confirm, "confirm", nil, c.Tr("accept the falls and guesses that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
+		"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
 }
 
 // results is a locked results folder, with the course and the lab that apply to it.
@@ -43,6 +44,7 @@ type results struct {
 	formats []export.Format
 	course  *batch.Course
 	lab     *grader.Lab
+	class   *batch.Class // the files of this command; nil in a merge
 }
 
 // readBookFlags checks the flags, before anything is written.
@@ -97,19 +99,20 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 
 // printUploads says what an upload of each file would change.
 func (c *Commands) printUploads(book *batch.GradeBook) {
-	const most = 20 // grades that stay; those that change are all there
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
 		var zeros []string
-		kept, replaceable := 0, false
+		kept, changed, replaceable := 0, 0, false
 		for _, s := range u.Students {
 			id, old := cli.Printable(s.ID), cli.Printable(s.Old)
 			switch {
 			case s.Outcome == lms.New && s.Nothing:
 				zeros = append(zeros, id)
 			case s.Outcome == lms.Changed:
-				c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
+				if changed++; changed <= most {
+					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
+				}
 			case s.Outcome != lms.Kept:
 			default:
 				replaceable = replaceable || !s.Final
@@ -128,10 +131,7 @@ func (c *Commands) printUploads(book *batch.GradeBook) {
 				}
 			}
 		}
-		if kept > most {
-			c.Print("  and %d more. grades.json lists them all.\n",
-				"  还有 %d 名。完整列表在 grades.json 中。\n", kept-most)
-		}
+		c.printRest(max(kept, most)+max(changed-most, 0), "grades.json")
 		if len(zeros) > 0 {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
@@ -151,7 +151,11 @@ func (c *Commands) printUnresolved(book *batch.GradeBook) {
 	}
 	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
 	for _, n := range book.Unresolved {
-		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(n.In(c.Lang)))
+		words := strings.Split(n.In(c.Lang), " ")
+		if keep := 50; len(words) > 2*keep { // the names are in the middle, and the remedy is at the end
+			words = slices.Replace(words, keep, len(words)-keep, "…")
+		}
+		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(strings.Join(words, " ")))
 	}
 	fmt.Fprintln(c.Stdout)
 }

@@ -19,6 +19,8 @@ type Fact struct {
 	Received time.Time `json:"received,omitzero"` // orders the facts
 	// After names the latest facts before this one, so that Read notices a missing file.
 	After []string `json:"after,omitempty"`
+	// Home is where the results folder was, so that paths keep their meaning after a move. Older facts lack it.
+	Home string `json:"home,omitempty"`
 	// From has the folders through which merges have brought the fact, the last one first.
 	From []string `json:"from,omitempty"`
 	// Imported is the hash of the batch.json of an earlier release that the fact was made from.
@@ -40,6 +42,10 @@ type Fact struct {
 	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.
 	Holds map[string]*Fact `json:"holds,omitempty"`
+
+	// LostCode means that a download of the command is withdrawn. Its tables are still about that download,
+	// and not about earlier ones. Log.InForce sets it.
+	LostCode bool `json:"-"`
 
 	id   string // its name: the hash of the file that it had first
 	data []byte // its file, until it is saved
@@ -157,6 +163,11 @@ func (t *Table) Hash() string {
 // HasTimes reports whether the table says when anyone submitted.
 func (t *Table) HasTimes() bool {
 	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Submitted.IsZero() })
+}
+
+// HasExtensions reports whether the table gives anyone an extension.
+func (t *Table) HasExtensions() bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Extension.IsZero() })
 }
 
 // without returns a copy of the table that lacks some rows.

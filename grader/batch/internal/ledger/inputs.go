@@ -68,7 +68,8 @@ func (f *File) hash() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-func (f *File) isList() bool { return len(f.Tables) == 1 && f.Tables[0].List }
+// IsList reports whether the file is a class list.
+func (f *File) IsList() bool { return len(f.Tables) == 1 && f.Tables[0].List }
 
 func (f *File) isBook() bool { return len(f.Tables) == 1 && f.Tables[0].Book != nil }
 
@@ -92,7 +93,7 @@ func (in *Input) file(source string) *File {
 // downloads returns the contents of the files with code, except class lists.
 func (in *Input) downloads() (all []string) {
 	for _, f := range in.Files() {
-		if f.Attempts != nil && !f.isList() {
+		if f.Attempts != nil && !f.IsList() {
 			all = append(all, f.Contents)
 		}
 	}
@@ -169,7 +170,6 @@ type resolution struct {
 	log       Log            // copies of the facts so far, at their original indexes
 	status    map[Ref]Status // of the files that are not in use
 	corrected bool           // by the last input
-	kept      []*File        // see Log.Uncorrected
 }
 
 func (l Log) resolve() *resolution {
@@ -187,6 +187,7 @@ func (l Log) resolve() *resolution {
 			if r.status[Ref{f.id, file.Source}] != Withdrawn {
 				continue
 			}
+			f.LostCode = f.LostCode || file.Attempts != nil
 			if f.Input = f.Input.with(&File{Source: file.Source}); f.Input == nil {
 				f.dropRestored()
 			}
@@ -198,13 +199,13 @@ func (l Log) resolve() *resolution {
 					known[work], newCode = true, true
 				}
 			}
-			r.corrected, r.kept = false, nil
+			r.corrected = false
 			dated := false
 			for _, file := range f.Input.Files() {
 				// A grade book with known contents is an old export, and not an edited one.
 				newBook := file.isBook() && f.correctsBooks() && !known[file.Contents]
-				correctable := file.isList() || newBook
-				corrects := correctable && r.correct(&f, file, newCode, undated)
+				correctable := file.IsList() || newBook
+				corrects := correctable && r.correct(&f, file, newCode || f.LostCode, undated)
 				known[file.Contents] = true
 				if !corrects && file.hasTimes() { // the times in a correction belong to earlier code
 					dated = true
@@ -253,7 +254,6 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool
 			return false
 		}
 		if undated && postdates(old, list) { // it may be about the code that has no times yet
-			r.kept = append(r.kept, old)
 			return false
 		}
 	case newCode && isOtherSection(old, list):
@@ -265,10 +265,6 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool
 	}
 	return true
 }
-
-// Uncorrected returns the tables that the last input has edited, but doesn't replace: their new times may
-// belong to code that came without any.
-func (l Log) Uncorrected() []*File { return l.resolve().kept }
 
 // postdates reports whether a table has a time for someone that its old version lacks, or a later one.
 func postdates(old, table *File) bool {

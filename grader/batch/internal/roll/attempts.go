@@ -57,7 +57,7 @@ type Attempt struct {
 	Team     []*Student // who made it; only the author without a team
 	TeamName string     // "" without a team, and after SetTeam
 	TeamSet  bool       // by SetTeam
-	// Apart means that the time comes from another command than the code, and was the only one that fits.
+	// Apart means that the time comes from another command than the code.
 	Apart bool
 
 	offers  []*offer  // in the order of their facts
@@ -140,7 +140,11 @@ func (b *builder) joinAttempts() {
 	}
 	for _, s := range b.Students {
 		s.sortAttempts()
-		b.noteStrayTimes(s)
+		b.markStrayTimes(s)
+		b.markTeam(s, groups)
+		if n := len(s.Attempts); s.draft && n > 0 {
+			s.mark(Draft, s.Attempts[n-1].Label)
+		}
 	}
 }
 
@@ -302,7 +306,8 @@ func (a *Attempt) SetTime(t time.Time, source string) {
 	a.copies(func(s *Student, i int) {
 		x := s.Attempts[i]
 		x.when, x.Apart = statement{stamp: ledger.Stamp{Time: t}, at: t, source: source, final: true}, false
-		s.Attempts, s.StrayTime = sorted(s.Attempts), false
+		s.Attempts = sorted(s.Attempts)
+		delete(s.Guesses, StrayTime)
 	})
 }
 
@@ -319,12 +324,35 @@ func (a *Attempt) SetTeam(team []*Student) {
 	}
 }
 
-// UnknownOrder reports whether nothing says which of the student's last two attempts is the later one.
-func (s *Student) UnknownOrder() bool {
-	n := len(s.Attempts)
-	if n < 2 {
-		return false
-	}
-	x, y := s.Attempts[n-2], s.Attempts[n-1]
+// UnknownOrder reports whether nothing says which of two attempts is the later one.
+func UnknownOrder(x, y *Attempt) bool {
 	return order(x, y) == 0 && x.arrived == y.arrived && x.Submission != y.Submission
+}
+
+// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. A teammate's upload
+// is that only in a group assignment, whose files don't have the names of their authors.
+func (s *Student) LastInCanvas() *ledger.Attempt {
+	all := slices.Clone(s.offers)
+	for _, a := range s.Attempts {
+		ofGroup := a.author == nil || !Resembles(a.ID, cmp.Or(a.author.Name, a.ID))
+		if ofGroup && s.StillIn(a) {
+			all = append(all, a.offer)
+		}
+	}
+	last := &offer{}
+	for _, o := range all {
+		later := o.serial > last.serial
+		if o.serial == 0 || last.serial == 0 { // a link has no number
+			later = o.fact >= last.fact
+		}
+		if o.System == lms.Canvas && later {
+			last = o
+		}
+	}
+	return last.Attempt
+}
+
+// StillIn reports whether the student is still in the group that submitted an attempt.
+func (s *Student) StillIn(a *Attempt) bool {
+	return a.group != nil && groupKey(a.group.name) == groupKey(s.Team)
 }

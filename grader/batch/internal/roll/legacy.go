@@ -41,3 +41,21 @@ func teamKey(cell string) string {
 	}
 	return groupKey(cell)
 }
+
+// withoutReopenings returns the rows of a table. Up to release 40a43ab2, they stored the time at which Moodle
+// reopened an attempt as that of a submission.
+func withoutReopenings(t *ledger.Table) []ledger.Row {
+	reopened := func(row []string) bool {
+		return slices.ContainsFunc(row, func(cell string) bool { return strings.HasPrefix(cell, "Reopened") })
+	}
+	if t.Book == nil || !slices.ContainsFunc(t.Book.Rows, reopened) {
+		return t.Rows
+	}
+	rows := slices.Clone(t.Rows)
+	for i, p := range t.Book.People() {
+		if p.Submitted == "" && i < len(rows) {
+			rows[i].Submitted = ledger.Stamp{}
+		}
+	}
+	return rows
+}

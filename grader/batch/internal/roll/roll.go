@@ -1,6 +1,7 @@
 // Package roll derives a class from the facts of a results folder: who the students are (identity.go), what
 // the tables say about them (tables.go), and who works in a team (teams.go). It joins code, times (times.go)
-// and teams into attempts (attempts.go). removals.go decides who has left.
+// and teams into attempts (attempts.go). removals.go decides who has left, and guesses.go marks
+// the conclusions that the files don't prove.
 //
 // [Build] is a pure function. The package must not know results, points or deadlines.
 package roll
@@ -36,7 +37,6 @@ type Roll struct {
 	Questions []i18n.Text
 	// Twice is an error if the last input has two submissions of a student in no known order.
 	Twice error
-	Notes []i18n.Text
 	// Revives means that the last input brings back a file that a later one had replaced.
 	Revives bool
 	// Overruled are the tables of the last input that were passed before, and that a later one overrules.
@@ -56,7 +56,6 @@ type Student struct {
 	Joined        []ledger.Person       // the Ref of each account that Options.Same joins
 	Removed       bool
 	Restored      bool     // was removed until the last input
-	Renamed       bool     // the student's system has shown another name before
 	InLast        bool     // the last input names the student, or has an attempt for them
 	Passed        []string // the submissions for them in the last input
 
@@ -64,11 +63,11 @@ type Student struct {
 	Mates      []*Student  // the team including the student, or only the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // in the order of the tables
-	Draft      bool        // according to the newest grade book
-	Outdated   bool        // a grade book knows of a later attempt
-	StrayTime  bool        // a table has a time that fits none of the attempts
+	// Guesses has the file, group or attempt that each guess about the student concerns.
+	Guesses map[Guess]string
 
 	erasedNamesake bool // so the name alone may mean someone else
+	draft          bool // according to the newest grade book
 
 	memberships []membership // in the order of the facts
 	times       []statement  // in the order of the facts
@@ -92,6 +91,7 @@ type builder struct {
 	authors   map[string]*mention // by Person.Key
 	works     map[string]bool     // the readable code so far, by Attempt.Work
 	atPlace   map[string][]string // the latest contents, by path
+	origins   map[string]int      // the first fact with each download, by its contents
 	teamNames map[string]bool     // see the function teamNames
 }
 
@@ -99,6 +99,7 @@ type builder struct {
 type command struct {
 	newCode  bool      // it has a readable attempt whose Work no earlier fact has
 	hasTeams bool      // it has a table of groups that no later one overrules
+	origin   int       // the first fact with one of its downloads; its own index if it repeats none
 	latest   time.Time // of the submissions in its tables
 }
 
@@ -109,7 +110,7 @@ func Build(log ledger.Log, o Options) *Roll { return build(log.InForce(), o) }
 func build(log ledger.Log, o Options) *Roll {
 	b := &builder{
 		Roll: &Roll{first: make(map[string]*mention)}, Options: o, log: log, commands: make([]command, len(log)),
-		tables: make(map[string]*sheet), authors: make(map[string]*mention),
+		tables: make(map[string]*sheet), authors: make(map[string]*mention), origins: make(map[string]int),
 		works: make(map[string]bool), atPlace: make(map[string][]string), teamNames: teamNames(log),
 	}
 	for i, f := range log {
@@ -131,9 +132,9 @@ func build(log ledger.Log, o Options) *Roll {
 	b.Questions = b.people.questions()
 	b.applyTables()
 	b.joinAttempts()
-	b.noteLists()
-	b.noteOtherAssignment()
-	b.noteUnlisted()
+	b.markStrangers()
+	b.markOtherAssignments()
+	b.markTwinLists()
 	return b.Roll
 }
 
@@ -149,8 +150,14 @@ func (b *builder) mention(p ledger.Person) *mention {
 func (b *builder) read(f *ledger.Fact) (named []*mention) {
 	var given []*mention
 	in, downloads, places := f.Input, make(map[string]string), make(map[string][]string)
+	b.commands[b.last].origin = b.last
 	for _, file := range in.Files() {
 		downloads[file.Source] = file.Contents
+		if first, ok := b.origins[file.Contents]; ok {
+			b.commands[b.last].origin = min(b.commands[b.last].origin, first)
+		} else if file.Attempts != nil {
+			b.origins[file.Contents] = b.last
+		}
 	}
 	files := make(map[string]int)
 	authors := make(map[string]*mention) // by source and person
@@ -266,15 +273,9 @@ func (b *builder) enroll() {
 			arrivals[arrival{idKey(m.ID), m.fact}]++
 		}
 	}
-	spelled := make(map[*Student]*mention) // by the last grade book, or else by the last download
 	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), func(x, y *mention) int { return x.rank - y.rank }) {
-		s := m.root().student
-		if s == nil {
-			continue
-		}
-		if s.describe(&m.Person); m.Number != "" && m.Name != "" {
-			s.Renamed = s.Renamed || m.renames(spelled[s])
-			spelled[s] = m
+		if s := m.root().student; s != nil {
+			s.describe(&m.Person)
 		}
 	}
 	// Namesakes get their number as a suffix, except for one who was there before the others.
@@ -294,13 +295,6 @@ func (b *builder) enroll() {
 		taken[idKey(s.ID)], b.byID[idKey(s.ID)] = true, s
 	}
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
-}
-
-// renames reports whether m shows another name than an earlier mention, which may be nil. Only files of the
-// same kind and system are compared, because others may spell the same name differently.
-func (m *mention) renames(was *mention) bool {
-	sameKind := was != nil && was.rank == m.rank && was.System == m.System
-	return sameKind && !SameName(was.Name, m.Name)
 }
 
 // keptIDs returns the IDs in Fact.Namesakes.
@@ -327,25 +321,5 @@ func (s *Student) describe(p *ledger.Person) {
 		if !slices.Contains(s.Names, name) {
 			s.Names = append(s.Names, name)
 		}
-	}
-}
-
-// noteLists points out class lists in the last input that seem to use other names than its submissions.
-func (b *builder) noteLists() {
-	var example *mention
-	for _, t := range b.sheets {
-		if t.fact != b.last || t.Book != nil || t.rows == nil {
-			continue
-		}
-		if slices.ContainsFunc(t.rows, func(m *mention) bool { return m.root().student.Attempts != nil }) {
-			return
-		}
-		example = t.rows[0]
-	}
-	if example != nil && len(b.log[b.last].Input.Attempts) > 0 {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"The class list names none of the students who submitted. It has %s, and a submission is from %s. Add a column with the names in the submissions",
-			"学生名单里没有任何提交了作业的学生。名单里有 %s，而有一份提交来自 %s。请加上一列，写上提交里的名称",
-			example.ID, b.log[b.last].Input.Attempts[0].ID))
 	}
 }

@@ -1,13 +1,11 @@
 package roll
 
 import (
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // Book is a grade book with the student of each of its People, or nil.
@@ -15,6 +13,7 @@ type Book struct {
 	*ledger.Table
 	Students []*Student
 	InLast   bool // it is part of the last input
+	Merged   bool // it comes from another results folder
 }
 
 // An Extension is what a version of a table says about a student's extension.
@@ -64,29 +63,6 @@ func otherAssignment(old, later *sheet) bool {
 	}
 	return !slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return numbers[r.Number] }) &&
 		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
-}
-
-// noteOtherAssignment points out a worksheet in the last input that seems to be of another assignment than
-// the last one with its students. Its attempts can raise a grade, which nothing else would question.
-func (b *builder) noteOtherAssignment() {
-	isWorksheet := func(t *sheet) bool { return t.fresh && t.Book != nil && t.Book.System == lms.Moodle }
-	for i, t := range b.sheets {
-		if t.fact != b.last || !isWorksheet(t) {
-			continue
-		}
-		for _, old := range slices.Backward(b.sheets[:i]) {
-			if !isWorksheet(old) || t.inBoth(old) == nil {
-				continue
-			}
-			if otherAssignment(old, t) {
-				b.Notes = append(b.Notes, i18n.Sprintf(
-					"%s may belong to another assignment, because it gives %s another number than an earlier worksheet. If one of the two is a mistake, take it and its download back with --withdraw",
-					"%s 可能属于另一项作业，因为 %s 在其中的编号与之前的评分表不同。如果其中一份给错了，请用 --withdraw 撤回它和对应的下载文件",
-					filepath.Base(t.Source), t.inBoth(old).ID))
-			}
-			break
-		}
-	}
 }
 
 // applyTables gives the students what the tables say about them.
@@ -154,11 +130,11 @@ func (t *sheet) inBoth(other *sheet) *Student {
 }
 
 func (b *builder) apply(t *sheet) {
-	book, from := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows))}, t.Source
+	book, from := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.fact].From != nil}, t.Source
 	if t.Book != nil {
 		from = string(t.Book.System)
 	}
-	for i, row := range t.Rows {
+	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
 		if book.Students[i] = s; s == nil || t.UploadOnly {
 			continue
@@ -173,7 +149,7 @@ func (b *builder) apply(t *sheet) {
 			c.latest = st.at
 		}
 		if t.fresh && t.Book != nil {
-			s.Draft = row.Draft
+			s.draft = row.Draft
 		}
 		if t.fresh {
 			s.extend(Extension{Until: s.extensionIn(&row, from), From: from, Legacy: b.log[t.fact].Legacy(), submitted: st.at})

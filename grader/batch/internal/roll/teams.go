@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -20,22 +20,25 @@ type group struct {
 	members  []*Student       // at any time
 	authors  map[*Student]int // members who submitted, with the fact in which they first did
 	team     bool             // its members share their attempts; findTeams decides that
+	guessed  bool             // only the number of authors has decided that
+	list     *sheet           // the latest class list that names it, or nil
 }
 
 // membership says that a student is in a group, or in none, from a fact on.
 type membership struct {
-	fact  int
-	group *group // nil for none
-	weak  bool   // from a list that probably names sections
-	// belated means that the list came without new code. As the first one, it also applies to earlier facts.
-	belated bool
+	fact   int
+	group  *group    // nil for none
+	weak   bool      // from a list that probably names sections
+	from   int       // the first fact that it applies to; see builder.teamsFrom
+	source string    // the table
+	alone  bool      // the table came without a download that says where it begins
+	latest time.Time // see command
 }
 
 // groupAt returns the student's group at the time of a fact.
 func (s *Student) groupAt(fact int) (g *group) {
-	for i, m := range s.memberships {
-		retroactive := i == 0 && m.belated
-		if m.fact <= fact || retroactive {
+	for _, m := range s.memberships {
+		if m.from <= fact {
 			g = m.group
 		}
 	}
@@ -92,18 +95,20 @@ func (b *builder) groups() map[string][]*group {
 				all[key] = append(all[key], here[key])
 			}
 			if t.fresh {
-				belated := !b.commands[t.fact].newCode || backdatesTeams(b.log[t.fact])
-				t.rows[i].root().student.join(membership{t.fact, here[key], t.Grouping == ledger.LikelySections, belated})
+				b.join(t.rows[i].root().student, here[key], t)
 			}
 		}
 		for _, s := range t.gone {
 			// A student whose row was deleted leaves the group only if the list still describes it.
 			if g := s.groupAt(t.fact); g != nil && here[groupKey(g.name)] == g && !keepsUnlisted(b.log[t.fact]) {
-				s.join(membership{fact: t.fact})
+				b.join(s, nil, t)
 			}
 		}
 		for _, g := range here {
 			g.facts = append(g.facts, t.fact)
+			if t.fresh && t.Book == nil {
+				g.list = t
+			}
 			if t.Grouping == ledger.Teams || g.grouping == ledger.LikelySections {
 				g.grouping = t.Grouping
 			}
@@ -112,33 +117,11 @@ func (b *builder) groups() map[string][]*group {
 	return all
 }
 
-// noteUnlisted names the students whom a new class list leaves out of a team that it describes. They stay in
-// that team and get its points, although they may have left it.
-func (b *builder) noteUnlisted() {
-	isNewList := func(t *sheet) bool {
-		listsGroups := t.Book == nil && t.Grouping != ""
-		return t.fact == b.last && t.fresh && listsGroups
-	}
-	if !slices.ContainsFunc(b.sheets, isNewList) {
-		return
-	}
-	var names []string
-	for _, s := range b.Students {
-		g := s.groupAt(b.last)
-		inListedTeam := g != nil && g.team && slices.Contains(g.facts, b.last)
-		if inListedTeam && !s.Removed && s.memberships[len(s.memberships)-1].fact < b.last {
-			names = append(names, s.ID)
-		}
-	}
-	if names != nil {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Not in the new list, so they stay in their team and get its points: %s. If they have left it, add them to the list with another team or none, and pass it again",
-			"不在新名单里，所以仍留在原来的小组，并得到该小组的分数：%s。如果他们已经离开，请把他们加进名单，写上别的小组或留空，再给出一次", strings.Join(names, ", ")))
-	}
-}
-
 // join adds a membership. A section never replaces a team.
-func (s *Student) join(m membership) {
+func (b *builder) join(s *Student, g *group, t *sheet) {
+	c := b.commands[t.fact]
+	m := membership{fact: t.fact, group: g, weak: t.Grouping == ledger.LikelySections, source: t.Source, latest: c.latest}
+	m.alone = !c.newCode && c.origin == t.fact && !b.log[t.fact].LostCode
 	if m.group != nil && !m.weak {
 		s.memberships = slices.DeleteFunc(s.memberships, func(x membership) bool { return x.weak })
 	}
@@ -150,10 +133,25 @@ func (s *Student) join(m membership) {
 	if sectionAfterTeam || endsNothing {
 		return
 	}
+	m.from = b.teamsFrom(m, s.memberships)
 	s.memberships = append(s.memberships, m)
 	if m.group != nil && !slices.Contains(m.group.members, s) {
 		m.group.members = append(m.group.members, s)
 	}
+}
+
+// teamsFrom returns the first fact that a membership applies to. A table begins with the download that it
+// comes with, even if that was passed before. Without a download, a student's first group has always applied.
+func (b *builder) teamsFrom(m membership, earlier []membership) int {
+	c, legacy, n := b.commands[m.fact], backdatesTeams(b.log[m.fact]), len(earlier)
+	changedSince := n > 0 && earlier[n-1].from > c.origin
+	switch {
+	case n == 0 && (m.alone || legacy):
+		return 0
+	case c.newCode || legacy || changedSince:
+		return m.fact
+	}
+	return c.origin
 }
 
 // home returns the offer whose team made an attempt: the first one, because later downloads only repeat it.
@@ -274,11 +272,12 @@ func (b *builder) classify(all []*group) {
 		case len(facts) == 0 || len(g.members) == 1: // there is nothing to share, so a wrong guess is harmless
 			g.team = g.grouping == ledger.LikelyTeams
 		case len(facts) == 1:
-			single = append(single, g)
+			single, g.guessed = append(single, g), g.grouping == ledger.LikelyTeams
 		case g.grouping == ledger.LikelyTeams && facts[1] > max(facts[0], g.facts[0]): // it was a team until then
 			unclear = append(unclear, g)
 		default:
 			sections++
+			g.guessed = g.grouping == ledger.LikelyTeams
 		}
 	}
 	// One submission may also be the first of a section, so the other groups decide.
@@ -298,4 +297,13 @@ func (b *builder) classify(all []*group) {
 // OfFormerTeam reports whether the student now has other teammates than for an attempt.
 func (s *Student) OfFormerTeam(a *Attempt) bool {
 	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, func(m *Student) bool { return !slices.Contains(s.Mates, m) }))
+}
+
+// TeamSince returns the time of the latest submission that came with the student's current team, or zero.
+// alone means that the list came without any.
+func (s *Student) TeamSince() (t time.Time, alone bool) {
+	if n := len(s.memberships); n > 0 {
+		return s.memberships[n-1].latest, s.memberships[n-1].alone
+	}
+	return t, false
 }

@@ -2,6 +2,7 @@ package roll
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -141,10 +142,11 @@ func (b *builder) ownTime(o *offer) statement {
 		return st
 	}
 	for _, t := range b.sheets {
-		// A file with code and a table counts as a class list with paths. An export of Gradescope and
-		// an imported batch.json have both too, but they only report times.
+		// A file with code and a table counts as a class list with paths. Downloads from Gradescope and
+		// Blackboard, and an imported batch.json, can have both too, but they only report times.
 		sameFile := t.fact == o.fact && t.Source == o.Source
-		if sameFile && o.System != lms.Gradescope && !imported(b.log[o.fact]) {
+		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || imported(b.log[o.fact])
+		if sameFile && !reports {
 			st.listed, st.stale = true, !t.fresh
 		}
 	}
@@ -269,7 +271,7 @@ func (b *builder) matchLooseTimes(s *Student) {
 			m.explained = append(m.explained, st.at, a.when.at)
 		}
 		if st.corrects(a.when) {
-			a.when, a.Apart = st, !a.when.known() || a.Apart
+			a.when, a.Apart = st, true
 		}
 	}
 	// Go through the facts in order, so that later files can't make an earlier match ambiguous.
@@ -286,10 +288,17 @@ func (b *builder) matchLooseTimes(s *Student) {
 		all := sorted(mine(st.fact))
 		n := len(all)
 		hasTarget := n == 1 || correctsLastAttempt(b.log[st.fact], st, all)
-		if st.listed && !s.explains(st.at) && hasTarget {
+		if st.listed && !s.explains(st.at) && hasTarget && !b.aboutMissingCode(st, all[n-1]) {
 			use(all[n-1], st)
 		}
 	}
+}
+
+// aboutMissingCode reports whether a time is later than that of an attempt, and came with a download that lacks
+// the code for it. Then it belongs to another submission, and corrects nothing.
+func (b *builder) aboutMissingCode(st statement, a *Attempt) bool {
+	withDownload := b.commands[st.fact].newCode || b.log[st.fact].LostCode
+	return withDownload && a.when.known() && st.at.After(a.when.at)
 }
 
 // fits reports whether a time keeps an attempt in its place among the others of its author.
@@ -304,16 +313,16 @@ func (s *Student) fits(a *Attempt, st statement) bool {
 	})
 }
 
-// noteStrayTimes notes the times that are left over. The attempts are in order.
-func (b *builder) noteStrayTimes(s *Student) {
+// markStrayTimes marks the times that are left over. The attempts are in order.
+func (b *builder) markStrayTimes(s *Student) {
 	for _, st := range s.looseTimes() {
 		n := len(s.Attempts)
 		switch {
 		case n > 0 && s.Attempts[n-1].Failed:
 		case !st.listed && s.allBefore(st.at):
-			s.Outdated = true
+			s.mark(Outdated, filepath.Base(st.source))
 		case st.listed || st.fact == b.last: // a worksheet may know of an attempt that was never downloaded
-			s.StrayTime = true
+			s.mark(StrayTime, filepath.Base(st.source))
 		}
 	}
 }

@@ -1,0 +1,134 @@
+package batch
+
+import (
+	"cmp"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// An address is what a system needs to hand out a feedback file. Moodle needs a name and a number, and Canvas
+// the name of a file in the current submission.
+type address struct {
+	name, number, file string
+	team               string // if all its members may get the file
+}
+
+// answerable matches the types of files that feedback can have, the best first. Canvas shows it under the name
+// of the student's file, so it wouldn't open as a PDF.
+var answerable = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)\.zip$`), regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`), regexp.MustCompile(`(?i)\.(go|mod|txt|md)$`),
+}
+
+// address returns where a system takes the feedback of a student with an attempt. It goes by the latest
+// upload, whichever attempt counts.
+func (g *Grade) address(system lms.System) (to address, ok bool) {
+	s := g.student
+	if system == lms.Moodle {
+		for _, a := range slices.Backward(s.Attempts) {
+			if a.System == system && a.Author() == nil { // the default group has no number
+				return address{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
+			}
+		}
+		return address{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
+	}
+	a := s.LastInCanvas()
+	if a == nil {
+		return to, false
+	}
+	if len(s.Mates) > 1 {
+		to.team = s.Team
+	}
+	files := a.Files
+	if len(files) == 0 {
+		files = []lms.File{{Path: filepath.Base(a.Path)}}
+	}
+	for _, kind := range answerable {
+		for _, f := range files {
+			if to.file = path.Base(f.Path); kind.MatchString(to.file) && lms.Single(to.file).System == system {
+				return to, true
+			}
+		}
+	}
+	return to, false
+}
+
+// returnFeedback writes the archive that Canvas or Moodle takes in one upload, and names those whom it can't reach.
+func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
+	var all []address
+	var unreached []string
+	readers, used := make(map[address][]*Grade), false
+	for _, g := range b.Students {
+		// An unknown layout gets feedback without a grade, because the student can fix it.
+		pending := g.Verdict == Ungraded && !g.record.Unrecognized
+		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roll.Attempt) bool { return a.System == system })
+		elsewhere := !submitted && g.student.Numbers[system] == ""
+		if g.Path == "" || pending || elsewhere {
+			continue
+		}
+		used = used || submitted
+		if to, ok := g.address(system); !ok {
+			unreached = append(unreached, g.ID)
+		} else if readers[to] = append(readers[to], g); len(readers[to]) == 1 {
+			all = append(all, to)
+		}
+	}
+	if used && unreached != nil {
+		b.Notes = append(b.Notes, i18n.Sprintf("%s takes no feedback file for these students, so send them their folders in students/: %s",
+			"%s 无法接收这些学生的反馈文件，请把 students/ 里各自的文件夹发给他们：%s", system, strings.Join(unreached, ", ")))
+	}
+	name := "feedback-" + strings.ToLower(string(system)) + ".zip"
+	if !used || all == nil {
+		return disk.Remove(filepath.Join(s.dir, name))
+	}
+	b.wrote(name)
+	return disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
+		w := lms.NewFeedbackWriter(out, system)
+		for _, to := range all {
+			g := readers[to][0]
+			text, err := os.ReadFile(filepath.Join(s.dir, "students", g.ID, "feedback.txt"))
+			if to.team != "" {
+				g = b.teamGrade(to.team, readers[to])
+				text = g.text(v)
+			}
+			var page []byte
+			if g.page != "" && err == nil {
+				page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.page)))
+			}
+			if err := cmp.Or(err, w.Add(to.name, to.number, []lms.File{{Path: to.file, Name: to.file}}, text, page)); err != nil {
+				return err
+			}
+		}
+		return w.Close()
+	})
+}
+
+// teamGrade returns what all members of a team may read. That excludes personal points, and the results of
+// parts that they did apart.
+func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
+	g := members[0]
+	team := *g
+	team.Final, team.Steps, team.deductedDays = g.teamFinal, g.Steps[:g.teamSteps], 0
+	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
+	if slices.ContainsFunc(members, func(m *Grade) bool { return !slices.EqualFunc(m.counted, g.counted, samePoints) }) {
+		all := b.folder.candidates(g.student)
+		team = *b.score(g.student, all[len(all)-1])
+		team.Final, team.notDue = team.Points, g.notDue
+		team.Steps = []i18n.Text{i18n.New("These are the points of the team's last submission. Your own grade is in the grade book.",
+			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。")}
+		if team.record == g.record {
+			team.page = g.page
+		}
+	}
+	team.ID, team.Name = name, ""
+	return &team
+}

@@ -1,0 +1,170 @@
+package batch
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/coursefile"
+)
+
+// checkEffects compares the course file and the tables with what the grades use. It names each setting and
+// extension that can't change a grade, or that does the opposite of what it says.
+func (r *review) checkEffects(lab *grader.Lab, now time.Time) {
+	f, c := r.folder, r.folder.course
+	if c.edited() {
+		r.unresolved(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course",
+			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
+	}
+	if changes := f.unappliedSettings(lab); changes != nil {
+		r.unresolved(i18n.Sprintf("No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
+			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
+	}
+	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.grades(p) })
+	for _, finding := range slices.Concat(c.written.Check(), f.idleExceptions(graded), []coursefile.Finding{
+		coursefile.Idle(c.idleSettings(lab, graded, now),
+			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
+		coursefile.Idle(f.nobodys, i18n.New("grades.csv lacks the student of this exception", " grades.csv 里没有这项例外的学生")),
+		coursefile.Idle(f.idleGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
+	}) {
+		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
+			return r.confirmed(wholeClass, finding.What, key+c.written.Text(key))
+		})
+		r.list(finding)
+	}
+}
+
+// unappliedSettings returns what the instructor has changed about the tests since the folder's first batch.
+func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
+	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
+	if err != nil || f.course.written == nil { // a merge needs neither the secret seed nor a course file
+		wanted = *f.spec
+	}
+	// What an upgrade has changed is not the instructor's setting.
+	wanted.Grader, wanted.Hash = f.spec.Grader, lab.Hash
+	if f.course.Limits == (LimitRules{}) {
+		wanted.Limits = f.spec.Limits
+	}
+	if lab.Hash != f.spec.Hash {
+		if ours, err := grader.OpenLab(lab.Name); err == nil && ours.Hash == lab.Hash {
+			wanted.Hash = f.spec.Hash
+		}
+	}
+	return f.spec.changes(&wanted)
+}
+
+// idleSettings returns the settings for the whole class that no graded test depends on.
+func (c *Course) idleSettings(lab *grader.Lab, graded []*script.Part, now time.Time) (keys []string) {
+	check := func(key string, affects func(*script.Part) bool) {
+		if !slices.ContainsFunc(graded, affects) {
+			keys = append(keys, key)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
+		other := *c
+		other.Points = maps.Clone(c.Points)
+		other.Points[name]++
+		check("points."+name, func(p *script.Part) bool { return !slices.Equal(c.pointsOf(lab, p), other.pointsOf(lab, p)) })
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.deadlines)) {
+		due := c.deadlines[name]
+		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return p.HasName(name) })
+		if !mayBeAdded {
+			check("deadlines."+name, func(p *script.Part) bool { return p.HasName(name) && c.deadline(p).Equal(due) })
+		}
+	}
+	if !c.Due.IsZero() && !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }) {
+		keys = append(keys, "due")
+	}
+	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 { // nothing is left before the last day begins
+		keys = append(keys, "late.max_days")
+	}
+	patterns := func(key string, all []string, applies func(*script.Test) bool) {
+		for _, pattern := range all {
+			check(key+" ("+pattern+")", func(p *script.Part) bool {
+				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool { return named([]string{pattern}, t) && applies(t) })
+			})
+		}
+	}
+	shown := func(t *script.Test) bool { return !named(c.Tests.Drop, t) }
+	counts := func(t *script.Test) bool { return shown(t) && !c.advisory(lab, t) }
+	patterns("tests.drop", c.Tests.Drop, func(*script.Test) bool { return true })
+	patterns("feedback.hidden", c.Feedback.Hidden, shown)
+	patterns("tests.full_marks", c.Tests.FullMarks, counts)
+	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool { return counts(t) && !named(c.Tests.FullMarks, t) })
+	return keys
+}
+
+// idleGroups returns the setting and the lists that promise teams, if the class has never had one.
+func (f *folder) idleGroups() (keys []string) {
+	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roll.Student) bool {
+		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool { return len(a.Team) > 1 })
+	}) {
+		return nil
+	}
+	if f.course.Groups == "teams" {
+		return []string{"groups"}
+	}
+	for _, g := range f.log.Given() {
+		if g.Status == ledger.InUse && g.IsList() && g.Tables[0].Grouping == ledger.Teams {
+			keys = append(keys, filepath.Base(g.Source)+` (groups = "sections")`)
+		}
+	}
+	return keys
+}
+
+// idleExceptions checks each student's table in the course file, and their extensions in other tables.
+func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
+	c := f.course
+	var shortens, unused, free, empty []string
+	// extension checks that a time is the student's deadline for one of the parts that it is for.
+	extension := func(key string, s *roll.Student, until time.Time, isFor func(*script.Part) bool) {
+		i := slices.IndexFunc(graded, func(p *script.Part) bool {
+			// The regular deadline can take back the extension in a table.
+			differs := !until.Equal(c.deadline(p)) || c.grants(s, until) != nil
+			return isFor(p) && differs && f.dueFor([]*roll.Student{s}, p).Equal(until)
+		})
+		switch {
+		case until.IsZero():
+		case i < 0:
+			unused = append(unused, key)
+		case until.Before(c.deadline(graded[i])):
+			shortens = append(shortens, key)
+		case !c.needsTimes():
+			free = append(free, key)
+		}
+	}
+	f.eachRule(func(s *roll.Student, r *StudentRules, key string) {
+		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
+		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
+			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return p.HasName(part) })
+		}
+		extends, setsPoints := !r.due.IsZero() || len(r.deadlines) > 0, r.Points != nil || r.Adjust != 0
+		if !extends && !setsPoints && f.chosenBy(s) == nil && r.corrections(c) == nil {
+			empty = append(empty, key)
+		}
+	})
+	for _, s := range enrolled(f.Roll) {
+		for i, e := range s.Extensions {
+			until, _ := c.place(e.Until)
+			isFor := func(p *script.Part) bool { return c.extends(c.deadline(p), until) }
+			takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.setDue(s, p).Equal(c.deadline(p)) })
+			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roll.Extension) bool { return x.From == e.From })
+			if !takenBack && !replaced {
+				extension(s.ID+" ("+filepath.Base(e.From)+")", s, until, isFor)
+			}
+		}
+	}
+	return []coursefile.Finding{
+		{Keys: shortens, What: i18n.New("An extension makes the deadline earlier", "延期反而提前了截止时间"), Remedy: i18n.New("Correct its date", "请改正日期")},
+		coursefile.Idle(unused, i18n.New("the extension moves no deadline, or a longer one counts", "延期没有推迟任何截止时间，或另有更长的延期")),
+		coursefile.Idle(free, coursefile.Free),
+		coursefile.Idle(empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
+	}
+}

@@ -1,0 +1,183 @@
+package batch
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// This file lists the guesses that a grade can rest on. Each has a sentence, a remedy, and a subject.
+
+// A subject returns the files, attempts or parts that a guess about a grade concerns, or "" if it doesn't apply.
+type subject func(*Grade) string
+
+func marked(guess roll.Guess) subject {
+	return func(g *Grade) string { return g.student.Guesses[guess] }
+}
+
+func attemptsWhere(applies func(*Grade, *roll.Attempt) bool) subject {
+	return func(g *Grade) string {
+		var labels []string
+		for _, a := range g.student.Attempts {
+			if applies(g, a) {
+				labels = append(labels, a.Label)
+			}
+		}
+		return strings.Join(labels, " ")
+	}
+}
+
+// countedWhere is attemptsWhere for the attempts that count.
+func countedWhere(applies func(*Grade, *roll.Attempt) bool) subject {
+	return attemptsWhere(func(g *Grade, a *roll.Attempt) bool { return g.partsOf(a) != nil && applies(g, a) })
+}
+
+// lastWhere is attemptsWhere for the last attempt.
+func lastWhere(applies func(*Grade, *roll.Attempt) bool) subject {
+	return attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+		return a == g.student.Attempts[len(g.student.Attempts)-1] && applies(g, a)
+	})
+}
+
+func partsWhere(applies func(*Grade, *script.Part) bool) subject {
+	return func(g *Grade) string {
+		var names []string
+		for _, p := range g.lab.Parts {
+			if applies(g, p) {
+				names = append(names, p.Name)
+			}
+		}
+		return strings.Join(names, " ")
+	}
+}
+
+var (
+	pairFiles     = i18n.New("Pass each download together with its own table, or --withdraw the wrong file", "请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
+	chooseAttempt = i18n.New("To choose an attempt, set attempt or attempts.PART for the student", "要指定计分的提交，请为该学生设置 attempt 或 attempts.PART")
+)
+
+func (r *review) checkPeople() {
+	r.guess(i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
+		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), marked(roll.Stranger))
+	gone := dropouts(r.folder.Roll)
+	r.guess(i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
+		i18n.New("If they have left the course, use --remove", "如果他们已经退课，请使用 --remove"), func(g *Grade) string { return string(gone[g.student]) })
+	r.guess(i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
+		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), marked(roll.OtherAssignment))
+	r.guess(i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
+		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), marked(roll.TwinList))
+	r.guess(i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
+		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roll.GroupKind))
+	r.guess(i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
+		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roll.Unlisted))
+	c := r.folder.course
+	r.guess(i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
+		i18n.New("If the new team made it, pass the new list together with the first download that has it", "如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
+		lastWhere(func(g *Grade, a *roll.Attempt) bool {
+			since, alone := g.student.TeamSince()
+			samePart := func(p *script.Part) bool { return c.madeFor(a, p) && c.closest(since, p) }
+			return g.student.OfFormerTeam(a) && (alone || slices.ContainsFunc(g.lab.Parts, samePart))
+		}))
+}
+
+func (r *review) checkAttempts() {
+	f := r.folder
+	open := func(g *Grade) bool { return f.chosen(g.student) == nil && f.forParts[g.student] == nil }
+	r.missing(i18n.New("Not graded, because the layout is unknown", "无法识别目录结构，所以没有评分"),
+		i18n.New("Ask for another submission, set the student's points, or set folder and add --regrade", "请让学生重新提交，或为其设置 points，或设置 folder 并加上 --regrade"),
+		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+			return a == g.attempt && g.Verdict == Ungraded && g.record.Unrecognized
+		}))
+	r.guess(i18n.New("One of several attempts can't be opened, or has an unknown layout", "多次提交中有一次无法打开，或目录结构无法识别"), chooseAttempt,
+		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+			if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || !open(g) || !slices.Contains(f.candidates(g.student), a) {
+				return false
+			}
+			_, record := f.entry(g.student, a)
+			closed := record.Verdict == Unreadable || record.Verdict == TooBig
+			return record.Unrecognized || (closed && g.partsOf(a) != nil)
+		}))
+	r.guess(i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttempt,
+		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+			all := f.withCode(g.student)
+			n := len(all)
+			return n > 1 && a == all[n-1] && roll.UnknownOrder(all[n-2], a) && open(g)
+		}))
+	r.guess(i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
+		i18n.New("To leave it out, set team.ATTEMPT = [] for the student", "如果不想计入，请为该学生设置 team.ATTEMPT = []"),
+		lastWhere(func(g *Grade, a *roll.Attempt) bool {
+			return a.Label == g.student.Guesses[roll.Draft] && g.partsOf(a) != nil
+		}))
+	r.guess(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roll.Outdated))
+	r.guess(i18n.New("The last attempt has a new time, but the same code", "最后一次提交的时间是新的，代码却没有变"), pairFiles,
+		lastWhere(func(g *Grade, _ *roll.Attempt) bool { return g.student.Redated() }))
+}
+
+func (r *review) checkTimes() {
+	f, c := r.folder, r.folder.course
+	if !c.penalizes() && c.written.Text("late.per_day") == "" {
+		r.guess(i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),
+			i18n.New("Set due and late.per_day, which may be 0", "请设置 due 和 late.per_day，后者可以是 0"),
+			countedWhere(func(g *Grade, a *roll.Attempt) bool { return g.LateDays > 0 || (a.Late && g.Submitted.IsZero()) }))
+	}
+	if !c.hasDeadline() || !c.needsTimes() {
+		return
+	}
+	r.missing(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
+		i18n.New("Pass the download together with a table of its times, or set submitted.ATTEMPT for the student", "请同时给出下载的文件和写有提交时间的表格，或为该学生设置 submitted.ATTEMPT"),
+		countedWhere(func(g *Grade, a *roll.Attempt) bool {
+			// Canvas marks late files, which is enough if there is only one deadline.
+			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
+			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
+		}))
+	r.guess(i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"), pairFiles, marked(roll.StrayTime))
+	r.guess(i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
+		countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart }))
+	r.guess(i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
+		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
+		countedWhere(func(_ *Grade, a *roll.Attempt) bool {
+			at, _ := c.place(a.When())
+			return a.Late && a.TimeSource() != byCourse && !at.IsZero() && !at.After(c.allDeadlines()[0])
+		}))
+	r.guess(i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
+		countedWhere(func(g *Grade, _ *roll.Attempt) bool {
+			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.dues, func(due time.Time) bool {
+				shifted := g.Submitted.Add(time.Duration(offset(g.Submitted)-offset(due)) * time.Second)
+				return otherSeason(due, g.Submitted) && c.late().Days(due, shifted) != c.late().Days(due, g.Submitted)
+			})
+		}))
+}
+
+// checkParts lists the guesses about which of several deadlines a team or an exception is for.
+func (r *review) checkParts() {
+	f := r.folder
+	if len(f.course.deadlines) == 0 {
+		return
+	}
+	r.guess(i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
+		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), marked(roll.Backdated))
+	decide := i18n.New("To decide, set deadlines.PART for the student", "要自己决定，请为该学生设置 deadlines.PART")
+	r.guess(i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.lapsed))
+	r.guess(i18n.New("Still late, because an extension moves only one deadline, and only for that part's team", "仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"), decide,
+		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.unmoved(g, p) }))
+	r.guess(i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
+		i18n.New("For one part, write adjust or attempts.PART instead", "只针对一个部分时，请改用 adjust 或 attempts.PART"),
+		func(g *Grade) string {
+			switch a := f.chosen(g.student); {
+			case f.setsPoints(g):
+				return "points"
+			case f.chosenBy(g.student) != nil, a != nil && f.choosesAll(g.student, a):
+				return "attempt"
+			}
+			return ""
+		})
+}
+
+func (f *folder) setsPoints(g *Grade) bool {
+	return f.rules[g.student] != nil && f.rules[g.student].Points != nil
+}

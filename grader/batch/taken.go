@@ -1,0 +1,127 @@
+package batch
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+var (
+	comma     = i18n.New(", ", "、")
+	semicolon = i18n.New("; ", "；")
+)
+
+// tellFiles says in one line for each file what the command took it for. overruled is Roll.Overruled.
+func (b *batch) tellFiles(in *ledger.Input, overruled []string) {
+	tell := func(path string, what ...i18n.Text) {
+		b.tell(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
+	}
+	if c := b.o.Course; c.file != nil {
+		what := []i18n.Text{i18n.New("course file", "课程文件")}
+		if keys := differences("", b.old.course.written, c.written); keys != nil && b.old.course.stored != nil {
+			what = append(what, i18n.Sprintf("changes %s", "改变了 %s", few(keys)))
+		}
+		tell(c.file.Source, what...)
+	}
+	var downloads []string
+	for _, f := range in.Files() {
+		if f.Attempts != nil {
+			downloads = append(downloads, filepath.Base(f.Source))
+		}
+	}
+	for _, f := range in.Files() {
+		if f.Source == "" { // a caller has filled in Class.Students
+			continue
+		}
+		what := b.contents(f, downloads)
+		versions, replaces := b.versions(f)
+		if slices.Contains(overruled, f.Source) && !replaces {
+			versions = []i18n.Text{i18n.New("passed before, and a later table overrules it. To go back, --withdraw the later one",
+				"之前已经给出过，现在以更晚的表格为准。要恢复使用它，请用 --withdraw 撤回更晚的表格")}
+		}
+		tell(f.Source, append(what, versions...)...)
+	}
+}
+
+// contents says what a file contains. downloads are the files with code in the same command.
+func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) {
+	if f.Attempts != nil {
+		text, empty := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts)), 0
+		if len(f.Attempts) == 1 {
+			text = i18n.Sprintf("submission of %s", "%s 的提交", f.Attempts[0].ID)
+		}
+		if system := f.Attempts[0].System; system != lms.Plain {
+			text = i18n.Sprintf("%s from %s", "%s，来自 %s", text, system)
+		}
+		for _, a := range f.Attempts {
+			if !b.now.hasCode(a.Submission) {
+				empty++
+			}
+		}
+		if what = append(what, text); empty > 0 {
+			what = append(what, i18n.Sprintf("%d without Go code", "%d 份没有 Go 代码", empty))
+		}
+	}
+	for _, t := range f.Tables {
+		if t.Book != nil {
+			what = append(what, i18n.Sprintf("grade book of %s", "%s 的成绩册", t.Book.System))
+		}
+		var columns []i18n.Text
+		if t.HasTimes() {
+			columns = append(columns, i18n.New("times", "提交时间"))
+		}
+		if t.Grouping == ledger.Teams {
+			columns = append(columns, i18n.New("teams", "小组"))
+		} else if t.Grouping != "" {
+			columns = append(columns, i18n.New("groups", "分组"))
+		}
+		if text := i18n.Join(columns, i18n.New(" and ", "和")); columns != nil && downloads != nil {
+			what = append(what, i18n.Sprintf("%s of %s", "%[2]s 的%[1]s", text, few(downloads)))
+		} else if columns != nil {
+			what = append(what, i18n.Sprintf("%s, without a download", "%s，没有同时给出下载文件", text))
+		}
+		if t.HasExtensions() {
+			what = append(what, i18n.New("extensions", "延期"))
+		}
+	}
+	if what == nil {
+		what = append(what, i18n.New("names only, without times, teams or extensions", "只有名单，没有提交时间、小组或延期"))
+	}
+	return what
+}
+
+// versions says which earlier tables a file replaces, and which ones it could have been meant to replace.
+func (b *batch) versions(f *ledger.File) (what []i18n.Text, replaces bool) {
+	if f.Tables == nil || b.fact.Input == nil {
+		return nil, false
+	}
+	status := make(map[string]ledger.Status)
+	for _, g := range b.now.log.Given() {
+		status[g.ID()+g.From] = g.Status
+	}
+	var others []string
+	for _, g := range b.old.log.Given() {
+		if g.Status != ledger.InUse || g.ID() == f.ID() {
+			continue
+		}
+		switch now := status[g.ID()+g.From]; {
+		case now == ledger.Corrected && g.Source == f.Source:
+			at := g.Received.In(cmp.Or(b.o.Course.zone, time.UTC))
+			what = append(what, i18n.Sprintf("replaces the version of %s", "取代 %s的版本", i18n.New(at.Format("2 January"), at.Format("1 月 2 日"))))
+		case now == ledger.InUse && g.IsList() && f.IsList():
+			bothExtend := g.Tables[0].HasExtensions() && f.Tables[0].HasExtensions()
+			if g.Source == f.Source || bothExtend {
+				others = append(others, filepath.Base(g.Source)+" ("+g.ID()+")")
+			}
+		}
+	}
+	if replaces = what != nil; others != nil {
+		what = append(what, i18n.Sprintf("earlier lists still count, unless you --withdraw them: %s", "之前的名单仍然有效，除非用 --withdraw 撤回：%s", few(others)))
+	}
+	return what, replaces
+}

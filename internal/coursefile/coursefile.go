@@ -1,0 +1,104 @@
+// Package coursefile finds the settings of a course file that have no effect, as far as the file alone shows
+// that. The batch adds what depends on the lab and the class. The package must know neither.
+package coursefile
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Settings are the tables and values of a course file, as they are written.
+type Settings map[string]any
+
+// fences are the lines around a file that was copied from Markdown.
+var fences = regexp.MustCompile("(?m)^```.*$")
+
+// Plain removes what copying from a web page adds to a course file.
+func Plain(text string) []byte {
+	return []byte(fences.ReplaceAllString(strings.ReplaceAll(text, "\u00a0", " "), ""))
+}
+
+// Decode returns the settings in a course file without checking them.
+func Decode(text string) (all Settings, err error) {
+	err = toml.Unmarshal(Plain(text), &all)
+	return all, err
+}
+
+func (s Settings) table(name string) Settings {
+	t, _ := s[name].(map[string]any)
+	return t
+}
+
+// Text returns the value of a key such as "late.per_day", or "" if it is not set.
+func (s Settings) Text(key string) string {
+	if table, name, ok := strings.Cut(key, "."); ok {
+		s, key = s.table(table), name
+	}
+	if s[key] == nil {
+		return ""
+	}
+	return fmt.Sprint(s[key])
+}
+
+// A Finding names settings that don't do what they say, for one reason.
+type Finding struct {
+	Keys         []string // may be empty
+	What, Remedy i18n.Text
+}
+
+// Idle returns the finding for settings that can change nothing.
+func Idle(keys []string, because i18n.Text) Finding {
+	return Finding{keys, i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
+		i18n.New("Correct or delete that, and pass the file again", "请改正或删除，再给出一次该文件")}
+}
+
+// Free is the reason why rules about lateness can be idle.
+var Free = i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分")
+
+// where returns the keys that are set to a value that fits a regular expression.
+func (s Settings) where(value string, keys ...string) []string {
+	fits := regexp.MustCompile("^(" + value + ")$").MatchString
+	return slices.DeleteFunc(keys, func(key string) bool { return !fits(s.Text(key)) })
+}
+
+// Check returns the values that mean something else than they seem to.
+func (s Settings) Check() []Finding {
+	const positive = `.*[1-9].*`
+	all := []Finding{
+		{s.where("0", "late.max_days"), i18n.New("0 sets no limit, so late work is accepted for ever", "0 表示不设上限，迟交多久都会接受"),
+			i18n.New("Delete it. To accept no late work, write per_day = 100", "请删除它。如果不接受迟交，请写 per_day = 100")},
+		{s.where(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"), i18n.New("Less than one percent", "不到百分之一"),
+			i18n.New("For 20%, write 20", "20% 应写成 20")},
+		Idle(s.where(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
+			i18n.New("0 or an empty list means the default", " 0 或空列表表示使用默认值")),
+		Idle(s.where("100", "safety.part_cap", "safety.total_cap"), i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
+	}
+	if len(s.where(positive, "late.per_day", "late.max_days")) == 0 {
+		all = append(all, Idle(s.where(positive, "late.grace", "late.free_days"), Free))
+	}
+	return all
+}
+
+// Gradescope returns the settings that an autograder ignores, because it sees only one team's submissions.
+func (s Settings) Gradescope() Finding {
+	keys, students := s.where(".+", "assignment", "given", "groups"), s.table("students")
+	for _, name := range slices.Sorted(maps.Keys(students)) {
+		for _, key := range students.table(name).where(".+", "attempt", "attempts", "submitted", "team", "same_as") {
+			keys = append(keys, "students."+name+"."+key)
+		}
+	}
+	return Finding{keys, i18n.New("No effect on Gradescope", "在 Gradescope 上没有效果"),
+		i18n.New("Choose submissions and teams there, or set the student's due or points", "请在那里选择提交和小组，或为学生设置 due 或 points")}
+}
+
+// Message returns the finding as a sentence and its remedy.
+func (f Finding) Message() i18n.Text {
+	return i18n.Sprintf("%s: %s. %s", "%s：%s。%s", f.What, strings.Join(f.Keys, ", "), f.Remedy)
+}
