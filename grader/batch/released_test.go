@@ -273,7 +273,11 @@ func TestFactsOfFormat1(t *testing.T) {
 		}
 		return b
 	}
-	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || b.Unresolved != nil {
+	// Its course file has exceptions for all parts, and its last worksheet lacks two students.
+	unexpected := func(note i18n.Text) bool {
+		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).")
+	}
+	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || slices.ContainsFunc(b.Unresolved, unexpected) {
 		t.Errorf("%v, %v", b.Changes, b.Unresolved)
 	}
 	if err := store.Erase("Eve", lab, func(i18n.Text) bool { return true }); err != nil {

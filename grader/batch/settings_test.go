@@ -173,7 +173,7 @@ func TestAllOfAClassGetTheSameTests(t *testing.T) {
 	if j := jobs[0]; j.Spec.Hash != first[0].Spec.Hash || j.Spec.Seed != 50 || !bytes.Equal(j.Lab, first[0].Lab) {
 		t.Errorf("%+v, expected the tests and seeds of %+v", j.Spec, first[0].Spec)
 	}
-	if s := strings.Join(told, "\n"); !strings.Contains(s, "the tests of the lab, the seeds") || !strings.Contains(s, "same tests and settings as theirs") {
+	if s := strings.Join(told, "\n"); !strings.Contains(s, "the tests of the lab, the seeds") || !strings.Contains(s, "--regrade") {
 		t.Errorf("told %q", s)
 	}
 }
