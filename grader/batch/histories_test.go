@@ -25,6 +25,9 @@ func TestHistories(t *testing.T) { playHistories(t, "testdata/histories.txtar") 
 // TestMistakes plays semesters in which the instructor makes a mistake, and finds the way back.
 func TestMistakes(t *testing.T) { playHistories(t, "testdata/mistakes.txtar") }
 
+// TestGuesses plays semesters in which an input is unclear or has no effect, and checks the feedback.
+func TestGuesses(t *testing.T) { playHistories(t, "testdata/guesses.txtar") }
+
 func playHistories(t *testing.T, file string) {
 	t.Parallel()
 	all, err := txtar.ParseFile(file)
@@ -68,6 +71,12 @@ func (p *player) play(line string) {
 		}
 	case "out":
 		p.out = right
+	case "move":
+		to := filepath.Join(p.TempDir(), right)
+		if err := os.Rename(p.dir, to); err != nil {
+			p.Fatal(err)
+		}
+		p.dir = to
 	case "format":
 		p.downgrade()
 	case "lose":
@@ -151,7 +160,7 @@ func (p *player) downgrade() {
 		p.Fatal(err)
 	}
 	for _, f := range log {
-		f.Format, f.After = 1, nil
+		f.Format, f.After, f.Home = 1, nil, ""
 		data, _ := json.Marshal(f) // it was JSON before
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
 		put(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
@@ -174,6 +183,7 @@ func (p *player) expand(text string) string {
 var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
 	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
+	"BOOK", "Student,ID,SIS User ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,,100",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 
 // A folder warns when the Go release changes, and refuses to go on without one of its facts.

@@ -23,6 +23,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
 )
 
 var semesters = flag.Int("semesters", 6, "play this many random semesters")
@@ -56,7 +57,11 @@ func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, err
 		}
 		r := newRecord(&j.Spec, j.Submission)
 		r.Verdict, r.Result = Graded, &grader.Result{Parts: []grader.PartResult{{Name: "a"}, {Name: "b"}}}
-		for i, mark := range intake.Contents(files, "lab/raft/raft.go")[:4] {
+		code := intake.Contents(files, "lab/raft/raft.go")
+		if code == nil {
+			r.Verdict, r.Result = Nothing, nil
+		}
+		for i, mark := range code[:min(4, len(code))] {
 			p := &r.Result.Parts[i/2]
 			t := grader.TestResult{Part: p.Name, Name: []string{"one", "two"}[i%2], Status: grader.Passed, Points: 25, Max: 25}
 			if kind, fails := map[byte]check.Kind{'-': check.Liveness, '!': check.Safety}[mark]; fails {
@@ -75,7 +80,8 @@ func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, err
 }
 
 // command does what grade batch does, with marks. An argument that ends in .toml is the course file. Flags
-// have the form --name=value, and --merge merges a folder. The book's Notes begin with the command's messages.
+// have the form --name=value, and --merge merges a folder. --on sets the date, and adds the reports in Markdown.
+// The book's Notes begin with the command's messages.
 func command(out string, args ...string) (*GradeBook, error) {
 	store, err := OpenStore(out)
 	if err != nil {
@@ -99,6 +105,13 @@ func command(out string, args ...string) (*GradeBook, error) {
 		flags[name] = append(flags[name], value)
 	}
 	o := Options{Store: store, Executor: marks{}, Tell: tell, Withdraw: flags["--withdraw"], Remove: flags["--remove"], OnlyThese: flags["--only-these"] != nil}
+	o.Regrade = Regrade(strings.Join(flags["--regrade"], ""))
+	var now time.Time
+	var formats []export.Format
+	if day := flags["--on"]; day != nil {
+		now, _ = time.Parse(time.DateOnly, day[0])
+		formats = []export.Format{export.Summary, export.Markdown}
+	}
 	o.Lab, err = tinyLab()
 	if err == nil && flags["--merge"] != nil {
 		_, err = Merge(store, flags["--merge"])
@@ -121,7 +134,7 @@ func command(out string, args ...string) (*GradeBook, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := Report(store, o.Course, o.Lab, time.Time{}, nil)
+	b, err := Report(store, o.Course, o.Lab, now, formats)
 	if err == nil {
 		b.Notes = append(told, b.Notes...)
 	}

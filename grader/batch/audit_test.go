@@ -1,0 +1,123 @@
+package batch
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// An audit is a random semester after its first download, with the results next to its files.
+type audit struct {
+	*testing.T
+	*semester
+	dir string
+}
+
+// In a random semester, no input is ignored silently, each remedy works, and the folder can move.
+func TestRandomAudits(t *testing.T) {
+	eachSeed(t, func(t *testing.T, r *rand.Rand) {
+		s := newSemester(t, r, false)
+		a := audit{t, s, filepath.Dir(s.start[0])}
+		a.run("grade.toml", "class0.csv")
+		a.run("0", "0.csv")
+		a.effects(r)
+		a.remedy(r)
+		a.move()
+	})
+}
+
+func (a audit) write(name, text string) { put(a.T, filepath.Join(a.dir, name), []byte(text)) }
+
+func (a audit) run(args ...string) *GradeBook {
+	a.Helper()
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if !strings.HasPrefix(arg, "--") {
+			args[i] = filepath.Join(a.dir, arg)
+		}
+	}
+	b, err := command(filepath.Join(a.dir, "results"), args...)
+	if err != nil {
+		a.Fatal(args, err)
+	}
+	return b
+}
+
+// effects checks that a setting or a row is called idle exactly if it can't change a grade. It can if it does
+// so in a class with late, failing and unsafe work.
+func (a audit) effects(r *rand.Rand) {
+	a.dir = a.TempDir()
+	put(a.T, filepath.Join(a.dir, "x.zip"), lab(a.T, "+!++"))
+	a.write("all.csv", "student,path,submitted\nana,x.zip,2026-10-12 13:00\nben,x.zip,2026-10-10 10:00")
+	base := "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\ntests.drop = ['b/two']\n" + []string{"", "late.per_day = 20\n"}[r.IntN(2)]
+	a.write("c.toml", base)
+	before := a.run("c.toml", "all.csv").finals()
+	check := func(input, name string, b *GradeBook) {
+		named := regexp.MustCompile(`(No effect|no limit|fits nobody)[^:]*: ` + name).MatchString(fmt.Sprint(b.Unresolved))
+		if changes := b.finals()["ana"] != before["ana"] || b.finals()["ben"] != before["ben"]; changes == named {
+			a.Errorf("%s%s: grades %v, before %v, notes %v", base, input, b.finals(), before, b.Unresolved)
+		}
+	}
+	settings := []string{"late.max_days = 0", "late.max_days = 1", "late.free_days = 1", "late.grace = '2h'",
+		"safety.part_cap = 100", "safety.total_cap = 10", "points.a = 10", "points.'b/two' = 5", "seeds.count = 2",
+		"tests.full_marks = ['b/two']", "tests.full_marks = ['a/two']", "groups = 'teams'",
+		"students.ana = {reason = 'x'}", "students.anna = {adjust = 1, reason = 'x'}", "students.ana = {adjust = 1, reason = 'x'}",
+		"students.ana = {due = 2026-10-10T12:00:00, reason = 'x'}", "students.ana = {due = 2026-10-11T12:00:00, reason = 'x'}"}
+	for _, i := range r.Perm(len(settings))[:4] {
+		a.write("c.toml", base+settings[i])
+		check(settings[i], `(anna|your changes|`+settings[i][:5]+`)`, a.run("c.toml"))
+	}
+	row := []string{"ana,2026-10-11 12:00", "ana,2025-10-11 12:00", "anna,2026-10-11 12:00"}[r.IntN(3)]
+	a.write("c.toml", base)
+	a.write("e.csv", "student,extended until\n"+row)
+	check(row, `an+a \(e.csv`, a.run("c.toml", "e.csv"))
+}
+
+// remedy makes a mistake with the second download, and does what the note about it says.
+func (a audit) remedy(r *rand.Rand) {
+	course := read(a.T, a.start[0])
+	mistakes := []struct {
+		file, wrong, right string
+		args, remedy       string
+		note               string
+	}{
+		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "fits nobody.*pass the list again"},
+		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "fits no attempt.*--withdraw"},
+		{"x.csv", "", "", "1.csv", "1 1.csv", "together with its own table"},
+		{"x.toml", "seeds.count = 2\n" + course, "seeds.count = 2\n" + course, "1 1.csv x.toml", "--regrade=accept", "the seeds.*--regrade=accept"},
+		{"x.toml", "late.max_days = 0\n" + course, course, "1 1.csv x.toml", "x.toml", "max_days. Delete it"},
+		{"x.toml", "safety.part_cap = 0.5\n" + course, "safety.part_cap = 0.5\n" + course, "1 1.csv x.toml", "--confirm=all", "part_cap.*--confirm all"},
+	}
+	m := mistakes[r.IntN(len(mistakes))]
+	listed := func(b *GradeBook) bool { return regexp.MustCompile(m.note).MatchString(fmt.Sprint(b.Unresolved)) }
+	a.write(m.file, m.wrong)
+	if b := a.run(strings.Fields(m.args)...); !listed(b) {
+		a.Errorf("%q is not in %v", m.note, b.Unresolved)
+	}
+	a.write(m.file, m.right)
+	b := a.run(strings.Fields(m.remedy)...)
+	if err := a.compare(b, []int{0, 1}); err != nil || listed(b) {
+		a.Errorf("after the remedy %s: %v, %v", m.remedy, err, b.Unresolved)
+	}
+}
+
+// move makes the same correction in the folder and in a copy at another place.
+func (a audit) move() {
+	moved := audit{a.T, a.semester, filepath.Join(a.TempDir(), "deeper")}
+	if err := os.CopyFS(moved.dir, os.DirFS(a.dir)); err != nil {
+		a.Fatal(err)
+	}
+	correct := func(a audit) *GradeBook {
+		a.write("class0.csv", regexp.MustCompile(`,t\d,`).ReplaceAllString(read(a.T, a.start[1]), ",all,"))
+		return a.run("class0.csv")
+	}
+	if x, y := correct(a), correct(moved); !maps.Equal(x.finals(), y.finals()) || !slices.Equal(x.Notes, y.Notes) {
+		a.Errorf("after a move: %v %v\nexpected %v %v", y.finals(), y.Notes, x.finals(), x.Notes)
+	}
+}
