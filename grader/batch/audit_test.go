@@ -87,7 +87,7 @@ func (a audit) remedy(r *rand.Rand) {
 		args, remedy       string
 		note               string
 	}{
-		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "fits nobody.*pass the list again"},
+		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "fits nobody.*9@example.org.*pass the list again"},
 		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "fits no attempt.*--withdraw"},
 		{"x.csv", "", "", "1.csv", "1 1.csv", "together with its own table"},
 		{"x.toml", "seeds.count = 2\n" + course, "seeds.count = 2\n" + course, "1 1.csv x.toml", "--regrade=accept", "the seeds.*--regrade=accept"},

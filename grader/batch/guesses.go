@@ -123,7 +123,9 @@ func (r *review) checkTimes() {
 	if !c.penalizes() && c.written.Text("late.per_day") == "" {
 		r.guess(i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),
 			i18n.New("Set due and late.per_day, which may be 0", "请设置 due 和 late.per_day，后者可以是 0"),
-			countedWhere(func(g *Grade, a *roll.Attempt) bool { return g.LateDays > 0 || (a.Late && g.Submitted.IsZero()) }))
+			countedWhere(func(g *Grade, a *roll.Attempt) bool {
+				return g.LateDays > 0 || (a.Late && (g.Submitted.IsZero() || !c.hasDeadline()))
+			}))
 	}
 	if !c.hasDeadline() || !c.needsTimes() {
 		return

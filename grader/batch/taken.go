@@ -85,6 +85,9 @@ func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) 
 		} else if columns != nil {
 			what = append(what, i18n.Sprintf("%s, without a download", "%s，没有同时给出下载文件", text))
 		}
+		if t.HasTimes() && !b.o.Course.hasDeadline() {
+			what = append(what, i18n.New("nobody is late, because no course file sets a deadline", "没有课程文件设置截止时间，所以没有人算迟交"))
+		}
 		if t.HasExtensions() {
 			what = append(what, i18n.New("extensions", "延期"))
 		}
