@@ -69,7 +69,7 @@ func (a audit) effects(r *rand.Rand) {
 		"tests.full_marks = ['b/two']", "tests.full_marks = ['a/two']", "groups = 'teams'",
 		"students.ana = {reason = 'x'}", "students.anna = {adjust = 1, reason = 'x'}", "students.ana = {adjust = 1, reason = 'x'}",
 		"students.ana = {due = 2026-10-10T12:00:00, reason = 'x'}", "students.ana = {due = 2026-10-11T12:00:00, reason = 'x'}"}
-	for _, i := range r.Perm(len(settings))[:4] {
+	for _, i := range r.Perm(len(settings))[:8] {
 		a.write("c.toml", base+settings[i])
 		check(settings[i], `(anna|your changes|`+settings[i][:5]+`)`, a.run("c.toml"))
 	}

@@ -26,7 +26,7 @@ type address struct {
 // answerable matches the types of files that feedback can have, the best first. Canvas shows it under the name
 // of the student's file, so it wouldn't open as a PDF.
 var answerable = []*regexp.Regexp{
-	regexp.MustCompile(`(?i)\.zip$`), regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`), regexp.MustCompile(`(?i)\.(go|mod|txt|md)$`),
+	regexp.MustCompile(`(?i)\.zip$`), regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`), regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
 // address returns where a system takes the feedback of a student with an attempt. It goes by the latest
