@@ -199,10 +199,18 @@ func TestCellsAreNoFormulas(t *testing.T) {
 	}
 }
 
+func TestCourseMayEncodeANameInTwoWays(t *testing.T) {
+	const rules = "']\nadjust = 1\nreason = 'bonus'\n"
+	c, err := ParseCourse("c.toml", []byte("[students.'Zo\u00e9"+rules+"[students.'Zoe\u0301"+rules))
+	if err != nil || len(c.Students) != 1 {
+		t.Error(c, err)
+	}
+}
+
 func TestCourseErrorsNameTheFirstWrongSetting(t *testing.T) {
 	for text, want := range map[string]string{
-		"late.per_day = nan":                      "late.per_day: expected a number",
-		"limits.work = nan":                       "limits.work: expected a number",
+		"late.per_day = inf":                      "late.per_day: expected a number",
+		"limits.work = inf":                       "limits.work: expected a number",
 		"late.max_days = 2":                       "late.max_days: a late policy needs",
 		"late.free_days = 2":                      "late.free_days: a late policy needs",
 		"points = {c = -1, a = -1, b = -1}":       "points.a:",
