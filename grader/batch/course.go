@@ -260,7 +260,12 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	}
 	c := file.Course
 	if c.written, err = coursefile.Decode(norm.NFC.String(text)); err != nil {
-		return nil, courseError(name, err)
+		c.written, _ = coursefile.Decode(text) // two keys differ only in how they encode an accent
+	}
+	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {
+		if math.IsNaN(*x) { // stored course files must open, so checkEffects names it
+			*x = 0
+		}
 	}
 	c.rename(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
