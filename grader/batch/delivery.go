@@ -45,8 +45,9 @@ func (g *Grade) address(system lms.System) (to address, ok bool) {
 	if a == nil {
 		return to, false
 	}
-	if len(s.Mates) > 1 {
-		to.team = s.Team
+	shared := func(x *roll.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
+	if len(s.Mates) > 1 || slices.ContainsFunc(s.Attempts, shared) {
+		to.team = cmp.Or(s.Team, roll.SafeID(a.ID))
 	}
 	files := a.Files
 	if len(files) == 0 {

@@ -30,7 +30,7 @@ func (r *review) checkEffects(lab *grader.Lab, now time.Time) {
 	for _, finding := range slices.Concat(c.written.Check(), f.idleExceptions(graded), []coursefile.Finding{
 		coursefile.Idle(c.idleSettings(lab, graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
-		coursefile.Idle(f.nobodys, i18n.New("grades.csv lacks the student of this exception", " grades.csv 里没有这项例外的学生")),
+		coursefile.Idle(f.nobodys, i18n.New("the student is not in grades.csv", " grades.csv 里没有这项例外的学生")),
 		coursefile.Idle(f.idleGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
@@ -157,7 +157,7 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 			takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.setDue(s, p).Equal(c.deadline(p)) })
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roll.Extension) bool { return x.From == e.From })
 			if !takenBack && !replaced {
-				extension(s.ID+" ("+filepath.Base(e.From)+")", s, until, isFor)
+				extension(s.ID+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
 			}
 		}
 	}

@@ -63,9 +63,9 @@ func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
 		}
 	}
 	choices := c.choose(installments, attempts)
-	g := combine(attempts, installments, choices)
+	g, withCode := combine(attempts, installments, choices), f.withCode(s)
 	for i, a := range s.Attempts {
-		if !slices.Contains(f.withCode(s), a) && a != g.attempt {
+		if !slices.Contains(withCode, a) && a != g.attempt {
 			g.Steps = append(g.Steps, i18n.Sprintf("upload %d has no Go code, so it doesn't count", "第 %d 次上传没有 Go 代码，不计入", i+1))
 		}
 	}

@@ -124,23 +124,32 @@ func (p *player) run(args []string) string {
 }
 
 // read returns a file of the results. For *, it returns the names and the unpacked contents of all.
+// For NAME.zip/, it returns the unpacked contents of that archive.
 func (p *player) read(name string) string {
+	if archive, ok := strings.CutSuffix(name, "/"); ok {
+		return unpackAll([]byte(p.read(archive)))
+	}
 	if name != "*" {
 		b, _ := os.ReadFile(p.path(filepath.Join(p.out, name))) // a missing file has no text
 		return string(b)
 	}
 	var all strings.Builder
 	for name, data := range snapshot(p.T, p.path(p.out)) {
-		all.WriteString(name + "\n" + string(data))
-		if files, err := zipFS(data); err == nil {
-			fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
-				data, _ := fs.ReadFile(files, name) // folders have none
-				all.Write(data)
-				return nil
-			})
-		}
+		all.WriteString(name + "\n" + string(data) + unpackAll(data))
 	}
 	return strings.ReplaceAll(all.String(), p.dir, "")
+}
+
+// unpackAll returns the contents of a zip file and of the zip files in it, or "" for other data.
+func unpackAll(data []byte) (text string) {
+	if files, err := zipFS(data); err == nil {
+		fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
+			data, _ := fs.ReadFile(files, name) // folders have none
+			text += string(data) + unpackAll(data)
+			return nil
+		})
+	}
+	return text
 }
 
 // lose deletes the facts that contain a text.

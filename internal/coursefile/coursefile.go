@@ -38,13 +38,17 @@ func (s Settings) table(name string) Settings {
 
 // Text returns the value of a key such as "late.per_day", or "" if it is not set.
 func (s Settings) Text(key string) string {
-	if table, name, ok := strings.Cut(key, "."); ok {
-		s, key = s.table(table), name
+	if s[key] != nil {
+		return fmt.Sprint(s[key])
 	}
-	if s[key] == nil {
-		return ""
+	for i, r := range key { // a student's name can contain dots
+		if t := s.table(key[:i]); r == '.' && t != nil {
+			if text := t.Text(key[i+1:]); text != "" {
+				return text
+			}
+		}
 	}
-	return fmt.Sprint(s[key])
+	return ""
 }
 
 // A Finding names settings that don't do what they say, for one reason.
@@ -68,16 +72,17 @@ func (s Settings) where(value string, keys ...string) []string {
 	return slices.DeleteFunc(keys, func(key string) bool { return !fits(s.Text(key)) })
 }
 
-// Check returns the values that mean something else than they seem to.
+// Check returns the values that mean something other than they seem to.
 func (s Settings) Check() []Finding {
 	const positive = `.*[1-9].*`
 	all := []Finding{
-		{s.where("0", "late.max_days"), i18n.New("0 sets no limit, so late work is accepted for ever", "0 表示不设上限，迟交多久都会接受"),
+		{s.where("0", "late.max_days"), i18n.New("0 sets no limit, so late work is accepted forever", "0 表示不设上限，迟交多久都会接受"),
 			i18n.New("Delete it. To accept no late work, write per_day = 100", "请删除它。如果不接受迟交，请写 per_day = 100")},
 		{s.where(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"), i18n.New("Less than one percent", "不到百分之一"),
 			i18n.New("For 20%, write 20", "20% 应写成 20")},
 		Idle(s.where(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
 			i18n.New("0 or an empty list means the default", " 0 或空列表表示使用默认值")),
+		Idle(s.where("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
 		Idle(s.where("100", "safety.part_cap", "safety.total_cap"), i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
 	}
 	if len(s.where(positive, "late.per_day", "late.max_days")) == 0 {

@@ -122,7 +122,7 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 	if g == nil {
 		return
 	}
-	if g.guessed && !sameCode(g.members) {
+	if g.guessed {
 		s.mark(GroupKind, g.name)
 	}
 	if g.team && g.list != nil {

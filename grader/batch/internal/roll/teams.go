@@ -272,12 +272,12 @@ func (b *builder) classify(all []*group) {
 		case len(facts) == 0 || len(g.members) == 1: // there is nothing to share, so a wrong guess is harmless
 			g.team = g.grouping == ledger.LikelyTeams
 		case len(facts) == 1:
-			single, g.guessed = append(single, g), g.grouping == ledger.LikelyTeams
+			single, g.guessed = append(single, g), g.grouping == ledger.LikelyTeams && !sameCode(g.members)
 		case g.grouping == ledger.LikelyTeams && facts[1] > max(facts[0], g.facts[0]): // it was a team until then
 			unclear = append(unclear, g)
 		default:
 			sections++
-			g.guessed = g.grouping == ledger.LikelyTeams
+			g.guessed = g.grouping == ledger.LikelyTeams && !sameCode(g.members)
 		}
 	}
 	// One submission may also be the first of a section, so the other groups decide.

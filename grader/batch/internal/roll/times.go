@@ -316,13 +316,14 @@ func (s *Student) fits(a *Attempt, st statement) bool {
 // markStrayTimes marks the times that are left over. The attempts are in order.
 func (b *builder) markStrayTimes(s *Student) {
 	for _, st := range s.looseTimes() {
-		n := len(s.Attempts)
+		// The next export may have the same name, and a confirmation must not cover its time.
+		n, about := len(s.Attempts), filepath.Base(st.source)+", "+st.at.Format("2006-01-02 15:04")
 		switch {
 		case n > 0 && s.Attempts[n-1].Failed:
 		case !st.listed && s.allBefore(st.at):
-			s.mark(Outdated, filepath.Base(st.source))
+			s.mark(Outdated, about)
 		case st.listed || st.fact == b.last: // a worksheet may know of an attempt that was never downloaded
-			s.mark(StrayTime, filepath.Base(st.source))
+			s.mark(StrayTime, about)
 		}
 	}
 }
