@@ -25,6 +25,9 @@ func TestHistories(t *testing.T) { playHistories(t, "testdata/histories.txtar") 
 // TestMistakes plays semesters in which the instructor makes a mistake, and finds the way back.
 func TestMistakes(t *testing.T) { playHistories(t, "testdata/mistakes.txtar") }
 
+// TestGuesses plays semesters in which an input is unclear or has no effect, and checks the feedback.
+func TestGuesses(t *testing.T) { playHistories(t, "testdata/guesses.txtar") }
+
 func playHistories(t *testing.T, file string) {
 	t.Parallel()
 	all, err := txtar.ParseFile(file)
@@ -68,6 +71,12 @@ func (p *player) play(line string) {
 		}
 	case "out":
 		p.out = right
+	case "move":
+		to := filepath.Join(p.TempDir(), right)
+		if err := os.Rename(p.dir, to); err != nil {
+			p.Fatal(err)
+		}
+		p.dir = to
 	case "format":
 		p.downgrade()
 	case "lose":
@@ -115,23 +124,32 @@ func (p *player) run(args []string) string {
 }
 
 // read returns a file of the results. For *, it returns the names and the unpacked contents of all.
+// For NAME.zip/, it returns the unpacked contents of that archive.
 func (p *player) read(name string) string {
+	if archive, ok := strings.CutSuffix(name, "/"); ok {
+		return unpackAll([]byte(p.read(archive)))
+	}
 	if name != "*" {
 		b, _ := os.ReadFile(p.path(filepath.Join(p.out, name))) // a missing file has no text
 		return string(b)
 	}
 	var all strings.Builder
 	for name, data := range snapshot(p.T, p.path(p.out)) {
-		all.WriteString(name + "\n" + string(data))
-		if files, err := zipFS(data); err == nil {
-			fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
-				data, _ := fs.ReadFile(files, name) // folders have none
-				all.Write(data)
-				return nil
-			})
-		}
+		all.WriteString(name + "\n" + string(data) + unpackAll(data))
 	}
 	return strings.ReplaceAll(all.String(), p.dir, "")
+}
+
+// unpackAll returns the contents of a zip file and of the zip files in it, or "" for other data.
+func unpackAll(data []byte) (text string) {
+	if files, err := zipFS(data); err == nil {
+		fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
+			data, _ := fs.ReadFile(files, name) // folders have none
+			text += string(data) + unpackAll(data)
+			return nil
+		})
+	}
+	return text
 }
 
 // lose deletes the facts that contain a text.
@@ -151,7 +169,7 @@ func (p *player) downgrade() {
 		p.Fatal(err)
 	}
 	for _, f := range log {
-		f.Format, f.After = 1, nil
+		f.Format, f.After, f.Home = 1, nil, ""
 		data, _ := json.Marshal(f) // it was JSON before
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
 		put(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
@@ -174,6 +192,7 @@ func (p *player) expand(text string) string {
 var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
 	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
+	"BOOK", "Student,ID,SIS User ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,,100",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 
 // A folder warns when the Go release changes, and refuses to go on without one of its facts.
