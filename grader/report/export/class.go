@@ -110,7 +110,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 		}
 		points = append(points, s.Final)
 		c.Scores[min(9, int(10*s.Final/max(s.Max, 1)))].N++
-		if s.Points >= s.Max {
+		if s.Final >= s.Max {
 			c.Full++
 		}
 		if s.State != Graded {
@@ -183,15 +183,22 @@ func (s *Sheet) problem() string {
 }
 
 // Lecture returns the mistakes that are worth explaining to everyone: those of at least two
-// students and a tenth of the class, three at most.
+// students and a tenth of the class, three at most. Those with the same explanation are one topic.
 func (c *Class) Lecture() []Mistake {
 	var out []Mistake
 	for _, m := range c.Mistakes {
-		if len(out) < 3 && len(m.Students) >= max(2, int(math.Ceil(float64(c.Graded)/10))) && len(m.Explain) > 0 {
-			out = append(out, m)
+		if len(m.Students) < max(2, int(math.Ceil(float64(c.Graded)/10))) || len(m.Explain) == 0 {
+			continue
 		}
+		i := slices.IndexFunc(out, func(x Mistake) bool { return x.Property == m.Property && slices.Equal(x.Explain, m.Explain) })
+		if i < 0 {
+			out = append(out, m)
+			continue
+		}
+		others := slices.DeleteFunc(slices.Clone(m.Students), func(r Row) bool { return slices.Contains(out[i].Students, r) })
+		out[i].Students = slices.Concat(out[i].Students, others)
 	}
-	return out
+	return out[:min(3, len(out))]
 }
 
 //go:embed class.html
@@ -261,7 +268,7 @@ func who(rows []Row) string {
 	if len(rows) > 10 {
 		names = append(names, "…")
 	}
-	return strings.Join(names, ", ")
+	return strings.Join(names, "; ") // a name may have a comma
 }
 
 // classTexts holds the texts of the class report in one language.

@@ -78,6 +78,20 @@ func TestClassReport(t *testing.T) {
 	}
 }
 
+func TestClassReportAfterSeveralDeadlines(t *testing.T) {
+	sheets := class("en")
+	sheets[1].Final = 8
+	sheets[0].Student, sheets[4].Student = "Alves, Ana", "Brown, Ben"
+	sheets[0].Tests[0].Part, sheets[4].Tests[0].Part = "q", "q"
+	c := ClassOf("Raft", sheets)
+	if l := c.Lecture(); len(l) != 1 || len(l[0].Students) != 5 {
+		t.Errorf("want one topic for five students: %+v", l)
+	}
+	if text := c.overview(); c.Full != 12 || !strings.Contains(text, "Alves, Ana; Brown, Ben") {
+		t.Error(text)
+	}
+}
+
 // The page loads nothing, and texts from students stay texts.
 func checkClass(sheets ...*Sheet) error {
 	var b bytes.Buffer

@@ -235,7 +235,11 @@ func (p *SimilarPair) share() float64 {
 
 // Evidence says what the two programs have in common.
 func (p *SimilarPair) Evidence() i18n.Text {
-	text := i18n.Verbatim(p.Students[0] + ", " + p.Students[1] + ": ")
+	separator := ", "
+	if strings.Contains(p.Students[0]+p.Students[1], ",") {
+		separator = "; "
+	}
+	text := i18n.Verbatim(p.Students[0] + separator + p.Students[1] + ": ")
 	if p.Code > 0 {
 		text = text.Add(i18n.Sprintf("%d functions with the same structure (%d%% of the code)",
 			"%d 个函数结构相同（占代码的 %d%%）", len(p.Functions), p.Code*100/max(p.CodeOf, 1)))
