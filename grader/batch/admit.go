@@ -145,7 +145,7 @@ func (b *batch) tellReplaced(passed map[string][]string) {
 			return slices.Contains(passed[s.ID], a.Submission) && b.now.hasCode(a.Submission)
 		}
 		if slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.now.candidates(s), given) {
-			names = append(names, s.ID)
+			names = append(names, called(s))
 		}
 	}
 	if len(names) > 0 {
@@ -168,7 +168,7 @@ func tellNewTeams(old, now *folder, tell func(i18n.Text)) {
 			was, known := before[a.Work()+a.Label]
 			return known && !a.TeamSet && was != ids(a.Team)
 		}) {
-			names = append(names, s.ID)
+			names = append(names, called(s))
 		}
 	}
 	if names == nil {

@@ -145,9 +145,23 @@ func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
 	case author == nil:
 		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, a.ID)
 	case author != s:
-		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, author.ID)
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, called(author))
 	}
 	return i18n.Verbatim(a.Path)
+}
+
+// called lists students in a message. An ID that is only a number follows the name.
+func called(all ...*roll.Student) string {
+	var names []string
+	for _, s := range all {
+		name := s.ID
+		if s.Name != "" && strings.Trim(s.ID, "0123456789") == "" {
+			name = roll.SafeID(s.Name) + " [" + s.ID + "]"
+		}
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
 }
 
 func ids(all []*roll.Student) string {
@@ -178,9 +192,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines := []i18n.Text{i18n.Verbatim(s.ID)}
+	lines := []i18n.Text{i18n.Verbatim(called(s))}
 	if len(s.Mates) > 1 {
-		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, ids(s.Mates)))
+		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, called(s.Mates...)))
 	}
 	g := &Grade{Verdict: Ungraded}
 	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
@@ -202,7 +216,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		}
 		cells := []i18n.Text{i18n.Verbatim(fmt.Sprintf("%s %d  %s", mark, i+1, a.Label)), when, worth, origin(s, a)}
 		if len(a.Team) > 1 {
-			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", ids(a.Team)))
+			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", called(a.Team...)))
 		}
 		lines = append(lines, i18n.Join(cells, i18n.Verbatim("  ")))
 	}
@@ -231,7 +245,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	for _, m := range b.folder.Students {
 		shared := slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool { return slices.Contains(a.Team, m) })
 		if r := b.folder.rules[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
-			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", m.ID, r.Reason))
+			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", called(m), r.Reason))
 		}
 	}
 	return lines, nil

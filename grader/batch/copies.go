@@ -152,8 +152,14 @@ func (b *GradeBook) writeSimilar(w io.Writer) error {
 // noteCopies names the students with similar programs. The class report has a section for them instead.
 func (b *GradeBook) noteCopies() {
 	var groups []string
-	for _, g := range b.similar {
-		groups = append(groups, "["+few(g.Students)+"]")
+	for _, group := range b.similar {
+		var names []string
+		for _, g := range b.Students {
+			if slices.Contains(group.Students, g.ID) {
+				names = append(names, called(g.student))
+			}
+		}
+		groups = append(groups, "["+few(names)+"]")
 	}
 	if groups != nil {
 		b.Notes = append(b.Notes, i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",

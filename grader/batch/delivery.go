@@ -78,7 +78,7 @@ func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 		}
 		used = used || submitted
 		if to, ok := g.address(system); !ok {
-			unreached = append(unreached, g.ID)
+			unreached = append(unreached, called(g.student))
 		} else if readers[to] = append(readers[to], g); len(readers[to]) == 1 {
 			all = append(all, to)
 		}

@@ -157,7 +157,7 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 			takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.setDue(s, p).Equal(c.deadline(p)) })
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roll.Extension) bool { return x.From == e.From })
 			if !takenBack && !replaced {
-				extension(s.ID+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
+				extension(called(s)+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
 			}
 		}
 	}

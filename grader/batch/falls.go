@@ -66,7 +66,7 @@ func (r *review) checkFalls(past *pastBook) {
 		}
 		var lost []i18n.Text
 		if peaks[g.ID], lost = peaks[g.ID].after(g, len(c.deadlines) > 0); lost != nil {
-			falls = append(falls, i18n.Sprintf("%s (%s)", "%s（%s）", g.ID, i18n.Join(lost, semicolon)))
+			falls = append(falls, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), i18n.Join(lost, semicolon)))
 		}
 	}
 	if falls != nil {

@@ -80,7 +80,7 @@ func (r *review) finding(what, remedy i18n.Text, about subject) coursefile.Findi
 	f := coursefile.Finding{What: what, Remedy: remedy}
 	for _, g := range r.Students {
 		if text := about(g); text != "" {
-			f.Keys = append(f.Keys, g.ID+" ("+text+")")
+			f.Keys = append(f.Keys, called(g.student)+" ("+text+")")
 		}
 	}
 	return f
@@ -103,7 +103,7 @@ func (b *GradeBook) noteGrades() {
 	releases, late := make(map[string]bool), false
 	for _, g := range b.Students {
 		if late = late || g.Late || g.LateDays > 0 || !g.Extension.IsZero(); g.penalized {
-			penalized = append(penalized, g.ID)
+			penalized = append(penalized, called(g.student))
 		}
 		if g.Verdict == Graded {
 			releases[g.record.Spec.Go] = true

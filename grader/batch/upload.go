@@ -372,7 +372,7 @@ func (u *uploader) noteGroups(books []book) bool {
 			switch g := u.grades[s]; {
 			case g == nil:
 			case g.Path == "":
-				without = append(without, g.ID)
+				without = append(without, called(g.student))
 			case example == "" && g.Group == "" && g.hasOtherFileName():
 				example = g.attempt.ID + " (" + g.Name + ")"
 			}

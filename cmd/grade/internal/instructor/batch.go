@@ -276,7 +276,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	var points []float64
 	for _, g := range book.Students {
 		if g.Verdict != batch.Ungraded {
-			all, points = append(all, fmt.Sprint(cli.Printable(g.ID), " ", math.Round(g.Final*100)/100)), append(points, g.Final)
+			all, points = append(all, fmt.Sprint(called(book, g.ID), " ", math.Round(g.Final*100)/100)), append(points, g.Final)
 		}
 	}
 	n, text := len(points), strings.Join(all, ", ")
@@ -291,7 +291,7 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 }
 
 // printChanges lists the grades that a command changes, and why. With brief, it lists only the first rises.
-func (c *Commands) printChanges(s *batch.Summary, brief bool) {
+func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief bool) {
 	points := func(x float64, none bool) string {
 		if none {
 			return c.Tr("no grade", "没有成绩")
@@ -306,7 +306,7 @@ func (c *Commands) printChanges(s *batch.Summary, brief bool) {
 				continue
 			}
 		}
-		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", cli.Printable(g.Student), points(g.Before, g.New), points(g.After, g.Gone),
+		fmt.Fprintf(c.Stdout, "  %s: %s → %s  (%s)\n", called(book, g.Student), points(g.Before, g.New), points(g.After, g.Gone),
 			cli.Printable(g.Reason.In(c.Lang)))
 	}
 	c.printRest(rises, "report.html")
@@ -394,7 +394,7 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
 	}
 	if s.Changes != nil {
-		c.printChanges(s, !s.Preview && r.class != nil && len(r.class.Systems) > 0) // a download raises most grades
+		c.printChanges(book, s, !s.Preview && r.class != nil && len(r.class.Systems) > 0) // a download raises most grades
 	}
 	if s.Preview {
 		return nil
@@ -433,12 +433,21 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	return nil
 }
 
+// called names a student as the notes of a grade book do: an ID that is only a number follows the name.
+func called(book *batch.GradeBook, id string) string {
+	i, found := slices.BinarySearchFunc(book.Students, id, func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) })
+	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
+		id = book.Students[i].Name + " [" + id + "]"
+	}
+	return cli.Printable(id)
+}
+
 // names lists the students with a verdict, because someone has to look at them.
 func names(book *batch.GradeBook, v batch.Verdict) string {
 	var list []string
 	for _, g := range book.Students {
 		if g.Verdict == v {
-			list = append(list, cli.Printable(g.ID))
+			list = append(list, called(book, g.ID))
 		}
 	}
 	if len(list) > most {

@@ -105,7 +105,7 @@ func (c *Commands) printUploads(book *batch.GradeBook) {
 		var zeros []string
 		kept, changed, replaceable := 0, 0, false
 		for _, s := range u.Students {
-			id, old := cli.Printable(s.ID), cli.Printable(s.Old)
+			id, old := called(book, s.ID), cli.Printable(s.Old)
 			switch {
 			case s.Outcome == lms.New && s.Nothing:
 				zeros = append(zeros, id)
