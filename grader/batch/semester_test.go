@@ -42,7 +42,7 @@ func tinyLab() (*grader.Lab, error) {
 }
 
 // marks is an Executor for tinyLab. The code begins with a mark for each test: + passes, - fails, and !
-// violates safety. Other code doesn't build.
+// violates safety. Other code doesn't build, and no submission has the folder "elsewhere".
 type marks struct{}
 
 func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
@@ -60,6 +60,9 @@ func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, err
 		code := intake.Contents(files, "lab/raft/raft.go")
 		if code == nil {
 			r.Verdict, r.Result = Nothing, nil
+		}
+		if j.Spec.Folder == "elsewhere" {
+			r.Verdict, r.Result, r.Unrecognized, code = Ungraded, nil, true, nil
 		}
 		for i, mark := range code[:min(4, len(code))] {
 			p := &r.Result.Parts[i/2]

@@ -126,6 +126,9 @@ func (b *batch) tellKept() {
 		if r == nil || r.Spec.Key("") == b.wanted.Key("") {
 			continue
 		}
+		if again := b.o.Store.Record(b.wanted.Key(e.Submission)); again != nil && again.Unrecognized {
+			continue // a regrade has found no lab in it, so another one would keep this result, too
+		}
 		spec := &r.Spec
 		kept++
 		lost = lost || spec.Hash != b.lab.Hash

@@ -21,6 +21,9 @@ func (b *batch) tellFiles(in *ledger.Input, overruled []string) {
 	tell := func(path string, what ...i18n.Text) {
 		b.tell(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
 	}
+	if len(b.old.log) == 0 {
+		tell(b.o.Store.dir, i18n.New("new results folder, without earlier attempts", "新的结果文件夹，没有之前的提交"))
+	}
 	if c := b.o.Course; c.file != nil {
 		what := []i18n.Text{i18n.New("course file", "课程文件")}
 		if keys := differences("", b.old.course.written, c.written); keys != nil && b.old.course.stored != nil {
