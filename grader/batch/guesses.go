@@ -75,6 +75,8 @@ func (r *review) checkPeople() {
 		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roll.GroupKind))
 	r.guess(i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
 		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roll.Unlisted))
+	r.guess(i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
+		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.ofOtherGroup())
 	c := r.folder.course
 	r.guess(i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
 		i18n.New("If the new team made it, pass the new list together with the first download that has it", "如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
@@ -89,7 +91,7 @@ func (r *review) checkAttempts() {
 	f := r.folder
 	open := func(g *Grade) bool { return f.chosen(g.student) == nil && f.forParts[g.student] == nil }
 	r.missing(i18n.New("Not graded, because the layout is unknown", "无法识别目录结构，所以没有评分"),
-		i18n.New("Ask for another submission, set the student's points, or set folder and add --regrade", "请让学生重新提交，或为其设置 points，或设置 folder 并加上 --regrade"),
+		i18n.New("Ask for another submission, or set the student's points. If the whole class has this layout, set folder and add --regrade", "请让学生重新提交，或为其设置 points。如果全班都是这种结构，请设置 folder 并加上 --regrade"),
 		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
 			return a == g.attempt && g.Verdict == Ungraded && g.record.Unrecognized
 		}))
@@ -114,8 +116,9 @@ func (r *review) checkAttempts() {
 			return a.Label == g.student.Guesses[roll.Draft] && g.partsOf(a) != nil
 		}))
 	r.guess(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roll.Outdated))
-	r.guess(i18n.New("The last attempt has a new time, but the same code", "最后一次提交的时间是新的，代码却没有变"), pairFiles,
-		lastWhere(func(g *Grade, _ *roll.Attempt) bool { return g.student.Redated() }))
+	r.guess(i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
+		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download", "如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
+		func(g *Grade) string { return g.student.Redated() })
 }
 
 func (r *review) checkTimes() {
@@ -137,7 +140,8 @@ func (r *review) checkTimes() {
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
-	r.guess(i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"), pairFiles, marked(roll.StrayTime))
+	r.guess(i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
+		pairFiles.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), marked(roll.StrayTime))
 	r.guess(i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
 		countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart }))
 	r.guess(i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
@@ -146,6 +150,9 @@ func (r *review) checkTimes() {
 			at, _ := c.place(a.When())
 			return a.Late && a.TimeSource() != byCourse && !at.IsZero() && !at.After(c.allDeadlines()[0])
 		}))
+	r.guess(i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
+		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z), and pass that file again. If an earlier download is missing, pass it",
+			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
 	r.guess(i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
 		countedWhere(func(g *Grade, _ *roll.Attempt) bool {
 			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.dues, func(due time.Time) bool {

@@ -206,7 +206,10 @@ func (w *work) attempts() (all []*Attempt) {
 				i, all = i+1, append(all, &Attempt{arrived: o.fact})
 			}
 			if o.claim.corrects(all[i].when) {
-				all[i].when = o.claim
+				old := all[i].when
+				if all[i].when = o.claim; o.serial != 0 && old.known() && o.claim.at.After(old.at) {
+					all[i].when.delays = old.source
+				}
 			}
 		}
 		all[i].offers = append(all[i].offers, o)

@@ -24,6 +24,7 @@ type statement struct {
 	stamp  ledger.Stamp // as the file has it
 	at     time.Time    // zero if nobody said
 	source string       // the file that says so
+	delays string       // the file that gave the same upload to Canvas an earlier time, or ""
 	number string       // of the account that it is about, or ""
 	fact   int          // in which it was made
 	since  int          // the fact in which it was first made
@@ -323,9 +324,18 @@ func (b *builder) markStrayTimes(s *Student) {
 		case !st.listed && s.allBefore(st.at):
 			s.mark(Outdated, about)
 		case st.listed || st.fact == b.last: // a worksheet may know of an attempt that was never downloaded
-			s.mark(StrayTime, about)
+			s.mark(StrayTime, about+s.teamWithoutCode(st.fact))
 		}
 	}
+}
+
+// teamWithoutCode names the student's team at the time of a fact and its list, if it has no attempt.
+func (s *Student) teamWithoutCode(fact int) string {
+	g := s.groupAt(fact)
+	if g == nil || !g.team || g.list == nil || slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.group == g }) {
+		return ""
+	}
+	return "; " + filepath.Base(g.list.Source) + ": " + g.name
 }
 
 // allBefore reports whether the student has no attempt, or the last one is known to be earlier than t.
@@ -337,14 +347,22 @@ func (s *Student) allBefore(t time.Time) bool {
 	return last.known() && t.After(last.at)
 }
 
-// Redated reports whether the student's last attempt has the code of an earlier one, and only a table says
-// that it was submitted again.
-func (s *Student) Redated() bool {
+// Redated names an attempt whose code had an earlier time, or returns "". Either two tables disagree about
+// one upload to Canvas, or only a table says that the last attempt was submitted again.
+func (s *Student) Redated() string {
+	for _, a := range slices.Backward(s.Attempts) {
+		if a.when.delays != "" {
+			return a.Label + ", " + filepath.Base(a.when.delays) + " → " + filepath.Base(a.when.source)
+		}
+	}
 	n := len(s.Attempts)
 	if n < 2 {
-		return false
+		return ""
 	}
 	last, before := s.Attempts[n-1], s.Attempts[n-2]
 	datedByTable := last.when.known() && !last.when.firm && !last.when.final
-	return last.Submission == before.Submission && last.serial == 0 && datedByTable
+	if last.Submission == before.Submission && last.serial == 0 && datedByTable {
+		return last.Label
+	}
+	return ""
 }
