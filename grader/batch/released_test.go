@@ -273,9 +273,10 @@ func TestFactsOfFormat1(t *testing.T) {
 		}
 		return b
 	}
-	// Its course file has exceptions for all parts, and its last worksheet lacks two students.
+	// Its course file has exceptions for all parts, its last worksheet lacks two students, and Ivy's late file has no mark.
 	unexpected := func(note i18n.Text) bool {
-		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).")
+		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).") &&
+			!strings.Contains(note.En, "mark the file as late: innesivy (one).")
 	}
 	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || slices.ContainsFunc(b.Unresolved, unexpected) {
 		t.Errorf("%v, %v", b.Changes, b.Unresolved)
