@@ -290,7 +290,7 @@ SITE_SOURCES = go.* cmd/grade/internal/steps grader internal labs raft wasm site
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
 .PHONY: site
-site: site/node_modules ## build site/dist, unless it is up to date
+site: site/node_modules bin/wazero/go.work ## build site/dist, unless it is up to date
 	@settings="$(SITE_SETTINGS)"; \
 	if [ -d site/dist ] && [ "$$settings" = "$$(cat bin/site.built 2>/dev/null)" ] && \
 		[ -z "$$(find $(SITE_SOURCES) \( $(NOT_SITE_SOURCES) \) -prune -o -newer bin/site.built -print)" ]; then \
