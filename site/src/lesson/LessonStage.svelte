@@ -7,6 +7,7 @@
   import { type Lesson, offersOf } from './format.ts';
   import { inline } from './inline.ts';
   import { lessonMessages } from './messages.ts';
+  import { PARTS } from './presenter.ts';
   import { page } from './state.svelte.ts';
 
   interface Props {
@@ -36,14 +37,19 @@
     void import('../playground/Bench.svelte').then((module) => (View = module.default));
   });
 
-  /** Goes to what follows the task in the text. */
+  /** Goes to what follows the task in the text, or else to the next scene. */
   function readOn(task: string): void {
     closed = task;
+    const parts = [...document.querySelectorAll<HTMLElement>(PARTS)];
+    const after = parts[parts.findIndex((part) => part.dataset['task'] === task) + 1];
+    if (!after) {
+      document.querySelector<HTMLElement>('.scenes .next')?.click();
+      return;
+    }
     const calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
-    const after = document
-      .querySelector(`[data-task="${task}"]`)
-      ?.closest('astro-island')?.nextElementSibling;
-    after?.scrollIntoView({ behavior: calm ? 'auto' : 'smooth', block: 'start' });
+    after.tabIndex = -1;
+    after.focus({ preventScroll: true });
+    after.scrollIntoView({ behavior: calm ? 'auto' : 'smooth', block: 'start' });
   }
 
   /** Where the lesson's tasks let servers time out, so do its other pages. */

@@ -63,7 +63,9 @@
   function go(i: number): void {
     history.replaceState(null, '', `#scene-${i + 1}`);
     show(i);
-    presenter?.show(0);
+    // The text comes before these links, so Tab would reach it only after the whole cluster.
+    if (presenter) presenter.show(0);
+    else document.querySelector<HTMLElement>('.lesson > .text')?.focus({ preventScroll: true });
   }
 
   let presenter = $state.raw<Presenter | null>(null);

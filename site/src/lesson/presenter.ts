@@ -1,6 +1,7 @@
 // Shows a scene part by part, for lectures. Each step needs one key.
 
-const PARTS = '.lesson-scene.open :is(.words > :not(h2), .task, .question, .figure16)';
+/** Selects the paragraphs, tasks and questions of the open scene. */
+export const PARTS = '.lesson-scene.open :is(.words > :not(h2), .task, .question, .figure16)';
 
 export interface Slides {
   /** Shows how a task can be solved. */

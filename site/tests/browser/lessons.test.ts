@@ -48,6 +48,7 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   await click(page.getByRole('button', { name: 'Crash', exact: true }));
   await page.waitForSelector('.won');
   await click(page.getByRole('button', { name: 'Read on' }));
+  await page.locator('.words > :focus', { hasText: 'heartbeat' }).waitFor();
   await page.locator('[data-question=why-votes] label', { hasText: 'no heartbeat' }).click();
   await page.waitForSelector('[data-question=why-votes].done');
   console.log(`${clicks + 1} clicks, ${Math.round((Date.now() - begin) / 1000)} s`);
