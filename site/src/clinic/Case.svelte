@@ -45,6 +45,7 @@
   let time = $state(0);
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
+  let sections: HTMLElement;
   let rule: HTMLElement | undefined = $state();
   let Editor = $state.raw<typeof Repair | null>(null);
   /** The change that was chosen last. A new object puts it into the editor again. */
@@ -103,7 +104,15 @@
     time = model.record(at - 1)?.t ?? 0;
   }
 
-  function showMoment(i: number): void {
+  /** A right answer adds a section, which may begin out of view. */
+  async function showNext(right: boolean): Promise<void> {
+    if (!right || repaired) return;
+    await tick();
+    sections.lastElementChild?.querySelector('legend, h3 + p')?.scrollIntoView({ block: 'nearest' });
+  }
+
+  function showMoment(right: boolean, i: number): void {
+    void showNext(right);
     const s = steps[i]!;
     const record = shown?.model.momentOf(s.time, s.server) ?? -1;
     if (record >= 0) player?.go(record);
@@ -121,6 +130,8 @@
     page.finish('clinic', name);
     await tick();
     rule?.scrollIntoView({ block: 'nearest' });
+    // The button that was pressed is gone.
+    if (document.activeElement === document.body) rule?.querySelector('a')?.focus();
   }
 
   onMount(() => {
@@ -153,10 +164,10 @@
     <h2>{c.title[lang]}</h2>
     <p>{c.story[lang]}</p>
     <p>{m.watch}</p>
-    <div class="lesson">
-      <Question lesson="clinic" question={property} {lang} />
+    <div class="lesson" bind:this={sections}>
+      <Question lesson="clinic" question={property} {lang} onanswer={showNext} />
       {#if named && info}
-        <Question lesson="clinic" question={moment} {lang} moments onanswer={(_, i) => showMoment(i)} />
+        <Question lesson="clinic" question={moment} {lang} moments onanswer={showMoment} />
       {/if}
       {#if found}
         <section class="task" aria-labelledby="repair">
@@ -173,7 +184,9 @@
               <pre>{snippet(f.code)}</pre>
             </button>
           {/each}
-          <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
+          {#if !Editor}
+            <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
+          {/if}
         </section>
       {/if}
       {#if repaired}

@@ -51,10 +51,10 @@
   const { downloads, grading } = bench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
+  /** The editor has the code that was graded. */
+  const fresh = $derived(grading.graded?.version === version);
   /** The change that was graded, if it is one of the case's. */
-  const known = $derived(
-    c.fixes.find((f) => grading.graded?.version === version && code === withFix(f.code)),
-  );
+  const known = $derived(c.fixes.find((f) => code === withFix(f.code)));
 
   function withFix(text: string): string {
     return broken.replace(`${c.broken}\n`, () => `${text}\n`);
@@ -77,7 +77,7 @@
   });
 </script>
 
-<Writing {bench} label={passed && grading.graded?.version === version ? '' : m.test}>
+<Writing {bench} label={passed && fresh ? '' : m.test}>
   {#snippet bar()}
     <span>{bench.loading || c.file}</span>
     <button type="button" class="btn aside" onclick={() => bench.editor.replace(broken)}>{m.reset}</button>
@@ -86,7 +86,7 @@
     {#if told}
       <p class="told">{told}</p>
     {/if}
-    {#if grading.verdict && !grading.stage}
+    {#if grading.verdict && fresh && !grading.stage}
       <div
         class="card"
         class:passed
