@@ -13,8 +13,9 @@
     time: string;
     /** The page after the route. */
     end: string;
+    finale: string;
   }
-  let { lang, route, others, time, end }: Props = $props();
+  let { lang, route, others, time, end, finale }: Props = $props();
 
   const m = $derived(routeMessages(lang));
   const learner = followLearner(
@@ -30,6 +31,7 @@
     <small>{time}</small>
   {:else if stop === 'end'}
     <a href={end}>{m.end} →</a>
+    <small>{m.built}<a href={finale}>{m.finale}</a></small>
   {:else}
     {@const left = stop.ids.filter((id) => !learner.done.has(id)).length}
     <a href={stop.href}>{m.go(stop.label)} →</a>
@@ -44,7 +46,11 @@
     gap: 0.5rem 1rem;
     align-items: center;
   }
-  a {
+  small a {
+    display: block;
+    color: inherit;
+  }
+  .go > a {
     padding: 0.85rem 1.4rem;
     color: var(--on-now);
     background: var(--now);

@@ -81,11 +81,12 @@ function latest(stops: Stop[], { done, answered }: Kept): Stop | undefined {
 }
 
 /**
- * Returns where "Continue" leads: 'start' before any work, and 'end' once the route is finished.
+ * Returns where "Continue" leads: 'start' before any work, and 'end' at the end of the route.
  * `place` is from home/last.ts. Imported or older progress has none, so its dates decide.
  */
 export function continueAt(route: Stop[], others: Stop[], kept: Kept, place: string): Stop | 'start' | 'end' {
-  const stepping = [...finished(route, kept.done)].some((s) => s.kind === 'step');
+  const over = finished(route, kept.done);
+  const stepping = [...over].some((s) => s.kind === 'step');
   const exams = route.flatMap((s) => (stepping && s.kind === 'exam' ? s.ids : []));
   const certain = [...others, ...route].filter((s) => s.kind !== 'exam' && !exams.includes(s.ids[0]!));
   const last =
@@ -93,7 +94,13 @@ export function continueAt(route: Stop[], others: Stop[], kept: Kept, place: str
   if (!last) return 'start';
   // A part's tick may come from an exam, so it is no reason to move on.
   if (last.kind === 'part') return last;
-  if (last.kind !== 'case') return nextOf(route, kept.done, last) ?? 'end';
+  if (last.kind !== 'case') {
+    const next = nextOf(route, kept.done, last);
+    // A learner who has just finished the code isn't sent back to the lessons that they skipped.
+    const goesBack = next?.kind === 'lesson' && route.indexOf(next) < route.indexOf(last);
+    const built = last.kind !== 'lesson' && route.every((s) => s.kind === 'lesson' || over.has(s));
+    return !next || (built && goesBack) ? 'end' : next;
+  }
   const cases = others.filter((s) => s.kind === 'case');
   return nextOf(cases, kept.done, last) ?? nextOf(route, kept.done) ?? 'end';
 }
