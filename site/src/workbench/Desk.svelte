@@ -1,6 +1,6 @@
 <script lang="ts">
   // The layout of the steps, the labs and the clinic: a text, the code and a cluster, side by side.
-  import type { Snippet } from 'svelte';
+  import { type Snippet, tick } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
   import type { Lang } from '../base/lang.ts';
   import { codeMessages } from './messages.ts';
@@ -46,7 +46,10 @@
   export function show(wanted: typeof pane): void {
     pane = wanted;
     desk.scrollTo(0, 0);
-    if (wanted === 'text') words.scrollTo(0, 0);
+    if (wanted !== 'text') return;
+    words.scrollTo(0, 0);
+    // The link that has led here is about to go, so the new text gets the keyboard focus.
+    if (document.activeElement?.matches('.now')) void tick().then(() => words.focus({ preventScroll: true }));
   }
 
   function open(index: number): void {

@@ -50,8 +50,10 @@
     {#if grading.stage}
       <progress max={grading.total || 1} value={grading.done} aria-label={m.stageCheck}></progress>
       <span>{grading.doing}</span>
+    {:else if options}
+      {@render options()}
     {:else}
-      {@render options?.()}
+      <small class="leave">{m.keyLeave}</small>
     {/if}
   </div>
 {/if}
