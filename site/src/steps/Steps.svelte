@@ -351,7 +351,7 @@
     const offered = resting || (passed && sceneless);
     if (!offered || !(passed || finale)) return;
     void tick().then(() => {
-      if (document.activeElement === document.body)
+      if (document.activeElement?.matches('body, .finale > .text'))
         document.querySelector<HTMLElement>('.desk :is(a, button).now')?.focus({ preventScroll: true });
     });
   });
@@ -429,6 +429,11 @@
   {/key}
 {/snippet}
 
+<!-- A task's text refers to its problem. -->
+{#snippet formerProblem(of: Step)}
+  <p class="former">{t.before}{@html inline(of.problem)}</p>
+{/snippet}
+
 {#snippet task()}
   <p class="kind">{exam ? stop.label : t.stepOf(number, path.steps.length)}{isDone(stop) ? ' ✓' : ''}</p>
   <h2>{stop.title}</h2>
@@ -442,6 +447,7 @@
   {/if}
   {#if exam && focused && (suspects.length > 0 || checked?.blamed?.step)}
     <h3>{focused.number}. {focused.title}</h3>
+    {@render formerProblem(focused)}
     {#key focused}
       <Task {lang} step={focused} />
     {/key}
@@ -459,7 +465,9 @@
       <p><a href="../code/{part}/">{GOALS[part]![lang]}</a></p>
     {/each}
   {:else}
-    {#if !script?.asks}
+    {#if script?.asks}
+      {@render formerProblem(step)}
+    {:else}
       <p class="problem">{@html inline(step.problem)}</p>
     {/if}
     {#key step}
@@ -572,6 +580,7 @@
   .rules {
     font-size: var(--s1);
   }
+  .former,
   summary {
     color: var(--quiet);
   }

@@ -7,6 +7,7 @@ const en = {
 
   step: 'Step',
   stepOf: (n: number, all: number) => `Step ${n} of ${all}`,
+  before: 'Before this step: ',
   hint: (n: number) => `Hint ${n}`,
   pseudocode: 'Pseudocode',
   solution: 'Solution',
@@ -120,6 +121,7 @@ const zh: typeof en = {
 
   step: '步骤',
   stepOf: (n, all) => `第 ${n} 步，共 ${all} 步`,
+  before: '在这一步之前：',
   hint: (n) => `提示 ${n}`,
   pseudocode: '伪代码',
   solution: '答案',
