@@ -107,6 +107,7 @@
     font-size: clamp(var(--s5), 3vw, 2.5rem);
     line-height: 1.1;
     text-wrap: balance;
+    word-break: keep-all;
   }
   h2 + p,
   h3 {
