@@ -212,6 +212,12 @@ export class Editor {
         ...lintKeymap,
         indentWithTab,
       ]),
+      // Tab leaves after Esc, even if that Esc has ended a completion or a selection. Typing undoes this.
+      EditorView.domEventObservers({
+        keyup(e, view) {
+          if (e.key === 'Escape') view.setTabFocusMode(60_000);
+        },
+      }),
       EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
       this.theme.of(this.colours()),
       this.merge.of([]),

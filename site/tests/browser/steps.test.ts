@@ -86,6 +86,12 @@ describe('a learner on a laptop', () => {
     assert.equal(await races.count(), 0);
   });
 
+  test('Esc and Tab leave the editor, also with a selection', async () => {
+    await steps.write(own);
+    for (const key of ['ControlOrMeta+a', 'Escape', 'Tab']) await page.keyboard.press(key);
+    assert.equal(await page.locator('.cm-content:focus').count(), 0);
+  });
+
   test('a lesson leads to its step', async () => {
     await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
