@@ -86,6 +86,12 @@ describe('a learner on a laptop', () => {
     assert.equal(await races.count(), 0);
   });
 
+  test('Esc and Tab leave the editor, also with a selection', async () => {
+    await steps.write(own);
+    for (const key of ['ControlOrMeta+a', 'Escape', 'Tab']) await page.keyboard.press(key);
+    assert.equal(await page.locator('.cm-content:focus').count(), 0);
+  });
+
   test('a lesson leads to its step', async () => {
     await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
@@ -135,6 +141,7 @@ describe('a learner on a laptop', () => {
     assert.deepEqual(await violations(page), []);
     await page.locator('.prompt').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
+    await page.locator('.text:focus').waitFor();
     for (const help of ['Hint 1', 'Hint 2', 'Pseudocode', 'Solution']) await steps.press(help);
     await page.locator('.text pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
   });
