@@ -38,7 +38,14 @@ test('a case opens with the variables that matter', async () => {
   const { page } = await site.open('clinic/04-forgotten-vote/');
   const names = page.locator('.servers tbody th');
   await names.first().waitFor();
-  assert.deepEqual(await names.allInnerTexts(), ['role', 'currentTerm', 'votedFor', 'nextIndex']);
+  assert.deepEqual(await names.allInnerTexts(), [
+    'role',
+    'currentTerm',
+    'votedFor',
+    'log',
+    'commitIndex',
+    'nextIndex',
+  ]);
   await page.getByLabel('Show all 16 variables').check();
   assert.equal(await names.count(), 16);
   await page.close();
