@@ -152,7 +152,7 @@
 <Desk
   {lang}
   class="repair"
-  data-case={info ? 'on' : undefined}
+  data={info ? { case: 'on' } : {}}
   stops={cases.map((s) => (ready && page.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s))}
   kind={m.all}
   at={name}

@@ -406,19 +406,7 @@
   });
 </script>
 
-<Desk
-  bind:this={desk}
-  {lang}
-  {stops}
-  kind={m.part}
-  at={part}
-  without={hidden ? 'cluster' : undefined}
-  class="coding"
-  data-ready={studio ? 'yes' : 'no'}
-  data-tools={downloads.compiler && !downloads.warming ? 'yes' : 'no'}
-  data-version={project.version}
-  data-saving={project.saving}
-  data-ended={grading.ended}
+<svelte:body
   ondragover={(e) => {
     e.preventDefault();
     dropping = true;
@@ -430,6 +418,23 @@
     e.preventDefault();
     dropping = false;
     if (e.dataTransfer) void take(e.dataTransfer.files);
+  }}
+/>
+
+<Desk
+  bind:this={desk}
+  {lang}
+  {stops}
+  kind={m.part}
+  at={part}
+  without={hidden ? 'cluster' : undefined}
+  class="coding"
+  data={{
+    ready: studio ? 'yes' : 'no',
+    tools: downloads.compiler && !downloads.warming ? 'yes' : 'no',
+    version: project.version,
+    saving: project.saving,
+    ended: grading.ended,
   }}
 >
   {#snippet text()}

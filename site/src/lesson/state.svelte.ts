@@ -4,7 +4,7 @@
 
 import { persist } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
-import { type Actor, actorOf, LiveSession, runActions } from '../cluster/live.ts';
+import type { Actor, LiveSession } from '../cluster/live.ts';
 import { followed, subjectOf } from '../playground/next.ts';
 import { type Lesson, scriptOf, solutionOf, type Task, timed } from './format.ts';
 import { Goal } from './goals.ts';
@@ -179,9 +179,11 @@ class LessonState {
     this.reset(task, show);
     let session: LiveSession;
     try {
-      session = await LiveSession.create(scriptOf(scenario));
+      // The clinic and the quiz use this file too, but run no cluster.
+      const live = await import('../cluster/live.ts');
+      session = await live.LiveSession.create(scriptOf(scenario));
       if (turn !== this.turn) return session.close();
-      await runActions(actorOf(session), (scenario.actions ?? []).map(timed));
+      await live.runActions(live.actorOf(session), (scenario.actions ?? []).map(timed));
     } catch (e) {
       if (turn === this.turn)
         this.failure = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
@@ -328,6 +330,7 @@ class LessonState {
       },
     };
     try {
+      const { runActions } = await import('../cluster/live.ts');
       await runActions(actor, task.solution.map(timed));
       // Goals are reached by then, or soon after; then the world stands still.
       const end = session.model.end + PATIENCE;

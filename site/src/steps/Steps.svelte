@@ -410,7 +410,7 @@
   bind:this={desk}
   {lang}
   class={['stepper', { finale }]}
-  data-ended={grading.ended}
+  data={{ ended: grading.ended }}
   stops={finale && drafts.received ? [] : listed}
   kind={t.step}
   at={finale ? 'finale' : stop.name}

@@ -1,12 +1,14 @@
 <script lang="ts">
   // The layout of the steps, the labs and the clinic: a text, the code and a cluster, side by side.
   import { type Snippet, tick } from 'svelte';
-  import type { HTMLAttributes } from 'svelte/elements';
+  import type { ClassValue } from 'svelte/elements';
   import type { Lang } from '../base/lang.ts';
-  import { codeMessages } from './messages.ts';
   import './desk.css';
 
-  interface Props extends HTMLAttributes<HTMLDivElement> {
+  interface Props {
+    class: ClassValue;
+    /** The page's state, as data attributes. Spreading them would add 2 kB of Svelte to every page. */
+    data: Record<string, string | number>;
     lang: Lang;
     /** The places of this kind, in order, and the word for one of them. */
     stops: { name: string; href: string; title: string }[];
@@ -21,26 +23,33 @@
     write: Snippet;
     cluster: Snippet;
   }
-  let {
-    lang,
-    stops,
-    kind,
-    at,
-    onopen,
-    without,
-    text,
-    write,
-    cluster,
-    class: name,
-    ...rest
-  }: Props = $props();
+  let { lang, stops, kind, at, onopen, without, text, write, cluster, class: name, data }: Props = $props();
 
-  const m = $derived(codeMessages(lang));
+  // These are apart from messages.ts, which the clinic loads only with its editor.
+  const TEXTS = {
+    en: {
+      panes: 'Task and cluster',
+      pane: { text: 'Task', cluster: 'Cluster' },
+      previous: 'Previous',
+      following: 'Next',
+    },
+    zh: {
+      panes: '任务与集群',
+      pane: { text: '任务', cluster: '集群' },
+      previous: '上一个',
+      following: '下一个',
+    },
+  };
+  const m = $derived(TEXTS[lang]);
   const [before, after] = $derived([-1, 1].map((by) => stops[stops.findIndex((s) => s.name === at) + by]));
   /** With little room, the text and the cluster take turns. */
   let pane = $state<'text' | 'cluster'>('text');
   let desk: HTMLElement;
   let words: HTMLElement;
+
+  $effect(() => {
+    Object.assign(desk.dataset, data);
+  });
 
   /** Brings a pane into view. */
   export function show(wanted: typeof pane): void {
@@ -58,7 +67,7 @@
   }
 </script>
 
-<div class={['desk', name]} data-pane={pane} data-without={without} bind:this={desk} {...rest}>
+<div class={['desk', name]} data-pane={pane} data-without={without} bind:this={desk}>
   {#if stops.length > 0}
     <nav class="stops" aria-label="{m.previous} / {m.following}">
       <a class="btn" href={before?.href} aria-label={before && m.previous}>←</a>
