@@ -19,7 +19,7 @@ type review struct {
 	confirming map[string]bool // the IDs in Course.Confirm
 }
 
-// wholeClass is the key of the peak with the confirmed settings. It is no student's ID.
+// wholeClass is the key of the peak with the confirmed settings. No student has this ID.
 const wholeClass = ""
 
 // review fills b.Unresolved, and stores the peaks and the confirmations. past is the last grade book.

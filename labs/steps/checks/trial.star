@@ -220,7 +220,11 @@ def wrong_field(name, state, want, found):
     return changes_wrongly("rf." + name, state[name], want[name], found)
 
 def wrong_state(state, sets, got):
-    """The fields that sets names have these values, unless that is None. The others are as before. "placeholder" is a term."""
+    """Returns the first fault in the state, or None.
+
+    sets has the expected values, where None allows any value. Other fields must not change.
+    The key "placeholder" stands for the term of rf.log[0].
+    """
     want = dict(state, placeholder = min(state["snapshotIndex"], 1))
     want.update(sets)
     if want["role"] != "candidate":

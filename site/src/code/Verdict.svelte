@@ -53,7 +53,7 @@
   const { runs, verdict, graded, hunted, races } = $derived(grading);
   const earlier = new Map<string, boolean>();
   let gained = $state.raw({ fixed: 0, broke: 0 });
-  /** Comes some time after the verdict. It is null if there is none. */
+  /** Undefined while the review is pending, and null if the verdict gets no review. */
   let review = $state.raw<Review | null>();
   $effect.pre(() => {
     const of = verdict;

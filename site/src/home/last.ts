@@ -6,7 +6,7 @@ const TOOLS = 'main :is(button, input, [role=button], [contenteditable])';
 
 /** Returns the place that an address names, as in Stop, or '' if there is nothing to continue there. */
 function placeOf(path: string, hash: string): string {
-  // The finale and a link with someone's code are no stops.
+  // A learner can't continue at the finale or at someone else's code.
   if (path === 'steps/') return /^#(?!finale$)[\w-]{1,40}$/.test(hash) ? path + hash : '';
   return /^(lessons|code|clinic)\/[^/]+\/$/.test(path) ? path : '';
 }

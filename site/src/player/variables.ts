@@ -39,7 +39,7 @@ const RAFT_STATE = [
   /^match/i,
   /^(snap|base|lastIncluded)/i,
 ];
-/** The first so many of them are the core: up to the commit index. */
+/** The number of core names at the start of RAFT_STATE, from the role to the commit index. */
 const CORE = 5;
 
 export class Variables {

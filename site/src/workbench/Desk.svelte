@@ -25,7 +25,7 @@
   }
   let { lang, stops, kind, at, onopen, without, text, write, cluster, class: name, data }: Props = $props();
 
-  // These are apart from messages.ts, which the clinic loads only with its editor.
+  // These aren't in messages.ts, because the clinic loads that file only with its editor.
   const TEXTS = {
     en: {
       panes: 'Task and cluster',
