@@ -24,7 +24,7 @@ const (
 )
 
 // minGoTests is a little less than the number of tests of Go 1.26 that each engine passes.
-const minGoTests = 850
+const minGoTests = 900
 
 func TestGoTestsMatchNativeGo(t *testing.T) {
 	tier.Long(t)
