@@ -4,7 +4,7 @@
 
 import { persist } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
-import type { Actor, LiveSession } from '../cluster/live.ts';
+import type { Actor, LiveSession, runActions } from '../cluster/live.ts';
 import { followed, subjectOf } from '../playground/next.ts';
 import { type Lesson, scriptOf, solutionOf, type Task, timed } from './format.ts';
 import { Goal } from './goals.ts';
@@ -178,9 +178,10 @@ class LessonState {
     this.session = null;
     this.reset(task, show);
     let session: LiveSession;
+    let live: typeof import('../cluster/live.ts');
     try {
       // The clinic and the quiz use this file too, but run no cluster.
-      const live = await import('../cluster/live.ts');
+      live = await import('../cluster/live.ts');
       session = await live.LiveSession.create(scriptOf(scenario));
       if (turn !== this.turn) return session.close();
       await live.runActions(live.actorOf(session), (scenario.actions ?? []).map(timed));
@@ -199,7 +200,7 @@ class LessonState {
     });
     this.plays = this.started = show || (plays && this.begun(task));
     this.session = session;
-    if (show && task) await this.show(session, task);
+    if (show && task) await this.show(session, task, live.runActions);
   }
 
   /** The player shows the moment after so many records. What it has not shown is not judged. */
@@ -296,8 +297,11 @@ class LessonState {
     else this.finish(this.name, task.id);
   }
 
-  /** Plays the solution along with the player, which the learner may pause. */
-  private async show(session: LiveSession, task: Task): Promise<void> {
+  /**
+   * Plays the solution along with the player, which the learner may pause. It must set the session's
+   * limit before it awaits anything, or else the player runs past the first actions.
+   */
+  private async show(session: LiveSession, task: Task, run: typeof runActions): Promise<void> {
     const before = session.actions.length;
     let own = 0;
     const mine = (): boolean => session === this.session && session.actions.length === before + own;
@@ -330,8 +334,7 @@ class LessonState {
       },
     };
     try {
-      const { runActions } = await import('../cluster/live.ts');
-      await runActions(actor, task.solution.map(timed));
+      await run(actor, task.solution.map(timed));
       // Goals are reached by then, or soon after; then the world stands still.
       const end = session.model.end + PATIENCE;
       while (!this.goal?.solved && session.model.end < end) await actor.runTo(session.model.end + 1e8);

@@ -20,6 +20,9 @@ after(async () => {
 test('each solution reaches its goal, each question is answered', () =>
   study(site, 'en', '04-replicated-log'));
 
+test('a solution that is shown keeps the time between its first actions', () =>
+  study(site, 'en', '11-reads'));
+
 test('a learner who asks for help gets one action at a time, and time stands meanwhile', () =>
   askForHelp(site, '14-membership', ['two-majorities'], 2000));
 
