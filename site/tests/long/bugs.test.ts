@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
 import { openSite, type Site, saved } from '../browser/browser.ts';
-import { explainsAs, folder, planted, ready, root, run, use } from '../browser/coding.ts';
+import { explainsAs, folder, fromMenu, planted, ready, root, run, use } from '../browser/coding.ts';
 import { Cli, verdict } from '../unit/studio.ts';
 
 const BUGS = [
@@ -61,7 +61,7 @@ before(async () => {
   ({ page } = await site.open('code/election/'));
   page.setDefaultTimeout(300_000); // a whole suite
   await ready(page);
-  await page.getByRole('button', { name: 'Hide the cluster' }).click();
+  await fromMenu(page, 'Hide the cluster');
 });
 after(async () => {
   await site?.close();
