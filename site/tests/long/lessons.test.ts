@@ -16,8 +16,12 @@ after(async () => {
 
 for (const lang of ['en', 'zh'] as const) {
   for (const name of lessonNames() as string[]) {
-    test(`${lang} ${name}: each solution reaches its goal, each question answered`, () =>
-      study(site, lang, name));
+    test(`${lang} ${name}: each solution reaches its goal, each question answered`, async (t) => {
+      // A page that a failed test leaves open would write its progress back.
+      const fresh = await openSite({ serviceWorkers: 'block' });
+      t.after(() => fresh.close());
+      await study(fresh, lang, name);
+    });
   }
 }
 
