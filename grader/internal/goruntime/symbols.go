@@ -30,6 +30,8 @@ var Symbols = map[string]string{
 	Goexit:     "func goexit1() {",
 	PollOneoff: "func poll_oneoff(",
 
+	"runtime.procPin":           "func procPin() int {",
+	"runtime.procUnpin":         "func procUnpin() {",
 	"runtime.runqput":           "func runqput(pp *p, gp *g, next bool) {",
 	"runtime.startingStackSize": "var startingStackSize uint32 ",
 }

@@ -96,11 +96,14 @@ func (s *server) hold() {
 	if s.unstarted || !s.holds.considers(sched.Now()) {
 		return
 	}
+	release := s.holds.release // setHolds may replace it while this goroutine allocates
 	lines := holdableLines()
 	if lines == "" {
 		return
 	}
+	hide()
 	d := s.holds.duration(lines, sched.Now())
+	show()
 	// Without optimization, a deferred call can have another line. So a debugged server takes over the decision.
 	d, s.holds.random = time.Duration(asInSandbox(uint64(d))), asInSandbox(s.holds.random)
 	if d == 0 {
@@ -110,7 +113,7 @@ func (s *server) hold() {
 	t := time.NewTimer(d)
 	select {
 	case <-t.C:
-	case <-s.holds.release:
+	case <-release:
 		t.Stop()
 	}
 }

@@ -87,6 +87,8 @@ func (s *server) pace(to int, method string) *poll {
 }
 
 func (s *server) pollOf(to int, method string) *poll {
+	hide()
+	defer show()
 	for _, p := range s.polls {
 		if p.method == method {
 			return p

@@ -2,7 +2,6 @@ package guest
 
 import (
 	"reflect"
-	"runtime"
 	"sort"
 	"strconv"
 	"strings"
@@ -100,7 +99,6 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	polled := s.pace(to, m)
 	hide()
-	s.lockCalls()
 	var ch chan reply
 	if n := len(s.spare); n > 0 {
 		ch, s.spare = s.spare[n-1], s.spare[:n-1]
@@ -110,26 +108,16 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	s.lastID++
 	id := s.lastID
 	s.calls[id] = ch
-	s.callsLocked = false
 	show()
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
 	polled.ended()
 	if reuse {
-		s.lockCalls()
+		hide()
 		s.spare = append(s.spare, ch)
-		s.callsLocked = false
+		show()
 	}
 	return r.body, r.ok
-}
-
-// lockCalls guards calls and spare. There is only one thread, but their growth can start a garbage collection, which
-// lets other goroutines run. A Mutex would order those goroutines for the race detector.
-func (s *server) lockCalls() {
-	for s.callsLocked {
-		runtime.Gosched()
-	}
-	s.callsLocked = true
 }
 
 // Misuse implements labrpc.Transport.
@@ -139,12 +127,10 @@ func (s *server) Misuse(code string, values ...string) {
 
 func (s *server) reply(call uint64, r reply) {
 	hide()
-	s.lockCalls()
 	if ch := s.calls[call]; ch != nil {
 		delete(s.calls, call)
 		ch <- r
 	}
-	s.callsLocked = false
 	show()
 }
 
@@ -165,7 +151,9 @@ func (s *server) handle(f *wire.Frame) {
 			if !reuse {
 				return
 			}
+			hide()
 			s.workers = append(s.workers, w)
+			show()
 		}
 	}()
 }

@@ -22,11 +22,25 @@ func (h *Held) Take(what string, pc uintptr) {
 	if !Tracking {
 		return
 	}
+	if len(held) == cap(held) {
+		growHeld()
+	}
 	if h.position == 0 {
 		held = append(held, h)
 		h.position = len(held)
 	}
 	h.what, h.pc, h.since = what, pc, now
+}
+
+// growHeld makes room for one more lock, so that appending it allocates nothing. During an allocation, the
+// garbage collector may let other goroutines take and drop locks, so the list is read only afterwards.
+func growHeld() {
+	for len(held) == cap(held) {
+		larger := make([]*Held, 0, 2*cap(held)+4)
+		if len(held) < cap(larger) {
+			held = append(larger, held...)
+		}
+	}
 }
 
 // Move changes the place where a held lock was locked.
