@@ -337,8 +337,10 @@ func (c *Checker) Watch(r *sim.Record) {
 	case sim.RecRespond:
 		c.startReturned(r, s)
 	case sim.RecApply:
+		c.checkFlags(r)
 		c.apply(r, s)
 	case sim.RecApplySnapshot:
+		c.checkFlags(r)
 		c.applySnapshot(r, s)
 	case sim.RecCrash:
 		c.serverStopped(r.Node)

@@ -33,6 +33,23 @@ func (c *Checker) polls(r *sim.Record) {
 	v.Stack = string(r.Data)
 }
 
+// checkFlags gives advice about an ApplyMsg with both flags. The course's tester accepts it, so it fails no test in
+// any lab. But the student's own service may look at the other flag first.
+func (c *Checker) checkFlags(r *sim.Record) {
+	if !r.Flag || !c.tolerant() {
+		return
+	}
+	v := c.tolerate(r, ApplyIntegrity, i18n.Sprintf(
+		"server %d sent an ApplyMsg for index %d in which both CommandValid and SnapshotValid are true",
+		"服务器 %d 为索引 %d 发送的 ApplyMsg 中，CommandValid 和 SnapshotValid 同时为 true", r.Node, int64(r.Index)))
+	v.Expected = i18n.New("CommandValid = false in a snapshot, or a service may take it for a command",
+		"快照消息中 CommandValid = false，否则服务可能把它当成命令")
+	if r.Kind == sim.RecApply {
+		v.Expected = i18n.New("SnapshotValid = false in a command, or a service may take it for a snapshot",
+			"命令消息中 SnapshotValid = false，否则服务可能把它当成快照")
+	}
+}
+
 // leadsAgain reports whether a server is allowed to lead without new votes, because it has won this term
 // before its restart.
 func (c *Checker) leadsAgain(r *sim.Record, s *server) bool {

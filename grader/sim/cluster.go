@@ -470,9 +470,9 @@ func (c *Cluster) effect(n int, e *Effect) {
 		r.Kind = RecWriteAhead
 	case Apply:
 		nd.stats.Applied++
-		r.Kind = RecApply
+		r.Kind, r.Flag = RecApply, e.Flag
 	case ApplySnapshot:
-		r.Kind = RecApplySnapshot
+		r.Kind, r.Flag = RecApplySnapshot, e.Flag
 	case Respond:
 		r.Kind, r.ID, r.Flag = RecRespond, e.ID, e.Flag
 		c.emit(r)

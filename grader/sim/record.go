@@ -15,8 +15,8 @@ const (
 	RecSend          RecordKind = 16 // Peer: receiver; ID: message; Call: call, or in a reply the request's ID; Term: MsgKind; Name: method; Data: body
 	RecSave          RecordKind = 17 // Data: state; More: snapshot
 	RecWriteAhead    RecordKind = 18 // Data
-	RecApply         RecordKind = 19 // Index; Data
-	RecApplySnapshot RecordKind = 20 // Index; Term; Data
+	RecApply         RecordKind = 19 // Index; Data; Flag: the message has both CommandValid and SnapshotValid
+	RecApplySnapshot RecordKind = 20 // Index; Term; Data; Flag: as for RecApply
 	RecRespond       RecordKind = 21 // ID: request; Index; Term; Flag; Data
 	RecObserve       RecordKind = 22 // Status
 	RecLogWrite      RecordKind = 23 // Index; Entries

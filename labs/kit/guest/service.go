@@ -44,12 +44,27 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 		}
 		sched.Point()
 		switch {
-		case m.CommandValid:
-			v.apply(m.CommandIndex, m.Command)
-		case m.SnapshotValid:
+		case v.isSnapshot(&m):
 			v.restore(&m)
+		case m.CommandValid:
+			v.apply(&m)
 		}
 	}
+}
+
+// isSnapshot reads the flags of a message as the course's tester does, which matters if both are set. In tests with
+// snapshots, that tester looks at SnapshotValid first. In the others, it only looks at CommandValid.
+func (v *service) isSnapshot(m *Msg) bool {
+	withSnapshots := v.every != 0 || len(m.Snapshot) > 0
+	return m.SnapshotValid && (withSnapshots || !m.CommandValid)
+}
+
+// bothFlags returns the Flag of the frame that reports m: 1 if it claims to be both a command and a snapshot.
+func bothFlags(m *Msg) byte {
+	if m.CommandValid && m.SnapshotValid {
+		return 1
+	}
+	return 0
 }
 
 // unwrap restores a saved snapshot to which Raft has added its own data. Only the year that redelivers commands
@@ -64,14 +79,15 @@ func (v *service) unwrap() {
 	}
 }
 
-func (v *service) apply(index int, command interface{}) {
+func (v *service) apply(m *Msg) {
+	index := m.CommandIndex
 	if v.env.Redelivers && index >= 0 && uint64(index) <= v.digest.Index {
 		return
 	}
-	v.buf = wire.AppendCommand(v.buf[:0], command)
+	v.buf = wire.AppendCommand(v.buf[:0], m.Command)
 	v.digest.Apply(v.buf)
 	v.digest.Index = positive(index)
-	v.s.emit(&wire.Frame{Kind: wire.FxApply, A: uint64(index), X: v.buf})
+	v.s.emit(&wire.Frame{Kind: wire.FxApply, Flag: bothFlags(m), A: uint64(index), X: v.buf})
 	if v.every == 0 || index%v.every != 0 {
 		return
 	}
@@ -92,6 +108,7 @@ func (v *service) restore(m *Msg) {
 		v.digest = d
 	}
 	v.s.emit(&wire.Frame{
-		Kind: wire.FxApplySnapshot, A: uint64(m.SnapshotIndex), B: positive(m.SnapshotTerm), X: m.Snapshot,
+		Kind: wire.FxApplySnapshot, Flag: bothFlags(m),
+		A: uint64(m.SnapshotIndex), B: positive(m.SnapshotTerm), X: m.Snapshot,
 	})
 }

@@ -36,8 +36,8 @@ const (
 	FxCall          byte = iota + 1 // A call, B to, Name method, X arguments
 	FxReply                         // A call, B to, Name method, X reply
 	FxSave                          // X state, Y snapshot
-	FxApply                         // A index, X command
-	FxApplySnapshot                 // A index, B term, X snapshot
+	FxApply                         // A index, X command, Flag if CommandValid and SnapshotValid are both set
+	FxApplySnapshot                 // A index, B term, X snapshot, Flag as for FxApply
 	FxRespond                       // A request, B index, C term, Flag leader, X data
 	FxObserve                       // A term, Flag leader
 	FxNote                          // Name text, X details
