@@ -103,6 +103,7 @@ type server struct {
 	term          uint64
 	leader        bool
 	observed      bool     // term and leader are known for this incarnation
+	highestTerm   uint64   // highest term that it has reported since it booted
 	termSince     sim.Time // when the server reached its term
 	mustRestore   uint64   // highest term that other servers have learned from it
 	ledTerm       uint64   // highest term in which it was leader, including before restarts
@@ -435,7 +436,10 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	if !s.observed || st.Term != s.term {
 		s.termSince = r.T
 	}
-	c.votes.observe(r.Node, s.observed && st.Term != s.term)
+	// GetState may report a lower term for a while, such as 0 when it gives up waiting. After 11, 0 and 11, the
+	// server is still in the election of term 11, so the votes that it has requested still count.
+	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
+	s.highestTerm = max(s.highestTerm, st.Term)
 	was := s.leader && s.term == st.Term
 	s.term, s.leader, s.observed = st.Term, st.Role == sim.Leader, true
 	c.maxTerm = max(c.maxTerm, s.term)
