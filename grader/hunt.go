@@ -123,14 +123,14 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	if err != nil {
 		return nil, err
 	}
-	strike, err := p.strikeOf(ctx, t, r.Seed)
+	departure, err := p.departureOf(ctx, t, r.Seed)
 	if err != nil {
 		return nil, err
 	}
 	service := p.lab.Service
 	log := hunt.CallLog{Service: service}
 	out := p.runTest(t, script.RunConfig{
-		Seed: r.Seed, Strike: strike, Factory: p.factories(ctx)(), Recorder: &log,
+		Seed: r.Seed, Strike: departure.strike, NoHolds: departure.noHolds, Factory: p.factories(ctx)(), Recorder: &log,
 		Cancelled: func() bool { return ctx.Err() != nil },
 	})
 	if out.Err != nil || out.Violation == nil {
@@ -240,8 +240,8 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 	if err != nil {
 		return nil, err
 	}
-	strike, err := p.strikeOf(ctx, t, r.Seed)
-	if err != nil || strike != nil { // another schedule has other wrong steps
+	departure, err := p.departureOf(ctx, t, r.Seed)
+	if err != nil || departure.strike != nil { // another schedule has other wrong steps
 		return nil, err
 	}
 
@@ -249,7 +249,7 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		failed := make([]bool, schedules)
 		err := inParallel(o.workers(), schedules, func(k int) error {
 			out := p.runTest(t, script.RunConfig{
-				Seed: r.Seed, Factory: p.factories(ctx)(),
+				Seed: r.Seed, NoHolds: departure.noHolds, Factory: p.factories(ctx)(),
 				Reseed:    &script.Reseed{At: at, Seed: sim.NewRNG(r.Seed, 500+uint64(k)).Uint64()},
 				Cancelled: func() bool { return ctx.Err() != nil },
 			})

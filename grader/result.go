@@ -170,6 +170,11 @@ type RunResult struct {
 	// Strike is set if the test itself passed, and this run is the repetition that has turned one of its
 	// wrong steps into a violation.
 	Strike *script.Strike `json:"strike,omitempty"`
+	// Excused is the property whose violation has ended this run early. It doesn't count, because long holds of
+	// goroutines can cause it in a correct server, and the same seed passes without them.
+	Excused check.Property `json:"excused,omitempty"`
+	// NoHolds is set if the test's own run was excused, and this run is its repetition without holds, which has failed.
+	NoHolds bool `json:"noHolds,omitempty"`
 	// Causes has lines for the advice of a run that has passed: for some of its WrongSteps, and for a step that
 	// wastes messages. Only FindCauses sets it.
 	Causes []Cause `json:"causes,omitempty"`

@@ -57,7 +57,11 @@ func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome,
 	if p.kind == "native" { // it can't be experimented on, but the test must aim its faults as before
 		p = p.withVocabulary(before.vocabulary)
 	}
-	return p.runOnce(ctx, t, r.Seed, runOptions{record: true, strict: before.strict, strike: before.Run.Strike})
+	o := runOptions{record: true}.repeating(before)
+	if p.kind == "native" { // without source files, only the earlier outcome tells whether a panic is excused
+		o.adjust = func(c *script.RunConfig) { c.OwnPanic = func(string) bool { return before.Run.Excused != "" } }
+	}
+	return p.runOnce(ctx, t, r.Seed, o)
 }
 
 type runOptions struct {
@@ -66,25 +70,41 @@ type runOptions struct {
 	recorder *recorder      // sees every step, unless it is nil
 	strict   bool           // see script.RunConfig
 	strike   *script.Strike // likewise
+	noHolds  bool           // likewise
 
 	adjust func(*script.RunConfig) // has the last word, unless it is nil
 }
 
-// run returns the outcome of a test with one seed. If the test passes, but a strike turns one of its wrong
-// steps into a violation, that is the outcome.
+// repeating returns the options that lead to an earlier outcome again.
+func (o runOptions) repeating(before *Outcome) runOptions {
+	o.strict, o.strike, o.noHolds = before.strict, before.Run.Strike, before.Run.NoHolds
+	return o
+}
+
+// run returns the outcome of a test with one seed. A run that passes may be repeated in two ways: without holds, if
+// they have excused a violation, and with a strike at each wrong step. If a repetition fails, that is the outcome.
 func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	if o.recorder != nil { // it can follow only one run
 		first, err := p.run(ctx, t, seed, runOptions{fuel: o.fuel})
 		if err != nil {
 			return nil, err
 		}
-		o.strict, o.strike = first.strict, first.Run.Strike
-		return p.runOnce(ctx, t, seed, o)
+		return p.runOnce(ctx, t, seed, o.repeating(first))
 	}
 	out, err := p.runToFailure(ctx, t, seed, o)
 	if err != nil || out.Failure != nil {
 		return out, err
 	}
+
+	// A scenario is a recorded failure, and its holds are a part of that.
+	if out.Run.Excused != "" && t.Scenario == nil {
+		o.noHolds = true
+		unheld, err := p.runToFailure(ctx, t, seed, o)
+		if err != nil || unheld.Failure != nil {
+			return unheld, err
+		}
+	}
+
 	struck, err := p.tryStrikes(ctx, t, seed, out.strikes, o.record)
 	if err != nil {
 		return nil, err
@@ -121,8 +141,8 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		r.timeline, factory, watch = events, r.wrap(factory), append(watch, r)
 	}
 	out := p.runTest(t, o.adjusted(script.RunConfig{
-		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.strike, Reference: p.kind == "core",
-		Cancelled: func() bool { return ctx.Err() != nil },
+		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.strike, NoHolds: o.noHolds,
+		Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
 	}))
 
 	var mistake *script.Error
@@ -139,8 +159,11 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
 		Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(), RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
 		Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
-		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps,
+		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noHolds,
 	}}
+	if out.Excused != nil {
+		res.Run.Excused = out.Excused.Property
+	}
 	res.strikes = out.Strikes
 	for _, stack := range out.Busy {
 		if at := p.firstLine(stack); !slices.Contains(res.Run.BusyLoops, at) {
@@ -183,6 +206,9 @@ func (o runOptions) adjusted(c script.RunConfig) script.RunConfig {
 // another run.
 func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	c.LeaderTerm = p.leaderTerm
+	if c.OwnPanic == nil {
+		c.OwnPanic = p.ownPanic
+	}
 	if v := p.vocabulary(); v != nil {
 		c.Watch = append(slices.Clip(c.Watch), v)
 	}
@@ -225,16 +251,17 @@ func (o *Outcome) showsHarm() bool {
 	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
 }
 
-// strikeOf returns the strike with which a run fails, or nil.
-func (p *Program) strikeOf(ctx context.Context, t *script.Test, seed uint64) (*script.Strike, error) {
-	if p.lab.StrikeFile == "" || t.Scenario != nil {
-		return nil, nil
+// departureOf returns how the run that decides the outcome of a seed departs from its test: with a strike, or
+// without holds. It sets no other options.
+func (p *Program) departureOf(ctx context.Context, t *script.Test, seed uint64) (runOptions, error) {
+	if t.Scenario != nil {
+		return runOptions{}, nil
 	}
 	out, err := p.run(ctx, t, seed, runOptions{})
 	if err != nil {
-		return nil, err
+		return runOptions{}, err
 	}
-	return out.Run.Strike, nil
+	return runOptions{strike: out.Run.Strike, noHolds: out.Run.NoHolds}, nil
 }
 
 // struckAt says why a run has left its test.

@@ -32,9 +32,10 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *stage
 			return values
 		},
 		Run: func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error {
-			strike, err := p.strikeOf(ctx, t, seed)
+			o, err := p.departureOf(ctx, t, seed)
 			if err == nil {
-				_, err = p.runOnce(ctx, t, seed, runOptions{strike: strike, adjust: adjust})
+				o.adjust = adjust
+				_, err = p.runOnce(ctx, t, seed, o)
 			}
 			return err
 		},

@@ -113,7 +113,7 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, u
 func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool) {
 	w := &watcher{see: see, enough: enough}
 	p.runTest(t, script.RunConfig{
-		Seed: run.Seed, Strike: run.Strike, Factory: factory, Watch: []sim.Watcher{w},
+		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},
 		Cancelled: func() bool { return enough() || ctx.Err() != nil },
 	})
 }

@@ -775,11 +775,13 @@ func (c *Checker) fault(r *sim.Record) {
 	if hasCause && r.Name != sim.FaultProtocol {
 		message = i18n.Sprintf("%v. %v", "%v。%v", message, cause)
 	}
-	v := c.violate(r, p, -1, message)
-	v.Stack = string(stack)
+
+	// Whether a panic counts can depend on its stack, so the violation is complete before it is reported.
+	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: -1, Message: message, Stack: string(stack)}
 	if KindOf(p) == Fault {
 		v.Found = i18n.Verbatim(firstLine(stack))
 	}
+	c.Report(v)
 }
 
 // faultMessage says what happened to a node. reason is the first line of the fault's data.

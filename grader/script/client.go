@@ -54,10 +54,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 		within = duration(clientTimeout)
 	}
 	r.allow(forOperation, within)
-	if _, err := r.wait(o.Call+sim.Time(within), func() bool { return answer }); err != nil {
-		return err
-	}
-	if !answer {
+	err = r.await(sim.Time(within), func() bool { return answer }, func() error {
 		return r.violate(&check.Violation{
 			Property: check.ClientProgress, Server: -1, Peer: -1,
 			Message: i18n.Sprintf(
@@ -65,6 +62,9 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", o.Client, o.CallText(), sim.Time(within)/sim.Millisecond),
 			Expected: r.answerExpected(o.Op), Found: r.states(r.reachable()),
 		})
+	})
+	if err != nil {
+		return err
 	}
 	if bad != nil {
 		return fmt.Errorf("client %d: %w", o.Client, bad)
@@ -168,23 +168,23 @@ func (r *runner) waitForTurn(
 	if within == 0 {
 		within = duration(clientTimeout)
 	}
-	ok, err := r.wait(r.cluster.Now()+sim.Time(within), ready)
-	switch {
-	case err != nil:
-		return nil, err
-	case ok:
-		return execute()
-	case q.current == nil:
-		return nil, fmt.Errorf("client %d is not up", client)
-	}
-	return nil, r.violate(&check.Violation{
-		Property: check.ClientProgress, Server: -1, Peer: -1,
-		Message: i18n.Sprintf(
-			"client %d's %s has not returned, and the client's next operation has been waiting for %d ms",
-			"客户端 %d 的 %s 仍未返回，它的下一个操作已经等待了 %d 毫秒",
-			client, q.current.CallText(), sim.Time(within)/sim.Millisecond),
-		Expected: r.answerExpected(q.current.Op), Found: r.states(r.reachable()),
+	err := r.await(sim.Time(within), ready, func() error {
+		if q.current == nil {
+			return fmt.Errorf("client %d is not up", client)
+		}
+		return r.violate(&check.Violation{
+			Property: check.ClientProgress, Server: -1, Peer: -1,
+			Message: i18n.Sprintf(
+				"client %d's %s has not returned, and the client's next operation has been waiting for %d ms",
+				"客户端 %d 的 %s 仍未返回，它的下一个操作已经等待了 %d 毫秒",
+				client, q.current.CallText(), sim.Time(within)/sim.Millisecond),
+			Expected: r.answerExpected(q.current.Op), Found: r.states(r.reachable()),
+		})
 	})
+	if err != nil {
+		return nil, err
+	}
+	return execute()
 }
 
 // noTimeout is longer than any run.

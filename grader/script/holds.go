@@ -2,13 +2,13 @@ package script
 
 import (
 	"fmt"
-	"regexp"
 
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/request"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // heldTimeout is the time after which a method that waits releases the goroutines.
@@ -16,15 +16,22 @@ const heldTimeout = 2 * sim.Second
 
 // holds is the state of a run's long holds.
 type holds struct {
-	wanted    bool // by the test
-	ever      bool // they were wanted at some time
-	resting   bool // between two waves
-	suspended int  // threads that wait for something that is overdue
-	excused   bool // the run has ended with a violation that doesn't count
+	disabled  bool     // the test's requests are ignored; see RunConfig.NoHolds and runner.extendTimeLimit
+	wanted    bool     // by the test
+	resting   bool     // between two waves
+	suspended int      // threads that wait for something that is overdue
+	ended     sim.Time // when they last stopped being active, or 0
+	happened  bool     // a server has held a goroutine
+	excused   bool     // the run has ended with a violation that doesn't count
+
+	ownPanic func(stack string) bool // see RunConfig.OwnPanic
 }
 
 // active reports whether holds may delay what the test waits for.
 func (h holds) active() bool { return h.wanted && h.suspended == 0 }
+
+// activeSince reports whether holds were active at any moment after a time.
+func (h holds) activeSince(t sim.Time) bool { return h.active() || h.ended > t }
 
 // inForce reports whether the servers hold goroutines right now.
 func (h holds) inForce() bool { return h.active() && !h.resting }
@@ -32,20 +39,20 @@ func (h holds) inForce() bool { return h.active() && !h.resting }
 // excuses reports whether a held goroutine can cause a violation in a correct server.
 func (h holds) excuses(v *check.Violation) bool {
 	p := v.Property
-	if p == check.Work || givesUp(v) { // work adds up, and a watchdog may notice a hold only afterwards
-		return h.ever
+	if p == check.Work || h.givesUp(v) { // work adds up, and a watchdog may notice a hold only afterwards
+		return h.happened
 	}
 	kind := check.KindOf(p)
 	counts := kind == check.Safety || kind == check.Engine || p == check.NoPanic
 	return h.active() && !counts
 }
 
-// runtimePanic matches the messages of panics that Go raises, and not the program.
-var runtimePanic = regexp.MustCompile(`runtime error|interface conversion|nil map|(closed|nil) channel|concurrent map|sync: `)
-
 // givesUp reports whether a program has ended itself. It may have a watchdog that takes a hold for a deadlock.
-func givesUp(v *check.Violation) bool {
-	return v.Property == check.NoExit || (v.Property == check.NoPanic && !runtimePanic.MatchString(v.Message.En))
+func (h holds) givesUp(v *check.Violation) bool {
+	if v.Property == check.NoPanic {
+		return h.ownPanic != nil && h.ownPanic(v.Stack)
+	}
+	return v.Property == check.NoExit
 }
 
 // holdsIn reports whether goroutines are held in the whole run with this seed.
@@ -91,15 +98,18 @@ func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 	if on { // the observer would take a reply that was held for a promise about the present
 		r.observer.Stop()
 	}
-	r.changeHolds(func(h *holds) { h.wanted, h.ever, h.resting = on, h.ever || on, false })
+	r.changeHolds(func(h *holds) { h.wanted, h.resting = on && !h.disabled, false })
 	return starlark.None, nil
 }
 
 // changeHolds changes the state, and tells the servers if that matters to them.
 func (r *runner) changeHolds(change func(*holds)) {
-	before := r.holds.inForce()
+	before := r.holds
 	change(&r.holds)
-	if now := r.holds.inForce(); now != before {
+	if before.active() && !r.holds.active() {
+		r.holds.ended = r.cluster.Now()
+	}
+	if now := r.holds.inForce(); now != before.inForce() {
 		r.recordInner(fmt.Sprintf("c.hold_goroutines(%v)", starlark.Bool(now)))
 		for n := range r.cluster.Servers() {
 			r.tellHolds(n)
@@ -131,7 +141,40 @@ func (r *runner) withoutHolds(wait func() error) error {
 	return err
 }
 
-// A holdWatcher extends the holds to servers that restart, and notes what a quiet end may demand.
+// await waits until done returns true. If that takes longer than within, it calls overdue, which reports the
+// violation. But if holds may be the reason for the delay, it first suspends them and waits for as long again.
+func (r *runner) await(within sim.Time, done func() bool, overdue func() error) error {
+	begin := r.cluster.Now()
+	ok, err := r.wait(begin+within, done)
+	if err != nil || ok {
+		return err
+	}
+	if !r.holds.activeSince(begin) {
+		return overdue()
+	}
+
+	return r.withoutHolds(func() error {
+		ok, err := r.wait(r.cluster.Now()+within, done)
+		if err != nil || ok {
+			return err
+		}
+		return overdue()
+	})
+}
+
+// extendTimeLimit gives a test that has run out of time its whole time again, if holds may have slowed it down.
+// They end for good, so that happens only once. It reports whether the run goes on.
+func (r *runner) extendTimeLimit() bool {
+	if !r.holds.happened || r.holds.disabled {
+		return false
+	}
+	r.changeHolds(func(h *holds) { h.wanted, h.disabled = false, true })
+	r.timeLimit = r.cluster.Now() + r.test.TimeLimit
+	return true
+}
+
+// A holdWatcher extends the holds to servers that restart. It also notes whether any goroutine was held, and what a
+// quiet end may demand.
 type holdWatcher struct{ *runner }
 
 // Watch implements sim.Watcher.
@@ -139,6 +182,8 @@ func (w holdWatcher) Watch(rec *sim.Record) {
 	switch server := rec.Node; {
 	case rec.Kind == sim.RecBoot && w.holds.inForce() && server < w.cluster.Servers():
 		w.cluster.At(rec.T, func() { w.tellHolds(server) })
+	case rec.Kind == sim.RecNote && rec.Name == wire.NoteHold:
+		w.holds.happened = true
 	case rec.Kind == sim.RecRespond && rec.Flag && rec.Term > 0: // only Start answers with a term
 		w.accepted[started{rec.Index, rec.Term, true}] = true
 	}

@@ -59,15 +59,14 @@ func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 	}
 	made := false
 	r.cluster.Request(n, "new clerk", uint64(r.test.Clients-1), nil, func(*sim.Effect) { made = true })
-	if ok, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool { return made }); err != nil || ok {
-		return starlark.None, err
-	}
-	return nil, r.violate(&check.Violation{
-		Property: check.ClientProgress, Server: -1, Peer: -1,
-		Message: i18n.Sprintf(
-			"client %d's %s has not returned after %d ms",
-			"客户端 %d 的 %s 在 %d 毫秒后仍未返回", client, "MakeClerk", sim.Time(within)/sim.Millisecond),
-		Expected: i18n.New("a new clerk", "一个新的 clerk"), Found: r.states(r.reachable()),
+	return starlark.None, r.await(sim.Time(within), func() bool { return made }, func() error {
+		return r.violate(&check.Violation{
+			Property: check.ClientProgress, Server: -1, Peer: -1,
+			Message: i18n.Sprintf(
+				"client %d's %s has not returned after %d ms",
+				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", client, "MakeClerk", sim.Time(within)/sim.Millisecond),
+			Expected: i18n.New("a new clerk", "一个新的 clerk"), Found: r.states(r.reachable()),
+		})
 	})
 }
 
@@ -167,16 +166,8 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 		o.Return = r.cluster.Now()
 	}
 	gone := func() bool { return r.cluster.Incarnation(o.Client) != life || !r.cluster.Up(o.Client) }
-	if _, err := r.wait(o.Call+sim.Time(within), func() bool { return answer || gone() }); err != nil {
-		return nil, err
-	}
-	switch {
-	case bad != nil:
-		return nil, fmt.Errorf("server %d: %w", o.Client, bad)
-	case !answer && gone():
-		return starlark.None, nil
-	case !answer:
-		return nil, r.violate(&check.Violation{
+	err := r.await(sim.Time(within), func() bool { return answer || gone() }, func() error {
+		return r.violate(&check.Violation{
 			Property: check.ClientProgress, Server: o.Client, Peer: -1,
 			Message: i18n.Sprintf(
 				"Submit on server %d has not returned after %d ms",
@@ -187,6 +178,14 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 				"操作完成时返回 OK；如果服务器不再是领导者或条目丢失，就立即返回 ErrWrongLeader"),
 			Found: r.states([]int{o.Client}),
 		})
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case bad != nil:
+		return nil, fmt.Errorf("server %d: %w", o.Client, bad)
+	case !answer: // the server is gone
+		return starlark.None, nil
 	}
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: o.Client, ID: o.ID, Data: []byte(o.ResultText())})
 	if v := judge(); v != nil {

@@ -327,10 +327,9 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	r.allow(forCatchUp, within)
 	have := func() []int { return r.appliedBy(uint64(index)) }
 	need := len(r.reachable())
-	var ok bool
+	done := func() bool { return len(have()) >= need }
 	if n, e := starlark.AsInt32(orNone(servers)); e == nil {
 		need = n
-		ok, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return len(have()) >= need })
 	} else {
 		list, e := r.servers(servers, r.reachable())
 		if e != nil {
@@ -346,19 +345,17 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 			}
 			return out
 		}
-		ok, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return len(have()) == need })
 	}
-	if err != nil || ok {
-		return starlark.None, err
-	}
-	return nil, r.violate(&check.Violation{
-		Property: p, Server: -1, Peer: -1,
-		Message: i18n.Sprintf(
-			"only %[2]d of %[4]d servers applied index %[1]d within %[3]d ms",
-			"%[3]d 毫秒内，%[4]d 台服务器中只有 %[2]d 台应用了索引 %[1]d",
-			index, len(have()), sim.Time(within)/sim.Millisecond, need),
-		Expected: i18n.Sprintf("%d servers apply index %d", "%d 台服务器应用索引 %d", need, index),
-		Found:    i18n.Sprintf("%v; %v", "%v；%v", r.progress(), r.states(r.reachable())),
+	return starlark.None, r.await(sim.Time(within), done, func() error {
+		return r.violate(&check.Violation{
+			Property: p, Server: -1, Peer: -1,
+			Message: i18n.Sprintf(
+				"only %[2]d of %[4]d servers applied index %[1]d within %[3]d ms",
+				"%[3]d 毫秒内，%[4]d 台服务器中只有 %[2]d 台应用了索引 %[1]d",
+				index, len(have()), sim.Time(within)/sim.Millisecond, need),
+			Expected: i18n.Sprintf("%d servers apply index %d", "%d 台服务器应用索引 %d", need, index),
+			Found:    i18n.Sprintf("%v; %v", "%v；%v", r.progress(), r.states(r.reachable())),
+		})
 	})
 }
 
@@ -631,23 +628,23 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 		}
 		return true
 	}
-	ok, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool { return agree() && r.cluster.Status(ns[0]).Term != 0 })
+	done := func() bool { return agree() && r.cluster.Status(ns[0]).Term != 0 }
+	err = r.await(sim.Time(within), done, func() error {
+		message := i18n.Sprintf("servers %v do not agree on the current term", "服务器 %v 的当前任期不一致", ns)
+		if agree() {
+			message = i18n.Sprintf("servers %v are in term 0, but the first election starts term 1",
+				"服务器 %v 处于任期 0，但第一次选举的任期应当是 1", ns)
+		}
+		return r.violate(&check.Violation{
+			Property: check.LeaderStability, Server: -1, Peer: -1, Message: message,
+			Expected: i18n.New(
+				"all connected servers are in the same term, at least 1, once there is a leader",
+				"产生领导者之后，所有连通的服务器处于同一任期，且至少为 1"),
+			Found: r.states(ns),
+		})
+	})
 	if err != nil {
 		return nil, err
 	}
-	if ok {
-		return starlark.MakeUint64(r.cluster.Status(ns[0]).Term), nil
-	}
-	message := i18n.Sprintf("servers %v do not agree on the current term", "服务器 %v 的当前任期不一致", ns)
-	if agree() {
-		message = i18n.Sprintf("servers %v are in term 0, but the first election starts term 1",
-			"服务器 %v 处于任期 0，但第一次选举的任期应当是 1", ns)
-	}
-	return nil, r.violate(&check.Violation{
-		Property: check.LeaderStability, Server: -1, Peer: -1, Message: message,
-		Expected: i18n.New(
-			"all connected servers are in the same term, at least 1, once there is a leader",
-			"产生领导者之后，所有连通的服务器处于同一任期，且至少为 1"),
-		Found: r.states(ns),
-	})
+	return starlark.MakeUint64(r.cluster.Status(ns[0]).Term), nil
 }

@@ -33,6 +33,11 @@ type RunConfig struct {
 	Reseed *Reseed
 	// Strike, if not nil, ends the test at a wrong step, and goes on with one of the lab's strikes.
 	Strike *Strike
+	// NoHolds runs the test without the long holds that it asks for.
+	NoHolds bool
+	// OwnPanic reports whether the program itself has raised the panic with this stack trace, and not Go's runtime
+	// or library. Only such a panic may come from a watchdog that has noticed a hold. If it is nil, all panics count.
+	OwnPanic func(stack string) bool
 	// Recorder, if not nil, records what the test does.
 	Recorder CallRecorder
 	// LeaderTerm is that of check.Settings.
@@ -92,6 +97,9 @@ type Outcome struct {
 	WrongSteps []observer.WrongStep
 	// Harmless has the first violation of each property that has not ended the run. See Lab.OnlyHarm.
 	Harmless []*check.Violation
+	// Excused is the violation that has ended the run but doesn't count, because a held goroutine can cause it in a
+	// correct server. It is nil for most runs. A repetition with RunConfig.NoHolds shows whether it needs a hold.
+	Excused *check.Violation
 	// Strikes lists what may turn the wrong steps of this run into a violation, the most promising first.
 	Strikes []Strike
 	// Struck is the wrong step at which RunConfig.Strike has begun, or nil.
@@ -249,6 +257,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
 		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}, accepted: map[started]bool{}}
+	r.holds = holds{disabled: o.NoHolds, ownPanic: o.OwnPanic}
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termOf(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses
@@ -263,7 +272,8 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
 		r.observer.Stop()
-		if r.holds.excused = r.holds.excuses(v); r.holds.excused {
+		r.holds.excused = r.holds.excuses(v)
+		if r.holds.excused {
 			return
 		}
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
@@ -344,7 +354,7 @@ func (r *runner) loop(main *thread, cancelled func() bool) {
 				"anything left to do"}
 			return
 		}
-		if r.cluster.Now() > r.timeLimit {
+		if r.cluster.Now() > r.timeLimit && !r.extendTimeLimit() {
 			r.outOfTime()
 			return
 		}
@@ -503,7 +513,9 @@ func (r *runner) dump() map[int]string {
 // finish checks the clients' history and fills in the outcome.
 func (r *runner) finish() {
 	if r.holds.excused { // what has happened until then is still judged
-		if v := r.checker.Violation(); givesUp(v) && r.test.OnlyHarm { // the program's own check may also be right
+		v := r.checker.Violation()
+		r.outcome.Excused = v
+		if r.holds.givesUp(v) && r.test.OnlyHarm { // the program's own check may also be right
 			r.outcome.Harmless = append(r.outcome.Harmless, v)
 		}
 		r.checker.Withdraw()

@@ -3,6 +3,7 @@ package sched
 import (
 	"runtime"
 	"strconv"
+	"time"
 )
 
 // Held records where a lock is held. The zero value means that it is not. Package guest reads the
@@ -60,6 +61,21 @@ func (h *Held) Drop() {
 	held[len(held)-1] = nil
 	held = held[:len(held)-1]
 	h.position = 0
+}
+
+// longestCriticalSection is the virtual time in ns for which a lock counts as guarding a critical section. Computing
+// takes no virtual time, so such a section only lasts as long as the sleeps that Point inserts into it.
+const longestCriticalSection = int64(20 * time.Millisecond)
+
+// inCriticalSection reports whether any goroutine has recently taken a lock that it still holds. It ignores the
+// older locks, such as one that a ticker holds for as long as it runs, because they might never be released.
+func inCriticalSection() bool {
+	for _, h := range held {
+		if now-h.since < longestCriticalSection {
+			return true
+		}
+	}
+	return false
 }
 
 // AppendHeld appends a line for each held lock, with its kind, and the time and the place where

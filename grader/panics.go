@@ -1,0 +1,70 @@
+package grader
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// ownPanic is the OwnPanic of script.RunConfig. It looks at the function that has raised the panic, and never at the
+// message, which a program can word as it likes.
+//
+// Go's stack traces leave out the runtime's functions. So the innermost function is the student's both for an index
+// out of range and for a call of panic, and only the source code at its line tells the two apart.
+func (p *Program) ownPanic(stack string) bool {
+	file, line := innermostFrame(stack)
+	sources := p.Sources()
+	if i := slices.IndexFunc(sources, func(f submission.SourceFile) bool { return f.Module == file }); i >= 0 {
+		return callsPanic(sources[i].Data, line)
+	}
+	// The files of other modules have a version in their path. A logger or a deadlock detector panics on the
+	// program's behalf, unlike Go's library and the kit.
+	return strings.Contains(file, "@")
+}
+
+// innermostFrame returns the position of the first function in a stack trace, or "" if it has none.
+func innermostFrame(stack string) (file string, line int) {
+	// The panic's message comes first. It may contain anything, even another stack trace.
+	if i := strings.LastIndex(stack, "\n\ngoroutine "); i >= 0 {
+		stack = stack[i:]
+	}
+	m := stackLine.FindStringSubmatch(stack)
+	if m == nil {
+		return "", 0
+	}
+	line, _ = strconv.Atoi(m[2])
+	return m[1], line
+}
+
+// callsPanic reports whether a line belongs to a call of panic, or of a logger's Panic, Panicf or Panicln.
+func callsPanic(source []byte, line int) bool {
+	fset := token.NewFileSet()
+	file, err := parser.ParseFile(fset, "", source, parser.SkipObjectResolution)
+	if err != nil {
+		return false
+	}
+	lineOf := func(pos token.Pos) int { return fset.PositionFor(pos, false).Line }
+
+	for n := range ast.Preorder(file) {
+		call, ok := n.(*ast.CallExpr)
+		if ok && lineOf(call.Pos()) <= line && line <= lineOf(call.End()) && isPanic(call.Fun) {
+			return true
+		}
+	}
+	return false
+}
+
+func isPanic(function ast.Expr) bool {
+	switch f := function.(type) {
+	case *ast.Ident:
+		return f.Name == "panic"
+	case *ast.SelectorExpr:
+		return slices.Contains([]string{"Panic", "Panicf", "Panicln"}, f.Sel.Name)
+	}
+	return false
+}
