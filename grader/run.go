@@ -173,6 +173,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	if out.Violation == nil {
 		res.Run.Harmless = p.harmless(out.Harmless)
 	} else {
+		out.Violation = p.blameUnshared(out.Violation)
 		res.Run.Status, res.Work.Seen = Failed, events.Seen()
 		res.Failure, res.Work.Missing = p.failure(t, seed, out, events)
 		if out.Struck != nil {

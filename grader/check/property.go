@@ -53,6 +53,8 @@ const (
 	Work       Property = "Work"
 	// NoEmptyEntry is a limit of the course: only commands may use up an index.
 	NoEmptyEntry Property = "No Empty Entry"
+	// NoSharedVariable is a limit of the sandbox: nodes share no package variables, except for counters.
+	NoSharedVariable Property = "No Shared Variable"
 )
 
 // Faults. The program must not crash or hang.
@@ -87,7 +89,7 @@ var kinds = map[Property]Kind{
 	LeaderElected: Liveness, Agreement: Liveness, LeaderStability: Liveness, Recovery: Liveness,
 	StartReturns: Liveness, ClientProgress: Liveness, KillStops: Liveness,
 
-	RPCBudget: Budget, ByteBudget: Budget, LogSize: Budget, Work: Budget, NoEmptyEntry: Budget,
+	RPCBudget: Budget, ByteBudget: Budget, LogSize: Budget, Work: Budget, NoEmptyEntry: Budget, NoSharedVariable: Budget,
 
 	NoPanic: Fault, NoDeadlock: Fault, NoBusyLoop: Fault, Memory: Fault, NoExit: Fault, Output: Fault,
 }

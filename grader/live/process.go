@@ -141,19 +141,20 @@ func (o *output) String() string {
 
 // server is one start of a server in the process. It implements sim.Server.
 type server struct {
-	p       *process
-	id      int
-	node    int
-	seed    uint64
-	history *history
-	taken   int // steps
-	servers int
-	dead    bool
+	p        *process
+	id       int
+	node     int
+	seed     uint64
+	history  *history
+	counters host.CounterCopy
+	taken    int // steps
+	servers  int
+	dead     bool
 }
 
-func (p *process) server(node int, seed uint64, h *history) *server {
+func (p *process) server(node int, seed uint64, h *history, shared *host.Counters) *server {
 	p.starts++
-	return &server{p: p, id: p.starts, node: node, seed: seed, history: h}
+	return &server{p: p, id: p.starts, node: node, seed: seed, history: h, counters: host.CounterCopy{Shared: shared}}
 }
 
 func (s *server) Close() { s.dead = true }
@@ -165,6 +166,7 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	m := wire.DebugStep{ID: s.id, Now: int64(now)}
 	if b := ev.Boot; ev.Kind == sim.Boot {
 		s.servers = b.Servers
+		s.counters.Client = s.node >= b.Servers
 		m.Boot = &wire.DebugBoot{
 			Name: fmt.Sprint("S", s.node), Begin: host.Epoch + int64(b.ClockOffset), Seed: s.seed, Replay: s.history.replay,
 		}
@@ -176,6 +178,7 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		f := host.Frame(ev, s.seed)
 		m.Frame = f.Append(nil)
 	}
+	m.Frame = s.counters.Before(m.Frame)
 	if s.p.left != nil && s.taken < len(s.history.steps) {
 		m.Stops = s.history.steps[s.taken].stops
 	}
@@ -188,7 +191,7 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		}
 		return fx, sim.Never
 	}
-	return fx, next
+	return s.counters.After(fx), next
 }
 
 func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {

@@ -55,6 +55,9 @@ func Editions() []string {
 	return names
 }
 
+// oneProcess reports whether the course's tests run servers in the same process as clerks.
+func (e edition) oneProcess() bool { return e.number != "" && !e.noKill }
+
 // year returns the year whose adapters fit. Our own lab is newer than all of them.
 func (e edition) year() int {
 	if e.noSnapshots {

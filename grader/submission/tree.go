@@ -54,6 +54,7 @@ func layOut(a *adapted) (*Tree, error) {
 		Files: make(map[string][]byte), files: make(map[string]*file), code: a,
 	}
 	t.Files["go.mod"] = fmt.Appendf(nil, "module %s\n\ngo %s\n", l.edition.Module, l.goLine)
+	a.shareCounters()
 	first := 0 // number of files in the main package
 	for i, p := range a.pkgs {
 		for k, file := range p.files {

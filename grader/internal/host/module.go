@@ -103,7 +103,7 @@ func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }
 func (m *Module) Types() (json.RawMessage, error) { return m.types() }
 
 func (m *Module) queryTypes() (json.RawMessage, error) {
-	s := newServer(context.Background(), m, 0, new(m.options.RunFuel))
+	s := newServer(context.Background(), m, 0, new(m.options.RunFuel), new(Counters))
 	defer s.Close()
 	boot := sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}
 	fx, _ := s.Step(0, &boot, nil)
@@ -136,8 +136,9 @@ func (m *Module) Factory(ctx context.Context) sim.Factory {
 func (m *Module) FactoryWithFuel(ctx context.Context, limit int64) (factory sim.Factory, used func() int64) {
 	limit = cmp.Or(limit, m.options.RunFuel)
 	left := limit
+	counters := new(Counters)
 	factory = func(node, life int, seed uint64) sim.Server {
-		return newServer(ctx, m, seed, &left)
+		return newServer(ctx, m, seed, &left, counters)
 	}
 	return factory, func() int64 { return limit - left }
 }

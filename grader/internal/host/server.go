@@ -16,14 +16,15 @@ type server struct {
 	process  process
 	instance instance // nil before boot and after the end
 	runFuel  *int64   // remaining fuel of all servers in the simulation
+	counters CounterCopy
 	dead     bool
 	answer   []byte // of the last inspect
 	buf      []byte
 }
 
-func newServer(ctx context.Context, m *Module, seed uint64, all *int64) *server {
+func newServer(ctx context.Context, m *Module, seed uint64, all *int64, shared *Counters) *server {
 	s := &server{
-		ctx: ctx, module: m, runFuel: all,
+		ctx: ctx, module: m, runFuel: all, counters: CounterCopy{Shared: shared},
 		process: process{seed: seed, random: newRandom(seed)},
 	}
 	if m.options.Probed {
@@ -115,6 +116,7 @@ func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Eff
 	}
 	s.process.begin(now, nil, fx)
 	s.process.clockOffset, s.process.servers = int64(b.ClockOffset), b.Servers
+	s.counters.Client = b.Me >= b.Servers
 	var err error
 	if s.instance, err = s.module.engine.instantiate(&s.process); err != nil {
 		return s.end(fx, sim.FaultEngine, "could not create an instance: "+err.Error(), 0)
@@ -136,13 +138,14 @@ func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect,
 	if err := s.ctx.Err(); err != nil {
 		return s.end(fx, sim.FaultEngine, "the run was cancelled: "+err.Error(), 0)
 	}
+	frame = s.counters.Before(frame)
 	s.process.begin(now, frame, fx)
 	fx, ok := s.runCode(func() error { return s.instance.step(int32(len(frame)), int64(now)) })
 	s.process.fx = nil
 	if !ok {
 		return fx, sim.Never
 	}
-	return fx, s.process.deadline
+	return s.counters.After(fx), s.process.deadline
 }
 
 // runCode runs the program within its fuel limits. It returns the effects and reports

@@ -25,7 +25,12 @@ const (
 	EvKill            // A request; the Flag of the answer says whether Kill is called
 	EvBeginHolds      // from now on, goroutines are held
 	EvEndHolds        // they all continue
+	EvCounters        // X values of the shared counters, Y the frame of this step's event, or nothing for a tick
 )
+
+// NoteCounters is the Name of the FxNote with the values of the shared counters. Its Flag is set if servers share
+// them too, and not only clients.
+const NoteCounters = "grade shares counters"
 
 // NoteHold is the Name of the FxNote about a goroutine that is held. Its details are the longest duration and the
 // innermost lines, as in "1.5s raft/raft.go:42 raft/raft.go:17".

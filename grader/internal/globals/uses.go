@@ -1,0 +1,272 @@
+package globals
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"regexp"
+	"strings"
+)
+
+// A use is a set of things that the code does to a variable or to a field.
+type use int
+
+const (
+	incremented use = 1 << iota // x++, x += n, x = x + n, x.Add(n) or atomic.AddInt64(&x, n)
+	assigned                    // any other change, also to an element
+	compared                    // with a constant, as in "if calls == 1", so each process needs its own
+	read                        // other than for printing
+	entered                     // one of its fields is changed, or one of its methods is called
+	generates                   // it starts as a closure, or as a random number generator with a fixed seed
+)
+
+// A collector records how the code uses its variables.
+type collector struct {
+	info *types.Info
+	uses map[*types.Var]use
+	// unread has the expressions that name a variable without reading it, such as the target of an assignment.
+	unread map[ast.Expr]bool
+}
+
+func (p *program) collectUses() map[*types.Var]use {
+	c := &collector{info: p.info, uses: map[*types.Var]use{}, unread: map[ast.Expr]bool{}}
+	for _, files := range p.files {
+		for _, file := range files {
+			for _, decl := range file.Decls {
+				c.declaration(decl)
+			}
+		}
+	}
+	return c.uses
+}
+
+func (c *collector) declaration(decl ast.Decl) {
+	switch decl := decl.(type) {
+	case *ast.FuncDecl:
+		// Each process runs init once, and so begins with the same values.
+		if decl.Name.Name != "init" || decl.Recv != nil {
+			ast.Inspect(decl, c.visit)
+		}
+	case *ast.GenDecl:
+		for _, spec := range decl.Specs {
+			if spec, ok := spec.(*ast.ValueSpec); ok && len(spec.Values) == len(spec.Names) {
+				c.initializers(spec)
+			}
+		}
+	}
+}
+
+func (c *collector) initializers(spec *ast.ValueSpec) {
+	for i, value := range spec.Values {
+		ast.Inspect(value, c.visit)
+		v, isVariable := c.info.Defs[spec.Names[i]].(*types.Var)
+		call, isCall := value.(*ast.CallExpr)
+		if !isVariable || !isCall {
+			continue
+		}
+		if _, closure := v.Type().Underlying().(*types.Signature); closure || hasFixedSeed(call) {
+			c.uses[v] |= generates
+		}
+	}
+}
+
+// hasFixedSeed reports whether a call has the form rand.New(rand.NewSource(42)).
+func hasFixedSeed(call *ast.CallExpr) bool {
+	if nameOf(call.Fun) != "New" || len(call.Args) != 1 {
+		return false
+	}
+	source, ok := call.Args[0].(*ast.CallExpr)
+	return ok && nameOf(source.Fun) == "NewSource" && len(source.Args) == 1 && isLiteral(source.Args[0])
+}
+
+// printing matches the names of functions that write a log, such as DPrintf.
+var printing = regexp.MustCompile(`(?i)print|debug|^d?logf?$`)
+
+func (c *collector) visit(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.IncDecStmt:
+		c.change(n.X, n.Tok == token.INC)
+	case *ast.AssignStmt:
+		c.assignment(n)
+	case *ast.CallExpr:
+		c.call(n)
+	case *ast.UnaryExpr:
+		c.unary(n)
+	case *ast.BinaryExpr:
+		c.comparison(n)
+	case *ast.SelectorExpr:
+		c.unread[n.Sel] = c.unread[n]
+	case *ast.IndexExpr:
+		c.unread[n.X] = c.unread[n]
+	case *ast.Ident:
+		if !c.unread[n] {
+			c.mark(n, read)
+		}
+	}
+	return true
+}
+
+func (c *collector) assignment(s *ast.AssignStmt) {
+	if s.Tok == token.DEFINE {
+		return
+	}
+	for i, target := range s.Lhs {
+		adds := s.Tok == token.ADD_ASSIGN
+		if s.Tok == token.ASSIGN && len(s.Rhs) == len(s.Lhs) {
+			sum, ok := s.Rhs[i].(*ast.BinaryExpr)
+			adds = ok && sum.Op == token.ADD && types.ExprString(sum.X) == types.ExprString(target)
+		}
+		c.change(target, adds)
+	}
+}
+
+func (c *collector) call(call *ast.CallExpr) {
+	name := nameOf(call.Fun)
+	if target := atomicTarget(call); target != nil {
+		switch {
+		case strings.HasPrefix(name, "Load"): // changes nothing
+		case strings.HasPrefix(name, "Add"):
+			c.change(target, !isNegative(call.Args[len(call.Args)-1]))
+		default:
+			c.change(target, false)
+		}
+		c.mark(target, read)
+		if len(call.Args) > 0 {
+			c.unread[call.Args[0]] = true // so that unary doesn't take &x for a change
+		}
+	}
+
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
+		c.enter(method.X)
+	}
+	if name == "delete" && len(call.Args) > 0 {
+		c.change(call.Args[0], false)
+	}
+	if printing.MatchString(name) {
+		for _, arg := range call.Args {
+			c.unread[arg] = true
+		}
+	}
+}
+
+var (
+	atomicFunction = regexp.MustCompile(`^(Add|Load|Store|Swap|CompareAndSwap)(Int|Uint)(32|64)$`)
+	atomicMethod   = regexp.MustCompile(`^(Add|Store|Swap|CompareAndSwap)$`)
+)
+
+// atomicTarget returns x for a call such as atomic.AddInt64(&x, 1) or x.Add(1), and nil for any other call.
+func atomicTarget(call *ast.CallExpr) ast.Expr {
+	function, ok := call.Fun.(*ast.SelectorExpr)
+	switch {
+	case !ok:
+		return nil
+	case len(call.Args) == 0:
+		if function.Sel.Name == "Load" {
+			return function.X
+		}
+	case atomicMethod.MatchString(function.Sel.Name):
+		return function.X
+	case atomicFunction.MatchString(function.Sel.Name):
+		if address, ok := call.Args[0].(*ast.UnaryExpr); ok {
+			return address.X
+		}
+		return call.Args[0]
+	}
+	return nil
+}
+
+func (c *collector) unary(e *ast.UnaryExpr) {
+	switch {
+	case e.Op == token.ARROW:
+		c.mark(e.X, assigned)
+	case e.Op == token.AND && !c.unread[e]:
+		// Whoever gets the address may do anything with it. For a struct, the uses of its fields tell what.
+		if v := c.variable(e.X); v != nil && structOf(v.Type()) != nil {
+			c.enter(e.X)
+		} else {
+			c.mark(e.X, assigned)
+		}
+	}
+}
+
+func (c *collector) comparison(e *ast.BinaryExpr) {
+	if (e.Op != token.EQL && e.Op != token.NEQ) || !isLiteral(e.Y) {
+		return
+	}
+	operand := e.X
+	if call, ok := operand.(*ast.CallExpr); ok {
+		operand = atomicTarget(call)
+	}
+	c.mark(operand, compared)
+}
+
+// change records a change to target, such as ids.next or used[id].
+func (c *collector) change(target ast.Expr, adds bool) {
+	c.unread[target] = true
+	for {
+		element, ok := target.(*ast.IndexExpr)
+		if !ok {
+			break
+		}
+		target, adds = element.X, false
+	}
+	if pointer, ok := target.(*ast.StarExpr); ok {
+		target = pointer.X
+	}
+
+	if adds {
+		c.mark(target, incremented)
+	} else {
+		c.mark(target, assigned)
+	}
+	if field, ok := target.(*ast.SelectorExpr); ok {
+		c.enter(field.X)
+	}
+}
+
+// enter marks each variable and field in a chain such as a.b.c.
+func (c *collector) enter(e ast.Expr) {
+	c.mark(e, entered)
+	if field, ok := e.(*ast.SelectorExpr); ok {
+		c.enter(field.X)
+	}
+}
+
+func (c *collector) mark(e ast.Expr, u use) {
+	if v := c.variable(e); v != nil {
+		c.uses[v] |= u
+	}
+}
+
+// variable returns the variable or the field that an expression names, or nil.
+func (c *collector) variable(e ast.Expr) *types.Var {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.Ident:
+		v, _ := c.info.Uses[e].(*types.Var)
+		return v
+	case *ast.SelectorExpr:
+		return c.variable(e.Sel)
+	}
+	return nil
+}
+
+// nameOf returns the name of a function without its package or receiver, or "".
+func nameOf(function ast.Expr) string {
+	switch f := function.(type) {
+	case *ast.Ident:
+		return f.Name
+	case *ast.SelectorExpr:
+		return f.Sel.Name
+	}
+	return ""
+}
+
+func isLiteral(e ast.Expr) bool {
+	_, ok := e.(*ast.BasicLit)
+	return ok
+}
+
+func isNegative(e ast.Expr) bool {
+	sign, ok := e.(*ast.UnaryExpr)
+	return ok && sign.Op == token.SUB
+}
