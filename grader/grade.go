@@ -131,11 +131,12 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	}
 	inCourse := p.courseTests()
 	judged := pl.testsToRun(outcomes)
+	charges := newCharges(p.lab)
 	for i, t := range pl.tests {
 		test := t.result(Skipped)
 		if i < judged {
 			var err error
-			if test, err = pl.testResult(i, outcomes); err != nil {
+			if test, err = pl.testResult(i, outcomes, charges); err != nil {
 				return nil, err
 			}
 		}
@@ -149,23 +150,35 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	return res, nil
 }
 
-// testResult judges a test by its runs. A test has its points only if all runs pass:
-// a replicated log that works most of the time isn't one. Nothing depends on other tests.
-func (pl *plan) testResult(i int, outcomes []*Outcome) (*TestResult, error) {
+// testResult judges a test by its runs. A test has its points only if all runs pass: a replicated log that works most
+// of the time isn't one. Other tests matter only if they have already paid for the same latent mistake.
+func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestResult, error) {
 	t := pl.tests[i]
-	res := t.result(Passed)
-	res.Points = t.Points
+	decisive, _ := pl.decisive(i, outcomes)
 	for k := range t.seeds {
 		seed, out := pl.runs[t.first+k].seed, outcomes[t.first+k]
 		if out == nil || out.Run.Seed != seed || (out.Run.Status != Passed && out.Run.Status != Failed) {
 			return nil, fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
+		}
+		if pl.spec.skipsRest(out) {
+			break
+		}
+	}
+
+	res := t.result(Passed)
+	res.Points = t.Points
+	res.SameMistakeAs = charges.settle(t.Test, decisive)
+	for k, out := range decisive {
+		if out.Latent != nil && res.SameMistakeAs != "" {
+			res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Latent.Passed))
+			continue
 		}
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))
 		if out.Run.Status == Failed {
 			res.Status, res.Points = Failed, 0
 			res.Failure = cmp.Or(res.Failure, out.Failure)
 		}
-		if pl.spec.skipsRest(out) {
+		if pl.spec.endsTest(out) {
 			res.SkippedRuns = t.seeds - k - 1
 			break
 		}

@@ -223,7 +223,7 @@ func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace
 func testResult(t *script.Test, out *Outcome) *TestResult {
 	pl := &plan{spec: Spec{Seed: out.Run.Seed, Seeds: 1}}
 	pl.add(t, 0)
-	res, err := pl.testResult(0, []*Outcome{out})
+	res, err := pl.testResult(0, []*Outcome{out}, new(charges))
 	if err != nil {
 		panic(err) // out is a whole outcome with the plan's seed
 	}

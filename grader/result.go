@@ -133,6 +133,9 @@ type TestResult struct {
 	InCourse *bool `json:"inCourse,omitempty"`
 	// Failure is that of the first failing run.
 	Failure *Failure `json:"failure,omitempty"`
+	// SameMistakeAs names the test, as "part/test", that has already lost points for the [LatentMistake] in this one.
+	// This test has passed, and its Runs are those that the mistake did not harm.
+	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
 	// Races has a data race of the first run for each variable. Only FindRaces sets it, for a few tests.
 	Races []Race `json:"races,omitempty"`
 }

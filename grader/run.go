@@ -42,8 +42,12 @@ type Outcome struct {
 	Work diagnosis.Work `json:"work"`
 	// Deadlines has the shortest time that the test has allowed for each thing that it waited for.
 	Deadlines map[i18n.Text]sim.Time `json:"-"`
+	// Latent is set if the run has failed for a mistake that did no harm under the test's own faults.
+	Latent *LatentMistake `json:"latent,omitempty"`
 
 	strict, earlier bool // see script.RunConfig and script.Outcome
+	rollback        bool // see check.Violation
+	struck          *WrongStep
 	strikes         []script.Strike
 	vocabulary      *facts.Vocabulary
 }
@@ -72,6 +76,8 @@ type runOptions struct {
 	strike   *script.Strike // likewise
 	noHolds  bool           // likewise
 
+	allowRollback bool // likewise
+
 	adjust func(*script.RunConfig) // has the last word, unless it is nil
 }
 
@@ -92,16 +98,22 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 		return p.runOnce(ctx, t, seed, o.repeating(first))
 	}
 	out, err := p.runToFailure(ctx, t, seed, o)
-	if err != nil || out.Failure != nil {
-		return out, err
+	if err != nil {
+		return nil, err
+	}
+	if out.Failure != nil {
+		return p.weighRollback(ctx, t, seed, o, out)
 	}
 
 	// A scenario is a recorded failure, and its holds are a part of that.
 	if out.Run.Excused != "" && t.Scenario == nil {
 		o.noHolds = true
 		unheld, err := p.runToFailure(ctx, t, seed, o)
-		if err != nil || unheld.Failure != nil {
-			return unheld, err
+		if err != nil {
+			return nil, err
+		}
+		if unheld.Failure != nil {
+			return p.weighRollback(ctx, t, seed, o, unheld)
 		}
 	}
 
@@ -109,7 +121,11 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 	if err != nil {
 		return nil, err
 	}
-	return cmp.Or(struck, out), nil
+	if struck == nil {
+		return out, nil
+	}
+	struck.Latent = &LatentMistake{Kind: string(struck.struck.Rule), Passed: out.Run}
+	return struck, nil
 }
 
 // runToFailure runs a test once. If all that happened is that a server broke a rule, it repeats the run up to
@@ -142,7 +158,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	}
 	out := p.runTest(t, o.adjusted(script.RunConfig{
 		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.strike, NoHolds: o.noHolds,
-		Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
+		AllowRollback: o.allowRollback, Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
 	}))
 
 	var mistake *script.Error
@@ -174,6 +190,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		res.Run.Harmless = p.harmless(out.Harmless)
 	} else {
 		out.Violation = p.blameUnshared(out.Violation)
+		res.rollback, res.struck = out.Violation.Rollback, out.Struck
 		res.Run.Status, res.Work.Seen = Failed, events.Seen()
 		res.Failure, res.Work.Missing = p.failure(t, seed, out, events)
 		if out.Struck != nil {

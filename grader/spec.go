@@ -100,8 +100,12 @@ func (s Spec) matchesOwn(t *script.Test) bool {
 // runs: most of it was waiting, and the other runs would wait as long.
 const slowFailure = 8 * sim.Second
 
-// skipsRest reports whether o makes its test's remaining runs pointless.
-func (s Spec) skipsRest(o *Outcome) bool {
+// skipsRest reports whether o makes its test's remaining runs pointless. A latent mistake doesn't, because the test
+// may keep its points, and then the other runs decide.
+func (s Spec) skipsRest(o *Outcome) bool { return o.Latent == nil && s.endsTest(o) }
+
+// endsTest reports whether o is the last run in the result of a test that fails.
+func (s Spec) endsTest(o *Outcome) bool {
 	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.tooMuchWork())))
 }
 

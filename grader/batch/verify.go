@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -86,6 +87,14 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 		return nil, err
 	}
 	v := &Verification{lab: program.Lab()}
+	if selected, left := selection(was, is); left > 0 && sharesMistakes(is) {
+		// Which test pays for a latent mistake depends on the tests that run, so repeat exactly those of the result.
+		spec.Match, v.Left = selected, left
+		is, err = grader.Grade(ctx, program, spec, grader.Options{})
+		if err != nil {
+			return nil, err
+		}
+	}
 	if was.Grader != is.Grader {
 		v.Other = append(v.Other, fmt.Sprintf("grader: the result says %s, this is %s", was.Grader, is.Grader))
 	}
@@ -98,6 +107,34 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	v.results(was, is)
 	v.Same = len(v.Differences) == 0
 	return v, nil
+}
+
+// selection returns a pattern for the tests of was, and the number of tests in all that it doesn't match.
+func selection(was, all *grader.Result) (pattern *regexp.Regexp, left int) {
+	var names []string
+	for _, t := range testsOf(was) {
+		names = append(names, regexp.QuoteMeta(t.Part+"/"+t.Name))
+	}
+	pattern = regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
+	for _, t := range testsOf(all) {
+		if !pattern.MatchString(t.Part + "/" + t.Name) {
+			left++
+		}
+	}
+	return pattern, left
+}
+
+// sharesMistakes reports whether a test has kept its points because another has paid for its mistake.
+func sharesMistakes(res *grader.Result) bool {
+	return slices.ContainsFunc(testsOf(res), func(t grader.TestResult) bool { return t.SameMistakeAs != "" })
+}
+
+func testsOf(res *grader.Result) []grader.TestResult {
+	tests := slices.Clone(res.Further)
+	for _, p := range res.Parts {
+		tests = append(tests, p.Tests...)
+	}
+	return tests
 }
 
 func (v *Verification) differ(what string, was, is any) {

@@ -33,6 +33,9 @@ type Settings struct {
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
 	// NoUsurper makes it a broken rule to act as leader of a term that another server leads.
 	NoUsurper bool
+	// AllowRollback makes it harmless for a snapshot to take a service back. The entries after that snapshot must then
+	// follow again, in order. It needs Harmless.
+	AllowRollback bool
 	// GroupSize divides the servers into groups of this size, which are judged apart; 0: one group.
 	GroupSize int
 	// Harmless, unless it is nil, gets the violations that do no harm by themselves, and the run goes on.
@@ -730,15 +733,29 @@ func (c *Checker) applySnapshot(r *sim.Record, s *server) {
 				"to there",
 			"服务器 %d 交付了截至索引 %d 的快照，但其状态与到那里为止应用的命令不一致", r.Node, idx))
 	case idx < s.applied:
-		v := c.violate(r, ApplyOrder, -1, i18n.Sprintf(
-			"server %d delivered a snapshot up to index %d after it had applied index %d: the service would go "+
-				"back in time",
-			"服务器 %d 已应用到索引 %[3]d，之后又交付了截至索引 %[2]d 的快照：服务的状态会倒退", r.Node, idx, s.applied))
-		v.Expected = i18n.Sprintf("a snapshot beyond index %d, or none", "索引 %d 之后的快照，或没有快照", s.applied)
-		v.Found = i18n.Sprintf("index %d", "索引 %d", idx)
+		c.rollBack(r, s)
 	default:
 		s.applied = idx
 	}
+}
+
+// rollBack reports a snapshot that is older than what its service has already applied.
+func (c *Checker) rollBack(r *sim.Record, s *server) {
+	v := &Violation{
+		Property: ApplyOrder, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
+		Message: i18n.Sprintf(
+			"server %d delivered a snapshot up to index %d after it had applied index %d: the service would go "+
+				"back in time",
+			"服务器 %d 已应用到索引 %[3]d，之后又交付了截至索引 %[2]d 的快照：服务的状态会倒退", r.Node, r.Index, s.applied),
+		Expected: i18n.Sprintf("a snapshot beyond index %d, or none", "索引 %d 之后的快照，或没有快照", s.applied),
+		Found:    i18n.Sprintf("index %d", "索引 %d", r.Index),
+	}
+	if !c.settings.AllowRollback || !c.tolerant() {
+		c.Report(v)
+		return
+	}
+	c.settings.Harmless(v)
+	s.applied = r.Index
 }
 
 // serverStopped forgets the calls of Start that a server had not answered. Their commands may

@@ -123,6 +123,8 @@ type Violation struct {
 	Stack    string // stack trace of the server that crashed or hangs
 	// Period is how long the cost of an exceeded budget was measured, until Time. 0 means unknown.
 	Period sim.Time
+	// Rollback is set if a snapshot has taken a service back, which Settings.AllowRollback would have tolerated.
+	Rollback bool
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.
 	History []Operation

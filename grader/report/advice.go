@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 )
@@ -11,12 +12,7 @@ import (
 // advice lists the waste that passing tests have measured, and each kind of wrong step and of harmless violation
 // that no failure shows. It ends with the failures that cost no points.
 func (r *Report) advice(res *grader.Result) {
-	var tests []grader.TestResult
-	for _, p := range res.Parts {
-		tests = append(tests, p.Tests...)
-	}
-	tests = append(tests, res.Further...)
-
+	tests := allTests(res)
 	a := newAdviser(r.o.Lang, tests...)
 	for _, t := range tests {
 		if t.Failure != nil {
@@ -43,9 +39,42 @@ func (r *Report) advice(res *grader.Result) {
 	r.further(res)
 }
 
+// sameMistakes counts the tests that keep their points because another test has lost points for their mistake.
+func (r *Report) sameMistakes(res *grader.Result) {
+	count := 0
+	var paidBy []string
+	for _, t := range allTests(res) {
+		if t.SameMistakeAs == "" {
+			continue
+		}
+		count++
+		if !slices.Contains(paidBy, t.SameMistakeAs) {
+			paidBy = append(paidBy, t.SameMistakeAs)
+		}
+	}
+	if count > 0 {
+		r.text("  ", clean(fmt.Sprintf(r.m.sameMistakeCount, strings.Join(paidBy, r.m.comma), count)), r.p.plain)
+	}
+}
+
+// allTests returns the tests of all parts, and then those that have no points.
+func allTests(res *grader.Result) []grader.TestResult {
+	var tests []grader.TestResult
+	for _, p := range res.Parts {
+		tests = append(tests, p.Tests...)
+	}
+	return append(tests, res.Further...)
+}
+
 // Advice returns a sentence for each limit that a test has exceeded although it has passed, and for
 // each kind of wrong step and of harmless violation in its runs.
-func Advice(t *grader.TestResult, lang string) []string { return newAdviser(lang, *t).advise(t) }
+func Advice(t *grader.TestResult, lang string) []string {
+	lines := newAdviser(lang, *t).advise(t)
+	if t.SameMistakeAs != "" {
+		lines = append(lines, clean(fmt.Sprintf(messagesIn(lang).sameMistake, t.SameMistakeAs)))
+	}
+	return lines
+}
 
 // An adviser mentions each kind of step once, with the run that has its lines if there is one.
 type adviser struct {

@@ -71,6 +71,7 @@ func (r *Report) remarks(res *grader.Result) {
 		r.printf("\n")
 		r.text("  ", r.in(mistake), r.p.engine)
 	}
+	r.sameMistakes(res)
 	r.early(res)
 	r.undecided(res)
 	r.busyLoops(res)

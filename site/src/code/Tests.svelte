@@ -61,7 +61,9 @@
       row.total++;
       const o = outcomes[i];
       if (o) row.done++;
-      if (o && o.run.status !== 'passed' && row.failed < 0) row.failed = i;
+      // A test keeps its points if another one has already lost points for the same mistake.
+      const counts = row.result?.status !== 'passed';
+      if (o && o.run.status !== 'passed' && counts && row.failed < 0) row.failed = i;
     });
     return list;
   });
