@@ -11,12 +11,19 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
+// sharing has the arguments of ShareCounters.
+var sharing struct{ servers, complete bool }
+
+// ShareCounters says how the nodes share the counters that sched.AddCounter has registered. If servers is false, only
+// clients do. complete says that no other package variable could hand out IDs, so a client needs no idle predecessors.
+func ShareCounters(servers, complete bool) { sharing.servers, sharing.complete = servers, complete }
+
 // counterSize is the number of bytes for each counter in a frame.
 const counterSize = 8
 
 // setCounters takes over the values that another node has reported.
 func (s *server) setCounters(values []byte) {
-	memory, _ := sched.Counters()
+	memory := sched.Counters()
 	if len(values) != counterSize*len(memory) {
 		return
 	}
@@ -28,7 +35,7 @@ func (s *server) setCounters(values []byte) {
 
 // reportCounters tells the host the values at the end of a step, if they have changed.
 func (s *server) reportCounters() {
-	memory, servers := sched.Counters()
+	memory := sched.Counters()
 	if len(memory) == 0 {
 		return
 	}
@@ -42,7 +49,7 @@ func (s *server) reportCounters() {
 	s.counters = values
 
 	f := wire.Frame{Kind: wire.FxNote, Name: wire.NoteCounters, X: values}
-	if servers {
+	if sharing.servers {
 		f.Flag = 1
 	}
 	emit(f.Append(nil)) // not s.emit, because the server has done nothing that would need another call of GetState

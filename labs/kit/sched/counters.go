@@ -11,26 +11,20 @@ type counter struct {
 	fields   []string // lead from the variable to the integer
 }
 
-var (
-	counters []counter
-	// serversShare says that the course runs servers in the same process as clients, so they share the counters too.
-	serversShare bool
-)
+var counters []counter
 
-// ShareCounter lets all clients of a run see the same value in a package variable, or in a field inside of it. If
-// servers is set, the servers see it too. grader/submission adds the calls to the student's packages.
-func ShareCounter(servers bool, pointer interface{}, fields ...string) {
-	serversShare = servers
+// AddCounter lets the nodes of a run see the same value in a package variable, or in a field inside of it.
+// grader/submission adds the calls to the student's packages, and package guest does the sharing.
+func AddCounter(pointer interface{}, fields ...string) {
 	counters = append(counters, counter{reflect.ValueOf(pointer).Elem(), fields})
 }
 
-// Counters returns the memory of each shared counter, and whether servers share them too. An element is empty if
-// its variable has turned out not to be an integer.
-func Counters() (memory [][]byte, servers bool) {
+// Counters returns the memory of each counter. An element is empty if its variable has turned out not to be an integer.
+func Counters() (memory [][]byte) {
 	for _, c := range counters {
 		memory = append(memory, c.memory())
 	}
-	return memory, serversShare
+	return memory
 }
 
 func (c counter) memory() []byte {
