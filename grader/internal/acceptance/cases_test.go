@@ -16,7 +16,7 @@ import (
 // A case is a correct solution with some lines replaced. Its first line names the
 // solution: "base lab" for testdata/correct, "base y2021" for the Raft of that
 // course year, "base kvraft2024" for that year's key/value service, and
-// "base services2025" for all labs of 2025.
+// "base services2025" for all labs of 2025. "base variants/actor" names another design.
 // The sections are those of testdata/bugs: "1/file", "1/old", "1/new", and so on. Others are new files.
 func layCase(t *testing.T, name string) string {
 	t.Helper()
@@ -61,8 +61,11 @@ func layCase(t *testing.T, name string) string {
 func layBase(t *testing.T, base string) string {
 	t.Helper()
 	if base == "lab" {
+		base = "correct"
+	}
+	if base == "correct" || strings.HasPrefix(base, "variants/") {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS("testdata/correct")); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("testdata/"+base)); err != nil {
 			t.Fatal(err)
 		}
 		return dir

@@ -1,0 +1,32 @@
+package acceptance
+
+import (
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// Go may switch goroutines at any allocation, when that starts or assists a garbage collection. The kit's own state
+// must survive that, or a correct server is blamed for a panic or for changing the framework.
+func TestKitSurvivesGarbageCollections(t *testing.T) {
+	t.Parallel()
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
+		"p.star": {Data: []byte(`part("p", points = 1)
+def boots(c):
+    c.sleep(20 * ms)
+test(boots)`)},
+	}
+	p := setup{Dir: layCase(t, "collects-garbage-in-the-kit"), Lab: lab}.mustBuild(t)
+	test := mustGrade(t, p, grader.Spec{Seeds: 100}).Parts[0].Tests[0]
+	for _, run := range test.Runs {
+		if run.Status == grader.Failed {
+			out, err := p.Run(t.Context(), grader.Run{Part: "p", Test: "boots", Seed: run.Seed})
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Errorf("seed %d: %v", run.Seed, out.Failure.Message)
+		}
+	}
+}

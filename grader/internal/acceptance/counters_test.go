@@ -1,0 +1,56 @@
+package acceptance
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+)
+
+// The clerks of this service get their numbers long after MakeClerk has returned.
+func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
+	t.Parallel()
+	if _, res := gradeTest(t, fromCase("group-clerk-counter"), "shardkv", "shards/concurrent"); res.Failure != nil {
+		t.Error(res.Failure.Message)
+	}
+}
+
+func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
+	t.Parallel()
+	registry := fromCase("group-clerk-counter").with(
+		`var made atomic.Int64.*`, "var made []*atomic.Bool\n\nfunc count() int64 { made = append(made, nil); return int64(len(made)) }",
+		`made\.Add\(1\)`, "count()")
+	_, res := gradeTest(t, registry, "shardkv", "shards/concurrent")
+	f := res.Failure
+	if f == nil || f.Kind == check.Safety || !strings.Contains(f.Message.En, "made (src/shardkv1/shardgrp/client.go:") {
+		t.Errorf("want a failure that names the variable, got %+v", f)
+	}
+}
+
+// Until 2025, the course runs all servers in one process, so a counter also outlives their crashes. Since 2026, each
+// server is a process of its own.
+func TestServersShareCountersUntil2025(t *testing.T) {
+	t.Parallel()
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", extends = "kvraft", parts = ["p.star"])`)},
+		"p.star": {Data: []byte(`part("p", points = 1)
+def restart(c):
+    c.sleep(100 * ms)
+    c.restart(1)
+    c.sleep(100 * ms)
+test(restart, component = "rsm", seeds = 1)`)},
+	}
+	for year, wantShared := range map[string]bool{"2025": true, "2026": false} {
+		counting := checkout("kvraft"+year).with(
+			`rsm\.serial = time.*`, "$0\n\tif starts.n++; starts.n > 3 {\n\t\tpanic(\"the fourth start\")\n\t}",
+			`(?m)^func MakeRSM`, "var starts struct{ n int16 }\n\n$0")
+		p := setup{Dir: ".", Files: counting(t), Lab: lab}.mustBuild(t)
+		f := firstFailure(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("restart")}))
+		if shared := f != nil && strings.Contains(f.Message.En, "the fourth start"); shared != wantShared || (f != nil && !shared) {
+			t.Errorf("%s: the failure is %+v", year, f)
+		}
+	}
+}

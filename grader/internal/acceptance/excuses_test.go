@@ -1,0 +1,106 @@
+package acceptance
+
+import (
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// gradeTest returns a program and the result of one of its tests. lab "" is the Raft lab.
+func gradeTest(t *testing.T, files source, lab, test string) (*grader.Program, *grader.TestResult) {
+	p := setup{Dir: ".", Files: files(t), Lab: labNamed(t, lab).Files()}.mustBuild(t)
+	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + test + "$")})
+	return p, &res.Parts[0].Tests[0]
+}
+
+// fromCase lays out a submission in testdata/cases.
+func fromCase(name string) source {
+	return func(t *testing.T) fs.FS { return os.DirFS(layCase(t, name)) }
+}
+
+func TestHoldsExcuseNoRealBug(t *testing.T) {
+	t.Parallel()
+	// The watchdog of this case panics only after a hold. Here, Go's runtime panics in its place.
+	indexOutOfRange := fromCase("lock-with-watchdog").with(`panic\(.*\)`, "_ = []int{}[time.Now().Year()]")
+	for _, c := range []struct {
+		name      string
+		files     source
+		lab, test string
+		want      check.Property
+	}{
+		{"a client's call never returns", fromCase("rsm-deadlocks-after-timeout"), "kvraft", "service/walk", check.NoDeadlock},
+		{"another lock stays held", fromCase("ticker-keeps-a-lock"), "", "agreement/held", check.Recovery},
+		{"the library panics", fromCase("negative-ticker"), "", "agreement/held", check.NoPanic},
+		{"the runtime panics", indexOutOfRange, "", "agreement/held", check.NoPanic},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			if _, res := gradeTest(t, c.files, c.lab, c.test); res.Failure == nil || res.Failure.Property != string(c.want) {
+				t.Errorf("want %s, got %+v", c.want, res.Failure)
+			}
+		})
+	}
+}
+
+func TestAWatchdogsWordsDoNotMatter(t *testing.T) {
+	t.Parallel()
+	files := fromCase("lock-with-watchdog").with(`panic\(.*\)`, `panic("runtime error: sync: stuck")`)
+	_, res := gradeTest(t, files, "", "agreement/held")
+	excused := slices.ContainsFunc(res.Runs, func(run grader.RunResult) bool { return run.Excused == check.NoPanic })
+	if res.Failure != nil || !excused {
+		t.Errorf("want a run that is excused, got %+v and the failure %+v", res.Runs, res.Failure)
+	}
+}
+
+func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
+	t.Parallel()
+	p, res := gradeTest(t, fromCase("snapshot-panics"), "", "compaction/held")
+	i := slices.IndexFunc(res.Runs, func(run grader.RunResult) bool { return run.NoHolds })
+	if res.Status != grader.Failed || i < 0 {
+		t.Fatalf("want a run that fails without holds, got %+v", res.Runs)
+	}
+
+	// Whatever repeats that failure also leaves out the holds.
+	which := grader.Run{Part: res.Part, Test: res.Name, Seed: res.Runs[i].Seed}
+	recording, err := p.Record(t.Context(), which, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	repeated, err := p.Repeat(t.Context(), which, recording.Outcome)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := res.Runs[i].Hash; recording.Outcome.Run.Hash != want || repeated.Run.Hash != want {
+		t.Errorf("want the run %.8s, got %.8s and %.8s", want, recording.Outcome.Run.Hash, repeated.Run.Hash)
+	}
+}
+
+// These servers pass the course's tests, and do no harm.
+func TestOdditiesAreOnlyAdvice(t *testing.T) {
+	t.Parallel()
+	commandWithBothFlags := folder("correct").with(`CommandValid: +true,`, "$0 SnapshotValid: true,")
+	for _, c := range []struct {
+		files        source
+		test, advice string
+	}{
+		{fromCase("getstate-gives-up"), "election/votes_of_old_terms", "term went back"},
+		{fromCase("snapshot-has-both-flags"), "compaction/install", "CommandValid = false in a snapshot"},
+		{commandWithBothFlags, "agreement/basic", "SnapshotValid = false in a command"},
+	} {
+		t.Run(c.advice, func(t *testing.T) {
+			t.Parallel()
+			_, res := gradeTest(t, c.files, "", c.test)
+			advice := strings.Join(report.Advice(res, "en"), "\n")
+			if res.Failure != nil || !strings.Contains(advice, c.advice) {
+				t.Errorf("want only advice, got %q and the failure %+v", advice, res.Failure)
+			}
+		})
+	}
+}

@@ -1,0 +1,48 @@
+package acceptance
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func TestALatentMistakeCostsOnce(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"snapshot-saves-twice", "snapshot-rolls-back"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: layCase(t, name)}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Parts: []string{"compaction"}, FailFast: true})
+			if lost := res.Max - res.Points; lost < 1 || lost > 5 {
+				t.Errorf("it costs %g points, want 1 to 5", lost)
+			}
+
+			tests := res.Parts[0].Tests
+			i := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.SameMistakeAs != "" })
+			if i < 0 {
+				t.Fatal("no test names the one that has paid for its mistake")
+			}
+			spared := &tests[i]
+			payer := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.Part+"/"+x.Name == spared.SameMistakeAs })
+			advice := strings.Join(report.Advice(spared, "en"), "\n")
+			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 || !strings.Contains(advice, spared.SameMistakeAs) {
+				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
+			}
+
+			// On its own, the test shows the failure. An instructor can verify that result too.
+			alone := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^compaction/" + spared.Name + "$")})
+			verified, err := batch.VerifyResult(t.Context(), p, alone)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if alone.Status != grader.Failed || !verified.Same || verified.Left != len(tests)-1 {
+				t.Errorf("alone, %s has %s, and its verification is %+v", spared.Name, alone.Status, verified)
+			}
+		})
+	}
+}
