@@ -88,7 +88,9 @@ func TestShardClerksNumberedByCounter(t *testing.T) {
 		"lab.star": {Data: []byte(`lab(name = "own", extends = "shardkv", parts = ["p.star"])`)},
 		"p.star": {Data: []byte(`part("p", points = 1)
 def third(c):
-    c.get(2, "a")
+    c.get(0, "a")
+    c.get(1, "a")
+    c.get(2, "number")
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
 	failsWith(t, setup{Dir: layCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 3")
