@@ -52,8 +52,14 @@ func plant(t *testing.T, name string) string {
 // prepare makes a session for a run of the Raft lab. goCmd is the go command; "" is the installed one.
 func prepare(t *testing.T, dir string, r grader.Run, goCmd string) *Session {
 	t.Helper()
+	return prepareIn(t, "raft", dir, r, goCmd)
+}
+
+// prepareIn is prepare for any built-in lab.
+func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *Session {
+	t.Helper()
 	tier.Long(t)
-	lab, err := grader.OpenLab("raft")
+	lab, err := grader.OpenLab(labName)
 	if err != nil {
 		t.Fatal(err)
 	}
