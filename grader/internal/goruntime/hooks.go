@@ -29,6 +29,12 @@ const (
 	MapClone   = "maps.clone"
 )
 
+// Functions that the compiler calls for a send. Both pass their channel on to Chansend.
+const (
+	SendStatement = "runtime.chansend1"
+	SendOrDefault = "runtime.selectnbsend" // a select with one send and a default
+)
+
 const (
 	// WriteBarrier begins the names of the functions that return the garbage collector's buffer.
 	WriteBarrier = "runtime.gcWriteBarrier"

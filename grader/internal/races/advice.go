@@ -62,7 +62,12 @@ func (a Access) sentence() i18n.Text {
 		who = i18n.Sprintf("The goroutine started at %s", "在 %s 启动的 goroutine ", a.Started.String())
 	}
 	does := i18n.New("reads it", "读取它")
-	if a.Write {
+	switch {
+	case a.onChannel && a.Write:
+		does = i18n.New("closes it", "关闭它")
+	case a.onChannel:
+		does = i18n.New("sends on it", "向它发送")
+	case a.Write:
 		does = i18n.New("writes it", "写入它")
 	}
 	if a.In != "" {
@@ -109,6 +114,12 @@ func (r *Race) advise(element bool) {
 func adviceFor(a, other Access, element bool) i18n.Text {
 	sends := a.InCall() || a.encodesReply
 	switch {
+	case a.onChannel && a.Write && other.Write:
+		return i18n.New("Close the channel in only one place. Closing it a second time panics.",
+			"请只在一处关闭这个 channel。再次关闭会引发 panic。")
+	case a.onChannel:
+		return i18n.New("Let the goroutine that sends close the channel after its last send, or leave it open. A send on a closed channel panics.",
+			"请让负责发送的 goroutine 在最后一次发送之后关闭 channel，或者不关闭它。向已关闭的 channel 发送会引发 panic。")
 	case a.InCall() && a.Write:
 		return i18n.New("Give each call a new reply, and read it only after that Call has returned.",
 			"请为每次调用使用新的 reply，并且等这次 Call 返回之后再读取它。")

@@ -1,5 +1,7 @@
 package races
 
+import "github.com/raftlab/raftlab/grader/internal/goruntime"
+
 // A channel orders each receive after all sends that have begun. Once it has had more sends than it holds, it also
 // orders each send after all receives that have begun.
 type channel struct {
@@ -8,8 +10,38 @@ type channel struct {
 	ofKit          bool // it orders nothing, except by closing
 }
 
-// channelCapacity is a word in Go's description of a channel.
-const channelCapacity = 1
+// Words in Go's description of a channel.
+const (
+	channelCapacity = 1
+	channelBuffer   = 2 // only the runtime uses it, so it can stand for the channel in accesses
+)
+
+// channelCalls has the hooks for the calls with which the student's code sends on a channel or closes it. As in Go's
+// own detector, a send reads the channel and a close writes it, because a send on a closed channel panics.
+// These hooks run before those of the callee, so an access precedes the edges of its operation.
+var channelCalls = map[string]hook{
+	goruntime.SendStatement: (*detector).accessForSend,
+	goruntime.SendOrDefault: (*detector).accessForSend,
+	goruntime.Select:        (*detector).accessForSelect,
+	goruntime.Closechan:     func(d *detector, t *task, args uint32) { d.accessChannel(t, d.word(args, 0), write) },
+}
+
+func (d *detector) accessForSend(t *task, args uint32) { d.accessChannel(t, d.word(args, 0), 0) }
+
+// accessForSelect counts each case that sends, because another schedule could choose it.
+func (d *detector) accessForSelect(t *task, args uint32) {
+	cases, sends := d.word(args, 0), int(min(d.word(args, 3), maxCases))
+	for i := range sends {
+		d.accessChannel(t, d.word(cases, 2*i), 0)
+		d.left--
+	}
+}
+
+func (d *detector) accessChannel(t *task, address uint32, m mode) {
+	if address != 0 {
+		d.access(t, address+channelBuffer*wordSize, wordSize, origin{t.site, m | ofChannel})
+	}
+}
 
 func (d *detector) channel(address uint32) *channel {
 	if d.channels[address] == nil {

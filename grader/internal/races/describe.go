@@ -72,7 +72,7 @@ func (p *Program) isHidden(f field) bool {
 
 // access describes a side. It reports false if none of the student's lines has led to it.
 func (p *Program) access(s side, t *target) (a Access, ok bool) {
-	a = Access{Write: s.mode&write != 0, Entry: p.entry(s.moment)}
+	a = Access{Write: s.mode&write != 0, Entry: p.entry(s.moment), onChannel: s.mode&ofChannel != 0}
 	calls := p.stack(&a, s, t)
 	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
 	if a.encodesReply { // the handler has returned

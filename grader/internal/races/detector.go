@@ -130,7 +130,7 @@ func (d *detector) copy(t *task, c goruntime.Copy) {
 // found notes a conflict, unless the same code has had one before.
 func (d *detector) found(address uint32, old, now record) {
 	key := [2]origin{{old.site, old.mode}, {now.site, now.mode}}
-	if d.seen[key] || d.counters[address] || len(d.conflicts) == maxConflicts {
+	if d.seen[key] || d.counters[address] || len(d.conflicts) == maxConflicts || d.worksOnPooledMemory() {
 		return
 	}
 	d.seen[key], d.seen[[2]origin{key[1], key[0]}] = true, true
@@ -139,4 +139,20 @@ func (d *detector) found(address uint32, old, now record) {
 		c.server, c.client = -1, d.node-d.servers
 	}
 	d.conflicts = append(d.conflicts, c)
+}
+
+// worksOnPooledMemory reports whether the current access is that of a library on behalf of fmt or labgob. For example,
+// fmt.Errorf sorts a slice with package slices. That memory passes between goroutines through a pool whose edges
+// don't count, so its accesses only seem unordered.
+func (d *detector) worksOnPooledMemory() bool {
+	if d.site.role != library {
+		return false
+	}
+	for pc := range d.callers {
+		d.left--
+		if r := d.roleAt(pc); r != library {
+			return r == noEdges
+		}
+	}
+	return false
 }

@@ -111,6 +111,9 @@ func testRacy(t *testing.T, s subject) {
 		here := slices.DeleteFunc(slices.Clone(found), func(r Race) bool { return !r.HasLine("raft/racy.go", i+1) })
 		isExact := func(r Race) bool {
 			a, b := r.Accesses[0], r.Accesses[1]
+			if channel, onlyClose := strings.CutPrefix(variable, "close "); onlyClose {
+				return r.Variable == channel && a.At.Line == i+1 && a.Write && a.onChannel && b.onChannel && !b.Write
+			}
 			return r.Variable == variable && a.At.Line == i+1 && b.At.Line == i+1 && !a.Near && !b.Near
 		}
 		if wanted && !slices.ContainsFunc(here, isExact) {

@@ -143,6 +143,10 @@ func (s *search) from(roots []value, known func(shape string) bool) (_ value, fo
 			if to == s.target {
 				return beyond.inner(to, 0, field{}), true
 			}
+		case reflect.Chan:
+			if to+channelBuffer*wordSize == s.target {
+				return beyond.inner(to, 0, field{}), true
+			}
 		case reflect.Slice:
 			if s.within(to, s.word(v.address, 2)*s.size(elem)) {
 				return s.narrow(s.element(beyond, to, elem)), true

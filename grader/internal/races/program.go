@@ -152,8 +152,10 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 func (p *Program) watch(function int) instrument.Watch {
 	switch r := p.roles[function]; r {
 	case own, library, encoder, decoder:
-		copies := func(callee *instrument.Function) bool { return goruntime.CopyBy(callee.Name) != nil }
-		return instrument.Watch{Loads: r != decoder, Stores: r != encoder, Calls: copies}
+		accesses := func(callee *instrument.Function) bool {
+			return goruntime.CopyBy(callee.Name) != nil || (r == own && channelCalls[callee.Name] != nil)
+		}
+		return instrument.Watch{Loads: r != decoder, Stores: r != encoder, Calls: accesses}
 	}
 	h := hooksOf(plainName(p.symbols.Functions[function].Name))
 	return instrument.Watch{Entry: h.entry != nil, Exit: h.exit != nil}
@@ -162,8 +164,15 @@ func (p *Program) watch(function int) instrument.Watch {
 func (p *Program) hookAt(s instrument.Site) hook {
 	switch s.Kind {
 	case instrument.SiteCall:
-		read := goruntime.CopyBy(s.Callee.Name)
-		return func(d *detector, t *task, args uint32) { d.copy(t, read(d.word, args)) }
+		read, useChannel := goruntime.CopyBy(s.Callee.Name), channelCalls[s.Callee.Name]
+		return func(d *detector, t *task, args uint32) {
+			if read != nil {
+				d.copy(t, read(d.word, args))
+			}
+			if useChannel != nil && d.site.role == own {
+				useChannel(d, t, args)
+			}
+		}
 	case instrument.SiteEntry:
 		return hooksOf(p.nameAt(s.First)).entry
 	case instrument.SiteExit:

@@ -44,6 +44,7 @@ type Access struct {
 	What i18n.Text `json:"what"`
 
 	encodesReply bool // the kit makes the access, and At is the first line of the handler
+	onChannel    bool // the access is a send, or a close if Write is set
 }
 
 // A Place is a line of the student's code.

@@ -15,6 +15,7 @@ const (
 	atomically
 	byCodec   // labgob
 	byLibrary // such as slices or math/rand
+	ofChannel // a send, or with write a close
 )
 
 // An origin tells the accesses of different code apart.

@@ -162,6 +162,40 @@ var clean = []func(x *box){
 		reflect.Select([]reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(c)}})
 		x.n++
 	},
+	func(x *box) { c := make(chan int); go func() { c <- 1 }(); <-c; close(c) },
+	func(x *box) { c := make(chan int, 1); go func() { c <- 1 }(); nap(); <-c; close(c) },
+	func(x *box) { c := make(chan int, 3); twice(func() { c <- 1 }); close(c) },
+	func(x *box) {
+		c := make(chan int, 1)
+		together(func() { use(len(c) + cap(c)); <-c }, func() { nap(); close(c) })
+	},
+	func(x *box) { // the select has ended before the close, although it has chosen another case
+		c, d, e := make(chan int), make(chan int), make(chan int)
+		go func() {
+			select {
+			case c <- 1:
+			case d <- 1:
+			case e <- 1:
+			}
+		}()
+		<-d
+		close(c)
+		close(e)
+	},
+	func(x *box) {
+		var mu sync.Mutex
+		c := make(chan int, 3)
+		twice(func() {
+			mu.Lock()
+			defer mu.Unlock()
+			if !x.a {
+				c <- 1
+				close(c)
+			}
+			x.a = true
+		})
+	},
+	func(x *box) { twice(func() { nap(); use(fmt.Errorf("%[2]w: %[1]w", io.EOF, io.ErrShortWrite)) }) },
 	func(x *box) { together(func() { x.a = true }, func() { x.b = true }, func() { x.n = 1 }) },
 	func(x *box) {
 		s := make([]byte, 3)

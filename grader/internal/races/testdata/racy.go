@@ -22,6 +22,7 @@ func both(a, b func()) { go a(); go later(b)() }
 var counter int
 
 // Each function has a data race, on the variable and in the line that its comment names.
+// With "want close", only the close is in that line.
 var racy = []func(x *box){
 	func(x *box) { both(func() { x.n = 1 }, func() { use(x.n) }) },                                   // want x
 	func(x *box) { both(func() { counter++ }, func() { counter++ }) },                                // want counter
@@ -86,4 +87,24 @@ var racy = []func(x *box){
 	},
 	func(x *box) { c := make(chan box, 1); both(func() { x.n = 1 }, func() { c <- *x }) },                  // want x
 	func(x *box) { t := new(time.Time); both(func() { *t = time.Now() }, func() { use(time.Since(*t)) }) }, // want t
+	func(x *box) { c := make(chan int, 1); both(func() { c <- 1 }, func() { close(c) }) },                  // want c
+	func(x *box) {
+		c := make(chan int)
+		both(func() {
+			select {
+			case c <- 1:
+			default:
+			}
+		}, func() { close(c) }) // want close c
+	},
+	func(x *box) {
+		c, other := make(chan int), make(chan int)
+		both(func() {
+			select {
+			case c <- 1:
+			case <-other:
+			default:
+			}
+		}, func() { close(c) }) // want close c
+	},
 }
