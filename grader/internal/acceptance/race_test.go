@@ -41,7 +41,7 @@ func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
 }
 
 // A plantedRace has edits like a bug. Its head names the lab and the variable, and quotes from the first and the second
-// line of the report. A bar separates alternatives.
+// line of the report. A bar separates alternatives. With a base, the edits apply to that checkout of the course.
 type plantedRace struct {
 	corpus.Bug
 	head map[string]string
@@ -70,6 +70,9 @@ func (r plantedRace) build(t *testing.T) *grader.Program {
 	base := correctKV
 	if r.head["lab"] == "kvraft" {
 		base = checkout("kvraft2024")
+	}
+	if r.head["base"] != "" {
+		base = checkout(r.head["base"])
 	}
 	files, err := r.Apply(base(t))
 	if err != nil {
@@ -103,6 +106,40 @@ func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Kill can't race where nobody calls it.
+func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
+	tier.Long(t)
+	plainFlag := []string{`dead +atomic\.Bool`, "dead bool", `dead\.Store\(true\)`, "dead = true", `dead\.Load\(\)`, "dead", `\t"sync/atomic"\n`, ""}
+	for name, files := range map[string]source{
+		"our lab": folder("correct").with(plainFlag...),
+		"2026":    checkout("y2026").with(append(plainFlag, `\(rf \*Raft\) stop\(`, "(rf *Raft) Kill(")...),
+	} {
+		if found := racesOfFirstElection(t, files); found.Races != nil {
+			t.Errorf("%s: %+v", name, found.Races)
+		}
+	}
+}
+
+func TestTroubleAfterKillIsNotReported(t *testing.T) {
+	tier.Long(t)
+	for _, trouble := range []string{`panic("killed")`, "for { rf.dead.Store(true) }"} {
+		found := racesOfFirstElection(t, checkout("y2024").with(`rf\.dead\.Store\(true\)`, trouble))
+		if found.Failed || found.Cut || found.Races != nil {
+			t.Errorf("%s: %+v", trouble, found)
+		}
+	}
+}
+
+func racesOfFirstElection(t *testing.T, files source) grader.RaceRun {
+	p := setup{Dir: ".", Files: files(t)}.mustBuild(t)
+	spec := grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seed: 1, Seeds: 1}
+	runs, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return runs[0]
 }
 
 // No test fails for these two bugs.

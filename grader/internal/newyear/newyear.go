@@ -22,6 +22,14 @@ func Listed(list []string, edition string) bool {
 	})
 }
 
+// firstWithoutKill is the year since which the course's servers are processes, which the tester stops without Kill.
+const firstWithoutKill = 2026
+
+// CallsKill reports whether the tester of an edition calls Kill at the end of each test. Our own lab has no such tester.
+func CallsKill(edition string) bool {
+	return edition != "raftlab" && yearOf(edition) < firstWithoutKill
+}
+
 // yearOf returns the year at the end of an edition's name, or 0.
 func yearOf(edition string) int {
 	year, _ := strconv.Atoi(edition[strings.LastIndexByte(edition, '-')+1:])

@@ -21,3 +21,13 @@ func TestOnlyLaterYearsInherit(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheCourseUntil2025CallsKill(t *testing.T) {
+	for edition, want := range map[string]bool{
+		"no-disk": true, "6.824-2016": true, "6.5840-2025": true, "6.5840-2026": false, "6.5840-2099": false, "raftlab": false,
+	} {
+		if got := CallsKill(edition); got != want {
+			t.Errorf("%s: got %v, want %v", edition, got, want)
+		}
+	}
+}

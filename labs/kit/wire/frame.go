@@ -22,7 +22,7 @@ const (
 	EvTypes           // answered with FxTypes once Make has returned
 	EvInvoke          // A request, Name operation, B version, X texts: see AppendTexts
 	EvState           // answered with FxState
-	EvKill            // A request; the Flag of the answer says whether Kill is called
+	EvKill            // A request; the Flag of the answer says whether Kill is called. B 1: the test has ended; no answer
 	EvBeginHolds      // from now on, goroutines are held
 	EvEndHolds        // they all continue
 )
