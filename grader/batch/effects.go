@@ -28,13 +28,13 @@ func (r *review) checkEffects(lab *grader.Lab, now time.Time) {
 	}
 	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.grades(p) })
 	for _, finding := range slices.Concat(c.written.Check(), f.idleExceptions(graded), []coursefile.Finding{
-		coursefile.Idle(c.idleSettings(lab, graded, now),
+		coursefile.Idle("overridden", c.idleSettings(lab, graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
-		coursefile.Idle(f.nobodys, i18n.New("the student is not in grades.csv", " grades.csv 里没有这项例外的学生")),
-		coursefile.Idle(f.idleGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
+		coursefile.Idle("unknown-student", f.nobodys, i18n.New("the student is not in grades.csv", " grades.csv 里没有这项例外的学生")),
+		coursefile.Idle("no-teams", f.idleGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
-			return r.confirmed(wholeClass, finding.What, key+c.written.Text(key))
+			return r.confirmed(wholeClass, finding.ID, key+c.written.Text(key))
 		})
 		r.list(finding)
 	}
@@ -162,9 +162,13 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 		}
 	}
 	return []coursefile.Finding{
-		{Keys: shortens, What: i18n.New("An extension makes the deadline earlier", "延期反而提前了截止时间"), Remedy: i18n.New("Correct its date", "请改正日期")},
-		coursefile.Idle(unused, i18n.New("the extension moves no deadline, or a longer one counts", "延期没有推迟任何截止时间，或另有更长的延期")),
-		coursefile.Idle(free, coursefile.Free),
-		coursefile.Idle(empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
+		{
+			ID: "earlier-deadline", Keys: shortens,
+			What:   i18n.New("An extension makes the deadline earlier", "延期反而提前了截止时间"),
+			Remedy: i18n.New("Correct its date", "请改正日期"),
+		},
+		coursefile.Idle("unused-extension", unused, i18n.New("the extension moves no deadline, or a longer one counts", "延期没有推迟任何截止时间，或另有更长的延期")),
+		coursefile.FreeLateness(free),
+		coursefile.Idle("empty-exception", empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
 	}
 }

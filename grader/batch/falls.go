@@ -19,7 +19,7 @@ const everyone = "all"
 type peak struct {
 	Final float64               `json:"final"`
 	Parts map[string]partPoints `json:"parts,omitempty"`
-	// Notes has a hash of each current guess about the student, and whether it is confirmed.
+	// Notes has the noteKey of each current guess about the student, and whether it is confirmed.
 	Notes map[string]bool `json:"notes,omitempty"`
 }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// This file lists the guesses that a grade can rest on. Each has a sentence, a remedy, and a subject.
+// This file lists the guesses that a grade can rest on. Each has an ID, a sentence, a remedy, and a subject.
+// Results folders store their confirmations under the IDs, so an ID must never change.
 
 // A subject returns the files, attempts or parts that a guess about a grade concerns, or "" if it doesn't apply.
 type subject func(*Grade) string
@@ -62,23 +63,31 @@ var (
 )
 
 func (r *review) checkPeople() {
-	r.guess(i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
+	r.guess("stranger",
+		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
 		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), marked(roll.Stranger))
 	gone := dropouts(r.folder.Roll)
-	r.guess(i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
+	r.guess("dropout",
+		i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
 		i18n.New("If they have left the course, use --remove", "如果他们已经退课，请使用 --remove"), func(g *Grade) string { return string(gone[g.student]) })
-	r.guess(i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
+	r.guess("other-assignment",
+		i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
 		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), marked(roll.OtherAssignment))
-	r.guess(i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
+	r.guess("twin-list",
+		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
 		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), marked(roll.TwinList))
-	r.guess(i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
+	r.guess("group-kind",
+		i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
 		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roll.GroupKind))
-	r.guess(i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
+	r.guess("unlisted-member",
+		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
 		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roll.Unlisted))
-	r.guess(i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
+	r.guess("other-group",
+		i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
 		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.ofOtherGroup())
 	c := r.folder.course
-	r.guess(i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
+	r.guess("former-team",
+		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
 		i18n.New("If the new team made it, pass the new list together with the first download that has it", "如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
 		lastWhere(func(g *Grade, a *roll.Attempt) bool {
 			since, alone := g.student.TeamSince()
@@ -95,7 +104,8 @@ func (r *review) checkAttempts() {
 		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
 			return a == g.attempt && g.Verdict == Ungraded && g.record.Unrecognized
 		}))
-	r.guess(i18n.New("One of several attempts can't be opened, or has an unknown layout", "多次提交中有一次无法打开，或目录结构无法识别"), chooseAttempt,
+	r.guess("unreadable-attempt",
+		i18n.New("One of several attempts can't be opened, or has an unknown layout", "多次提交中有一次无法打开，或目录结构无法识别"), chooseAttempt,
 		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
 			if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || !open(g) || !slices.Contains(f.candidates(g.student), a) {
 				return false
@@ -104,19 +114,23 @@ func (r *review) checkAttempts() {
 			closed := record.Verdict == Unreadable || record.Verdict == TooBig
 			return record.Unrecognized || (closed && g.partsOf(a) != nil)
 		}))
-	r.guess(i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttempt,
+	r.guess("unknown-order",
+		i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttempt,
 		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
 			all := f.withCode(g.student)
 			n := len(all)
 			return n > 1 && a == all[n-1] && roll.UnknownOrder(all[n-2], a) && open(g)
 		}))
-	r.guess(i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
+	r.guess("draft",
+		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		i18n.New("To leave it out, set team.ATTEMPT = [] for the student", "如果不想计入，请为该学生设置 team.ATTEMPT = []"),
 		lastWhere(func(g *Grade, a *roll.Attempt) bool {
 			return a.Label == g.student.Guesses[roll.Draft] && g.partsOf(a) != nil
 		}))
-	r.guess(i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roll.Outdated))
-	r.guess(i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
+	r.guess("outdated-download",
+		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roll.Outdated))
+	r.guess("redated",
+		i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
 		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download", "如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
 		func(g *Grade) string { return g.student.Redated() })
 }
@@ -124,7 +138,8 @@ func (r *review) checkAttempts() {
 func (r *review) checkTimes() {
 	f, c := r.folder, r.folder.course
 	if !c.penalizes() && c.written.Text("late.per_day") == "" {
-		r.guess(i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),
+		r.guess("late-without-penalty",
+			i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),
 			i18n.New("Set due and late.per_day, which may be 0", "请设置 due 和 late.per_day，后者可以是 0"),
 			countedWhere(func(g *Grade, a *roll.Attempt) bool {
 				return g.LateDays > 0 || (a.Late && (g.Submitted.IsZero() || !c.hasDeadline()))
@@ -140,20 +155,25 @@ func (r *review) checkTimes() {
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
-	r.guess(i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
+	r.guess("stray-time",
+		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFiles.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), marked(roll.StrayTime))
-	r.guess(i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
+	r.guess("time-apart",
+		i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
 		countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart }))
-	r.guess(i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
+	r.guess("late-before-deadline",
+		i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
 		countedWhere(func(_ *Grade, a *roll.Attempt) bool {
 			at, _ := c.place(a.When())
 			return a.Late && a.TimeSource() != byCourse && !at.IsZero() && !at.After(c.allDeadlines()[0])
 		}))
-	r.guess(i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
+	r.guess("late-without-mark",
+		i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
 		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z), and pass that file again. If an earlier download is missing, pass it",
 			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
-	r.guess(i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
+	r.guess("clock-change",
+		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
 		countedWhere(func(g *Grade, _ *roll.Attempt) bool {
 			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.dues, func(due time.Time) bool {
 				shifted := g.Submitted.Add(time.Duration(offset(g.Submitted)-offset(due)) * time.Second)
@@ -168,13 +188,17 @@ func (r *review) checkParts() {
 	if len(f.course.deadlines) == 0 {
 		return
 	}
-	r.guess(i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
+	r.guess("backdated-teams",
+		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
 		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), marked(roll.Backdated))
 	decide := i18n.New("To decide, set deadlines.PART for the student", "要自己决定，请为该学生设置 deadlines.PART")
-	r.guess(i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.lapsed))
-	r.guess(i18n.New("Still late, because an extension moves only one deadline, and only for that part's team", "仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"), decide,
+	r.guess("lapsed-extension",
+		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.lapsed))
+	r.guess("unmoved-deadline",
+		i18n.New("Still late, because an extension moves only one deadline, and only for that part's team", "仍算迟交，因为延期只推迟一个截止时间，且只适用于该部分的小组"), decide,
 		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.unmoved(g, p) }))
-	r.guess(i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
+	r.guess("exception-for-all-parts",
+		i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
 		i18n.New("For one part, write adjust or attempts.PART instead", "只针对一个部分时，请改用 adjust 或 attempts.PART"),
 		func(g *Grade) string {
 			switch a := f.chosen(g.student); {

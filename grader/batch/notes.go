@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -48,9 +49,9 @@ func (r *review) confirms(id string) bool {
 }
 
 // confirmed reports whether the instructor has accepted a note about a student and a subject, and remembers
-// that. Only a note that an earlier command has shown can be confirmed.
-func (r *review) confirmed(id string, what i18n.Text, subject string) bool {
-	key, p := ledger.Hash([]byte(what.En + subject))[:12], r.peaks[id]
+// that. Only a note that an earlier command has shown can be confirmed. id is the student's ID.
+func (r *review) confirmed(id, noteID, subject string) bool {
+	key, p := noteKey(noteID, subject), r.peaks[id]
 	accepted, shown := r.old[id].Notes[key]
 	if p.Notes == nil {
 		p.Notes = make(map[string]bool)
@@ -59,10 +60,16 @@ func (r *review) confirmed(id string, what i18n.Text, subject string) bool {
 	return p.Notes[key]
 }
 
+// noteKey returns the key of a note in peak.Notes. It doesn't depend on the note's wording.
+func noteKey(noteID, subject string) string {
+	name := cmp.Or(releasedNoteNames[noteID], noteID)
+	return ledger.Hash([]byte(name + subject))[:12]
+}
+
 // guess lists the students whose grades rest on a guess that nobody has confirmed.
-func (r *review) guess(what, remedy i18n.Text, about subject) {
+func (r *review) guess(noteID string, what, remedy i18n.Text, about subject) {
 	r.list(r.finding(what, remedy, func(g *Grade) string {
-		if text := about(g); text != "" && !r.confirmed(g.ID, what, text) {
+		if text := about(g); text != "" && !r.confirmed(g.ID, noteID, text) {
 			return text
 		}
 		return ""

@@ -53,18 +53,22 @@ func (s Settings) Text(key string) string {
 
 // A Finding names settings that don't do what they say, for one reason.
 type Finding struct {
+	// ID identifies the reason. Results folders store their confirmations under it, so it must never change.
+	ID           string
 	Keys         []string // may be empty
 	What, Remedy i18n.Text
 }
 
 // Idle returns the finding for settings that can change nothing.
-func Idle(keys []string, because i18n.Text) Finding {
-	return Finding{keys, i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
+func Idle(id string, keys []string, because i18n.Text) Finding {
+	return Finding{id, keys, i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
 		i18n.New("Correct or delete that, and pass the file again", "请改正或删除，再给出一次该文件")}
 }
 
-// Free is the reason why rules about lateness can be idle.
-var Free = i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分")
+// FreeLateness returns the finding for rules about lateness in a course without a late penalty.
+func FreeLateness(keys []string) Finding {
+	return Idle("free-lateness", keys, i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分"))
+}
 
 // where returns the keys that are set to a value that fits a regular expression.
 func (s Settings) where(value string, keys ...string) []string {
@@ -76,17 +80,20 @@ func (s Settings) where(value string, keys ...string) []string {
 func (s Settings) Check() []Finding {
 	const positive = `.*[1-9].*`
 	all := []Finding{
-		{s.where("0", "late.max_days"), i18n.New("0 sets no limit, so late work is accepted forever", "0 表示不设上限，迟交多久都会接受"),
+		{"no-late-limit", s.where("0", "late.max_days"),
+			i18n.New("0 sets no limit, so late work is accepted forever", "0 表示不设上限，迟交多久都会接受"),
 			i18n.New("Delete it. To accept no late work, write per_day = 100", "请删除它。如果不接受迟交，请写 per_day = 100")},
-		{s.where(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"), i18n.New("Less than one percent", "不到百分之一"),
+		{"below-one-percent", s.where(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"),
+			i18n.New("Less than one percent", "不到百分之一"),
 			i18n.New("For 20%, write 20", "20% 应写成 20")},
-		Idle(s.where(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
+		Idle("means-default", s.where(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
 			i18n.New("0 or an empty list means the default", " 0 或空列表表示使用默认值")),
-		Idle(s.where("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
-		Idle(s.where("100", "safety.part_cap", "safety.total_cap"), i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
+		Idle("not-a-number", s.where("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
+		Idle("cap-of-100", s.where("100", "safety.part_cap", "safety.total_cap"),
+			i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
 	}
 	if len(s.where(positive, "late.per_day", "late.max_days")) == 0 {
-		all = append(all, Idle(s.where(positive, "late.grace", "late.free_days"), Free))
+		all = append(all, FreeLateness(s.where(positive, "late.grace", "late.free_days")))
 	}
 	return all
 }
@@ -99,7 +106,7 @@ func (s Settings) Gradescope() Finding {
 			keys = append(keys, "students."+name+"."+key)
 		}
 	}
-	return Finding{keys, i18n.New("No effect on Gradescope", "在 Gradescope 上没有效果"),
+	return Finding{"not-on-gradescope", keys, i18n.New("No effect on Gradescope", "在 Gradescope 上没有效果"),
 		i18n.New("Choose submissions and teams there, or set the student's due or points", "请在那里选择提交和小组，或为学生设置 due 或 points")}
 }
 

@@ -1,0 +1,59 @@
+package batch
+
+import (
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// classWithNotes grades a class with a note about a setting and a note about a student.
+func classWithNotes(t *testing.T) audit {
+	a := audit{T: t, dir: t.TempDir()}
+	put(t, filepath.Join(a.dir, "x.zip"), lab(t, "++++"))
+	a.write("class.csv", "student,path,submitted\nana,x.zip,2026-10-09 12:00")
+	a.write("extensions.csv", "student,extended until\nZed Nobody,2026-10-11 12:00")
+	a.write("c.toml", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10\nsafety.part_cap = 0.5")
+	a.run("c.toml", "class.csv")
+	if b := a.run("extensions.csv"); len(b.Unresolved) != 2 {
+		t.Fatalf("want two notes, got %v", b.Unresolved)
+	}
+	return a
+}
+
+// Reword affects the whole process, so this test isn't parallel.
+func TestRewordingKeepsConfirmations(t *testing.T) {
+	a := classWithNotes(t)
+	defer func() { i18n.Reword = nil }()
+
+	i18n.Reword = strings.ToUpper
+	if b := a.run("--confirm=all"); b.Unresolved != nil {
+		t.Errorf("notes that were shown in other words can't be confirmed: %v", b.Unresolved)
+	}
+
+	i18n.Reword = func(s string) string { return "in other words: " + s }
+	if b := a.run(); b.Unresolved != nil {
+		t.Errorf("the confirmations are lost: %v", b.Unresolved)
+	}
+}
+
+func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
+	a := classWithNotes(t)
+	// Release d35a2f3d stores these keys for the two notes.
+	a.write("results/highest.json", `{"": {"notes": {"9141bd225a53": true}}, "Zed Nobody": {"notes": {"edcd99c23e28": true}}}`)
+	if b := a.run(); b.Unresolved != nil {
+		t.Errorf("the confirmations are lost: %v", b.Unresolved)
+	}
+}
+
+// A note whose ID was changed would lose its confirmations.
+func TestReleasedNotesKeepTheirIDs(t *testing.T) {
+	source := read(t, "guesses.go") + read(t, "effects.go") + read(t, "../../internal/coursefile/coursefile.go")
+	for id := range releasedNoteNames {
+		if n := strings.Count(source, strconv.Quote(id)+","); n != 1 {
+			t.Errorf("%d notes have the ID %q, want one", n, id)
+		}
+	}
+}
