@@ -63,7 +63,7 @@ func (p passing) Grade(_ context.Context, keys []string, job func(string) (*Job,
 }
 
 // feedback matches a comment in a worksheet. Only the first line, the student's name, is checked.
-var feedback = regexp.MustCompile(`<pre>(.*?<br>).*?</pre>`)
+var feedback = regexp.MustCompile(`(<pre.*?<br>).*?</pre>`)
 
 // gradeClass runs a batch with fake results, and shows what an instructor gets: the students, the notes,
 // and each file for upload with its changes.
@@ -105,7 +105,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Write(feedback.ReplaceAll(csv, []byte("<pre>$1…</pre>")))
+		s.Write(feedback.ReplaceAll(csv, []byte("$1…</pre>")))
 	}
 	return s.String()
 }

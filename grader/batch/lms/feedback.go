@@ -119,8 +119,14 @@ func pack(name string, files fstest.MapFS) ([]byte, error) {
 
 // moodleComment returns plain text as Moodle shows it unchanged. It is one line, and never a formula.
 func moodleComment(text string) string {
-	return "<pre>" + strings.ReplaceAll(html.EscapeString(strings.TrimSpace(text)), "\n", "<br>") + "</pre>"
+	return commentStart + strings.ReplaceAll(html.EscapeString(strings.TrimSpace(text)), "\n", "<br>") + "</pre>"
 }
 
-// ourComment matches what moodleComment returns for a report, but not a teacher's comment.
-var ourComment = regexp.MustCompile(`^<pre>[^<]*<br ?/?>[\d.]+ (of [\d.]+ points|分（满分).*</pre>$`)
+// commentStart marks our comments in a worksheet.
+const commentStart = `<pre class="raftlab">`
+
+// isOurComment reports whether moodleComment has written a cell, and no teacher has added text around it.
+func isOurComment(cell string) bool {
+	marked := strings.HasPrefix(cell, commentStart) && strings.HasSuffix(cell, "</pre>") && !strings.Contains(cell, "\n")
+	return marked || unmarkedComment.MatchString(cell)
+}

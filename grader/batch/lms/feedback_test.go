@@ -113,3 +113,17 @@ func TestFeedbackForCanvas(t *testing.T) {
 		t.Error(names)
 	}
 }
+
+func TestOurCommentsAreRecognizedInAnyWording(t *testing.T) {
+	ours := moodleComment("Ana\nScore: 50/100")
+	for cell, want := range map[string]bool{
+		ours:                   false,
+		ours + " Well done!":   true,
+		"<pre>Well done</pre>": true,
+		"<pre>Ana<br>50 of 100 points<br>from an earlier release</pre>": false,
+	} {
+		if got := byTeacher(cell); got != want {
+			t.Errorf("byTeacher(%q) = %v, want %v", cell, got, want)
+		}
+	}
+}

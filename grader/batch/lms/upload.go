@@ -157,7 +157,7 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 
 // byTeacher reports whether a cell has a comment that we didn't write, and so must not replace.
 func byTeacher(cell string) bool {
-	return !ourComment.MatchString(cell) && strings.TrimSpace(cell) != ""
+	return !isOurComment(cell) && strings.TrimSpace(cell) != ""
 }
 
 // change decides about one grade.
