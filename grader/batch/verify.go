@@ -115,7 +115,9 @@ func (v *Verification) differPoints(what string, was, is float64) {
 
 func (v *Verification) compare(was, is *Record) {
 	v.differ("verdict", was.Verdict, is.Verdict)
-	v.differ("reason", was.Reason.En, is.Reason.En)
+	if was.Spec.Grader == is.Spec.Grader { // another release may word the same reason differently
+		v.differ("reason", was.Reason.En, is.Reason.En)
+	}
 	if was.Result != nil && is.Result != nil {
 		v.results(was.Result, is.Result)
 		if v.Left > 0 {
