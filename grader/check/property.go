@@ -124,6 +124,8 @@ type Violation struct {
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.
 	History []Operation
+	// OperationID is the ID of the client operation that has not returned in time, or 0.
+	OperationID uint64
 }
 
 // Operation is an operation that a client sent to a service. Times are virtual.

@@ -59,7 +59,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	}
 	if !answer {
 		return r.violate(&check.Violation{
-			Property: check.ClientProgress, Server: -1, Peer: -1,
+			Property: check.ClientProgress, Server: -1, Peer: -1, OperationID: o.ID,
 			Message: i18n.Sprintf(
 				"client %d's %s has not returned after %d ms",
 				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", o.Client, o.CallText(), sim.Time(within)/sim.Millisecond),
@@ -178,7 +178,7 @@ func (r *runner) waitForTurn(
 		return nil, fmt.Errorf("client %d is not up", client)
 	}
 	return nil, r.violate(&check.Violation{
-		Property: check.ClientProgress, Server: -1, Peer: -1,
+		Property: check.ClientProgress, Server: -1, Peer: -1, OperationID: q.current.ID,
 		Message: i18n.Sprintf(
 			"client %d's %s has not returned, and the client's next operation has been waiting for %d ms",
 			"客户端 %d 的 %s 仍未返回，它的下一个操作已经等待了 %d 毫秒",

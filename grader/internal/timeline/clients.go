@@ -1,10 +1,8 @@
 package timeline
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -29,8 +27,7 @@ func (x *explainer) unserved(ops []operation) operation {
 	}
 	named := slices.IndexFunc(open, func(o operation) bool {
 		e := &x.events[o.invoked]
-		// Only the message names a client. Server and Peer are a part of saved runs, so they can't.
-		return e.node == x.v.Server || strings.HasPrefix(x.v.Message.En, fmt.Sprintf("client %d's %s", e.node-x.servers, e.data))
+		return e.node == x.v.Server || e.id == x.v.OperationID
 	})
 	return open[max(0, named)]
 }
