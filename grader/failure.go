@@ -49,7 +49,8 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 		if p.lab.Lab.Hints != 0 {
 			x = events.Explain(v, messages, p.vocabulary())
 			diagnosis.CheckMissing(x, p.code)
-			x.Evidence = append(x.Evidence, events.Holds(v, p.firstLine)...)
+			f.EvidenceWithLines = events.Holds(v, p.firstLine)
+			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
 		}
 		if p.lab.findsCauses() {
 			c = p.evidentCause(f, x, out, events)

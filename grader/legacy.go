@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -89,6 +90,13 @@ func updateResult(v map[string]any) {
 		}
 		v["skippedFiles"] = files
 	}
+}
+
+// isUnmarkedEvidenceWithLine recognizes the evidence with a line in results that are older than
+// Failure.EvidenceWithLines. The texts are those of the releases at that time, so they must not change when the
+// messages are reworded.
+func isUnmarkedEvidenceWithLine(evidence i18n.Text) bool {
+	return strings.HasPrefix(evidence.En, "grade held a goroutine") || strings.HasPrefix(evidence.En, "grade vet, ")
 }
 
 // scenarioFile1 is the scenario's name in a Reproducer of format 1.

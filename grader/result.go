@@ -236,6 +236,8 @@ type Failure struct {
 	Replay string `json:"replay,omitempty"`
 	// Evidence is seen, but is not itself the failure: "sent before saved".
 	Evidence []i18n.Text `json:"evidence,omitempty"`
+	// EvidenceWithLines repeats the items of Evidence that a course withholds along with the lines of causes.
+	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
 	// Unfinished means that the run needs a function that still has the skeleton's body. The first hint says which one to write.
 	Unfinished bool `json:"unfinished,omitempty"`
 	// Unread says what FindCauses could not read in the program, and which checks were therefore off.
@@ -364,7 +366,10 @@ func (t *TestResult) WithoutLines() *TestResult {
 	for i := range f.Steps {
 		f.Steps[i].Code, f.Steps[i].Built, f.Steps[i].Changes = "", "", ""
 	}
-	f.Evidence = slices.DeleteFunc(slices.Clone(f.Evidence), timeline.IsHold)
+	f.Evidence = slices.DeleteFunc(slices.Clone(f.Evidence), func(e i18n.Text) bool {
+		return slices.Contains(f.EvidenceWithLines, e) || isUnmarkedEvidenceWithLine(e)
+	})
+	f.EvidenceWithLines = nil
 	if f.Cause == nil {
 		return &out
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // Grade is a student's record with the course's points and late policy. When those change,
@@ -136,7 +135,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				res = lab.EnforceAdvice(res)
 			}
 			if res != nil && c.Feedback.HideLines {
-				res = explain.WithoutFinding(res.WithoutLines())
+				res = res.WithoutLines()
 			}
 			if c.advisory(lab, t) {
 				tg.result = res

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -31,5 +32,22 @@ func TestCourseWithholdsLines(t *testing.T) {
 	}
 	if len(found.Lines) != 1 {
 		t.Error("the stored result lost its lines")
+	}
+}
+
+func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
+	marked, other := i18n.Verbatim("a goroutine was paused at raft.go:7"), i18n.Verbatim("server 1 printed: x")
+	stored := []i18n.Text{ // as releases without the mark wrote them
+		i18n.Verbatim("grade vet, raft.go:7: the lock is never released"),
+		i18n.Verbatim("grade held a goroutine of server 1 at raft.go:7, from 0.958 s to 1.473 s."),
+	}
+	for _, f := range []*grader.Failure{
+		{Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked}},
+		{Evidence: append(stored, other)},
+	} {
+		got := (&grader.TestResult{Failure: f}).WithoutLines().Failure
+		if !slices.Equal(got.Evidence, []i18n.Text{other}) || got.EvidenceWithLines != nil {
+			t.Errorf("%v became %v and %v", f.Evidence, got.Evidence, got.EvidenceWithLines)
+		}
 	}
 }

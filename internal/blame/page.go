@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/linerole"
 )
 
 // A Question is a failed check on the website, which shows a verdict before it knows the cause.
@@ -79,7 +80,7 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 	for _, l := range linesOf(failure) {
 		seen := slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line })
 		if !seen && f.stepAt(l.File, l.Line) == step {
-			if len(lines) == 0 && l.Role.En == "called from here" { // it refers to a line that isn't shown
+			if len(lines) == 0 && l.Role == linerole.Caller { // it refers to a line that isn't shown
 				l = Line{File: l.File, Line: l.Line}
 			}
 			lines = append(lines, l)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/linerole"
 )
 
 const file = "raft/election.go"
@@ -36,8 +37,8 @@ func causeAt(t *testing.T, lines []int) (failure *grader.Failure) {
 
 func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
 	f, failure := folder("x\ny,,"), causeAt(t, []int{20, 2, 3})
-	for i, role := range []string{"stops here", "called from here", "called from here"} {
-		failure.Cause.Lines[i].Role = i18n.New(role, "")
+	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), linerole.Caller, linerole.Caller} {
+		failure.Cause.Lines[i].Role = role
 	}
 	if lines := f.linesIn(1, failure); len(lines) != 2 || !lines[0].Role.IsZero() || lines[1].Role.IsZero() {
 		t.Errorf("got %+v", lines)

@@ -48,8 +48,8 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 	}
 	if p.Lab().Lab.Hints != 0 {
 		// A short report shows only the first piece of evidence, so the most specific one comes first.
-		// WithoutFinding relies on that too.
-		f.Evidence = slices.Concat(matchingFinding(f, o.Vet), compareRafts(ctx, t, o), f.Evidence)
+		f.Evidence = slices.Concat(compareRafts(ctx, t, o), f.Evidence)
+		addMatchingFinding(f, o.Vet)
 	}
 	switch {
 	case !o.Variables:

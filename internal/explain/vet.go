@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
@@ -15,9 +14,6 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
-
-// prefix begins the English text of a finding in Failure.Evidence. Stored results have no other mark, so it can't change.
-const prefix = "grade vet, "
 
 // checksFor has the checks of vet that can explain a failure without a cause, by its property.
 var checksFor = map[string][]string{
@@ -37,41 +33,34 @@ func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source) Fin
 	})
 }
 
-// matchingFinding returns the first finding that matches a failure, or none. If the failure has lines, the finding
-// must be close to one of them.
-func matchingFinding(f *grader.Failure, findings Findings) (evidence []i18n.Text) {
+// addMatchingFinding puts the first finding that matches a failure in front of its evidence. If the failure has lines,
+// the finding must be close to one of them.
+func addMatchingFinding(f *grader.Failure, findings Findings) {
 	checks := checksFor[f.Property]
 	if f.Cause != nil {
 		checks = f.Cause.VetChecks()
 	}
 	if findings == nil || checks == nil || f.Unfinished {
-		return nil
+		return
 	}
 	defer func() {
 		if testing.Testing() {
 			return // no test may pass because vet has failed
 		}
 		if err := recover(); err != nil { // a mistake in reading untrusted code must not cost the verdict
-			evidence = []i18n.Text{i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
-				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err)}
+			note := i18n.Sprintf("grade vet could not finish, because of a bug in grade (%v).",
+				"由于 grade 自身的缺陷，grade vet 未能完成（%v）。", err)
+			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, note)
 		}
 	}()
 	for _, found := range findings() {
 		if slices.Contains(checks, found.Check) && (f.Cause == nil || closeTo(f.Cause, found)) {
-			return []i18n.Text{i18n.Sprintf(prefix+"%s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message)}
+			evidence := i18n.Sprintf("grade vet, %s:%d: %v", "grade vet 发现，%s:%d：%v", found.File, found.Line, found.Message)
+			f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, evidence)
+			f.EvidenceWithLines = append(slices.Clip(f.EvidenceWithLines), evidence)
+			return
 		}
 	}
-	return nil
-}
-
-// WithoutFinding returns the result without a finding, for a course that withholds lines.
-func WithoutFinding(t *grader.TestResult) *grader.TestResult {
-	if f := t.Failure; f == nil || len(f.Evidence) == 0 || !strings.HasPrefix(f.Evidence[0].En, prefix) {
-		return t
-	}
-	out, f := *t, *t.Failure
-	out.Failure, f.Evidence = &f, f.Evidence[1:]
-	return &out
 }
 
 func closeTo(c *grader.Cause, found vet.Finding) bool {

@@ -23,6 +23,9 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	if got := fmt.Sprint(failed.Failure.Evidence); !want.MatchString(got) {
 		t.Errorf("expected %s, found %s", want, got)
 	}
+	if got := fmt.Sprint(failed.Failure.EvidenceWithLines); !want.MatchString(got) {
+		t.Errorf("expected %s among the evidence with lines, found %s", want, got)
+	}
 }
 
 // In the course, all clerks are in one process, so a counter gives each its own ID.

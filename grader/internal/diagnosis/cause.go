@@ -17,8 +17,11 @@ import (
 // A Cause is the step at which a run went wrong.
 type Cause struct {
 	Rule string `json:"rule"`
-	// Title says whether Raft forbids the step, the run gets stuck there, or the program stops. It also says so
-	// if nothing links a wrong step to the failure.
+	// Kind is "wrong" for a step that Raft forbids, "unrelated" if nothing links such a step to the failure, "stall" if
+	// the run gets stuck there, "stop" if the program stops, and "answer" for the source of a service's wrong answer.
+	// In a run that has passed, it is "harmless" or "waste". Results of earlier releases have only the Title.
+	Kind string `json:"kind,omitempty"`
+	// Title is the heading for the Kind.
 	Title  i18n.Text `json:"title"`
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
@@ -35,15 +38,40 @@ type Cause struct {
 // VetChecks returns the checks of grade vet that look for this kind of mistake.
 func (c *Cause) VetChecks() []string { return slices.Clone(ruleNamed(c.Rule).vet) }
 
-var (
-	titleWrong     = i18n.New("First wrong step", "第一个错误步骤")
-	titleUnrelated = i18n.New("A wrong step that may not be the cause", "一个错误步骤（未必是原因）")
-	titleStall     = i18n.New("Where progress stops", "停滞之处")
-	titleStop      = i18n.New("Where it stops", "停止之处")
+// Values of Cause.Kind. Results store them, so they must not change.
+const (
+	kindWrong     = "wrong"
+	kindUnrelated = "unrelated"
+	kindStall     = "stall"
+	kindStop      = "stop"
+	kindAnswer    = "answer"
+	kindHarmless  = "harmless"
+	kindWaste     = "waste"
 )
 
+var titles = map[string]i18n.Text{
+	kindWrong:     i18n.New("First wrong step", "第一个错误步骤"),
+	kindUnrelated: i18n.New("A wrong step that may not be the cause", "一个错误步骤（未必是原因）"),
+	kindStall:     i18n.New("Where progress stops", "停滞之处"),
+	kindStop:      i18n.New("Where it stops", "停止之处"),
+	kindAnswer:    i18n.New("Where the answer comes from", "回答的来源"),
+	kindHarmless:  i18n.New("A wrong step that did no harm", "一个没有造成后果的错误步骤"),
+	kindWaste:     i18n.New("A wasteful step", "一个造成浪费的步骤"),
+}
+
+func newCause(r *rule, kind string, time sim.Time, server int) *Cause {
+	c := &Cause{Rule: r.name, Time: time, Server: server}
+	c.setKind(kind)
+	return c
+}
+
+func (c *Cause) setKind(kind string) {
+	c.Kind = kind
+	c.Title = titles[kind]
+}
+
 // IsWrongStep reports whether a cause is a forbidden step that is linked to its failure.
-func IsWrongStep(c *Cause) bool { return c.Title == titleWrong }
+func IsWrongStep(c *Cause) bool { return c.Kind == kindWrong || isWrongStepWithoutKind(c) }
 
 // A Line is a line of the student's code, with its part in a Cause.
 type Line struct {
@@ -99,16 +127,16 @@ func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cau
 	r := newReplay(t, known, v, tapeRules)
 	r.play()
 	f, sure := r.choose(s)
-	title := titleUnrelated
+	kind := kindUnrelated
 	switch {
 	case f == nil:
 		return nil
 	case f.rule.isStall():
-		title = titleStall
+		kind = kindStall
 	case sure:
-		title = titleWrong
+		kind = kindWrong
 	}
-	c := r.causeOf(f, title, f.lines())
+	c := r.causeOf(f, kind, f.lines())
 	for _, l := range r.changedByRestart(r.servers[f.server], f.at) {
 		if sure && c.Lines != nil && !c.has(l) {
 			c.Lines = append(c.Lines, l)
@@ -120,14 +148,15 @@ func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cau
 
 // FindLinked is like Find, but returns nil instead of a step that may be unrelated.
 func FindLinked(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cause {
-	if c := Find(t, known, v, s); c != nil && c.Title != titleUnrelated {
+	if c := Find(t, known, v, s); c != nil && c.Kind != kindUnrelated {
 		return c
 	}
 	return nil
 }
 
-func (r *replay) causeOf(f *finding, title i18n.Text, lines []Line) *Cause {
-	c := &Cause{Rule: f.rule.name, Title: title, Time: r.Time(f.at), Server: f.server, What: f.what}
+func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
+	c := newCause(f.rule, kind, r.Time(f.at), f.server)
+	c.What = f.what
 	c.addLines(lines)
 	c.addPrints(r.Prints)
 	return c
@@ -151,7 +180,9 @@ func Observed(steps []observer.WrongStep, broken check.Property, restarted bool)
 	for _, s := range steps {
 		rule := ruleNamed(string(s.Rule))
 		if topics[0]&rule.topics != 0 && (restarted || !rule.needsRestart) {
-			return &Cause{Rule: rule.name, Title: titleUnrelated, Time: s.Time, Server: s.Server, What: s.What}
+			c := newCause(rule, kindUnrelated, s.Time, s.Server)
+			c.What = s.What
+			return c
 		}
 	}
 	return nil

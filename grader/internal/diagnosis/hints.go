@@ -23,7 +23,7 @@ func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 }
 
 // HasHint reports whether a cause gets the hint of its rule. A step that may be unrelated gets none.
-func HasHint(c *Cause) bool { return c.Title != titleUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
+func HasHint(c *Cause) bool { return c.Kind != kindUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
 
 // A hint states a rule of Raft or of the lab, and never a fact about the run.
 var (

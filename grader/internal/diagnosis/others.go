@@ -18,7 +18,7 @@ func (r *replay) others(c *Cause, f *finding) (others []Cause) {
 	same := slices.DeleteFunc(slices.Clone(r.findings), func(o *finding) bool { return !o.repeats(f) })
 	named := slices.Clone(c.Lines)
 	for i := 0; i < len(same) && len(others) < maxOthers; i += 1 + len(same)/maxExamined {
-		other := r.causeOf(same[i], titleUnrelated, same[i].lines())
+		other := r.causeOf(same[i], kindUnrelated, same[i].lines())
 		if other.Lines != nil && !sharesCode(other.Lines, named) {
 			other.Prints = nil
 			others, named = append(others, *other), append(named, other.Lines...)

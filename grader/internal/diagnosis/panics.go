@@ -26,7 +26,7 @@ func BadIndex(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, stop *Cause
 		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 		panics := stop.Lines[0]
 		panics.Role = i18n.New("later panics here", "之后在这里 panic")
-		return r.causeOf(f, titleWrong, append(top(2, f.lines()), panics))
+		return r.causeOf(f, kindWrong, append(top(2, f.lines()), panics))
 	}
 	c := *stop
 	c.Lines = nil

@@ -5,17 +5,11 @@ package diagnosis
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/internal/observer"
 	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
-)
-
-var (
-	titleHarmless = i18n.New("A wrong step that did no harm", "一个没有造成后果的错误步骤")
-	titleWaste    = i18n.New("A wasteful step", "一个造成浪费的步骤")
 )
 
 // Locate returns one of the observer's steps with its lines, or nil if the tape has none for it.
@@ -25,7 +19,8 @@ func Locate(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, step observer
 	if lines == nil {
 		return nil
 	}
-	c := &Cause{Rule: string(step.Rule), Title: titleHarmless, Time: step.Time, Server: step.Server, What: step.What}
+	c := &Cause{Rule: string(step.Rule), Time: step.Time, Server: step.Server, What: step.What}
+	c.setKind(kindHarmless)
 	if c.addLines(lines()); c.Lines == nil {
 		return nil
 	}
@@ -83,7 +78,7 @@ func FindWaste(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary) *Cause {
 	if f == nil {
 		return nil
 	}
-	if c := r.causeOf(f, titleWaste, f.lines()); c.Lines != nil {
+	if c := r.causeOf(f, kindWaste, f.lines()); c.Lines != nil {
 		return c
 	}
 	return nil

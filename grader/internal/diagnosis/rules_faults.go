@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/linerole"
 )
 
 var (
@@ -44,9 +45,9 @@ func places(code *tape.Code, stack string, role i18n.Text, server int, time sim.
 func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
-		if lines := places(code, callers, roleCaller, server, time); lines != nil {
+		if lines := places(code, callers, linerole.Caller, server, time); lines != nil {
 			lines[0].Role = i18n.New("stops here", "在这里停止")
-			c := &Cause{Rule: stopped.name, Title: titleStop, Time: time, Server: server}
+			c := newCause(stopped, kindStop, time, server)
 			c.addLines(lines)
 			return c
 		}
@@ -57,7 +58,6 @@ func Stopped(code *tape.Code, stack string, server int, time sim.Time) *Cause {
 var lockHolder = regexp.MustCompile(` held for \d+ us by (\S+) at `)
 
 var (
-	roleCaller = i18n.New("called from here", "从这里调用")
 	roleLock   = i18n.New("takes the lock", "获得锁")
 	roleHolder = i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行")
 )
@@ -74,7 +74,7 @@ func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cau
 	for g := range strings.SplitSeq(goroutines, "\n\n") {
 		callers, _, _ := strings.Cut(g, "\ncreated by ")
 		if strings.Contains(callers, " [chan send") && strings.Contains(callers, "\n"+holder[1]+"(") {
-			senders = append(senders, places(code, callers, roleCaller, server, time))
+			senders = append(senders, places(code, callers, linerole.Caller, server, time))
 		}
 	}
 	if len(senders) != 1 || senders[0] == nil {
@@ -82,7 +82,7 @@ func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cau
 	}
 	lines := senders[0]
 	lines[0].Role = roleHolder
-	c := &Cause{Rule: deadlock.name, Title: titleStall, Time: time, Server: server}
+	c := newCause(deadlock, kindStall, time, server)
 	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
 	c.Stack = holderStack(dump, lines[0])
 	return c
@@ -111,10 +111,11 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	if took < 0 {
 		return nil
 	}
-	c := &Cause{Rule: deadlock.name, Title: titleStall, Time: t.Time(took), Server: server}
+	c := newCause(deadlock, kindStall, t.Time(took), server)
 	takes, last := r.show(roleLock, took), r.latest(took, end)
 	if left := r.returnsWith(took, last); left >= 0 {
-		c.Rule, c.Title = lockKept.name, titleWrong
+		c.Rule = lockKept.name
+		c.setKind(kindWrong)
 		c.What = i18n.Sprintf("On server %d, %s returns without releasing its lock.",
 			"在服务器 %d 上，%s 没有释放锁就返回了。", server, lock.Function.Name.Name)
 		c.addLines(append(r.show(roleReturns, left), takes...))
@@ -122,7 +123,8 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 	}
 	c.Stack = holderStack(dump, r.show(roleHolder, last)[0])
 	if deferred := r.defersUnlock(took, last); deferred >= 0 {
-		c.Rule, c.Title = lockedTwice.name, titleWrong
+		c.Rule = lockedTwice.name
+		c.setKind(kindWrong)
 		c.What = i18n.Sprintf("On server %d, %s waits for the lock that it holds. Its deferred Unlock runs only when it returns.",
 			"在服务器 %d 上，%s 在等待自己已经持有的锁。它用 defer 推迟的 Unlock 要到函数返回时才会执行。", server, lock.Function.Name.Name)
 		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), takes...))
@@ -210,10 +212,9 @@ func Unexported(code *tape.Code, warning string, server int, time sim.Time) *Cau
 	if i < 0 {
 		return nil
 	}
-	return &Cause{
-		Rule: unexported.name, Title: titleWrong, Time: time, Server: server,
-		What: i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
-			"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1]),
-		Lines: []Line{declared(code, m[1], fields[i].Pos())},
-	}
+	c := newCause(unexported, kindWrong, time, server)
+	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
+		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])
+	c.Lines = []Line{declared(code, m[1], fields[i].Pos())}
+	return c
 }

@@ -482,7 +482,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 		}, Symptom{check.LeaderStability, -1}, termFalls, false},
 	} {
 		got := Find(afterElection(c.play).Tape(), scriptRoles(), nil, c.symptom)
-		if got == nil || got.Rule != c.rule.name || got.Title != either(c.sure, titleWrong, titleUnrelated) {
+		if got == nil || got.Rule != c.rule.name || got.Kind != either(c.sure, kindWrong, kindUnrelated) {
 			t.Errorf("%s: got %+v", name, got)
 		}
 	}

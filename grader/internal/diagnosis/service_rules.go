@@ -18,8 +18,6 @@ var serviceSteps = []*rule{noReply, wrongRestore, appliedTwice, valuesDiffer}
 var serviceRules = slices.Concat([]*rule{raftSilent}, serviceSteps,
 	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
 
-var titleAnswer = i18n.New("Where the answer comes from", "回答的来源")
-
 // A serviceJudge is the run of a service as one rule sees it.
 type serviceJudge struct {
 	*serviceRun

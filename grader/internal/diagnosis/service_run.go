@@ -39,16 +39,17 @@ func FindInService(t *tape.Tape, s ServiceSymptom) *Cause {
 		if f == nil {
 			continue
 		}
-		c := &Cause{Rule: rule.name, Title: titleAnswer, Time: t.Time(f.at), Server: f.server, What: f.what}
+		c := newCause(rule, kindAnswer, t.Time(f.at), f.server)
+		c.What = f.what
 		switch {
 		case !slices.Contains(serviceSteps, rule):
 			if s.Property == check.ClientProgress {
-				c.Title = titleStall
+				c.setKind(kindStall)
 			}
 		case s.Property == check.ClientProgress:
-			c.Title = titleUnrelated
+			c.setKind(kindUnrelated)
 		default:
-			c.Title = titleWrong
+			c.setKind(kindWrong)
 		}
 		c.addLines(f.lines())
 		c.addPrints(t.Prints)

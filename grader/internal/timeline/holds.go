@@ -60,7 +60,7 @@ func (tl *Timeline) Holds(v *check.Violation, place func(stack string) string) (
 		for _, h := range holds {
 			if own == (h.server == v.Server) && len(list) < shownHolds {
 				list = append(list, i18n.Sprintf(
-					holdPrefix+" of server %d at %s, from %.3f s to %.3f s.",
+					"grade held a goroutine of server %d at %s, from %.3f s to %.3f s.",
 					"grade 让服务器 %d 的一个 goroutine 停在 %s，从 %.3f 秒到 %.3f 秒。",
 					h.server, place(h.lines), float64(h.from)/float64(sim.Second), float64(min(h.to, v.Time))/float64(sim.Second)))
 			}
@@ -68,9 +68,3 @@ func (tl *Timeline) Holds(v *check.Violation, place func(stack string) string) (
 	}
 	return list
 }
-
-// holdPrefix begins the English text of a hold. Stored results have no other mark, so it can't change.
-const holdPrefix = "grade held a goroutine"
-
-// IsHold reports whether a piece of evidence comes from Holds.
-func IsHold(evidence i18n.Text) bool { return strings.HasPrefix(evidence.En, holdPrefix) }

@@ -48,6 +48,7 @@ export interface CauseLine {
 
 export interface Cause {
   rule: string;
+  kind?: string;
   title: Text;
   time: number;
   server: number;
@@ -118,6 +119,7 @@ export interface Failure {
   hints?: Text[];
   replay?: string;
   evidence?: Text[];
+  evidenceWithLines?: Text[];
   unfinished?: boolean;
   unread?: Text[];
 }

@@ -54,7 +54,7 @@
     void withCause?.then((f) => (explained = f ?? failure));
   });
   /** The line that the last hint names. */
-  const line = $derived(/[\w./-]+\.go:\d+$/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
+  const line = $derived(/[\w./-]+\.go:\d+/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
   const last = $derived.by(() => {
     const main = model?.spotlight(model.lastChange(failure.server))?.main;
     return main && `${main.file}:${main.from}`;
