@@ -117,9 +117,10 @@ func adviceFor(a, other Access, element bool) i18n.Text {
 	case a.onChannel && a.Write && other.Write:
 		return i18n.New("Close the channel in only one place. Closing it a second time panics.",
 			"请只在一处关闭这个 channel。再次关闭会引发 panic。")
-	case a.onChannel:
-		return i18n.New("Let the goroutine that sends close the channel after its last send, or leave it open. A send on a closed channel panics.",
-			"请让负责发送的 goroutine 在最后一次发送之后关闭 channel，或者不关闭它。向已关闭的 channel 发送会引发 panic。")
+	case a.onChannel: // leaving it open is no general remedy, because the labs of 2025 require closing applyCh
+		return i18n.New(
+			"Close the channel only after all sends have ended, for example in the only goroutine that sends. A send on a closed channel panics.",
+			"请等所有发送都结束之后再关闭 channel，例如由唯一负责发送的 goroutine 来关闭。向已关闭的 channel 发送会引发 panic。")
 	case a.InCall() && a.Write:
 		return i18n.New("Give each call a new reply, and read it only after that Call has returned.",
 			"请为每次调用使用新的 reply，并且等这次 Call 返回之后再读取它。")

@@ -22,6 +22,8 @@ func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
 		"at the end of Make":                           {Access{Entry: EntryMake, Stack: []Place{{Func: "Make"}}}, locked, false},
 		"give each goroutine its own copy":             {Access{Write: true}, Access{}, false},
 		"Use Lock where you write it":                  {Access{Write: true, Locks: reader}, Access{Locks: reader}, false},
+		"only after all sends have ended":              {Access{Write: true, onChannel: true}, Access{onChannel: true}, false},
+		"Close the channel in only one place":          {Access{Write: true, onChannel: true}, Access{Write: true, onChannel: true, Locks: locked.Locks}, false},
 		"Different locks":                              {locked, Access{Locks: []Lock{{Name: "kv.mu"}}}, false},
 	} {
 		c.wrong.At.Line = 1
