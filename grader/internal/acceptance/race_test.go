@@ -116,7 +116,7 @@ func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
 		"our lab": folder("correct").with(plainFlag...),
 		"2026":    checkout("y2026").with(append(plainFlag, `\(rf \*Raft\) stop\(`, "(rf *Raft) Kill(")...),
 	} {
-		if found := racesOfFirstElection(t, files); found.Races != nil {
+		if found := racesInOneRun(t, files, "election/initial"); found.Races != nil {
 			t.Errorf("%s: %+v", name, found.Races)
 		}
 	}
@@ -125,16 +125,36 @@ func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
 func TestTroubleAfterKillIsNotReported(t *testing.T) {
 	tier.Long(t)
 	for _, trouble := range []string{`panic("killed")`, "for { rf.dead.Store(true) }"} {
-		found := racesOfFirstElection(t, checkout("y2024").with(`rf\.dead\.Store\(true\)`, trouble))
+		found := racesInOneRun(t, checkout("y2024").with(`rf\.dead\.Store\(true\)`, trouble), "election/initial")
 		if found.Failed || found.Cut || found.Races != nil {
 			t.Errorf("%s: %+v", trouble, found)
 		}
 	}
 }
 
-func racesOfFirstElection(t *testing.T, files source) grader.RaceRun {
+// The labs of 2025 require closing applyCh after Kill. These are the usual ways to do that without a race.
+func TestOrderlyShutdownHasNoRace(t *testing.T) {
+	tier.Long(t)
+	for name, edits := range map[string][]string{
+		"the applier closes the channel": {`\) applier\(\) \{\n`, "$0\tdefer close(rf.applyCh)\n"},
+		"Kill waits for the applier": {
+			`type Raft struct \{\n`, "$0\tdone chan struct{}\n\trunning sync.WaitGroup\n",
+			`\tgo rf\.applier\(\)`, "\trf.done = make(chan struct{})\n\trf.running.Add(1)\n$0",
+			`\) applier\(\) \{\n`, "$0\tdefer rf.running.Done()\n",
+			`rf\.applyCh <- msg`, "select { case $0: case <-rf.done: }",
+			`rf\.dead\.Store\(true\)`, "$0; close(rf.done); defer close(rf.applyCh); defer rf.running.Wait()",
+		},
+	} {
+		found := racesInOneRun(t, checkout("y2025").with(edits...), "agreement/basic")
+		if found.Failed || found.Cut || found.Races != nil {
+			t.Errorf("%s: %+v", name, found)
+		}
+	}
+}
+
+func racesInOneRun(t *testing.T, files source, test string) grader.RaceRun {
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t)
-	spec := grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seed: 1, Seeds: 1}
+	spec := grader.Spec{Match: regexp.MustCompile("^" + test + "$"), Seed: 1, Seeds: 1}
 	runs, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{})
 	if err != nil {
 		t.Fatal(err)
