@@ -236,7 +236,8 @@ type Failure struct {
 	Replay string `json:"replay,omitempty"`
 	// Evidence is seen, but is not itself the failure: "sent before saved".
 	Evidence []i18n.Text `json:"evidence,omitempty"`
-	// EvidenceWithLines repeats the items of Evidence that a course withholds along with the lines of causes.
+	// EvidenceWithLines repeats the items of Evidence that WithoutLines removes, because they point to the faulty line.
+	// Results of earlier releases lack it.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
 	// Unfinished means that the run needs a function that still has the skeleton's body. The first hint says which one to write.
 	Unfinished bool `json:"unfinished,omitempty"`

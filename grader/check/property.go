@@ -124,7 +124,8 @@ type Violation struct {
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.
 	History []Operation
-	// OperationID is the ID of the client operation that has not returned in time, or 0.
+	// OperationID is the Operation.ID of the client operation that has not returned in time. IDs begin at 1, so it is
+	// 0 if the violation is not about such an operation.
 	OperationID uint64
 }
 
