@@ -128,6 +128,9 @@ type Violation struct {
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.
 	History []Operation
+	// OperationID is the Operation.ID of the client operation that has not returned in time. IDs begin at 1, so it is
+	// 0 if the violation is not about such an operation.
+	OperationID uint64
 }
 
 // Operation is an operation that a client sent to a service. Times are virtual.

@@ -62,7 +62,12 @@ func (a Access) sentence() i18n.Text {
 		who = i18n.Sprintf("The goroutine started at %s", "在 %s 启动的 goroutine ", a.Started.String())
 	}
 	does := i18n.New("reads it", "读取它")
-	if a.Write {
+	switch {
+	case a.onChannel && a.Write:
+		does = i18n.New("closes it", "关闭它")
+	case a.onChannel:
+		does = i18n.New("sends on it", "向它发送")
+	case a.Write:
 		does = i18n.New("writes it", "写入它")
 	}
 	if a.In != "" {
@@ -109,6 +114,13 @@ func (r *Race) advise(element bool) {
 func adviceFor(a, other Access, element bool) i18n.Text {
 	sends := a.InCall() || a.encodesReply
 	switch {
+	case a.onChannel && a.Write && other.Write:
+		return i18n.New("Close the channel in only one place. Closing it a second time panics.",
+			"请只在一处关闭这个 channel。再次关闭会引发 panic。")
+	case a.onChannel: // leaving it open is no general remedy, because the labs of 2025 require closing applyCh
+		return i18n.New(
+			"Close the channel only after all sends have ended, for example in the only goroutine that sends. A send on a closed channel panics.",
+			"请等所有发送都结束之后再关闭 channel，例如由唯一负责发送的 goroutine 来关闭。向已关闭的 channel 发送会引发 panic。")
 	case a.InCall() && a.Write:
 		return i18n.New("Give each call a new reply, and read it only after that Call has returned.",
 			"请为每次调用使用新的 reply，并且等这次 Call 返回之后再读取它。")
