@@ -113,7 +113,8 @@ type Message struct {
 //	pause         stop reading the apply channel
 //	resume        continue reading it
 //	dump          return the stacks of all goroutines in Data
-//	kill          call Kill if the course's tests rely on it; returns Flag if they do
+//	kill          call Kill if the course's tests rely on it; returns Flag if they do.
+//	              With Index 1, call it as at the end of the course's tests; no answer
 //	begin holds   hold some goroutines for seconds; no answer
 //	end holds     let them all continue; no answer
 //
