@@ -10,9 +10,8 @@ type adapted struct {
 	tester *ownDisk
 	// additions are the student's additions to packages that the kit replaces.
 	additions []*file
-	// hasCounters is set if the code has package variables that nodes share. onlyCounters is set if, in addition, no
-	// other package variable could hand out IDs.
-	hasCounters, onlyCounters bool
+	// hasCounters is set if the code has package variables that nodes share.
+	hasCounters bool
 }
 
 // adapt finds out what the kit has to call, keep and replace. It reports missing

@@ -93,7 +93,8 @@ def third(c):
     c.get(2, "number")
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
-	failsWith(t, setup{Dir: layCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 3")
+	// The clients make 0, 1 and 2 idle clerks before their own, which so get the numbers 1, 3 and 6.
+	failsWith(t, setup{Dir: layCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
 }
 
 // Only a request that a leader has refused excuses an extra write.

@@ -11,12 +11,11 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// sharing has the arguments of ShareCounters.
-var sharing struct{ servers, complete bool }
+var serversShareCounters bool // see OneProcess
 
-// ShareCounters says how the nodes share the counters that sched.AddCounter has registered. If servers is false, only
-// clients do. complete says that no other package variable could hand out IDs, so a client needs no idle predecessors.
-func ShareCounters(servers, complete bool) { sharing.servers, sharing.complete = servers, complete }
+// OneProcess says that the course runs servers in the same process as clients. Then they too share the counters that
+// sched.AddCounter has registered.
+func OneProcess() { serversShareCounters = true }
 
 // counterSize is the number of bytes for each counter in a frame.
 const counterSize = 8
@@ -49,7 +48,7 @@ func (s *server) reportCounters() {
 	s.counters = values
 
 	f := wire.Frame{Kind: wire.FxNote, Name: wire.NoteCounters, X: values}
-	if sharing.servers {
+	if serversShareCounters {
 		f.Flag = 1
 	}
 	emit(f.Append(nil)) // not s.emit, because the server has done nothing that would need another call of GetState
