@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -171,6 +172,7 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 		if err != nil {
 			return nil, err
 		}
+		p.inCourse = r.Property == string(check.NoSharedVariable)
 		return r.asRecorded(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)

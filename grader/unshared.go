@@ -1,7 +1,9 @@
 package grader
 
 import (
+	"fmt"
 	"path"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -11,9 +13,9 @@ import (
 // blameUnshared returns the violation to report for v. That is v itself, unless a service has given a wrong answer
 // and has a package variable that the course's tests would share, and we can't. If that variable hands out IDs, all
 // nodes get the same ones here, and the wrong answer proves nothing about the service. So we name the variable.
+// The test still fails, but a course's cap for safety violations doesn't apply, because nobody could defend it.
 func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
-	inCourse := p.edition.Number != ""
-	if !inCourse || len(v.History) == 0 || check.KindOf(v.Property) != check.Safety {
+	if !p.inCourse || len(v.History) == 0 || check.KindOf(v.Property) != check.Safety {
 		return v
 	}
 	var files []globals.File
@@ -25,16 +27,21 @@ func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 		return v
 	}
 
-	first := unshared[0]
+	var names []string
+	for _, variable := range unshared[:min(len(unshared), maxNamed)] {
+		names = append(names, fmt.Sprintf("%v (%s:%d)", variable, variable.Path, variable.Line))
+	}
 	return &check.Violation{
 		Property: check.NoSharedVariable, Time: v.Time, Server: -1, Peer: -1, History: v.History,
 		Message: i18n.Sprintf(
-			"grade can't judge this run, because the code changes the package variable %v (%s:%d). In your course's "+
-				"tests, all clerks share it. Here, each has its own copy, so IDs from it are not unique",
-			"grade 无法判定这次运行，因为代码会修改包级变量 %v（%s:%d）。在课程的测试中，所有 clerk 共用这个变量；"+
-				"在这里，每个 clerk 各有一份，所以由它生成的 ID 并不唯一", first, first.Path, first.Line),
+			"%v. That is a bug, unless the code takes IDs from %s. Your course's tests share such a package variable "+
+				"between all clerks. Here, each has its own copy, so its IDs would not be unique",
+			"%v。除非代码用 %s 生成 ID，否则这就是一个错误。在课程的测试中，所有 clerk 共用这样的包级变量；"+
+				"在这里，每个 clerk 各有一份，所以由它生成的 ID 并不唯一", v.Message, strings.Join(names, ", ")),
 		Expected: i18n.New("IDs that are random, or come from an integer that the code only adds to",
 			"随机生成的 ID，或来自一个只做加法的整数变量的 ID"),
-		Found: v.Message,
 	}
 }
+
+// maxNamed limits the variables in a message.
+const maxNamed = 5

@@ -80,6 +80,9 @@ func (r *Report) failureHead(t *grader.TestResult) {
 	r.printf("\n%s%s%s%s%s\n\n", r.p.dim(strings.Repeat(r.g.rule, 2)), r.p.bold(head),
 		r.p.dim(strings.Repeat(r.g.rule, max(2, fill))), style(tail), r.p.dim(strings.Repeat(r.g.rule, 2)))
 
+	if f.Property == string(check.NoSharedVariable) { // it is a limit of the sandbox, and not of a cost
+		means = r.m.unprovenMeans
+	}
 	r.printf("  %s  %s\n", style(property(f)), r.p.dim("("+means+")"))
 	r.text("  ", r.in(f.Message), r.p.plain)
 }

@@ -70,6 +70,7 @@ type messages struct {
 	undecided                     string // runs, the first of them with its keys
 	busy                          string // lines
 	adviceHead, harmlessStep      string
+	unprovenMeans                 string
 	sameMistake, sameMistakeCount string
 	harmlessAt, harmlessExpected  string
 	nextSentence, alsoSee         string
@@ -165,7 +166,8 @@ var english = messages{
 	absent:           "not part of this year's lab",
 	adviceHead:       "Advice (costs no points)",
 	sameMistake:      "This test shows the same mistake as %s, which has lost points for it.",
-	sameMistakeCount: "Tests that keep their points, because their mistake already counts in %s: %d",
+	sameMistakeCount: "One mistake costs points once. So %[2]d more of the tests keep theirs, although they show the same mistake as %[1]s. Each fails if you run it alone.",
+	unprovenMeans:    "a wrong answer that may not be your fault",
 	harmlessStep:     "%s That happened at %s. It breaks a rule of Raft, although it did no harm in this run.",
 	adviceLine:       "%s: %s %s. Aim for at most %s.",
 	harmlessAt:       "%s (at %s).",
@@ -274,7 +276,8 @@ var chinese = messages{
 	absent:           "不属于这一年的实验",
 	adviceHead:       "建议（不扣分）",
 	sameMistake:      "这个测试暴露的错误与 %s 相同，那个测试已经为此扣分。",
-	sameMistakeCount: "另有 %[2]d 个测试暴露了与 %[1]s 相同的错误，它们不再扣分。",
+	sameMistakeCount: "同一个错误只扣一次分。另有 %[2]d 个测试暴露了与 %[1]s 相同的错误，它们不再扣分；单独运行时，它们仍会失败。",
+	unprovenMeans:    "回答有误，但不一定是你的问题",
 	harmlessStep:     "%s这发生在 %s。这违反了 Raft 的规则，只是这次运行没有造成后果。",
 	adviceLine:       "%s：%s %s。建议不超过 %s。",
 	harmlessAt:       "%s（%s）。",

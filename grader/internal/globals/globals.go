@@ -3,13 +3,14 @@
 // The course's tests run all clerks in one process, and until 2025 also all servers. So a package variable can hand
 // out IDs. In the sandbox, each node has its own copy of the variable, and all would hand out the same IDs.
 //
-// [Find] divides the changing variables into two groups. A counter is an integer that the code only ever adds to. The
+// [Find] divides the changing variables into two groups. A counter is an integer that the code adds to, and never sets. The
 // kit shares counters between the nodes, as if they were in one process. Any other variable stays private to each
 // node, because sharing it would let servers talk and remember without RPCs or a disk, which the labs forbid. If such
 // a variable may be the reason for a wrong answer, the report names it.
 package globals
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -49,7 +50,7 @@ func Find(files []File) (counters, unshared []Variable) {
 		p.Import(path)
 	}
 
-	f := finder{uses: p.collectUses()}
+	f := finder{usage: p.collectUses()}
 	for _, path := range paths {
 		scope := p.packages[path].Scope()
 		for _, name := range scope.Names() {
@@ -64,7 +65,7 @@ func Find(files []File) (counters, unshared []Variable) {
 
 // A finder sorts variables by the way in which the code uses them.
 type finder struct {
-	uses               map[*types.Var]use
+	usage
 	counters, unshared []Variable
 }
 
@@ -74,23 +75,41 @@ const maxDepth = 3
 // classify adds v, or the fields inside of it, to the right list. found is the name under which it is listed.
 func (f *finder) classify(v *types.Var, found Variable) {
 	u := f.uses[v]
-	fields := structOf(v.Type())
+	t := cmp.Or(f.initialTypes[v], v.Type())
 	switch {
-	case u&incremented != 0 && u&(assigned|compared) == 0 && mayBeInteger(v.Type()):
+	case structOf(t) != nil:
+		f.classifyFields(u, t, found)
+	case u&incremented != 0 && u&(assigned|compared) == 0 && mayBeInteger(t):
 		f.counters = append(f.counters, found)
-
-	case u&generates != 0, u&(incremented|assigned) != 0 && u&read != 0 && mayHoldIDs(v.Type()):
+	case u&read != 0 && (u&generates != 0 || (u&(incremented|assigned) != 0 && mayHoldIDs(t))):
 		f.unshared = append(f.unshared, found)
-
-	// What the code does to a field is known only by the field's type. Unless the code also enters this variable, it
-	// is a constant, such as an empty configuration, and the changes are made to other values of that type.
-	case fields != nil && u&entered != 0 && len(found.Fields) < maxDepth:
-		for field := range fields.Fields() {
-			inner := found
-			inner.Fields = append(slices.Clip(found.Fields), field.Name())
-			f.classify(field, inner)
-		}
 	}
+}
+
+// classifyFields classifies the fields of a variable whose type t is a struct or points to one.
+func (f *finder) classifyFields(u use, t types.Type, found Variable) {
+	// What the code does to a field is known only for all values of the struct's type together. If the code can only
+	// copy this value, it is a constant, such as an empty configuration, and the changes are made to other values.
+	_, isPointer := t.Underlying().(*types.Pointer)
+	mayChange := u&entered != 0 || (isPointer && u&read != 0)
+	if !mayChange || len(found.Fields) == maxDepth {
+		return
+	}
+
+	inside := finder{usage: f.usage}
+	for field := range structOf(t).Fields() {
+		inner := found
+		inner.Fields = append(slices.Clip(found.Fields), field.Name())
+		inside.classify(field, inner)
+	}
+
+	// A struct that is replaced, or made on first use, starts counting anew in each process.
+	if u&assigned != 0 && len(inside.counters)+len(inside.unshared) > 0 {
+		f.unshared = append(f.unshared, found)
+		return
+	}
+	f.counters = append(f.counters, inside.counters...)
+	f.unshared = append(f.unshared, inside.unshared...)
 }
 
 // structOf returns the struct that t is or points to, or nil.
@@ -102,8 +121,8 @@ func structOf(t types.Type) *types.Struct {
 	return s
 }
 
-// mayBeInteger reports whether t is an integer, or a type from the standard library, which we don't load. That may be
-// an atomic.Int64 or a sync.WaitGroup. The kit sees the real type, and shares only the former.
+// mayBeInteger reports whether t is an integer or points to one. That includes the types that come from the standard
+// library, which we don't load, as in "var n = rand.Int63()". The kit sees the real type, and shares only integers.
 func mayBeInteger(t types.Type) bool {
 	if pointer, ok := t.Underlying().(*types.Pointer); ok {
 		t = pointer.Elem()
@@ -115,12 +134,15 @@ func mayBeInteger(t types.Type) bool {
 // mayHoldIDs excludes the changing variables that are common in code for debugging: flags, texts, times and files.
 func mayHoldIDs(t types.Type) bool {
 	switch t := t.Underlying().(type) {
+	case *types.Pointer:
+		_, toBasic := t.Elem().Underlying().(*types.Basic)
+		return toBasic && mayHoldIDs(t.Elem())
 	case *types.Basic:
 		return t.Info()&types.IsInteger != 0
 	case *types.Map, *types.Slice, *types.Array, *types.Chan:
 		return true
 	}
-	return structOf(t) != nil
+	return false
 }
 
 // A program is the student's packages with their types.
@@ -136,6 +158,7 @@ func parse(files []File) *program {
 		fset: token.NewFileSet(), files: map[string][]*ast.File{}, packages: map[string]*types.Package{},
 		info: &types.Info{
 			Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+			Types: map[ast.Expr]types.TypeAndValue{},
 		},
 	}
 	for _, f := range files {
@@ -163,14 +186,23 @@ func (p *program) hasVariables() bool {
 	return false
 }
 
+// standIns describe the types of the standard library that can hold IDs, as simpler types that hold the same.
+var standIns = map[string]string{
+	"sync/atomic": "package atomic; type (Int32 int32; Int64 int64; Uint32 uint32; Uint64 uint64)",
+	"sync":        "package sync; type Map map[any]any",
+}
+
 // Import implements types.Importer. It checks one of the student's packages, and ignores all errors. Any other
-// package is empty, so whatever the code takes from it has an invalid type.
+// package is empty except for its standIns, so most of what the code takes from it has an invalid type.
 func (p *program) Import(path string) (*types.Package, error) {
 	if pkg := p.packages[path]; pkg != nil {
 		return pkg, nil
 	}
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	files := p.files[path]
+	if standIn, err := parser.ParseFile(p.fset, path, standIns[path], 0); err == nil {
+		files = []*ast.File{standIn}
+	}
 	if len(files) > 0 {
 		name = files[0].Name.Name
 	}

@@ -26,15 +26,26 @@ func TestFind(t *testing.T) {
 			"method", `type gen struct{ mu sync.Mutex; n int }; var g = &gen{n: 1}
 			func (g *gen) next() int { g.n++; return g.n }; func id() int { return g.next() }`, "g.n", "",
 		},
+		{"passed by address", `var n atomic.Int64; func next(p *atomic.Int64) int64 { return p.Add(1) }; func id() int64 { return next(&n) }`, "n", ""},
+		{"swapped", `var n atomic.Int64; func id() int64 { for { if old := n.Load(); n.CompareAndSwap(old, old+1) { return old } } }`, "n", ""},
+		{"integer with a method", `type ids int; var n ids; func (p *ids) next() ids { *p++; return *p }; func id() ids { return n.next() }`, "n", ""},
+		{
+			"pointer that is passed on", `type gen struct{ n int }; var g = &gen{}
+			func (g *gen) next() int { g.n++; return g.n }; func shared() *gen { return g }`, "g.n", "",
+		},
+		{
+			"interface", `type gen struct{ n int }; var g interface{ next() int } = &gen{}
+			func (g *gen) next() int { g.n++; return g.n }; func id() int { return g.next() }`, "g.n", "",
+		},
 
+		{"set on first use", `var n atomic.Int64; var once sync.Once; func id() int64 { once.Do(func() { n.Store(9) }); return n.Add(1) }`, "", "n"},
+		{"sync.Map", `var used sync.Map; func free(id int) bool { _, ok := used.LoadOrStore(id, true); return !ok }`, "", "used"},
 		{"reset", `var n int; func id() int { n++; if n > 99 { n = 0 }; return n }`, "", "n"},
-		{"first call", `var n int32; func first() bool { return atomic.AddInt32(&n, 1) == 1 }`, "", "n"},
-		{"passed by address", `var n int; func next(p *int) int { *p++; return *p }; func id() int { return next(&n) }`, "", "n"},
 		{"map", `var used = map[int]bool{}; func id() int { n := len(used); used[n] = true; return n }`, "", "used"},
 		{"slice", `var all []int; func id() int { all = append(all, 0); return len(all) }`, "", "all"},
 		{"channel", `var ids = make(chan int); func id() int { return <-ids }`, "", "ids"},
-		{"closure", `var id = func() func() int { n := 0; return func() int { n++; return n } }()`, "", "id"},
-		{"fixed seed", `var r = rand.New(rand.NewSource(1))`, "", "r"},
+		{"closure", `var id = func() func() int { n := 0; return func() int { n++; return n } }(); func f() int { return id() }`, "", "id"},
+		{"fixed seed", `var r = rand.New(rand.NewSource(1)); func id() int { return r.Int() }`, "", "r"},
 		{
 			"made on first use", `type gen struct{ n int }; var g *gen
 			func id() int { if g == nil { g = &gen{} }; g.n++; return g.n }`, "", "g",
@@ -42,6 +53,10 @@ func TestFind(t *testing.T) {
 
 		{"table", `var names = map[int]string{1: "a"}; func name() string { return names[1] }`, "", ""},
 		{"seed from the clock", `var r = rand.New(rand.NewSource(time.Now().UnixNano()))`, "", ""},
+		{"first call", `var n int32; func first() bool { return atomic.AddInt32(&n, 1) == 1 }`, "", ""},
+		{"level of the log", `var level int; func setUp() { level = len(os.Args) }; func verbose() bool { return level >= 1 }`, "", ""},
+		{"logger", `type L struct{ name string }; var l *L; func logger() *L { if l == nil { l = &L{} }; return l }`, "", ""},
+		{"closure that logs", `func mk() func(string) { return nil }; var say = mk(); func f() { say("") }`, "", ""},
 		{"function", `var logf = func(s string) {}`, "", ""},
 		{"gauge for the log", `var open int; func f() { open++; fmt.Println(open); open-- }`, "", ""},
 		{

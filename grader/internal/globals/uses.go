@@ -12,24 +12,32 @@ import (
 type use int
 
 const (
-	incremented use = 1 << iota // x++, x += n, x = x + n, x.Add(n) or atomic.AddInt64(&x, n)
+	incremented use = 1 << iota // as in x++, x = x + n or x.Add(n), or through a pointer, as in next(&x)
 	assigned                    // any other change, also to an element
 	compared                    // with a constant, as in "if calls == 1", so each process needs its own
-	read                        // other than for printing
+	read                        // other than for printing it or comparing it with a constant
 	entered                     // one of its fields is changed, or one of its methods is called
 	generates                   // it starts as a closure, or as a random number generator with a fixed seed
 )
 
-// A collector records how the code uses its variables.
-type collector struct {
-	info *types.Info
+// A usage describes how the code uses its variables and fields.
+type usage struct {
 	uses map[*types.Var]use
+	// initialTypes has the type of the value with which a package variable of an interface type starts.
+	initialTypes map[*types.Var]types.Type
+}
+
+// A collector records a usage.
+type collector struct {
+	usage
+	info *types.Info
 	// unread has the expressions that name a variable without reading it, such as the target of an assignment.
 	unread map[ast.Expr]bool
 }
 
-func (p *program) collectUses() map[*types.Var]use {
-	c := &collector{info: p.info, uses: map[*types.Var]use{}, unread: map[ast.Expr]bool{}}
+func (p *program) collectUses() usage {
+	c := &collector{info: p.info, unread: map[ast.Expr]bool{}}
+	c.usage = usage{uses: map[*types.Var]use{}, initialTypes: map[*types.Var]types.Type{}}
 	for _, files := range p.files {
 		for _, file := range files {
 			for _, decl := range file.Decls {
@@ -37,7 +45,7 @@ func (p *program) collectUses() map[*types.Var]use {
 			}
 		}
 	}
-	return c.uses
+	return c.usage
 }
 
 func (c *collector) declaration(decl ast.Decl) {
@@ -60,14 +68,22 @@ func (c *collector) initializers(spec *ast.ValueSpec) {
 	for i, value := range spec.Values {
 		ast.Inspect(value, c.visit)
 		v, isVariable := c.info.Defs[spec.Names[i]].(*types.Var)
-		call, isCall := value.(*ast.CallExpr)
-		if !isVariable || !isCall {
+		if !isVariable {
 			continue
 		}
-		if _, closure := v.Type().Underlying().(*types.Signature); closure || hasFixedSeed(call) {
+		if types.IsInterface(v.Type()) {
+			c.initialTypes[v] = c.info.TypeOf(value)
+		}
+		if call, ok := value.(*ast.CallExpr); ok && (returnsValue(v.Type()) || hasFixedSeed(call)) {
 			c.uses[v] |= generates
 		}
 	}
+}
+
+// returnsValue reports whether t is a function with a result. One without, such as a logger, hands out nothing.
+func returnsValue(t types.Type) bool {
+	function, ok := t.Underlying().(*types.Signature)
+	return ok && function.Results().Len() > 0
 }
 
 // hasFixedSeed reports whether a call has the form rand.New(rand.NewSource(42)).
@@ -123,21 +139,13 @@ func (c *collector) assignment(s *ast.AssignStmt) {
 func (c *collector) call(call *ast.CallExpr) {
 	name := nameOf(call.Fun)
 	if target := atomicTarget(call); target != nil {
-		switch {
-		case strings.HasPrefix(name, "Load"): // changes nothing
-		case strings.HasPrefix(name, "Add"):
-			c.change(target, !isNegative(call.Args[len(call.Args)-1]))
-		default:
-			c.change(target, false)
-		}
-		c.mark(target, read)
-		if len(call.Args) > 0 {
-			c.unread[call.Args[0]] = true // so that unary doesn't take &x for a change
-		}
+		c.atomicCall(call, target)
 	}
-
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
 		c.enter(method.X)
+		if c.takesPointer(method) { // as in ids.Next(), where ids is an integer with methods
+			c.mark(method.X, incremented)
+		}
 	}
 	if name == "delete" && len(call.Args) > 0 {
 		c.change(call.Args[0], false)
@@ -149,9 +157,34 @@ func (c *collector) call(call *ast.CallExpr) {
 	}
 }
 
+func (c *collector) atomicCall(call *ast.CallExpr, target ast.Expr) {
+	if name := nameOf(call.Fun); !strings.HasPrefix(name, "Load") || strings.HasPrefix(name, "LoadOr") {
+		last := call.Args[len(call.Args)-1]
+		adds := strings.HasPrefix(name, "Add") && !isNegative(last)
+		swapsForSum := strings.HasPrefix(name, "CompareAndSwap") && isSum(last)
+		c.change(target, adds || swapsForSum)
+	}
+	if !c.unread[call] {
+		c.mark(target, read)
+	}
+	if len(call.Args) > 0 {
+		c.unread[call.Args[0]] = true // so that unary doesn't take &x for another change
+	}
+}
+
+// takesPointer reports whether a selector names a method with a pointer receiver.
+func (c *collector) takesPointer(selector *ast.SelectorExpr) bool {
+	method, ok := c.info.Uses[selector.Sel].(*types.Func)
+	if !ok || method.Signature().Recv() == nil {
+		return false
+	}
+	_, isPointer := method.Signature().Recv().Type().(*types.Pointer)
+	return isPointer
+}
+
 var (
 	atomicFunction = regexp.MustCompile(`^(Add|Load|Store|Swap|CompareAndSwap)(Int|Uint)(32|64)$`)
-	atomicMethod   = regexp.MustCompile(`^(Add|Store|Swap|CompareAndSwap)$`)
+	atomicMethod   = regexp.MustCompile(`^(Add|Store|LoadOrStore|Swap|CompareAndSwap)$`)
 )
 
 // atomicTarget returns x for a call such as atomic.AddInt64(&x, 1) or x.Add(1), and nil for any other call.
@@ -180,17 +213,20 @@ func (c *collector) unary(e *ast.UnaryExpr) {
 	case e.Op == token.ARROW:
 		c.mark(e.X, assigned)
 	case e.Op == token.AND && !c.unread[e]:
-		// Whoever gets the address may do anything with it. For a struct, the uses of its fields tell what.
-		if v := c.variable(e.X); v != nil && structOf(v.Type()) != nil {
-			c.enter(e.X)
-		} else {
-			c.mark(e.X, assigned)
-		}
+		// Whoever gets the address may do anything with it. An integer is probably counted up, and for a struct, the
+		// uses of its fields tell.
+		c.mark(e.X, incremented)
+		c.enter(e.X)
 	}
 }
 
 func (c *collector) comparison(e *ast.BinaryExpr) {
-	if (e.Op != token.EQL && e.Op != token.NEQ) || !isLiteral(e.Y) {
+	isComparison := e.Op.Precedence() == token.EQL.Precedence()
+	if !isComparison || !isLiteral(e.Y) {
+		return
+	}
+	c.unread[e.X] = true
+	if e.Op != token.EQL && e.Op != token.NEQ {
 		return
 	}
 	operand := e.X
@@ -264,6 +300,11 @@ func nameOf(function ast.Expr) string {
 func isLiteral(e ast.Expr) bool {
 	_, ok := e.(*ast.BasicLit)
 	return ok
+}
+
+func isSum(e ast.Expr) bool {
+	sum, ok := e.(*ast.BinaryExpr)
+	return ok && sum.Op == token.ADD
 }
 
 func isNegative(e ast.Expr) bool {

@@ -28,7 +28,11 @@ func Counters() (memory [][]byte) {
 }
 
 func (c counter) memory() []byte {
-	v := reflect.Indirect(c.variable)
+	v := c.variable
+	if v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	v = reflect.Indirect(v)
 	for _, name := range c.fields {
 		if v.Kind() != reflect.Struct { // a nil pointer
 			return nil
@@ -38,7 +42,7 @@ func (c counter) memory() []byte {
 	if v.Kind() == reflect.Struct && v.Type().PkgPath() == "sync/atomic" {
 		v = v.FieldByName("v")
 	}
-	if v.Kind() < reflect.Int || v.Kind() > reflect.Uintptr {
+	if v.Kind() < reflect.Int || v.Kind() > reflect.Uintptr || !v.CanAddr() {
 		return nil
 	}
 	size := v.Type().Size()
