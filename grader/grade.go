@@ -171,6 +171,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 	for k, out := range decisive {
 		if out.Latent != nil && res.SameMistakeAs != "" {
 			res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Latent.Passed))
+			res.Waived = cmp.Or(res.Waived, waived(out.Failure))
 			continue
 		}
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))

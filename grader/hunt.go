@@ -170,7 +170,7 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 
 func (p *Program) shrinker(ctx context.Context, property check.Property, o Options) *hunt.Shrinker {
 	s := &hunt.Shrinker{
-		Property: property, Workers: o.workers(),
+		Property: property, Workers: o.workers(), OwnPanic: p.ownPanic,
 		Servers: func() (sim.Factory, func() uint64) {
 			factory, used := p.start(ctx, Run{}, 0)
 			return factory, func() uint64 { return uint64(max(0, used())) }

@@ -35,8 +35,8 @@ func (p *Program) weighRollback(ctx context.Context, t *script.Test, seed uint64
 }
 
 // What one kind of latent mistake costs, as shares of the lab's points. Tests fail for it, in the lab's order, until
-// their part has lost partShare. Counting by part keeps a part's points the same when it is graded alone. But no
-// further test fails if the whole lab would then lose more than labShare.
+// their part has lost partShare, because courses often grade one part at a time. But no further test fails if all
+// parts together would then lose more than labShare.
 const (
 	partShare = 0.01
 	labShare  = 0.05
@@ -50,9 +50,9 @@ type charges struct {
 
 // A charge is the cost of one kind of latent mistake.
 type charge struct {
-	lastTest string // that has failed for it, as "part/test"
-	total    float64
-	byPart   map[*script.Part]float64
+	firstTest string // that has failed for it, as "part/test"
+	total     float64
+	byPart    map[*script.Part]float64
 }
 
 func newCharges(lab *Lab) *charges {
@@ -64,7 +64,7 @@ func newCharges(lab *Lab) *charges {
 }
 
 // settle decides whether a test keeps its points although some of its runs have failed. It does if all those
-// failures are latent mistakes that earlier tests have paid for. Then settle returns the name of such a test, and
+// failures are latent mistakes that earlier tests have paid for. Then settle returns the name of the first one, and
 // otherwise "". It must see the tests in the lab's order.
 func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	var kinds []string
@@ -86,7 +86,7 @@ func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	if len(kinds) == 0 {
 		return ""
 	}
-	return c.byKind[kinds[0]].lastTest
+	return c.byKind[kinds[0]].firstTest
 }
 
 func (c *charges) isPaid(kind string, t *script.Test) bool {
@@ -104,10 +104,17 @@ func (c *charges) add(kind string, t *script.Test) {
 		c.byKind = map[string]*charge{}
 	}
 	if c.byKind[kind] == nil {
-		c.byKind[kind] = &charge{byPart: map[*script.Part]float64{}}
+		c.byKind[kind] = &charge{firstTest: t.Part.Name + "/" + t.Name, byPart: map[*script.Part]float64{}}
 	}
 	ch := c.byKind[kind]
-	ch.lastTest = t.Part.Name + "/" + t.Name
 	ch.total += t.Points
 	ch.byPart[t.Part] += t.Points
+}
+
+// waived returns what a test that keeps its points stores of a failure. It has no lines, which a course may withhold.
+func waived(f *Failure) *Failure {
+	return &Failure{
+		Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed, Time: f.Time, Server: f.Server,
+		Message: f.Message, Expected: f.Expected, Found: f.Found, Replay: f.Replay,
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/facts"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -130,8 +131,9 @@ func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*P
 		build.Options{ModuleDir: cacheDir})
 }
 
-// asRecorded returns p without its vocabulary if only that repeats r. Earlier releases read messages by their names
-// alone, so their tests aimed other faults at a program with unusual names.
+// asRecorded returns p with a habit of earlier releases, if only that repeats r. They failed every test for a snapshot
+// that took the service back. And they read messages by their names alone, so their tests aimed other faults at a
+// program with unusual names.
 func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
 	repeats := func(p *Program) bool {
 		p, t, err := r.target(p)
@@ -144,8 +146,13 @@ func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
 	if p.learned == nil || r.Grader == Version() || repeats(p) {
 		return p
 	}
+	strict := *p
+	strict.forbidsRollback = true
+	if r.Property == string(check.ApplyOrder) && repeats(&strict) {
+		return &strict
+	}
 	for _, v := range []*facts.Vocabulary{nil, facts.Trusting} {
-		if byNames := p.withVocabulary(v); repeats(byNames) {
+		if byNames := strict.withVocabulary(v); repeats(byNames) {
 			return byNames
 		}
 	}

@@ -134,8 +134,11 @@ type TestResult struct {
 	// Failure is that of the first failing run.
 	Failure *Failure `json:"failure,omitempty"`
 	// SameMistakeAs names the test, as "part/test", that has already lost points for the [LatentMistake] in this one.
-	// This test has passed, and its Runs are those that the mistake did not harm.
+	// This test has passed. Its Runs show each seed under the test's own faults, where the mistake did no harm.
 	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
+	// Waived is the failure that SameMistakeAs has spared this test. It counts in a course that gives no points for
+	// that other test.
+	Waived *Failure `json:"waived,omitempty"`
 	// Races has a data race of the first run for each variable. Only FindRaces sets it, for a few tests.
 	Races []Race `json:"races,omitempty"`
 }
@@ -176,7 +179,7 @@ type RunResult struct {
 	// Excused is the property whose violation has ended this run early. It doesn't count, because long holds of
 	// goroutines can cause it in a correct server, and the same seed passes without them.
 	Excused check.Property `json:"excused,omitempty"`
-	// NoHolds is set if the test's own run was excused, and this run is its repetition without holds, which has failed.
+	// NoHolds is set if the test's own run was excused, and this run is its repetition without holds.
 	NoHolds bool `json:"noHolds,omitempty"`
 	// Causes has lines for the advice of a run that has passed: for some of its WrongSteps, and for a step that
 	// wastes messages. Only FindCauses sets it.

@@ -96,7 +96,7 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	case s.isPointless(run):
 	case err != nil:
 		s.lastRun[s.plan.runs[run].test] = run
-	case out != nil && out.Failure != nil:
+	case out != nil && out.Failure != nil && out.Latent == nil: // with a latent mistake, the test may yet pass
 		progress.Failed = s.fail(run, out)
 	}
 	s.tests = min(s.plan.testsToRun(s.outcomes), s.testsUntilError())

@@ -114,7 +114,8 @@ func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, fac
 	w := &watcher{see: see, enough: enough}
 	p.runTest(t, script.RunConfig{
 		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},
-		Cancelled: func() bool { return enough() || ctx.Err() != nil },
+		AllowRollback: run.Status == Passed, // if a run with a rollback has passed, it was allowed
+		Cancelled:     func() bool { return enough() || ctx.Err() != nil },
 	})
 }
 

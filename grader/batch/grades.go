@@ -116,6 +116,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 			}
 		}
 	}
+	c.chargeLatentMistakes(lab, results)
 	if c.Tests.Further == furtherAdvice {
 		g.further = []TestGrade{}
 	}

@@ -86,15 +86,25 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	if err != nil {
 		return nil, err
 	}
-	v := &Verification{lab: program.Lab()}
-	if selected, left := selection(was, is); left > 0 && sharesMistakes(is) {
-		// Which test pays for a latent mistake depends on the tests that run, so repeat exactly those of the result.
-		spec.Match, v.Left = selected, left
-		is, err = grader.Grade(ctx, program, spec, grader.Options{})
-		if err != nil {
-			return nil, err
-		}
+	v := compareResults(program.Lab(), was, is)
+	if v.Same || v.Left == 0 || !sharesMistakes(is) {
+		return v, nil
 	}
+
+	// Which test pays for a latent mistake depends on the tests that run. The result may lack some because they
+	// didn't run, and not because a course left them out afterwards.
+	spec.Match = selection(was)
+	is, err = grader.Grade(ctx, program, spec, grader.Options{})
+	if err != nil {
+		return nil, err
+	}
+	narrowed := compareResults(program.Lab(), was, is)
+	narrowed.Left = v.Left
+	return narrowed, nil
+}
+
+func compareResults(lab *grader.Lab, was, is *grader.Result) *Verification {
+	v := &Verification{lab: lab}
 	if was.Grader != is.Grader {
 		v.Other = append(v.Other, fmt.Sprintf("grader: the result says %s, this is %s", was.Grader, is.Grader))
 	}
@@ -106,22 +116,16 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	}
 	v.results(was, is)
 	v.Same = len(v.Differences) == 0
-	return v, nil
+	return v
 }
 
-// selection returns a pattern for the tests of was, and the number of tests in all that it doesn't match.
-func selection(was, all *grader.Result) (pattern *regexp.Regexp, left int) {
+// selection returns a pattern that matches exactly the tests of a result.
+func selection(res *grader.Result) *regexp.Regexp {
 	var names []string
-	for _, t := range testsOf(was) {
+	for _, t := range testsOf(res) {
 		names = append(names, regexp.QuoteMeta(t.Part+"/"+t.Name))
 	}
-	pattern = regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
-	for _, t := range testsOf(all) {
-		if !pattern.MatchString(t.Part + "/" + t.Name) {
-			left++
-		}
-	}
-	return pattern, left
+	return regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
 }
 
 // sharesMistakes reports whether a test has kept its points because another has paid for its mistake.

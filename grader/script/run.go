@@ -35,7 +35,7 @@ type RunConfig struct {
 	Strike *Strike
 	// NoHolds runs the test without the long holds that it asks for.
 	NoHolds bool
-	// AllowRollback is that of check.Settings. A test that the course has too always allows it, as the course does.
+	// AllowRollback is that of check.Settings. It applies only in a lab with only_harm.
 	AllowRollback bool
 	// OwnPanic reports whether the program itself has raised the panic with this stack trace, and not Go's runtime
 	// or library. Only such a panic may come from a watchdog that has noticed a hold. If it is nil, all panics count.
@@ -267,7 +267,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	if t.OnlyHarm {
 		config.SlowPolls = true
-		settings.AllowRollback = o.AllowRollback || t.CourseTest != ""
+		settings.AllowRollback = o.AllowRollback
 		settings.Harmless = func(v *check.Violation) {
 			r.advise(v)
 			r.aimAt(v)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
@@ -32,6 +33,17 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			advice := strings.Join(report.Advice(spared, "en"), "\n")
 			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 || !strings.Contains(advice, spared.SameMistakeAs) {
 				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
+			}
+
+			// A course that drops the failing tests still takes points for the mistake, and only once.
+			var course batch.Course
+			for _, x := range tests {
+				if x.Status == grader.Failed {
+					course.Tests.Drop = append(course.Tests.Drop, x.Part+"/"+x.Name)
+				}
+			}
+			if counted, _ := course.Apply(p.Lab(), res, time.Time{}); counted.Max-counted.Points <= 0 || counted.Max-counted.Points > 2 {
+				t.Errorf("without the failing tests, it gets %g of %g points", counted.Points, counted.Max)
 			}
 
 			// On its own, the test shows the failure. An instructor can verify that result too.

@@ -113,10 +113,14 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 
 // Run runs the scenario. It loads the scenario's file, so running that file gives the same run.
 func (sc *Scenario) Run(ctx context.Context, servers sim.Factory, watch ...sim.Watcher) *script.Outcome {
+	return sc.run(ctx, script.RunConfig{Factory: servers, Watch: watch})
+}
+
+func (sc *Scenario) run(ctx context.Context, c script.RunConfig) *script.Outcome {
 	lab, test, err := script.LoadScenario("scenario.star", []byte(sc.Script("", "")))
 	if err != nil {
 		return &script.Outcome{Err: err}
 	}
-	return lab.Run(test, script.RunConfig{Factory: servers, Watch: watch,
-		Cancelled: func() bool { return ctx.Err() != nil }})
+	c.Cancelled = func() bool { return ctx.Err() != nil }
+	return lab.Run(test, c)
 }

@@ -32,6 +32,8 @@ type Shrinker struct {
 	// Correct, if not nil, returns a factory for correct servers. A scenario in which they fail
 	// is invalid and therefore rejected.
 	Correct func() sim.Factory
+	// OwnPanic is that of script.RunConfig. With it, a real panic doesn't shrink to that of a watchdog.
+	OwnPanic func(stack string) bool
 	// Progress, if not nil, is called when the scenario has become smaller.
 	Progress func(actions, runs int)
 
@@ -59,7 +61,7 @@ func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, er
 		s.Runs = 600
 	}
 	factory, _ := s.Servers()
-	out := sc.Run(ctx, factory)
+	out := sc.run(ctx, script.RunConfig{Factory: factory, OwnPanic: s.OwnPanic})
 	switch {
 	case out.Err != nil:
 		return sc, s.runs, out.Err
@@ -168,7 +170,7 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 	var took work
 	run := func(servers sim.Factory) (check.Property, error) {
-		out := sc.Run(s.ctx, servers)
+		out := sc.run(s.ctx, script.RunConfig{Factory: servers, OwnPanic: s.OwnPanic})
 		took.steps += out.Steps
 		var invalid *script.Error // for example, the test waits for something that cannot happen
 		switch {

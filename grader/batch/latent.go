@@ -1,0 +1,44 @@
+package batch
+
+import (
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// chargeLatentMistakes keeps a mistake from being free in this course. The grader lets most tests with the same
+// latent mistake pass, because the first one pays for it. If the course takes no points for that test, the next one
+// that counts fails instead. results has the tests by "part/test", and gets changed copies.
+func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grader.TestResult) {
+	payers := make(map[string]*script.Test) // by the name in SameMistakeAs
+	for _, p := range lab.Parts {
+		for _, t := range p.Tests {
+			name := p.Name + "/" + t.Name
+			res := results[name]
+			if res == nil || !c.takesPoints(lab, t) {
+				continue
+			}
+			if res.Waived == nil {
+				payers[name] = t
+				continue
+			}
+
+			changed := *res
+			results[name] = &changed
+			switch payer := payers[res.SameMistakeAs]; {
+			case payer == nil:
+				payers[res.SameMistakeAs] = t
+				changed.Status, changed.Points, changed.Failure = grader.Failed, 0, res.Waived
+				changed.SameMistakeAs, changed.Waived = "", nil
+			case named(c.Feedback.Hidden, payer): // students must not learn its name
+				changed.SameMistakeAs, changed.Waived = "", nil
+			default:
+				changed.SameMistakeAs = payer.Part.Name + "/" + payer.Name
+			}
+		}
+	}
+}
+
+// takesPoints reports whether failing a test costs points in this course.
+func (c *Course) takesPoints(lab *grader.Lab, t *script.Test) bool {
+	return c.grades(t.Part) && c.weight(lab, t) > 0 && !named(c.Tests.FullMarks, t)
+}
