@@ -25,6 +25,11 @@ import (
 // functionsPrefix begins the name of the file in which fastwazero keeps functions for the next module.
 const functionsPrefix = "0000000000000000"
 
+// onlyFunctions, if the linker's flag -X sets it, keeps the machine code of shared functions, but not that of whole
+// modules. The table of verdicts sets it, because its 600 modules would push each other out of the cache. It is not
+// the default, because a known module then takes longer to load.
+var onlyFunctions string
+
 // A codeCache names our files for one compilation.
 type codeCache struct {
 	read []string // wazero gets the first one that is whole
@@ -39,6 +44,9 @@ func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 		functions := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x.functions", hashOfImports(wasm)))
 		if opt.Transient {
 			return &codeCache{read: []string{functions}}
+		}
+		if onlyFunctions != "" {
+			return &codeCache{read: []string{functions}, functions: functions}
 		}
 		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
 		return &codeCache{read: []string{module, functions}, module: module, functions: functions}

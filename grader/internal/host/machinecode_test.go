@@ -81,6 +81,31 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 	}
 }
 
+func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
+	count := func() (modules, functions int) {
+		dir := t.TempDir()
+		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{CacheDir: dir, MemoryPages: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.close()
+		moduleFiles, _ := filepath.Glob(filepath.Join(dir, "*.code"))
+		functionFiles, _ := filepath.Glob(filepath.Join(dir, "*.functions"))
+		return len(moduleFiles), len(functionFiles)
+	}
+	modules, usual := count()
+	if modules != 1 {
+		t.Fatalf("by default, the cache must keep the module. It has %d", modules)
+	}
+
+	onlyFunctions = "yes" // parallel tests wait until this one has ended
+	defer func() { onlyFunctions = "" }()
+	if modules, functions := count(); modules != 0 || functions != usual {
+		t.Errorf("want no module and %d files of functions, got %d and %d", usual, modules, functions)
+	}
+}
+
 func FuzzHashOfImports(f *testing.F) {
 	wasm := storing(wasmPage)
 	for n := range wasm {
