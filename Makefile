@@ -30,8 +30,15 @@ $(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
 BIG_CACHE = -X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
 
 # Go's test cache doesn't see the files that a test hands to another program, so it stays off. lint runs go vet.
-GO_TEST = $(GO) test -ldflags=$(BIG_CACHE) -count=1 -vet=off -timeout 0
+TEST_FLAGS = -count=1 -vet=off -timeout 0
+GO_TEST = $(GO) test -ldflags=$(BIG_CACHE) $(TEST_FLAGS)
 ACCEPTANCE = $(GO_TEST) ./grader/internal/acceptance
+
+# The table of verdicts keeps no machine code of whole modules, which would need 11 GB.
+ONLY_FUNCTIONS = -X=github.com/raftlab/raftlab/grader/internal/host.onlyFunctions=yes
+# With value, make leaves a $ in the regular expression alone.
+TABLE = $(GO) test -ldflags='$(BIG_CACHE) $(ONLY_FUNCTIONS)' $(TEST_FLAGS) ./grader/internal/acceptance \
+	-run '^TestVerdicts$$' -bugs '$(BUGS)' -tests '$(value TESTS)' -quick=$(or $(QUICK),0)
 
 # Runs two targets at a time, and continues after a failure. Both need the patched wazero, so list it as a prerequisite.
 IN_PAIRS = $(MAKE) --no-print-directory -j2 -k
@@ -136,8 +143,8 @@ RENAMED = TestRenamedDesignsAreNotAccused
 TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestReleaseArchive|TestGoTestsMatchNativeGo
 
 .PHONY: test-verdicts
-test-verdicts: ## the table of verdicts, or the rows with BUGS=words, or SHARE=2/12 of them
-	$(ACCEPTANCE) -run '^TestVerdicts$$' -bugs '$(BUGS)' -share $(SHARE)
+test-verdicts: ## the table of verdicts; BUGS=words, TESTS=regexp, QUICK=1 and SHARE=2/12 narrow it
+	$(TABLE) -share $(SHARE)
 
 .PHONY: hostile
 hostile: ## the table's hostile submissions; ATTACKS=regexp selects some, and shows their CPU time and memory
@@ -333,9 +340,9 @@ golden: ## rewrite the expected outputs in testdata
 	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
 
 .PHONY: verdicts
-verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words
-	$(ACCEPTANCE) -run '^TestVerdicts$$' -update -bugs '$(BUGS)'
-ifeq ($(BUGS),)
+verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words, or the bugs' rows with TESTS=regexp
+	$(TABLE) -update
+ifeq ($(BUGS)$(value TESTS)$(QUICK),)
 	$(GO_TEST) -run '^TestHostile$$' ./grader/batch -update
 endif
 

@@ -41,7 +41,15 @@ func TestVerdicts(t *testing.T) {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
 	shrunk, located := newShrinker(t), newLocator(t)
-	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }) {
+	programs := selected(t, fixtures(t), func(f fixture) string { return f.name })
+	narrowed := narrow(t, *testsFlag, *quickFlag)
+	if narrowed != nil {
+		programs = narrowed.programs(programs, table)
+		if len(programs) == 0 {
+			t.Fatal("-tests leaves none of the programs that -bugs and -share select")
+		}
+	}
+	for _, f := range programs {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			defer func() {
@@ -50,6 +58,11 @@ func TestVerdicts(t *testing.T) {
 				}
 			}()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
+			if f.bug == nil && narrowed != nil {
+				narrowed.check(t, f, p, table.Row(f.name), exact)
+				return
+			}
+
 			got, deserved := verdicts.Row{}, verdicts.Fails
 			if f.bug == nil {
 				got, deserved = f.gradeCorrect(t, p), verdicts.Passes
@@ -115,36 +128,67 @@ func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	return r
 }
 
-// gradeCorrect returns the verdict on a program without bugs. It may get at most a tenth of the points
-// for a part that it lacks.
+// wholeSpec returns the runs on which the row of a program without bugs rests.
+func wholeSpec() grader.Spec {
+	return grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}
+}
+
+func runsOf(t *testing.T, p *grader.Program, s grader.Spec) (list []verdicts.Run) {
+	runs, err := p.Runs(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, run := range runs {
+		list = append(list, verdicts.Run{Part: run.Part, Test: run.Test, Seed: run.Seed})
+	}
+	return list
+}
+
+// gradeCorrect returns the verdict on a program without bugs.
 func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
-	var points, advice, failures []string
+	return f.gradeRuns(t, p, wholeSpec()).Row(f.name, runsOf(t, p, wholeSpec()))
+}
+
+// hasWritten reports whether the program has the code for a part and for all parts before it.
+func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
+	for _, earlier := range lab.Parts {
+		if slices.Contains(f.lacks, earlier.Name) {
+			return false
+		}
+		if earlier.Name == part {
+			break
+		}
+	}
+	return true
+}
+
+// gradeRuns grades a program without bugs. If all tests run, it may get at most a tenth of the points
+// for a part that it lacks.
+func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdicts.Grading {
+	got := verdicts.Grading{Points: make(map[string]float64)}
 	var passed []grader.TestResult
-	written := true
-	for _, part := range mustGrade(t, p, grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}).Parts {
+	for _, part := range mustGrade(t, p, s).Parts {
 		if part.Status == grader.Absent {
 			continue
 		}
-		points = append(points, fmt.Sprintf("%.4g", part.Points))
-		if slices.Contains(f.lacks, part.Name) {
-			written = false
-			if part.Points > part.Max/10 {
-				passed := slices.DeleteFunc(slices.Clone(part.Tests), func(x grader.TestResult) bool { return x.Failure != nil })
-				for _, x := range passed {
+		got.Points[part.Name] = part.Points
+		if s.Match == nil && slices.Contains(f.lacks, part.Name) && part.Points > part.Max/10 {
+			for _, x := range part.Tests {
+				if x.Failure == nil {
 					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", x.Part, x.Name, part.Points, part.Max)
 				}
 			}
 		}
-		if !written {
+		if !f.hasWritten(p.Lab(), part.Name) {
 			continue
 		}
 		for _, x := range part.Tests {
 			if e := x.Failure; e != nil {
 				t.Logf("%s/%s: %s (%s)", x.Part, x.Name, e.Message, e.Test)
-				failures = append(failures, verdicts.Caught(x.Part, x.Name, e.Seed, e.Property))
+				got.Failures = append(got.Failures, verdicts.Caught(x.Part, x.Name, e.Seed, e.Property))
 			} else if enforced := p.Lab().EnforceAdvice(&x).Failure; enforced != nil {
 				t.Logf("%s/%s: advice: %s", x.Part, x.Name, enforced.Message)
-				advice = append(advice, x.Part+"/"+x.Name)
+				got.Advice = append(got.Advice, x.Part+"/"+x.Name)
 			}
 			if x.Failure == nil {
 				passed = append(passed, x)
@@ -160,13 +204,7 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 		}
 	}
 	f.checkNoCause(t, p, passed)
-	if len(failures) > 0 {
-		return verdicts.Row{Program: f.name, Result: verdicts.Fails, Detail: strings.Join(failures, ", ")}
-	}
-	if len(advice) > 0 {
-		points = slices.Concat(points, []string{"with advice in"}, advice)
-	}
-	return verdicts.Row{Program: f.name, Result: verdicts.Passes, Detail: strings.Join(points, " ")}
+	return got
 }
 
 // repeat does the one run that a row names. It returns nil if the run shows nothing, or isn't a part of

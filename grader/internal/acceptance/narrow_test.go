@@ -1,0 +1,161 @@
+package acceptance
+
+import (
+	"flag"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/labs"
+)
+
+var (
+	testsFlag = flag.String("tests", "", "narrow the table to the tests whose part/test or lab/part/test matches this `regexp`")
+	quickFlag = flag.Bool("quick", false, "narrow the table to a sample of the bugs, and one seed of the other programs")
+)
+
+// A narrowing selects some rows of the table of verdicts, and some runs of the programs without bugs. A selected bug
+// is judged as always, so its row can be rewritten. The row of another program needs all runs, so it is only checked.
+type narrowing struct {
+	tests map[string][]string // the selected tests of each lab, as "part/test"
+	known map[string]bool     // all tests, as "lab/part/test"
+	quick bool
+}
+
+// narrow selects the tests whose names match a pattern. It returns nil if it would leave nothing out.
+func narrow(t *testing.T, pattern string, quick bool) *narrowing {
+	if pattern == "" && !quick {
+		return nil
+	}
+	match, err := regexp.Compile(pattern)
+	if err != nil {
+		t.Fatalf("-tests: %v", err)
+	}
+	n := &narrowing{tests: make(map[string][]string), known: make(map[string]bool), quick: quick}
+	for _, lab := range labs.Names {
+		for _, part := range labNamed(t, lab).Parts {
+			for _, test := range part.Tests {
+				name := part.Name + "/" + test.Name
+				n.known[lab+"/"+name] = true
+				if match.MatchString(name) || match.MatchString(lab+"/"+name) {
+					n.tests[lab] = append(n.tests[lab], name)
+				}
+			}
+		}
+	}
+	if len(n.tests) == 0 {
+		t.Fatalf("-tests: no lab has a test that matches %q", pattern)
+	}
+	return n
+}
+
+// programs returns the bugs whose rows name a selected test, and the other programs of the labs with such tests.
+func (n *narrowing) programs(all []fixture, table *verdicts.Table) []fixture {
+	labOf := make(map[string]string)
+	var rows []verdicts.Row
+	for _, f := range all {
+		row := table.Row(f.name)
+		part, test, _, _ := row.Run()
+		if f.bug != nil && slices.Contains(n.tests[f.lab], part+"/"+test) {
+			labOf[f.name] = f.lab
+			rows = append(rows, row)
+		}
+	}
+	if n.quick {
+		rows = verdicts.Sample(rows, func(program string) string { return labOf[program] })
+	}
+
+	return slices.DeleteFunc(slices.Clone(all), func(f fixture) bool {
+		row := table.Row(f.name)
+		part, test, _, found := row.Run()
+		// Any test may find a bug that has no row yet, or whose test has been renamed or removed.
+		needsSearch := row.Program == "" || (found && !n.known[f.lab+"/"+part+"/"+test])
+		if f.bug == nil || needsSearch {
+			return n.tests[f.lab] == nil
+		}
+		return !slices.Contains(rows, row)
+	})
+}
+
+// spec returns the selected runs of a program without bugs, or false if there are none.
+func (n *narrowing) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
+	var names []string
+	for _, run := range all {
+		// With fewer seeds, unwritten code could pass more tests than its row says.
+		if n.quick && slices.Contains(f.lacks, run.Part) {
+			break
+		}
+		if name := run.Part + "/" + run.Test; slices.Contains(n.tests[f.lab], name) {
+			names = append(names, regexp.QuoteMeta(name))
+		}
+	}
+	spec := wholeSpec()
+	spec.Match = regexp.MustCompile("^(" + strings.Join(slices.Compact(names), "|") + ")$")
+	if n.quick {
+		spec.Seeds = 1
+	}
+	return spec, len(names) > 0
+}
+
+// check compares the selected runs of a program without bugs with its row. Unless the runs are exactly those
+// of the table, it only refuses a failure of a program that should pass.
+func (n *narrowing) check(t *testing.T, f fixture, p *grader.Program, row verdicts.Row, exact bool) {
+	all := runsOf(t, p, wholeSpec())
+	spec, ok := n.spec(f, all)
+	if !ok {
+		t.Skip("the program has none of the selected tests")
+	}
+	got := f.gradeRuns(t, p, spec)
+	if !exact {
+		if len(got.Failures) > 0 && row.Result != verdicts.Fails {
+			t.Errorf("expected no failure, found %q", got.Failures)
+		}
+		return
+	}
+	if err := got.Fits(row, runsOf(t, p, spec), all); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestNarrowingSelectsRows(t *testing.T) {
+	table, err := verdicts.Parse(`
+		bugs/duel      fails election/duels 1 Election Safety
+		bugs/duel-2    fails election/duels 2 Election Safety
+		bugs/gap       fails agreement/basic 1 Apply Order
+		bugs/orphan    fails election/removed 1 Election Safety
+		bugs/missed    missed # a data race
+		bugs-kv/stale  fails service/basic 1 Stale Read`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := []fixture{{name: "correct/raft", lab: "raft"}, {name: "correct/kv", lab: "kv"}, {name: "correct/kvraft", lab: "kvraft"}}
+	bug := new(corpus.Bug)
+	for _, name := range []string{"duel", "duel-2", "gap", "missed", "new", "orphan"} {
+		all = append(all, fixture{name: "bugs/" + name, lab: "raft", bug: bug})
+	}
+	all = append(all, fixture{name: "bugs-kv/stale", lab: "kv", bug: bug})
+
+	for _, c := range []struct {
+		tests string
+		quick bool
+		want  string
+	}{
+		{"^election/", false, "correct/raft bugs/duel bugs/duel-2 bugs/new bugs/orphan"},
+		{"^election/", true, "correct/raft bugs/duel bugs/new bugs/orphan"},
+		{"^service/", false, "correct/kv correct/kvraft bugs-kv/stale"},
+		{"^kvraft/service/", false, "correct/kvraft"},
+		{"", true, "correct/raft correct/kv correct/kvraft bugs/duel bugs/gap bugs/new bugs/orphan bugs-kv/stale"},
+	} {
+		var got []string
+		for _, f := range narrow(t, c.tests, c.quick).programs(all, table) {
+			got = append(got, f.name)
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("-tests %q -quick=%t: want %s, got %s", c.tests, c.quick, c.want, got)
+		}
+	}
+}
