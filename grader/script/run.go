@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"strconv"
 	"strings"
 
 	"go.starlark.net/starlark"
@@ -441,7 +442,7 @@ func (r *runner) setLine(st *starlark.Thread) {
 	for i := 1; i < st.CallStackDepth(); i++ {
 		p := st.CallFrame(i).Pos
 		if p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
-			r.emitLine(fmt.Sprintf("%s:%d", p.Filename(), p.Line))
+			r.emitLine(p.Filename() + ":" + strconv.Itoa(int(p.Line)))
 			return
 		}
 	}
@@ -451,7 +452,9 @@ func (r *runner) emitLine(line string) {
 	if line != r.line {
 		r.line = line
 		r.cluster.Emit(sim.Record{Kind: sim.RecLine, Node: -1, Peer: -1, Name: line})
-		r.outcome.Lines[line] = r.lab.Source(line)
+		if _, known := r.outcome.Lines[line]; !known {
+			r.outcome.Lines[line] = r.lab.Source(line)
+		}
 	}
 }
 

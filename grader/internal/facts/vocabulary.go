@@ -56,7 +56,10 @@ type meanings [numMeanings]string
 // fill gives the remaining meanings to the remaining fields, as guess suggests.
 func (m meanings) fill(fields []Field, guess func(Field) meaning) meanings {
 	for _, f := range fields {
-		if x := guess(f); x != unexplained && m[x] == "" && !m.explains(f) {
+		if m.explains(f) { // guessing takes longer than this
+			continue
+		}
+		if x := guess(f); x != unexplained && m[x] == "" {
 			m[x] = f.Name
 		}
 	}

@@ -327,9 +327,7 @@ func (r *reader) head() (w *wire, rest []byte) {
 	if head&1 != 0 {
 		defs := r.bytes()
 		value := r.b
-		for r.b = defs; len(r.b) > 0; {
-			r.definition()
-		}
+		r.define(defs)
 		r.b = value
 	}
 	return r.ref(head / 2), rest

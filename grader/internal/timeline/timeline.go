@@ -191,6 +191,11 @@ func (tl *Timeline) add(e event) {
 			}
 		}
 	}
+	// Events are large, and append would grow a long list by only a quarter, which copies them much more often.
+	if n := len(tl.events); n == cap(tl.events) {
+		room := min(max(3*n, 1024), maxEvents)
+		tl.events = append(make([]event, 0, room), tl.events...)
+	}
 	tl.events = append(tl.events, e)
 }
 

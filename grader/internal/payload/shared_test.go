@@ -1,0 +1,65 @@
+package payload
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"testing"
+
+	"github.com/raftlab/raftlab/labs/kit/labgob"
+)
+
+func encodeAll(t *testing.T, values ...any) []byte {
+	t.Helper()
+	var w bytes.Buffer
+	enc := labgob.NewEncoder(&w)
+	for _, v := range values {
+		if err := enc.Encode(v); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return w.Bytes()
+}
+
+func TestOnlyReadersWithoutTypesShareDefinitions(t *testing.T) {
+	typeOf := func(types *Types, v any) *wire {
+		w, _ := (&reader{types: types, b: encodeAll(t, v)}).head()
+		return w
+	}
+	first := typeOf(nil, args{Term: 1})
+	if typeOf(nil, args{Term: 2}) != first {
+		t.Error("the definitions were parsed again")
+	}
+	if typeOf(new(Types), args{Term: 2}) == first {
+		t.Error("a reader with types may write into shared definitions")
+	}
+}
+
+func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
+	readers := []*reader{
+		{b: encodeAll(t, args{}, op{Key: "a"}, op{Key: "b"})},
+		{b: encodeAll(t, args{}, node{Name: "c"}, node{Name: "d"})},
+		{b: encodeAll(t, args{}, ambiguous1{5}, ambiguous1{6})},
+	}
+	var last []string
+	for range 3 { // in turns, so that each could overwrite the definitions of another
+		last = nil
+		for _, r := range readers {
+			last = append(last, r.message().String())
+		}
+	}
+	if got, want := fmt.Sprint(last), `[{Key:"b"} {Name:"d"} {Term:6}]`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestCollidingDefinitionsAreNotConfused(t *testing.T) {
+	for i := range len(shared) + 1 {
+		name := fmt.Sprint("Field", i)
+		typ := reflect.StructOf([]reflect.StructField{{Name: name, Type: reflect.TypeFor[int]()}})
+		values, err := (*Types)(nil).Values(encodeAll(t, reflect.Zero(typ).Interface()))
+		if err != nil || values[0].Fields[0].Name != name {
+			t.Fatalf("a struct with %s reads as %v: %v", name, values, err)
+		}
+	}
+}
