@@ -59,7 +59,8 @@ func (p *Program) taperOf(ctx context.Context, m *build.Module) (*taper, error) 
 	if err != nil {
 		return nil, err
 	}
-	probed, err := host.Compile(ctx, wasm, host.Options{CacheDir: p.compiling.CacheDir, Functions: p.compiling.Functions})
+	caches := host.Options{CacheDir: p.compiling.CacheDir, Functions: p.compiling.Functions, Like: p.compiled}
+	probed, err := host.Compile(ctx, wasm, caches)
 	if err != nil {
 		return nil, err
 	}

@@ -41,9 +41,11 @@ type codeCache struct {
 func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
-		functions := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x.functions", hashOfImports(wasm)))
-		if opt.Transient {
-			return &codeCache{read: []string{functions}}
+		kind := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x", hashOfImports(wasm)))
+		functions := kind + ".functions"
+		if opt.Races {
+			own := kind + "-races.functions"
+			return &codeCache{read: []string{own, functions}, functions: own}
 		}
 		if onlyFunctions != "" {
 			return &codeCache{read: []string{functions}, functions: functions}

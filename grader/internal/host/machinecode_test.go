@@ -81,6 +81,32 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 	}
 }
 
+func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
+	dir := t.TempDir()
+	compile := func(races bool) (functions, modules []string) {
+		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{CacheDir: dir, MemoryPages: 2, Races: races})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.close()
+		functions, _ = filepath.Glob(filepath.Join(dir, "*.functions"))
+		modules, _ = filepath.Glob(filepath.Join(dir, "*.code"))
+		return functions, modules
+	}
+	own, modules := compile(true)
+	if modules != nil {
+		t.Errorf("the cache keeps the whole module: %v", modules)
+	}
+	both, _ := compile(false)
+	if both == nil {
+		t.Skip("this wazero keeps no functions")
+	}
+	if len(own) != 1 || len(both) != 2 {
+		t.Errorf("want one file of functions for races and one for other modules, got %v and then %v", own, both)
+	}
+}
+
 func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
 	count := func() (modules, functions int) {
 		dir := t.TempDir()

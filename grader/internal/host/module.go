@@ -19,8 +19,11 @@ import (
 type Options struct {
 	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
 	CacheDir string
-	// Transient takes functions from CacheDir, but adds nothing. It is for a module that is needed only once.
-	Transient bool
+	// Races marks a module with the probes for data races. They change much of Go's runtime, so such modules share
+	// a separate file of functions in CacheDir. The module itself is needed only once, and is not kept.
+	Races bool
+	// Like is the same module without probes, or nil. It only saves time: see instrument.Model.
+	Like *Module
 	// Functions is for modules without a CacheDir. It names a file with the machine code of another module, whose
 	// equal functions then need no compiling. Only a Trusted module writes that file.
 	Functions string
@@ -55,6 +58,7 @@ type Module struct {
 	engine  engine
 	hash    string
 	types   func() (json.RawMessage, error)
+	model   *instrument.Model // nil after Close, and if the engine knew the module already
 }
 
 // Compile prepares a module that the go command has compiled. It returns an error if wasm
@@ -74,13 +78,21 @@ func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
 		opt.Workers = 2
 	}
 
+	var like, model *instrument.Model
+	if opt.Like != nil {
+		like = opt.Like.model
+	}
+	instrumented := func() (code []byte, err error) {
+		code, model, err = instrument.ModuleLike(wasm, opt.MemoryPages, like)
+		return code, err
+	}
 	sum := sha256.Sum256(wasm)
-	eng, err := newEngine(ctx, sum, func() ([]byte, error) { return instrument.Module(wasm, opt.MemoryPages) }, &opt)
+	eng, err := newEngine(ctx, sum, instrumented, &opt)
 	if err != nil {
 		return nil, fmt.Errorf("host: compiling the module: %w", err)
 	}
 
-	m := &Module{options: opt, engine: eng, hash: hex.EncodeToString(sum[:])}
+	m := &Module{options: opt, engine: eng, hash: hex.EncodeToString(sum[:]), model: model}
 	m.types = sync.OnceValues(m.queryTypes)
 	return m, nil
 }
@@ -89,7 +101,10 @@ func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
 func (m *Module) Hash() string { return m.hash }
 
 // Close frees the module. Close all of its servers first.
-func (m *Module) Close() error { return m.engine.close() }
+func (m *Module) Close() error {
+	m.model = nil
+	return m.engine.close()
+}
 
 // GiveMemory hands the memory that the module keeps for later servers to another module.
 func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }

@@ -1,6 +1,7 @@
 package instrument
 
 import (
+	"bytes"
 	"fmt"
 	"runtime"
 	"strings"
@@ -66,8 +67,8 @@ const (
 
 const sp = 0 // Go's stack pointer
 
-// rewriteCode inserts the new instructions into the code section.
-func (m *module) rewriteCode(s section) ([]byte, error) {
+// rewriteCode inserts the new instructions into the code section. It copies the functions that like has too.
+func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 	r := reader{b: s.body}
 	n := r.u32()
 	if r.err == nil && n != uint64(len(m.types)) {
@@ -76,11 +77,18 @@ func (m *module) rewriteCode(s section) ([]byte, error) {
 	out := appendU(make([]byte, 0, len(s.body)+len(s.body)/16), n)
 	var code, body, final []byte
 	var frame frame
+	known := like.functions()
 	for f := 0; f < int(n) && r.err == nil; f++ {
 		src := r.bytes(r.u32())
 		if r.err != nil {
 			break
 		}
+		if f < len(known) && bytes.Equal(known[f].original, src) {
+			out = appendU(out, uint64(len(known[f].instrumented)))
+			out = append(out, known[f].instrumented...)
+			continue
+		}
+
 		i := m.imports + f
 		sc, err := scan(src, m.unwinds)
 		if err != nil {

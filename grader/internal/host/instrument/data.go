@@ -11,6 +11,9 @@ import (
 // joinGap is the maximum number of zeros that joinData writes to merge two segments.
 const joinGap = 4096
 
+// minSegment is the size of an empty segment in bytes.
+const minSegment = 5
+
 type segment struct {
 	offset uint64
 	data   []byte
@@ -22,8 +25,9 @@ func (g segment) end() uint64 { return g.offset + uint64(len(g.data)) }
 // overlapping segments or segments of other kinds.
 func joinData(s section) ([]byte, error) {
 	r := reader{b: s.body}
-	var segs []segment
-	for n := r.u32(); n > 0 && r.err == nil; n-- {
+	n := r.u32()
+	segs := make([]segment, 0, min(n, uint64(r.left()/minSegment))) // a damaged section may announce any number
+	for ; n > 0 && r.err == nil; n-- {
 		if r.u32() != 0 || r.byte() != 0x41 { // active, in memory 0, at i32.const
 			return s.body, r.err
 		}

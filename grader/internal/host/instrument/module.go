@@ -75,18 +75,30 @@ type module struct {
 // Module returns an instrumented version of wasm whose memory is limited to maxPages of 64 KiB.
 // It returns an error for code that Go does not generate, or if the kit is missing.
 func Module(wasm []byte, maxPages uint32) ([]byte, error) {
-	out, err := instrumentModule(wasm, maxPages)
-	if err != nil {
-		return nil, fmt.Errorf("instrumenting the module: %w", err)
-	}
-	return out, nil
+	out, _, err := ModuleLike(wasm, maxPages, nil)
+	return out, err
 }
 
-func instrumentModule(wasm []byte, maxPages uint32) ([]byte, error) {
+// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common
+// with like, which may be nil. It also returns a model of wasm for later calls.
+func ModuleLike(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
+	out, model, err := instrumentModule(wasm, maxPages, like)
+	if err != nil {
+		return nil, nil, fmt.Errorf("instrumenting the module: %w", err)
+	}
+	return out, model, nil
+}
+
+func instrumentModule(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
 	m, err := parse(wasm)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	if !like.fits(m) {
+		like = nil
+	}
+
+	model := &Model{original: m.sections}
 	out := append(make([]byte, 0, len(wasm)+len(wasm)/16), wasm[:8]...)
 	for _, s := range m.sections {
 		body := s.body
@@ -98,20 +110,24 @@ func instrumentModule(wasm []byte, maxPages uint32) ([]byte, error) {
 		case secExport:
 			body, err = m.addExports(s)
 		case secCode:
-			body, err = m.rewriteCode(s)
+			body, err = m.rewriteCode(s, like)
+			model.code = body
 		case secData:
-			if !m.hasDataCount {
+			if like != nil {
+				body = like.data
+			} else if !m.hasDataCount {
 				body, err = joinData(s)
 			}
+			model.data = body
 		}
 		if err != nil {
-			return nil, fmt.Errorf("section %d at %#x: %w", s.id, s.at, err)
+			return nil, nil, fmt.Errorf("section %d at %#x: %w", s.id, s.at, err)
 		}
 		out = append(out, s.id)
 		out = appendU(out, uint64(len(body)))
 		out = append(out, body...)
 	}
-	return out, nil
+	return out, model, nil
 }
 
 const header = "\x00asm\x01\x00\x00\x00"

@@ -1,0 +1,42 @@
+package instrument
+
+import (
+	"bytes"
+	"slices"
+)
+
+// A Model remembers how a module was instrumented. The same module with probes differs from it in only some
+// functions, so ModuleLike can copy the other functions and the data. A Model never changes.
+type Model struct {
+	original   []section
+	code, data []byte // the instrumented sections
+}
+
+// fits reports whether m differs from the model only in its code. Then equal functions are instrumented in the same
+// way, because the result depends only on the function and on the other sections, such as the names. A nil Model
+// fits no module.
+func (like *Model) fits(m *module) bool {
+	return like != nil && slices.EqualFunc(like.original, m.sections, func(a, b section) bool {
+		return a.id == b.id && (a.id == secCode || bytes.Equal(a.body, b.body))
+	})
+}
+
+// A modelFunction is the code of a function before and after it was instrumented.
+type modelFunction struct{ original, instrumented []byte }
+
+// functions returns the model's functions in their order. A nil Model has none.
+func (like *Model) functions() []modelFunction {
+	if like == nil {
+		return nil
+	}
+
+	// Both sections have been read or written without an error before.
+	i := slices.IndexFunc(like.original, func(s section) bool { return s.id == secCode })
+	before, after := reader{b: like.original[i].body}, reader{b: like.code}
+	list := make([]modelFunction, before.u32())
+	after.u32() // the same count
+	for f := range list {
+		list[f] = modelFunction{before.bytes(before.u32()), after.bytes(after.u32())}
+	}
+	return list
+}

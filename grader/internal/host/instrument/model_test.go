@@ -1,0 +1,64 @@
+package instrument
+
+import (
+	"bytes"
+	"testing"
+)
+
+// withData returns a sample's module with a data section.
+func withData(s sample, text string) []byte {
+	data := dataSection(segment{16, []byte(text)}, segment{64, []byte("end")})
+	return cat(s.build(), sec(secData, data.body...))
+}
+
+func TestAModelChangesNoResult(t *testing.T) {
+	const loop = 3 // main.loop
+	edited, renamed, longer, invalid := program.clone(), program.clone(), program.clone(), program.clone()
+	edited.bodies[loop] = cat([]byte{opI32Const, 7, opDrop}, program.bodies[loop])
+	renamed.names[loop] = "runtime.other" // the same code, but the runtime gets another check of its fuel
+	longer.names, longer.bodies = append(longer.names, "main.more"), append(longer.bodies, program.bodies[loop])
+	invalid.bodies[loop] = []byte{0xff}
+
+	_, model, err := ModuleLike(withData(program, "a"), 16, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, wasm := range map[string][]byte{
+		"the same module":     withData(program, "a"),
+		"an edited function":  withData(edited, "a"),
+		"a renamed function":  withData(renamed, "a"),
+		"one more function":   withData(longer, "a"),
+		"an invalid function": withData(invalid, "a"),
+		"other data":          withData(program, "b"),
+		"no data":             program.build(),
+	} {
+		want, wantErr := Module(wasm, 32)
+		got, _, err := ModuleLike(wasm, 32, model)
+		if !bytes.Equal(got, want) || (err == nil) != (wantErr == nil) {
+			t.Errorf("%s: the results differ. The errors are %v without the model, and %v with it", name, wantErr, err)
+		}
+	}
+}
+
+func TestEqualPartsComeFromTheModel(t *testing.T) {
+	_, model, err := ModuleLike(withData(program, "original"), 16, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Marks in the model show which parts are copied.
+	copy(model.functions()[3].instrumented, "edited")
+	copy(model.functions()[4].instrumented, "equal")
+	model.data = []byte("data")
+
+	edited := program.clone()
+	edited.bodies[3] = []byte{opI32Const, 7}
+	got, _, err := ModuleLike(withData(edited, "original"), 16, model)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for mark, want := range map[string]bool{"edited": false, "equal": true, "data": true} {
+		if bytes.Contains(got, []byte(mark)) != want {
+			t.Errorf("is the part %q copied? Want %t", mark, want)
+		}
+	}
+}
