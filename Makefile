@@ -13,11 +13,11 @@ export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
 SITE_TESTS = test-tour test-types test-site test-browser test-edge test-page-long
-GO_TESTS = test-go test-docs test-cmd test-go-all test-grader test-batch test-verdicts test-renamed test-toolchains \
-	timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
+GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test-batch test-verdicts test-renamed \
+	test-toolchains timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
 # These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
-FAST = build install release lint lint-go $(SITE_TESTS) $(GO_TESTS) soak
+FAST = build install release lint lint-go test-changed $(SITE_TESTS) $(GO_TESTS) soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
@@ -44,7 +44,7 @@ TABLE = $(GO) test -ldflags='$(BIG_CACHE) $(ONLY_FUNCTIONS)' $(TEST_FLAGS) ./gra
 IN_PAIRS = $(MAKE) --no-print-directory -j2 -k
 
 # The targets that help lists.
-EVERYDAY = build install grade serve test test-go test-site test-all test-matrix soak lint fmt golden verdicts bench clean help-all
+EVERYDAY = build install grade serve test test-changed test-go test-site test-all test-matrix soak lint fmt golden verdicts bench clean help-all
 
 .PHONY: help help-all
 help: ## list the main targets
@@ -113,13 +113,21 @@ timings: ## the 30 slowest of the quick Go tests, in seconds
 test-all: bin/wazero/go.work ## lint, types, the table of verdicts, and every other deterministic case once
 	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-site test-grader test-cmd test-batch test-go-all
 
+# internal/changed/table.go says which files select which targets.
+.PHONY: test-changed
+test-changed: ## the tests that the files changed since BASE=main can affect; DRY=1 only prints the commands
+	@$(GO) run ./internal/changed -base '$(or $(BASE),main)' -n=$(or $(DRY),0)
+
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 BIOME       = site/node_modules/.bin/biome
 GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
 .PHONY: lint
-lint: site/node_modules lint-go ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
+lint: lint-go lint-text ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
+
+.PHONY: lint-text
+lint-text: site/node_modules ## only the linters for the website and for words
 	$(BIOME) check --error-on-warnings
 	cd site && npm run --silent player -- --check
 	@git grep -niP -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; \
@@ -151,12 +159,12 @@ hostile: ## the table's hostile submissions; ATTACKS=regexp selects some, and sh
 	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v -attacks '$(ATTACKS)')
 
 .PHONY: test-grader
-test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes
-	$(ACCEPTANCE) -skip '^(TestVerdicts|$(RENAMED))$$'
+test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes; takes RUN=regexp
+	$(ACCEPTANCE) -run '$(value RUN)' -skip '^(TestVerdicts|$(RENAMED))$$'
 
 .PHONY: test-cmd
-test-cmd: ## the command: scripts, semesters, guides, the queue, the steps
-	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' ./cmd/...
+test-cmd: ## the command: scripts, semesters, guides, the queue, the steps; takes RUN=regexp
+	$(GO_TEST) -run '$(value RUN)' -skip '^($(TOOLCHAINS))$$' ./cmd/...
 
 .PHONY: test-docs
 test-docs: ## only the commands, examples and links in the guides; test-grader has the table of differences
@@ -169,6 +177,10 @@ test-batch: ## the batch and its packages, except for the hostile submissions
 .PHONY: test-go-all
 test-go-all: ## all other Go packages
 	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
+
+.PHONY: test-packages
+test-packages: ## the quick and the long tests of PACKAGES='./grader/sim ./labs/...'
+	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $(or $(PACKAGES),$(error Name the packages, such as PACKAGES=./grader/sim))
 
 .PHONY: test-types
 test-types: site ## the types of the website, which include those that Astro generates
@@ -184,10 +196,12 @@ test-pages: test-site
 test-coding: test-site
 
 .PHONY: test-browser
-test-browser: site ## only the website's tests in Chromium
+test-browser: site ## only the website's tests in Chromium, or those in FILES='lessons home'
 	sh .ci/chromium
+ifeq ($(filter nginx,$(or $(FILES),nginx)),nginx)
 	sh .ci/nginx
-	cd site && npm run test:browser
+endif
+	cd site && npm run $(if $(FILES),test:files -- $(FILES:%=tests/browser/%.test.ts),test:browser)
 
 .PHONY: test-edge
 test-edge: edge ## only the Worker's tests in workerd and Chromium

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A plan has the make targets for a change, each of them once.
+type plan struct {
+	whole    []string    // targets without settings
+	narrowed []*narrowed // targets with settings
+	unknown  []string    // the files that select everything
+}
+
+// A narrowed target runs only some of its tests. The values of its last setting add up over all files.
+type narrowed struct {
+	target  string
+	fixed   []string // the settings before the last one, such as "BUGS=correct/"
+	setting string   // such as "TESTS"
+	values  []string
+}
+
+// separators has the text between two values of each setting.
+var separators = map[string]string{
+	"ATTACKS": "|", "BUGS": ",", "FILES": " ", "PACKAGES": " ", "QUICK": " ", "RUN": "|", "TESTS": "|",
+}
+
+// partOf has the target that includes all tests of another one.
+var partOf = map[string]string{"test-tour": "test-site", "test-browser": "test-site"}
+
+func choose(c *change) (*plan, error) {
+	p := new(plan)
+	for _, file := range c.files {
+		targets := targetsFor(file)
+		if targets == everything {
+			p.unknown = append(p.unknown, file)
+			continue
+		}
+		targets = always + "; " + targets
+		if ext := path.Ext(file); ext == ".go" || ext == ".yml" {
+			targets = "lint-go; " + targets
+		}
+		for target := range strings.SplitSeq(targets, ";") {
+			if err := p.add(strings.Fields(target), c, file); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return p, nil
+}
+
+// targetsFor returns the targets of the first rule that matches a file.
+func targetsFor(file string) string {
+	for _, r := range table {
+		for pattern := range strings.FieldsSeq(r.paths) {
+			if matches(pattern, file) {
+				return r.targets
+			}
+		}
+	}
+	return everything
+}
+
+func matches(pattern, file string) bool {
+	if name, anywhere := strings.CutPrefix(pattern, "**/"); anywhere {
+		pattern, file = name, path.Base(file)
+	}
+	for ; file != "."; file = path.Dir(file) {
+		if ok, _ := path.Match(pattern, file); ok {
+			return true
+		}
+	}
+	return false
+}
+
+// add adds one target of the table, with its settings, for a file that has changed.
+func (p *plan) add(words []string, c *change, file string) error {
+	target, settings := words[0], words[1:]
+	if len(settings) == 0 {
+		p.whole = union(p.whole, target)
+		return nil
+	}
+
+	fixed := settings[:len(settings)-1]
+	setting, value, _ := strings.Cut(settings[len(fixed)], "=")
+	values, err := c.values(value, separators[setting], file)
+	if len(values) == 0 {
+		return err
+	}
+	for _, n := range p.narrowed {
+		if n.target == target && n.setting == setting && slices.Equal(n.fixed, fixed) {
+			n.values = union(n.values, values...)
+			return nil
+		}
+	}
+	p.narrowed = append(p.narrowed, &narrowed{target, fixed, setting, values})
+	return nil
+}
+
+func union(list []string, more ...string) []string {
+	for _, s := range more {
+		if !slices.Contains(list, s) {
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// commands returns the plan as lines for a shell. The whole targets share one make, which runs two at a time.
+func (p *plan) commands() []string {
+	if len(p.unknown) > 0 {
+		return []string{"make " + everything}
+	}
+	included := func(target string) bool { return slices.Contains(p.whole, partOf[target]) }
+	whole := slices.DeleteFunc(slices.Clone(p.whole), included)
+	lines := []string{"make -j2 -k " + strings.Join(whole, " ")}
+	for _, n := range p.narrowed {
+		if slices.Contains(p.whole, n.target) || included(n.target) {
+			continue
+		}
+		last := n.setting + "=" + quote(strings.Join(n.values, separators[n.setting]))
+		lines = append(lines, strings.Join(slices.Concat([]string{"make", n.target}, n.fixed, []string{last}), " "))
+	}
+	return lines
+}
+
+var plainWord = regexp.MustCompile(`^[\w.,/-]+$`)
+
+// quote protects a value from the shell.
+func quote(value string) string {
+	if plainWord.MatchString(value) {
+		return value
+	}
+	return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+}

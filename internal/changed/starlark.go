@@ -1,0 +1,111 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"go.starlark.net/syntax"
+
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// testsOf returns regular expressions for the tests that a file such as labs/kv/walk.star can affect, in its own
+// lab and in others. They match "lab/part/test".
+func testsOf(tree fs.FS, file string) (patterns []string, err error) {
+	labs, err := fs.Sub(tree, "labs")
+	if err != nil {
+		return nil, err
+	}
+	file = strings.TrimPrefix(file, "labs/")
+	affected, err := withLoaders(labs, file)
+	if err != nil {
+		return nil, err
+	}
+
+	named := func(name string) (fs.FS, bool) {
+		name = cmp.Or(name, "raft")
+		files, _ := fs.Sub(labs, name)
+		_, err := fs.Stat(labs, name+"/lab.star")
+		return files, err == nil
+	}
+	declarations, _ := fs.Glob(labs, "*/lab.star")
+	for _, declaration := range declarations {
+		name := path.Dir(declaration)
+		files, _ := named(name)
+		lab, err := script.Load(files, named)
+		if err != nil {
+			return nil, fmt.Errorf("labs/%s: %w", name, err)
+		}
+		patterns = append(patterns, affectedTests(name, lab, affected)...)
+	}
+
+	// No test loads the file, so it has probably been deleted or renamed. Any test of its lab may have been in it.
+	if _, exists := named(path.Dir(file)); exists && len(patterns) == 0 {
+		patterns = []string{"^" + path.Dir(file) + "/"}
+	}
+	return patterns, nil
+}
+
+// withLoaders returns a file and all files that load it, directly or through others. They are named "lab/file.star".
+func withLoaders(labs fs.FS, file string) ([]string, error) {
+	loaders := make(map[string][]string)
+	all, _ := fs.Glob(labs, "*/*.star")
+	for _, name := range all {
+		text, err := fs.ReadFile(labs, name)
+		if err != nil {
+			return nil, err
+		}
+		parsed, err := new(syntax.FileOptions).Parse("labs/"+name, text, 0)
+		if err != nil {
+			return nil, err
+		}
+		for _, statement := range parsed.Stmts {
+			if load, ok := statement.(*syntax.LoadStmt); ok {
+				loaded := withLab(path.Dir(name), load.ModuleName())
+				loaders[loaded] = append(loaders[loaded], name)
+			}
+		}
+	}
+
+	found := []string{file}
+	for i := 0; i < len(found); i++ {
+		found = union(found, loaders[found[i]]...)
+	}
+	return found, nil
+}
+
+// withLab returns "lab/file.star" for a file that a lab names. A name with a slash already begins with a lab.
+func withLab(lab, file string) string {
+	if strings.Contains(file, "/") {
+		return file
+	}
+	return lab + "/" + file
+}
+
+// affectedTests returns patterns for the tests of one lab that depend on the affected files.
+func affectedTests(name string, lab *script.Lab, affected []string) (patterns []string) {
+	isAffected := func(file string) bool { return slices.Contains(affected, withLab(name, file)) }
+	changedBase := slices.ContainsFunc(lab.Extends, func(base string) bool { return isAffected(base + "/lab.star") })
+	if isAffected("lab.star") || isAffected(lab.StrikeFile) || changedBase {
+		return []string{"^" + name + "/"}
+	}
+
+	for _, part := range lab.Parts {
+		prefix := "^" + name + "/" + part.Name + "/"
+		if isAffected(part.File) {
+			patterns = append(patterns, prefix)
+			continue
+		}
+		// With counts_in, a test is declared in the file of one part, and belongs to another part.
+		for _, test := range part.Tests {
+			if test.MovedFrom != nil && isAffected(test.MovedFrom.File) {
+				patterns = append(patterns, prefix+test.Name+`\b`)
+			}
+		}
+	}
+	return patterns
+}
