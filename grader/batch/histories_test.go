@@ -17,16 +17,23 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // TestHistories plays the short semesters in testdata/histories.txtar, which explains their form.
 func TestHistories(t *testing.T) { playHistories(t, "testdata/histories.txtar") }
 
 // TestMistakes plays semesters in which the instructor makes a mistake, and finds the way back.
-func TestMistakes(t *testing.T) { playHistories(t, "testdata/mistakes.txtar") }
+func TestMistakes(t *testing.T) {
+	tier.Long(t)
+	playHistories(t, "testdata/mistakes.txtar")
+}
 
 // TestGuesses plays semesters in which an input is unclear or has no effect, and checks the feedback.
-func TestGuesses(t *testing.T) { playHistories(t, "testdata/guesses.txtar") }
+func TestGuesses(t *testing.T) {
+	tier.Long(t)
+	playHistories(t, "testdata/guesses.txtar")
+}
 
 func playHistories(t *testing.T, file string) {
 	t.Parallel()

@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/internal/tier"
 )
 
 type member struct {
@@ -256,6 +257,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 // Archives that mean harm, or that mean different things to different programs,
 // are not graded, and say why.
 func TestUnfitArchives(t *testing.T) {
+	tier.Long(t) // it packs and unpacks archives above the limits
 	many := make([]member, MaxEntries+1)
 	for i := range many {
 		many[i] = member{name: fmt.Sprintf("f%d.txt", i)}

@@ -26,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-var semesters = flag.Int("semesters", 6, "play this many random semesters")
+var semesters = flag.Int("semesters", 6, "play this many random semesters; with -short, only one")
 
 // tinyLab has the parts a and b, each with two tests of 25 points.
 func tinyLab() (*grader.Lab, error) {
@@ -308,7 +308,11 @@ func TestRandomSemesters(t *testing.T) { eachSeed(t, playSemester) }
 
 func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {
 	t.Parallel()
-	for seed := range uint64(*semesters) {
+	count := *semesters
+	if testing.Short() {
+		count = 1
+	}
+	for seed := range uint64(count) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			play(t, rand.New(rand.NewPCG(seed, 1)))
