@@ -81,6 +81,57 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 	}
 }
 
+func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
+	dir := t.TempDir()
+	compile := func(races bool) (functions, modules []string) {
+		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{CacheDir: dir, MemoryPages: 2, Races: races})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.close()
+		functions, _ = filepath.Glob(filepath.Join(dir, "*.functions"))
+		modules, _ = filepath.Glob(filepath.Join(dir, "*.code"))
+		return functions, modules
+	}
+	own, modules := compile(true)
+	if modules != nil {
+		t.Errorf("the cache keeps the whole module: %v", modules)
+	}
+	both, _ := compile(false)
+	if both == nil {
+		t.Skip("this wazero keeps no functions")
+	}
+	if len(own) != 1 || len(both) != 2 {
+		t.Errorf("want one file of functions for races and one for other modules, got %v and then %v", own, both)
+	}
+}
+
+func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
+	count := func() (modules, functions int) {
+		dir := t.TempDir()
+		code := func() ([]byte, error) { return storing(wasmPage), nil }
+		e, err := newEngine(t.Context(), [32]byte{}, code, &Options{CacheDir: dir, MemoryPages: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e.close()
+		moduleFiles, _ := filepath.Glob(filepath.Join(dir, "*.code"))
+		functionFiles, _ := filepath.Glob(filepath.Join(dir, "*.functions"))
+		return len(moduleFiles), len(functionFiles)
+	}
+	modules, usual := count()
+	if modules != 1 {
+		t.Fatalf("by default, the cache must keep the module. It has %d", modules)
+	}
+
+	onlyFunctions = "yes" // parallel tests wait until this one has ended
+	defer func() { onlyFunctions = "" }()
+	if modules, functions := count(); modules != 0 || functions != usual {
+		t.Errorf("want no module and %d files of functions, got %d and %d", usual, modules, functions)
+	}
+}
+
 func FuzzHashOfImports(f *testing.F) {
 	wasm := storing(wasmPage)
 	for n := range wasm {
