@@ -1,0 +1,76 @@
+# Heartbeats must keep a leader in place while nothing fails. With badly chosen timeouts, they fail only now and
+# then, and that is advice. So a program gets many tries, and one leader that stays is enough.
+
+load("aim.star", "lost")
+
+TRIES = 20
+TENURE = 2 * s # longer than the usual election timeouts
+
+def watch_leader(c, leader):
+    """Returns None if the leader stays. Otherwise, it returns a text about its term."""
+    term, began = c.term(leader), c.now
+    rpcs, last_rpc, last_seen = c.rpcs(leader), c.now, c.now
+
+    # The leader stays if it sends something after TENURE. So a long election timeout doesn't hide its silence.
+    for _ in range((TENURE + 5 * s) // (10 * ms)):
+        c.sleep(10 * ms)
+        if c.leader() != leader or c.term(leader) != term:
+            if last_rpc == began and last_seen > began:
+                return text("server %d led term %d, and sent no heartbeat for %d ms. Then it lost its place", "服务器 %d 是任期 %d 的领导者，却有 %d 毫秒没有发送心跳。随后它失去了这个位置", leader, term, (last_seen - began) // ms)
+            return text("server %d led term %d, but lost its place within %d ms", "服务器 %d 是任期 %d 的领导者，却在 %d 毫秒内失去了这个位置", leader, term, (c.now - began) // ms)
+        last_seen = c.now
+        if c.rpcs(leader) > rpcs:
+            rpcs, last_rpc = c.rpcs(leader), c.now
+        if last_rpc - began >= TENURE:
+            break
+    return None
+
+def demand_lasting_leader(c, next_leader, message):
+    """Watches the leaders that next_leader returns, until one of them stays."""
+    last_term = None
+    for _ in range(TRIES):
+        last_term = watch_leader(c, next_leader())
+        if last_term == None:
+            return
+    c.fail(
+        "Leader Stability",
+        message,
+        expected = text("in each of its terms, a leader sends heartbeats to all followers again and again, and nobody starts an election (§5.2)", "领导者在它的每个任期里都不断向所有跟随者发送心跳，没有服务器发起选举（§5.2）"),
+        found = last_term,
+    )
+
+def heartbeats_keep_leader(c):
+    """A leader stays while nothing fails, and so does one that has led before."""
+    has_led = {}
+
+    def any_leader():
+        leader = c.wait_leader(within = 20 * s)
+        has_led[leader] = True
+        return leader
+
+    def returning_leader():
+        # Each new leader is replaced, so sooner or later a server must win for the second time.
+        leader = c.wait_leader(within = 20 * s)
+        while leader not in has_led:
+            has_led[leader] = True
+            leader = replace_leader(c, leader)
+        return leader
+
+    demand_lasting_leader(c, any_leader, text(
+        "heartbeats keep no leader in place: %d times in a row, the leader was deposed or stepped down, although nothing failed",
+        "心跳没能让领导者保持在位：没有发生故障，领导者却接连 %d 次被取代或退位",
+        TRIES,
+    ))
+    replace_leader(c, any_leader())
+    demand_lasting_leader(c, returning_leader, text(
+        "heartbeats keep no leader in place that has led before: %d times, such a leader was deposed or stepped down, although nothing failed during its term",
+        "心跳没能让再次当选的领导者保持在位：这样的领导者有 %d 次被取代或退位，而它的任期内并没有发生故障",
+        TRIES,
+    ))
+
+def replace_leader(c, old):
+    """Loses the leader's messages until another server leads, and returns that one. No call is left waiting."""
+    c.network(lost, source = old)
+    new = c.wait_leader(among = [i for i in range(c.servers) if i != old], within = 20 * s)
+    c.network(reliable)
+    return new
