@@ -33,6 +33,7 @@ type example struct {
 var examples = map[string]example{
 	"never takes a snapshot":                                             {name: "snapshot-not-written"},
 	"elects a new leader after each election timeout":                    {name: "leader-times-out-often"},
+	"repairs a follower's log only with the next command":                {name: "repairs-with-the-next-command"},
 	"takes half of the servers for a majority":                           {name: "half-is-majority"},
 	"saves `lastApplied`, and continues from there after a restart":      {name: "saves-applied"},
 	"registers a type with `labgob` only after it has read its snapshot": {name: "kv-registers-late", lab: "kvraft"},

@@ -13,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A server that departs from the handout fails only for harm, or where the course's test of that name fails.
+// A server that departs from the handout fails only for harm, for a missing feature, or where the course's test of
+// that name fails.
 func TestPointsGoOnlyForHarm(t *testing.T) {
 	t.Parallel()
 	const expectCommands = `agreement/basic agreement/payload agreement/follower_fails agreement/leader_fails
@@ -41,9 +42,8 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 		{name: "vote-keeps-timer", advice: `agreement/old_logs: elections`},
 		{name: "bugs/timer-reset-by-any-candidate", advice: `agreement/refused_candidate: no leader`},
 		{name: "snapshot-keeps-the-timer", advice: `compaction/heartbeats: .*began an election`},
-		{name: "repairs-with-the-next-command", advice: `agreement/rejoin: only 2 of 3`},
-		{name: "repairs-after-start", advice: `agreement/rejoin: only 2 of 3`},
-		{name: "only-start-sends-entries", advice: `agreement/rejoin: only 2 of 3`},
+		{name: "repairs-after-start", fails: "agreement/lossy_link", advice: `agreement/rejoin: only 2 of 3`},
+		{name: "only-start-sends-entries", fails: "agreement/lossy_link", advice: `agreement/rejoin: only 2 of 3`},
 		{name: "shards-polls-controller", lab: "shardkv", advice: `without a pause.* in Query.* src/shardkv/server.go:\d+`},
 		{name: "wraps-snapshot"},
 		{name: "getstate-leaves-goroutine"},
