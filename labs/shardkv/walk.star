@@ -20,6 +20,21 @@ def append_all(c, keys, tag):
     for key in keys:
         c.append(0, key, "<%s>" % tag)
 
+def takes_snapshots(c, number):
+    """A group that ignores maxraftstate would pass the walk. The course allows a log of eight times that size."""
+    saved = lambda: [i for i in group(number) if c.snapshot_size(i) > 0]
+    for _ in range(8):
+        if saved():
+            return
+        force_snapshot(c, key_in(c, number, ".filler"))
+    c.expect(
+        c.wait_until(saved),
+        "Log Size",
+        text("clients wrote more than eight times maxraftstate to group %d, but none of its servers has saved a snapshot", "客户端向组 %d 写入的数据超过了 maxraftstate 的八倍，但它没有一台服务器保存过快照", gid(number)),
+        expected = text("a snapshot when Raft's saved state gets close to maxraftstate", "Raft 保存的状态接近 maxraftstate 时生成快照"),
+        found = text("no snapshot", "没有快照"),
+    )
+
 def random_walk(c):
     """In each round, one server of each group misses a move. It catches up, leads, and gets the retries.
 
@@ -75,3 +90,4 @@ def random_walk(c):
             c.get(0, key)
         for i in witnesses:
             c.restart(i)
+    takes_snapshots(c, old)
