@@ -181,6 +181,18 @@ var courseBugs = []courseBug{
 	{"2025", "a restart forgets the snapshot", []string{
 		"src/kvraft1/rsm/rsm.go", "\t\tsm.Restore(snapshot)\n", "",
 	}, "rsm_snapshots", []check.Property{"Linearizability", "Agreement"}},
+	{"2025", "maxraftstate is ignored", []string{
+		"src/kvraft1/rsm/rsm.go", "if rsm.maxraftstate > 0 &&", "if rsm.maxraftstate < -1 &&",
+	}, "rsm_snapshots", []check.Property{"Log Size"}},
+	{"2025", "a follower lets Submit wait", []string{
+		"src/kvraft1/rsm/rsm.go", "if !leader {", "if false && !leader {",
+	}, "rsm", []check.Property{"Client Progress"}},
+	{"2025", "Submit returns no result", []string{
+		"src/kvraft1/rsm/rsm.go", "return r.err, r.value", "return r.err, nil",
+	}, "rsm", []check.Property{"Linearizability", "No Panic"}},
+	{"2025", "a clerk asks only one server", []string{
+		"src/kvraft1/client.go", "\tck.leader = (ck.leader + 1) % len(ck.servers)\n", "",
+	}, "service", []check.Property{"Client Progress"}},
 }
 
 // Who has not begun to write gets nothing, and is told what was expected, in both

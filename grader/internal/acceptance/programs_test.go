@@ -269,6 +269,10 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		{"clerk-keeps-the-doubt", "faults", `(?s)(\tserver string\n)(.*)again := false; ; again = true(.*)if again &&`,
 			"$1\tagain  bool\n$2; ; ck.again = true${3}if ck.again &&"},
 		{"versions-ignored", "basic", "e.version != args.Version", "e.version > args.Version"},
+		{"get-finds-any-key", "basic", `if !ok \{\s+reply.Err = rpc.ErrNoKey`, "if false && !ok {"},
+		{"put-finds-any-key", "basic", "case !ok && args.Version != 0:", "case false && !ok:"},
+		{"version-stays", "basic", `args.Value, e.version \+ 1`, "args.Value, 1"},
+		{"put-is-sent-once", "faults", `(return reply.Err\s+\}\s+)time.Sleep.*`, "${1}return rpc.OK"},
 		{"clerk-gives-up", "faults", `(reply.Version, reply.Err\s+\}\s+)time.Sleep.*`, `${1}return "", 0, rpc.ErrNoKey`},
 	} {
 		files := source(correctLock).with(b.old, b.new)
