@@ -65,6 +65,9 @@ var table = []rule{
 		"test-verdicts BUGS=bugs,ruler/; test-verdicts BUGS=correct/,designs/ TESTS=walk|duels|old_leader|outdated; " +
 			"test-grader RUN=Reports|Sentences|Explanations|AdviceNames; " + ownTests,
 	},
-	{"grader/build grader/internal/host grader/internal/goruntime", engine + "; hostile; test-packages PACKAGES=./grader/internal/acceptance/compare"},
+	{
+		"grader/build grader/internal/host grader/internal/goruntime",
+		engine + "; hostile; test-packages PACKAGES=./grader/internal/acceptance/compare",
+	},
 	{"grader raft", engine},
 }
