@@ -213,6 +213,8 @@ export interface RunResult {
   wrongSteps?: WrongStep[];
   harmless?: HarmlessViolation[];
   strike?: Strike;
+  excused?: string;
+  noHolds?: boolean;
   causes?: Cause[];
 }
 
@@ -265,6 +267,8 @@ export interface TestResult {
   skippedRuns?: number;
   inCourse?: boolean;
   failure?: Failure;
+  sameMistakeAs?: string;
+  waived?: Failure;
   races?: Race[];
 }
 
@@ -333,10 +337,16 @@ export interface Work {
   missing?: number;
 }
 
+export interface LatentMistake {
+  kind: string;
+  passed: RunResult;
+}
+
 export interface Outcome {
   run: RunResult;
   failure?: Failure;
   work: Work;
+  latent?: LatentMistake;
 }
 
 export interface Counterexample {
