@@ -77,22 +77,27 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 	for _, c := range []struct {
 		arguments, body string
 		failure         check.Property
+		// repeated says that the run with holds is excused, so the failure is that of its repetition without them.
+		repeated bool
 	}{
-		{"", hold + `c.fail("Recovery", "x")`, ""},
-		{"", hold + `c.fail("Recovery", "x", harm = False)`, ""},
-		{"", hold + `c.budget("RPC Budget", "x", 2, 1)`, ""},
-		{"", hold + `c.fail("Apply Order", "x")`, check.ApplyOrder},
-		{"", hold + `c.fail("No Panic", "runtime error: x")`, check.NoPanic},
-		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery},
-		{"", hold + `c.quiet(); c.fail("Work", "x")`, ""},
-		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery},
+		{"", hold + `c.fail("Recovery", "x")`, check.Recovery, true},
+		{"", hold + `c.fail("Recovery", "x", harm = False)`, "", false},
+		{"", hold + `c.budget("RPC Budget", "x", 2, 1)`, check.RPCBudget, true},
+		{"", hold + `c.fail("Apply Order", "x")`, check.ApplyOrder, false},
+		{"", hold + `c.fail("No Panic", "x")`, check.NoPanic, false},
+		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery, false},
+		{"", hold + `c.quiet(); c.fail("Work", "x")`, check.Work, false}, // our Raft has no goroutine to hold
+		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery, false},
 		// A wait gets its full time without holds, and then they continue.
-		{"", hold + `outage(c, 5 * s); c.wait_leader(within = 5 * s); c.fail("Recovery", "x")`, ""},
-		{"", hold + "outage(c, 8 * s); c.wait_leader(within = 5 * s)", check.LeaderElected},
-		{"", hold + "outage(c, 30 * s); c.catch_up()", check.LeaderElected},
-		{"", `c.isolate(0); c.commit(); c.quiet(); c.expect(c.last_applied(0) == c.last_applied(), "Recovery", "x")`, ""},
-		{"hold_every = 1", `c.fail("Recovery", "x")`, ""},
-		{"hold_every = 2", `c.fail("Recovery", "x")`, check.Recovery},
+		{"", hold + "outage(c, 5 * s); c.wait_leader(within = 5 * s)", "", false},
+		{"", hold + `outage(c, 3 * s); c.wait_leader(within = 5 * s); c.fail("Recovery", "x")`, check.Recovery, true},
+		{"", hold + "outage(c, 8 * s); c.wait_leader(within = 5 * s)", check.LeaderElected, false},
+		{"", hold + "outage(c, 30 * s); c.catch_up()", check.LeaderElected, false},
+		{"", hold + "c.spawn(lambda: [c.sleep(3 * s), c.commit()]); c.wait_applied(1, within = 2 * s)", "", false},
+		{"", hold + "c.wait_applied(1, within = 2 * s)", check.Agreement, false},
+		{"", `c.isolate(0); c.commit(); c.quiet(); c.expect(c.last_applied(0) == c.last_applied(), "Recovery", "x")`, "", false},
+		{"hold_every = 1", `c.fail("Recovery", "x")`, check.Recovery, true},
+		{"hold_every = 2", `c.fail("Recovery", "x")`, check.Recovery, false},
 	} {
 		out, err := runClaim(t.Context(), "only_harm = True", c.arguments, c.body)
 		if err != nil {
@@ -102,9 +107,21 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		if out.Failure != nil {
 			failure = check.Property(out.Failure.Property)
 		}
-		if failure != c.failure || len(out.Run.Harmless) > 0 {
-			t.Errorf("%+v: found the failure %q and the advice %v", c, failure, out.Run.Harmless)
+		if failure != c.failure || out.Run.NoHolds != c.repeated || len(out.Run.Harmless) > 0 {
+			t.Errorf("%+v: found the failure %q and the advice %v; without holds: %t", c, failure, out.Run.Harmless, out.Run.NoHolds)
 		}
+	}
+}
+
+// Only with holds does the wait take twice its time, so only that run misses the limit after it.
+func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
+	out, err := runClaim(t.Context(), "only_harm = True", "",
+		`c.hold_goroutines(); c.wait_applied(1, within = 2 * s, harm = False); c.expect(c.now < 3 * s, "Recovery", "x")`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out.Failure != nil || out.Run.Excused != check.Recovery || out.Run.NoHolds {
+		t.Errorf("want the run with holds and its excuse, got %+v and the failure %+v", out.Run, out.Failure)
 	}
 }
 
