@@ -24,6 +24,7 @@ var otherMeanings = map[string]string{
 	"grader/corpus/corpus.go":                     "the planted bugs, which are for tests of these labs",
 	"grader/legacy.go":                            "a key of an earlier release",
 	"grader/internal/diagnosis/rules_faults.go":   "a word in the names of functions",
+	"grader/internal/globals/globals.go":          "package raft",
 	"grader/internal/history/history.go":          "models",
 	"grader/internal/acceptance/rename/load.go":   "package raft",
 	"grader/internal/acceptance/rename/rename.go": "package raft",
@@ -38,6 +39,7 @@ var otherMeanings = map[string]string{
 	"grader/submission/search.go":                 "package kvraft, which was raftkv until 2018",
 	"grader/vet/lock/lock.go":                     "a check",
 	"grader/vet/vet.go":                           "package raft",
+	"internal/changed/starlark.go":                "the lab that a lab extends by default",
 	"wasm/cluster/session/script.go":              "kinds of servers in the playground",
 }
 

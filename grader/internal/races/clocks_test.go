@@ -17,7 +17,7 @@ func TestConflictsAreUnordered(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		d := newDetector(&pass{seen: map[[2]origin]bool{}}, nil, 0)
-		d.Memory = make(noise, noiseSize)
+		d.Memory, d.site = make(noise, noiseSize), &site{role: own}
 		tasks, released := make([]modelled, 6), make([]big.Int, 2)
 		for i := range tasks {
 			tasks[i].slot = noSlot
