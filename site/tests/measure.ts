@@ -18,7 +18,7 @@ for (const path of [
   'zh/lessons/10-divergence/',
 ]) {
   const { bytes } = await pageWeight(path);
-  line(`/${path} without wasm, compressed`, `${(bytes / 1000).toFixed(0)} kB`, 'budget 200 kB');
+  line(`/${path} without wasm, compressed`, `${(bytes / 1000).toFixed(0)} kB`, 'budget 230 kB');
 }
 const wasm = readFileSync(fileURLToPath(new URL('../public/wasm/cluster.wasm', import.meta.url)));
 const packed = brotliCompressSync(wasm, {

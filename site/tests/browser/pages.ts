@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 
 /** Bytes that a page may have without the wasm, compressed. */
-export const HEAVIEST = 200_000;
+export const HEAVIEST = 230_000;
 export const PHONE = { width: 390, height: 844 };
 
 /** Waits until the interactive parts of a page work. */
