@@ -8,6 +8,8 @@ import { ActionError, Cluster, type Engine, type News } from './api.ts';
 export interface Done {
   at: number;
   line: string;
+  /** How many records came before it. The actions of the script that a session starts with lack it. */
+  record?: number;
 }
 
 /** Where a script leads: the parts of its text that the page needs. */
@@ -175,7 +177,7 @@ export class LiveSession {
       // The model changes only now, or else the page would draw each part of the gesture while the next waits.
       if (fork) this.cutTo(t, fork);
       for (const { line: done, news } of answers) {
-        this.actions = [...this.actions, { at: news.now, line: done }];
+        this.actions = [...this.actions, { at: news.now, line: done, record: this.model.count }];
         this.take(news);
       }
       this.past.push(before);

@@ -28,10 +28,7 @@
 
   onMount(() => {
     page.open(name, lesson);
-    page.goBack = () => {
-      page.plays = false;
-      void bench?.undo();
-    };
+    page.stage = { undo: async () => bench?.undo(), pauseAt: (t) => bench?.pauseAt(t) };
     ready = true;
     details = lesson.scenario.logs === true && innerWidth >= 1200;
     void import('../playground/Bench.svelte').then((module) => (View = module.default));

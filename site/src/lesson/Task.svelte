@@ -8,6 +8,7 @@
   import { inline } from './inline.ts';
   import { lessonMessages } from './messages.ts';
   import { ourSolution } from './score.ts';
+  import { explain } from './setback.ts';
   import { shuffled } from './shuffle.ts';
   import { page } from './state.svelte.ts';
 
@@ -42,7 +43,16 @@
   /** Its cluster is on the stage, and still waits. */
   const fresh = $derived(mine && !page.started && !page.plays);
 
+  const setback = $derived(mine && !page.showing && !page.won ? page.setback : null);
+  const explanation = $derived(setback ? explain(setback, task.goal.steps[steps]!, lang) : '');
+
   let box: HTMLElement;
+  // On a phone, only a few lines of the text are in view.
+  $effect(() => {
+    if (explanation || (mine && steps > 0 && !page.showing))
+      (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
+  });
+
   /** The steps take more room than the choices. */
   async function choose(choice: number): Promise<void> {
     page.expect(task, choice);
@@ -100,7 +110,9 @@
             class:next={mine && i === steps}
             aria-current={mine && i === steps ? 'step' : undefined}
           >
-            <span class="sign" aria-hidden="true">{i < steps ? '✓' : ''}</span>
+            <span class="sign" aria-hidden="true"
+              >{i < steps ? '✓' : setback?.final && i === steps ? '✕' : ''}</span
+            >
             <span>{@html inline(s.say?.[lang] ?? '')}</span>
             {#if i < steps}
               <span class="sr">({m.stepDone})</span>
@@ -109,10 +121,18 @@
         {/each}
       </ol>
     {/if}
+    {#if setback}
+      <p class="again setback" role={setback.final ? 'alert' : 'status'}>
+        {@html inline(explanation)}
+        <button type="button" onclick={() => page.goBack()}>{m.goBack}</button>
+      </p>
+    {:else if mine && !page.showing && !page.plays && task.goal.steps[steps]?.pause}
+      <p class="quiet" role="status">{m.paused}</p>
+    {/if}
     {#if mine && steps === 0 && !over && !page.showing}
       <p class="quiet">{m.howTo}</p>
     {/if}
-    {#if mine && page.stuck}
+    {#if mine && page.stuck && !setback}
       <p class="again" role="status">{m.stuck}</p>
     {/if}
     {#if mine && page.waiting}
@@ -124,12 +144,8 @@
         >
       </p>
     {/if}
-    {#if mine && !page.showing && (page.miss || page.again)}
-      {@const { miss } = page}
-      <p class="again" role="status">
-        {!miss ? m.startedOver : 'say' in miss ? miss.say[lang] : m.otherResult(miss.got, miss.wanted)}
-        <button type="button" onclick={() => page.goBack()}>{m.goBack}</button>
-      </p>
+    {#if mine && !page.showing && page.again}
+      <p class="again" role="status">{m.startedOver}</p>
     {/if}
   {/if}
   {#if task.challenge && own}
@@ -164,7 +180,7 @@
       <summary>{m.help}</summary>
       <p>{@html inline(task.hint[lang])}</p>
       <div class="row">
-        {#if mine && begun && !page.won}
+        {#if mine && begun && !page.won && !setback?.final}
           <button type="button" disabled={page.helping} onclick={() => page.help()}>{m.nextAction}</button>
         {/if}
         <button type="button" disabled={!ready} onclick={() => page.begin(task, true)}>

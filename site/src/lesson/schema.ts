@@ -25,6 +25,7 @@ const predicate = z
     value: word,
     wasOn: z.literal('majority'),
     oldTerm: yes,
+    command: yes,
     servers: z.union([z.int().min(1), z.literal('all')]),
     client: node,
     op: word,
@@ -54,16 +55,16 @@ export const EVENTS: Record<string, string> = {
   campaign: 'server',
   elected: 'server',
   stepDown: 'server',
-  termAbove: 'term!',
+  termAbove: 'term! server',
   splitVote: '',
   accepted: 'server value',
   refused: 'server',
   busy: 'server',
   appended: 'server value',
   overwritten: 'server value wasOn',
-  committed: 'value oldTerm server',
+  committed: 'value oldTerm command server',
   applied: 'value servers',
-  invoked: 'client op',
+  invoked: 'client op value',
   returned: 'client op result requests',
   violated: 'property!',
   dropped: '',
@@ -87,6 +88,8 @@ export const STATES: Record<string, string> = {
   lag: 'entries!',
   unapplied: 'entries!',
   restored: 'entries!',
+  logsEmpty: '',
+  allCompacted: '',
   majorityUncommitted: '',
   waiting: 'client',
   lockHeldTwice: '',
@@ -107,23 +110,59 @@ function fits(p: Predicate, context: z.RefinementCtx): void {
   for (const key of keys) if (key.endsWith('!') && !given.includes(key.slice(0, -1))) say(`expected ${key}`);
 }
 
+/** Says what is wrong with the keys of a step, which is an action or a predicate. */
+function fitsStep(s: Predicate & { do?: string | undefined }, context: z.RefinementCtx): void {
+  if (s.do === undefined) {
+    fits(s, context);
+    return;
+  }
+  for (const key of [...Object.keys(predicate.shape), 'forMs', 'withinMs', 'while'])
+    if (key in s) context.addIssue({ code: 'custom', message: `${key} has no meaning in an action` });
+}
+
+const ACTION = /^(healAll$|(crash|restart|timeOut|cut|heal|partition|propose|client|set) \S)/;
+
 const condition = predicate.superRefine(fits);
 const step = predicate
   .extend({
     say: text,
+    /** The action that the learner has to do; see patterns.ts. */
+    do: z.string().regex(ACTION, 'expected an action').optional(),
+    /** Time stands still until the action is done. */
+    pause: yes.optional(),
+    /** Advice for a learner whose try goes wrong at this step. */
+    advice: text.optional(),
     count: z.int().min(1).optional(),
     forMs: ms.optional(),
     withinMs: ms.optional(),
-    /** An event that shows that the learner has nearly done the step, and what to tell them. */
+    /** An event after which the step can't match any more, and what to tell the learner. */
     miss: z
       .strictObject({ when: condition.refine((p) => p.event, 'expected an event'), say: text })
       .optional(),
     without: z.array(condition).optional(),
     while: z.array(condition.refine((p) => p.state, 'expected a state')).optional(),
   })
-  .superRefine(fits)
-  .refine((s) => !(s.count && s.state) && !(s.forMs && s.event), 'count is for events, forMs for states');
+  .superRefine(fitsStep)
+  .refine((s) => !(s.count && s.state) && !(s.forMs && s.event), 'count is for events, forMs for states')
+  .refine((s) => !s.pause || s.do, 'pause is for actions');
 export type Step = Omit<z.infer<typeof step>, 'say'>;
+
+const actionKind = z.enum([
+  'crash',
+  'restart',
+  'timeOut',
+  'cut',
+  'heal',
+  'message',
+  'propose',
+  'client',
+  'set',
+]);
+export type ActionKind = z.infer<typeof actionKind>;
+
+const goal = z
+  .strictObject({ steps: z.array(step).min(1), forbids: z.array(actionKind).optional() })
+  .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action');
 
 const scenario = z.strictObject({
   script: z.array(word),
@@ -155,7 +194,7 @@ const task = z
     expect: z.strictObject({ prompt: text, choices: choices(choice) }).optional(),
     won: z.strictObject({ title: text, text }),
     scenario: scenario.partial().optional(),
-    goal: z.strictObject({ steps: z.array(step).min(1) }),
+    goal,
     solution: z.array(word).min(1),
   })
   .refine((t) => !t.challenge !== !t.expect, 'expected a prediction, or else a challenge');

@@ -2,12 +2,13 @@
 // The page's islands (cluster, tasks, questions, progress) share the one `page`.
 // It is touched in the browser only: on the server every page would share it.
 
+import { tick } from 'svelte';
 import { persist } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
 import type { Actor, LiveSession, runActions } from '../cluster/live.ts';
 import { followed, subjectOf } from '../playground/next.ts';
 import { type Lesson, scriptOf, solutionOf, type Task, timed } from './format.ts';
-import { Goal } from './goals.ts';
+import { Goal, type Setback } from './goals.ts';
 import { pageOpening, taskOpening } from './opening.ts';
 import { type Kept, nothing, type Progress, ProgressStore } from './progress.ts';
 import { ownSolution, type Solution } from './score.ts';
@@ -50,10 +51,10 @@ class LessonState {
   started = $state(false);
   /** A long wait that is under way: virtual ns so far and in all, and when it ends. */
   waiting = $state.raw<{ done: number; all: number; end: number } | null>(null);
-  /** See Goal. */
-  miss = $state.raw<Goal['miss']>(null);
-  /** Undoes the last action on the stage, and pauses there. */
-  goBack = (): void => undefined;
+  /** What has gone wrong in this try, or null. */
+  setback = $state.raw<Setback | null>(null);
+  /** The controls of the cluster on the page. */
+  stage: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
   /** The steps had to begin again. */
   again = $state(false);
   /** The task was solved just now, or its solution has ended. */
@@ -87,7 +88,10 @@ class LessonState {
   notKept = $state<ProgressStore['trouble']>('');
   private store: ProgressStore | null = null;
   private goal: Goal | null = null;
+  /** How many records the goal has seen. */
   private fed = 0;
+  /** The page has paused the cluster, and plays on when the open step is done. */
+  private holds = false;
   private turn = 0;
   /** The scene that is open. */
   private wanted: Scene | undefined;
@@ -99,6 +103,8 @@ class LessonState {
   private stands = false;
   /** So many records had happened when the task was solved. */
   private wonAt = 0;
+  /** So many actions had been done when the task was solved. */
+  private wonAfter = 0;
 
   /** Says which lesson the page shows. */
   open(name: string, lesson: Lesson): void {
@@ -123,9 +129,7 @@ class LessonState {
   private carryOn(task: Task): boolean {
     const session = this.session!;
     const { model } = session;
-    const goal = new Goal(task.goal.steps, session.head);
-    goal.feed(model.records);
-    if (this.past || this.showing || goal.progress > 0) return false;
+    if (this.past || this.showing || session.actions.length !== this.wonAfter) return false;
     if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
     this.reset(task, false);
     this.plays = false;
@@ -140,7 +144,8 @@ class LessonState {
     this.failure = this.trouble = this.next = '';
     this.again = this.won = this.past = this.helping = this.stands = this.stuck = this.started = false;
     this.until = Infinity;
-    this.goal = this.waiting = this.miss = null;
+    this.holds = false;
+    this.goal = this.waiting = this.setback = null;
   }
 
   /** Hands a cluster to the learner: what was done so far isn't theirs. */
@@ -239,6 +244,7 @@ class LessonState {
     this.stuck = false;
 
     if (!this.helping && !this.helped.has(task.id)) return '';
+    if (this.goal?.waits || this.setback?.final) return '';
     const actions = solutionOf(task);
     const n = followed(actions, done, session.model);
     const a = actions[n];
@@ -250,7 +256,7 @@ class LessonState {
       return '';
     }
     const due = before && last ? last.at + (a.at - before.at) * 0.9e6 : a.at * 0.9e6;
-    if (this.time < due) {
+    if (this.time < due && !this.goal?.open?.pause) {
       this.until = due;
       return '';
     }
@@ -263,28 +269,73 @@ class LessonState {
     return a.line;
   }
 
+  /** Undoes the learner's actions, back to before the one with which the try went wrong. */
+  async goBack(): Promise<void> {
+    const { session, task, setback, stage } = this;
+    if (!session || !task || !setback || !stage) return;
+    this.plays = this.helping = this.stands = false;
+    while (session === this.session && session.actions.length > this.given + setback.keep) await stage.undo();
+    await tick();
+    if (session !== this.session) return;
+
+    this.judge(session, task, true);
+    this.plays = this.goal!.waits;
+    // A challenge has no list that could tell when to play on.
+    this.holds = !this.plays && !task.challenge;
+  }
+
+  /** Gives the goal the records up to number `to`, and the learner's actions between them. */
+  private feed(goal: Goal, { model, actions }: LiveSession, to: number): void {
+    const upTo = (end: number): void => {
+      goal.feed(model.records.slice(Math.max(0, this.fed - model.first), Math.max(0, end - model.first)));
+      this.fed = Math.max(this.fed, end);
+    };
+    for (const { at, line, record = 0 } of actions.slice(this.given + goal.actions)) {
+      // Some actions, such as a restart, have no record at the moment when they are done.
+      const shown = record < to || (at <= this.time && model.countAt(at) <= to);
+      if (!shown) break;
+      upTo(record);
+      goal.act(line, at);
+    }
+    upTo(to);
+  }
+
+  /** A step has matched. Time stands still if the next one has to be done at this very moment. */
+  private pace(goal: Goal): void {
+    if (goal.open?.pause) {
+      this.holds = this.started = true;
+      this.stage?.pauseAt(goal.openedAt);
+    } else if (this.holds) {
+      this.holds = false;
+      this.plays = true;
+    }
+  }
+
   /** Lets the goal see what is new, or everything where history has forked. */
-  private judge(session: LiveSession, task: Task, anew: boolean): void {
+  private judge(session: LiveSession, task: Task, forked: boolean): void {
     const { model } = session;
+    const anew = forked || this.time < (this.goal?.setback?.at ?? 0);
     if (anew || !this.goal) {
-      this.goal = new Goal(task.goal.steps, session.head);
+      this.goal = new Goal(task.goal, session.head);
       this.fed = model.first;
     }
     const to = Math.min(this.at, model.count);
     if (to < this.fed) return;
-    this.goal.feed(model.records.slice(Math.max(0, this.fed - model.first), to - model.first));
-    this.fed = to;
+    this.feed(this.goal, session, to);
     this.goal.settle(Math.min(this.time, model.end));
     const steps = this.goal.progress;
-    if (steps !== this.steps) this.again = steps < this.steps && !anew;
+    const advanced = steps > this.steps;
+    if (steps !== this.steps) this.again = !advanced && !anew && !this.goal.isChecklist;
     this.steps = steps;
-    this.miss = this.goal.miss;
+    this.setback = this.goal.setback;
+    if (advanced && !this.showing) this.pace(this.goal);
     const { from = 0, to: end = 0 } = this.goal.holding ?? {};
     this.waiting =
       end - from >= LONG_WAIT ? { done: Math.max(0, this.time - from), all: end - from, end } : null;
     if (!this.goal.solved || this.won) return;
     this.won = true;
     this.wonAt = this.at;
+    this.wonAfter = this.given + this.goal.actions;
     this.plays = false;
     if (this.showing) {
       this.watched = new Set([...this.watched, task.id]);

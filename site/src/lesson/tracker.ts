@@ -132,7 +132,7 @@ export class Tracker {
       case Kind.Invoke:
         this.requests.set(r.peer, 0);
         if (r.name === 'unlock') this.holders.delete(r.peer);
-        fact('invoked', { server: -1, client: r.peer - this.n, op: r.name });
+        fact('invoked', { server: -1, client: r.peer - this.n, op: r.name, value: utf8.decode(r.data) });
         break;
       case Kind.Return: {
         const op = this.state.operations.get(r.id)?.name;
@@ -204,6 +204,12 @@ export class Tracker {
   /** A server's whole log: log[0] has index 1, also when a snapshot has replaced it. */
   log(s: NodeState): LogEntry[] {
     return this.history.slice(0, s.base).concat(s.log);
+  }
+
+  /** Returns the node with a name such as S0 or C1: servers come first, then clients. */
+  node(name: string): number {
+    const i = Number(name.slice(1));
+    return name.startsWith('C') ? this.n + i - 1 : i - this.firstServer;
   }
 
   cut(from: number, to: number): boolean {

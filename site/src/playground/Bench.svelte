@@ -144,6 +144,13 @@
     player?.go(record);
   }
 
+  /** Pauses at a moment, ns, and takes it as the present. */
+  export function pauseAt(t: number): void {
+    playing = false;
+    player?.seek(t);
+    player?.refresh();
+  }
+
   /** The last input came from a finger or a mouse. */
   let pointed = false;
   /** The action under way: pressed twice, it is done once. */

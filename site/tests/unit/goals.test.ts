@@ -81,7 +81,7 @@ function solved(
   clients = 1,
 ): number | null {
   const script = `servers ${servers}\nclients ${clients}\nset electionMs 150 300\nset preVote true`;
-  const g = new Goal(steps, readScript(script));
+  const g = new Goal({ steps }, readScript(script));
   // Records come in pieces of any size, and the host pauses where it likes.
   const half = Math.floor(records.length / 2);
   g.feed(records.slice(0, half));
@@ -214,16 +214,16 @@ const cases: [string, Step[], TraceRecord[], number, number | null][] = [
     null,
   ],
   [
-    'a forbidden event starts the first step over',
+    'a forbidden event ends the try, also in the first step',
     [{ event: 'crash', count: 2, without: [{ event: 'restart' }] }],
-    [...three, crash(1, 0), boot(2, 0, 2), crash(3, 1)],
+    [...three, crash(1, 0), boot(2, 0, 2), crash(3, 1), crash(4, 2)],
     9,
     null,
   ],
   [
-    'a forbidden state starts the first step over',
+    'a forbidden state ends the try, also in the first step',
     [{ event: 'crash', count: 2, without: [{ state: 'cut', from: 'S1', to: 'S2' }] }],
-    [...three, crash(1, 0), cut(2, 0, 1), heal(3, 0, 1), crash(4, 1)],
+    [...three, crash(1, 0), cut(2, 0, 1), heal(3, 0, 1), crash(4, 1), crash(5, 2)],
     9,
     null,
   ],

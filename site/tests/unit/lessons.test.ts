@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readScript, runActions } from '../../src/cluster/live.ts';
 import { scenarioOf, scriptOf, timed } from '../../src/lesson/format.ts';
-import { Goal } from '../../src/lesson/goals.ts';
 import { pageOpening } from '../../src/lesson/opening.ts';
 import { leadersOf, Model } from '../../src/player/model.ts';
-import { begin, lessonOf, TASKS } from './course.ts';
+import { lessonOf, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
+import { Learner } from './learner.ts';
 
 const engine = await Engine.load();
 
@@ -16,32 +16,15 @@ const MINUTE = 60_000;
 
 for (const { name, lesson, task } of TASKS) {
   const head = readScript(scriptOf(scenarioOf(lesson, task)));
-  const start = async (model?: Model): Promise<Goal> => {
-    const goal = new Goal(task.goal.steps, head);
-    engine.onrecords = (records, now) => {
-      goal.feed(records);
-      model?.append(records);
-      goal.settle(now);
-    };
-    await begin(engine, lesson, task);
-    return goal;
+  const solve = async (learner: Learner, late: number): Promise<void> => {
+    await learner.play(task.solution, late);
+    await learner.watch(15_000);
+    assert.ok(learner.goal.solved, learner.report);
   };
-  const solve = async (goal: Goal, late: number): Promise<void> => {
-    await runActions(
-      engine,
-      task.solution.map(timed).map((a) => ({ ...a, at: a.at + late })),
-    );
-    const end = engine.now + 15e9;
-    while (!goal.solved && engine.now < end) await engine.runTo(engine.now + 1e8);
-    assert.ok(
-      goal.solved,
-      `stuck at step ${goal.progress + 1} of ${task.goal.steps.length}: ${JSON.stringify(task.goal.steps[goal.progress])}`,
-    );
-  };
-  test(name, async () => solve(await start(), 0));
+  test(name, async () => solve(await Learner.open(engine, lesson, task), 0));
   test(`${name}, by a reader who first waits a minute`, async () => {
-    const model = new Model(head.servers, head.clients);
-    const goal = await start(model);
+    const learner = await Learner.open(engine, lesson, task);
+    const { goal, model } = learner;
     const opened = model.count;
     await engine.runTo(engine.now + MINUTE * 1e6);
     assert.equal(goal.solved, false, 'waiting has solved it');
@@ -51,7 +34,7 @@ for (const { name, lesson, task } of TASKS) {
         model.marks.filter((k) => k.at >= opened && k.kind === 'campaign'),
         [],
       );
-    await solve(goal, MINUTE);
+    await solve(learner, MINUTE);
   });
 }
 

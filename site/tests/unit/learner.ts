@@ -1,0 +1,106 @@
+// A learner who tries a task without a page. The goal sees their actions as it does on the page.
+import { ActionError } from '../../src/cluster/api.ts';
+import { type Actor, modelOf, readScript, runActions } from '../../src/cluster/live.ts';
+import { type Lesson, scenarioOf, scriptOf, type Task, timed } from '../../src/lesson/format.ts';
+import { Goal } from '../../src/lesson/goals.ts';
+import type { Model } from '../../src/player/model.ts';
+import { withNames } from '../../src/playground/next.ts';
+import { begin } from './course.ts';
+import type { Engine } from './engine.ts';
+
+const MS = 1e6;
+
+export class Learner implements Actor {
+  readonly goal: Goal;
+  readonly model: Model;
+  /** The actions so far, with names instead of roles, and the step that was open before each. */
+  readonly done: { line: string; step: number }[] = [];
+  private readonly engine: Engine;
+
+  private constructor(engine: Engine, lesson: Lesson, task: Task) {
+    const head = readScript(scriptOf(scenarioOf(lesson, task)));
+    this.engine = engine;
+    this.goal = new Goal(task.goal, head);
+    this.model = modelOf(head);
+    this.listen();
+  }
+
+  /** Opens a task. The engine serves this learner from now on. */
+  static async open(engine: Engine, lesson: Lesson, task: Task): Promise<Learner> {
+    const learner = new Learner(engine, lesson, task);
+    await begin(engine, lesson, task);
+    return learner;
+  }
+
+  get now(): number {
+    return this.engine.now;
+  }
+
+  /** What a failed test should tell. */
+  get report(): string {
+    const { progress, open, setback } = this.goal;
+    const where = open ? `at step ${progress + 1}, ${JSON.stringify(open)}` : 'solved';
+    return `${this.done.map((a) => a.line).join('; ')}: ${where}, setback ${JSON.stringify(setback)}`;
+  }
+
+  runTo(t: number): Promise<void> {
+    return this.engine.runTo(t);
+  }
+
+  /** Replaces the roles in an action with the names of the servers that have them now. */
+  named(line: string): string {
+    return withNames(line, this.model.stateAfter(this.model.count), this.model);
+  }
+
+  async act(action: string): Promise<void> {
+    if (action === 'wait') return;
+    const line = this.named(action);
+    // The goal must get the action before its records, but only if the cluster accepts it.
+    this.engine.onrecords = (records, now) => {
+      this.done.push({ line, step: this.goal.progress });
+      this.goal.act(line, now);
+      this.listen();
+      this.engine.onrecords(records, now);
+    };
+    try {
+      await this.engine.act(line);
+    } finally {
+      this.listen();
+    }
+  }
+
+  /** Does actions such as "2000 crash leader", all of them `lateMs` later. */
+  play(actions: readonly string[], lateMs = 0): Promise<void> {
+    return runActions(
+      this,
+      actions.map(timed).map((a) => ({ ...a, at: a.at + lateMs })),
+    );
+  }
+
+  /** Does an action unless the cluster refuses it, and reports whether it was done. */
+  async attempt(line: string): Promise<boolean> {
+    try {
+      await this.act(line);
+      return true;
+    } catch (e) {
+      if (e instanceof ActionError) return false;
+      throw e;
+    }
+  }
+
+  /** Lets time pass until the task is solved or lost, or the list asks for an action. */
+  async watch(limitMs = 40_000): Promise<void> {
+    const { goal } = this;
+    const end = this.now + limitMs * MS;
+    while (!goal.solved && !goal.setback?.final && !goal.open!.do && this.now < end)
+      await this.runTo(this.now + 10 * MS);
+  }
+
+  private listen(): void {
+    this.engine.onrecords = (records, now) => {
+      this.model.append(records, now);
+      this.goal.feed(records);
+      this.goal.settle(now);
+    };
+  }
+}
