@@ -104,12 +104,43 @@ test('a near miss is explained, and the learner goes back', async () => {
   };
   await setPace(page, '1');
   await timeOut(0);
-  await page.locator('.again', { hasText: 'before the other one timed out' }).getByRole('button').click();
+  await page.getByText('the cluster is paused for this action').waitFor();
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await page.locator('.setback', { hasText: 'before the other one timed out' }).getByRole('button').click();
   await page.locator('.node.leader').waitFor({ state: 'detached' });
   await timeOut(0);
   await timeOut(1);
-  await page.getByRole('button', { name: 'Play', exact: true }).click();
   await over(page, 'two-candidates');
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('an action on the wrong server ticks nothing, and going back undoes all that followed', async () => {
+  const { page, errors } = await site.open('lessons/10-divergence/#task-keep-the-unknown');
+  const task = page.locator('[data-task=keep-the-unknown]');
+  await page.waitForSelector('[data-of=keep-the-unknown][data-cluster=on]');
+  await task.locator('.choice').first().click();
+  const act = async (node: number, name: string): Promise<void> => {
+    await page.locator(`[data-node="${node}"]`).click();
+    await page.getByRole('button', { name, exact: true }).click();
+    await page.locator('.pop').waitFor({ state: 'detached' });
+  };
+  // At this pace, one frame is longer than the 50 ms in which S0 has to crash.
+  await setPace(page, '10');
+  await act(0, 'Propose b');
+  await task.getByText('the cluster is paused for this action').waitFor();
+  await act(2, 'Crash');
+  await act(0, 'Crash');
+  assert.match(await task.getByRole('alert').innerText(), /You did “Crash S2”, but the list says “Crash S0/);
+  assert.equal(await task.locator('.steps .on').count(), 2);
+
+  await task.getByRole('button', { name: 'Go back' }).click();
+  await task.locator('.setback').waitFor({ state: 'detached' });
+  await act(0, 'Crash');
+  await act(1, 'Time out');
+  await task.locator('.steps .next', { hasText: 'Propose c' }).waitFor();
+  await act(1, 'Propose c');
+  await over(page, 'keep-the-unknown');
   assert.deepEqual(errors, []);
   await page.close();
 });

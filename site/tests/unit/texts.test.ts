@@ -48,10 +48,13 @@ test('a mistake in a lesson is found and named', () => {
     ['"script":', '"scripts":', 'script'],
     ['"event": "campaign"', '"event": "campain"', 'campain'],
     ['"event": "campaign"}', '"event": "campaign", "term": 3}', 'term has no meaning here'],
-    ['"minority": "leader"', '"minority": "boss"', 'leader'],
+    ['"server": "leader"', '"server": "boss"', 'leader'],
+    ['"do": "crash any"', '"do": "smash any"', 'expected an action'],
+    ['"do": "crash any"', '"do": "crash any", "server": "S1"', 'server has no meaning in an action'],
+    ['"do": "crash any"', '"event": "crash"', 'a checklist begins with an action'],
     ['"id": "two-sides"', '"id": "two-of-five"', 'an id is used twice'],
     ['"zh": "一台。"', '"zh": ""', 'zh'],
-    ['"sizes": [2, 2]}', '"sizes": [2, 2], "while": [{}]}', 'expected an event or a state'],
+    ['"sizes": [2, 2],', '"sizes": [2, 2], "while": [{}],', 'expected an event or a state'],
     ['"correct": true', '"correct": false', 'no choice is correct'],
   ] as const) {
     const bad = good.replace(old, wrong);

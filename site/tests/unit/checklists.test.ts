@@ -1,0 +1,271 @@
+// Every checklist is honest: following it solves the task, and no other action ticks an item. Challenges
+// refuse what they forbid.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { solutionOf, type Task } from '../../src/lesson/format.ts';
+import { changesLinks, kindOf } from '../../src/lesson/patterns.ts';
+import { SHORT } from '../tools.ts';
+import { TASKS } from './course.ts';
+import { Engine } from './engine.ts';
+import { Learner } from './learner.ts';
+
+const engine = await Engine.load();
+const CHECKLISTS = TASKS.filter(({ task }) => !task.challenge);
+const CHALLENGES = TASKS.filter(({ task }) => task.challenge);
+
+const namesIn = (text: string): string[] => [...new Set(text.match(/\b[SC]\d\b/g))].sort();
+
+/** How an item begins that asks for an action, by the action's kind. */
+const VERBS: Record<string, RegExp> = {
+  crash: /^Crash /,
+  restart: /^Restart /,
+  timeOut: /^Let S\d time out/,
+  cut: /^(Cut|Divide) /,
+  heal: /^Heal /,
+  propose: /^Propose /,
+  client: /^Let C\d /,
+  set: /^(Raise|Set|Turn|Change) /,
+};
+
+test('an item names one action, and checks each server, client and value that it names', () => {
+  for (const { name, task } of CHECKLISTS) {
+    assert.ok(task.goal.steps[0]!.do, name);
+    for (const { say, advice: _advice, miss: _miss, ...step } of task.goal.steps) {
+      const item = `${name}: ${say.en}`;
+      const kinds = Object.keys(VERBS).filter((kind) => VERBS[kind]!.test(say.en));
+      assert.deepEqual(kinds, step.do ? [kindOf(step.do)] : [], item);
+      assert.doesNotMatch(
+        say.en,
+        /\b(and|then) (let|crash|restart|cut|heal|propose|change|wait|watch)\b/,
+        item,
+      );
+      assert.deepEqual(namesIn(say.zh), namesIn(say.en), item);
+
+      const checked = JSON.stringify(step);
+      for (const [, value] of say.en.matchAll(/`(.+?)`/g))
+        assert.match(checked, RegExp(`[ "]${value}"`), item);
+      if (step.do) {
+        for (const node of namesIn(step.do)) assert.ok(say.en.includes(node), item);
+      }
+      // A violation has no server or client. "Before C1 asks again" is checked by a miss.
+      if (step.event === 'violated') continue;
+      const subject = say.en.replace(/ before .*|S0 or S1/, '');
+      for (const node of namesIn(subject)) assert.ok(checked.includes(node), item);
+    }
+  }
+});
+
+/** A way to follow a list. */
+interface Habit {
+  /** Virtual ms before each action for which the page doesn't pause. */
+  thinksMs: number;
+  /** Which of the servers or values that an item allows is chosen: 0 for the first, -1 for the last. */
+  picks: 0 | -1;
+}
+const HASTY: Habit = { thinksMs: 0, picks: 0 };
+const SLOW: Habit = { thinksMs: 3210, picks: -1 };
+
+/** Does what the open item says, without a look at the solution, until the task is solved or lost. */
+async function followList(learner: Learner, { thinksMs, picks }: Habit): Promise<void> {
+  const { goal } = learner;
+  for (let actions = 0; actions < 50; actions++) {
+    await learner.watch();
+    if (goal.solved || goal.setback?.final) return;
+    if (!goal.open!.pause) await learner.runTo(learner.now + thinksMs * 1e6);
+
+    const line = goal.choices
+      .at(picks)
+      ?.replace(/\d+\.\.\d+/g, (range) => range.split('..').at(picks)!)
+      .replace(/^(propose \S+)(.*)/, (_, head: string, value: string) => `${head} 1${value || ' v'}`)
+      .replace(/^client \S+ put \S+$/, '$& x 1');
+    // A client may still be busy, or a server may still be starting.
+    const done = line !== undefined && (await learner.attempt(line));
+    if (!done || line.startsWith('restart')) await learner.runTo(learner.now + 100e6);
+  }
+}
+
+/** Plays the solution up to just before its action number i. */
+async function playUpTo(learner: Learner, task: Task, i: number): Promise<void> {
+  const actions = solutionOf(task);
+  await learner.play([...actions.slice(0, i).map((a) => `${a.at} ${a.line}`), `${actions[i]!.at} wait`]);
+}
+
+/** Returns each action that differs from a line in one server or client. In a cut, two may trade places. */
+function swaps(line: string, { model }: Learner): { line: string; was: string; is: string }[] {
+  const servers = Array.from({ length: model.servers }, (_, i) => `S${i}`);
+  const clients = Array.from({ length: model.clients }, (_, i) => `C${i + 1}`);
+  const sideOf = (name: string): number => line.split('/').findIndex((side) => side.includes(name));
+  return namesIn(line).flatMap((was) =>
+    (was.startsWith('S') ? servers : clients)
+      .filter((is) => is !== was && !(line.startsWith('partition') && sideOf(is) === sideOf(was)))
+      .map((is) => ({ was, is, line: line.replace(/[SC]\d/g, (n) => ({ [was]: is, [is]: was })[n] ?? n) })),
+  );
+}
+
+/** Whether an item's words rule out that another server or client takes the place of the solution's. */
+function rulesOut(item: string, was: string, is: string, leaders: string[]): boolean {
+  if (item.includes(was)) return !(item.includes(is) && / or |between/.test(item));
+  if (/^Let C\d/.test(item) || item.startsWith('Restart')) return false;
+  return /leader|follower/.test(item) && (leaders.includes(was) || leaders.includes(is));
+}
+
+for (const { name, lesson, task } of CHECKLISTS) {
+  const open = (): Promise<Learner> => Learner.open(engine, lesson, task);
+  const actions = solutionOf(task);
+
+  test(`${name}: following the list solves it`, { skip: SHORT }, async () => {
+    for (const habit of [HASTY, SLOW]) {
+      const learner = await open();
+      await followList(learner, habit);
+      assert.ok(learner.goal.solved, `${JSON.stringify(habit)}: ${learner.report}`);
+    }
+  });
+
+  test(`${name}: an action that is left out keeps its item open`, { skip: SHORT }, async () => {
+    for (const [i, left] of actions.entries()) {
+      const learner = await open();
+      const { goal } = learner;
+      await playUpTo(learner, task, i);
+      const item = goal.progress;
+      for (const { at, line } of actions.slice(i + 1)) {
+        await learner.runTo(at * 1e6);
+        await learner.attempt(line);
+      }
+      await learner.watch();
+
+      const report = `without ${left.line}: ${learner.report}`;
+      // The same action may come again later, and then ticks this item instead of its own.
+      const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
+      assert.ok(repeated ? !goal.solved : goal.progress === item, report);
+      assert.ok(goal.setback || goal.choices.length > 0, `a silent dead end ${report}`);
+    }
+  });
+
+  test(`${name}: another server is refused with a reason, or does as well`, { skip: SHORT }, async () => {
+    for (const [i, action] of actions.entries()) {
+      const reference = await open();
+      await playUpTo(reference, task, i);
+      const item = reference.goal.progress;
+      const words = task.goal.steps[item]!.say.en;
+      const leaders = ['leader', 'oldLeader'].map((role) => reference.named(role));
+
+      for (const { line, was, is } of swaps(reference.named(action.line), reference)) {
+        const learner = await open();
+        const { goal } = learner;
+        await playUpTo(learner, task, i);
+        if (!(await learner.attempt(line))) continue;
+
+        if (rulesOut(words, was, is, leaders)) assert.equal(goal.progress, item, learner.report);
+        if (goal.setback && goal.setback.kind !== 'partialCut') {
+          assert.ok(goal.setback.keep <= i, `going back keeps the mistake: ${learner.report}`);
+          continue;
+        }
+        // Without a complaint, the rest of the list has to work.
+        await followList(learner, HASTY);
+        assert.ok(goal.solved, learner.report);
+      }
+    }
+  });
+
+  test(`${name}: the solution needs no going back`, { skip: SHORT }, async () => {
+    const learner = await open();
+    for (const { at, line } of actions) {
+      await learner.play([`${at} ${line}`]);
+      const kind = learner.goal.setback?.kind;
+      assert.ok(!kind || (kind === 'partialCut' && changesLinks(line)), learner.report);
+    }
+  });
+}
+
+/** Words with which a challenge forbids something, and an action that breaks the ban. */
+const BANS: [RegExp, string][] = [
+  [/crash nothing/i, 'crash S1'],
+  [/cut nothing/i, 'cut S0 S1'],
+  [/change no setting/, 'set latencyMs 7 9'],
+  [/restart nothing/, 'crash S0; restart S0'],
+  [/leave timers/, 'timeOut follower1'],
+  [/no client does anything else/, 'client C2 add - x 100'],
+];
+
+test('a challenge is lost by what it forbids, and forbids nothing in secret', { skip: SHORT }, async () => {
+  for (const { name, lesson, task } of CHALLENGES) {
+    const bans = BANS.filter(([words]) => words.test(task.text.en));
+    const announced = bans.map(([, lines]) => kindOf(lines.split('; ').at(-1)!));
+    if (/messages alone/.test(task.text.en)) announced.push('message');
+    for (const kind of task.goal.forbids ?? []) assert.ok(announced.includes(kind), `${name}: ${kind}`);
+
+    for (const [, lines] of bans) {
+      const learner = await Learner.open(engine, lesson, task);
+      await learner.play(lines.split('; ').map((line) => `0 ${line}`));
+      assert.ok(learner.goal.setback?.final, `${name}: ${learner.report}`);
+    }
+  }
+});
+
+test('a challenge needs each action of its solution', { skip: SHORT }, async () => {
+  for (const { name, lesson, task } of CHALLENGES) {
+    const actions = solutionOf(task);
+    for (const left of actions) {
+      const learner = await Learner.open(engine, lesson, task);
+      for (const { at, line } of actions.filter((a) => a !== left)) {
+        await learner.runTo(at * 1e6);
+        await learner.attempt(line);
+      }
+      await learner.watch(15_000);
+      assert.ok(!learner.goal.solved, `${name} without ${left.line}`);
+    }
+  }
+});
+
+/** Plays actions in a task, and lets the learner watch. */
+async function tried(name: string, actions: string[]): Promise<Learner> {
+  const { lesson, task } = TASKS.find((t) => t.name === name)!;
+  const learner = await Learner.open(engine, lesson, task);
+  await learner.play(actions);
+  await learner.watch();
+  return learner;
+}
+
+// Each case has the number of ticks, the kind of setback, whether the try is lost, and how many actions
+// remain after going back.
+for (const [name, actions, want] of [
+  ['03-majority: two-sides', '2000 cut leader all; 2000 cut all leader', [0, 'otherCut', false, 0]],
+  ['03-majority: three-of-five', '2000 crash leader', [0, 'stray', true, 0]],
+  ['02-split-brain: same-silence', '500 crash S1; 600 client C2 lock -', [1, 'stray', false, 1]],
+  [
+    '02-split-brain: go-on-alone',
+    '500 crash S1; 600 client C2 lock -; 1500 client C1 lock -',
+    [2, 'result', true, 1],
+  ],
+  ['09-old-leader: deaf-leader', '3000 cut follower1 leader', [0, 'partialCut', false, 0]],
+  ['09-old-leader: deaf-leader', '3000 cut leader all; 3000 cut all leader', [0, 'otherCut', false, 0]],
+  ['10-divergence: keep-the-unknown', '1500 propose S0 1 b; 1700 crash S0', [2, 'miss', true, 0]],
+  [
+    '06-terms-and-elections: forgotten-vote',
+    '500 partition S1/rest; 600 timeOut S0; 1500 healAll; 2000 wait',
+    [3, 'miss', true, 2],
+  ],
+  ['12-snapshots: too-far-behind', '2000 partition C1,follower1/rest', [1, 'late', true, 0]],
+  [
+    '07-timeouts: too-nervous',
+    '2000 set electionMs 110 150; 2010 set electionMs 110 900',
+    [0, 'stray', false, 1],
+  ],
+  ['13-exactly-once: challenge', '1500 client C1 add - x 100', [1, 'result', true, 0]],
+] as const) {
+  test(`${name}: the page explains ${actions}`, { skip: SHORT }, async () => {
+    const { goal, report } = await tried(name, actions.split('; '));
+    assert.deepEqual(
+      [goal.progress, goal.setback?.kind, goal.setback?.final, goal.setback?.keep],
+      want,
+      report,
+    );
+  });
+}
+
+test('the challenge of lesson 14 takes any two commands', { skip: SHORT }, async () => {
+  const { task } = TASKS.find((t) => t.name === '14-membership: challenge')!;
+  const actions = task.solution.map((a) => a.replace(/ [ab]$/, ' hello'));
+  const { goal, report } = await tried('14-membership: challenge', actions);
+  assert.ok(goal.solved, report);
+});
