@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { solutionOf, type Task } from '../../src/lesson/format.ts';
 import { changesLinks, kindOf } from '../../src/lesson/patterns.ts';
+import { nodeName } from '../../src/player/describe.ts';
+import { layout } from '../../src/player/layout.ts';
 import { SHORT } from '../tools.ts';
 import { TASKS } from './course.ts';
 import { Engine } from './engine.ts';
@@ -176,6 +178,36 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 }
+
+/** Whether a straight line on a stage of this size can divide the nodes as a partition does. */
+function drawable(partition: string, { model }: Learner, width: number, height: number): boolean {
+  const { places } = layout(model.servers, model.clients, new Uint8Array(model.nodes ** 2), width, height, 0);
+  const nodes = places.map((place, i) => ({ ...place, name: nodeName(model, i) }));
+  const first = partition.split('/')[0]!;
+  const one = nodes.filter(({ name }) => first.includes(name));
+  const other = nodes.filter(
+    ({ name }) => !first.includes(name) && (name[0] === 'S' || partition.includes(name)),
+  );
+  return Array.from({ length: 360 }, (_, degrees) => (degrees * Math.PI) / 180).some((angle) => {
+    const along = ({ x, y }: { x: number; y: number }): number => x * Math.cos(angle) + y * Math.sin(angle);
+    return Math.max(...one.map(along)) + 20 < Math.min(...other.map(along));
+  });
+}
+
+test('one line across the stage makes each partition that a list asks for', { skip: SHORT }, async () => {
+  const impossible: string[] = [];
+  for (const { name, lesson, task } of CHECKLISTS) {
+    for (const [i, { line }] of solutionOf(task).entries()) {
+      if (!line.startsWith('partition')) continue;
+      const learner = await Learner.open(engine, lesson, task);
+      await playUpTo(learner, task, i);
+      const fits = (wanted: string): boolean =>
+        drawable(wanted, learner, 900, 560) && drawable(wanted, learner, 390, 250);
+      if (!learner.goal.choices.some(fits)) impossible.push(name);
+    }
+  }
+  assert.deepEqual(impossible, []);
+});
 
 /** Words with which a challenge forbids something, and an action that breaks the ban. */
 const BANS: [RegExp, string][] = [
