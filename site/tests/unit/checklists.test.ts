@@ -136,7 +136,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       await learner.watch();
 
       const report = `without ${left.line}: ${learner.report}`;
-      // The same action may come again later, and then ticks this item instead of its own.
+      // The same action may come again later, and then ticks this item instead of the later one.
       const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
       assert.ok(repeated ? !goal.solved : goal.progress === item, report);
       assert.ok(goal.setback || goal.choices.length > 0, `a silent dead end ${report}`);
