@@ -92,6 +92,8 @@ class LessonState {
   private fed = 0;
   /** The page has paused the cluster, and plays on when the open step is done. */
   private holds = false;
+  /** goBack is under way. A second click must not undo more. */
+  private undoing = false;
   private turn = 0;
   /** The scene that is open. */
   private wanted: Scene | undefined;
@@ -272,9 +274,15 @@ class LessonState {
   /** Undoes the learner's actions, back to before the one with which the try went wrong. */
   async goBack(): Promise<void> {
     const { session, task, setback, stage } = this;
-    if (!session || !task || !setback || !stage) return;
+    if (!session || !task || !setback || !stage || this.undoing) return;
     this.plays = this.helping = this.stands = false;
-    while (session === this.session && session.actions.length > this.given + setback.keep) await stage.undo();
+    this.undoing = true;
+    try {
+      while (session === this.session && session.actions.length > this.given + setback.keep)
+        await stage.undo();
+    } finally {
+      this.undoing = false;
+    }
     await tick();
     if (session !== this.session) return;
 

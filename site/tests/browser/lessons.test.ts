@@ -3,7 +3,7 @@
 // lessons in both languages.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { Locator } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { lessonOf } from '../unit/course.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import { askForHelp, over, pressOffers, ready, study } from './lessons.ts';
@@ -142,6 +142,38 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   await act(1, 'Propose c');
   await over(page, 'keep-the-unknown');
   assert.deepEqual(errors, []);
+  await page.close();
+});
+
+/** Opens a task at real speed, and makes a prediction. */
+async function beginTask(lesson: string, id: string): Promise<{ page: Page; task: Locator }> {
+  const { page } = await site.open(`lessons/${lesson}/#task-${id}`);
+  const task = page.locator(`[data-task=${id}]`);
+  await ready(page, `[data-task=${id}]`);
+  await task.locator('.choice').first().click();
+  await page.waitForSelector(`[data-of=${id}][data-cluster=on]`);
+  await setPace(page, '1');
+  return { page, task };
+}
+
+/** Presses a button in the menu of a server or a client. */
+async function press(page: Page, node: number, name: string): Promise<void> {
+  await page.locator(`[data-node="${node}"]`).click();
+  await page.getByRole('button', { name, exact: true }).click();
+  await page.locator('.pop').waitFor({ state: 'detached' });
+}
+
+test('a double click on “Go back” undoes only the mistake', async () => {
+  const { page, task } = await beginTask('10-divergence', 'figure-eight');
+  await press(page, 0, 'Crash');
+  await press(page, 1, 'Crash');
+  await task.getByRole('button', { name: 'Go back' }).evaluate((button: HTMLElement) => {
+    button.click();
+    button.click();
+  });
+  await task.locator('.setback').waitFor({ state: 'detached' });
+  await press(page, 4, 'Restart');
+  assert.equal(await task.locator('.steps .on').count(), 2);
   await page.close();
 });
 
