@@ -64,11 +64,11 @@
     const fresh = values.find((line) => !known.has(value(line))) ?? values.at(-1);
     return lines.filter((line) => line === fresh || !values.includes(line));
   });
-  /** How many nodes the selected one can't talk to in both directions. */
+  /** The nodes that the selected one can't talk to in both directions. */
   const lost = $derived.by(() => {
     const n = model.nodes;
     const cut = (from: number, to: number): boolean => cluster.cut[from * n + to] === 1;
-    return cluster.nodes.filter((_, i) => i !== selected && (cut(selected, i) || cut(i, selected))).length;
+    return [...cluster.nodes.keys()].filter((i) => i !== selected && (cut(selected, i) || cut(i, selected)));
   });
   const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
 
@@ -112,7 +112,11 @@
   }
 
   async function links(verb: 'cut' | 'heal'): Promise<void> {
-    await act(`${verb} ${me} all\n${verb} all ${me}`);
+    const lines = [`${verb} ${me} all`, `${verb} all ${me}`];
+    // "all" means the servers, but a link to a client may be cut as well.
+    const clients = lost.filter((i) => i >= model.servers).map(name);
+    if (verb === 'heal' && clients.length > 0) lines.push(`heal ${me} ${clients}`, `heal ${clients} ${me}`);
+    await act(lines.join('\n'));
   }
 </script>
 
@@ -207,10 +211,10 @@
     {:else}
       <button type="button" class:now={usual} onclick={() => act(`restart ${me}`)}>{m.restart}</button>
     {/if}
-    {#if lost < model.nodes - 1}
+    {#if lost.length < model.nodes - 1}
       <button type="button" onclick={() => links('cut')}>{m.isolate}</button>
     {/if}
-    {#if lost > 0}
+    {#if lost.length > 0}
       <button type="button" onclick={() => links('heal')}>{m.heal}</button>
     {/if}
     {@render own()}

@@ -177,6 +177,17 @@ test('a double click on “Go back” undoes only the mistake', async () => {
   await page.close();
 });
 
+test('“Heal its links” also heals the link from a server to a client', async () => {
+  const { page, task } = await beginTask('13-exactly-once', 'paid-twice');
+  await page.locator('[data-node="0"]').dragTo(page.locator('[data-node="3"]'));
+  await task.locator('.steps .on').waitFor();
+  await press(page, 3, 'add x 100 → the leader');
+  await task.getByText('the cluster is paused for this action').waitFor();
+  await press(page, 0, 'Heal its links');
+  await over(page, 'paid-twice');
+  await page.close();
+});
+
 test('a learner solves a task with the keyboard alone', async () => {
   const { page, errors } = await site.open('lessons/06-terms-and-elections/');
   const id = 'king-maker';
