@@ -21,9 +21,9 @@ export function explain(setback: Setback, step: Task['goal']['steps'][number], l
     case 'forbidden':
       return m.forbidden(named(setback.line));
     case 'partialCut':
-      return join(m.partialCut, advice);
+      return join(m.partialCut, advice, m.linksInMenu);
     case 'otherCut':
-      return join(m.otherCut(item), advice);
+      return join(m.otherCut(item), advice, m.linksInMenu);
     case 'late':
       return join(m.late(item), advice ?? earlier);
     case 'spoiled':
