@@ -68,7 +68,7 @@
       {#if kind !== 'program'}
         <details>
           <summary>{m.settings}</summary>
-          <Settings {m} {kind} clients={model.clients} {settings} onset={act} />
+          <Settings {m} {kind} servers={model.servers} clients={model.clients} {settings} onset={act} />
         </details>
       {/if}
       <details>

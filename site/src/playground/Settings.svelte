@@ -5,12 +5,13 @@
   interface Props {
     m: BenchMessages;
     kind: string;
+    servers: number;
     clients: number;
     /** Name to words, as in force at the moment shown. */
     settings: ReadonlyMap<string, string[]>;
     onset: (line: string) => void;
   }
-  let { m, kind, clients, settings, onset }: Props = $props();
+  let { m, kind, servers, clients, settings, onset }: Props = $props();
 
   /** What toys.Default has, where a script does not say. */
   const DEFAULTS: Record<string, string[]> = {
@@ -115,13 +116,12 @@
     {#if settings.has('members')}
       <label class="setting">
         <span>{m.set['members']}</span>
-        <input
-          type="number"
-          min="1"
-          max="9"
-          value={num('members')}
-          onchange={(e) => onset(`set members ${Number(e.currentTarget.value) || 1}`)}
-        >
+        <!-- The arrows of a number field would start a change to 4 members on the way from 3 to 5. -->
+        <select value={num('members')} onchange={(e) => onset(`set members ${e.currentTarget.value}`)}>
+          {#each { length: servers } as _, i (i)}
+            <option value={i + 1}>{i + 1}</option>
+          {/each}
+        </select>
       </label>
     {/if}
     {#if clients > 0}

@@ -188,6 +188,24 @@ test('“Heal its links” also heals the link from a server to a client', async
   await page.close();
 });
 
+test('the menu alone divides the network, and changes the members in one step', async () => {
+  const { page, task } = await beginTask('14-membership', 'two-majorities');
+  await press(page, 0, 'Cut off');
+  await task.locator('.setback', { hasText: 'under “Network”' }).getByRole('button').click();
+  await task.locator('.setback').waitFor({ state: 'detached' });
+
+  const menu = page.locator('.tools .menu');
+  await menu.locator('> summary').click();
+  await menu.getByText('Network', { exact: true }).click();
+  for (const name of ['S0', 'S1']) await menu.getByRole('checkbox', { name }).check();
+  await menu.getByRole('button', { name: 'Divide' }).click();
+  await task.getByText('the cluster is paused for this action').waitFor();
+  await menu.getByText('Settings', { exact: true }).click();
+  await menu.getByRole('combobox', { name: 'Members' }).selectOption('5');
+  await over(page, 'two-majorities');
+  await page.close();
+});
+
 test('a learner solves a task with the keyboard alone', async () => {
   const { page, errors } = await site.open('lessons/06-terms-and-elections/');
   const id = 'king-maker';
