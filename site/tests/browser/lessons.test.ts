@@ -3,7 +3,7 @@
 // lessons in both languages.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { Locator } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { lessonOf } from '../unit/course.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import { askForHelp, over, pressOffers, ready, study } from './lessons.ts';
@@ -104,13 +104,105 @@ test('a near miss is explained, and the learner goes back', async () => {
   };
   await setPace(page, '1');
   await timeOut(0);
-  await page.locator('.again', { hasText: 'before the other one timed out' }).getByRole('button').click();
+  await page.getByText('the cluster is paused for this action').waitFor();
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await page.locator('.setback', { hasText: 'before the other one timed out' }).getByRole('button').click();
   await page.locator('.node.leader').waitFor({ state: 'detached' });
   await timeOut(0);
   await timeOut(1);
-  await page.getByRole('button', { name: 'Play', exact: true }).click();
   await over(page, 'two-candidates');
   assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('an action on the wrong server ticks nothing, and going back undoes all that followed', async () => {
+  const { page, errors } = await site.open('lessons/10-divergence/#task-keep-the-unknown');
+  const task = page.locator('[data-task=keep-the-unknown]');
+  await page.waitForSelector('[data-of=keep-the-unknown][data-cluster=on]');
+  await task.locator('.choice').first().click();
+  const act = async (node: number, name: string): Promise<void> => {
+    await page.locator(`[data-node="${node}"]`).click();
+    await page.getByRole('button', { name, exact: true }).click();
+    await page.locator('.pop').waitFor({ state: 'detached' });
+  };
+  // At this pace, one frame is longer than the 50 ms in which S0 has to crash.
+  await setPace(page, '10');
+  await act(0, 'Propose b');
+  await task.getByText('the cluster is paused for this action').waitFor();
+  await act(2, 'Crash');
+  await act(0, 'Crash');
+  assert.match(await task.getByRole('alert').innerText(), /You did “Crash S2”, but the list says “Crash S0/);
+  assert.equal(await task.locator('.steps .on').count(), 2);
+
+  await task.getByRole('button', { name: 'Go back' }).click();
+  await task.locator('.setback').waitFor({ state: 'detached' });
+  await act(0, 'Crash');
+  await act(1, 'Time out');
+  await task.locator('.steps .next', { hasText: 'Propose c' }).waitFor();
+  await act(1, 'Propose c');
+  await over(page, 'keep-the-unknown');
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
+/** Opens a task at real speed, and makes a prediction. */
+async function beginTask(lesson: string, id: string): Promise<{ page: Page; task: Locator }> {
+  const { page } = await site.open(`lessons/${lesson}/#task-${id}`);
+  const task = page.locator(`[data-task=${id}]`);
+  await ready(page, `[data-task=${id}]`);
+  await task.locator('.choice').first().click();
+  await page.waitForSelector(`[data-of=${id}][data-cluster=on]`);
+  await setPace(page, '1');
+  return { page, task };
+}
+
+/** Presses a button in the menu of a server or a client. */
+async function press(page: Page, node: number, name: string): Promise<void> {
+  await page.locator(`[data-node="${node}"]`).click();
+  await page.getByRole('button', { name, exact: true }).click();
+  await page.locator('.pop').waitFor({ state: 'detached' });
+}
+
+test('a double click on “Go back” undoes only the mistake', async () => {
+  const { page, task } = await beginTask('10-divergence', 'figure-eight');
+  await press(page, 0, 'Crash');
+  await press(page, 1, 'Crash');
+  await task.getByRole('button', { name: 'Go back' }).evaluate((button: HTMLElement) => {
+    button.click();
+    button.click();
+  });
+  await task.locator('.setback').waitFor({ state: 'detached' });
+  await press(page, 4, 'Restart');
+  assert.equal(await task.locator('.steps .on').count(), 2);
+  await page.close();
+});
+
+test('“Heal its links” also heals the link from a server to a client', async () => {
+  const { page, task } = await beginTask('13-exactly-once', 'paid-twice');
+  await page.locator('[data-node="0"]').dragTo(page.locator('[data-node="3"]'));
+  await task.locator('.steps .on').waitFor();
+  await press(page, 3, 'add x 100 → the leader');
+  await task.getByText('the cluster is paused for this action').waitFor();
+  await press(page, 0, 'Heal its links');
+  await over(page, 'paid-twice');
+  await page.close();
+});
+
+test('the menu alone divides the network, and changes the members in one step', async () => {
+  const { page, task } = await beginTask('14-membership', 'two-majorities');
+  await press(page, 0, 'Cut off');
+  await task.locator('.setback', { hasText: 'under “Network”' }).getByRole('button').click();
+  await task.locator('.setback').waitFor({ state: 'detached' });
+
+  const menu = page.locator('.tools .menu');
+  await menu.locator('> summary').click();
+  await menu.getByText('Network', { exact: true }).click();
+  for (const name of ['S0', 'S1']) await menu.getByRole('checkbox', { name }).check();
+  await menu.getByRole('button', { name: 'Divide' }).click();
+  await task.getByText('the cluster is paused for this action').waitFor();
+  await menu.getByText('Settings', { exact: true }).click();
+  await menu.getByRole('combobox', { name: 'Members' }).selectOption('5');
+  await over(page, 'two-majorities');
   await page.close();
 });
 
