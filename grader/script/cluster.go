@@ -92,6 +92,7 @@ var methods = map[string]method{
 	"gather":        (*runner).mGather,
 	"wait_risk":     (*runner).mWaitRisk,
 	"wait_messages": (*runner).mWaitMessages,
+	"requests":      (*runner).mRequests,
 
 	// the service
 	"command":      (*runner).mCommand,

@@ -16,7 +16,7 @@ import (
 // where they are executed.
 var notRecorded = map[string]bool{
 	"sleep": true, "until": true, "spawn": true, "wait_until": true, "rand": true, "chance": true, "pick": true,
-	"shuffle": true, "wait_risk": true, "wait_messages": true, "hold_goroutines": true,
+	"shuffle": true, "wait_risk": true, "wait_messages": true, "hold_goroutines": true, "requests": true,
 	"up": true, "reachable": true, "command": true, "start": true, "commit": true, "applied": true, "value": true,
 	"last_applied": true,
 	"leader":       true, "term": true, "rpcs": true, "bytes": true, "state_size": true, "snapshot_size": true,
