@@ -1,7 +1,7 @@
 # A walk has no script. Each round draws a leader, who hears it, what it is given, and what else happens. It demands
 # progress only while a majority is free of faults. The checks of every run and the strikes judge the rest.
 
-load("aim.star", "go_on_alone", "hide", "lost")
+load("aim.star", "go_on_alone", "hide", "lost", "wait_index")
 load("work.star", "others")
 
 usual = link(min = 3 * ms, max = 4 * ms) # slow enough to stop between a request and its reply
@@ -78,6 +78,91 @@ def next_leader(c, old, heard):
     go_on_alone(c, voters + [new])
     return c.wait_leader(within = 20 * s)
 
+def flood(c, x):
+    """The newest reply and the newest request that wait on each link reach a server in one step, in any order."""
+    c.gather(x)
+    for source, what in c.shuffle([(i, what) for i in others(c, x) for what in ["reply", "call"]]):
+        c.deliver(source, x, what, newest = True)
+    c.sleep(6 * ms)
+
+def close_elections(c, servers, during):
+    """These servers hear each other only when one begins a new term. So a candidate gets its votes together with that term."""
+    newest_term = lambda: max([c.term(i) for i in servers])
+
+    def wait_new_term(every):
+        term = newest_term()
+        return c.wait_until(lambda: newest_term() > term, within = 2 * s, every = every)
+
+    # Messages wait only once the first term has begun, so that its pre-votes get through.
+    end = c.now + during
+    c.unblock(servers, servers)
+    began = wait_new_term(3 * ms)
+    c.block(servers, servers)
+    while began and c.now < end:
+        c.sleep(4 * ms) # until its requests have arrived
+        for i in [i for i in servers if c.term(i) < newest_term()]:
+            flood(c, i)
+        began = wait_new_term(20 * ms)
+    for i in servers:
+        flood(c, i)
+
+def commit_some(c, leader, give):
+    applied = c.last_applied()
+    give(leader, c.rand(1, 3))
+    c.wait_until(lambda: c.last_applied() > applied, within = 250 * ms)
+
+def fall_behind(c, leader, x, snapshots, give):
+    """A follower misses commands and catches up, perhaps from a snapshot. Then it gets commands that the others may miss."""
+    connect(c, leader, x, "vanish")
+    commit_some(c, leader, give)
+    if snapshots:
+        c.snapshot(leader)
+    c.sleep(30 * ms) # until the lost calls have failed
+    connect(c, leader, x, "arrive")
+    wait_index(c, x, c.last_applied())
+
+    if c.chance(0.3):
+        for i in others(c, leader, x):
+            connect(c, leader, i, "wait")
+    commit_some(c, leader, give)
+    wait_index(c, x, c.last_applied())
+    if snapshots and c.chance(0.8):
+        c.snapshot(x)
+
+def restart_into_old_requests(c, x, source):
+    """The first message that a server gets after a restart is a delayed request.
+
+    The next heartbeat would restore what the server has forgotten. So each kind of request gets its own restart.
+    """
+    c.block(range(c.servers), x)
+    for method in c.shuffle(list(set(c.requests(source, x)))):
+        c.restart(x)
+        c.wait_until(lambda: c.term(x) > 0, within = 12 * ms, every = 1 * ms) # until it has booted
+        choices = [back for back, m in enumerate(c.requests(source, x)) if m == method]
+        if choices: # newer requests may have displaced them
+            c.repeat(source, x, c.pick(choices[:c.pick([1, 4, 32])]))
+        c.sleep(6 * ms)
+
+def crowded_round(c, snapshots, give):
+    """A follower restarts into delayed requests. Then a candidate and the old leader each get several messages in one step."""
+    leader = c.wait_leader(within = 20 * s)
+    x = c.pick(others(c, leader))
+    c.network(usual)
+    fall_behind(c, leader, x, snapshots, give)
+
+    # The replies that would commit these commands reach the leader together with a later term.
+    c.block(range(c.servers), leader)
+    give(leader, c.rand(0, 2))
+    c.sleep(7 * ms)
+
+    restart_into_old_requests(c, x, leader)
+    hide(c, leader)
+    close_elections(c, others(c, leader), 2 * s)
+    flood(c, leader)
+    if c.chance(0.3):
+        go_on_alone(c, others(c, leader))
+    go_on_alone(c, range(c.servers))
+
 def random_walk(c, rounds, snapshots):
     give = draw_commands(c)
     go_on_alone(c, range(c.servers))
@@ -91,12 +176,14 @@ def random_walk(c, rounds, snapshots):
             c.sleep(12 * ms)
         leader = next_leader(c, leader, heard)
     go_on_alone(c, range(c.servers))
+    for _ in range(3):
+        crowded_round(c, snapshots, give)
 
 def seesaw_walk(c):
     """Two of three servers lead in turns, and the messages of their earlier terms are still under way.
 
     The seed chooses the number of turns, and how far the logs diverge. The last leader is cut off as soon as it
-    applies something.
+    applies something. In the end, two servers take turns as candidates.
     """
     give = draw_commands(c)
     go_on_alone(c, range(c.servers))
@@ -116,3 +203,9 @@ def seesaw_walk(c):
     campaign(c, rival, [voter])
     go_on_alone(c, [rival, voter])
     go_on_alone(c, range(c.servers))
+
+    # The seeds of this walk differ in how goroutines interrupt each other, and so in what one step can do.
+    last = c.wait_leader(within = 20 * s)
+    c.crash(last)
+    c.network(usual)
+    close_elections(c, others(c, last), 6 * s)

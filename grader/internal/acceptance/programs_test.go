@@ -224,6 +224,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		{"bugs", folder("correct")},
 		{"bugs-beginner", folder("variants/beginner")},
 		{"bugs-pure", folder("variants/pure")},
+		{"bugs-actor", folder("variants/actor")},
 		{"ruler/a", folder("ruler/server")},
 		{"ruler/loop", folder("ruler/loop-server")},
 		{"bugs-kv", correctKV},
