@@ -22,8 +22,8 @@ const soonEnough = 500 * sim.Millisecond
 // mCatchUp waits until every reachable server has applied what the leader has applied. No new
 // command helps them, because it would also repair a follower that is stuck.
 //
-// Some leaders always wait for a new command. That is one mistake, which agreement/rejoin reports. So
-// they get a command here, and the test goes on. A test must therefore not count on the log's length or
+// Some leaders always wait for a new command. That is one mistake, for which agreement/lossy_link takes
+// points. So they get a command here, and the test goes on. A test must therefore not count on the log's length or
 // on the leader after this call.
 func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	within := duration(catchUpTimeout)

@@ -1,9 +1,11 @@
 # Heartbeats must keep a leader in place while nothing fails. With badly chosen timeouts, they fail only now and
-# then, and that is advice. So a program gets many tries, and one leader that stays is enough.
+# then, and that is advice. So a program gets many tries, and one leader that stays is enough. Timeouts cost points
+# only if they are so often shorter than the time between two heartbeats that no leader lasts.
 
 load("aim.star", "lost")
 
-TRIES = 20
+TRIES = 60
+LONG_SILENCE = 250 * ms # longer than the usual time between two heartbeats
 TENURE = 2 * s # longer than the usual election timeouts
 
 def watch_leader(c, leader):
@@ -15,7 +17,7 @@ def watch_leader(c, leader):
     for _ in range((TENURE + 5 * s) // (10 * ms)):
         c.sleep(10 * ms)
         if c.leader() != leader or c.term(leader) != term:
-            if last_rpc == began and last_seen > began:
+            if last_rpc == began and last_seen - began > LONG_SILENCE:
                 return text("server %d led term %d, and sent no heartbeat for %d ms. Then it lost its place", "服务器 %d 是任期 %d 的领导者，却有 %d 毫秒没有发送心跳。随后它失去了这个位置", leader, term, (last_seen - began) // ms)
             return text("server %d led term %d, but lost its place within %d ms", "服务器 %d 是任期 %d 的领导者，却在 %d 毫秒内失去了这个位置", leader, term, (c.now - began) // ms)
         last_seen = c.now
@@ -35,7 +37,7 @@ def demand_lasting_leader(c, next_leader, message):
     c.fail(
         "Leader Stability",
         message,
-        expected = text("in each of its terms, a leader sends heartbeats to all followers again and again, and nobody starts an election (§5.2)", "领导者在它的每个任期里都不断向所有跟随者发送心跳，没有服务器发起选举（§5.2）"),
+        expected = text("in each of its terms, a leader sends heartbeats to all followers again and again, sooner than any election timeout ends (§5.2)", "领导者在它的每个任期里都不断向所有跟随者发送心跳，间隔短于任何选举超时（§5.2）"),
         found = last_term,
     )
 
