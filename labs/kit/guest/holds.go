@@ -96,6 +96,7 @@ func (s *server) hold() {
 	if s.unstarted || !s.holds.considers(sched.Now()) {
 		return
 	}
+	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	release := s.holds.release // setHolds may replace it while this goroutine allocates
 	lines := holdableLines()
 	if lines == "" {
