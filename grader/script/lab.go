@@ -39,8 +39,8 @@ type Lab struct {
 	MaxLog int
 	// NoUsurper makes every test fail if a server acts as leader of a term that another server leads.
 	NoUsurper bool
-	// OnlyHarm lets a test fail only for harm, or for what the course's test of that name fails.
-	// Other violations are advice.
+	// OnlyHarm lets a test fail only for harm, for a missing feature that the handout demands, or where the course's
+	// test of that name fails. Other violations are advice.
 	OnlyHarm bool
 	// StrikeFile declares the lab's strikes. It is "" if the lab has none.
 	StrikeFile string
