@@ -4,6 +4,7 @@ package grader
 
 import (
 	"context"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/script"
 )
@@ -45,14 +46,23 @@ const (
 // charges records the points that latent mistakes have cost so far in one grading.
 type charges struct {
 	labPoints float64
-	byKind    map[string]*charge
+	byKind    map[string]charge
 }
 
-// A charge is the cost of one kind of latent mistake.
-type charge struct {
-	firstTest string // that has failed for it, as "part/test"
-	total     float64
-	byPart    map[*script.Part]float64
+// A charge lists the tests that have failed for one kind of latent mistake, in the lab's order.
+type charge []*script.Test
+
+// points returns the points of these tests together.
+func (ch charge) points() (sum float64) {
+	for _, t := range ch {
+		sum += t.Points
+	}
+	return sum
+}
+
+// in returns the tests of one part.
+func (ch charge) in(part *script.Part) charge {
+	return slices.DeleteFunc(slices.Clone(ch), func(t *script.Test) bool { return t.Part != part })
 }
 
 func newCharges(lab *Lab) *charges {
@@ -64,7 +74,7 @@ func newCharges(lab *Lab) *charges {
 }
 
 // settle decides whether a test keeps its points although some of its runs have failed. It does if all those
-// failures are latent mistakes that earlier tests have paid for. Then settle returns the name of the first one, and
+// failures are latent mistakes that earlier tests have paid for. Then settle returns the name of such a test, and
 // otherwise "". It must see the tests in the lab's order.
 func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	var kinds []string
@@ -77,44 +87,39 @@ func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 		}
 	}
 
-	for _, kind := range kinds {
-		if !c.isPaid(kind, t) {
-			c.add(kind, t)
-			return ""
-		}
-	}
 	if len(kinds) == 0 {
 		return ""
 	}
-	return c.byKind[kinds[0]].firstTest
+
+	for _, kind := range kinds {
+		if c.isPaid(c.byKind[kind], t) {
+			continue
+		}
+		if c.byKind == nil {
+			c.byKind = map[string]charge{}
+		}
+		c.byKind[kind] = append(c.byKind[kind], t)
+		return ""
+	}
+
+	// A course may count each part from another attempt, so a test of the same part is the better one to name.
+	payers := c.byKind[kinds[0]]
+	first := slices.Concat(payers.in(t.Part), payers)[0]
+	return first.Part.Name + "/" + first.Name
 }
 
-func (c *charges) isPaid(kind string, t *script.Test) bool {
-	ch := c.byKind[kind]
-	if ch == nil {
-		return false
-	}
-	partHasPaid := rounded(ch.byPart[t.Part]) >= rounded(partShare*c.labPoints)
-	tooMuch := rounded(ch.total+t.Points) > rounded(labShare*c.labPoints)
-	return partHasPaid || tooMuch
+// isPaid reports whether a mistake has cost enough, so that t need not fail for it.
+func (c *charges) isPaid(ch charge, t *script.Test) bool {
+	partHasPaid := rounded(ch.in(t.Part).points()) >= rounded(partShare*c.labPoints)
+	tooMuch := rounded(ch.points()+t.Points) > rounded(labShare*c.labPoints)
+	return len(ch) > 0 && (partHasPaid || tooMuch)
 }
 
-func (c *charges) add(kind string, t *script.Test) {
-	if c.byKind == nil {
-		c.byKind = map[string]*charge{}
-	}
-	if c.byKind[kind] == nil {
-		c.byKind[kind] = &charge{firstTest: t.Part.Name + "/" + t.Name, byPart: map[*script.Part]float64{}}
-	}
-	ch := c.byKind[kind]
-	ch.total += t.Points
-	ch.byPart[t.Part] += t.Points
-}
-
-// waived returns what a test that keeps its points stores of a failure. It has no lines, which a course may withhold.
+// waived returns what a test that keeps its points stores of a failure. It has no cause, whose lines a course
+// may withhold.
 func waived(f *Failure) *Failure {
 	return &Failure{
-		Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed, Time: f.Time, Server: f.Server,
-		Message: f.Message, Expected: f.Expected, Found: f.Found, Replay: f.Replay,
+		Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed, Time: f.Time, Server: f.Server, Servers: f.Servers,
+		Message: f.Message, Expected: f.Expected, Found: f.Found, Hints: f.Hints, Replay: f.Replay,
 	}
 }

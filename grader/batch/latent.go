@@ -14,22 +14,25 @@ func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grade
 		for _, t := range p.Tests {
 			name := p.Name + "/" + t.Name
 			res := results[name]
-			if res == nil || !c.takesPoints(lab, t) {
+			if res == nil {
 				continue
 			}
+			counts := c.takesPoints(lab, t)
 			if res.Waived == nil {
-				payers[name] = t
+				if counts {
+					payers[name] = t
+				}
 				continue
 			}
 
 			changed := *res
 			results[name] = &changed
 			switch payer := payers[res.SameMistakeAs]; {
-			case payer == nil:
+			case payer == nil && counts:
 				payers[res.SameMistakeAs] = t
 				changed.Status, changed.Points, changed.Failure = grader.Failed, 0, res.Waived
 				changed.SameMistakeAs, changed.Waived = "", nil
-			case named(c.Feedback.Hidden, payer): // students must not learn its name
+			case payer == nil || named(c.Feedback.Hidden, payer): // no test that students may know of has paid
 				changed.SameMistakeAs, changed.Waived = "", nil
 			default:
 				changed.SameMistakeAs = payer.Part.Name + "/" + payer.Name

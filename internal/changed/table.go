@@ -56,6 +56,7 @@ var table = []rule{
 
 	// The command and the grader.
 	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
+	{"grader/latent.go grader/batch/latent.go", "test-batch; test-grader RUN=Latent; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
 	{"grader/race grader/races.go grader/internal/races", "test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests},

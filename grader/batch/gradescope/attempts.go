@@ -86,7 +86,10 @@ func (o *outcome) shorten(shift uint64) {
 					t.Runs[i].Harmless = []grader.HarmlessViolation{{Property: v.Property, Time: v.Time, Message: v.Message}}
 				}
 			}
-			if f := t.Failure; f != nil {
+			for _, f := range []*grader.Failure{t.Failure, t.Waived} {
+				if f == nil {
+					continue
+				}
 				*f = grader.Failure{Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed + shift,
 					Time: f.Time, Server: f.Server, Servers: f.Servers, Message: f.Message}
 			}

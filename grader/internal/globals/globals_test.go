@@ -39,6 +39,7 @@ func TestFind(t *testing.T) {
 		},
 
 		{"set on first use", `var n atomic.Int64; var once sync.Once; func id() int64 { once.Do(func() { n.Store(9) }); return n.Add(1) }`, "", "n"},
+		{"formatted", `var n int; func reset() { n = 0 }; func id() string { n++; return fmt.Sprintf("c%d", n) }`, "", "n"},
 		{"sync.Map", `var used sync.Map; func free(id int) bool { _, ok := used.LoadOrStore(id, true); return !ok }`, "", "used"},
 		{"reset", `var n int; func id() int { n++; if n > 99 { n = 0 }; return n }`, "", "n"},
 		{"map", `var used = map[int]bool{}; func id() int { n := len(used); used[n] = true; return n }`, "", "used"},

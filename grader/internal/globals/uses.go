@@ -150,7 +150,7 @@ func (c *collector) call(call *ast.CallExpr) {
 	if name == "delete" && len(call.Args) > 0 {
 		c.change(call.Args[0], false)
 	}
-	if printing.MatchString(name) {
+	if printing.MatchString(name) && !strings.HasPrefix(name, "Sprint") {
 		for _, arg := range call.Args {
 			c.unread[arg] = true
 		}

@@ -1,0 +1,42 @@
+package batch
+
+import (
+	"fmt"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// The test p/a has paid for a mistake that p/b and p/c show too.
+func TestACourseChargesALatentMistakeOnce(t *testing.T) {
+	lab, err := grader.ReadLab(fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
+		"p.star":   {Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    pass\n[test(t, name = n) for n in \"abc\".elems()]")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name   string
+		course Course
+		want   string // the status of p/b and p/c, and the tests that they name
+	}{
+		{"the payer counts", Course{}, "passed p/a, passed p/a"},
+		{"it is dropped", Course{Tests: TestRules{Drop: []string{"p/a"}}}, "failed , passed p/b"},
+		{"everyone gets its points", Course{Tests: TestRules{FullMarks: []string{"p/a", "p/b"}}}, "passed , failed "},
+		{"it has no points", Course{Points: map[string]float64{"p/a": 0}}, "failed , passed p/b"},
+		{"it is hidden", Course{Tests: TestRules{FullMarks: []string{"p/c"}}, Feedback: FeedbackRules{Hidden: []string{"p/a"}}}, "passed , passed "},
+	} {
+		failure := &grader.Failure{Property: "Apply Order"}
+		spared := &grader.TestResult{Status: grader.Passed, SameMistakeAs: "p/a", Waived: failure}
+		results := map[string]*grader.TestResult{"p/a": {Status: grader.Failed, Failure: failure}, "p/b": spared, "p/c": spared}
+		c.course.chargeLatentMistakes(lab, results)
+
+		second, third := results["p/b"], results["p/c"]
+		got := fmt.Sprintf("%s %s, %s %s", second.Status, second.SameMistakeAs, third.Status, third.SameMistakeAs)
+		if got != c.want || spared.Status != grader.Passed {
+			t.Errorf("%s: got %q, want %q. The stored result has %s", c.name, got, c.want, spared.Status)
+		}
+	}
+}
