@@ -31,7 +31,7 @@ func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
 }
 
 // Until 2025, the course runs all servers in one process, so a counter also outlives their crashes. Since 2026, each
-// server is a process of its own.
+// server has its own process.
 func TestServersShareCountersUntil2025(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{

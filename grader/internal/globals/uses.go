@@ -213,7 +213,7 @@ func (c *collector) unary(e *ast.UnaryExpr) {
 	case e.Op == token.ARROW:
 		c.mark(e.X, assigned)
 	case e.Op == token.AND && !c.unread[e]:
-		// Whoever gets the address may do anything with it. An integer is probably counted up, and for a struct, the
+		// Code that gets the address may do anything with it. An integer is probably counted up, and for a struct, the
 		// uses of its fields tell.
 		c.mark(e.X, incremented)
 		c.enter(e.X)
