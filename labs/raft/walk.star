@@ -143,6 +143,15 @@ def restart_into_old_requests(c, x, source):
             c.repeat(source, x, c.pick(choices[:c.pick([1, 4, 32])]))
         c.sleep(6 * ms)
 
+def release(c, majority):
+    """Like go_on_alone, but first lets all waiting messages arrive.
+
+    They arrive at one instant, and may elect a leader. A shrunk scenario couldn't start a command between two of them.
+    """
+    c.calm(majority)
+    c.sleep(1 * ms)
+    go_on_alone(c, majority)
+
 def crowded_round(c, snapshots, give):
     """A follower restarts into delayed requests. Then a candidate and the old leader each get several messages in one step."""
     leader = c.wait_leader(within = 20 * s)
@@ -160,8 +169,8 @@ def crowded_round(c, snapshots, give):
     close_elections(c, others(c, leader), 1 * s)
     flood(c, leader)
     if c.chance(0.3):
-        go_on_alone(c, others(c, leader))
-    go_on_alone(c, range(c.servers))
+        release(c, others(c, leader))
+    release(c, range(c.servers))
 
 def random_walk(c, rounds, snapshots):
     give = draw_commands(c)
