@@ -177,7 +177,8 @@ func hostileCourse() *Course {
 	return &Course{Limits: LimitRules{Work: 4000, CPU: Duration{*cpuLimitFlag}, Time: Duration{10 * time.Minute}, Memory: "1GiB"}}
 }
 
-var cpuLimitFlag = flag.Duration("cpulimit", 40*time.Second, "stop a hostile submission after this much CPU `time`")
+// Fuel decides the verdicts, so the limit leaves room for a slow machine. There, the longest runs take about 40 s.
+var cpuLimitFlag = flag.Duration("cpulimit", 80*time.Second, "stop a hostile submission after this much CPU `time`")
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
@@ -296,8 +297,7 @@ func TestHostile(t *testing.T) {
 		total.CPU += cost.CPU
 		total.Wall += cost.Wall
 		total.Memory = max(total.Memory, cost.Memory)
-		// The compilers' processes have their own limits: a tenth each.
-		if cost.CPU > 2*float64(lim.CPU) || cost.Memory > lim.Memory+lim.Memory/4 {
+		if cost.CPU > float64(lim.CPU) || cost.Memory > lim.Memory+lim.Memory/4 {
 			t.Errorf("%s: %.1f s of processor time, %d MiB", a.name, cost.CPU, cost.Memory>>20)
 		}
 		if b := store.path("records", e.Key, ".json"); sizeOf(t, b) > 1<<20 {
