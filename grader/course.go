@@ -66,9 +66,24 @@ func (c courseTable) add(files fs.FS) error {
 	return nil
 }
 
+// ForEdition returns the lab with the tests and points of an edition, such as "6.5840-2024". For "", it returns l,
+// which has the tests of all years. A Program makes this choice itself.
+func (l *Lab) ForEdition(edition string) *Lab {
+	tests := l.Lab.ForEdition(edition)
+	if tests == l.Lab {
+		return l
+	}
+	narrowed := *l
+	narrowed.Lab = tests
+	return &narrowed
+}
+
 // InCourse reports whether an edition of the course, such as "6.5840-2024", has a test like t.
 func (l *Lab) InCourse(t *script.Test, edition string) bool {
 	if !slices.Contains(submission.Editions()[1:], edition) { // the first one is our own lab
+		return false
+	}
+	if !t.ExistsIn(edition) {
 		return false
 	}
 	p := t.Part
@@ -133,10 +148,13 @@ func (s Spec) wantsPartOf(p *script.Part, e *submission.Edition) bool {
 
 // matchesOf is matches for a checkout.
 func (s Spec) matchesOf(t *script.Test, e *submission.Edition) bool {
-	return t.Part.Editions == nil || s.matchesOwn(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
-		return t.Part.AliasInEdition(also, e.Name) && (s.Match.MatchString(also+"/"+t.Name) ||
-			slices.ContainsFunc(strings.Fields(t.CourseTest), func(name string) bool { return s.Match.MatchString(name + also) }))
+	if t.Part.Editions == nil || s.matchesOwn(t) || s.namesReplaced(t) {
+		return true
+	}
+	byAlias := slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
+		return t.Part.AliasInEdition(also, e.Name) && s.Match.MatchString(also+"/"+t.Name)
 	})
+	return byAlias || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
 }
 
 // tooEarly reports whether t needs the work of a later part, and was selected only by

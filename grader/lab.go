@@ -137,12 +137,20 @@ func (l *Lab) GradingFiles() (map[string][]byte, error) {
 
 // test returns a test by the names of its part and its own, or by those of a test that it replaces.
 func (l *Lab) test(part, name string) (*script.Test, error) {
+	// A test may be replaced only in some years, so a lab with the tests of all years can have both.
+	var successor *script.Test
 	for _, p := range l.Parts {
 		for _, t := range p.Tests {
-			if slices.Contains(t.Names(), part+"/"+name) || slices.Contains(t.Replaces, part+"/"+name) {
+			if slices.Contains(t.Names(), part+"/"+name) {
 				return t, nil
 			}
+			if successor == nil && slices.Contains(t.Replaces, part+"/"+name) {
+				successor = t
+			}
 		}
+	}
+	if successor != nil {
+		return successor, nil
 	}
 	return nil, fmt.Errorf("%w: the lab %s has no test %s/%s", ErrNoTests, l.Name, part, name)
 }

@@ -76,7 +76,10 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 		}
 	}
 	labOf, absent := f.store.labs(m, lab), b.absentParts(records)
-	b.labOf = func(r *Record) *grader.Lab { return without(labOf(r), absent[r.Spec.Profile]) }
+	usual := mostCommonEdition(records)
+	b.labOf = func(r *Record) *grader.Lab {
+		return without(labOf(r).ForEdition(cmp.Or(r.edition(), usual)), absent[r.Spec.Profile])
+	}
 	for _, s := range enrolled(f.Roll) {
 		var attempts []*Grade
 		for _, a := range f.candidates(s) {

@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -40,6 +42,33 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 		}
 	}
 	return named
+}
+
+// edition returns the edition whose tests a submission gets. It is "" if the course names none, and the submission
+// could not be built.
+func (r *Record) edition() string {
+	if r.Result == nil {
+		return r.Spec.Profile
+	}
+	return cmp.Or(r.Spec.Profile, r.Result.Edition)
+}
+
+// mostCommonEdition returns the edition of most records, so that a submission that could not be built is listed with
+// the same tests as the rest of the class.
+func mostCommonEdition(records map[string]*Record) string {
+	counts := make(map[string]int)
+	for _, r := range records {
+		counts[r.edition()]++
+	}
+	delete(counts, "")
+
+	best := ""
+	for _, edition := range slices.Sorted(maps.Keys(counts)) {
+		if counts[edition] > counts[best] {
+			best = edition
+		}
+	}
+	return best
 }
 
 // without returns a lab that lacks some parts.

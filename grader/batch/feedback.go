@@ -142,7 +142,7 @@ func (g *Grade) why(v view) []byte {
 // Apply returns a result with the course's points, as the student may see it at a time, and the
 // number of tests that are still hidden.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
-	g, secret := c.score(lab, Entry{}, &Record{Verdict: Graded, Result: res}), c.secret(now)
+	g, secret := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res}), c.secret(now)
 	shown, hidden := g.shown(secret)
 	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return secret && t.Hidden })
 	for i := range shown.Parts {

@@ -60,7 +60,8 @@ func (c *Course) fitFurther(file string, lab *grader.Lab) error {
 		for _, name := range list.names {
 			worthNothing := list.key == "points" && c.Points[name] == 0
 			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
-				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.Contains(t.Replaces, name)
+				replaced := func(old string) bool { return old == name || strings.HasPrefix(old, name+"/") }
+				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.ContainsFunc(t.Replaces, replaced)
 			}) {
 				continue
 			}

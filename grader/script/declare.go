@@ -203,7 +203,8 @@ func (ld *loader) testCall(
 		"group_size?", &t.Config.GroupSize,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
 		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm,
-		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.holdEvery); err != nil {
+		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.holdEvery,
+		"since?", &t.years.since, "until?", &t.years.until); err != nil {
 		return nil, err
 	}
 	t.anyLog = t.OnlyHarm && !shortLog
@@ -247,7 +248,7 @@ func (ld *loader) testCall(
 	case within < 1:
 		return nil, fmt.Errorf("test %s: within is a virtual time above 0", t.Name)
 	}
-	if err := t.validate(ld.lab.Service.Model); err != nil {
+	if err := cmp.Or(t.validate(ld.lab.Service.Model), t.years.validate()); err != nil {
 		return nil, fmt.Errorf("test %s: %w", t.Name, err)
 	}
 	if t.Points, err = pointsOf(points); err != nil {
@@ -287,7 +288,7 @@ func (t *Test) validate(model string) error {
 	return nil
 }
 
-var courseTest = regexp.MustCompile(`^Test\w+[A-D]$`)
+var courseTest = regexp.MustCompile(`^Test\w+$`)
 
 func pointsOf(v starlark.Value) (float64, error) {
 	f, ok := starlark.AsFloat(v)

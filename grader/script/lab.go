@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"unicode"
 
 	"go.starlark.net/starlark"
 
@@ -18,6 +19,7 @@ import (
 type Lab struct {
 	Name  string
 	Title i18n.Text
+	// Parts has the tests of all years. ForEdition narrows them to those of one year.
 	Parts []*Part
 	// Hints is the number of hints that a failure reveals, or -1 for all.
 	Hints int
@@ -52,6 +54,7 @@ type Lab struct {
 	sources         map[string][]string // file -> lines
 	workPerFollower bool                // see Test.WorkLimit
 	strikes         []*labStrike
+	periods         []period // nil if Parts applies to every year
 }
 
 // Service describes what a lab's servers offer to clients. It is zero in a lab without clients.
@@ -108,7 +111,8 @@ type Test struct {
 	TimeLimit sim.Time
 	// CourseTest is the corresponding test of the MIT course, with the part's letter but without
 	// the lab's number, such as "TestBackupB". In a part with Editions it has neither, as in
-	// "TestBasic", and there can be several names with spaces between them.
+	// "TestBasic", and there can be several names with spaces between them. A name that has no part
+	// in the course, such as "TestReliablePut", is complete.
 	CourseTest string
 	// MovedFrom is the part in whose file the test stands, if it counts in another one. The test also
 	// goes by its name in that part.
@@ -127,6 +131,7 @@ type Test struct {
 	// OnlyHarm is the setting of the lab or of the scenario.
 	OnlyHarm bool
 
+	years           yearRange
 	holdEvery       int  // see holdsIn
 	anyLog          bool // the lab's MaxLog doesn't apply
 	fn              *starlark.Function
@@ -185,19 +190,37 @@ func (e *Error) Error() string { return fmt.Sprintf("lab: %s: %s", e.Pos, e.Msg)
 
 // CourseNames returns the full names that CourseTest had in the editions of the course, such as
 // TestBackup2B and TestBackup3B.
-func (t *Test) CourseNames() []string {
-	n := len(t.CourseTest) - 1
-	if n < 0 {
+func (t *Test) CourseNames() []string { return t.CourseNamesIn("") }
+
+// CourseNamesIn is like CourseNames, but leaves out the part names that an edition doesn't use. "" keeps them all.
+func (t *Test) CourseNamesIn(edition string) []string {
+	if t.CourseTest == "" {
 		return nil
 	}
-	if t.Part.Editions != nil {
-		var names []string
-		for _, also := range t.Part.Aliases {
-			for _, name := range strings.Fields(t.CourseTest) {
-				names = append(names, name+also)
+	if t.Part.Editions == nil {
+		n := len(t.CourseTest) - 1
+		name, letter := t.CourseTest[:n], t.CourseTest[n:]
+		if !strings.Contains("ABCD", letter) {
+			return []string{t.CourseTest}
+		}
+		return []string{name + "2" + letter, name + "3" + letter}
+	}
+
+	var names []string
+	for _, also := range t.Part.Aliases {
+		if edition != "" && !t.Part.AliasInEdition(also, edition) {
+			continue
+		}
+		for _, name := range strings.Fields(t.CourseTest) {
+			names = append(names, name+also)
+			if unicode.IsDigit(rune(name[len(name)-1])) { // as in TestConcurrent1_5B
+				names = append(names, name+"_"+also)
 			}
 		}
-		return names
 	}
-	return []string{t.CourseTest[:n] + "2" + t.CourseTest[n:], t.CourseTest[:n] + "3" + t.CourseTest[n:]}
+	if names == nil {
+		return nil
+	}
+	// Until 2023, the tests of the sharded service had no part in their names.
+	return append(names, strings.Fields(t.CourseTest)...)
 }

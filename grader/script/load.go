@@ -1,12 +1,12 @@
 package script
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"sort"
@@ -70,12 +70,13 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	if err := ld.moveTests(); err != nil {
 		return nil, err
 	}
-	for _, p := range l.Parts {
-		if err := p.distributePoints(); err != nil {
-			return nil, &Error{p.File, err.Error()}
-		}
+	if err := ld.checkNames(); err != nil {
+		return nil, &Error{"lab.star", err.Error()}
 	}
-	if err := cmp.Or(ld.choose(), l.checkPartNames()); err != nil {
+	if err := ld.assignPoints(); err != nil {
+		return nil, err
+	}
+	if err := l.checkPartNames(); err != nil {
 		return nil, &Error{"lab.star", err.Error()}
 	}
 	files := make([]string, 0, len(l.sources))
@@ -137,64 +138,83 @@ func (p *Part) add(t *Test) error {
 	return nil
 }
 
-// choose applies the arguments drop and points of lab.
-func (ld *loader) choose() error {
-	l := ld.lab
-	unused := map[string]bool{}
-	for _, name := range ld.drop {
-		unused[name] = true
-	}
-	for name := range ld.points {
-		unused[name] = true
-	}
+// checkNames checks that the arguments drop and points of lab name only parts and tests that exist.
+func (ld *loader) checkNames() error {
+	var known []string
 	for _, m := range ld.moves { // the names are known, even if the lab lacks the test
-		for _, name := range m.test.Names() {
-			delete(unused, name)
+		known = append(known, m.test.Names()...)
+	}
+	for _, p := range ld.lab.Parts {
+		known = append(known, p.Name)
+		for _, t := range p.Tests {
+			known = slices.Concat(known, t.Names(), t.Replaces)
 		}
 	}
-	dropped := func(name string) bool {
-		delete(unused, name)
-		return slices.Contains(ld.drop, name)
-	}
-	l.Parts = slices.DeleteFunc(l.Parts, func(p *Part) bool {
-		changed, sum := false, 0.0
-		p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool {
-			ok := false
-			for _, name := range slices.Backward(t.Names()) {
-				if n, set := ld.points[name]; set {
-					t.Points, ok = n, true
-				}
-			}
-			for _, old := range t.Replaces {
-				dropped(old) // the name is known, but the test is gone already
-				t.Points += ld.points[old]
-				ok = ok || ld.points[old] > 0
-			}
-			out := slices.ContainsFunc(t.Names(), dropped)
-			if !out {
-				sum += t.Points
-			}
-			changed = changed || ok || out
-			return out
-		})
-		if changed {
-			p.Points = sum
+
+	for _, name := range slices.Concat(ld.drop, slices.Sorted(maps.Keys(ld.points))) {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("drop and points: the lab has no part or test %q. Write a test as part/test", name)
 		}
-		if n, ok := ld.points[p.Name]; ok && sum > 0 {
-			p.Points = n
-			for _, t := range p.Tests {
-				t.Points *= n / sum
-			}
-		}
-		return dropped(p.Name) || len(p.Tests) == 0
-	})
-	for name := range unused {
-		return fmt.Errorf("drop and points: the lab has no part or test %q. Write a test as part/test", name)
-	}
-	if len(l.Parts) == 0 {
-		return errors.New("drop: no test is left")
 	}
 	return nil
+}
+
+// assignPoints gives each test its points, both in the whole lab and in each of its periods.
+func (ld *loader) assignPoints() error {
+	l := ld.lab
+	l.periods = splitIntoPeriods(l.Parts)
+	lists := []*[]*Part{&l.Parts}
+	for i := range l.periods {
+		lists = append(lists, &l.periods[i].parts)
+	}
+
+	for _, parts := range lists {
+		for _, p := range *parts {
+			if err := p.distributePoints(); err != nil {
+				return &Error{p.File, err.Error()}
+			}
+			ld.applyOverrides(p)
+		}
+		*parts = slices.DeleteFunc(*parts, func(p *Part) bool { return ld.dropped(p.Name) || len(p.Tests) == 0 })
+	}
+	if len(l.Parts) == 0 {
+		return &Error{"lab.star", "drop: no test is left"}
+	}
+	return nil
+}
+
+func (ld *loader) dropped(name string) bool { return slices.Contains(ld.drop, name) }
+
+// applyOverrides applies the arguments drop and points of lab to the tests of a part.
+func (ld *loader) applyOverrides(p *Part) {
+	declared := len(p.Tests)
+	p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool { return slices.ContainsFunc(t.Names(), ld.dropped) })
+	changed := len(p.Tests) < declared
+
+	sum := 0.0
+	for _, t := range p.Tests {
+		for _, name := range slices.Backward(t.Names()) {
+			if n, set := ld.points[name]; set {
+				t.Points = n
+				changed = true
+			}
+		}
+		for _, old := range t.Replaces {
+			t.Points += ld.points[old]
+			changed = changed || ld.points[old] > 0
+		}
+		sum += t.Points
+	}
+	if changed {
+		p.Points = sum
+	}
+
+	if n, set := ld.points[p.Name]; set && sum > 0 {
+		p.Points = n
+		for _, t := range p.Tests {
+			t.Points *= n / sum
+		}
+	}
 }
 
 // distributePoints divides the part's remaining points among the tests without points of their

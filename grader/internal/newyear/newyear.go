@@ -2,6 +2,7 @@
 package newyear
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,6 +29,15 @@ const firstWithoutKill = 2026
 // CallsKill reports whether the tester of an edition calls Kill at the end of each test. Our own lab has no such tester.
 func CallsKill(edition string) bool {
 	return edition != "raftlab" && yearOf(edition) < firstWithoutKill
+}
+
+// YearOfTests returns the year whose tests an edition gets. Our own lab follows the newest year, and another course
+// without a year in its name follows the oldest one.
+func YearOfTests(edition string) int {
+	if edition == "raftlab" {
+		return math.MaxInt
+	}
+	return yearOf(edition)
 }
 
 // yearOf returns the year at the end of an edition's name, or 0.
