@@ -1,6 +1,8 @@
 package coreraft
 
 import (
+	"bytes"
+
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 	"github.com/raftlab/raftlab/raft"
 )
@@ -24,11 +26,14 @@ func (rf *Raft) save() {
 	if st.Last >= st.First {
 		s.Log = rf.entries(rf.core.Entries(st.First, st.Last))
 	}
-	b, err := labgob.Marshal(&s)
+
+	// Unlike Marshal, an encoder pads the state as it does for a student's Raft.
+	var b bytes.Buffer
+	err := labgob.NewEncoder(&b).Encode(&s)
 	if err != nil {
 		panic("raft: the log cannot be saved with this command: " + err.Error())
 	}
-	rf.persister.Save(b, snapshot.Data)
+	rf.persister.Save(b.Bytes(), snapshot.Data)
 }
 
 // savedState returns the state that was saved before a restart.

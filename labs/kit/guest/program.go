@@ -20,6 +20,10 @@ type Program struct {
 	Components map[string]func(*Env) *Node
 	// Client makes the clerk of a client node; nil if the lab has no clients.
 	Client func(*Env) *Clerk
+	// GobSizes makes saved state and snapshots almost as large as with encoding/gob, and never larger.
+	// It is for labs with the MIT course's limits in bytes. Larger state takes longer to save, so it
+	// only applies in tests with a maxraftstate.
+	GobSizes bool
 }
 
 // Node is a server.
@@ -63,6 +67,8 @@ type Env struct {
 	// AlwaysReads keeps the service reading when a test pauses it. It is for courses whose
 	// service never waits for Raft, so that a server may hold its lock while it sends.
 	AlwaysReads bool
+
+	random uint64 // state of the generator for Shuffled
 }
 
 // Msg is a message from the apply channel.

@@ -85,6 +85,12 @@ func compare(t *testing.T, in []interface{}, receivers func() []interface{}) (ou
 	case got.size > want.size:
 		t.Fatalf("%#v takes %d bytes, more than gob's %d", in, got.size, want.size)
 	}
+
+	padded := paddedCodec.run(in, receivers())
+	if padded.encErr != nil || padded.decErr != nil || padded.size > want.size {
+		t.Fatalf("%#v with padding: %+v; gob takes %d bytes", in, padded, want.size)
+	}
+
 	for i := range want.out {
 		if !same(reflect.ValueOf(want.out[i]), reflect.ValueOf(got.out[i]), 0) {
 			t.Fatalf("%#v comes back differently:\n   gob %s\nlabgob %s", in[i], show(want.out[i]), show(got.out[i]))

@@ -24,7 +24,8 @@
 // The tests compare this package with encoding/gob, with examples and by fuzzing. These are the
 // only differences:
 //
-//   - The format is different. Messages are never longer than those of gob.
+//   - The format is different. Messages are never longer than those of gob. After PadLikeGob, those
+//     of a LabEncoder are almost as long.
 //   - When decoding, values can only nest 4,000 levels deep.
 //   - Decoding returns an error where gob panics: for map keys that cannot be hashed, and for
 //     promoted fields behind a nil embedded pointer.
@@ -39,7 +40,7 @@
 // A stream is a sequence of messages, one for each value:
 //
 //	message  = length body
-//	body     = head [size definition*] value
+//	body     = head [size definition*] value [padding]
 //	head     = type*2 + 1 if definitions follow, type*2 if not
 //
 // Counts are unsigned numbers. Numbers up to 247 take one byte. Larger ones have a byte 247+n,

@@ -12,12 +12,22 @@ type encoder struct {
 	val   []byte // the message's value
 	defs  []byte // its definitions
 	types []*plan
-	conc  []*info // the concrete types defined so far
+	conc  []definedConcrete // the concrete types defined so far
 
 	// addressable says what gob would think of the current value: only an
 	// addressable one can be asked by a method of its pointer.
 	addressable bool
-	err         error
+
+	padded bool  // see PadLikeGob
+	saved  int32 // the message's value is at least this many bytes shorter than with gob
+
+	err error
+}
+
+// definedConcrete is a concrete type that a stream has defined, with its registered name.
+type definedConcrete struct {
+	*info
+	name string
 }
 
 var encoders = pool{New: func() interface{} { return new(encoder) }}
@@ -38,8 +48,12 @@ func (e *encoder) message(x interface{}) (head uint64, err error) {
 	}
 	types, conc := len(e.types), len(e.conc)
 	e.val, e.defs, e.err = e.val[:0], e.defs[:0], nil
+	e.saved = 0
 	head = uint64(e.ref(l)) << 1
 	e.val = e.root(e.val, in, l, x)
+	if e.padded {
+		e.pad(e.types[types:])
+	}
 	if len(e.defs) > 0 {
 		head |= 1
 	}
@@ -286,6 +300,7 @@ func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte {
 			b = e.field(b, &p.fields[i], base)
 			if len(b) > n {
 				mask |= 1 << uint(i)
+				e.saved++ // gob numbers each field
 			}
 		}
 		b[start] = mask
@@ -391,12 +406,16 @@ func (e *encoder) iface(b []byte, x interface{}, all bool) []byte {
 		}
 		return b
 	case int:
+		e.countInterface("int")
 		return appendInt(append(b, tagInt), int64(v))
 	case string:
+		e.countInterface("string")
 		return appendString(append(b, tagString), v)
 	case bool:
+		e.countInterface("bool")
 		return e.value(append(b, tagBool), opBool, nil, unpack(&x).data, true)
 	case int64:
+		e.countInterface("int64")
 		return appendInt(append(b, tagInt64), v)
 	}
 	word := unpack(&x).word
@@ -406,7 +425,8 @@ func (e *encoder) iface(b []byte, x interface{}, all bool) []byte {
 				e.fail(errNilIn(in.typ))
 				return b
 			}
-			return e.content(appendUint(b, uint64(firstConcrete+i)), in, x)
+			e.countInterface(in.name)
+			return e.content(appendUint(b, uint64(firstConcrete+i)), in.info, x)
 		}
 	}
 	return e.firstContent(b, infoOf(x), x)
@@ -446,6 +466,7 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 		e.fail(err)
 		return b
 	}
+	e.countInterface(c.name)
 	if c.tag != 0 && l.op != opExternal {
 		return e.content(append(b, c.tag), in, x)
 	}
@@ -453,7 +474,7 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 	e.defs = append(e.defs, defConcrete)
 	e.defs = appendString(e.defs, c.name)
 	e.defs = appendUint(e.defs, uint64(ref))
-	e.conc = append(e.conc, in)
+	e.conc = append(e.conc, definedConcrete{in, c.name})
 	return e.content(appendUint(b, uint64(firstConcrete+len(e.conc)-1)), in, x)
 }
 

@@ -24,6 +24,7 @@ type LabEncoder struct {
 func NewEncoder(w io.Writer) *LabEncoder {
 	enc := &LabEncoder{w: w}
 	enc.enc.types = enc.firstTypes[:0]
+	enc.enc.padded = padStreams
 	return enc
 }
 
