@@ -59,6 +59,7 @@ var methods = map[string]method{
 	// servers and network
 	"crash":        (*runner).mCrash,
 	"restart":      (*runner).mRestart,
+	"postpone":     (*runner).mPostpone,
 	"kill":         (*runner).mKill,
 	"crash_on":     (*runner).mCrashOn,
 	"wait_crash":   (*runner).mWaitCrash,

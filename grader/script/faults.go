@@ -107,6 +107,25 @@ func (r *runner) oneServer(a call) (int, error) {
 	return n, r.checkServer(n)
 }
 
+// mPostpone keeps servers from starting with the test.
+func (r *runner) mPostpone(a call) (starlark.Value, error) {
+	var list starlark.Value
+	if err := a.unpack("servers", &list); err != nil {
+		return nil, err
+	}
+	servers, err := r.servers(list, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, n := range servers {
+		if !r.cluster.Postpone(n) {
+			return nil, fmt.Errorf("postpone: server %d has already started. Call it before the test first waits", n)
+		}
+	}
+	return starlark.None, nil
+}
+
 func (r *runner) mCrash(a call) (starlark.Value, error) {
 	n, err := r.oneServer(a)
 	if err == nil {

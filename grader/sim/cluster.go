@@ -219,6 +219,17 @@ func (c *Cluster) BootAll() {
 	}
 }
 
+// Postpone cancels the first start of node n, so that it stays down until the next call of Boot. Unlike a crash,
+// that leaves no record. It returns false if n has already run.
+func (c *Cluster) Postpone(n int) bool {
+	if c.Stats(n).Steps > 0 {
+		return false
+	}
+	c.nodes[n].booting = false
+	c.nodes[n].incarnation = 0
+	return true
+}
+
 // Boot starts node n from its disk after a random delay. It has no effect if n is running.
 func (c *Cluster) Boot(n int) {
 	nd := &c.nodes[n]
