@@ -2,6 +2,7 @@ package batch
 
 import (
 	"testing"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 )
@@ -28,6 +29,28 @@ func TestPartsThatAYearLacks(t *testing.T) {
 			if g := new(Course).score(without(lab, absent[r.Spec.Profile]), Entry{}, r); g.Max != c.most || len(b.Notes) != c.notes {
 				t.Errorf("edition %q, %s: the maximum is %g, with %d notes; expected %g and %d", c.chosen, r.Verdict, g.Max, len(b.Notes), c.most, c.notes)
 			}
+		}
+	}
+}
+
+// The sharded service has different tests in different years. Those of other years must cost no points.
+func TestOnlyTheTestsOfASubmissionsYearCount(t *testing.T) {
+	lab, err := OpenLab("shardkv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	course := &Course{Parts: []string{"shards"}, Points: map[string]float64{"shards": 50}}
+
+	for _, edition := range []string{"6.5840-2023", "6.5840-2024", "6.5840-2026"} {
+		res := resultFailing(lab.ForEdition(edition)).Only(func(t *grader.TestResult) bool { return t.Part == "shards" })
+		res.Edition = edition
+		if shown, _ := course.Apply(lab, res, time.Time{}); shown.Points != 50 || shown.Max != 50 {
+			t.Errorf("%s: %g of %g points, want 50 of 50", edition, shown.Points, shown.Max)
+		}
+
+		class := map[string]*Record{"graded": {Result: res}, "broken": {}, "empty": {}}
+		if got := mostCommonEdition(class); got != edition {
+			t.Errorf("the class has the edition %q, want %s", got, edition)
 		}
 	}
 }

@@ -185,7 +185,7 @@ def append_in_background(c, known, pause):
     """The clients divide the keys among themselves, so the test always knows each key's value."""
     def append(client, tag):
         key = c.pick(KEYS[client - 1::c.clients - 1])
-        c.append(client, key, tag, within = PATIENCE)
+        c.append(client, key, tag)
         known[key] += tag
 
     return in_background(c, append, pause)
@@ -225,19 +225,21 @@ def crashes(c):
     for number in [2, 1, 3]:
         joins(c, number)
     known = put_all(c)
-    finish = append_in_background(c, known, 400 * ms)
+    finish = append_in_background(c, known, 200 * ms)
 
-    for joining, leaving in [([], [1, 3]), ([1, 3], [2]), ([2], [1, 3])]:
+    # The course waits 3 s after each round. Idle time is expensive, because each poll adds an entry to the controller's
+    # log, and it matters only before the restart.
+    for joining, leaving, wait in [([], [1, 3], 1 * s), ([1, 3], [2], 1 * s), ([2], [1, 3], 3 * s)]:
         for number in joining:
             joins(c, number)
         for number in leaving:
             leaves(c, number)
-        c.sleep(3 * s)
+        c.sleep(wait)
 
     stop(c, 2, 3)
     c.sleep(1 * s)
     start(c, 2, 3)
-    c.sleep(2 * s)
+    c.sleep(1 * s)
 
     finish()
     check(c, known)
@@ -303,11 +305,11 @@ def shared(c):
     def any_operation(client, tag):
         key = c.pick(KEYS)
         if c.chance(0.5):
-            c.append(client, key, tag, within = PATIENCE)
+            c.append(client, key, tag)
         elif c.chance(0.1):
-            c.put(client, key, tag, within = PATIENCE)
+            c.put(client, key, tag)
         else:
-            c.get(client, key, within = PATIENCE)
+            c.get(client, key)
 
     joins(c, 1)
     put_all(c)

@@ -30,11 +30,10 @@ def expect_unchanged(c, before, after):
         found = show(after),
     )
 
-def move_every_shard(c, low, high):
-    """Moves the first half of the shards to one group, and the second half to another."""
+def move_every_shard(c, low, high, boundary):
+    """Moves the shards below the boundary to the group low, and the others to the group high."""
     config = read_config(c)
-    count = len(config.shards)
-    wanted = [low if shard < count // 2 else high for shard in range(count)]
+    wanted = [low if shard < boundary else high for shard in range(len(config.shards))]
     for shard, gid in enumerate(wanted):
         before = config
         c.ask(0, "Move", shard, gid)
@@ -78,7 +77,7 @@ def basic(c):
 
     c.ask(0, "Join", 51)
     c.ask(0, "Join", 52)
-    move_every_shard(c, 51, 52)
+    move_every_shard(c, 51, 52, boundary = 5)
     c.ask(0, "Leave", 51)
     c.ask(0, "Leave", 52)
 

@@ -112,6 +112,8 @@ func correctPrograms(t *testing.T) []fixture {
 		{name: "correct/kvlock", lab: "kvlock", files: correctLock},
 		{name: "correct/shardkv-2024", lab: "shardkv", files: correctShards},
 		{name: "correct/shardkv-2025", lab: "shardkv", files: correctShards2025},
+		{name: "correct/shardkv-2026", lab: "shardkv", files: correctShards2026},
+		{name: "designs/shardkv-retiring-controller", lab: "shardkv", files: retiringController},
 		{name: "designs/etcd", lab: "raft", files: etcd},
 		{name: "designs/etcd-prevote", lab: "raft", files: source(etcd).with("guarded = false", "guarded = true")},
 	}
@@ -179,6 +181,8 @@ func unfinishedServices() []fixture {
 	// Its clerk sends each request once.
 	noRetries := source(correctLock).with(`time\.Sleep\(100 \* time\.Millisecond\)`, "time.Sleep(time.Hour)")
 	kvraft := checkout("kvraft2025").with(noSnapshots...)
+	// Its groups follow the configurations, but begin each new shard without data.
+	emptyShards := source(correctShards).with(`if before == 0 && gid == kv\.gid`, "if before != kv.gid && gid == kv.gid")
 	noFencing := source(correctShards2025).with(
 		`if r\.Num < s\.Num \{`, "if false {",
 		`sck\.Put\(changeTo\(next\.Num\), next\.String\(\), 0\)`,
@@ -193,7 +197,8 @@ func unfinishedServices() []fixture {
 		unfinished("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
 		unfinished("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
 		unfinished("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
-		unfinished("shardkv-2024", source(correctShards).with(`(Clerk\) Get\(key string\) string) \{.*`, `$1 { return "" }`), "shards"),
+		unfinished("shardkv-2024", emptyShards, "shards"),
+		unfinished("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing"),
 		unfinished("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing"),
 		unfinished("shardkv-2025", noFencing, "fencing"),
 	}
@@ -255,6 +260,11 @@ func plantedBugs(t *testing.T) (list []fixture) {
 			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, labelled: labelled, base: base})
 		}
 	}
+	list = append(list, fixture{
+		name: "bugs-shardkv/group-clerk-not-kept", lab: "shardkv", bug: &corpus.Bug{Part: "shards"},
+		files:    source(correctShards2026).with("return group, known", "return group, known && false"),
+		labelled: []check.Property{check.ClientProgress},
+	})
 	for _, b := range courseBugs {
 		files := func(t *testing.T) fs.FS {
 			y := kvraftYear(t, b.year)

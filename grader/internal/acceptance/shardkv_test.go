@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,7 +22,37 @@ func correctShards(t *testing.T) fs.FS {
 // correctShards2025 returns a checkout of 2025, in which clients control the groups.
 func correctShards2025(t *testing.T) fs.FS {
 	t.Helper()
-	y := withService(t, "2025", "2025")
+	return withShards2025(t, kvraftYear(t, "2025"))
+}
+
+// correctShards2026 has the signatures of 2026, and the methods with which that year's tests find a group's leader.
+func correctShards2026(t *testing.T) fs.FS {
+	t.Helper()
+	base := source(func(t *testing.T) fs.FS { return withShards2025(t, kvraftYear(t, "2026")) })
+	return base.with(
+		`func StartKVServer\(ends`, "func StartKVServer(tc *tester.TesterClnt, ends",
+		`\[\]tester\.IService`, "[]any",
+		`// ask calls one server after the other until done`, "func (ck *Clerk) Leader() int { return ck.leader }\n\n$0",
+		`// refresh asks for the configuration`, `func (ck *Clerk) GetClerk(gid tester.Tgid) (*shardgrp.Clerk, bool) {
+	group, known := ck.groups[gid]
+	return group, known
+}
+
+$0`)(t)
+}
+
+// retiringController is correct. A controller that has lost a change to another one makes no more changes.
+func retiringController(t *testing.T) fs.FS {
+	return source(correctShards2025).with(
+		`type ShardCtrler struct \{`, "$0\n\tretired bool",
+		`&ShardCtrler\{clnt,`, "&ShardCtrler{false, clnt,",
+		`if sck\.Query\(\)\.Num\+1 == next\.Num \{\s+(sck\.Put.*)`,
+		"sck.retired = sck.retired || sck.Query().Num+1 != next.Num || $1 == rpc.ErrVersion\n\tif !sck.retired {")(t)
+}
+
+// withShards2025 adds the key/value server and the sharded service to a checkout.
+func withShards2025(t *testing.T, y *year) fs.FS {
+	t.Helper()
 	for _, part := range []struct{ file, folder string }{{"kvsrv", "src/"}, {"shardkv", ""}} {
 		archive, err := txtar.ParseFile("testdata/" + part.file + "/2025.txtar")
 		if err != nil {
@@ -34,6 +65,33 @@ func correctShards2025(t *testing.T) fs.FS {
 		}
 	}
 	return os.DirFS(y.lay(t))
+}
+
+// The table of verdicts has one failing test for each bug. These verdicts are those of the course's own tester.
+func TestShardedServicesGetTheCoursesVerdict(t *testing.T) {
+	t.Parallel()
+	all := fixtures(t)
+	for _, c := range []struct {
+		program, test string
+		want          grader.Status
+	}{
+		{"bugs-shardkv/log-never-cut", "TestSnapshot5B", grader.Failed},
+		{"bugs-shardkv/controller-gives-up", "TestJoinLeave5B", grader.Failed},
+		{"bugs-shardkv/deleted-shard-stays", "TestDeleteBasic5A", grader.Failed},
+		{"bugs-shardkv/clerk-asks-a-group-for-ever", "TestJoinLeaveBasic5A", grader.Failed},
+		{"bugs-shardkv/all-shards-dealt-anew", "TestBasic|TestMulti", grader.Passed},
+		{"bugs-shardkv/restore-forgets-the-shards", "TestShutdown5A", grader.Passed},
+		{"stages/shardkv-2025-before-shards", "TestInitQuery5A|TestStaticOneShardGroup5A", grader.Passed},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == c.program })]
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^(" + c.test + ")$")})
+			if res.Status != c.want || res.Max == 0 {
+				t.Errorf("%s: %s, %g of %g points; want %s", c.test, res.Status, res.Points, res.Max, c.want)
+			}
+		})
+	}
 }
 
 // Some servers ask the controller while they start. The course lets a group join only when its servers have
