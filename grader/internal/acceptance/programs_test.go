@@ -30,6 +30,8 @@ type fixture struct {
 
 	// lacks has the parts whose code isn't written yet. The program passes all parts before the first one.
 	lacks []string
+	// passesAnyway has the course's tests in those parts that don't notice the missing code.
+	passesAnyway []string
 }
 
 // A source lays out a program when a test needs it.
@@ -170,6 +172,11 @@ func unfinished(name string, files source, lacks ...string) fixture {
 	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, lacks: lacks}
 }
 
+func (f fixture) passing(tests ...string) fixture {
+	f.passesAnyway = tests
+	return f
+}
+
 func unfinishedServices() []fixture {
 	noSnapshots := []string{`\w+\.maxraftstate > 0`, "false"}
 	kv := source(correctKV).with(noSnapshots...)
@@ -198,9 +205,11 @@ func unfinishedServices() []fixture {
 		unfinished("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
 		unfinished("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
 		unfinished("shardkv-2024", emptyShards, "shards"),
-		unfinished("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing"),
-		unfinished("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing"),
-		unfinished("shardkv-2025", noFencing, "fencing"),
+		unfinished("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing").
+			passing("shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"),
+		unfinished("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
+			passing("recovery/group_down"),
+		unfinished("shardkv-2025", noFencing, "fencing").passing("fencing/returns", "fencing/clerks"),
 	}
 }
 

@@ -163,7 +163,7 @@ func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
 }
 
 // gradeRuns grades a program without bugs. If all tests run, it may get at most a tenth of the points
-// for a part that it lacks.
+// for a part that it lacks, unless they all come from the tests in passesAnyway.
 func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdicts.Grading {
 	got := verdicts.Grading{Points: make(map[string]float64)}
 	var passed []grader.TestResult
@@ -174,7 +174,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 		got.Points[part.Name] = part.Points
 		if s.Match == nil && slices.Contains(f.lacks, part.Name) && part.Points > part.Max/10 {
 			for _, x := range part.Tests {
-				if x.Failure == nil {
+				if x.Failure == nil && !slices.Contains(f.passesAnyway, x.Part+"/"+x.Name) {
 					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", x.Part, x.Name, part.Points, part.Max)
 				}
 			}
