@@ -35,6 +35,10 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved
 				compaction/held`,
 		},
+		{
+			name:  "bugs/install-ignored-by-longer-log", // only further tests may fail, because MIT's tests miss it
+			fails: "compaction/diverged compaction/replaced_log compaction/first_message compaction/held",
+		},
 		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go.*takes the lock`},
 		{name: "term-saved-later", advice: `restarted in term.* See raft/raft.go:\d+, in becomeFollower`},
 		{name: "leads-after-restart", advice: `persistence/all_restart: .*leads term \d+ again`},
