@@ -86,7 +86,7 @@ test('data races come after the verdict, and are those that the command finds', 
 test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
   await use(page, planted(correct, 'vote-not-saved').files);
-  await choose('agreement/payload');
+  await choose('election/heartbeats');
   assert.match(await run(page), /PASSED/);
   await page.locator('.advice button', { hasText: 'raft/election.go' }).click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
