@@ -60,8 +60,12 @@ func (c *Course) fitFurther(file string, lab *grader.Lab) error {
 		for _, name := range list.names {
 			worthNothing := list.key == "points" && c.Points[name] == 0
 			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
-				replaced := func(old string) bool { return old == name || strings.HasPrefix(old, name+"/") }
-				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.ContainsFunc(t.Replaces, replaced)
+				// A part may still be listed after its only test from the course has moved elsewhere.
+				inPart := func(old string) bool { return strings.HasPrefix(old, name+"/") }
+				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
+					return true
+				}
+				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.Contains(t.Replaces, name)
 			}) {
 				continue
 			}

@@ -162,6 +162,13 @@ func (ld *loader) checkNames() error {
 // assignPoints gives each test its points, both in the whole lab and in each of its periods.
 func (ld *loader) assignPoints() error {
 	l := ld.lab
+	existing := make(map[string]bool)
+	for _, p := range l.Parts {
+		for _, t := range p.Tests {
+			existing[t.Names()[0]] = true
+		}
+	}
+
 	l.periods = splitIntoPeriods(l.Parts)
 	lists := []*[]*Part{&l.Parts}
 	for i := range l.periods {
@@ -173,7 +180,7 @@ func (ld *loader) assignPoints() error {
 			if err := p.distributePoints(); err != nil {
 				return &Error{p.File, err.Error()}
 			}
-			ld.applyOverrides(p)
+			ld.applyOverrides(p, existing)
 		}
 		*parts = slices.DeleteFunc(*parts, func(p *Part) bool { return ld.dropped(p.Name) || len(p.Tests) == 0 })
 	}
@@ -185,23 +192,32 @@ func (ld *loader) assignPoints() error {
 
 func (ld *loader) dropped(name string) bool { return slices.Contains(ld.drop, name) }
 
-// applyOverrides applies the arguments drop and points of lab to the tests of a part.
-func (ld *loader) applyOverrides(p *Part) {
+// applyOverrides applies the arguments drop and points of lab to the tests of a part. existing has the names of the
+// tests of all years.
+func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
+	// A test that takes the place of another year's test also takes its settings.
+	namesOf := func(t *Test) []string {
+		removed := func(name string) bool { return !existing[name] }
+		return append(t.Names(), slices.DeleteFunc(slices.Clone(t.Replaces), removed)...)
+	}
+
 	declared := len(p.Tests)
-	p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool { return slices.ContainsFunc(t.Names(), ld.dropped) })
+	p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool { return slices.ContainsFunc(namesOf(t), ld.dropped) })
 	changed := len(p.Tests) < declared
 
 	sum := 0.0
 	for _, t := range p.Tests {
-		for _, name := range slices.Backward(t.Names()) {
+		for _, name := range slices.Backward(namesOf(t)) {
 			if n, set := ld.points[name]; set {
 				t.Points = n
 				changed = true
 			}
 		}
 		for _, old := range t.Replaces {
-			t.Points += ld.points[old]
-			changed = changed || ld.points[old] > 0
+			if !existing[old] {
+				t.Points += ld.points[old]
+				changed = changed || ld.points[old] > 0
+			}
 		}
 		sum += t.Points
 	}

@@ -17,7 +17,7 @@ def t(c): pass
 test(t, name = "always")
 test(t, name = "old", until = 2023)
 test(t, name = "new", since = 2025)
-test(t, name = "once", since = 2025, until = 2025)
+test(t, name = "once", since = 2025, until = 2025, replaces = ["p/old"])
 `
 	for _, c := range []struct{ overrides, edition, want string }{
 		{"", "", "always:3 old:3 new:3 once:3"},
@@ -29,6 +29,8 @@ test(t, name = "once", since = 2025, until = 2025)
 		{"", "raftlab", "always:6 new:6"},
 		{`drop = ["p/old"]`, "6.5840-2023", "always:6"},
 		{`drop = ["p/old"], points = {"p/new": 1}`, "6.5840-2026", "always:6 new:1"},
+		{`drop = ["p/old"]`, "6.5840-2025", "always:4 new:4"},
+		{`points = {"p/old": 1}`, "6.5840-2025", "always:4 new:4 once:1"},
 		{`points = {"p": 30}`, "6.5840-2025", "always:10 new:10 once:10"},
 	} {
 		lab, err := script.Load(fstest.MapFS{

@@ -85,6 +85,7 @@ def static(c):
 def rejection(c):
     """Clerks send all requests to the first group. It rejects those for the second group's shards."""
     known = fill_two_groups(c)
+    c.sleep(1 * s) # the course starts a second controller here, so the first group has time to learn of the second
     for client in range(1, c.clients):
         c.ask(client, "Redirect", gid(2), gid(1))
     expect_only_first_group(c, known, text(
@@ -181,11 +182,11 @@ def in_background(c, operation, pause):
 
     return finish
 
-def append_in_background(c, known, pause):
+def append_in_background(c, known, pause, **kw):
     """The clients divide the keys among themselves, so the test always knows each key's value."""
     def append(client, tag):
         key = c.pick(KEYS[client - 1::c.clients - 1])
-        c.append(client, key, tag)
+        c.append(client, key, tag, **kw)
         known[key] += tag
 
     return in_background(c, append, pause)
@@ -248,7 +249,7 @@ def restarts(c):
     """Two groups keep joining and leaving while clients append. After each join, all groups restart."""
     joins(c, 1)
     known = put_all(c)
-    finish = append_in_background(c, known, 100 * ms)
+    finish = append_in_background(c, known, 100 * ms, within = PATIENCE) # a group may fall 16 changes behind
 
     for _ in range(4):
         joins(c, 3)

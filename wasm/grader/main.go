@@ -144,13 +144,13 @@ func textOf(args []js.Value, i int) string {
 	return args[i].String()
 }
 
-// lab(name) lists a lab's parts and tests.
+// lab(name) lists a lab's parts and tests, as they are for our own skeleton.
 func (a *app) parts(args []js.Value) (any, error) {
 	lab, err := a.openLab(textOf(args, 0))
 	if err != nil {
 		return nil, err
 	}
-	return string(report.LabJSON(lab)), nil
+	return string(report.LabJSON(lab.ForEdition("raftlab"))), nil
 }
 
 // library(manifest, export) takes in the Go release that the page has.

@@ -53,6 +53,8 @@ type outcome struct {
 	Unrecognized bool `json:"unrecognized,omitempty"`
 	// Tests identifies the tests that the autograder had. Release 47a1d1d5 didn't write it.
 	Tests string `json:"tests,omitempty"`
+	// Edition decides which tests count, in a lab whose tests differ by year. Releases up to d35a2f3d didn't write it.
+	Edition string `json:"edition,omitempty"`
 }
 
 // outcomeOf shortens a record. Seeds become relative to the first one, which may be secret.
@@ -63,6 +65,7 @@ func outcomeOf(r *batch.Record) *outcome {
 	}
 	if r.Result != nil {
 		o.Parts = r.Result.Parts
+		o.Edition = r.Result.Edition
 		o.shorten(-r.Spec.Seed)
 	}
 	return o
@@ -183,7 +186,7 @@ func (h history) addTo(store *batch.Store, own *batch.Record) error {
 		}
 		r := &batch.Record{Format: batch.RecordFormat, Key: spec.Key(hash), Submission: hash, Spec: spec, Verdict: o.Verdict, Reason: o.Reason}
 		if o.shorten(spec.Seed); o.Verdict == batch.Graded {
-			r.Result = &grader.Result{Lab: spec.Lab, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}
+			r.Result = &grader.Result{Lab: spec.Lab, Edition: o.Edition, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}
 		}
 		if err := store.Put(r.Key, &batch.Reply{Record: r.JSON()}); err != nil {
 			return err
