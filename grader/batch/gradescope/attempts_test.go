@@ -97,6 +97,23 @@ func TestSubmissionThatIsNotTestedPassesEarlierOnesOn(t *testing.T) {
 	}
 }
 
+func TestEarlierAttemptKeepsTheTestsOfItsYear(t *testing.T) {
+	lab, err := grader.ReadLab(fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "raft", parts = ["one.star"])`)},
+		"one.star": {Data: []byte(`part("one", points = 25)
+def leader(c): c.wait_leader()
+test(leader, name = "old", until = 2024)
+test(leader, name = "new", since = 2025)
+`)},
+	})
+	must(t, err)
+
+	g := newMock(t, lab, "attempts = 'best'")
+	g.submit(october(1), "one")
+	g.submit(october(2), noBuild)
+	g.expect(25)
+}
+
 func TestUngradedSubmissionGetsNoZero(t *testing.T) {
 	for _, c := range []struct{ course, before string }{{fourDeadlines, noBuild}, {"attempts = 'last'", "one"}} {
 		g := newMock(t, fourParts(t), c.course)

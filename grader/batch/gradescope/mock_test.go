@@ -176,8 +176,8 @@ func (e executor) Grade(_ context.Context, keys []string, job func(string) (*bat
 }
 
 func (e executor) result(spec batch.Spec) *grader.Result {
-	res := &grader.Result{}
-	for _, part := range e.lab.Parts {
+	res := &grader.Result{Edition: "raftlab"}
+	for _, part := range e.lab.ForEdition(res.Edition).Parts {
 		if len(spec.Parts) > 0 && !slices.Contains(spec.Parts, part.Name) {
 			continue
 		}
