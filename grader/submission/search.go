@@ -279,7 +279,8 @@ func (f *folder) hasAny(packages []string) bool {
 func hasPackage(d *dir, name string) bool {
 	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool {
 		n, _ := s.clause()
-		formerName := n == "raftkv" && name == "kvraft" // until 2018
+		// The course renamed the first one after 2018, and the second one after 2020.
+		formerName := (n == "raftkv" && name == "kvraft") || (n == "shardmaster" && name == "shardctrler")
 		return n == name || formerName
 	})
 }

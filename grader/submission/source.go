@@ -68,14 +68,35 @@ func def[T comparable](p *T, v T) {
 	}
 }
 
+// open fills in the defaults, and opens the student's folder.
+func (s *Source) open() (*folder, error) {
+	if len(s.Lab.Packages) == 0 {
+		return nil, fail(Internal, nil, i18n.New("no lab was given", "没有指定实验"), i18n.Text{})
+	}
+	s.defaults()
+	return openFolder(s)
+}
+
+// Recognize finds the lab's packages, and returns the edition that Prepare would use. It doesn't check
+// the code, which need not compile. Its error is an *Error.
+func Recognize(src Source) (*Edition, error) {
+	f, err := src.open()
+	if err != nil {
+		return nil, err
+	}
+	defer f.close()
+
+	l, err := recognise(f, &src)
+	if err != nil {
+		return nil, err
+	}
+	return &l.edition, nil
+}
+
 // Prepare returns the module to compile, in five steps: read, recognise, check, adapt
 // and lay out. It runs nothing. Its error is an *Error.
 func Prepare(src Source) (*Tree, error) {
-	if len(src.Lab.Packages) == 0 {
-		return nil, fail(Internal, nil, i18n.New("no lab was given", "没有指定实验"), i18n.Text{})
-	}
-	src.defaults()
-	f, err := openFolder(&src) // read
+	f, err := src.open() // read
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
@@ -24,7 +25,8 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 	} else if _, results := batch.ReadStore(name).Manifest(); results == nil {
 		lab, err = batch.OpenLab(name)
 	} else if _, statErr := os.Stat(filepath.Join(name, "lab.star")); statErr != nil {
-		return nil, ErrNoLab(name)
+		return nil, i18n.Errorf("%v. The built-in labs are %s", "%v。内置的实验有 %s",
+			i18n.Message(ErrNoLab(name)), strings.Join(labs.Names, ", "))
 	} else {
 		lab, err = grader.ReadLab(os.DirFS(name))
 	}

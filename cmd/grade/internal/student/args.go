@@ -52,9 +52,9 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 }
 
 // sortArgs separates the lab's parts from the folder.
-func (c *Commands) sortArgs(lab *grader.Lab, args []string) (parts []string, dir string, err error) {
+func (c *Commands) sortArgs(g *grading, args []string) (parts []string, dir string, err error) {
 	for _, arg := range args {
-		part := partNamed(lab, arg)
+		part := partNamed(g.lab, arg)
 		info, statErr := os.Stat(arg)
 		switch {
 		case part != nil && statErr == nil && info.IsDir():
@@ -69,8 +69,7 @@ func (c *Commands) sortArgs(lab *grader.Lab, args []string) (parts []string, dir
 			return nil, "", i18n.Errorf("%s is a file: name its folder, %s",
 				"%s 是文件：请给出它所在的文件夹 %s", arg, filepath.Dir(arg))
 		case statErr != nil:
-			return nil, "", i18n.Errorf("%s is neither a part of the lab (%s) nor a folder%s",
-				"%s 既不是实验的部分（%s），也不是文件夹%s", arg, partNames(lab), c.suggest(lab, arg))
+			return nil, "", c.errUnknownWord(g, arg)
 		case dir != "":
 			return nil, "", i18n.Errorf("expected one folder, found %s and %s",
 				"一次只能评一个文件夹，却给了 %s 和 %s", dir, arg)
@@ -79,6 +78,17 @@ func (c *Commands) sortArgs(lab *grader.Lab, args []string) (parts []string, dir
 		}
 	}
 	return parts, dir, nil
+}
+
+// errUnknownWord suggests what an argument may mean, or else lists the checkout's labs.
+func (c *Commands) errUnknownWord(g *grading, word string) error {
+	suggestion := c.suggest(g.lab, word)
+	why := i18n.Sprintf("%s is neither a part of the lab (%s) nor a folder%s",
+		"%s 既不是实验的部分（%s），也不是文件夹%s", word, partNames(g.lab), suggestion)
+	if suggestion != "" || g.choice == nil {
+		return i18n.Errorf("%v", "%v", why)
+	}
+	return g.choice.checkout.errWithLabs(why)
 }
 
 func partNamed(lab *grader.Lab, name string) *script.Part {
@@ -107,6 +117,8 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 		return strings.TrimSpace(c.DidYouMean(""))
 	case strings.HasPrefix(word, "Test"):
 		return c.DidYouMean("--run " + word)
+	case strings.EqualFold(strings.TrimRight(word, "0123456789"), "lab"): // lab3 is no typo of the command lab
+		return ""
 	}
 	words := slices.Clone(c.CommandNames)
 	for _, p := range lab.Parts {

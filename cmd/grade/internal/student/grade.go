@@ -97,6 +97,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
 		return cli.ExitWith(cli.ExitFailed)
 	}
+	if res.Status == grader.Passed {
+		c.noteUngraded(g.choice)
+	}
 	return verdict(res)
 }
 

@@ -28,31 +28,40 @@ type grading struct {
 
 	// The rest comes from the arguments. See readArgs.
 	lab      *grader.Lab
-	labName  string // as --lab takes it
-	dir      string // the folder in the arguments, or ""
-	inCourse string // see courseFolder
+	choice   *labChoice // nil if the lab comes from a saved failure, or runs on the reference Raft alone
+	labName  string     // as --lab takes it
+	dir      string     // the folder in the arguments, or ""
+	inCourse string     // see courseFolder
 	source   submission.Source
 	spec     grader.Spec
 }
 
 // readArgs reads the arguments, which are parts of the lab and the student's folder. If g has no lab,
-// --lab or the folder determines it.
+// chooseLab determines it.
 func (c *Commands) readArgs(g *grading, args []string) (err error) {
-	if g.lab == nil {
-		if c.Lab == "" && !g.reference {
-			c.recognise(args, g.run)
-		}
-		if g.lab, err = c.OpenLab(c.Lab); err != nil {
+	g.labName = c.Lab
+	switch {
+	case g.lab != nil:
+	case g.reference:
+		g.lab, err = c.OpenLab(c.Lab)
+		if err != nil {
 			return err
 		}
+	default:
+		g.choice, err = c.chooseLab(args, g.run, g.edition)
+		if err != nil {
+			return err
+		}
+		c.announce(g.choice)
+		g.lab, g.labName, args = g.choice.lab, g.choice.name, g.choice.args
 	}
-	g.labName = c.Lab
+
 	g.spec.Seed, g.spec.Seeds = g.seed, g.seeds
 	tests, args := takeTests(g.lab, args)
 	if tests != "" && g.run != "" {
 		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")
 	}
-	if g.spec.Parts, g.dir, err = c.sortArgs(g.lab, args); err != nil {
+	if g.spec.Parts, g.dir, err = c.sortArgs(g, args); err != nil {
 		return err
 	}
 	if g.reference && g.dir != "" {

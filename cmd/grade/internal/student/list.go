@@ -1,12 +1,15 @@
 package student
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 func (c *Commands) ListCommand() *cobra.Command {
@@ -15,26 +18,56 @@ func (c *Commands) ListCommand() *cobra.Command {
 		Short:             c.Tr("List the tests and their points", "列出测试和分值"),
 		ValidArgsFunction: c.completeParts,
 		RunE: func(_ *cobra.Command, args []string) error {
-			if c.Lab == "" && len(args) > 0 {
-				c.recognise(args, "")
-			}
-			lab, err := c.OpenLab(c.Lab)
-			if err != nil {
+			g := &grading{}
+			if err := c.readArgs(g, args); err != nil {
 				return err
 			}
-			parts, _, err := c.sortArgs(lab, args)
-			if err != nil {
-				return err
+			if err := g.dropUnselected(); err != nil {
+				return cli.NoVerdict(err)
 			}
-			if len(parts) > 0 {
-				lab.Parts = slices.DeleteFunc(lab.Parts, func(p *script.Part) bool { return !slices.ContainsFunc(parts, p.HasName) })
-			}
+
 			if c.JSON {
-				c.Stdout.Write(report.LabJSON(lab))
+				c.Stdout.Write(report.LabJSON(g.lab))
 				return nil
 			}
-			c.Report(c.Stdout, report.Options{}).Lab(lab)
+			c.Report(c.Stdout, report.Options{}).Lab(g.lab)
 			return nil
 		},
 	}
+}
+
+// dropUnselected reduces g.lab to the tests that grade would run with the same arguments.
+func (g *grading) dropUnselected() error {
+	spec := g.spec
+	edition := cmp.Or(recognize(g.lab, g.source.Dir, g.edition), &submission.Edition{})
+	if !isCourse(edition) {
+		// Without a year, a name such as 4A stands for its parts in all years.
+		spec.Parts = nil
+		for _, p := range g.lab.Parts {
+			if slices.ContainsFunc(g.spec.Parts, p.HasName) {
+				spec.Parts = append(spec.Parts, p.Name)
+			}
+		}
+	}
+	selected, err := selectedTests(g.lab, edition, spec)
+	if err != nil {
+		return err
+	}
+
+	for _, p := range g.lab.Parts {
+		var kept []*script.Test
+		for _, t := range p.Tests {
+			if slices.Contains(selected, t) {
+				kept = append(kept, t)
+			} else {
+				p.Points -= t.Points
+			}
+		}
+		p.Tests = kept
+		if isCourse(edition) {
+			p.Aliases = aliasesIn(p, edition)
+		}
+	}
+	g.lab.Parts = slices.DeleteFunc(g.lab.Parts, func(p *script.Part) bool { return len(p.Tests) == 0 })
+	return nil
 }

@@ -68,7 +68,7 @@ exit code is 1 if vet finds anything.`,
 }
 
 func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
-	dir, lab, err := c.folderAndLab(args)
+	dir, lab, err := c.folderAndLab(args, "")
 	if err != nil {
 		return err
 	}

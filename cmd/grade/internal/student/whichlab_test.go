@@ -7,82 +7,87 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/txtar"
-
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 )
 
-// The folder tells the lab, also when two labs have a package of the same name.
-func TestFolderTellsTheLab(t *testing.T) {
-	course := t.TempDir()
-	for _, file := range []string{"2025", "lock"} {
-		a, err := txtar.ParseFile("../../../../grader/testdata/kvsrv/" + file + ".txtar")
-		if err != nil {
+// The script choice.txtar has the checkouts of the course. These tests have what it can't see without a grading.
+
+// writeCheckout writes just enough of a checkout of 2025 to recognize its labs, and returns its folder src.
+func writeCheckout(t *testing.T) string {
+	src := filepath.Join(t.TempDir(), "src")
+	for name, text := range map[string]string{
+		"go.mod":              "module 6.5840",
+		"raft1/raft.go":       `package raft; import "6.5840/tester1"; func Make() {}; func (rf *Raft) Kill() {}`,
+		"kvsrv1/server.go":    `package kvsrv; import "6.5840/tester1"`,
+		"kvsrv1/rpc/rpc.go":   "package rpc",
+		"kvsrv1/lock/lock.go": `package lock; import "6.5840/kvtest1"`,
+		"kvraft1/server.go":   "package kvraft",
+		"kvraft1/rsm/rsm.go":  "package rsm",
+	} {
+		file := filepath.Join(src, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		files, err := txtar.FS(a)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.CopyFS(course, files); err != nil {
+		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
-	server := filepath.Join(course, "kvsrv1")
-	for dir, want := range map[string]struct{ lab, also string }{
-		server:                        {"kvsrv", filepath.Join(server, "lock")},
-		filepath.Join(server, "lock"): {"kvlock", ""},
+	return src
+}
+
+// The folder tells the lab, also when two labs have a package of the same name.
+func TestFolderTellsTheLab(t *testing.T) {
+	src := writeCheckout(t)
+	for dir, want := range map[string]struct{ lab, afterPass string }{
+		src:                  {"raft", "grade --lab kvraft"},
+		src + "/raft1":       {"raft", ""},
+		src + "/kvraft1":     {"kvraft", ""},
+		src + "/kvsrv1":      {"kvsrv", "lock belongs to another lab"},
+		src + "/kvsrv1/lock": {"kvlock", ""},
+
 		"../../../../grader/testdata/correct-kv/kv":   {"kv", ""},
 		"../../../../grader/testdata/correct-kv/lock": {"lock", ""},
-		"../../../../grader/testdata/correct":         {"", ""},
+		"../../../../grader/testdata/correct":         {"raft", ""},
 	} {
 		var said bytes.Buffer
 		c := &Commands{&cli.Session{Lang: "en", Stderr: &said}}
-		c.recognise([]string{dir}, "")
-		if c.Lab != want.lab {
-			t.Errorf("%s is graded as %q, expected %q", dir, c.Lab, want.lab)
+		choice, err := c.chooseLab([]string{dir}, "", "")
+		if err != nil {
+			t.Fatal(err)
 		}
-		if (want.also == "" && said.Len() > 0) || !strings.Contains(said.String(), want.also) {
-			t.Errorf("%s: expected a note about %q, found %q", dir, want.also, &said)
+		if choice.lab.Name != want.lab || !choice.note.IsZero() {
+			t.Errorf("%s: want %s without a note, got %s and %q", dir, want.lab, choice.lab.Name, choice.note.En)
+		}
+
+		c.noteUngraded(choice)
+		if (want.afterPass == "" && said.Len() > 0) || !strings.Contains(said.String(), want.afterPass) {
+			t.Errorf("%s: want %q after a pass, got %q", dir, want.afterPass, &said)
 		}
 	}
 }
 
-// The course's src contains shardkv from the start, so that folder doesn't tell the lab.
-func TestCourseSrcIsTheRaftLab(t *testing.T) {
-	files, err := txtar.FS(txtar.Parse([]byte(`
--- raft/raft.go --
-package raft
-
-func Make(persister *Persister) {}
--- shardkv/client.go --
-package shardkv
-
-import "6.5840/shardctrler"
-
-func MakeClerk() {}
-`)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	src := t.TempDir()
-	if err := os.CopyFS(src, files); err != nil {
-		t.Fatal(err)
-	}
-	for _, x := range []struct{ part, run, lab string }{
-		{"", "", ""},
-		{"3A", "", ""},
-		{"", "TestInitialElection3A", ""},
-		{"", "basic", ""},
-		{"5A", "", "shardkv"},
-		{"", "shards/static", "shardkv"},
-		{"", "join_leave", "shardkv"},
+func TestRunTellsTheLab(t *testing.T) {
+	src := writeCheckout(t)
+	for _, x := range []struct{ edition, dir, run, lab string }{
+		{"", ".", "TestBasic4B", "kvraft"},
+		{"", ".", "TestInitialElection3A", "raft"},
+		{"", ".", "TestInitialElection2A", "raft"},
+		{"", ".", "3A", "raft"},
+		{"", ".", "basic", "raft"},
+		{"", ".", "rsm/", "kvraft"},
+		{"", "kvraft1", "basic", "kvraft"},
+		{"", "kvsrv1", "TestBackup3B", "raft"},
+		{"6.824-2022", ".", "3A", "kvraft"},
+		{"6.824-2022", ".", "2A", "raft"},
+		{"6.824-2022", ".", "TestBasic3A", "kvraft"},
+		{"6.824-2022", ".", "TestBackup3B", "raft"},
 	} {
-		var said bytes.Buffer
-		c := &Commands{&cli.Session{Lang: "en", Stderr: &said}}
-		c.recognise(append(strings.Fields(x.part), src), x.run)
-		if c.Lab != x.lab || said.Len() > 0 {
-			t.Errorf("%+v: found the lab %q and the note %q", x, c.Lab, &said)
+		c := &Commands{&cli.Session{Lang: "en"}}
+		choice, err := c.chooseLab([]string{filepath.Join(src, x.dir)}, x.run, x.edition)
+		if err != nil {
+			t.Errorf("%+v: %v", x, err)
+		} else if choice.lab.Name != x.lab {
+			t.Errorf("%+v: got the lab %s", x, choice.lab.Name)
 		}
 	}
 }
