@@ -75,7 +75,7 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
 		r.text("  ", r.sentence(t), r.p.plain)
 	}
-	r.briefCause(t.Failure, r.fullDetail(t.Failure, 0))
+	r.briefCause(t.Failure, r.fullDetail(t.Failure))
 	r.printf("\n")
 }
 
@@ -107,7 +107,7 @@ func (r *Report) causePrints(f *grader.Failure) bool {
 	if c == nil || len(c.Prints) == 0 {
 		return false
 	}
-	r.section(fmt.Sprintf(r.m.printedBy, check.ShortName(c.Server, f.Servers)), "")
+	r.section(fmt.Sprintf(r.m.printedBy, r.node(c.Server, f.Servers)), "")
 	r.block(strings.Join(c.Prints, "\n"), len(c.Prints), true)
 	return true
 }
@@ -122,10 +122,10 @@ func (r *Report) panicAfter(tests []*grader.TestResult) {
 	}
 }
 
-// otherCauses writes a place and a sentence for each group of failures after the first. Of those that d leaves out,
-// it writes only the places.
+// otherCauses writes a place and a sentence for each group of failures after the first. It only counts those
+// that d leaves out.
 func (r *Report) otherCauses(groups [][]*grader.TestResult, d detail) {
-	if len(groups) < 2 {
+	if d.others == 0 {
 		return
 	}
 	r.section(r.m.others, "")
@@ -142,18 +142,9 @@ func (r *Report) otherCauses(groups [][]*grader.TestResult, d detail) {
 			r.labeled(pad(place, column), what)
 		}
 	}
-	var places []string
-	for _, tests := range groups[1+d.others:] {
-		places = append(places, placeOrName(tests))
+	if more := len(groups) - 1 - d.others; more > 0 {
+		r.text("    ", fmt.Sprintf(r.m.moreCauses, more), r.p.dim)
 	}
-	if len(places) == 0 {
-		return
-	}
-	more := fmt.Sprintf(r.m.moreAt, len(places), strings.Join(places, r.m.comma))
-	if len(wrap(more, r.o.Width-4)) > 2 {
-		more = fmt.Sprintf(r.m.moreCauses, len(places))
-	}
-	r.text("    ", more, r.p.dim)
 }
 
 // placeOrName returns the place of a group's cause, or else its first test.

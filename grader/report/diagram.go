@@ -2,10 +2,10 @@ package report
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
 )
 
 // laneWidth is the distance between the lanes of two servers, in columns.
@@ -22,11 +22,7 @@ func (r *Report) spaceTimeDiagram(f *grader.Failure) {
 	left := 4 + digits + 2
 	room := r.o.Width - left - n*laneWidth
 
-	head := strings.Repeat(" ", left)
-	for _, i := range nodes {
-		head += pad(check.ShortName(i, f.Servers), laneWidth)
-	}
-	r.printf("%s\n", r.p.dim(strings.TrimRight(head, " ")))
+	r.laneHeads(left, nodes, f.Servers)
 
 	empty := r.row(n, grader.TimelineEvent{Server: -1, Peer: -1})
 	for _, e := range events {
@@ -37,6 +33,9 @@ func (r *Report) spaceTimeDiagram(f *grader.Failure) {
 			style = r.p.dim
 		}
 		what := r.in(e.What)
+		if e.Server < 0 {
+			what = r.spellOut(what)
+		}
 		if e.Detail != "" {
 			what += " " + clean(e.Detail)
 		}
@@ -48,6 +47,31 @@ func (r *Report) spaceTimeDiagram(f *grader.Failure) {
 			}
 		}
 	}
+}
+
+// laneHeads writes the number of each lane's node, from the column left on. The line above says where the servers
+// and the clients begin.
+func (r *Report) laneHeads(left int, nodes []int, servers int) {
+	numbers := strings.Repeat(" ", left)
+	serverLanes := 0
+	for _, n := range nodes {
+		if servers > 0 && n >= servers {
+			n -= servers
+		} else {
+			serverLanes++
+		}
+		numbers += pad(strconv.Itoa(n), laneWidth)
+	}
+
+	kinds := ""
+	if serverLanes > 0 {
+		kinds = pad(r.m.server+" ", serverLanes*laneWidth)
+	}
+	kinds = padLeft(kinds, left+serverLanes*laneWidth) // the word is wider than a single lane
+	if serverLanes < len(nodes) {
+		kinds += r.m.client
+	}
+	r.printf("%s\n%s\n", r.p.dim(strings.TrimRight(kinds, " ")), r.p.dim(strings.TrimRight(numbers, " ")))
 }
 
 // maxIdleLanes is the size of a cluster up to which nodes without events have a lane too.

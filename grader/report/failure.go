@@ -21,11 +21,13 @@ const (
 	maxOutput  = 12
 )
 
-// Failure writes everything that is known about a test's failure.
+// Failure writes a test's failure in detail. A verbose report has everything that is known about it.
 func (r *Report) Failure(t *grader.TestResult) {
-	f := t.Failure
+	f := r.withTellingEvents(t.Failure)
 	r.failureHead(t)
-	r.failedRuns(t)
+	if r.o.Verbose {
+		r.failedRuns(t)
+	}
 	r.cause(f)
 	r.why(f)
 	r.variables(f)
@@ -35,7 +37,7 @@ func (r *Report) Failure(t *grader.TestResult) {
 	}
 	if f.Test != "" {
 		r.section(r.m.testLine, f.Test)
-		if f.Source != "" {
+		if f.Source != "" && r.o.Verbose {
 			r.quote(lineOf(f.Test), clean(f.Source))
 		}
 	}
@@ -75,7 +77,10 @@ func (r *Report) failureHead(t *grader.TestResult) {
 	f := t.Failure
 	kind, means, style := r.kind(f.Kind)
 	head := " " + t.Part + "/" + t.Name + " "
-	tail := " " + kind + " "
+	tail := ""
+	if r.o.Verbose {
+		tail = " " + kind + " "
+	}
 	fill := r.o.Width - 2 - width(head) - width(tail) - 2
 	r.printf("\n%s%s%s%s%s\n\n", r.p.dim(strings.Repeat(r.g.rule, 2)), r.p.bold(head),
 		r.p.dim(strings.Repeat(r.g.rule, max(2, fill))), style(tail), r.p.dim(strings.Repeat(r.g.rule, 2)))
@@ -95,11 +100,7 @@ func (r *Report) failedRuns(t *grader.TestResult) {
 		where = fmt.Sprintf(r.m.at, clock(f.Time))
 	}
 	if f.Server >= 0 {
-		on := r.m.onServer
-		if f.Servers > 0 && f.Server >= f.Servers {
-			on = r.m.onClient
-		}
-		where += r.m.comma + fmt.Sprintf(on, check.ShortName(f.Server, f.Servers))
+		where += r.m.comma + fmt.Sprintf(r.m.onNode, r.node(f.Server, f.Servers))
 	}
 	if f.Time > 0 || f.Property != string(check.Work) { // else it wasn't run
 		r.printf("  %s\n", r.p.dim(where))
@@ -122,8 +123,16 @@ func (r *Report) difference(f *grader.Failure) {
 		r.printf("\n")
 		w := max(width(r.m.expected), width(r.m.found)) + 2
 		r.pair(r.m.expected, r.in(f.Expected), w, r.p.add)
-		r.pair(r.m.found, r.in(f.Found), w, r.p.del)
+		r.pair(r.m.found, r.found(f), w, r.p.del)
 	}
+}
+
+// found returns what the test has found. For a fault, that is the program's own text.
+func (r *Report) found(f *grader.Failure) string {
+	if f.Kind == check.Fault {
+		return r.in(f.Found)
+	}
+	return r.spellOut(r.in(f.Found))
 }
 
 func (r *Report) story(f *grader.Failure) {
@@ -161,7 +170,7 @@ func (r *Report) history(f *grader.Failure) {
 	who := 0
 	for _, o := range f.History {
 		to = max(to, o.Call, o.Return)
-		who = max(who, width(o.Client))
+		who = max(who, width(r.spellOut(o.Client)))
 	}
 	column := func(t sim.Time) int { return int(int64(barWidth-1) * int64(t-from) / max(1, int64(to-from))) }
 	for i, o := range f.History {
@@ -177,7 +186,7 @@ func (r *Report) history(f *grader.Failure) {
 		if i == r.last(f) {
 			style = r.p.del
 		}
-		head := "    " + pad(o.Client, who) + "  " + pad(bar, barWidth) + "  "
+		head := "    " + pad(r.spellOut(o.Client), who) + "  " + pad(bar, barWidth) + "  "
 		room := r.o.Width - width(head)
 		text := clean(o.Operation + " = " + o.Result)
 		if !r.o.Verbose {
@@ -225,7 +234,7 @@ func (r *Report) chain(f *grader.Failure) {
 			at = ""
 		}
 		if e.Changes != "" {
-			r.text(strings.Repeat(" ", digits+8), clean(strings.ReplaceAll(e.Changes, "→", r.g.becomes)), r.p.dim)
+			r.text(strings.Repeat(" ", digits+8), clean(strings.ReplaceAll(r.spellOut(e.Changes), "→", r.g.becomes)), r.p.dim)
 		}
 	}
 	if f.Cause == nil && !f.Conclusion.IsZero() {
@@ -253,7 +262,7 @@ func (r *Report) prints(f *grader.Failure) string {
 	var b strings.Builder
 	for _, p := range f.Prints {
 		if !one || p.Server == server {
-			fmt.Fprintf(&b, "%s  %s  %s\n", clock(p.Time), check.ShortName(p.Server, f.Servers), p.Text)
+			fmt.Fprintf(&b, "%s  %s  %s\n", clock(p.Time), r.node(p.Server, f.Servers), p.Text)
 		}
 	}
 	return b.String()

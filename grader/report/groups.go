@@ -39,7 +39,8 @@ func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind
 	return groups
 }
 
-func groupFailures(res *grader.Result) [][]*grader.TestResult {
+// failingTests returns the tests with a failure, in the lab's order.
+func failingTests(res *grader.Result) []*grader.TestResult {
 	var failing []*grader.TestResult
 	for p := range res.Parts {
 		for i := range res.Parts[p].Tests {
@@ -48,6 +49,11 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 			}
 		}
 	}
+	return failing
+}
+
+func groupFailures(res *grader.Result) [][]*grader.TestResult {
+	failing := failingTests(res)
 	// Not every failure gets lines. One without them goes with the first one that looks the same.
 	reasons := map[string]string{}
 	for _, t := range slices.Backward(failing) {
@@ -61,6 +67,9 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	// Within a part, a failure with a line is the better start.
 	located := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
 	for _, g := range groups {
+		if g[0].Failure.Unfinished { // it says what to write, with or without a line
+			continue
+		}
 		moveToFront(g, located)
 		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) { // other tests show the step more directly
 			moveToFront(g, func(t *grader.TestResult) bool {
@@ -147,90 +156,4 @@ func fullNames(tests []*grader.TestResult) []string {
 		names[i] = t.Part + "/" + t.Name
 	}
 	return names
-}
-
-// variables shows the student's variables at the moment of the failure: the few that say
-// most, or all of them.
-func (r *Report) variables(f *grader.Failure) {
-	all := r.o.State
-	var rows [][]string
-	var long []grader.StateRow
-	servers := 0
-	for _, row := range f.State {
-		if !row.Relevant && !all {
-			continue
-		}
-		servers = len(row.Values)
-		widest := 0
-		for _, v := range row.Values {
-			widest = max(widest, width(clean(v)))
-		}
-		if (widest+2)*servers > r.o.Width-24 {
-			long = append(long, row)
-			continue
-		}
-		line := []string{clean(row.Field)}
-		for _, v := range row.Values {
-			line = append(line, clean(v))
-		}
-		rows = append(rows, line)
-	}
-	if servers == 0 {
-		return
-	}
-
-	r.section(r.m.variables, "")
-	if len(rows) > 0 {
-		head := []string{""}
-		for i := range servers {
-			head = append(head, check.ShortName(i, servers))
-		}
-		rows = append([][]string{head}, rows...)
-		w := columns(rows)
-		for i, row := range rows {
-			style := r.p.plain
-			if i == 0 {
-				style = r.p.dim
-			}
-			line := pad(row[0], w[0])
-			for k, v := range row[1:] {
-				line += "  " + pad(v, w[k+1])
-			}
-			r.printf("    %s\n", style(strings.TrimRight(line, " ")))
-		}
-	}
-	for _, row := range long {
-		name := clean(row.Field)
-		for i, v := range row.Values {
-			if v == "" {
-				continue
-			}
-			head := "    " + pad(name, width(clean(row.Field))) + "  " + r.p.dim(check.ShortName(i, servers)) + "  "
-			room := r.o.Width - 10 - width(clean(row.Field))
-			if all {
-				for k, l := range wrap(clean(v), room) {
-					if k > 0 {
-						head = strings.Repeat(" ", 10+width(clean(row.Field)))
-					}
-					r.printf("%s%s\n", head, l)
-				}
-			} else {
-				r.printf("%s%s\n", head, shortMiddle(clean(v), room))
-			}
-			name = ""
-		}
-	}
-	if f.Ended {
-		r.printf("    %s\n", r.p.dim(fmt.Sprintf(r.m.ended, check.ShortName(f.Server, servers))))
-	}
-}
-
-// shortMiddle removes the middle of a text that is wider than room.
-func shortMiddle(s string, room int) string {
-	if width(s) <= room {
-		return s
-	}
-	runes := []rune(s)
-	head, tail := room/3, room-room/3-3
-	return string(runes[:head]) + "..." + string(runes[len(runes)-tail:])
 }

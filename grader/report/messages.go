@@ -6,6 +6,9 @@ type messages struct {
 	comma  string // between two things of one line
 	period string // between two sentences
 
+	server, client string // before a number
+	possessive     string // between a node and its variable
+
 	// Progress.
 	phaseCheck, phaseLibrary, phaseSelfTest, phaseBuild, phaseCompile, phaseTest, phaseHunt string
 	phaseShrink                                                                             string // %d: actions left
@@ -25,7 +28,7 @@ type messages struct {
 
 	// A failure.
 	at                                                                                 string // time
-	seedAt, onServer, onClient                                                         string // seed, time; its name
+	seedAt, onNode                                                                     string // seed, time; its name
 	expected, found                                                                    string
 	certain, certainAlways, certainLate                                                string // times and numbers of network schedules
 	chain, history, events, testLine, yourCode, stack, output, evidence, unread, again string
@@ -40,7 +43,6 @@ type messages struct {
 	inFunction string // place, function, role
 	printedBy  string // server
 	moreCauses string // count
-	moreAt     string // count, places
 	panicAfter string // test, place
 	seeLine    string // place, function
 	sameStep   string // places
@@ -49,13 +51,14 @@ type messages struct {
 	// Points.
 	part, tests, points, total    string
 	allPassed, someFailed, notSet string // points, of
-	counts                        string // failed tests, all
+	counts                        string // failed tests, all, their kinds
 	courseTests, furtherTests     string // tests that passed, all
 	furtherHead                   string
 	furtherLine                   string // tests, property, message
 	tookParts                     string
 	known                         string // runs that were not repeated
-	showAll                       string
+	showAll                       string // failed tests, all
+	labOf                         string // lab, edition
 	stopped, leftOver             string // tests that ran, all; instead of a part's tests
 	stoppedWhy, firstCause        string // -; test
 	sameReason                    string // failing tests, their names
@@ -92,6 +95,7 @@ type messages struct {
 
 var english = messages{
 	comma: ", ", period: ". ",
+	server: "server", client: "client", possessive: "'s ",
 
 	phaseCheck:    "reading your files",
 	phaseLibrary:  "compiling Go's standard library for WebAssembly",
@@ -123,7 +127,7 @@ var english = messages{
 	engineMeans:   "the grader failed, not your code",
 
 	at:     "at %s of virtual time",
-	seedAt: "seed %d, at %s of virtual time", onServer: "on %s", onClient: "on %s",
+	seedAt: "seed %d, at %s of virtual time", onNode: "on %s",
 	expected: "Expected", found: "Found",
 	events: "Event log", testLine: "Test", yourCode: "Your code", stack: "Stack", holder: "The goroutine that holds the lock",
 	builtAt: ", built at %s",
@@ -139,7 +143,7 @@ var english = messages{
 	panicAfter: "In %s, a panic at %s follows such a step.",
 	seeLine:    " See %s, in %s.",
 	sameStep:   "The run also has such a step at %s.",
-	moreCauses: "and %d more", moreAt: "and %d more: %s", phaseCause: "%s. Looking for the cause",
+	moreCauses: "and %d more", phaseCause: "%s. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:        "PASSED  %s of %s points",
@@ -152,7 +156,8 @@ var english = messages{
 	stoppedWhy:       "The tests so far took a lot of work. Add --all to run the rest and see your points.",
 	leftOver:         "%d left out",
 	firstCause:       "%s fails. The other tests go on.",
-	showAll:          "Run with --verbose to see every failure",
+	showAll:          "%d of %d tests failed. Run with --verbose to see every failure.",
+	labOf:            "Lab %s of %s",
 	sameReason:       "%d tests with this cause or property: %s",
 	andMore:          "%s and %d more",
 	closer:           "All details:",
@@ -207,6 +212,7 @@ var english = messages{
 
 var chinese = messages{
 	comma: "，", period: "。",
+	server: "服务器", client: "客户端", possessive: " 的 ",
 
 	phaseCheck:    "读取代码",
 	phaseLibrary:  "为 WebAssembly 编译 Go 标准库",
@@ -233,7 +239,7 @@ var chinese = messages{
 	engineMeans:   "评分器出错，不是你的代码有问题",
 
 	at:     "虚拟时间 %s",
-	seedAt: "种子 %d，虚拟时间 %s", onServer: "服务器 %s", onClient: "客户端 %s",
+	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",
 	expected: "应为", found: "实为",
 	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈", holder: "持有锁的 goroutine",
 	builtAt: "，构造于 %s",
@@ -249,7 +255,7 @@ var chinese = messages{
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
 	seeLine:    "请看 %s（%s 中）。",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",
-	moreCauses: "另有 %d 个", moreAt: "另有 %d 个：%s", phaseCause: "%s。正在查找原因",
+	moreCauses: "另有 %d 个", phaseCause: "%s。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:        "通过  %s 分（满分 %s）",
@@ -262,7 +268,8 @@ var chinese = messages{
 	stoppedWhy:       "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
 	leftOver:         "略过 %d 项",
 	firstCause:       "%s 未通过。其他测试仍在运行。",
-	showAll:          "查看所有失败：加上 --verbose",
+	showAll:          "%[2]d 项测试中 %[1]d 项失败。查看所有失败：加上 --verbose",
+	labOf:            "%[2]s 的实验 %[1]s",
 	sameReason:       "%d 项测试的原因或性质与此相同：%s",
 	andMore:          "%s，另有 %d 项",
 	closer:           "查看详情：",

@@ -42,8 +42,10 @@ func (r *Report) Result(res *grader.Result) {
 	r.advice(res)
 	r.points(res)
 	r.remarks(res)
-	r.origin(res)
-	r.verdict(res, groups)
+	if r.o.Verbose {
+		r.origin(res)
+	}
+	r.verdict(res)
 	r.release(res)
 }
 
@@ -101,7 +103,10 @@ func (r *Report) points(res *grader.Result) {
 		return
 	}
 	rows := [][]string{{r.m.part, "", r.m.tests, r.m.points}}
-	for _, p := range res.Parts {
+	parts := slices.DeleteFunc(slices.Clone(res.Parts), func(p grader.PartResult) bool {
+		return p.Status == grader.Absent && !r.o.Verbose
+	})
+	for _, p := range parts {
 		if p.Status == grader.Absent {
 			rows = append(rows, []string{p.Name, p.Title.In(r.o.Lang), r.m.absent, ""})
 			continue
@@ -113,7 +118,7 @@ func (r *Report) points(res *grader.Result) {
 		tests, points := r.score(countTests(p), p.Points, p.Max)
 		rows = append(rows, []string{name, p.Title.In(r.o.Lang), tests, points})
 	}
-	if len(res.Parts) > 1 {
+	if len(parts) > 1 {
 		tests, points := r.score(countTests(res.Parts...), res.Points, res.Max)
 		rows = append(rows, []string{r.m.total, "", tests, points})
 	}
@@ -124,13 +129,13 @@ func (r *Report) points(res *grader.Result) {
 		switch {
 		case i == 0:
 			style = r.p.dim
-		case i > len(res.Parts):
+		case i > len(parts):
 			style = r.p.bold
-		case res.Parts[i-1].Status == grader.Absent, res.Parts[i-1].Status == grader.Skipped:
+		case parts[i-1].Status == grader.Absent, parts[i-1].Status == grader.Skipped:
 			style = r.p.dim
-		case res.Parts[i-1].Status == grader.Passed:
+		case parts[i-1].Status == grader.Passed:
 			style = r.p.good
-		case res.Parts[i-1].Status == grader.Failed:
+		case parts[i-1].Status == grader.Failed:
 			style = r.p.bad
 		}
 		r.printf("  %s  %s  %s  %s\n", style(pad(row[0], w[0])), r.p.dim(pad(row[1], w[1])), padLeft(row[2], w[2]), style(padLeft(row[3], w[3])))
@@ -248,41 +253,40 @@ func columns(rows [][]string) []int {
 	return w
 }
 
-// origin says what was graded.
+// origin says how the code was recognized and built, for a verbose report.
 func (r *Report) origin(res *grader.Result) {
-	detected := res.Edition != "" && (r.o.Verbose || res.Edition != "raftlab")
-	if detected || res.Raft.IsReference() || r.o.Verbose {
-		r.printf("\n")
-	}
-	if detected {
+	r.printf("\n")
+	if res.Edition != "" {
 		r.text("  ", fmt.Sprintf(r.m.recognised, clean(res.Edition)+": "+r.in(res.EditionReason)), r.p.dim)
 	}
-	if res.Raft.IsReference() {
-		r.text("  ", r.m.onCore, r.p.dim)
+	for _, f := range res.SkippedFiles {
+		r.text("  ", fmt.Sprintf(r.m.leftOut, clean(f.File), r.in(f.Reason)), r.p.dim)
 	}
-	if r.o.Verbose {
-		for _, f := range res.SkippedFiles {
-			r.text("  ", fmt.Sprintf(r.m.leftOut, clean(f.File), r.in(f.Reason)), r.p.dim)
-		}
-		if res.Module != "" {
-			r.text("  ", fmt.Sprintf(r.m.moduleIs, res.Go, brief(res.Module)), r.p.dim)
-		}
-		if !r.o.HideSeeds {
-			r.text("  ", fmt.Sprintf(r.m.traceIs, res.Seed, brief(res.LabHash), brief(res.Hash)), r.p.dim)
-		}
-		if res.Timing.Total > 0 {
-			r.text("  ", fmt.Sprintf(r.m.tookParts, seconds(res.Timing.Build), seconds(res.Timing.Compile), seconds(res.Timing.Run)), r.p.dim)
-		}
+	if res.Module != "" {
+		r.text("  ", fmt.Sprintf(r.m.moduleIs, res.Go, brief(res.Module)), r.p.dim)
+	}
+	if !r.o.HideSeeds {
+		r.text("  ", fmt.Sprintf(r.m.traceIs, res.Seed, brief(res.LabHash), brief(res.Hash)), r.p.dim)
+	}
+	if res.Timing.Total > 0 {
+		r.text("  ", fmt.Sprintf(r.m.tookParts, seconds(res.Timing.Build), seconds(res.Timing.Compile), seconds(res.Timing.Run)), r.p.dim)
 	}
 }
 
 // verdict writes the last lines. They are the first ones that a tired reader sees.
-func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
+func (r *Report) verdict(res *grader.Result) {
 	r.printf("\n")
+	if res.Edition != "" && res.Edition != "raftlab" {
+		r.text("  ", clean(fmt.Sprintf(r.m.labOf, res.Lab, res.Edition)), r.p.dim)
+	}
+	if res.Raft.IsReference() {
+		r.text("  ", r.m.onCore, r.p.dim)
+	}
+
 	took := ""
-	if res.Timing.Total > 0 { // a kept record has no times
+	if !isStored(res) {
 		took = "  " + seconds(res.Timing.Total)
-		if n := res.Timing.Known; n > 0 {
+		if n := res.Timing.Known; n > 0 && r.o.Verbose {
 			took += fmt.Sprintf(r.m.known, n)
 		}
 		took = r.p.dim(took)
@@ -301,19 +305,17 @@ func (r *Report) verdict(res *grader.Result, groups [][]*grader.TestResult) {
 	if tests.skipped > 0 {
 		r.text("  ", r.m.stoppedWhy, r.p.plain)
 	}
-	var failed []*grader.TestResult
-	for _, g := range groups {
-		failed = append(failed, g...)
-	}
+	failed := failingTests(res)
 	if len(failed) == 0 || tests.ran == 1 {
 		return
 	}
 	if r.o.WholeParts {
 		r.partsDone(res)
 	}
-	r.text("  ", fmt.Sprintf(r.m.counts, len(failed), tests.ran, r.kinds(failed)), r.p.plain)
-	if !r.o.Verbose {
-		r.text("  ", r.m.showAll, r.p.dim)
+	if r.o.Verbose {
+		r.text("  ", fmt.Sprintf(r.m.counts, len(failed), tests.ran, r.kinds(failed)), r.p.plain)
+	} else {
+		r.text("  ", fmt.Sprintf(r.m.showAll, len(failed), tests.ran), r.p.plain)
 	}
 }
 

@@ -25,6 +25,9 @@ type Options struct {
 	Hints   int  // how many hints to show
 	// WholeParts says that the result has all tests of its parts, so a part that passes is done.
 	WholeParts bool
+	// First, if not nil, is a failure with the same cause as FixFirst that the reader has already seen. A summary
+	// shows it instead.
+	First *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -19,97 +20,131 @@ const fittedHints = 2
 // fewSteps are a request, a call and its reply.
 const fewSteps = 3
 
-// detail says how much a summary shows.
+// mostOthers is the number of further causes that a summary names.
+const mostOthers = 3
+
+// detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
 type detail struct {
-	variables, advice, difference, runs, origin, prints, names, table, evidence, stack bool
+	variables, advice, difference, prints, evidence, stack bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources              bool
 	steps, hints, others, lines int
 }
 
+func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
+
+// needsSteps reports whether a summary shows the events. Without a line, they are all that the reader has. The
+// lines of a stall or a panic are often not those of its cause, and in a service only the steps have the values.
+func needsSteps(f *grader.Failure) bool {
+	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
+}
+
 // cuts returns the ways to shorten a summary, the least painful one first.
 func cuts(d *detail, f *grader.Failure) []func() {
-	// Without a line, the steps are all that the reader has. The lines of a stall are often not those of its
-	// cause, and in a service only the steps have the values.
-	located := f.Cause != nil && len(f.Cause.Lines) > 0
-	needsSteps := !located || f.Kind == check.Liveness || f.Servers > 0
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
 		func() { d.difference = len(f.History) > 0 },
-		func() {
-			if !needsSteps {
-				d.steps = 0
-			}
-		},
-		func() { d.runs = false },
 		func() { d.hints = min(d.hints, 1) },
-		func() { d.origin = false },
 		func() { d.prints = false },
-		func() { d.names = false },
 		func() { d.sources = false },
-		func() { d.table = false },
 		func() { d.difference = d.difference && d.steps == 0 }, // the steps have the same operations
 		func() {
-			if located && len(f.History) == 0 {
+			if hasLines(f) && len(f.History) == 0 {
 				d.steps = min(d.steps, fewSteps)
 			}
 		},
 	}
-	for n := min(d.others-1, screen); n > 0; n-- {
+	for n := d.others - 1; n > 0; n-- {
 		list = append(list, func() { d.others = n })
 	}
 	list = append(list,
 		func() {
-			if located && len(f.History) == 0 {
+			if hasLines(f) && len(f.History) == 0 {
 				d.steps = 0
-			}
-		},
-		func() {
-			if !f.Unfinished {
-				d.hints = 0
 			}
 		},
 		func() { d.others = 0 },
 		func() { d.roles = false },
 	)
-	for n := d.steps - 1; n > 0; n-- {
+	for n := d.steps - 1; n > 1; n-- {
 		list = append(list, func() { d.steps = min(d.steps, n) })
 	}
-	return append(list, func() { d.evidence = false }, func() { d.lines = min(d.lines, 1) })
+	return append(list,
+		func() { d.steps = 0 }, // a single step tells no story
+		func() { d.evidence = false },
+		func() { d.lines = min(d.lines, 1) },
+	)
 }
 
-// fullDetail leaves nothing out.
-func (r *Report) fullDetail(f *grader.Failure, others int) detail {
-	d := detail{true, true, true, true, true, true, true, true, true, true, true, true, len(f.Steps), r.o.Hints, others, 0}
+// fullDetail leaves nothing of a failure out.
+func (r *Report) fullDetail(f *grader.Failure) detail {
+	d := detail{
+		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
+		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
+	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
 	}
 	return d
 }
 
-// summary writes the default report of a failing grading: the failure to fix first, a sentence for each other cause,
-// and the points. It leaves out details until that fits on a screen. A stack, and what the reader has asked for,
+// summary writes the default report of a failing grading. It says what has failed, why, where, and which command
+// shows more. It leaves out details until that fits on a screen. A stack, and what the reader has asked for,
 // come on top.
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
+	if !isStored(res) {
+		groups = inFirstPart(res, groups)
+	}
+	if r.o.First != nil {
+		groups[0] = append([]*grader.TestResult{r.o.First}, groups[0]...)
+	}
+	f := r.withTellingEvents(groups[0][0].Failure)
+
 	var b strings.Builder
 	draft := *r
-	draft.w, draft.o.Budgets, draft.o.State, draft.o.Hints = &b, false, false, min(r.o.Hints, fittedHints)
-	f := groups[0][0].Failure
-	d := draft.fullDetail(f, len(groups)-1)
+	draft.w = &b
+	draft.o.Budgets, draft.o.State = false, false
+	draft.o.Hints = min(r.o.Hints, fittedHints)
+
+	d := draft.fullDetail(f)
 	d.stack = false
+	d.variables = !hasLines(f) && !f.Unfinished
+	d.others = min(len(groups)-1, mostOthers)
+	if !needsSteps(f) {
+		d.steps = 0
+	}
 	for _, cut := range cuts(&d, f) {
 		b.Reset()
-		if draft.summarise(res, groups, d); strings.Count(b.String(), "\n") <= screen-raceNoteLines {
+		draft.summarise(res, groups, d)
+		if strings.Count(b.String(), "\n") <= screen-raceNoteLines {
 			break
 		}
 		cut()
 	}
+
 	d.stack = true
-	if d.variables = d.variables || r.o.State; r.o.Hints > fittedHints {
+	d.variables = d.variables || r.o.State
+	if r.o.Hints > fittedHints {
 		d.hints = r.o.Hints
 	}
+	if isStored(res) { // its reader has lost points for each cause, and can't ask for a verbose report
+		d.others = len(groups) - 1
+	}
 	r.summarise(res, groups, d)
+}
+
+// inFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
+// mostly fail as a consequence, or because the student hasn't begun them.
+func inFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
+	part := failingTests(res)[0].Part
+	kept := [][]*grader.TestResult{groups[0]}
+	for _, tests := range groups[1:] {
+		if slices.ContainsFunc(tests, func(t *grader.TestResult) bool { return t.Part == part }) {
+			kept = append(kept, tests)
+		}
+	}
+	return kept
 }
 
 func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d detail) {
@@ -121,35 +156,21 @@ func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d 
 	if d.advice {
 		r.advice(res)
 	}
-	if d.table {
-		r.points(res)
-	} else if Tally(res, r.o.Lang) != "" {
-		r.printf("\n")
-		r.tally(res)
-	}
+	r.points(res)
 	r.remarks(res)
-	if d.origin {
-		r.origin(res)
-	}
-	r.verdict(res, groups)
+	r.verdict(res)
 	r.release(res)
 }
 
 // Brief writes what matters most about a test's failure, in about a screen.
 func (r *Report) Brief(t *grader.TestResult) {
-	r.brief([]*grader.TestResult{t}, r.fullDetail(t.Failure, 0))
+	r.brief([]*grader.TestResult{t}, r.fullDetail(t.Failure))
 }
 
 // brief writes the first one of some failures with the same cause.
 func (r *Report) brief(tests []*grader.TestResult, d detail) {
-	t, f := tests[0], new(*tests[0].Failure)
+	t, f := tests[0], r.withTellingEvents(tests[0].Failure)
 	r.failureHead(t)
-	if d.runs {
-		r.failedRuns(t)
-	}
-	if d.names && len(tests) > 1 {
-		r.text("  ", SameReason(fullNames(tests), r.o.Lang), r.p.plain)
-	}
 	if again := r.replay(t); again != "" {
 		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
 	}
@@ -164,6 +185,7 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 	if d.difference {
 		r.difference(f)
 	}
+	d.steps = min(d.steps, len(f.Steps))
 	if f.Kind == check.Liveness { // a stall begins with its request
 		f.Steps = f.Steps[:d.steps]
 	} else {
@@ -183,12 +205,11 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
 		r.evidence(f)
 	}
-	if d.hints > 0 || r.o.Hints == 0 {
-		fewer := *r
-		fewer.o.Hints = d.hints
-		if d.hints < r.o.Hints {
-			f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
-		}
-		fewer.hints(f)
+
+	fewer := *r
+	fewer.o.Hints = d.hints
+	if d.hints < r.o.Hints { // don't offer a hint that the reader has already asked for
+		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
+	fewer.hints(f)
 }

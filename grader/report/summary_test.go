@@ -35,6 +35,17 @@ func withCauses(lines ...int) *grader.Result {
 	return res
 }
 
+// inOnePart moves all tests into the first part.
+func inOnePart(res *grader.Result) *grader.Result {
+	first := &res.Parts[0]
+	for _, p := range res.Parts[1:] {
+		p.Tests[0].Part = first.Name
+		first.Tests = append(first.Tests, p.Tests...)
+	}
+	res.Parts = res.Parts[:1]
+	return res
+}
+
 func TestDefaultReportFitsOnAScreen(t *testing.T) {
 	long := withCauses(1, 2, 3)
 	for _, p := range long.Parts {
@@ -43,7 +54,7 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 		}
 	}
 	many := withCauses(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20)
-	for _, res := range []*grader.Result{sample(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5), many, long} {
+	for _, res := range []*grader.Result{sample(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5), inOnePart(many), inOnePart(long)} {
 		for _, lang := range []string{"en", "zh"} {
 			out := string(show(report.Options{Lang: lang, Hints: 2}, res))
 			if n := strings.Count(out, "\n"); n > 35 || strings.Contains(out, "\x1b") {
@@ -54,7 +65,7 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 }
 
 func TestFailuresAreGroupedByCause(t *testing.T) {
-	out := string(show(report.Options{}, withCauses(7, 8, 7, 0, 8)))
+	out := string(show(report.Options{}, inOnePart(withCauses(7, 8, 7, 0, 8))))
 	first, others, _ := strings.Cut(out, "Other failures\n")
 	if !strings.Contains(first, "raft/a.go:7  rf.commit = n") || !strings.HasPrefix(others, "    raft/a.go:8  ") || strings.Count(others, "raft/a.go") != 1 {
 		t.Errorf("want line 7 in full, and line 8 once:\n%s", out)
@@ -68,7 +79,7 @@ func unwrapped(o report.Options, res *grader.Result) string {
 
 func TestTextIsWrappedAndNotCut(t *testing.T) {
 	const condition = "if args.PrevLogIndex > rf.lastIndex() || rf.entry(args.PrevLogIndex).Term != args.PrevLogTerm {"
-	res := withCauses(1, 2, 3)
+	res := inOnePart(withCauses(1, 2, 3))
 	res.Parts[0].Tests[0].Failure.Cause.Lines[0].Text = condition
 	out, sentence := unwrapped(report.Options{Hints: 2}, res), strings.TrimSpace(strings.Repeat("It commits. ", 10))
 	if !strings.Contains(out, condition) || strings.Count(out, sentence) != 3 {
@@ -82,7 +93,7 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 }
 
 func TestMoreHintsHideNoCause(t *testing.T) {
-	res := withCauses(1, 2, 3, 4, 5)
+	res := inOnePart(withCauses(1, 2, 3, 4, 5))
 	_, want, _ := strings.Cut(unwrapped(report.Options{Hints: 2}, res), "Other failures")
 	first, got, _ := strings.Cut(unwrapped(report.Options{Hints: 3}, res), "Other failures")
 	if got != want || !strings.Contains(first, "Hint 3") {

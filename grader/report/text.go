@@ -163,3 +163,13 @@ func number(f float64) string {
 	s := strconv.FormatFloat(f, 'f', 2, 64)
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
+
+// shortMiddle removes the middle of a text that is wider than room.
+func shortMiddle(s string, room int) string {
+	if width(s) <= room {
+		return s
+	}
+	runes := []rune(s)
+	head, tail := room/3, room-room/3-3
+	return string(runes[:head]) + "..." + string(runes[len(runes)-tail:])
+}

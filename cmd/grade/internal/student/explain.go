@@ -20,7 +20,20 @@ func (g *grading) explain(ctx context.Context, p *grader.Program, res *grader.Re
 		o = g.withEvidence(ctx, o)
 		o.Causes = true
 	}
-	return explain.Failures(ctx, p, g.urgent(res), o)
+	urgent := g.urgent(res)
+	if err := explain.Failures(ctx, p, urgent, o); err != nil || !g.mayRepeat {
+		return err
+	}
+
+	g.repeated = repeatedFailure(g.firstCause, urgent)
+	if g.repeated == nil {
+		return nil
+	}
+	// grade watch still shows the original while this adds the evidence and the variables.
+	g.repeated = new(*g.repeated)
+	g.repeated.Failure = new(*g.repeated.Failure)
+	o.Causes = false
+	return explain.Failures(ctx, p, explain.Alone(g.repeated), o)
 }
 
 // withEvidence returns o with the evidence that needs the student's folder.

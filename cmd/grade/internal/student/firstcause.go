@@ -2,13 +2,13 @@ package student
 
 import (
 	"context"
-	"regexp"
+	"io"
+	"os"
 	"slices"
-	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
@@ -78,20 +78,44 @@ func withLines(ctx context.Context, p *grader.Program, failed *grader.TestResult
 	return &t
 }
 
-// alsoNamed returns a sentence with the lines of the first cause that the final report lacks, or "". The report itself
-// can't have them, because they depend on the workers.
-func (c *Commands) alsoNamed(first *grader.TestResult, final string) string {
-	if first == nil {
-		return ""
+// repeatedFailure returns the early failure if the report of res should show it again, and else nil. That is so if
+// the report would show the same cause in another run, which would look like a second bug.
+func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestResult {
+	first := report.FixFirst(res)
+	if early == nil || first == nil || first.Failure.Cause == nil || first.Failure.Unfinished {
+		return nil
 	}
-	var places []string
-	for _, l := range first.Failure.Cause.Lines {
-		if !regexp.MustCompile(regexp.QuoteMeta(l.Place()) + `\b`).MatchString(final) {
-			places = append(places, cli.Printable(l.Place()))
+
+	isEarly := func(t *grader.TestResult) bool { return t.Part == early.Part && t.Name == early.Name }
+	a, b := early.Failure, first.Failure
+	sameRun := isEarly(first) && a.Seed == b.Seed
+	sameCause := a.Cause.Rule == b.Cause.Rule && report.Reason(a) == report.Reason(b)
+	// The test passes in the end if another one has already lost points for its mistake.
+	stillFails := report.FixFirst(res.Only(isEarly)) != nil
+	if sameRun || !sameCause || !stillFails {
+		return nil
+	}
+	return early
+}
+
+// sharesOutput reports whether the early failure and the report go to the same terminal or file. Only then may
+// the report repeat that failure. A report that is saved alone must not depend on the workers.
+func (c *Commands) sharesOutput() bool {
+	if c.Stdout == c.Stderr {
+		return true
+	}
+
+	var infos []os.FileInfo
+	for _, w := range []io.Writer{c.Stdout, c.Stderr} {
+		file, ok := w.(*os.File)
+		if !ok {
+			return false
 		}
+		info, err := file.Stat()
+		if err != nil {
+			return false
+		}
+		infos = append(infos, info)
 	}
-	if places == nil {
-		return ""
-	}
-	return c.Tr("  The cause of %s/%s also has: %s\n", "  %s/%s 的原因还涉及：%s\n", first.Part, first.Name, strings.Join(places, ", "))
+	return os.SameFile(infos[0], infos[1])
 }

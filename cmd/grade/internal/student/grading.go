@@ -25,6 +25,9 @@ type grading struct {
 	// showCause, unless it is nil, gets a failure with its lines while the other tests go on.
 	showCause  func(*grader.TestResult)
 	firstCause *grader.TestResult // what it has got, once the tests have ended
+	// mayRepeat lets the report begin with firstCause. explain sets repeated if it should. See repeatedFailure.
+	mayRepeat bool
+	repeated  *grader.TestResult
 
 	// The rest comes from the arguments. See readArgs.
 	lab      *grader.Lab

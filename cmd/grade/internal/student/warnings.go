@@ -2,8 +2,6 @@ package student
 
 import (
 	"context"
-	"fmt"
-	"strings"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
@@ -38,10 +36,14 @@ func (g *grading) warnsLater(res *grader.Result, verbose bool) bool {
 func (c *Commands) showResult(
 	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
 ) (shown *grader.Result, hidden int, err error) {
+	o.First = g.repeated
+	out := c.Report(c.HumanOutput(), o)
+
 	later := g.warnsLater(res, o.Verbose)
 	if later {
 		shown, _ = g.shown(res)
-		run.Result(shown)
+		run.Stop()
+		out.Result(shown)
 		run = c.StartQuietly()
 	}
 	err = g.findWarnings(ctx, p, res, run)
@@ -49,14 +51,9 @@ func (c *Commands) showResult(
 		return nil, 0, err
 	}
 	if shown, hidden = g.shown(res); !later {
-		run.Result(shown)
+		out.Result(shown)
 	}
-	c.Report(c.HumanOutput(), o).RaceNote(shown)
-	if g.firstCause != nil {
-		var final strings.Builder
-		report.New(&final, c.Styled(c.Stdout, o)).Result(shown)
-		fmt.Fprint(c.Stderr, c.alsoNamed(g.firstCause, final.String()))
-	}
+	out.RaceNote(shown)
 	return shown, hidden, nil
 }
 

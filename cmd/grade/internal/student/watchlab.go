@@ -33,6 +33,7 @@ func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) fun
 		g.showCause = s.showCause
 	}
 	verbose := s.f.show.Verbose
+	g.mayRepeat = s.c.sharesOutput() && !verbose
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
 		if r.program, r.res, r.err = g.grade(ctx, run); r.err == nil {
 			r.runs, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
@@ -94,7 +95,7 @@ func (s *labWatch) text() string {
 			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
 		}
 	}
-	return b.String() + s.c.alsoNamed(s.last.firstCause, b.String())
+	return b.String()
 }
 
 // headline sums up the last result in a line.

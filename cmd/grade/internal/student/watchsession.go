@@ -59,7 +59,7 @@ type watchResult struct {
 	res        *grader.Result
 	runs       *grader.Result     // the tests of res whose runs can be explained
 	step       int                // that was graded
-	firstCause *grader.TestResult // see grading
+	repeated   *grader.TestResult // see grading
 	retried    bool               // res has only the tests that failed before
 	change     progress.Change    // since the gradings of earlier code
 	warnsLater bool               // the report doesn't wait for data races
@@ -71,7 +71,7 @@ func (r *watchResult) failed() *grader.TestResult {
 	if r.res == nil {
 		return nil
 	}
-	return report.FixFirst(r.runs)
+	return cmp.Or(r.repeated, report.FixFirst(r.runs))
 }
 
 // takeTerminal starts to use the whole terminal, if it can read single keys.
@@ -122,7 +122,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		r.program.Close()
 		r = watchResult{err: r.err}
 	}
-	r.retried, r.firstCause = only != nil, g.firstCause
+	r.retried, r.repeated = only != nil, g.repeated
 	// All tests follow those that pass again.
 	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
 	later := warns && r.warnsLater
@@ -193,6 +193,7 @@ func (s *watchSession) say(what event, n int) {
 func (s *watchSession) options() report.Options {
 	o := s.c.Styled(s.stdout, s.f.show)
 	o.Hints += s.last.hints
+	o.First = s.last.repeated
 	o.WholeParts, o.WithFlags = s.g.spec.Match == nil, s.g.withFlags
 	return o
 }

@@ -1,0 +1,104 @@
+package report_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// alone returns a result with only the failure to fix first.
+func alone(res *grader.Result) *grader.Result {
+	first := report.FixFirst(res)
+	return res.Only(func(t *grader.TestResult) bool { return t.Failure == first.Failure })
+}
+
+func TestOnlyAVerboseReportHasTheDetails(t *testing.T) {
+	res := sample()
+	res.Edition, res.EditionReason = "6.5840-2026", i18n.Verbatim("Raft has no method Kill")
+	res.Timing.Known = 21
+	res.Parts = append(res.Parts, grader.PartResult{Name: "controller", Status: grader.Absent})
+	f := report.FixFirst(res).Failure
+	f.Replay += grader.ReferenceRaft.Flag()
+	f.State = []grader.StateRow{{Field: "ofTwelveServers", Relevant: true, Values: slices.Repeat([]string{"1"}, 12)}}
+	f.Steps = []grader.TimelineEvent{
+		{Record: 1, What: i18n.Verbatim("client 0 calls Get")},
+		{Record: 2, What: i18n.Verbatim("server 0 sends server 1 its Raft.AppendEntries (Round:1)")},
+	}
+
+	verbose := unwrapped(report.Options{Verbose: true}, res)
+	short := unwrapped(report.Options{}, res) + unwrapped(report.Options{}, alone(res))
+	for _, text := range []string{
+		"no method Kill", "passed before", "controller", "of virtual time", "failing seeds", "1 safety", "safety ──",
+		"ofTwelveServers", "calls Get", "Round:1", f.Source,
+	} {
+		if !strings.Contains(verbose, text) || strings.Contains(short, text) {
+			t.Errorf("want %q only with Verbose:\n%s\n\n%s", text, short, verbose)
+		}
+	}
+	if !strings.Contains(short, "Lab raft of 6.5840-2026") {
+		t.Errorf("want the lab and the year:\n%s", short)
+	}
+}
+
+func TestEventsNeverDisplaceTheHintOrTheTable(t *testing.T) {
+	res := sample()
+	step := grader.TimelineEvent{What: i18n.Verbatim(strings.Repeat("a long event ", 10))}
+	report.FixFirst(res).Failure.Steps = slices.Repeat([]grader.TimelineEvent{step}, 12)
+
+	out := unwrapped(report.Options{Hints: 1}, res)
+	if !strings.Contains(out, "Hint 1") || !strings.Contains(out, "total 2/6") || strings.Contains(out, "Other failures and") {
+		t.Errorf("want the hint, the table, and no list that begins with \"and\":\n%s", out)
+	}
+}
+
+func TestLaterPartsAppearOnlyInStoredResults(t *testing.T) {
+	res := withCauses(1, 2)
+	if out := unwrapped(report.Options{}, res); strings.Contains(out, "a.go:2") {
+		t.Errorf("want nothing about the later part:\n%s", out)
+	}
+
+	res.Timing = grader.Timing{}
+	if out := unwrapped(report.Options{}, res); !strings.Contains(out, "a.go:2") {
+		t.Errorf("want every cause in a batch's feedback:\n%s", out)
+	}
+}
+
+func TestUnwrittenCodeComesBeforeALaterPartsLine(t *testing.T) {
+	res := withCauses(0, 2)
+	unwritten := &res.Parts[0].Tests[0]
+	unwritten.Failure.Unfinished, unwritten.Failure.Code = true, ""
+	if got := report.FixFirst(res); got != unwritten {
+		t.Errorf("got the failure in %s", got.Part)
+	}
+}
+
+func TestSummaryRepeatsTheEarlyFailure(t *testing.T) {
+	res := withCauses(7, 7)
+	out := unwrapped(report.Options{First: &res.Parts[1].Tests[0]}, res)
+	if !strings.HasPrefix(out, "── part1/") || !strings.Contains(out, "2 of 2 tests failed") {
+		t.Errorf("want the failure in part1, counted once:\n%s", out)
+	}
+}
+
+func TestNodesHaveOneName(t *testing.T) {
+	res := sample()
+	res.Parts[1].Tests[2].Failure.Found = i18n.Verbatim("S0: 1, S1: 2")
+	f := report.FixFirst(res).Failure
+	f.Prints = []grader.Print{{Text: "S8 sends"}}
+	f.History = []check.Operation{{Client: "C0", Operation: "Get", Return: 1}}
+	f.Steps = []grader.TimelineEvent{{Changes: `S1.data["S7"] 1→2`}}
+	f.Events = append(f.Events, grader.TimelineEvent{Server: -1, Peer: -1, What: i18n.Verbatim("S0→S1, S0→C0")})
+
+	for _, lang := range []string{"en", "zh"} {
+		out := unwrapped(report.Options{Lang: lang, Verbose: true, State: true}, res)
+		if found := regexp.MustCompile(`\b[SC]\d\b`).FindAllString(out, -1); !slices.Equal(found, []string{"S7", "S8"}) {
+			t.Errorf("want only the student's key and print, got %q:\n%s", found, out)
+		}
+	}
+}
