@@ -39,12 +39,19 @@ func needsSteps(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
 }
 
+// needsDifference reports whether a summary shows what was expected and found. Once the reason is known, that
+// only restates the symptom, unless it has the clients' operations or the numbers of a limit.
+func needsDifference(f *grader.Failure) bool {
+	hasReason := f.Unfinished || (hasLines(f) && !f.Cause.What.IsZero())
+	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
+}
+
 // cuts returns the ways to shorten a summary, the least painful one first.
 func cuts(d *detail, f *grader.Failure) []func() {
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
-		func() { d.difference = len(f.History) > 0 },
+		func() { d.difference = d.difference && len(f.History) > 0 },
 		func() { d.hints = min(d.hints, 1) },
 		func() { d.prints = false },
 		func() { d.sources = false },
@@ -110,6 +117,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	d := draft.fullDetail(f)
 	d.stack = false
 	d.variables = !hasLines(f) && !f.Unfinished
+	d.difference = needsDifference(f)
 	d.others = min(len(groups)-1, mostOthers)
 	if !needsSteps(f) {
 		d.steps = 0
