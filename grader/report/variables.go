@@ -76,7 +76,7 @@ func (r *Report) variableTable(rows [][]string) {
 	}
 }
 
-// wideVariable writes each server's value on a line of its own. Only Options.State shows long values in full.
+// wideVariable writes each server's value on a separate line. Only Options.State shows long values in full.
 func (r *Report) wideVariable(row grader.StateRow) {
 	name := clean(row.Field)
 	nameWidth, nodeWidth := width(name), width(r.node(len(row.Values)-1, 0))
