@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// screen is the number of lines that the default report of a failing grading fits in.
+// screen is the number of lines that the default report of a failing grading aims to fit in.
 const screen = 35
 
 // raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
@@ -74,6 +74,10 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		func() { d.others = 0 },
 		func() { d.roles = false },
 	)
+	if len(f.History) > 0 {
+		// A wrong answer can only be understood with the earlier operations, and the timeline keeps them few.
+		return list
+	}
 	for n := d.steps - 1; n > 1; n-- {
 		list = append(list, func() { d.steps = min(d.steps, n) })
 	}
