@@ -57,6 +57,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if !c.JSON {
 		run.Log()
 		g.showCause = run.FirstCause
+		g.mayRepeat = c.sharesOutput() && !f.show.Verbose
 	}
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
@@ -96,6 +97,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that is missing from its part's uses.\n",
 			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
 		return cli.ExitWith(cli.ExitFailed)
+	}
+	if res.Status == grader.Passed {
+		c.noteUngraded(g.choice)
 	}
 	return verdict(res)
 }
