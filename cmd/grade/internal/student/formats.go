@@ -85,7 +85,11 @@ func (c *Commands) write(list []output, g *grading, show report.Options, res *gr
 	if res != nil {
 		s = export.Of(res, o)
 	} else {
-		s = export.OfError(gradeErr, g.lab, o)
+		lab := g.lab
+		if edition := recognize(lab, g.source.Dir, g.edition); edition != nil {
+			lab = lab.ForEdition(edition.Name)
+		}
+		s = export.OfError(gradeErr, lab, o)
 	}
 	for _, out := range list {
 		b, err := inFormat(out, s, g.dir)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -31,6 +32,11 @@ func (c *Commands) ListCommand() *cobra.Command {
 				return nil
 			}
 			c.Report(c.Stdout, report.Options{}).Lab(g.lab)
+			if g.lab.ForEdition("raftlab") != g.lab {
+				c.Hint(i18n.New(
+					"These are the tests of all years. Run grade list in your lab's folder to see your tests and their points.",
+					"这里列出了所有年份的测试。在你的实验文件夹里运行 grade list，可以看到你的测试及其分值。"))
+			}
 			return nil
 		},
 	}
@@ -40,6 +46,7 @@ func (c *Commands) ListCommand() *cobra.Command {
 func (g *grading) dropUnselected() error {
 	spec := g.spec
 	edition := cmp.Or(recognize(g.lab, g.source.Dir, g.edition), &submission.Edition{})
+	g.lab = g.lab.ForEdition(edition.Name)
 	if !isCourse(edition) {
 		// Without a year, a name such as 4A stands for its parts in all years.
 		spec.Parts = nil
