@@ -160,7 +160,7 @@ var english = messages{
 	labOf:            "Lab %s of %s",
 	sameReason:       "%d tests with this cause or property: %s",
 	andMore:          "%s and %d more",
-	closer:           "All details:",
+	closer:           "More details:",
 	others:           "Other failures",
 	variables:        "Your variables",
 	ended:            "%s as it was before its last step, because its program has ended",

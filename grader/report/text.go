@@ -170,6 +170,12 @@ func shortMiddle(s string, room int) string {
 		return s
 	}
 	runes := []rune(s)
-	head, tail := room/3, room-room/3-3
-	return string(runes[:head]) + "..." + string(runes[len(runes)-tail:])
+	head, tail := 0, len(runes)
+	for width(string(runes[:head+1])) <= room/3 {
+		head++
+	}
+	for width(string(runes[tail-1:])) <= room-room/3-3 {
+		tail--
+	}
+	return string(runes[:head]) + "..." + string(runes[tail:])
 }

@@ -120,3 +120,14 @@ func TestNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestShortMiddleCountsColumns(t *testing.T) {
+	for text, want := range map[string]string{
+		"abcdefghijklmnopq": "abcde...klmnopq",
+		"一二三四五六七八":          "一二...六七八",
+	} {
+		if got := shortMiddle(text, 15); got != want {
+			t.Errorf("shortMiddle(%q, 15) = %q, want %q", text, got, want)
+		}
+	}
+}

@@ -357,7 +357,7 @@ export class Studio {
       return cause;
     };
     watch.explainer?.((i) => {
-      // Only all runs together can tell that some code isn't written yet.
+      // If some code isn't written yet, another run may find a gap that has to be filled first.
       const certain = !outcomes[i]?.failure?.unfinished;
       return certain && (causes.has(i) || causes.size < EARLY_SEARCHES) ? withCause(i) : undefined;
     });

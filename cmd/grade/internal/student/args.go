@@ -15,15 +15,33 @@ import (
 // testNamed returns the test that a word names, such as election/initial or 3A/initial.
 func testNamed(lab *grader.Lab, word string) *script.Test {
 	part, name, _ := strings.Cut(word, "/")
+
+	// The test with that name comes first, because it may be replaced only in some years. The grader knows the year.
+	var successor *script.Test
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			inPart := p.HasName(part) || (t.MovedFrom != nil && t.MovedFrom.HasName(part))
-			if (inPart && strings.EqualFold(name, t.Name)) || slices.Contains(t.Replaces, word) {
+			if inPart && strings.EqualFold(name, t.Name) {
 				return t
+			}
+			if successor == nil && slices.Contains(t.Replaces, word) {
+				successor = t
 			}
 		}
 	}
-	return nil
+	return successor
+}
+
+// exactPattern returns the value of --run for one test. typed is the part's name on the command line. A name such
+// as 5A stays in the pattern, because it means another part in another year.
+func exactPattern(p *script.Part, typed, test string) string {
+	part := p.Name
+	for _, alias := range p.Aliases {
+		if p.Editions[alias] != nil && strings.EqualFold(alias, typed) {
+			part = alias
+		}
+	}
+	return "^" + regexp.QuoteMeta(part+"/"+test) + "$"
 }
 
 // isPattern reports whether a word looks like PART/TEST, and is not a folder.
@@ -40,7 +58,8 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 		case isDir(arg) || (t == nil && partNamed(lab, arg) == nil):
 			rest = append(rest, arg)
 		case t != nil:
-			tests = append(tests, "^"+regexp.QuoteMeta(t.Part.Name+"/"+t.Name)+"$")
+			part, _, _ := strings.Cut(arg, "/")
+			tests = append(tests, exactPattern(t.Part, part, t.Name))
 		default:
 			parts = append(parts, "^"+regexp.QuoteMeta(arg)+"/")
 		}
@@ -171,7 +190,7 @@ func pattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
 			part, name, _ := strings.Cut(run, "/")
 			for _, in := range []*script.Part{p, t.MovedFrom} {
 				if in != nil && in.HasName(part) && strings.EqualFold(name, t.Name) {
-					return regexp.MustCompile("^" + regexp.QuoteMeta(in.Name+"/"+t.Name) + "$"), nil
+					return regexp.MustCompile(exactPattern(in, part, t.Name)), nil
 				}
 			}
 		}

@@ -1,6 +1,8 @@
 package student
 
 import (
+	"go/parser"
+	"go/token"
 	"os"
 	"path/filepath"
 	"slices"
@@ -127,6 +129,9 @@ func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
 	if e := recognize(lab, co.dir, co.editionFlag); e != nil {
 		return co.dir, e
 	}
+	if declaresPackage(co.dir, lab.Packages[0]) {
+		return "", nil // the student needs this folder's error, and not the grade of another copy
+	}
 	for _, dir := range co.above {
 		// Any other project can have a package raft too, which nobody has asked to grade.
 		if e := recognize(lab, dir, co.editionFlag); isCourse(e) || (e != nil && co.enclosing != nil) {
@@ -134,6 +139,17 @@ func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
 		}
 	}
 	return "", nil
+}
+
+func declaresPackage(dir, name string) bool {
+	files, _ := os.ReadDir(dir) // an unreadable folder gets its error from the build
+	return slices.ContainsFunc(files, func(f os.DirEntry) bool {
+		if !f.Type().IsRegular() || filepath.Ext(f.Name()) != ".go" {
+			return false
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, f.Name()), nil, parser.PackageClauseOnly)
+		return err == nil && file.Name.Name == name
+	})
 }
 
 // recognize returns the edition of a lab's code, or nil if the folder lacks one of its packages.

@@ -56,7 +56,7 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 }
 
 // isWorthExplaining reports whether a test has just failed in a way that is certain before the other tests end.
-// Only all of them together can tell that some code isn't written yet.
+// Unwritten code isn't, because another test may find a gap that has to be filled first.
 func (g *grading) isWorthExplaining(at grader.Progress) bool {
 	if at.Failed == nil || at.Total-at.Done < runsWorthWaitingFor {
 		return false

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // The script choice.txtar has the checkouts of the course. These tests have what it can't see without a grading.
@@ -88,6 +90,31 @@ func TestRunTellsTheLab(t *testing.T) {
 			t.Errorf("%+v: %v", x, err)
 		} else if choice.lab.Name != x.lab {
 			t.Errorf("%+v: got the lab %s", x, choice.lab.Name)
+		}
+	}
+}
+
+func TestATestsNameMeansThatOfTheYear(t *testing.T) {
+	lab, err := grader.OpenLab("shardkv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range []struct{ edition, name, want string }{
+		{"6.5840-2023", "shards/static", "shards/static"},
+		{"6.5840-2024", "shards/static", "controller/static"},
+		{"6.5840-2025", "5a/static", "shards/second_group"},
+		{"6.5840-2024", "5B/crashes", "shards/crashes"},
+		{"6.5840-2025", "5B/crashes", "recovery/crashes"},
+	} {
+		for _, isRun := range []bool{false, true} {
+			spec, err := selector{x.name, isRun}.spec(lab)
+			if err != nil {
+				t.Fatal(err)
+			}
+			tests, err := selectedTests(lab, &submission.Edition{Name: x.edition}, spec)
+			if err != nil || len(tests) != 1 || tests[0].Names()[0] != x.want {
+				t.Errorf("%+v, with --run: %t: got %d tests, error %v", x, isRun, len(tests), err)
+			}
 		}
 	}
 }
