@@ -100,6 +100,9 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 			Found: i18n.Verbatim(strconv.Quote(o.Err)),
 		})
 	}
+	if v := r.putLoops.add(o); v != nil {
+		return r.violate(v)
+	}
 	return nil
 }
 

@@ -186,6 +186,7 @@ type runner struct {
 	queues        map[int]*operationQueue // for clients that got operations without waiting
 	heldLocks     map[clientLock]bool
 	clerkFeatures map[string]bool // what the lab's clerks support, or nil if not yet known
+	putLoops      futileLoops
 }
 
 // ServerConfig is what a test sets for its servers when they start.
