@@ -62,6 +62,10 @@ func causeOf(line string) (i18n.Text, bool) {
 	if !ok || !known {
 		return i18n.Text{}, false
 	}
+	if code == "wrong-snapshot" && len(values) == 1 && values[0] == "0" {
+		return i18n.New("Restore was called although there is no snapshot. Call it only if ReadSnapshot returns data",
+			"没有快照，却调用了 Restore。只有 ReadSnapshot 返回了数据时才能调用它"), true
+	}
 	args := make([]any, len(values))
 	for i, v := range values {
 		args[i] = v
