@@ -49,7 +49,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 func (p *Program) needsTape(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
-	if err != nil || f == nil || !p.lab.findsCauses() {
+	if err != nil || f == nil || f.Unfinished || !p.lab.findsCauses() {
 		return false
 	}
 	broken := check.Property(f.Property)
@@ -57,7 +57,7 @@ func (p *Program) needsTape(t *TestResult) bool {
 	if f.hasBadIndex() {
 		return p.lab.Service.Model == ""
 	}
-	return !f.Unfinished && (hasRules || broken == check.NoDeadlock)
+	return hasRules || broken == check.NoDeadlock
 }
 
 // hasBadIndex reports whether the program has stopped with an index out of range, at a known line.
@@ -139,8 +139,8 @@ func (t *TestResult) failingRun() RunResult {
 func (p *Program) needsServiceTape(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
-	hasClients := err == nil && f != nil && test.Clients > 0
-	return hasClients && p.lab.findsCauses() && f.Time > 0 && !f.Unfinished && diagnosis.ExplainsService(check.Property(f.Property))
+	inService := err == nil && f != nil && (test.Clients > 0 || test.Config.Component != "")
+	return inService && p.lab.findsCauses() && f.Time > 0 && !f.Unfinished && diagnosis.ExplainsService(check.Property(f.Property))
 }
 
 // noteWrongStep says so if Raft has broken one of its rules before the failure.

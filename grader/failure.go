@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/callgraph"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/internal/timeline"
@@ -48,11 +49,11 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 	f.analyze(func() {
 		if p.lab.Lab.Hints != 0 {
 			x = events.Explain(v, messages, p.vocabulary())
-			diagnosis.CheckMissing(x, p.code)
+			c = p.examine(t, v, events, messages, x)
 			f.EvidenceWithLines = events.Holds(v, p.firstLine)
 			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
 		}
-		if p.lab.findsCauses() {
+		if c == nil && p.lab.findsCauses() {
 			c = p.evidentCause(f, x, out, events)
 		}
 	})
@@ -65,10 +66,35 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 		x.Evidence = slices.Compact(x.Evidence) // each server has the same loop
 	}
 	p.fill(f, x, c)
+	if t.Config.Component != "" || (p.lab.Service.Model != "" && f.Kind == check.Fault) {
+		f.Section = "" // the property's section is about Raft
+	}
 	if t.Clients > 0 {
 		f.Servers = t.Servers
 	}
 	return f, x.Missing
+}
+
+// examine returns the unwritten code that explains a failure, or else an evident mistake of a service, or nil. It fits
+// the explanation to what it finds.
+func (p *Program) examine(t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation) *Cause {
+	s := diagnosis.Setting{
+		Violation: v, Timeline: events, Messages: m, Vocabulary: p.vocabulary(),
+		Servers: t.Servers, Clients: t.Clients, Service: p.lab.Service.Model != "", Snapshots: t.Config.MaxRaftState > 0,
+	}
+	for _, f := range p.Sources() {
+		s.Files = append(s.Files, callgraph.File{Path: f.Path, Data: f.Data})
+	}
+	if s.Files == nil {
+		return nil
+	}
+
+	run := diagnosis.NewFailedRun(s)
+	if c := run.Unwritten(x); c != nil || !s.Service {
+		return c
+	}
+	run.FitHints(x)
+	return run.Evident(x)
 }
 
 // evidentCause returns the cause of a failure if that takes no second run, or nil.
@@ -83,7 +109,7 @@ func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.
 	if f.Kind == check.Fault {
 		return diagnosis.Stopped(p.code(), f.Stack, f.Server, f.Time)
 	}
-	if x.Missing != 0 || f.Kind == check.Budget {
+	if f.Kind == check.Budget {
 		return nil
 	}
 	for _, w := range events.Warnings(f.Time) {
@@ -102,7 +128,7 @@ func replayCommand(part, test string, seed uint64) string {
 // f has, and c may be nil.
 func (p *Program) fill(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x != nil {
-		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, x.Missing != 0
+		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, diagnosis.IsUnwritten(c)
 		f.Evidence = append(f.Evidence, x.Evidence...)
 	}
 	if c != nil {
@@ -112,7 +138,16 @@ func (p *Program) fill(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x == nil && !hasHint {
 		return
 	}
-	hints := diagnosis.Hints(p.lab.hints[f.Property].Hints, x, c)
+
+	general := p.lab.hints[f.Property].Hints
+	switch {
+	case p.lab.Service.Model == "":
+	case x == nil: // the first run has already chosen those that fit
+		general = f.Hints
+	case x.Advice != nil:
+		general = x.Advice
+	}
+	hints := diagnosis.Hints(general, x, c)
 	if !hasHint {
 		hints = append(hints, p.whereToLook(x)...)
 	}
@@ -193,7 +228,7 @@ func (p *Program) firstLine(stack string) string {
 func (l *Lab) addTestHints(t *TestResult) {
 	f, own := t.Failure, l.hints[t.Part+"/"+t.Name].Hints
 	exceeded := func(m script.Measurement) bool { return m.Advice == "" && m.Used > m.Limit }
-	if f == nil || len(own) == 0 || slices.Contains(f.Hints, own[0]) {
+	if f == nil || f.Unfinished || len(own) == 0 || slices.Contains(f.Hints, own[0]) {
 		return
 	}
 	if slices.ContainsFunc(t.failingRun().Budgets, exceeded) {

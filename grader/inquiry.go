@@ -137,6 +137,7 @@ func (t *taper) causeOf(f *Failure, test *script.Test, taped *tape.Tape) *Cause 
 	case t.service:
 		return diagnosis.FindInService(taped, diagnosis.ServiceSymptom{
 			Property: broken, History: f.History, Servers: test.Servers, Groups: test.Groups(),
+			OnReference: t.program.edition.OnReference,
 		})
 	case broken == check.NoDeadlock:
 		return diagnosis.Deadlock(taped, f.Stack, f.Server)

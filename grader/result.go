@@ -250,7 +250,7 @@ type Failure struct {
 	// EvidenceWithLines repeats the items of Evidence that WithoutLines removes, because they point to the faulty line.
 	// Results of earlier releases lack it.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
-	// Unfinished means that the run needs a function that still has the skeleton's body. The first hint says which one to write.
+	// Unfinished means that the run needs code that is not written yet. Cause says where, and the first hint what to write.
 	Unfinished bool `json:"unfinished,omitempty"`
 	// Unread says what FindCauses could not read in the program, and which checks were therefore off.
 	Unread []i18n.Text `json:"unread,omitempty"`

@@ -147,6 +147,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	rec := sim.NewRecorder(o.record)
 	events := timeline.New(t.Servers, t.Clients)
 	events.GroupSize = t.Config.GroupSize
+	events.OnReference = p.edition.OnReference
 	if o.fuel == 0 {
 		o.fuel = Spec{Fuel: DefaultFuel}.runFuel(t)
 	}

@@ -74,7 +74,59 @@ func (c *claim) holdsData(field string) {
 	c.require(strings.EqualFold(field, "data"), "%s holds the values", field)
 }
 
+// returns returns the operation of a client that ends with an error at the claim's time.
+func (c *claim) returns(client int, name, err string) *clientCall {
+	return c.operation(client, name, "returns "+err+" at that time", func(o *clientCall) bool {
+		return o.end != nil && o.end.T == c.time && bytes.Contains(o.end.Data, []byte(err))
+	})
+}
+
+// deposedSubmit requires a Submit during which the claim's server stops leading. fits gets its return, or nil.
+func (c *claim) deposedSubmit(fits func(end *runEvent) bool) {
+	states := c.eventsOf(c.server, sim.RecObserve)
+	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(call *runEvent) bool {
+		before := lastThat(states, func(e *runEvent) bool { return e.position < call.position })
+		if (call.Name != "append" && call.Name != "get") || before == nil || before.Status.Role != sim.Leader {
+			return false
+		}
+		return fits(c.answerTo(call)) && slices.ContainsFunc(states, func(e *runEvent) bool {
+			return e.position > call.position && e.Status.Role != sim.Leader
+		})
+	}), "the server stops leading during such a Submit")
+}
+
+// evidentSentences are in a failure even before its run is repeated with probes.
+var evidentSentences = []causeSentence{
+	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
+		func(c *claim, client int) {
+			o := c.returns(client, "Put", "ErrVersion")
+			puts := keepIf(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
+			c.require(len(puts) > 1, "it sends the Put more than once")
+			confirmed := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+				return slices.Contains(puts, m.request) && bytes.Contains(m.Data, []byte("OK"))
+			})
+			c.require(confirmed || slices.Contains(c.readsOf(o.key, o.begin.T), o.value), "the Put takes effect")
+		}},
+	{"refusal-returned", "Client # returns NAME from NAME, instead of trying again.", func(c *claim, client int, err, name string) {
+		c.returns(client, name, err)
+	}},
+	{"foreign-result", "Server # stops being the leader while Submit waits, and then Submit returns OK.", func(c *claim, _ int) {
+		c.deposedSubmit(func(end *runEvent) bool {
+			return end != nil && end.T == c.time && bytes.Contains(end.Data, []byte("OK"))
+		})
+	}},
+	{"submit-waits", "Server # stops being the leader while Submit waits, and Submit keeps waiting.", func(c *claim, _ int) {
+		c.deposedSubmit(func(end *runEvent) bool { return end == nil })
+	}},
+}
+
 var clientSentences = []causeSentence{
+	{"not-restored", "Server # restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
+		func(c *claim, server int) {
+			boot := c.event(sim.RecBoot, "restarts", func(e *runEvent) bool { return e.ID > 1 })
+			saved := lastThat(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
+			c.require(saved != nil && len(saved.More) > 0, "it has saved a snapshot")
+		}},
 	{"raft-silent", "Server # calls Start, but Raft delivers nothing to its service in the last # s. " +
 		"The same holds for all # servers that client # reaches.",
 		func(c *claim, _, seconds, servers, client int) {

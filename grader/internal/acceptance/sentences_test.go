@@ -34,10 +34,11 @@ type causeSentence struct {
 }
 
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
-	clientSentences)
+	clientSentences, evidentSentences)
 
-// rulesWithoutSentence only name lines, because the failure's message says the rest.
-var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits"}
+// rulesWithoutSentence only name lines, because the failure's message says the rest. The sentences of
+// the rule unwritten are about the code and not the run, so unwritten_test.go checks them.
+var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "unwritten"}
 
 var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,

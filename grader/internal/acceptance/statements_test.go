@@ -68,7 +68,11 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 			wrong = append(wrong, fmt.Sprintf("the trace doesn't confirm the remarks in %q", s.What.En))
 		}
 	}
-	if !f.Conclusion.IsZero() {
+	switch {
+	case f.Unfinished: // the sentence is about the code: see checkUnwritten
+	case f.Cause != nil && slices.ContainsFunc(evidentSentences, func(s causeSentence) bool { return s.rule == f.Cause.Rule }):
+		checkCauses(t, p, failed, f.Cause)
+	case !f.Conclusion.IsZero():
 		judge(f.Time, f.Conclusion.En)
 	}
 	for _, e := range f.Evidence {

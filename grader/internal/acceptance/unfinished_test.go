@@ -11,31 +11,14 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A beginner's server lacks whole parts of Raft. The first hint says which one to write next.
-func TestUnfinishedServersHearWhatComesNext(t *testing.T) {
+// These servers have the code, although it has no effect.
+func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 	t.Parallel()
-	// An edit renames a function, and puts the skeleton's in its place.
-	stub := func(file, name, rest, body string) corpus.Edit {
-		head := "func (rf *Raft) " + name
-		return corpus.Edit{File: "raft/" + file, Old: head + rest + " {\n", New: head + rest + " {" + body + "}\n" + head + "_" + rest + " {\n"}
-	}
 	edit := func(file, old, new string) corpus.Edit { return corpus.Edit{File: "raft/" + file, Old: old, New: new} }
-	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"
 	for _, c := range []struct {
 		test, hint string
 		edits      []corpus.Edit
 	}{
-		{"election/initial", "No server starts an election yet.", []corpus.Edit{
-			stub("raft.go", "ticker", "()", ""), edit("election.go", "	rf.currentTerm++\n", ""),
-		}},
-		{"election/initial", "nobody votes yet.", []corpus.Edit{stub("election.go", "RequestVote", "(args *RequestVoteArgs, reply *RequestVoteReply)", "")}},
-		{"agreement/basic", "Start accepts no command yet", []corpus.Edit{
-			stub("raft.go", "Start", "(command interface{}) (int, int, bool)", "return -1, 0, false"),
-		}},
-		{"persistence/all_restart", "No server has saved anything yet.", []corpus.Edit{stub("persist.go", "persist", "()", ""), edit("persist.go", save, "")}},
-		{"compaction/basic", "No server has saved a snapshot yet.", []corpus.Edit{stub("snapshot.go", "Snapshot", "(index int, snapshot []byte)", "")}},
-
-		// These servers have the code, although it has no effect.
 		{"election/initial", "An election has three steps", []corpus.Edit{edit("election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n")}},
 		{"agreement/basic", "sends the next entry to applyCh", []corpus.Edit{edit("apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n")}},
 		{"compaction/basic", "The old commands are", []corpus.Edit{edit("snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n")}},

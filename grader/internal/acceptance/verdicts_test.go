@@ -74,6 +74,7 @@ func TestVerdicts(t *testing.T) {
 				if found == nil {
 					found = f.search(t, p)
 				}
+				f.checkUnwritten(t, found)
 				got = f.judgeBug(t, p, found)
 				got.Line, got.Rule = f.judgeCause(t, p, found, located)
 				shrunk.add(t, p, found)
@@ -183,6 +184,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			continue
 		}
 		for _, x := range part.Tests {
+			f.checkUnwritten(t, &x)
 			if e := x.Failure; e != nil {
 				t.Logf("%s/%s: %s (%s)", x.Part, x.Name, e.Message, e.Test)
 				got.Failures = append(got.Failures, verdicts.Caught(x.Part, x.Name, e.Seed, e.Property))
@@ -259,6 +261,30 @@ func findings(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *
 		}
 	}
 	return failed, advised
+}
+
+// removedFeatures has the planted bugs that leave no code for a whole feature, so that nobody could tell them from an
+// unfinished program. Each may be told that this feature is unwritten, in a sentence with these words.
+var removedFeatures = map[string]string{
+	"bugs/heartbeats-never-sent":          "sends no heartbeats",
+	"bugs/log-not-cut":                    "Snapshot is not written",
+	"bugs-kv/release-does-nothing":        "Release doesn't write",
+	"bugs-kvlock/release-does-nothing":    "Release doesn't write",
+	"bugs-kv/snapshot-never":              "takes no snapshots",
+	"bugs-shardkv/change-left-unfinished": "InitController does nothing",
+	"bugs-shardkv/snapshots-not-restored": "Restore is not written",
+	"bugs-beginner/no-heartbeats":         "sends no heartbeats",
+}
+
+// checkUnwritten checks that a finished program is not told that it has unwritten code. result may be nil.
+func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
+	if result == nil || result.Failure == nil || !result.Failure.Unfinished {
+		return
+	}
+	said := result.Failure.Cause.What.En
+	if words, removed := removedFeatures[strings.TrimSuffix(f.name, "-on-reference")]; !removed || !strings.Contains(said, words) {
+		t.Errorf("%s/%s: a finished program is told: %s", result.Part, result.Name, said)
+	}
 }
 
 // judgeBug returns the verdict on a bug. The test that has found it must name one of its properties.

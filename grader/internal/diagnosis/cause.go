@@ -19,6 +19,7 @@ type Cause struct {
 	Rule string `json:"rule"`
 	// Kind is "wrong" for a step that Raft forbids, "unrelated" if nothing links such a step to the failure, "stall" if
 	// the run gets stuck there, "stop" if the program stops, and "answer" for the source of a service's wrong answer.
+	// It is "unwritten" for code that the run needs and the program lacks.
 	// In a run that has passed, it is "harmless" or "waste". Results of earlier releases have only the Title.
 	Kind string `json:"kind,omitempty"`
 	// Title is the heading for the Kind.
@@ -47,6 +48,7 @@ const (
 	kindAnswer    = "answer"
 	kindHarmless  = "harmless"
 	kindWaste     = "waste"
+	kindUnwritten = "unwritten"
 )
 
 var titles = map[string]i18n.Text{
@@ -57,6 +59,7 @@ var titles = map[string]i18n.Text{
 	kindAnswer:    i18n.New("Where the answer comes from", "回答的来源"),
 	kindHarmless:  i18n.New("A wrong step that did no harm", "一个没有造成后果的错误步骤"),
 	kindWaste:     i18n.New("A wasteful step", "一个造成浪费的步骤"),
+	kindUnwritten: i18n.New("The test needs code that is missing", "测试需要的代码还没有写"),
 }
 
 func newCause(r *rule, kind string, time sim.Time, server int) *Cause {

@@ -2,6 +2,9 @@
 //
 // Package timeline says what has happened, which takes no second run.
 //
+// A [FailedRun] needs none either. It looks for unwritten code first, in the files unwritten*.go. In a service, it
+// also finds evident mistakes, and chooses hints that fit the run.
+//
 // [Find] needs a second run with probes. It replays that tape, and shows each moment to the rules. A rule is one
 // value in a file rules_*.go, with its name, conditions, sentences and hint. Of all their findings, choose.go
 // takes the one that explains the failure, and the files lines_*.go find its lines.

@@ -11,11 +11,11 @@ import (
 func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	switch {
 	case c != nil && HasHint(c):
-		return slices.Concat([]i18n.Text{ruleNamed(c.Rule).hint}, general)
+		own := ruleNamed(c.Rule).hint
+		others := slices.DeleteFunc(slices.Clone(general), func(h i18n.Text) bool { return h == own })
+		return slices.Insert(others, 0, own)
 	case x.Advice != nil:
 		return slices.Clone(x.Advice)
-	case x.Missing != 0:
-		return slices.Concat([]i18n.Text{timeline.WriteNext[x.Missing]}, general)
 	case !x.First.IsZero():
 		return slices.Concat([]i18n.Text{x.First}, general)
 	}

@@ -152,14 +152,19 @@ func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 }
 
 func lineOf(code *tape.Code, file string, line int, role i18n.Text) Line {
-	const maxText = 200
-	text := []rune(code.Text(file, line))
-	l := Line{File: file, Line: line, Text: string(text[:min(len(text), maxText)]), Role: role}
+	l := Line{File: file, Line: line, Text: shortLine(code.Text(file, line)), Role: role}
 	if s := code.At(file, line); s != nil {
 		l.Function = s.Function.Name.Name
 		l.Breakpoint = code.Breakpoint(s)
 	}
 	return l
+}
+
+// shortLine cuts a line of code that is too long for a report.
+func shortLine(line string) string {
+	const maxText = 200
+	text := []rune(line)
+	return string(text[:min(len(text), maxText)])
 }
 
 // top returns the first n lines that differ.

@@ -77,7 +77,7 @@ var tapeRules = slices.Concat(wrongSteps, stalls)
 
 // ruleNamed returns a rule. An unknown one explains nothing.
 func ruleNamed(name string) *rule {
-	for _, r := range slices.Concat(tapeRules, faults, serviceRules) {
+	for _, r := range slices.Concat(tapeRules, faults, serviceRules, evidentRules) {
 		if r.name == name {
 			return r
 		}

@@ -272,3 +272,15 @@ func (r *serviceRun) firstOf(o *clientOp) int { return r.next(o.node, o.begin, i
 func (r *serviceRun) handlerOf(c *try) int {
 	return r.next(c.Peer, c.arrived, handles(c.Record))
 }
+
+// starts shows the function that creates a server's Raft after a restart.
+func (r *serviceRun) starts(server, boot int) []Line {
+	at := r.next(server, boot, calling("Make"))
+	if at < 0 {
+		return nil
+	}
+	function := r.Statement(at).Function
+	l := r.showPart(i18n.New("starts the service", "启动服务"), at, function.Pos())
+	l.Function = function.Name.Name
+	return []Line{l}
+}

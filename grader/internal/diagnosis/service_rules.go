@@ -11,7 +11,7 @@ import (
 )
 
 // serviceSteps never happen in a correct service.
-var serviceSteps = []*rule{noReply, wrongRestore, appliedTwice, valuesDiffer}
+var serviceSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
 
 // serviceRules are tried in this order. Those after serviceSteps only follow the operations that show the failure,
 // and a correct service may do what they describe.
@@ -42,7 +42,7 @@ var raftSilent = &rule{
 		"只有 Raft 提交并应用了命令，服务才能回答。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
 	served: func(r serviceJudge) *finding {
 		o, from, end := r.stuck(), r.Since(r.End-silence), len(r.Marks)-1
-		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 {
+		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
 		}
 		start, waits, asked, reached := -1, -1, map[int]bool{}, map[int]bool{}
@@ -93,9 +93,32 @@ var noReply = &rule{
 }
 
 var hintServiceSnapshot = i18n.New(
-	"A snapshot holds all that the entries up to its index have changed, including the table of duplicates. Restore "+
+	"A snapshot holds all that the entries up to its index have changed, including any table of duplicates. Restore "+
 		"all of it, at the start and whenever Raft delivers a snapshot.",
-	"快照要包含其索引之前的条目所改变的一切，包括去重表。启动时以及每次 Raft 交付快照时，都要把它们全部恢复。")
+	"快照要包含其索引之前的条目所改变的一切，包括去重表（如果有）。启动时以及每次 Raft 交付快照时，都要把它们全部恢复。")
+
+var notRestored = &rule{
+	name: "not-restored",
+	hint: i18n.New(
+		"After a restart, Raft delivers only the entries after its snapshot. When the service starts, it calls the persister's "+
+			"ReadSnapshot, and restores its state from the result unless that is empty.",
+		"重启后，Raft 只交付快照之后的条目。服务启动时要调用 persister 的 ReadSnapshot，结果不为空就用它恢复状态。"),
+	served: func(r serviceJudge) *finding {
+		hasSnapshot := map[int]bool{}
+		for at := range r.Marks {
+			switch rec := r.Record(at); {
+			case rec == nil:
+			case rec.Kind == sim.RecSave:
+				hasSnapshot[rec.Node] = len(rec.More) > 0
+			case rec.Kind == sim.RecBoot && hasSnapshot[rec.Node] && r.skipsSnapshot(rec.Node, at):
+				return r.found(at, i18n.Sprintf(
+					"Server %d restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
+					"服务器 %d 带着已保存的快照重启，但它的服务没有恢复快照就继续运行，因此丢失了其中的状态。", rec.Node), r.starts(rec.Node, at))
+			}
+		}
+		return nil
+	},
+}
 
 var wrongRestore = &rule{
 	name: "wrong-restore",

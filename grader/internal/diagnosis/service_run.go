@@ -20,6 +20,7 @@ type ServiceSymptom struct {
 	Property        check.Property
 	History         []check.Operation
 	Servers, Groups int
+	OnReference     bool // the service runs on the reference Raft
 }
 
 // ExplainsService reports whether FindInService has rules for a property.
@@ -317,3 +318,19 @@ func (r *serviceRun) accepted(c *try) bool {
 
 // usesRaft reports whether the service calls Start anywhere.
 func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }
+
+// skipsSnapshot reports whether a service that has started at a position is done with its first command before it has
+// touched any snapshot. Some Rafts deliver the saved one on applyCh, and up to 2020 even as a command.
+func (r *serviceRun) skipsSnapshot(server, boot int) bool {
+	command := r.next(server, boot, func(s *statement) bool { return s.Uses("Command") })
+	if command < 0 {
+		return false
+	}
+	done := r.next(server, command+1, func(s *statement) bool { return r.receives(s) || s.Call("DoOp") != nil })
+	if done < 0 || r.bootOf(done) > boot {
+		return false
+	}
+	return r.Last(server, boot, done, func(s *statement) bool {
+		return s.Call("ReadSnapshot", "Restore", "Decode", "Unmarshal") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil)
+	}) < 0
+}

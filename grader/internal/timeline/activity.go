@@ -166,7 +166,7 @@ func (x *explainer) slowOperations() {
 		total += x.events[o.returned].t - x.events[o.invoked].t
 		n++
 	}
-	if timers <= n/2 || idle < total/2 {
+	if x.OnReference || timers <= n/2 || idle < total/2 {
 		return
 	}
 	x.conclude(about{method, true, adviceLateSend},

@@ -61,9 +61,9 @@ var (
 	adviceNil = []i18n.Text{
 		i18n.New("Something is nil in the line where the program stops. It may come from a caller.",
 			"程序停止的那一行有一个值是 nil，它可能来自调用方。"),
-		i18n.New("A server that restarts begins with a new struct. Fields that readPersist doesn't restore must "+
-			"be set up in Make.",
-			"服务器重启后从一个全新的结构体开始。readPersist 没有恢复的字段，必须在 Make 里初始化。"),
+		i18n.New("A server begins with a new struct, also after a restart. The function that creates it must make "+
+			"each of its maps, and restoring saved state must not leave one nil.",
+			"服务器从一个全新的结构体开始，重启后也一样。创建它的函数必须初始化其中的每个 map，恢复已保存的状态时也不能留下 nil。"),
 	}
 	adviceStack = []i18n.Text{
 		i18n.New("Start with the line where the program stops. The stack shows which calls led there.",

@@ -93,7 +93,7 @@ func (x *explainer) addMoves(key string, from int) {
 	route := [2]int{}
 	for i := from; i < len(x.events) && x.GroupSize > 0; i++ {
 		e := &x.events[i]
-		if e.kind != sim.RecSend || e.flag {
+		if e.kind != sim.RecSend || e.flag || x.hides(e) {
 			continue
 		}
 		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}

@@ -27,7 +27,7 @@ type Explanation struct {
 	Advice []i18n.Text
 	// First is about a warning of labgob. It comes before the property's hints, and may be empty.
 	First i18n.Text
-	// Missing is the part of Raft that this run has needed and not seen at work, or 0.
+	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
@@ -72,14 +72,28 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *facts.Vocabu
 	if x.forgotEverything() { // then any other advice is about a consequence
 		x.out.Advice, x.out.First = nil, i18n.Text{}
 	}
-	if x.out.Advice == nil && x.out.First.IsZero() {
-		x.out.Missing = x.missing()
-	}
+	x.out.Steps = x.sortedSteps()
+	return x.out
+}
+
+// sortedSteps returns the last steps, in the order of the run.
+func (x *explainer) sortedSteps() (steps []TimelineEvent) {
 	slices.SortStableFunc(x.steps, func(a, b row) int { return a.position - b.position })
 	for _, s := range x.steps[max(0, len(x.steps)-maxSteps):] {
-		x.out.Steps = append(x.out.Steps, s.TimelineEvent)
+		steps = append(steps, s.TimelineEvent)
 	}
-	return x.out
+	return steps
+}
+
+// forgotEverything reports whether a restart with an empty disk has preceded a safety violation of Raft.
+func (x *explainer) forgotEverything() bool {
+	lost := []check.Property{check.DurableTerm, check.ElectionSafety, check.LeaderCompleteness, check.StateMachineSafety}
+	return !x.savedState && x.Restarted() && slices.Contains(lost, x.v.Property)
+}
+
+// hides reports whether a message is one of the reference Raft, whose fields the student has never seen.
+func (x *explainer) hides(message *event) bool {
+	return x.OnReference && strings.HasPrefix(message.name, "Raft.")
 }
 
 // lastMoments shows what has happened just before the violation.
@@ -216,6 +230,9 @@ func (x *explainer) addCrashes(server, from, to int) bool {
 // addSend adds the message that was sent at position i.
 func (x *explainer) addSend(i int) {
 	e := &x.events[i]
+	if x.hides(e) {
+		return
+	}
 	en, zh := "%v sends %v its %s%s", "%v 向%v 发送 %s%s"
 	if e.msg == sim.MsgReply {
 		en, zh = "%v replies to %v's %s%s", "%v 回复%v 的 %s%s"
@@ -243,7 +260,7 @@ func (x *explainer) addCause(i int) {
 	}
 	m := x.sent(e.id)
 	switch {
-	case m == nil:
+	case m == nil, x.hides(m):
 	case m.msg == sim.MsgReply:
 		if ask := x.sent(m.call); ask != nil && e.t-ask.t >= oldMessage {
 			x.addStep(k,

@@ -26,7 +26,7 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 	for i := from; i < len(x.events); i++ {
 		switch e := &x.events[i]; {
 		case e.isCall():
-			if i < to && ok(e) {
+			if i < to && ok(e) && !x.hides(e) {
 				byID[e.id], list = len(list), append(list, exchange{i, -1, -1})
 			}
 		case e.kind == sim.RecReceive:

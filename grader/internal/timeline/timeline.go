@@ -5,6 +5,7 @@
 package timeline
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/request"
@@ -17,6 +18,8 @@ import (
 type Timeline struct {
 	// GroupSize divides the servers into groups with a Raft each; 0: one group.
 	GroupSize int
+	// OnReference is set if a service runs on the reference Raft.
+	OnReference bool
 
 	servers int // the nodes after them are clients
 	nodes   []node
@@ -34,6 +37,7 @@ type Timeline struct {
 	warnings   []Print
 
 	savedState, savedSnapshot bool // by any server
+	stateShrank               bool // a server has saved less than half as much as before
 }
 
 // node is the current state of a server or client.
@@ -44,7 +48,9 @@ type node struct {
 	leads       bool
 	incarnation int
 	prints      []print
-	printed     int // bytes in prints
+	printed     int    // bytes in prints
+	saved       int    // bytes in the state that it has saved last
+	snapshot    []byte // that it has saved last
 }
 
 // event is a record that can matter for an explanation.
@@ -64,7 +70,7 @@ type event struct {
 	leads bool
 	// flag depends on kind. For Observe, the node became leader. For Crash, it happened during a
 	// step. For Send, the message was lost. The index of an Observe is the term that the node led
-	// before, or 0.
+	// before, or 0. For Save, the flag means that the snapshot is new.
 	flag bool
 }
 
@@ -150,6 +156,9 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		return
 	case sim.RecSave:
 		tl.savedState, tl.savedSnapshot = true, tl.savedSnapshot || len(r.More) > 0
+		tl.stateShrank = tl.stateShrank || 2*len(r.Data) < n.saved
+		e.flag = len(r.More) > 0 && !bytes.Equal(r.More, n.snapshot)
+		n.saved, n.snapshot = len(r.Data), r.More
 		e.data = nil // there are many, and they are large
 	case sim.RecObserve:
 		if r.Status == nil {

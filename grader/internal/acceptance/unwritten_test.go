@@ -1,0 +1,311 @@
+package acceptance
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// body gives a method such as "Clerk.Get" another body, in a folder with this name. The old one stays under the name _,
+// so that its imports are still used.
+func (s source) body(folder, method, body string) source {
+	receiver, name, _ := strings.Cut(method, ".")
+	head := regexp.MustCompile(`(?m)^(func \(\w+ \*` + receiver + `\) )` + name + `(\(.*? \{)`)
+	return func(t *testing.T) fs.FS {
+		files := layers(t, s(t))
+		for file, f := range files {
+			if path.Base(path.Dir(file)) == folder && head.Match(f.Data) {
+				f.Data = head.ReplaceAll(f.Data, []byte("${1}"+name+"$2\n"+body+"\n}\n\n${1}_$2"))
+				return files
+			}
+		}
+		t.Fatalf("%s has no method %s", folder, method)
+		return nil
+	}
+}
+
+// skeleton returns the files that grade init writes.
+func skeleton(lab string) source {
+	return func(t *testing.T) fs.FS {
+		files, err := labs.Skeleton(labNamed(t, lab).Files())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return files
+	}
+}
+
+func freshRaft(year string) source {
+	return func(t *testing.T) fs.FS {
+		archive, err := txtar.ParseFile("testdata/fresh/" + year + ".txtar")
+		if err != nil {
+			t.Fatal(err)
+		}
+		files, err := txtar.FS(archive)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return files
+	}
+}
+
+func freshService(year string) source {
+	return func(t *testing.T) fs.FS { return os.DirFS(withService(t, year, "fresh-"+year).lay(t)) }
+}
+
+func named(program string) source {
+	return func(t *testing.T) fs.FS { return programNamed(t, program) }
+}
+
+// A diagnosed program fails a test, and gets a certain cause and hint.
+type diagnosed struct {
+	name string
+	run  string // "LAB PART/TEST", and then "reference" to run on the reference Raft
+	// function has one of the cause's lines, unless it is empty.
+	function string
+	// says is a regular expression for the failure's message, the cause's sentence and the first hint, in this order.
+	says  string
+	files source
+}
+
+// maxSeedsTried is for the mistakes that show only with some seeds. All others fail with the first one.
+const maxSeedsTried = 12
+
+func (d diagnosed) check(t *testing.T) *grader.TestResult {
+	words := strings.Fields(d.run)
+	s := setup{Dir: ".", Files: d.files(t), Lab: labNamed(t, words[0]).Files(), OnCore: len(words) > 2}
+	p := s.mustBuild(t)
+	var res *grader.Result
+	for seed := uint64(1); res == nil || firstFailed(res) == nil; seed++ {
+		if seed > maxSeedsTried {
+			t.Fatal("the test passes")
+		}
+		res = mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + words[1] + "$"), Seed: seed, Seeds: 1})
+	}
+	failed := firstFailed(res)
+	for _, wrong := range checkStatements(t, p, failed) {
+		t.Error(wrong)
+	}
+
+	o := explain.Options{Causes: true}
+	if !s.OnCore {
+		s.OnCore = true
+		o.OnReference = func() (*grader.Program, error) { return s.build(t) }
+	}
+	if err := explain.Failures(t.Context(), p, res, o); err != nil {
+		t.Fatal(err)
+	}
+	var shown strings.Builder
+	report.New(&shown, report.Options{Hints: 1, Width: 160}).Brief(failed)
+	t.Log(&shown)
+
+	f := failed.Failure
+	checkCauses(t, p, failed, f.Cause)
+	said := f.Message.En + " " + f.Conclusion.En
+	if len(f.Hints) > 0 {
+		said += " " + f.Hints[0].En
+	}
+	if !regexp.MustCompile("(?s)" + d.says).MatchString(said) {
+		t.Errorf("the failure doesn't say %q", d.says)
+	}
+	if d.function != "" && !slices.Contains(functionsOf(f.Cause), d.function) {
+		t.Errorf("the cause has lines in %v, but none in %s", functionsOf(f.Cause), d.function)
+	}
+	return failed
+}
+
+func functionsOf(c *grader.Cause) (names []string) {
+	if c != nil {
+		for _, l := range c.Lines {
+			names = append(names, l.Function)
+		}
+	}
+	return names
+}
+
+func checkNextSteps(t *testing.T, programs []diagnosed) {
+	t.Parallel()
+	for _, d := range programs {
+		t.Run(d.name, func(t *testing.T) {
+			t.Parallel()
+			f := d.check(t).Failure
+			if !f.Unfinished || !strings.HasPrefix(f.Hints[0].En, "Write this next: ") {
+				t.Error("the failure doesn't say what to write next")
+			}
+			if f.Property == "Work" {
+				t.Error("the run goes on up to the limit for work")
+			}
+		})
+	}
+}
+
+func TestNextStepInSkeletons(t *testing.T) {
+	kvsrv, shards := source(correctLock), source(correctShards2025)
+	checkNextSteps(t, []diagnosed{
+		{"raft", "raft election/initial", "ticker", "No server asks for votes", skeleton("raft")},
+		{"kv", "kv service/basic", "ticker", "No server asks for votes.*--raft reference", skeleton("kv")},
+		{"kv on reference", "kv service/basic reference", "Get", "package kv sends no RPC", skeleton("kv")},
+		{"lock", "lock lock/many", "Acquire", "Acquire doesn't write.*TestAndSet", skeleton("lock")},
+		{"kvsrv", "kvsrv basic/many", "Put", "package kvsrv sends no RPC", skeleton("kvlock")},
+		{"kvlock", "kvlock mutex/many", "Acquire", "Acquire doesn't write.*Put", skeleton("kvlock")},
+		{"shardkv", "shardkv shards/static", "InitConfig", "in InitConfig and Query", skeleton("shardkv")},
+
+		{"raft 2021", "raft election/initial", "", "No server asks for votes", freshRaft("2021")},
+		{"raft 2025", "raft agreement/basic", "", "No server asks for votes", freshRaft("2025")},
+		{"kvraft 2024", "kvraft service/basic", "PutAppend", "package kvraft sends no RPC", freshService("2024")},
+		{"kvraft 2025", "kvraft service/basic", "Get", "package kvraft sends no RPC", freshService("2025")},
+		{"rsm 2025", "kvraft rsm/basic reference", "Submit", "Submit never calls Start", freshService("2025")},
+		{"kvsrv 2025", "kvsrv basic/many", "Put", "sends no RPC yet in Get and Put",
+			kvsrv.body("kvsrv1", "Clerk.Get", `return "", 0, rpc.ErrNoKey`).body("kvsrv1", "Clerk.Put", "return rpc.ErrNoKey")},
+		{"kvlock 2025", "kvlock mutex/many", "Acquire", "Acquire doesn't write",
+			kvsrv.body("lock", "Lock.Acquire", "").body("lock", "Lock.Release", "")},
+		{"controller 2024", "shardkv controller/basic", "Do", "handler is not written.*Start",
+			source(correctShards).body("shardctrler", "ShardCtrler.Do", "")},
+		{"shardkv 2024", "shardkv shards/static", "Do", "handler is not written.*Start",
+			source(correctShards).body("shardkv", "ShardKV.Do", "")},
+		{"shardkv 2025", "shardkv shards/static reference", "Query", "in InitConfig and Query",
+			shards.body("shardctrler", "ShardCtrler.InitConfig", "").body("shardctrler", "ShardCtrler.Query", "return nil")},
+	})
+}
+
+func TestNextStepInRaft(t *testing.T) {
+	raft := folder("correct")
+	without := func(method, body string) source { return raft.body("raft", "Raft."+method, body) }
+	checkNextSteps(t, []diagnosed{
+		{"elections", "raft election/initial", "ticker", "No server asks for votes", without("ticker", "")},
+		{"voting", "raft election/initial", "RequestVote", "handler is not written", without("RequestVote", `fmt.Println(rf.me, args)`)},
+		{"GetState", "raft election/initial", "GetState", "returns a constant", without("GetState", "return 0, false")},
+		{"half of GetState", "raft election/initial", "GetState", "returns a constant",
+			without("GetState", "var leads bool\nreturn rf.currentTerm, leads")},
+		{"counting", "raft election/initial", "", "never read VoteGranted", raft.with(`!reply\.VoteGranted`, "true")},
+		{"heartbeats", "raft election/heartbeats", "becomeLeader", "next: the leader sends heartbeats",
+			checkout("y2025").with(`go rf\.heartbeats.*`, "")},
+		{"heartbeat handler", "raft election/heartbeats", "AppendEntries", "handler is not written", without("AppendEntries", "")},
+		{"Start", "raft agreement/basic", "Start", "Start doesn't add", without("Start", "return -1, -1, true")},
+		{"sending entries", "raft agreement/basic", "", "carries no log entries",
+			raft.with(`\tEntries: .*`, "", `len\(args\.Entries\)`, "0")},
+		{"storing entries", "raft agreement/basic", "AppendEntries", "never reads Entries",
+			without("AppendEntries", "rf.resetElectionTimer()\nreply.Term = args.Term")},
+		{"commit", "raft agreement/basic", "", "doesn't advance commitIndex", raft.with(`rf\.commitIndex = `, "_ = ")},
+		{"applier", "raft agreement/basic", "applier", "nothing on applyCh", raft.with(`go rf\.applier\(\)`, "").body("raft", "Raft.InstallSnapshot", "")},
+		{"persist", "raft persistence/all_restart", "persist", "saves nothing", without("persist", "")},
+		{"calls of persist", "raft persistence/all_restart", "persist", "nothing calls persist", raft.with(`(defer )?rf\.persist\(\)`, "")},
+		{"readPersist", "raft persistence/all_restart", "readPersist", "doesn't read its saved state", without("readPersist", "")},
+		{"Snapshot", "raft compaction/basic", "Snapshot", "Snapshot is not written", without("Snapshot", "")},
+		{"sending snapshots", "raft compaction/install", "", "sends no snapshots", without("sendSnapshot", "")},
+		{"InstallSnapshot", "raft compaction/install", "InstallSnapshot", "handler is not written", without("InstallSnapshot", "")},
+	})
+}
+
+func TestNextStepInServices(t *testing.T) {
+	kvsrv, kvraft := source(correctLock), checkout("kvraft2025")
+	checkNextSteps(t, []diagnosed{
+		{"handlers", "kvsrv basic/answers", "", "handler is not written.*reply.Err",
+			kvsrv.body("kvsrv1", "KVServer.Get", "").body("kvsrv1", "KVServer.Put", "")},
+		{"retries", "kvsrv faults/retries", "Put", "doesn't keep trying yet in Put", kvsrv.body("kvsrv1", "Clerk.Put", `var reply rpc.PutReply
+			ck.clnt.Call(ck.server, "KVServer.Put", &rpc.PutArgs{Key: key, Value: value, Version: version}, &reply)
+			return reply.Err`)},
+		{"Release", "kvlock mutex/many", "Release", "Release doesn't write", kvsrv.body("lock", "Lock.Release", "")},
+		{"reader", "kvraft rsm/basic reference", "MakeRSM", "Nothing reads the commands", kvraft.with(`go rsm\.reader\(\)`, "")},
+		{"call of DoOp", "kvraft rsm/basic reference", "reader", "never calls DoOp", kvraft.with(`rsm\.sm\.DoOp`, "")},
+		{"waiting", "kvraft rsm/basic reference", "Submit", "doesn't wait", kvraft.with(`r := <-w\.ch`, "r := result{err: rpc.OK}")},
+		{"waking", "kvraft rsm/basic reference", "reader", "nothing sends it", kvraft.with(`(\w+)\.ch <- `, "_, _ = $1, ")},
+		{"Submit in handlers", "kvraft service/basic reference", "", "don't pass any operation",
+			kvraft.with(`kv\.rsm\.Submit\(\*args\)`, "rpc.Err(rpc.ErrWrongLeader), kv.DoOp(*args)")},
+		{"DoOp", "kvraft service/basic reference", "DoOp", "DoOp is not written", kvraft.body("kvraft1", "KVServer.DoOp", "return nil")},
+		{"a case of DoOp", "kvraft service/basic reference", "DoOp", "PutArgs, but DoOp has no case",
+			kvraft.with(`(?s)case rpc\.PutArgs:.*?PutReply\{Err: rpc\.OK\}`, "")},
+		{"taking snapshots", "kvraft rsm_snapshots/snapshot reference", "reader", "takes no snapshots",
+			kvraft.with(`(?s)if rsm\.maxraftstate > 0.*?\}`, "")},
+		{"Snapshot", "kvraft snapshots/recover reference", "Snapshot", "snapshot is empty",
+			kvraft.body("kvraft1", "KVServer.Snapshot", "return nil").body("kvraft1", "KVServer.Restore", "")},
+		{"Restore", "kvraft snapshots/recover reference", "Restore", "Restore is not written", kvraft.body("kvraft1", "KVServer.Restore", "")},
+		{"snapshots from Raft", "kvraft snapshots/install reference", "reader", "doesn't handle snapshots",
+			kvraft.with(`if msg\.SnapshotValid \{\s+rsm.*\s+continue\s+\}`, "")},
+	})
+}
+
+func TestNextStepInShards(t *testing.T) {
+	const moves = "shardkv shards/join_leave reference"
+	shards, old := source(correctShards2025), source(correctShards)
+	// As in the course, the groups' clerk has a method for each step.
+	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
+		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
+	checkNextSteps(t, []diagnosed{
+		{"clerk", moves, "Put", "asks no group", shards.body("shardkv1", "Clerk.Put", `return ""`)},
+		{"clerk of a group", moves, "Put", "package shardgrp sends no RPC", shards.body("shardgrp", "Clerk.Put", `return "", false`)},
+		{"ChangeConfigTo", moves, "ChangeConfigTo", "does nothing yet", shards.body("shardctrler", "ShardCtrler.ChangeConfigTo", "")},
+		{"moves", moves, "ChangeConfigTo", "moves no shards", shards.body("shardctrler", "ShardCtrler.finish", "").
+			body("shardctrler", "ShardCtrler.ChangeConfigTo", "_, v, _ := sck.Get(current)\nsck.Put(current, next.String(), v)")},
+		{"a step of a move", moves, "FreezeShard", "no RPC yet in FreezeShard", steps},
+		{"ErrWrongGroup", moves, "DoOp", "no group answers ErrWrongGroup", shards.with(`Err: rpc\.ErrWrongGroup`, "Err: rpc.ErrNoKey")},
+		{"InitController", "shardkv recovery/unfinished reference", "InitController", "does nothing yet",
+			shards.body("shardctrler", "ShardCtrler.InitController", "")},
+		{"configurations 2024", moves, "StartServer", "don't ask the controller", old.with(`go kv\.lead\(\)`, "")},
+		{"moves 2024", moves, "lead", "send each other no shards", old.body("shardkv", "ShardKV.ask", "return nil")},
+	})
+}
+
+// These programs have a mistake in one place. Their Rafts are correct.
+func TestCorrectCodeIsNotBlamed(t *testing.T) {
+	t.Parallel()
+	kvraft, shards := checkout("kvraft2025"), source(correctShards2025)
+	const maybe = "takes effect, but the clerk returns ErrVersion.*must then return ErrMaybe"
+	for _, d := range []diagnosed{
+		{"ErrMaybe in kvsrv", "kvsrv faults/retries", "Put", maybe, named("bugs-kvsrv/clerk-hides-the-doubt")},
+		{"ErrMaybe in kvraft", "kvraft service/unreliable", "Put", maybe, kvraft.with(`again = true`, "")},
+		{"ErrMaybe between groups", "shardkv shards/walk", "Put", maybe, shards.with(`maybe \|\| again`, "again")},
+		{"ErrMaybe in a lock", "kvlock loss/one", "Acquire", "ErrMaybe. Read the key again", named("bugs-kvlock/own-name-not-recognized")},
+		{"no search for the leader", "kvraft service/basic reference", "", "returns ErrWrongLeader.*next server",
+			kvraft.with(` && reply\.Err != rpc\.ErrWrongLeader`, "")},
+		{"result of another Op", "kvraft rsm/leader_partition reference", "Submit", "another operation.*must return ErrWrongLeader",
+			named("submit-takes-any-result")},
+		{"lost Op", "kvraft rsm/leader_partition reference", "Submit", "keeps waiting.*GetState", kvraft.with(`go rsm\.watch\(\)`, "")},
+		{"snapshot not restored", "kvraft rsm_snapshots/snapshot", "MakeRSM", "without restoring it.*ReadSnapshot",
+			kvraft.with(`if snapshot := persister.*\s+sm\.Restore.*\s+\}`, "")},
+		{"Restore without a snapshot", "kvraft rsm/basic", "MakeRSM", "although there is no snapshot",
+			kvraft.with(`; len\(snapshot\) > 0`, "; true")},
+		{"first group without shards", "shardkv shards/join_leave reference", "", "Gid1", shards.with(`gid == shardcfg\.Gid1`, "false")},
+		{"shard checked by the handler", "shardkv shards/join_leave", "", "", named("shard-checked-by-handler")},
+	} {
+		t.Run(d.name, func(t *testing.T) {
+			t.Parallel()
+			f := d.check(t).Failure
+			if f.Unfinished {
+				t.Error("the mistake is taken for unwritten code")
+			}
+			if d.says == maybe && f.Cause != nil {
+				for _, l := range f.Cause.Lines {
+					if path.Base(l.File) != "client.go" || path.Base(path.Dir(l.File)) == "shardgrp" {
+						t.Errorf("%s is not in the faulty clerk", l.Place())
+					}
+				}
+			}
+
+			texts := slices.Concat(f.Hints, f.Evidence)
+			for _, step := range f.Steps {
+				if strings.HasSuffix(d.run, " reference") {
+					texts = append(texts, step.What)
+				}
+			}
+			for _, text := range texts {
+				if aboutRaft.MatchString(text.En) {
+					t.Errorf("this points at Raft: %s", text.En)
+				}
+			}
+		})
+	}
+}
+
+var aboutRaft = regexp.MustCompile(`your Raft|Raft lab|AppendEntries|leaderCommit|readPersist`)

@@ -1,0 +1,259 @@
+// Package callgraph answers questions such as "can Submit ever call Start?" about a student's source code.
+//
+// It has no type information, so a name refers to every declaration that has it. The graph therefore has too many
+// edges rather than too few, and its useful answer is "no": none of the code that a function reaches does a job.
+package callgraph
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A File is one of the student's files.
+type File struct {
+	Path string
+	Data []byte
+}
+
+// A Decl is a function, a method, or a constant or variable of a package.
+type Decl struct {
+	Package, Name string
+	Receiver      string        // the name of a method's type
+	Func          *ast.FuncDecl // nil for a constant or variable
+
+	graph    *Graph
+	body     ast.Node
+	variable bool
+	names    []string // the identifiers in body, sorted
+}
+
+// A Graph has the declarations of a program.
+type Graph struct {
+	all     Set
+	byName  map[qualified]Set
+	structs map[qualified]*ast.StructType
+	fset    *token.FileSet
+	lines   map[string][]string // by path
+}
+
+type qualified struct{ layer, name string }
+
+// Parse reads a program, and skips the files with errors. layers names the packages that the lab prescribes. No edge
+// leads into a layer from another package, because each layer has its own Get and Put. All other packages are helpers,
+// which any code can reach.
+func Parse(files []File, layers []string) *Graph {
+	g := &Graph{
+		byName: map[qualified]Set{}, structs: map[qualified]*ast.StructType{},
+		fset: token.NewFileSet(), lines: map[string][]string{},
+	}
+	for _, f := range files {
+		file, err := parser.ParseFile(g.fset, f.Path, f.Data, parser.SkipObjectResolution)
+		if err == nil {
+			g.lines[f.Path] = strings.Split(string(f.Data), "\n")
+			g.addFile(file)
+		}
+	}
+
+	for _, d := range g.all {
+		key := qualified{name: d.Name}
+		if slices.Contains(layers, d.Package) {
+			key.layer = d.Package
+		}
+		g.byName[key] = append(g.byName[key], d)
+	}
+	return g
+}
+
+func (g *Graph) addFile(file *ast.File) {
+	pkg, variable := file.Name.Name, false
+	ast.Inspect(file, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.GenDecl:
+			variable = n.Tok == token.VAR
+		case *ast.TypeSpec:
+			g.structs[qualified{pkg, n.Name.Name}], _ = n.Type.(*ast.StructType)
+		case *ast.ValueSpec:
+			for i, name := range n.Names {
+				d := &Decl{Package: pkg, Name: name.Name, body: name, variable: variable}
+				if i < len(n.Values) {
+					d.body = n.Values[i]
+				}
+				g.add(d)
+			}
+			return false
+		case *ast.FuncDecl:
+			d := &Decl{Package: pkg, Name: n.Name.Name, Func: n, body: n.Body}
+			if n.Recv.NumFields() > 0 {
+				d.Receiver = Name(n.Recv.List[0].Type)
+			}
+			if n.Body != nil {
+				g.add(d)
+			}
+			return false
+		}
+		return true
+	})
+}
+
+func (g *Graph) add(d *Decl) {
+	if d.Name == "_" {
+		return
+	}
+	for _, id := range Nodes[*ast.Ident](Set{d}) {
+		d.names = append(d.names, id.Name)
+	}
+	slices.Sort(d.names)
+	d.names = slices.Compact(d.names)
+
+	d.graph = g
+	g.all = append(g.all, d)
+}
+
+// Package returns the declarations of the first of these packages that the program has.
+func (g *Graph) Package(names ...string) Set {
+	for _, name := range names {
+		if found := g.all.Where(func(d *Decl) bool { return d.Package == name }); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// Struct returns the struct type with this name in a package, or nil.
+func (g *Graph) Struct(pkg, name string) *ast.StructType { return g.structs[qualified{pkg, name}] }
+
+// Line returns the line in which a node begins, without its indentation.
+func (g *Graph) Line(n ast.Node) (path string, line int, text string) {
+	p := g.fset.PositionFor(n.Pos(), false)
+	return p.Filename, p.Line, strings.TrimSpace(g.lines[p.Filename][p.Line-1])
+}
+
+// Name returns the last name in an expression, such as "PutArgs" for *rpc.PutArgs, or "".
+func Name(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return e.Sel.Name
+	case *ast.StarExpr:
+		return Name(e.X)
+	case *ast.UnaryExpr:
+		return Name(e.X)
+	}
+	return ""
+}
+
+// IsHandler reports whether d has the signature of an RPC handler.
+func (d *Decl) IsHandler() bool {
+	if d.Receiver == "" || !ast.IsExported(d.Name) {
+		return false
+	}
+	params := d.Func.Type.Params
+	if params.NumFields() != 2 || d.Func.Type.Results.NumFields() != 0 {
+		return false
+	}
+	_, hasReply := params.List[len(params.List)-1].Type.(*ast.StarExpr)
+	return hasReply
+}
+
+// A Set is a list of distinct declarations, in a deterministic order. An empty one is nil.
+type Set []*Decl
+
+// Where returns the declarations that ok accepts.
+func (s Set) Where(ok func(*Decl) bool) (found Set) {
+	for _, d := range s {
+		if ok(d) {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+// Without returns the declarations that are not in other.
+func (s Set) Without(other Set) Set {
+	excluded := map[*Decl]bool{}
+	for _, d := range other {
+		excluded[d] = true
+	}
+	return s.Where(func(d *Decl) bool { return !excluded[d] })
+}
+
+// Named returns the functions and methods with one of these names.
+func (s Set) Named(names ...string) Set {
+	return s.Where(func(d *Decl) bool { return d.Func != nil && slices.Contains(names, d.Name) })
+}
+
+// Of returns the methods of a type.
+func (s Set) Of(receiver string) Set {
+	return s.Where(func(d *Decl) bool { return d.Receiver == receiver })
+}
+
+// Reach returns s and all that it refers to, directly or indirectly.
+func (s Set) Reach() Set {
+	reached, seen, followed := slices.Clone(s), map[*Decl]bool{}, map[qualified]bool{}
+	for _, d := range s {
+		seen[d] = true
+	}
+	follow := func(g *Graph, name qualified) {
+		if followed[name] {
+			return
+		}
+		followed[name] = true
+		for _, d := range g.byName[name] {
+			if !seen[d] {
+				seen[d] = true
+				reached = append(reached, d)
+			}
+		}
+	}
+
+	for i := 0; i < len(reached); i++ {
+		d := reached[i]
+		for _, name := range d.names {
+			follow(d.graph, qualified{d.Package, name})
+			follow(d.graph, qualified{"", name})
+		}
+	}
+	return reached
+}
+
+// Live returns the code of a package that can run: all that its exported functions and its initialization reach.
+func (s Set) Live() Set {
+	isRoot := func(d *Decl) bool { return d.variable || d.Name == "init" || (d.Func != nil && ast.IsExported(d.Name)) }
+	return s.Where(isRoot).Reach()
+}
+
+// Mentioning returns the declarations that use one of these identifiers.
+func (s Set) Mentioning(names ...string) Set {
+	return s.Where(func(d *Decl) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(d.names, name) })
+	})
+}
+
+// Mentions reports whether s uses one of these identifiers.
+func (s Set) Mentions(names ...string) bool { return s.Mentioning(names...) != nil }
+
+// Matches reports whether s uses an identifier or a literal that matches a pattern.
+func (s Set) Matches(pattern *regexp.Regexp) bool {
+	return slices.ContainsFunc(s, func(d *Decl) bool { return slices.ContainsFunc(d.names, pattern.MatchString) }) ||
+		Has(s, func(l *ast.BasicLit) bool { return pattern.MatchString(l.Value) })
+}
+
+// Nodes returns the nodes of one type in the bodies of s.
+func Nodes[T ast.Node](s Set) (found []T) {
+	for _, d := range s {
+		for n := range ast.Preorder(d.body) {
+			if n, ok := n.(T); ok {
+				found = append(found, n)
+			}
+		}
+	}
+	return found
+}
+
+// Has reports whether the bodies of s contain a node that ok accepts.
+func Has[T ast.Node](s Set, ok func(T) bool) bool { return slices.ContainsFunc(Nodes[T](s), ok) }
