@@ -271,6 +271,7 @@ var removedFeatures = map[string]string{
 	"bugs-kv/release-does-nothing":        "Release doesn't write",
 	"bugs-kvlock/release-does-nothing":    "Release doesn't write",
 	"bugs-kv/snapshot-never":              "takes no snapshots",
+	"bugs-shardkv/log-never-cut":          "takes no snapshots",
 	"bugs-shardkv/change-left-unfinished": "InitController does nothing",
 	"bugs-shardkv/snapshots-not-restored": "Restore is not written",
 	"bugs-beginner/no-heartbeats":         "sends no heartbeats",

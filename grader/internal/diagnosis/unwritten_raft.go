@@ -146,8 +146,16 @@ func (r *FailedRun) builders(handler *decl) decls {
 
 var (
 	raftRPC    = regexp.MustCompile(`^"Raft\.[\w%]*"$`)
-	leaderRole = regexp.MustCompile(`(?i)^(state|role)?_?leader$`)
+	leaderRole = regexp.MustCompile(`(?i)^"?(state|role)?_?leader"?$`)
 )
+
+// setsLeaderRole reports whether a statement looks like rf.state = Leader, or rf.state = "leader".
+func setsLeaderRole(a *ast.AssignStmt) bool {
+	if text, ok := a.Rhs[0].(*ast.BasicLit); ok {
+		return leaderRole.MatchString(text.Value)
+	}
+	return leaderRole.MatchString(callgraph.Name(a.Rhs[0]))
+}
 
 func lacksHeartbeats(r *FailedRun) *gap {
 	sentMore := r.sent(func(to timeline.Route) bool { return to.From != timeline.Clients && !r.isVote(to.Method) })
@@ -159,7 +167,7 @@ func lacksHeartbeats(r *FailedRun) *gap {
 	var promotions []Line
 	for _, d := range r.background() {
 		assignments := callgraph.Nodes[*ast.AssignStmt](decls{d})
-		i := slices.IndexFunc(assignments, func(a *ast.AssignStmt) bool { return leaderRole.MatchString(callgraph.Name(a.Rhs[0])) })
+		i := slices.IndexFunc(assignments, setsLeaderRole)
 		if i >= 0 {
 			promotes = append(promotes, d)
 			promotions = append(promotions, r.line(d, assignments[i], i18n.New("becomes the leader", "成为领导者")))
