@@ -78,7 +78,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 
 // clientCalls are the methods that send an operation to a client.
 var clientCalls = map[string]bool{"get": true, "put": true, "append": true, "test_and_set": true, "acquire": true,
-	"release": true, "ask": true, "new_clerk": true}
+	"release": true, "ask": true, "new_clerk": true, "use_clerk": true}
 
 // operationQueue holds the operations of a client, which executes one at a time.
 type operationQueue struct {

@@ -117,6 +117,7 @@ var methods = map[string]method{
 	"guarded_read":  (*runner).mGuardedRead,
 	"client":        (*runner).mClient,
 	"new_clerk":     (*runner).mNewClerk,
+	"use_clerk":     (*runner).mUseClerk,
 	"reach":         (*runner).mReach,
 	"submit":        (*runner).mSubmit,
 	"machine":       (*runner).mMachine,
@@ -135,6 +136,7 @@ var methods = map[string]method{
 	"bytes":         (*runner).mBytes,
 	"state_size":    (*runner).mStateSize,
 	"snapshot_size": (*runner).mSnapshotSize,
+	"heap_size":     (*runner).mHeapSize,
 	"short_log":     (*runner).mShortLog,
 	"budget":        (*runner).mBudget,
 	"no_busy_loop":  (*runner).mNoBusyLoop,
@@ -143,7 +145,7 @@ var methods = map[string]method{
 }
 
 func (c *clusterValue) AttrNames() []string {
-	names := []string{"servers", "clients", "now", "majority", "versions"}
+	names := []string{"servers", "clients", "now", "majority", "versions", "year"}
 	for n := range methods {
 		names = append(names, n)
 	}
@@ -163,6 +165,9 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	case "versions": // whether the service's keys have versions
 		features, err := r.askClerkFeatures()
 		return starlark.Bool(!features["plain"]), err
+	case "year":
+		year, err := r.clerkYear()
+		return starlark.MakeInt(year), err
 	case "now":
 		return starlark.MakeInt64(int64(r.cluster.Now())), nil
 	}

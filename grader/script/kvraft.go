@@ -47,29 +47,6 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	return r.clerkFeatures, nil
 }
 
-// mNewClerk replaces a client's clerk.
-func (r *runner) mNewClerk(a call) (starlark.Value, error) {
-	client, within := 0, duration(clientTimeout)
-	if err := a.unpack("client", &client, "within?", &within); err != nil {
-		return nil, err
-	}
-	n, err := r.clientNode(client)
-	if err != nil {
-		return nil, err
-	}
-	made := false
-	r.cluster.Request(n, "new clerk", uint64(r.test.Clients-1), nil, func(*sim.Effect) { made = true })
-	return starlark.None, r.await(sim.Time(within), func() bool { return made }, func() error {
-		return r.violate(&check.Violation{
-			Property: check.ClientProgress, Server: -1, Peer: -1,
-			Message: i18n.Sprintf(
-				"client %d's %s has not returned after %d ms",
-				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", client, "MakeClerk", sim.Time(within)/sim.Millisecond),
-			Expected: i18n.New("a new clerk", "一个新的 clerk"), Found: r.states(r.reachable()),
-		})
-	})
-}
-
 // clerkCall sends an operation to a client, as its kind of clerk supports it.
 func (r *runner) clerkCall(o *history.Operation, within duration, texts ...string) error {
 	features, err := r.askClerkFeatures()

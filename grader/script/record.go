@@ -21,6 +21,7 @@ var notRecorded = map[string]bool{
 	"last_applied": true,
 	"leader":       true, "term": true, "rpcs": true, "bytes": true, "state_size": true, "snapshot_size": true,
 	"budget": true, "fail": true, "expect": true, "wait_crash": true, "client": true, "client_rpcs": true,
+	"heap_size": true,
 }
 
 // recordedCounts are the methods that return a cost.

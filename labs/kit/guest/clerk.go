@@ -21,6 +21,8 @@ type Clerk struct {
 
 	Plain bool // keys have no versions, and no operation returns an error
 	Maybe bool // Put may return ErrMaybe
+	// Year is the first year of the course that the adapter is for. Tests that differ between years read it.
+	Year int
 
 	locks map[string]kvapi.Lock
 }
@@ -75,7 +77,21 @@ func (ck *Clerk) api() string {
 			words = append(words, w.name)
 		}
 	}
+	if ck.Year != 0 {
+		words = append(words, "year="+strconv.Itoa(ck.Year))
+	}
 	return strings.Join(words, " ")
+}
+
+// useClerk switches to the clerk with this number, and makes it if necessary.
+func (s *server) useClerk(number uint64) {
+	if s.numbered == nil {
+		s.numbered = map[uint64]*Clerk{}
+	}
+	if s.numbered[number] == nil {
+		s.numbered[number] = s.program.Client(s.service.env)
+	}
+	s.client = s.numbered[number].do
 }
 
 // invoke does an operation of this node's client. A client does one operation at a
@@ -88,11 +104,21 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 		s.order.Lock()
 		defer s.order.Unlock()
 	}
-	if op == "new clerk" { // number counts the other clients, which may get new clerks too
+
+	switch op {
+	case "new clerk": // number counts the other clients, which may get new clerks too
 		s.makeClient(s.service.env, int(number))
 		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id})
 		return
+	case "use clerk":
+		s.useClerk(number)
+		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id})
+		return
+	case "heap size":
+		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id, B: heapSize()})
+		return
 	}
+
 	texts, err := wire.ParseTexts(args)
 	do := s.client
 	if do == nil {

@@ -30,9 +30,15 @@ type (
 	}
 )
 
+// inc is the request that writes incText. Like the requests of the MIT course's tests, it has no
+// fields. Its name is short, because it counts toward the size of each log entry.
+type inc struct{}
+
+const incText = "+"
+
 // NewMachine returns an empty machine.
 func NewMachine() *Machine {
-	for _, v := range []interface{}{Write{}, Written{}, Look{}, Seen{}} {
+	for _, v := range []interface{}{inc{}, Write{}, Written{}, Look{}, Seen{}} {
 		labgob.Register(v)
 	}
 	return &Machine{}
@@ -43,6 +49,10 @@ func (m *Machine) DoOp(req interface{}) interface{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch r := req.(type) {
+	case inc:
+		m.n++
+		m.text += incText
+		return Written{m.n}
 	case Write:
 		m.n++
 		m.text += r.Text
@@ -89,7 +99,11 @@ func (m *Machine) Client(submit func(req interface{}) (string, interface{})) Cli
 	return func(op string, _ uint64, t []string) (uint64, []string) {
 		switch op {
 		case "append":
-			err, result := submit(Write{t[0]})
+			var req interface{} = Write{t[0]}
+			if t[0] == incText {
+				req = inc{}
+			}
+			err, result := submit(req)
 			if err != "OK" {
 				return 0, []string{err}
 			}

@@ -1,0 +1,54 @@
+# Limits and steps that the counterparts of the MIT course's tests share, in the labs kvsrv, kvlock and kvraft.
+
+# The course limits the time of a whole test.
+TEST_LIMIT = 120 * s
+
+# It has no limit for an operation. Ours make a report name the operation that hangs, and end such a run sooner.
+# With lost messages or partitions, a clerk that retries slowly can be unlucky several times in a row.
+CALM_LIMIT = 20 * s
+FAULTY_LIMIT = 60 * s
+
+def wait_for_boot(c):
+    """Waits for the servers. An earlier request would be lost, which can't happen in the course."""
+    c.sleep(50 * ms)
+
+def new_contest(keys, within):
+    """Clients compete for the versions of these keys. results counts what their Puts have returned."""
+    return struct(keys = keys, within = within, results = {"OK": 0, "ErrMaybe": 0, "ErrVersion": 0})
+
+def new_contestant(client):
+    """A client in a contest, with the last version that it has read of each key."""
+    return struct(client = client, versions = {})
+
+def compete(c, contest, contestant, attempts):
+    """Puts for the last known version, and reads the key. After ErrVersion, it tries the same key again."""
+    client, err, key = contestant.client, None, None
+    for _ in range(attempts):
+        if err != "ErrVersion":
+            key = c.pick(contest.keys)
+
+        version = contestant.versions.get(key, 0)
+        err = c.put(client, key, "<%d.%d>" % (client, version), version, within = contest.within)
+        c.expect(err in contest.results, "Linearizability",
+            text("Put with version %d returned the wrong error", "版本为 %d 的 Put 返回了错误的结果", version),
+            expected = text("OK, ErrVersion or ErrMaybe", "OK、ErrVersion 或 ErrMaybe"), found = err)
+        contest.results[err] += 1
+
+        contestant.versions[key] = read_written(c, client, key, contest.within).version
+
+def read_written(c, client, key, within):
+    """Reads a key that must exist."""
+    got = c.get(client, key, within = within)
+    c.expect(got.err == "OK", "Lost Update",
+        text("a Put had returned, but a later Get doesn't show it", "Put 已经返回，但之后的 Get 看不到它"),
+        expected = "OK", found = got.err)
+    return got
+
+def check_version(c, contest, version, exact):
+    """Compares the version of a contest's only key with the results. Unless exact, an ErrMaybe may have raised it."""
+    ok, maybe = contest.results["OK"], contest.results["ErrMaybe"]
+    most = ok if exact else ok + maybe
+    c.expect(ok <= version and version <= most, "Linearizability",
+        text("the key's version doesn't match the number of successful Puts", "键的版本与成功的 Put 的次数不符"),
+        expected = text("each Put that raises the version returns OK, or ErrMaybe after a fault", "每个提高版本的 Put 都返回 OK，发生故障后也可以返回 ErrMaybe"),
+        found = text("version %d; %d Puts returned OK, and %d ErrMaybe", "版本为 %d；%d 次 Put 返回 OK，%d 次返回 ErrMaybe", version, ok, maybe))

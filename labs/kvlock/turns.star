@@ -1,0 +1,51 @@
+# The plan of the MIT course's tests of the lock.
+
+load("kv/mit.star", "read_written", "wait_for_boot")
+load("work.star", "take")
+
+# Since 2026, the names of locks have twelve letters.
+FIRST, SECOND = "printerqueue", "scannerqueue"
+
+# The lock guards this key. Its name begins with that of the lock of 2025, as in the course.
+GUARDED = "l0"
+
+def take_turns(c, turns, within):
+    """Each client takes the lock again and again, for 2 s or this many turns. within limits each operation."""
+    wait_for_boot(c)
+    end = c.now + 2 * s
+    lock = FIRST if c.year >= 2026 else "l"
+
+    def work(client):
+        if c.year >= 2026:
+            for name in [FIRST, SECOND]:
+                take(c, client, name, within = within)
+            for name in [FIRST, SECOND]:
+                c.release(client, name, within = within)
+
+        c.put(client, GUARDED, "", 0, within = within)
+        for _ in range(turns):
+            take(c, client, lock, within = within)
+            use_guarded_key(c, client, within)
+            c.release(client, lock, within = within)
+            if c.now >= end:
+                return
+
+    for thread in [c.spawn(work, i) for i in range(c.clients)]:
+        thread.join()
+
+def use_guarded_key(c, client, within):
+    """The holder signs the key for 10 ms, with the clerk that its lock uses."""
+    got = read_written(c, client, GUARDED, within)
+    c.expect(got.value == "", "Lost Update",
+        text("the lock's last holder has emptied the key %s, but the next one finds a value", "锁的上一个持有者已清空键 %s，下一个持有者却读到了值", GUARDED),
+        expected = text("an empty value", "空值"), found = got.value)
+
+    def put(value, version):
+        err = c.put(client, GUARDED, value, version, within = within)
+        c.expect(err in ["OK", "ErrMaybe"], "Linearizability",
+            text("only the lock's holder writes the key %s, but its Put has failed", "只有锁的持有者会写键 %s，它的 Put 却失败了", GUARDED),
+            expected = text("OK, or ErrMaybe if an earlier reply may have been lost", "OK；如果之前的回复可能丢失了，则返回 ErrMaybe"), found = err)
+
+    put(str(client), got.version)
+    c.sleep(10 * ms)
+    put("", got.version + 1)

@@ -1,0 +1,188 @@
+# The plan of most tests of the MIT course's service: three rounds, each with new clerks, faults and checks.
+#
+# In the course, clerks work without a pause for seconds, which makes thousands of operations. Here they work in
+# short bursts: one at the start of a round, and one around each fault, so that the fault still hits requests in flight.
+
+load("kv/mit.star", "CALM_LIMIT", "FAULTY_LIMIT", "check_version", "compete", "new_contest", "new_contestant", "read_written", "wait_for_boot")
+load("work.star", "join", "others")
+
+MAX_STATE = 1000
+MAX_LOG = 8 * MAX_STATE
+
+def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots = False, random_keys = False):
+    """Runs the plan of the service's year. A burst has this many operations of each client.
+
+    The last client only checks the results, and keeps its clerk. lossy and snapshots repeat what the test declares.
+    """
+    plan = struct(
+        burst = burst,
+        partitions = partitions,
+        crash = crash,
+        snapshots = snapshots,
+        random_keys = random_keys,
+        faultless = not (lossy or partitions or crash),
+        workers = range(c.clients - 1),
+        checker = c.clients - 1,
+        within = FAULTY_LIMIT if lossy or partitions else CALM_LIMIT,
+        lead = 50 * ms if lossy else 4 * ms, # a burst begins up to two operations before its fault
+    )
+    wait_for_boot(c)
+    if c.versions:
+        rounds_since_2025(c, plan)
+    else:
+        rounds_until_2024(c, plan)
+
+def rounds_since_2025(c, plan):
+    """The clerks compete for versions. Partitions begin as they finish, and the servers restart after that."""
+    # The course picks from 100 keys. With so few operations, clerks would then hardly ever meet.
+    keys = ["k%d" % i for i in plan.workers] if plan.random_keys else ["k"]
+    contest = new_contest(keys, plan.within)
+    first_term = c.spawn(term_of_first_leader, c)
+
+    def work(contestants):
+        join([c.spawn(compete, c, contest, x, plan.burst // 2) for x in contestants])
+
+    def keep_splitting(finished):
+        c.sleep(c.rand(0, plan.lead))
+        for _ in range(1000): # more than fit into a test
+            split(c)
+            c.sleep(partition_time(c))
+            if finished:
+                return
+
+    for _ in range(3):
+        new_clerks(c, plan)
+        contestants = [new_contestant(i) for i in plan.workers]
+        work(contestants)
+
+        finished = []
+        if plan.partitions:
+            splitter = c.spawn(keep_splitting, finished)
+            work(contestants)
+        if not plan.random_keys:
+            version = read_written(c, plan.checker, "k", plan.within).version
+
+            # Even without faults, a second election can make a correct clerk return ErrMaybe.
+            check_version(c, contest, version, exact = plan.faultless and first_term.join() == newest_term(c))
+        if plan.partitions:
+            finished.append(True)
+            splitter.join()
+            reconnect(c)
+
+        if plan.crash:
+            if plan.snapshots: # restarted servers apply nothing until the next round
+                wait_for_snapshots(c, MAX_LOG)
+            restart_servers(c)
+        check_disks(c, plan)
+
+def rounds_until_2024(c, plan):
+    """The clerks append and read. Partitions and the crash come while they work."""
+    for round in range(3):
+        new_clerks(c, plan)
+        writers = [struct(client = i, round = round, written = []) for i in plan.workers]
+        join([c.spawn(first_burst, c, plan, w) for w in writers])
+
+        # These are the times of the partitions, and the end of the work.
+        times = [c.now + plan.lead]
+        if plan.partitions:
+            for _ in range(2 if plan.crash else 3):
+                times.append(times[-1] + partition_time(c))
+
+        threads = [c.spawn(bursts_around, c, plan, w, times) for w in writers]
+        for t in times[:-1]:
+            c.until(t)
+            split(c)
+        c.until(times[-1])
+        if plan.partitions:
+            reconnect(c)
+        if plan.crash:
+            restart_servers(c)
+
+        for writer, thread in zip(writers, threads):
+            thread.join()
+            read_appends(c, plan, plan.checker, str(writer.client), writer)
+        check_disks(c, plan)
+
+def first_burst(c, plan, writer):
+    """Empties the writer's key, unless it is shared. The first Append gives the round's last read something to find."""
+    key = str(writer.client)
+    if not plan.random_keys:
+        c.put(writer.client, key, "", within = plan.within)
+    c.append(writer.client, key, next_text(writer), within = plan.within)
+    for _ in range(plan.burst - 2):
+        random_operation(c, plan, writer)
+
+def bursts_around(c, plan, writer, times):
+    """Works around each of the times, but starts no operation after the last one."""
+    for t in times:
+        c.until(max(c.now, t - c.rand(0, plan.lead)))
+        for _ in range(plan.burst):
+            if c.now < times[-1]:
+                random_operation(c, plan, writer)
+
+def random_operation(c, plan, writer):
+    key = str(c.pick(list(plan.workers)) if plan.random_keys else writer.client)
+    if c.chance(0.5):
+        c.append(writer.client, key, next_text(writer), within = plan.within)
+    elif plan.random_keys and c.chance(0.1):
+        c.put(writer.client, key, next_text(writer), within = plan.within)
+    else:
+        read_appends(c, plan, writer.client, key, writer)
+
+def next_text(writer):
+    writer.written.append("<%d.%d.%d>" % (writer.client, writer.round, len(writer.written)))
+    return writer.written[-1]
+
+def read_appends(c, plan, client, key, writer):
+    """Reads a key. Unless keys are shared, it must contain exactly what the writer has appended in this round."""
+    value = c.get(client, key, within = plan.within).value
+    want = "".join(writer.written)
+    c.expect(plan.random_keys or value == want, "Linearizability",
+        text("only client %d writes the key, so it must have the value that this client wrote last", "这个键只有客户端 %d 会写，所以它的值必须是该客户端最后写入的值", writer.client),
+        expected = want, found = value)
+
+def new_clerks(c, plan):
+    for i in plan.workers:
+        c.new_clerk(i)
+
+def newest_term(c):
+    return max([c.term(i) for i in range(c.servers)])
+
+def term_of_first_leader(c):
+    c.wait_until(lambda: c.leader() != None, every = 1 * ms)
+    return newest_term(c)
+
+def split(c):
+    """Puts each server on a random side. Clients still reach all of them."""
+    side = [i for i in range(c.servers) if c.chance(0.5)]
+    c.partition(side, others(c, side))
+
+def partition_time(c):
+    return c.rand(1000 * ms, 1200 * ms)
+
+def reconnect(c):
+    c.heal()
+    c.sleep(1 * s)
+
+def restart_servers(c, down = 1 * s):
+    for i in range(c.servers):
+        c.crash(i)
+    c.sleep(down)
+    for i in range(c.servers):
+        c.restart(i)
+
+def check_disks(c, plan):
+    if plan.snapshots:
+        check_logs(c, MAX_LOG)
+    else:
+        c.short_log(MAX_LOG) # without a maxraftstate, this checks that there is no snapshot
+
+def wait_for_snapshots(c, limit):
+    """Gives a server that checks its log on a timer one more tick. In virtual time, more operations fit between two."""
+    c.wait_until(lambda: max([c.state_size(i) for i in range(c.servers)]) <= limit, within = 200 * ms)
+
+def check_logs(c, limit):
+    wait_for_snapshots(c, limit)
+    for i in range(c.servers):
+        name = text("size of server %d's saved state without the snapshot", "服务器 %d 保存的状态（不含快照）的大小", i)
+        c.budget("Log Size", name, c.state_size(i), limit, "bytes")

@@ -1,0 +1,50 @@
+# Measures how much memory the server keeps for each clerk that has written.
+#
+# The course uses so many clerks that one-time allocations and caches of a fixed size don't matter. We begin with a
+# few, which is enough for most servers. While the figure is too high, we double their number and measure again.
+
+load("kv/mit.star", "TEST_LIMIT")
+load("work.star", "check_put")
+
+BATCHES = [128, 128, 256, 512, 1024, 2048]
+VALUE = "v" * 1000
+
+# A fixed delay tells the network's time from the service's.
+DELAY = 250 * us
+fixed_delay = link(min = DELAY, max = DELAY)
+
+def check_memory(c):
+    course_clerks, limit = (20000, 10) if c.year >= 2026 else (100000, 200)
+    check_put(c, "k", VALUE, 0, "OK")
+
+    first = 1
+    for size in BATCHES:
+        cost = measure(c, range(first, first + size))
+        first += size
+
+        # In the course, two Puts of each clerk must fit into the time for the test.
+        c.budget("Client Progress", text("average time for a Put, without the network", "一次 Put 的平均时间（不含网络）"),
+            cost.time // us / 1000, TEST_LIMIT / (2 * course_clerks) / ms, "ms")
+        if cost.bytes <= limit:
+            break
+
+    c.budget("Memory", text("memory that the server keeps for each client", "服务器为每个客户端保留的内存"), cost.bytes, limit, "bytes")
+
+def measure(c, clerks):
+    """Returns the average cost of a successful Put. Clerk n puts for version n."""
+
+    # As in the course, what a clerk's first request allocates doesn't count.
+    for n in clerks:
+        c.use_clerk(0, n)
+        check_put(c, "missing", "", 1, "ErrNoKey")
+    c.sleep(1 * s)
+    heap, start, rpcs = c.heap_size(0), c.now, c.client_rpcs(0)
+
+    for n in clerks:
+        c.use_clerk(0, n)
+        check_put(c, "k", VALUE, n, "OK")
+    waited = c.now - start - 2 * DELAY * (c.client_rpcs(0) - rpcs)
+
+    c.sleep(1 * s)
+    grown = c.heap_size(0) - heap
+    return struct(bytes = max(grown, 0) // len(clerks), time = max(waited, 0) // len(clerks))
