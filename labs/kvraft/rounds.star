@@ -10,7 +10,7 @@ MAX_STATE = 1000
 MAX_LOG = 8 * MAX_STATE
 
 def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots = False, random_keys = False):
-    """Runs the plan of the service's year. A burst has this many operations of each client.
+    """Runs the plan of the service's year. In a burst, each client does this many operations, or Puts with a Get.
 
     The last client only checks the results, and keeps its clerk. lossy and snapshots repeat what the test declares.
     """
@@ -40,7 +40,7 @@ def rounds_since_2025(c, plan):
     first_term = c.spawn(term_of_first_leader, c)
 
     def work(contestants):
-        join([c.spawn(compete, c, contest, x, plan.burst // 2) for x in contestants])
+        join([c.spawn(compete, c, contest, x, plan.burst) for x in contestants])
 
     def keep_splitting(finished):
         c.sleep(c.rand(0, plan.lead))

@@ -29,6 +29,13 @@ func correctLock(t *testing.T) fs.FS {
 	return files
 }
 
+// correctLock2026 is correctLock with the signatures of 2026.
+func correctLock2026(t *testing.T) fs.FS {
+	return source(correctLock).with(
+		`func StartKVServer\(`, "${0}tc *tester.TesterClnt, ",
+		`\[\]tester\.IService`, "[]any")(t)
+}
+
 // Only a lab with a Raft needs the checkout's own raftapi.
 func TestLabWithoutRaftIgnoresRaftAPI(t *testing.T) {
 	t.Parallel()

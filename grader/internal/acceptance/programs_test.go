@@ -90,9 +90,9 @@ func (s source) stub(method, results string) source {
 
 // fixtures returns all programs, except for the hostile submissions of package batch.
 func fixtures(t *testing.T) []fixture {
-	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t))
+	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
 	for _, f := range list {
-		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && f.bug == nil)) {
+		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
 			f.name, f.onReference = f.name+"-on-reference", true
 			list = append(list, f)
 		}
@@ -110,6 +110,8 @@ func correctPrograms(t *testing.T) []fixture {
 		{name: "correct/lock", lab: "lock", files: correctKV},
 		{name: "correct/kvsrv", lab: "kvsrv", files: correctLock},
 		{name: "correct/kvlock", lab: "kvlock", files: correctLock},
+		{name: "correct/kvsrv-2026", lab: "kvsrv", files: correctLock2026},
+		{name: "correct/kvlock-2026", lab: "kvlock", files: correctLock2026},
 		{name: "correct/shardkv-2024", lab: "shardkv", files: correctShards},
 		{name: "correct/shardkv-2025", lab: "shardkv", files: correctShards2025},
 		{name: "designs/etcd", lab: "raft", files: etcd},
