@@ -6,7 +6,8 @@
 load("kv/mit.star", "TEST_LIMIT")
 load("work.star", "check_put")
 
-BATCHES = [128, 128, 256, 512, 1024, 2048]
+# More clerks would make a failure slow to view, because that reads all of the server's variables after each step.
+BATCHES = [128, 128, 256]
 VALUE = "v" * 1000
 
 # A fixed delay tells the network's time from the service's.

@@ -1,0 +1,74 @@
+package acceptance
+
+import (
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+)
+
+// A counterpartBug is a mistake that a test of the MIT course finds, so that test's counterpart must find it too.
+type counterpartBug struct {
+	lab, name  string
+	files      source
+	part, test string
+	property   check.Property
+}
+
+func (b counterpartBug) row() string { return "bugs-" + b.lab + "/" + b.name }
+
+func counterpartBugs() []counterpartBug {
+	noLeader := checkout("kvraft2026").with(`int \{ return ck\.leader \}`, "int { return -1 }")
+	sleeps := source(correctLock).with(`args := rpc\.PutArgs`, "time.Sleep(10 * time.Millisecond); $0")
+
+	return []counterpartBug{
+		{"kvraft", "2024-a-clerk-follows-a-leaders-number", fromCase("kv-follows-leaders-number"),
+			"service", "basic", check.ClientProgress},
+		{"kvraft", "2025-Submit-gives-up-too-early", fromCase("rsm-gives-up-early"),
+			"rsm", "leader_partition", check.ClientProgress},
+		{"kvraft", "2025-snapshots-by-counting-entries", fromCase("rsm-counts-entries"),
+			"rsm_snapshots", "snapshot", check.LogSize},
+		{"kvraft", "2026-a-clerk-names-no-leader", noLeader, "service", "one_partition", check.ClientProgress},
+		{"kvsrv", "clerk-is-never-in-doubt", fromCase("kvsrv-never-in-doubt"), "faults", "retries", check.Linearizability},
+		{"kvsrv", "clerk-sleeps-before-each-put", sleeps, "basic", "memory", check.ClientProgress},
+		{"kvsrv", "last-puts-are-kept", fromCase("kvsrv-keeps-last-puts"), "basic", "memory", check.Memory},
+		{"kvsrv", "2026-keys-are-logged", loggingKeys(correctLock2026), "basic", "memory", check.Memory},
+	}
+}
+
+// loggingKeys makes a kvsrv keep a few bytes for each Put. That is within the limit of 2025, but not that of 2026.
+func loggingKeys(kvsrv source) source {
+	return kvsrv.with(
+		`\tdata map\[string\]entry\n`, "${0}log []string\n",
+		`kv\.data\[args\.Key\] = entry`, "kv.log = append(kv.log, args.Key); $0")
+}
+
+// serviceParityPrograms returns services on both sides of what the course's tests of kvsrv and kvraft accept.
+func serviceParityPrograms() []fixture {
+	recentValues := source(correctLock2026).with(
+		`\tdata map\[string\]entry\n`, "${0}recent [150]string\n",
+		`kv\.data\[args\.Key\] = entry`, "kv.recent[e.version%150] = args.Value; $0")
+
+	list := []fixture{
+		{name: "designs/kvraft-starts-at-first-server", lab: "kvraft", files: fromCase("kv-starts-at-first-server")},
+		{name: "designs/kvsrv-2025-logs-keys", lab: "kvsrv", files: loggingKeys(correctLock)},
+		{name: "designs/kvsrv-2026-keeps-recent-values", lab: "kvsrv", files: recentValues},
+	}
+	for _, b := range counterpartBugs() {
+		bug := &corpus.Bug{Part: b.part, Properties: []check.Property{b.property}}
+		list = append(list, fixture{name: b.row(), lab: b.lab, files: b.files, bug: bug, labelled: bug.Properties})
+	}
+	return list
+}
+
+func TestServiceCounterpartsFindWhatTheCourseFinds(t *testing.T) {
+	table := verdicts.Open(t, verdictsFile, false)
+	for _, b := range counterpartBugs() {
+		row := table.Row(b.row())
+		part, test, _, _ := row.Run()
+		if row.Result != verdicts.Fails || part != b.part || test != b.test {
+			t.Errorf("%s must fail %s/%s, but its row is %v", b.row(), b.part, b.test, row)
+		}
+	}
+}
