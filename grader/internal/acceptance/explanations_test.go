@@ -43,7 +43,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			so: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
 		},
 		{
-			name: "kv-wrong-until-told", lab: "kvraft", run: "service/basic", seed: 1,
+			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
 			message: `client 0's Get("a") has not returned`, hint: "The leader replies", evidence: "non-default variable/field WrongLeader",
 			so: `So server 3, the leader, replied 351 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},

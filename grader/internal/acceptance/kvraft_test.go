@@ -288,9 +288,9 @@ func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
 	f := failureOf(t, setup{
 		Dir: layCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
-		Match: regexp.MustCompile("^service/speed$"), Seeds: 1,
+		Match: regexp.MustCompile("^service/failover$"), Seeds: 1,
 	})
-	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",199")` {
+	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",9")` {
 		t.Errorf("expected the last Append and a Get, found %+v", f)
 	}
 }
