@@ -53,10 +53,10 @@ func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid,
 	return StartKVServer(ends, Gid, srv, persister, tester.MaxRaftState)
 }
 `)
-		y.files["src/kvraft1/client.go"] = append(y.files["src/kvraft1/client.go"], `
+		y.files["src/kvraft1/client.go"] = []byte(string(y.files["src/kvraft1/client.go"]) + `
 // Leader returns the server that has answered last.
 func (ck *Clerk) Leader() int { return ck.leader }
-`...)
+`)
 		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"], "\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
 	}
 	return y
