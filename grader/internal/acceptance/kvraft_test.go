@@ -167,7 +167,7 @@ var courseBugs = []courseBug{
 	}, "service", []check.Property{"Stale Read", "Linearizability", "Lost Update"}},
 	{"2025", "versions are not looked at", []string{
 		"src/kvraft1/server.go", "case e.Version != r.Version:", "case e.Version < r.Version:",
-	}, "service", []check.Property{"Linearizability"}},
+	}, "service", []check.Property{"Linearizability", "Stale Read"}},
 	{"2025", "Submit returns the result of whatever stands at its index", []string{
 		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
