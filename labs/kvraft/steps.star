@@ -1,4 +1,4 @@
-# Steps of the course's tests that have a script of their own. They work with and without versions.
+# Steps of the course's tests that have their own script. They work with and without versions.
 
 load("kv/mit.star", "CALM_LIMIT")
 load("rounds.star", "newest_term")

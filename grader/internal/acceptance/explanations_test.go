@@ -45,7 +45,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
 			message: `client 0's Get("a") has not returned`, hint: "The leader replies", evidence: "non-default variable/field WrongLeader",
-			so: `So server 3, the leader, replied 351 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
+			so: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
 			name: "loop-variable", run: "election/reelection", seed: 1,

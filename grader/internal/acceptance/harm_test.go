@@ -123,7 +123,7 @@ func TestOtherLabsDoNotSlowPolling(t *testing.T) {
 
 func TestSubmitMustReturnAfterKill(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("restart_submit")}
+	o := setup{Dir: layCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("rsm/crash")}
 	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.KillStops) {
 		t.Errorf("expected Kill Stops, found %+v", f)
 	}
