@@ -53,10 +53,10 @@ func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid,
 	return StartKVServer(ends, Gid, srv, persister, tester.MaxRaftState)
 }
 `)
-		y.files["src/kvraft1/client.go"] = append(y.files["src/kvraft1/client.go"], `
+		y.files["src/kvraft1/client.go"] = []byte(string(y.files["src/kvraft1/client.go"]) + `
 // Leader returns the server that has answered last.
 func (ck *Clerk) Leader() int { return ck.leader }
-`...)
+`)
 		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"], "\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
 	}
 	return y
@@ -167,7 +167,7 @@ var courseBugs = []courseBug{
 	}, "service", []check.Property{"Stale Read", "Linearizability", "Lost Update"}},
 	{"2025", "versions are not looked at", []string{
 		"src/kvraft1/server.go", "case e.Version != r.Version:", "case e.Version < r.Version:",
-	}, "service", []check.Property{"Linearizability"}},
+	}, "service", []check.Property{"Linearizability", "Stale Read"}},
 	{"2025", "Submit returns the result of whatever stands at its index", []string{
 		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
@@ -288,9 +288,9 @@ func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
 	f := failureOf(t, setup{
 		Dir: layCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
-		Match: regexp.MustCompile("^service/speed$"), Seeds: 1,
+		Match: regexp.MustCompile("^service/failover$"), Seeds: 1,
 	})
-	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",199")` {
+	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",9")` {
 		t.Errorf("expected the last Append and a Get, found %+v", f)
 	}
 }
