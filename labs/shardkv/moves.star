@@ -1,7 +1,7 @@
 # Shards move back and forth, and each move gets one fault at one of its messages. Until 2024, those are the
 # messages between the two groups. Since 2025, they are those of the controller, which is client 0.
 
-load("work.star", "GROUP", "KEYS", "fill", "gid", "group", "joins", "leaves", "owner", "query")
+load("work.star", "GROUP", "KEYS", "check_key", "fill", "gid", "group", "joins", "leaves", "owner", "query")
 
 MOST_MOVES = 8 # in one run, because of its work limit
 
@@ -63,8 +63,7 @@ def moves_under_faults(c):
 
     def visit(keys):
         for key in keys:
-            found = c.get(1, key).value
-            c.expect(found == known[key], "Lost Update", text("key %s lost what was written to it, after its shard moved", "键 %s 所在的分片移动之后，写入的内容丢失了", key), expected = known[key], found = found)
+            check_key(c, known, key, client = 1)
 
     messages = watch(c, lambda: joins(c, 2, sure = False) or visit(KEYS))
     moving = [k for k in KEYS if owner(c, k) == gid(2)]

@@ -44,7 +44,9 @@ type FailedRun struct {
 }
 
 // layers are the packages that the built-in labs prescribe.
-var layers = []string{"raft", "rsm", "kv", "kvsrv", "kvraft", "lock", "shardkv", "shardgrp", "shardctrler", "shardmaster"}
+var layers = []string{
+	"raft", "rsm", "kv", "kvsrv", "kvraft", "raftkv", "lock", "shardkv", "shardgrp", "shardctrler", "shardmaster",
+}
 
 // NewFailedRun summarizes a run, and reads the code.
 func NewFailedRun(s Setting) *FailedRun {
@@ -52,7 +54,8 @@ func NewFailedRun(s Setting) *FailedRun {
 	r := &FailedRun{
 		Setting: s, Summary: s.Timeline.Summarize(s.Violation, s.Messages), code: code,
 		rsm: code.Package("rsm"), lock: code.Package("lock"), group: code.Package("shardgrp"),
-		controller: code.Package("shardctrler", "shardmaster"), clerk: code.Package("shardkv", "kvraft", "kv", "kvsrv"),
+		controller: code.Package("shardctrler", "shardmaster"),
+		clerk:      code.Package("shardkv", "kvraft", "raftkv", "kv", "kvsrv"),
 	}
 	if !s.Timeline.OnReference {
 		r.raft = code.Package("raft")
@@ -108,6 +111,12 @@ func (r *FailedRun) changes() []*operation {
 		return nil
 	}
 	return all[1:]
+}
+
+// movesData reports whether the configuration has changed after the first write.
+func (r *FailedRun) movesData() bool {
+	writes := r.called("Put", "Append")
+	return writes != nil && slices.ContainsFunc(r.changes(), func(o *operation) bool { return o.Begin > writes[0].Begin })
 }
 
 func (r *FailedRun) sent(ok func(timeline.Route) bool) bool { return slices.ContainsFunc(r.Routes, ok) }

@@ -21,6 +21,8 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
 		}
+	case r.broke(check.LogSize) && !r.Snapshots && r.saw(timeline.Compaction):
+		hints = []i18n.Text{hintNoSnapshots}
 	case r.testsRSM():
 		hints = r.rsmHints()
 	case r.lock != nil:
@@ -109,8 +111,12 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintFencing, hintFinishChange}
 	case r.interruptedChange():
 		return []i18n.Text{hintFinishChange, hintFencing}
-	case r.broke(check.ShardAssignment):
+	case r.broke(check.ShardAssignment) && r.gaveUpChange():
+		return []i18n.Text{hintWaitForGroup}
+	case r.broke(check.ShardAssignment) && o != nil:
 		return []i18n.Text{hintStoreConfiguration}
+	case stalled && (o == nil || o.Returned()): // nothing is stuck, but the test has measured too much time
+		return []i18n.Text{hintQuickOperations}
 	case stalled && slices.Contains(changes, o):
 		return []i18n.Text{hintMoveSteps, hintFencing}
 	case stalled && refused && changes == nil:
@@ -123,6 +129,21 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintMoveData, hintWholeSnapshot, hintFencing}
 	}
 	return r.keyHints()
+}
+
+// gaveUpChange reports whether the last change has returned, although its last request to a group got no reply.
+func (r *FailedRun) gaveUpChange() bool {
+	changes := r.changes()
+	if changes == nil {
+		return false
+	}
+	last := changes[len(changes)-1]
+	for _, try := range slices.Backward(last.Tries) {
+		if try.Group > 0 {
+			return last.Returned() && !try.Heard
+		}
+	}
+	return false
 }
 
 // rivalChanges reports whether a controller has begun a change while another one, which can still act, was not done.
@@ -235,6 +256,10 @@ var (
 		"Put 的回复丢失时，即使返回 ErrMaybe，它也可能已经成功。请重新读取这个键：读到本客户端自己的 ID，Acquire 就完成了；读不到，Release 就完成了。")
 )
 
+var hintNoSnapshots = i18n.New(
+	"A maxraftstate of -1 means that the service takes no snapshots. Check for it before you compare sizes.",
+	"maxraftstate 为 -1 表示服务不生成快照。比较大小之前，先检查这种情况。")
+
 var hintDeleteShards = i18n.New(
 	"A group's disk holds its log and its snapshot. Take a snapshot whenever the log gets close to maxraftstate, and delete "+
 		"a shard's keys once its new group has them.",
@@ -265,6 +290,14 @@ var (
 		"Query must return the configuration that InitConfig or ChangeConfigTo has got last. Store it under the key that "+
 			"Query reads. That Put needs the key's current version, so check its error.",
 		"Query 必须返回 InitConfig 或 ChangeConfigTo 最近收到的配置。要把它保存在 Query 读取的键下。这次 Put 需要该键的当前版本，所以请检查它返回的错误。")
+	hintWaitForGroup = i18n.New(
+		"A group may be down for a while. ChangeConfigTo repeats each step until the group has done it, and gives up only if "+
+			"another controller has finished the change.",
+		"组可能会停机一段时间。ChangeConfigTo 要重复每一步，直到该组完成；只有别的控制器已经完成了这次变更，它才放弃。")
+	hintQuickOperations = i18n.New(
+		"All operations have returned, but too slowly. A clerk should remember each group's leader, and sleep only after it "+
+			"has tried all servers. A group keeps serving its other shards while one of them moves.",
+		"所有操作都返回了，但是太慢。clerk 应当记住每个组的领导者，试过所有服务器之后才休眠。某个分片移动时，组要继续为其他分片提供服务。")
 	hintMoveSteps = i18n.New(
 		"ChangeConfigTo freezes, installs and deletes each shard that moves. Find the step that it repeats or waits for. "+
 			"The group must answer that step with OK, even if it has done it before.",

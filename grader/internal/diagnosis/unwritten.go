@@ -69,7 +69,8 @@ func (r *FailedRun) firstGap() *gap {
 	if r.Service {
 		finders = serviceGaps
 	}
-	if r.raft != nil && r.Servers > 1 {
+	needsRaft := !r.Service || r.testsRSM() || len(r.replicated()) > 0
+	if r.raft != nil && r.Servers > 1 && needsRaft {
 		finders = slices.Concat(finders, raftGaps)
 	}
 

@@ -238,6 +238,12 @@ func lacksReplication(r *FailedRun) *gap {
 		return nil
 	}
 
+	// AppendEntries may be only the heartbeat, and a further RPC may carry the entries.
+	further := r.raft.Where((*decl).IsHandler).Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
+	if entries == nil && further != nil {
+		return nil
+	}
+
 	senders := r.raft.Named("Make", "Start").Reach()
 	fillsAllFields := callgraph.Has(senders, func(l *ast.CompositeLit) bool {
 		if l.Elts == nil || callgraph.Name(l.Type) != callgraph.Name(handler[0].Func.Type.Params.List[0].Type) {

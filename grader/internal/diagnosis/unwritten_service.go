@@ -193,6 +193,9 @@ func lacksRetries(r *FailedRun) *gap {
 
 // replicated returns the packages whose servers the clients have called, and that must use Raft.
 func (r *FailedRun) replicated() []decls {
+	if r.Servers == 1 {
+		return nil
+	}
 	return slices.DeleteFunc(r.services(), func(pkg decls) bool { return pkg[0].Package == "kvsrv" })
 }
 

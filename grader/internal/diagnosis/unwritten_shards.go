@@ -148,7 +148,7 @@ func lacksPolling(r *FailedRun) *gap {
 
 func lacksMigration(r *FailedRun) *gap {
 	moves := r.sent(func(to timeline.Route) bool { return to.From > 0 && to.To > 0 && to.From != to.To })
-	if r.group != nil || r.changes() == nil || moves || r.groupServer().Mentions("Call") || r.is(check.Budget) {
+	if r.group != nil || !r.movesData() || moves || r.groupServer().Mentions("Call") || r.is(check.Budget) {
 		return nil
 	}
 	return &gap{
