@@ -82,7 +82,7 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: layCase(t, "raft-refuses-below-snapshot"), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
-	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/"), FailFast: true}))
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/failover$"), FailFast: true}))
 	if failed == nil {
 		t.Fatal("the test passed")
 	}
