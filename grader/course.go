@@ -148,13 +148,12 @@ func (s Spec) wantsPartOf(p *script.Part, e *submission.Edition) bool {
 
 // matchesOf is matches for a checkout.
 func (s Spec) matchesOf(t *script.Test, e *submission.Edition) bool {
-	if t.Part.Editions == nil || s.matchesOwn(t) || s.namesReplaced(t) {
+	if t.Part.Editions == nil || s.matchesOwn(t) {
 		return true
 	}
-	byAlias := slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
-		return t.Part.AliasInEdition(also, e.Name) && s.Match.MatchString(also+"/"+t.Name)
-	})
-	return byAlias || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
+	aliases := slices.DeleteFunc(slices.Clone(t.Part.Aliases), func(also string) bool { return !t.Part.AliasInEdition(also, e.Name) })
+	byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.Match.MatchString(also + "/" + t.Name) })
+	return byAlias || s.namesReplaced(t, aliases) || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
 }
 
 // tooEarly reports whether t needs the work of a later part, and was selected only by

@@ -43,10 +43,10 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 	}
 	for name, want := range map[string][]int{
 		"raft":    {10, 17, 18, 24, 25, 28, 28, 28, 28, 0},
-		"kvraft":  {0, 18, 21, 23, 23, 23, 23, 29, 29, 0},
+		"kvraft":  {0, 18, 21, 23, 23, 23, 23, 30, 30, 0},
 		"shardkv": {0, 13, 14, 15, 15, 15, 17, 23, 23, 0},
-		"kvsrv":   {0, 0, 0, 0, 0, 0, 0, 3, 3, 0},
-		"kvlock":  {0, 0, 0, 0, 0, 0, 0, 4, 5, 0},
+		"kvsrv":   {0, 0, 0, 0, 0, 0, 0, 4, 4, 0},
+		"kvlock":  {0, 0, 0, 0, 0, 0, 0, 4, 6, 0},
 		"kv":      {0, 0, 0, 0, 0, 0, 0, 0, 0, 0},
 	} {
 		lab := mustOpen(t, name)

@@ -81,14 +81,15 @@ func (s Spec) namesMoved(t *script.Test) bool {
 func (s Spec) matches(t *script.Test) bool {
 	return s.matchesOwn(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
 		return s.Match.MatchString(also + "/" + t.Name)
-	}) || slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) || s.namesReplaced(t)
+	}) || slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) || s.namesReplaced(t, t.Part.Aliases)
 }
 
 // namesReplaced reports whether Match asks for a test that t replaces, as in "shards/static" or "5A/static".
-func (s Spec) namesReplaced(t *script.Test) bool {
+// aliases are the names of t's part that count.
+func (s Spec) namesReplaced(t *script.Test, aliases []string) bool {
 	return slices.ContainsFunc(t.Replaces, func(old string) bool {
 		part, name, _ := strings.Cut(old, "/")
-		byAlias := slices.ContainsFunc(t.Part.Aliases, func(also string) bool { return s.names(also + "/" + name) })
+		byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.names(also + "/" + name) })
 		return s.names(old) || (part == t.Part.Name && byAlias)
 	})
 }

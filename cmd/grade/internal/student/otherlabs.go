@@ -1,6 +1,7 @@
 package student
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -60,7 +61,8 @@ func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 		if parts := l.courseParts(co.year()); len(parts) > 0 {
 			title = i18n.Sprintf("%v (%s)", "%v（%s）", title, strings.Join(parts, " "))
 		}
-		table = table.Add(i18n.Sprintf("\n  %-*s  %v", "\n  %-*s  %v", width, co.command(l), title))
+		command := fmt.Sprintf("\n  %-*s  ", width, co.command(l))
+		table = table.Add(i18n.Verbatim(command)).Add(title)
 	}
 	return table
 }
