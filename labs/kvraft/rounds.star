@@ -39,8 +39,8 @@ def rounds_since_2025(c, plan):
     contest = new_contest(keys, plan.within)
     first_term = c.spawn(term_of_first_leader, c)
 
-    def work(contestants):
-        join([c.spawn(compete, c, contest, x, plan.burst) for x in contestants])
+    def work(contestants, attempts):
+        join([c.spawn(compete, c, contest, x, attempts) for x in contestants])
 
     def keep_splitting(finished):
         c.sleep(c.rand(0, plan.lead))
@@ -53,12 +53,12 @@ def rounds_since_2025(c, plan):
     for _ in range(3):
         new_clerks(c, plan)
         contestants = [new_contestant(i) for i in plan.workers]
-        work(contestants)
+        work(contestants, plan.burst)
 
         finished = []
         if plan.partitions:
             splitter = c.spawn(keep_splitting, finished)
-            work(contestants)
+            work(contestants, 1) # the course's clerks only finish the Put that they have begun
         if not plan.random_keys:
             version = read_written(c, plan.checker, "k", plan.within).version
 

@@ -16,7 +16,7 @@ PAUSE_AFTER_CHANGE = 200 * ms
 def begin(c):
     """Starts only the first group, and stores the first configuration."""
     c.postpone(list(range(2 * GROUP, c.servers)))
-    change(c, "Join", [1], client = 0, sure = True)
+    change(c, "Join", [1], client = 0, sure = True, first = True)
 
 def later_groups(c):
     return list(range(2, c.servers // GROUP))

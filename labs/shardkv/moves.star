@@ -58,7 +58,7 @@ def strike(c, kind, skip, fault):
                 skip -= 1
 
 def moves_under_faults(c):
-    joins(c, 1)
+    joins(c, 1, first = True)
     known = fill(c, client = 1)
 
     def visit(keys):

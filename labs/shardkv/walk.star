@@ -41,7 +41,7 @@ def random_walk(c):
     Client 0 keeps working. Client 1 keeps an old configuration. The replies to the other clients get lost.
     """
     old, new = 1, 2
-    joins(c, old)
+    joins(c, old, first = True)
     append_all(c, KEYS, "first")
     for i in range(1, c.clients):
         c.append(i, KEYS[i], "<known>")

@@ -363,7 +363,8 @@ func lacksSnapshotTrigger(r *FailedRun) *gap {
 	takesOne := callgraph.Has(pkg.Live(), func(c *ast.CallExpr) bool {
 		return len(c.Args) > 1 && aboutSnapshots.MatchString(callgraph.Name(c.Fun))
 	})
-	if !r.broke(check.LogSize) || r.saw(timeline.Compaction) || takesOne || pkg.Live().Matches(logSize) {
+	// Saving a log that only grows can use up the limit for work before the test looks at its size.
+	if !r.broke(check.LogSize, check.Work) || r.saw(timeline.Compaction) || takesOne || pkg.Live().Matches(logSize) {
 		return nil
 	}
 	return &gap{
