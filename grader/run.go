@@ -201,6 +201,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		if out.Violation.Property == check.Work {
 			limit := i18n.Text{En: fmt.Sprintf("%g million", millions(o.fuel)), Zh: fmt.Sprintf("%g 亿", float64(o.fuel)/1e8)}
 			res.Failure.Expected = i18n.Sprintf("at most %s loop iterations in this run", "这次运行最多 %s次循环", limit)
+			res.Failure.Found = i18n.New("more, so the run was stopped", "超出了上限，运行被中止")
 		}
 	}
 	if o.record {
