@@ -67,7 +67,7 @@ func TestEveryMITTestHasACounterpart(t *testing.T) {
 
 				tests := selectedBy(p, name)
 				if len(tests) != 1 || !unclaimed[tests[0]] {
-					t.Errorf("%s selects %d tests, want a counterpart of its own", name, len(tests))
+					t.Errorf("%s selects %d tests, want its own counterpart", name, len(tests))
 					continue
 				}
 				delete(unclaimed, tests[0])
