@@ -158,13 +158,17 @@ var appliedTwice = &rule{
 			}) {
 				continue
 			}
+
 			// Several Appends may be doubled. A failure of Exactly Once is about one that a client has read.
-			readTwice := func(o *clientOp) bool { return o.key == c.Key && strings.Count(strings.Join(o.result, " "), added) > 1 }
-			if r.symptom.Property == check.ExactlyOnce && !slices.ContainsFunc(r.operations, readTwice) {
+			// A full recording may end before that read, and then any of them will do.
+			o := appends[c.Key][i]
+			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
+				return read.key == c.Key && strings.Count(strings.Join(read.result, " "), added) > 1
+			})
+			if r.symptom.Property == check.ExactlyOnce && !readTwice && !r.Full {
 				continue
 			}
 
-			o := appends[c.Key][i]
 			return r.found(c.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
 				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", c.Server, o.client, c.Field()), r.repeated(o, c))
 		}
