@@ -172,6 +172,9 @@ var courseBugs = []courseBug{
 		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
 	}, "rsm", []check.Property{"Commit Without Majority", "Linearizability"}},
+	{"2025", "Submit watches the term and not the entry", []string{
+		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
+	}, "rsm", []check.Property{"Commit Without Majority", "Linearizability"}},
 	{"2025", "Submit waits for ever for an entry that is lost", []string{
 		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
