@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -287,7 +288,8 @@ func (c *Commands) reportReplay(ctx context.Context, f *replayFlags, p *replayed
 	}
 	if tr.Failure != nil {
 		rep.Failure(tr)
-		fmt.Fprintln(out)
+		fmt.Fprint(out, c.Tr("\nThe run fails at %.6f s of virtual time.\n",
+			"\n运行在虚拟时间 %.6f s 时失败。\n", time.Duration(tr.Failure.Time).Seconds()))
 	} else {
 		rep.Test(tr)
 		if r.Property != "" {
