@@ -19,6 +19,7 @@ type Cause = diagnosis.Cause
 // They count work and not time, so that a report is the same on every machine.
 const (
 	causesCost = 1_000_000 // for all failing runs, but see costLimit
+	shardsCost = 8_000_000 // for the first wrong answer of a sharded service, which has many servers and long runs
 	floodCost  = 400_000   // for one that has exceeded a budget, and so repeats itself
 	sampleCost = 80_000    // for each further run that confirms the roles of variables
 )

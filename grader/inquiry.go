@@ -118,6 +118,9 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 				if f.Kind == check.Budget {
 					return min(costLimit(i, symptoms, spent), floodCost)
 				}
+				if i == 0 && f.Kind == check.Safety && test.Groups() > 1 {
+					return shardsCost
+				}
 				return costLimit(i, symptoms, spent)
 			},
 			read: func(taped *tape.Tape) {

@@ -541,6 +541,9 @@ func (r *runner) finish() {
 		r.checker.Report(v)
 	}
 	o.Violation, o.WrongSteps = r.checker.Violation(), r.observer.WrongSteps()
+	if v := o.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
+		v.History = r.history.DoubledAppend()
+	}
 	o.Strikes = r.possibleStrikes()
 	if v := o.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
 		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)

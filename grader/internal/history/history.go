@@ -161,6 +161,24 @@ func (h *History) judgeRead(o *Operation, before *keyFacts, certain []string) *c
 	return nil
 }
 
+// DoubledAppend returns the last Get whose result has a text twice that was appended once, and that Append.
+// It returns nil if there is none. A Put may have written the text too, so this is no proof. It is the
+// evidence for a test that knows what it has written, and has rejected the result itself.
+func (h *History) DoubledAppend() []check.Operation {
+	for _, read := range slices.Backward(h.ops) {
+		if read.Op != "get" {
+			continue
+		}
+		appended := h.key(read.Key).appended
+		for _, text := range slices.Sorted(maps.Keys(appended)) {
+			if appended[text] == 1 && bracketed(text) && strings.Count(read.Result, text) > 1 {
+				return sortedByCall(h.append(read.Key, text)[0], read)
+			}
+		}
+	}
+	return nil
+}
+
 // bracketed reports whether a text has the form <...> without further brackets. Such texts can
 // be counted in a value, because no combination of them contains another one.
 func bracketed(text string) bool {
