@@ -158,15 +158,10 @@ var clientSentences = []causeSentence{
 	{"applied-twice", "Server # applies an Append of client # to NAME a second time.",
 		func(c *claim, _, client int, field string) {
 			c.holdsData(field)
-			c.operation(client, "Append", "shows twice in a later Get or message", func(o *clientCall) bool {
-				read := slices.ContainsFunc(c.readsOf(o.key, c.time), func(value string) bool {
+			c.operation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {
+				return o.begin.T <= c.time && slices.ContainsFunc(c.readsOf(o.key, c.time), func(value string) bool {
 					return strings.Count(value, o.value) > 1
 				})
-				// The run may end before anyone reads this key. A shard that moves shows the value too.
-				sent := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
-					return bytes.Contains(m.Data, []byte(o.value+o.value))
-				})
-				return o.begin.T <= c.time && (read || sent)
 			})
 		}},
 	{"values-differ", "Server # stores a value in NAME that conflicts with an earlier one on server #. " +
