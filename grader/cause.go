@@ -18,9 +18,10 @@ type Cause = diagnosis.Cause
 // Limits for the runs that FindCauses repeats, in the units of tape.Recorder. A million take less than a second.
 // They count work and not time, so that a report is the same on every machine.
 const (
-	causesCost = 1_000_000 // for all failing runs, but see costLimit
-	floodCost  = 400_000   // for one that has exceeded a budget, and so repeats itself
-	sampleCost = 80_000    // for each further run that confirms the roles of variables
+	causesCost   = 1_000_000 // for all failing runs, but see costLimit
+	floodCost    = 400_000   // for one that has exceeded a budget, and so repeats itself
+	debuggerCost = 5_000_000 // for one that a student examines in the debugger
+	sampleCost   = 80_000    // for each further run that confirms the roles of variables
 )
 
 // FindCauses repeats failing runs with probes, and adds the first wrong step and its lines to their failures.

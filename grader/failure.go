@@ -52,6 +52,9 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 			c = p.examine(t, v, events, messages, x)
 			f.EvidenceWithLines = events.Holds(v, p.firstLine)
 			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
+			if f.Kind == check.Liveness && !diagnosis.IsUnwritten(c) {
+				p.addWaits(f, x.Stuck, out.Dumps)
+			}
 		}
 		if c == nil && p.lab.findsCauses() {
 			c = p.evidentCause(f, x, out, events)

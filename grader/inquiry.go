@@ -20,6 +20,7 @@ type inquiry struct {
 	until   sim.Time
 	limit   func(spent int) int // how much the tape may cost, after earlier ones have cost spent
 	failure *Failure            // gets a note if the inquiry itself goes wrong
+	stacks  bool                // the tape needs those at its end
 	read    func(*tape.Tape)
 }
 
@@ -52,6 +53,9 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	}
 	defer t.close()
 	t.answer(ctx, t.aboutFailures(failed)...)
+	if len(failed) > 0 {
+		t.followStuck(ctx, failed[0])
+	}
 	for _, a := range advised { // with the work that the failures have left
 		t.answer(ctx, t.aboutAdvice(a))
 	}
@@ -67,7 +71,7 @@ func (t *taper) answer(ctx context.Context, inquiries ...inquiry) {
 			continue
 		}
 		q.failure.analyze(func() {
-			if recorded := t.repeat(ctx, q.test, q.run, q.until, limit); recorded != nil {
+			if recorded := t.repeat(ctx, q.test, q.run, extent{until: q.until, limit: limit, stacks: q.stacks}); recorded != nil {
 				taped, tapes = append(taped, q), append(tapes, recorded)
 				return
 			}
@@ -113,7 +117,7 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 			continue
 		}
 		inquiries = append(inquiries, inquiry{
-			test: test, run: &result.Runs[run], until: f.Time, failure: f,
+			test: test, run: &result.Runs[run], until: f.Time, failure: f, stacks: f.Kind == check.Liveness,
 			limit: func(spent int) int {
 				if f.Kind == check.Budget {
 					return min(costLimit(i, symptoms, spent), floodCost)
@@ -123,6 +127,7 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 			read: func(taped *tape.Tape) {
 				t.program.fill(f, nil, t.causeOf(f, test, taped))
 				f.Steps = diagnosis.AddCode(taped, f.Steps)
+				t.addPaths(f, test, taped)
 			},
 		})
 	}

@@ -154,7 +154,9 @@ type recordedServer struct {
 
 func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	r := s.r
-	if now < r.from {
+	// A request for stacks is the grader's own business, and runs none of the student's code.
+	isDump := ev.Kind == sim.RequestOp && request.Dump.Is(ev.Req.Op)
+	if now < r.from || isDump {
 		return s.Server.Step(now, ev, fx)
 	}
 	looks := r.looks()

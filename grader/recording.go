@@ -22,9 +22,10 @@ type Recording struct {
 
 	program  *Program
 	test     *script.Test
-	spans    []span      // of steps whose Changes are known
-	load     func(n int) // adds a span that has step n; nil if none is missing
-	tape     *tape.Tape  // nil without FindLines
+	spans    []span                                    // of steps whose Changes are known
+	load     func(n int)                               // adds a span that has step n; nil if none is missing
+	tape     *tape.Tape                                // nil without FindLines
+	follow   func(node int, until sim.Time) *tape.Tape // records one node; nil without FindLines
 	messages []sentMessage
 	decoder  *timeline.Messages
 }
@@ -65,6 +66,9 @@ func (r *Recording) InFlight(n int) []Message {
 
 // Servers returns the number of servers.
 func (r *Recording) Servers() int { return r.test.Servers }
+
+// Clients returns the number of clients.
+func (r *Recording) Clients() int { return r.test.Clients }
 
 // State returns the variables of each server after the first n steps; nil for a server that
 // isn't running.
@@ -166,7 +170,7 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 		r.repeat(ctx, rec)
 		for k := rec.span.from; k < min(rec.span.to, len(rec.steps), len(r.Steps)); k++ {
 			r.Steps[k].Changes = rec.steps[k].Changes
-			r.addLines(&r.Steps[k])
+			r.addLines(k)
 		}
 		r.spans = append(r.spans, *rec.span)
 	}
@@ -203,26 +207,38 @@ func (r *Recording) FindLines(ctx context.Context) {
 		return // the steps are right without their lines
 	}
 	defer taper.close()
-	r.tape = taper.repeat(ctx, r.test, &r.Outcome.Run, sim.Never, 5*causesCost)
+	r.tape = taper.repeat(ctx, r.test, &r.Outcome.Run, extent{until: sim.Never, limit: debuggerCost})
+	r.follow = func(node int, until sim.Time) *tape.Tape { return r.tapeOf(ctx, node, until) }
 	for i := range r.Steps {
-		r.addLines(&r.Steps[i])
+		r.addLines(i)
 	}
 }
 
-func (r *Recording) addLines(step *Step) {
-	t := r.tape
-	if t == nil {
-		return
+func (r *Recording) addLines(i int) {
+	for k := range r.Steps[i].Changes {
+		c := &r.Steps[i].Changes[k]
+		c.Code, c.Source = r.lastStatement(i, func(s *tape.Statement) bool { return s.Sets(tape.Variable(c.Field)) != nil })
+	}
+}
+
+// Assignment returns the place and the text of the last statement in Steps[i] that assigns to a field of the server,
+// even if the value stays the same. Both are empty if FindLines has seen none.
+func (r *Recording) Assignment(i int, field string) (place, source string) {
+	return r.lastStatement(i, func(s *tape.Statement) bool { return s.SetsOwn(tape.Variable(field)) })
+}
+
+func (r *Recording) lastStatement(i int, ok func(*tape.Statement) bool) (place, source string) {
+	t, step := r.tape, &r.Steps[i]
+	if t == nil || step.Down {
+		return "", ""
 	}
 	from := t.Of(step.record)
-	for i, c := range step.Changes {
-		name := tape.Variable(c.Field)
-		at := t.Last(step.Server, from, t.StepEnd(from), func(s *tape.Statement) bool { return s.Sets(name) != nil })
-		if at >= 0 {
-			file, line := t.Position(t.Statement(at).Node.Pos())
-			step.Changes[i].Code, step.Changes[i].Source = fmt.Sprintf("%s:%d", file, line), t.Text(file, line)
-		}
+	at := t.Last(step.Server, from, t.StepEnd(from), ok)
+	if at < 0 {
+		return "", ""
 	}
+	file, line := t.Position(t.Statement(at).Node.Pos())
+	return fmt.Sprintf("%s:%d", file, line), t.Text(file, line)
 }
 
 // Goroutines repeats a recorded run up to a step, and returns the locks that the server

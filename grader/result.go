@@ -223,6 +223,9 @@ type Failure struct {
 	Source string `json:"source,omitempty"`
 	// Cause is nil if it is unknown. For most failures, only FindCauses finds it or its lines.
 	Cause *Cause `json:"cause,omitempty"`
+	// Activity describes the stuck server and the stuck client of a liveness failure. The run itself has only the
+	// server's waits, and FindCauses adds the rest.
+	Activity []Activity `json:"activity,omitempty"`
 	// Code is the line of the student's code that the evidence points to.
 	Code  string `json:"code,omitempty"`
 	Stack string `json:"stack,omitempty"`
@@ -382,11 +385,13 @@ func (t *TestResult) WithoutLines() *TestResult {
 		return slices.Contains(f.EvidenceWithLines, e) || isUnmarkedEvidenceWithLine(e)
 	})
 	f.EvidenceWithLines = nil
+	f.Activity = nil
 	if f.Cause == nil {
 		return &out
 	}
 	c := *f.Cause
 	f.Cause, c.Lines, c.Others, c.Stack = &c, nil, nil, ""
+	c.Variable = ""
 	if c.What.IsZero() {
 		f.Cause = nil
 	}

@@ -69,22 +69,34 @@ func (p *Program) taperOf(ctx context.Context, m *build.Module) (*taper, error) 
 
 func (t *taper) close() { t.probed.Close() }
 
+// An extent says how much of a run a tape covers.
+type extent struct {
+	until  sim.Time
+	limit  int   // of its cost
+	only   []int // see tape.Recorder
+	stacks bool  // likewise
+}
+
 // record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
 func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape,
 	*sim.Recorder) {
-	return t.recordRun(ctx, test, &RunResult{Seed: seed}, until, limit)
+	return t.recordRun(ctx, test, &RunResult{Seed: seed}, extent{until: until, limit: limit})
 }
 
 // recordRun is like record, and also repeats the run's strike.
-func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, until sim.Time, limit int) (*tape.Tape,
-	*sim.Recorder) {
-	rec, records := tape.NewRecorder(t.code, test.Servers, until, limit), sim.NewRecorder(false)
-	if t.service {
-		rec = tape.NewRecorder(t.code, test.Servers+test.Clients, until, limit)
-		rec.Maps = true
+func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, e extent) (*tape.Tape, *sim.Recorder) {
+	nodes := test.Servers
+	if t.service || e.only != nil {
+		nodes += test.Clients
 	}
+	rec, records := tape.NewRecorder(t.code, nodes, e.until, e.limit), sim.NewRecorder(false)
+	rec.Only, rec.Stacks = e.only, e.stacks
+
 	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
-	rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
+	if e.only == nil { // otherwise the work of the other nodes must not end the tape
+		rec.Maps = t.service
+		rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
+	}
 	t.program.watch(ctx, test, run, rec.Wrap(factory), func(r *sim.Record) {
 		rec.Watch(r)
 		records.Watch(r)
@@ -94,8 +106,8 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 }
 
 // repeat returns the tape of a run that had this result, or nil if the probes have changed it.
-func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, until sim.Time, limit int) *tape.Tape {
-	taped, records := t.recordRun(ctx, test, run, until, limit)
+func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e extent) *tape.Tape {
+	taped, records := t.recordRun(ctx, test, run, e)
 	if records.Hash().String() == run.Hash {
 		return taped
 	}

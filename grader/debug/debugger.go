@@ -2,6 +2,7 @@ package debug
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,6 +58,7 @@ func init() {
 		{"state", "s", "[SERVER]", i18n.New("show all variables", "显示所有变量"), (*Debugger).state},
 		{"messages", "m", "", i18n.New("list the messages that are on their way", "列出在途消息"), func(d *Debugger, _ string) string { return d.messages() }},
 		{"goroutines", "g", "SERVER", i18n.New("show what each goroutine waits for, and who holds locks", "显示每个 goroutine 在等什么，以及谁持有锁"), (*Debugger).stacks},
+		{"paths", "pa", "[SERVER [TIME] [all]]", i18n.New("show the statements of this step, or what a server or a client (C0) keeps doing", "显示这一步的语句，或某台服务器、某个客户端（C0）反复做的事"), (*Debugger).paths},
 		{"help", "h", "", i18n.New("list the commands", "列出命令"), func(d *Debugger, _ string) string { return d.help() }},
 		{"quit", "q", "", i18n.New("leave", "退出"), nil},
 	}
@@ -154,18 +156,11 @@ func (d *Debugger) goTo(n int) string {
 }
 
 func (d *Debugger) jump(arg string) string {
-	switch {
-	case arg == "" || strings.HasPrefix("failure", strings.ToLower(arg)):
-		return d.goTo(len(d.rec.Steps))
-	case strings.HasSuffix(arg, "s"):
-		t, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(arg, "s")), 64)
-		if err == nil {
-			n := slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return float64(s.Time) >= t*1e9 })
-			if n < 0 {
-				n = len(d.rec.Steps)
-			}
-			return d.goTo(n + 1)
-		}
+	if strings.HasPrefix("failure", strings.ToLower(arg)) {
+		return d.goTo(d.failingStep())
+	}
+	if t, precision, ok := parseTime(arg); ok {
+		return d.goTo(d.stepAt(t, precision))
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(arg, "#"))
 	if err != nil {
@@ -185,25 +180,6 @@ func (d *Debugger) until(arg string) string {
 		}
 	}
 	return d.say("%s does not happen after this step", "这一步之后不会出现 %s", arg)
-}
-
-func (d *Debugger) when(arg string) string {
-	v, problem := parseVariable(arg, d.values())
-	if problem != nil {
-		return problem.In(d.lang) + "\n"
-	}
-	from := d.at
-	if d.asked == (found{v, from}) && from > 0 {
-		from-- // asked again, so look for the value before
-	}
-	now := v.value(d.valuesAt(from))
-	for n := from; n > 0; n-- {
-		if v.value(d.valuesAt(n-1)) != now {
-			d.asked = found{v, n}
-			return d.goTo(n)
-		}
-	}
-	return d.say("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
 }
 
 func (d *Debugger) print(arg string) string {
@@ -288,13 +264,34 @@ func (d *Debugger) stacks(arg string) string {
 	blocks := slices.DeleteFunc(strings.Split(strings.TrimSpace(text), "\n\n"), func(s string) bool {
 		return strings.Contains(s, "guest.(*server).dump(")
 	})
-	return strings.Join(blocks, "\n\n") + "\n"
+	return strings.Join(d.fold(blocks), "\n\n") + "\n"
+}
+
+// stackIdentity matches the parts of a stack in which goroutines at the same place differ.
+var stackIdentity = regexp.MustCompile(`goroutine \d+|, \d+ minutes`)
+
+// fold keeps the first one of equal stacks, and counts the others.
+func (d *Debugger) fold(stacks []string) (folded []string) {
+	counts := map[string]int{}
+	for _, stack := range stacks {
+		key := stackIdentity.ReplaceAllString(stack, "")
+		if counts[key] == 0 {
+			folded = append(folded, stack)
+		}
+		counts[key]++
+	}
+	for i, stack := range folded {
+		if n := counts[stackIdentity.ReplaceAllString(stack, "")]; n > 1 {
+			folded[i] = d.say("%d goroutines like this one:", "%d 个这样的 goroutine：", n) + stack
+		}
+	}
+	return folded
 }
 
 func (d *Debugger) help() string {
 	var b strings.Builder
 	for _, c := range commands {
-		fmt.Fprintf(&b, "  %-30s %s\n", c.name+", "+c.short+" "+c.args, c.help.In(d.lang))
+		fmt.Fprintf(&b, "  %-32s %s\n", c.name+", "+c.short+" "+c.args, c.help.In(d.lang))
 	}
 	b.WriteString("\n" + d.say("An empty line is next. The Tab key completes commands and variables.", "空行等于 next。Tab 键补全命令和变量。"))
 	return b.String()
@@ -303,7 +300,26 @@ func (d *Debugger) help() string {
 func (d *Debugger) name(node int) string { return check.ShortName(node, d.rec.Servers()) }
 
 // Here shows the step that led to this state: its cause, what it changed, and what followed.
-func (d *Debugger) Here() string {
+func (d *Debugger) Here() string { return d.step() + d.verdict() }
+
+// verdict returns the failure or its cause, if this is their step.
+func (d *Debugger) verdict() (text string) {
+	f := d.rec.Test.Failure
+	if f == nil || d.at == 0 {
+		return ""
+	}
+
+	failed := d.at == d.failingStep() || d.at == len(d.rec.Steps)
+	if failed {
+		text += d.failure()
+	}
+	if f.Cause != nil && !f.Cause.What.IsZero() && (failed || d.at == d.causeStep()) {
+		text += d.cause()
+	}
+	return text
+}
+
+func (d *Debugger) step() string {
 	if d.at == 0 {
 		return d.say("the start of the run", "运行的开始")
 	}
@@ -340,26 +356,7 @@ func (d *Debugger) Here() string {
 		}
 		b.WriteString(strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n")
 	}
-	if f := d.rec.Test.Failure; f != nil && d.at == len(d.rec.Steps) {
-		fmt.Fprintf(&b, "%s: %s\n", f.Property, strings.Map(printable, f.Message.In(d.lang)))
-	}
-	if n := d.wrongStep(); n > 0 && (d.at == n || d.at == len(d.rec.Steps)) {
-		c := d.rec.Test.Failure.Cause
-		b.WriteString(d.say("%v (#%d): %v", "%v（#%d）：%v", c.Title, n, c.What))
-	}
 	return b.String()
-}
-
-// wrongStep returns the number of the step with the failure's cause, or 0.
-func (d *Debugger) wrongStep() int {
-	if f := d.rec.Test.Failure; f != nil && f.Cause != nil && !f.Cause.What.IsZero() {
-		for i, s := range slices.Backward(d.rec.Steps) {
-			if s.Server == f.Cause.Server && s.Time <= f.Cause.Time && !s.Down {
-				return i + 1
-			}
-		}
-	}
-	return 0
 }
 
 func printable(r rune) rune {

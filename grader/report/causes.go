@@ -3,10 +3,12 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 )
 
 // cause writes the wrong step, its lines with their functions, and what the server had printed.
@@ -60,6 +62,9 @@ func (r *Report) briefCause(f *grader.Failure, d detail) {
 	}
 	r.causeHead(f.Cause)
 	lines, places := f.Cause.Lines[:d.lines], 0
+	if d.paths {
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return inPaths(f, l) })
+	}
 	for _, l := range lines {
 		places = max(places, width(clean(l.Place())))
 	}
@@ -75,7 +80,9 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
 		r.text("  ", r.sentence(t), r.p.plain)
 	}
-	r.briefCause(t.Failure, r.fullDetail(t.Failure))
+	d := r.fullDetail(t.Failure)
+	d.paths = false
+	r.briefCause(t.Failure, d)
 	r.printf("\n")
 }
 

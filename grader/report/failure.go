@@ -29,6 +29,10 @@ func (r *Report) Failure(t *grader.TestResult) {
 		r.failedRuns(t)
 	}
 	r.cause(f)
+	if isStall(f) {
+		r.paths(f)
+	}
+	r.waits(f)
 	r.why(f)
 	r.variables(f)
 	if len(f.Events) > 0 {
@@ -50,6 +54,7 @@ func (r *Report) Failure(t *grader.TestResult) {
 		r.section(r.m.again, "")
 		r.printf("    %s\n", r.p.command(again))
 	}
+	r.nextStep(t, true)
 }
 
 func (r *Report) stack(f *grader.Failure) {

@@ -11,6 +11,9 @@ import (
 // screen is the number of lines that the default report of a failing grading aims to fit in.
 const screen = 35
 
+// pathsRoom is how many lines longer it may get for the paths of a stall, which replace its lines and events.
+const pathsRoom = 20
+
 // raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
 const raceNoteLines = 2
 
@@ -25,7 +28,7 @@ const mostOthers = 3
 
 // detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
 type detail struct {
-	variables, advice, difference, prints, evidence, stack bool
+	variables, advice, difference, prints, evidence, stack, paths bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources              bool
 	steps, hints, others, lines int
@@ -81,18 +84,21 @@ func cuts(d *detail, f *grader.Failure) []func() {
 	for n := d.steps - 1; n > 1; n-- {
 		list = append(list, func() { d.steps = min(d.steps, n) })
 	}
-	return append(list,
+	list = append(list,
 		func() { d.steps = 0 }, // a single step tells no story
 		func() { d.evidence = false },
-		func() { d.lines = min(d.lines, 1) },
 	)
+	if isStall(f) { // its waits must not displace its lines
+		return list
+	}
+	return append(list, func() { d.lines = min(d.lines, 1) })
 }
 
 // fullDetail leaves nothing of a failure out.
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
-		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
+		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints, paths: isStall(f) && hasPaths(f),
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -112,9 +118,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	}
 	f := r.withTellingEvents(groups[0][0].Failure)
 
-	var b strings.Builder
 	draft := *r
-	draft.w = &b
 	draft.o.Budgets, draft.o.State = false, false
 	draft.o.Hints = min(r.o.Hints, fittedHints)
 
@@ -126,13 +130,15 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !needsSteps(f) {
 		d.steps = 0
 	}
-	for _, cut := range cuts(&d, f) {
-		b.Reset()
-		draft.summarise(res, groups, d)
-		if strings.Count(b.String(), "\n") <= screen-raceNoteLines {
-			break
-		}
-		cut()
+
+	withPaths := d
+	withPaths.steps, withPaths.variables, withPaths.difference = 0, false, false
+	withPaths.hints = min(d.hints, 1)
+	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
+		d = withPaths
+	} else {
+		d.paths = false
+		draft.shorten(res, groups, &d, cuts(&d, f), screen)
 	}
 
 	d.stack = true
@@ -144,6 +150,24 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		d.others = len(groups) - 1
 	}
 	r.summarise(res, groups, d)
+}
+
+// shorten cuts details from a summary until it has at most a number of lines, and reports whether it has succeeded.
+func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *detail, cuts []func(), lines int) bool {
+	fits := func() bool {
+		var b strings.Builder
+		draft := *r
+		draft.w = &b
+		draft.summarise(res, groups, *d)
+		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
+	}
+	for _, cut := range cuts {
+		if fits() {
+			return true
+		}
+		cut()
+	}
+	return fits()
 }
 
 // inFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
@@ -190,6 +214,12 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		r.holder(f.Cause)
 	}
 	r.briefCause(f, d)
+	if d.paths {
+		r.paths(f)
+	}
+	if isStall(f) {
+		r.waits(f)
+	}
 	r.panicAfter(tests)
 	if d.stack && f.Property == string(check.NoPanic) {
 		r.stack(f)
@@ -224,4 +254,5 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
 	fewer.hints(f)
+	r.nextStep(t, d.paths)
 }

@@ -34,6 +34,11 @@ type Cause struct {
 	Prints []string `json:"prints,omitempty"`
 	// Others are steps of the same kind in the same run that come from other functions.
 	Others []Cause `json:"others,omitempty"`
+	// Variable is the first field of Server that Lines set or read, such as matchIndex. It may be empty.
+	Variable string `json:"variable,omitempty"`
+
+	hint i18n.Text  // see finding
+	link *stuckLink // likewise
 }
 
 // VetChecks returns the checks of grade vet that look for this kind of mistake.
@@ -75,6 +80,20 @@ func (c *Cause) setKind(kind string) {
 
 // IsWrongStep reports whether a cause is a forbidden step that is linked to its failure.
 func IsWrongStep(c *Cause) bool { return c.Kind == kindWrong || isWrongStepWithoutKind(c) }
+
+// IsStall reports whether a cause is a place where the run gets stuck.
+func IsStall(c *Cause) bool { return c.Kind == kindStall }
+
+// IsSilentRaft reports whether a service is stuck because Raft delivers nothing. c may be nil.
+func IsSilentRaft(c *Cause) bool { return c != nil && c.Rule == raftSilent.name }
+
+// Stuck returns the server whose paths show a stall that Find has returned, and the other server involved, or -1.
+func Stuck(c *Cause) (server, peer int) {
+	if c.link == nil {
+		return c.Server, -1
+	}
+	return c.link.server, c.link.peer
+}
 
 // A Line is a line of the student's code, with its part in a Cause.
 type Line struct {
@@ -146,7 +165,33 @@ func Find(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom) *Cau
 		}
 	}
 	c.Others = r.others(c, f)
+	c.Variable = r.variableIn(c)
 	return c
+}
+
+// variableIn returns the first variable that the lines of a cause set on its server, or else the first that they read.
+// Variables that never change, such as me, don't count.
+func (r *replay) variableIn(c *Cause) (read string) {
+	for _, l := range c.Lines {
+		s := r.At(l.File, l.Line)
+		if s == nil || l.Server != c.Server {
+			continue
+		}
+		for _, v := range r.Variables {
+			name, versions := v.List(), r.Versions(c.Server, v, len(r.Marks))
+			if !s.Uses(name.Field()) {
+				continue
+			}
+			if s.Assigns("."+name.Field()) != nil {
+				return string(name)
+			}
+			changes := slices.ContainsFunc(versions, func(x tape.Version) bool { return !slices.Equal(x.Value, versions[0].Value) })
+			if changes && read == "" {
+				read = string(name)
+			}
+		}
+	}
+	return read
 }
 
 // FindLinked is like Find, but returns nil instead of a step that may be unrelated.
@@ -159,7 +204,7 @@ func FindLinked(t *tape.Tape, known *roles.Roles, v *facts.Vocabulary, s Symptom
 
 func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
 	c := newCause(f.rule, kind, r.Time(f.at), f.server)
-	c.What = f.what
+	c.What, c.hint, c.link = f.what, f.hint, f.link
 	c.addLines(lines)
 	c.addPrints(r.Prints)
 	return c

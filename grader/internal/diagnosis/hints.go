@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -11,7 +12,7 @@ import (
 func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	switch {
 	case c != nil && HasHint(c):
-		own := ruleNamed(c.Rule).hint
+		own := cmp.Or(c.hint, ruleNamed(c.Rule).hint)
 		others := slices.DeleteFunc(slices.Clone(general), func(h i18n.Text) bool { return h == own })
 		return slices.Insert(others, 0, own)
 	case x.Advice != nil:
@@ -123,6 +124,10 @@ var (
 		"After a refusal, the leader lowers nextIndex. Each request, even a heartbeat, brings the entries from "+
 			"there on, or the snapshot if they are gone (§5.3, §7).",
 		"请求被拒绝后，领导者要减小 nextIndex。每个请求（包括心跳）都带上从那里开始的条目；如果条目已被压缩，就发送快照（§5.3、§7）。")
+	hintSnapshotReply = i18n.New(
+		"When a follower has answered a snapshot, it needs the entries after it. The leader raises matchIndex and "+
+			"nextIndex, and the follower's log continues from the snapshot's last index and term (§7).",
+		"跟随者回复快照之后，需要的是快照后面的条目。领导者要增大 matchIndex 和 nextIndex，跟随者的日志则从快照最后的索引和任期接续（§7）。")
 	hintSkip = i18n.New(
 		"A refusal can name the conflicting term and its first index. Then the leader skips a whole term at once "+
 			"(§5.3).",

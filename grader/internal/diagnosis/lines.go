@@ -20,8 +20,8 @@ var (
 	roleReads     = i18n.New("reads the saved state", "读取保存的状态")
 	roleApplies   = i18n.New("sends to the service", "发送给服务")
 	roleStarts    = i18n.New("starts the goroutine", "启动 goroutine")
-	roleLast      = i18n.New("the last line that a goroutine has reached", "某个 goroutine 最后到达的一行")
-	roleWaits     = i18n.New("waits here", "在这里等待")
+	roleLast      = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
+	roleWaits     = i18n.New("waits here at the end", "最后在这里等待") // only for a place in a stack
 	roleTimer     = i18n.New("sets a timer", "设置定时器")
 )
 

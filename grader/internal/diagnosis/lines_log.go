@@ -3,6 +3,7 @@ package diagnosis
 // The lines for findings about logs.
 
 import (
+	"go/ast"
 	"slices"
 )
 
@@ -68,6 +69,10 @@ func (r *replay) movedNext(c *call) blame {
 		if again := r.Last(c.From, c.Returned, end, r.filling(c.request.Index.Name())); again >= 0 {
 			end = again
 		}
+		// If the caller examines the reply itself, other goroutines are busy with other followers.
+		if last := r.latest(c.Sent, end); r.keepsReply(c, last) {
+			end = last
+		}
 		lines := r.assigned(next, r.Last(c.From, c.Returned, end, r.setting(next)))
 		if lines == nil {
 			lines = append(r.decided(r.missed(c.From, c.Returned, end, r.setting(next))), r.show(roleSends, r.sender(c))...)
@@ -82,4 +87,11 @@ func (r *replay) movedNext(c *call) blame {
 		}
 		return slices.Concat(top(2, lines), hints, lines)
 	}
+}
+
+// keepsReply reports whether a caller, up to its statement at a position, tests something after the reply and passes
+// nothing to another goroutine.
+func (r *replay) keepsReply(c *call, last int) bool {
+	ran := func(ok filter) bool { return ok(r.Statement(last)) || r.own(last, ok) > c.Returned }
+	return last > c.Returned && ran(decides) && !ran(is[*ast.SendStmt]) && !ran(is[*ast.SelectStmt]) && !ran(is[*ast.GoStmt])
 }

@@ -95,9 +95,9 @@ func (r *replay) missedElection(s *server) []Line {
 	if decides < 0 {
 		lines = r.waiting(r.waiter(s.id, s.boot, r.now, raisesTerm))
 	}
-	lines = append(lines, r.show(roleTimer, r.timerReset(s.id, s.boot, r.now))...)
+	lines = append(lines, r.show(roleTimer, r.timerReset(s.id, r.afterPause(s.calm), r.now))...)
 	if w := r.writer(s.id, r.Role, whole, r.now); w >= 0 && r.stateAt(s.id, w).leads {
 		lines = append(r.showWrite(r.Role, w), lines...)
 	}
-	return append(lines, r.timeout(s.id, r.now)...)
+	return lines
 }

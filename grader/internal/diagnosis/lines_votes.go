@@ -71,7 +71,7 @@ func (r *replay) countedVotes(c *call) blame {
 	return func() []Line {
 		counts := r.Last(c.From, c.Returned, r.handling(c), func(st *statement) bool { return st.Tests && !in("GetState")(st) })
 		waits := r.Last(c.From, r.Version(c.From, r.Term, c.Sent).At, r.handling(c), calling("Wait"))
-		return slices.Concat(r.show(roleCondition, counts), r.show(roleWaits, waits), r.show(roleSends, r.sender(c)))
+		return slices.Concat(r.show(roleCondition, counts), r.showCall(waits), r.show(roleSends, r.sender(c)))
 	}
 }
 

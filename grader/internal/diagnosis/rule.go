@@ -100,6 +100,19 @@ type finding struct {
 	healed func() bool
 	// latent, unless it is nil, is the rule that finds the same mistake where it has done no harm.
 	latent *rule
+	// hint, unless it is empty, fits this sentence better than the rule's hint.
+	hint i18n.Text
+	// link is nil unless the finding is a stall between two servers.
+	link *stuckLink
+}
+
+// A stuckLink is a server whose handling of a peer's messages leads nowhere.
+type stuckLink struct{ server, peer int }
+
+// between sets the link of a finding, and returns the finding.
+func (f *finding) between(server, peer int) *finding {
+	f.link = &stuckLink{server, peer}
+	return f
 }
 
 // never is the healed of a finding that counts however old it is.

@@ -182,6 +182,6 @@ var leaderRefused = &rule{
 			}
 			return r.replied(c)
 		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
-			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index)
+			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index).between(s.id, c.From)
 	},
 }

@@ -26,7 +26,7 @@ var notSent = &rule{
 				return append(top(1, r.filled(c.Sent, "Entries")), r.requested(c, c.request.Index.Name())...)
 			},
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
-				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).healed = r.getsOn(s, c)
+				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).between(s.id, c.To).healed = r.getsOn(s, c)
 		}
 	},
 }
@@ -36,7 +36,7 @@ var slowBackUp = &rule{
 	returned: func(r judge, s *server, c *call) {
 		if s.links[c.To].reached(wentBackOne, manyStepsBack) {
 			r.note(s, r.now, r.movedNext(c), "Server %d has gone back by a single entry after each of %d refusals from server %d.",
-				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).healed = never
+				"服务器 %d 被服务器 %[3]d 拒绝了 %[2]d 次，每次只回退一个条目。", manyStepsBack, c.To).between(s.id, c.To).healed = never
 		}
 	},
 }
@@ -44,15 +44,24 @@ var slowBackUp = &rule{
 var sameRequest = &rule{
 	name: "same-request", topics: stuck, hint: hintBackUp,
 	returned: func(r judge, s *server, c *call) {
-		switch index := c.request.Index; {
-		case !s.links[c.To].reached(sentSame, manyRepeats):
-		case c.Accepted():
-			r.note(s, r.now, r.movedNext(c),
+		if !s.links[c.To].reached(sentSame, manyRepeats) {
+			return
+		}
+		if c.Accepted() {
+			f := r.note(s, r.now, r.movedNext(c),
 				"Server %d sends its snapshot up to index %d again and again, although server %d has answered it.",
-				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To).healed = r.getsOn(s, c)
-		default:
-			r.note(s, r.now, r.movedNext(c), "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
-				"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.Method, index.Name(), c.index(), c.To).healed = r.getsOn(s, c)
+				"服务器 %d 反复发送截至索引 %d 的快照，尽管服务器 %d 已经回复过。", c.index(), c.To).between(s.id, c.To)
+			f.healed = r.getsOn(s, c)
+			f.hint = hintSnapshotReply
+			return
+		}
+
+		f := r.note(s, r.now, r.movedNext(c), "Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
+			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。", c.Method, c.request.Index.Name(), c.index(), c.To).between(c.To, s.id)
+		f.healed = r.getsOn(s, c)
+		if c.index() <= 0 { // the leader can't back up any further
+			f.lines = func() []Line { return r.replied(c) }
+			f.hint = hintMatch
 		}
 	},
 }
@@ -105,6 +114,6 @@ func (r judge) noteUncommitted(s *server, wait int) {
 			}
 			return counts
 		}, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
-			"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit).healed = never
+			"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit).between(s.id, peer).healed = never
 	}
 }

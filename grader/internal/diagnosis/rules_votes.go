@@ -100,7 +100,7 @@ var voteRefused = &rule{
 			r.note(s, r.now, func() []Line { return r.refusedVote(c) },
 				"Server %d refuses server %d its vote in term %d, although it has not voted in that term.%v",
 				"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它在该任期还没有投过票。%[4]v", c.From, c.term(), b.ends,
-			).healed = func() bool {
+			).between(s.id, c.From).healed = func() bool {
 				votesLater := len(s.votes[c.term()]) > 0 && b.after.term == c.term()
 				return votesLater || r.longAgo(c.Answered)
 			}

@@ -17,8 +17,8 @@ var (
 	roleHandsOn  = i18n.New("sends on a channel", "向 channel 发送")
 	roleReleases = i18n.New("the last Release before it", "此前最后一次 Release")
 	roleMakes    = i18n.New("makes the lock", "创建锁")
-	roleClient   = i18n.New("the last line that the client has reached", "客户端最后到达的一行")
-	roleHandler  = i18n.New("the last line of a handler that hasn't replied", "尚未回复的处理函数最后到达的一行")
+	roleClient   = i18n.New("the client's last recorded line", "客户端最后被记录的一行")
+	roleHandler  = i18n.New("the last recorded line of a handler that hasn't replied", "尚未回复的处理函数最后被记录的一行")
 )
 
 // lastIn returns the last statement of an operation that ok accepts. For a lock, it leaves out the clerk below it.

@@ -4,35 +4,12 @@ package diagnosis
 
 import (
 	"go/ast"
-	"go/token"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/activity"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 )
-
-// blocks reports whether a statement can wait for another goroutine, or for a timer.
-func blocks(s *statement) bool {
-	receives := false
-	s.Inspect(func(n ast.Node) {
-		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW {
-			receives = true
-		}
-	})
-	// The tape doesn't show that a goroutine has ended, and many end with a send or a receive.
-	onChannel := (receives || is[*ast.SendStmt](s)) && repeats(s)
-	return onChannel || waits(s) || s.Call("Lock", "RLock") != nil
-}
-
-// repeats reports whether a statement is within a loop of its own goroutine.
-func repeats(s *statement) bool {
-	for p := s.Parent; p != nil && !is[*ast.GoStmt](p); p = p.Parent {
-		if isLoop(p.Node) {
-			return true
-		}
-	}
-	return false
-}
 
 // leadingTo returns the functions from which a statement that target accepts can be reached, by their names.
 func (r *replay) leadingTo(target filter) map[string]bool {
@@ -56,21 +33,18 @@ func (r *replay) leadingTo(target filter) map[string]bool {
 	return leads
 }
 
-// waiter returns the statement at which a goroutine waits that should get to one which target accepts. It takes the
-// newest goroutine that has run between two positions, and has then waited for longer than a pause. It returns -1
-// if there is none.
+// waiter returns the statement at which a goroutine waits that should get to one which target accepts. Only the stacks
+// at the end of the run prove a wait. Of their places, it takes that of the newest goroutine which has got there
+// between two positions, and longer ago than a pause. It returns -1 if there is none.
 func (r *replay) waiter(server, from, to int, target filter) int {
-	functions := r.leadingTo(target)
-	found, seen := -1, map[int32]bool{}
-	for at := to; at >= max(from, 0); at-- {
-		m, s := r.Marks[at], r.Statement(at)
-		if s == nil || int(m.Server) != server || seen[m.Goroutine] {
+	functions, found := r.leadingTo(target), -1
+	for _, w := range activity.Waits(r.Code, r.Stacks[server]) {
+		waits := r.At(w.At.File, w.At.Line)
+		at := r.Last(server, from, to, func(s *statement) bool { return s == waits })
+		if at < 0 || r.afterPause(at) > to || !functions[waits.Function.Name.Name] || waits.Call("Call") != nil {
 			continue
 		}
-		seen[m.Goroutine] = true
-		waitsLong := blocks(s) && r.afterPause(at) <= to
-		newest := found < 0 || m.Goroutine > r.Marks[found].Goroutine
-		if waitsLong && newest && functions[s.Function.Name.Name] {
+		if found < 0 || r.Marks[at].Goroutine > r.Marks[found].Goroutine {
 			found = at
 		}
 	}

@@ -618,6 +618,27 @@ func (v Value) Brief(most int) string {
 	return s
 }
 
+// AllFields is like Brief, but shortens each field of a struct by itself, so that none is cut off.
+func (v Value) AllFields() string {
+	const (
+		listRoom   = 32 // characters; a longer list shows only its length
+		fieldRoom  = 120
+		mostFields = 50 // more than any honest message has
+	)
+	if v.Kind != "struct" {
+		return v.Brief(fieldRoom)
+	}
+	var parts []string
+	for _, f := range v.Fields[:min(len(v.Fields), mostFields)] {
+		text := f.Value.Brief(listRoom)
+		if f.Value.Kind == "struct" {
+			text = "{" + f.Value.Brief(fieldRoom) + "}"
+		}
+		parts = append(parts, f.Name+":"+text)
+	}
+	return strings.Join(parts, " ")
+}
+
 func (v Value) brief(most int) string {
 	switch v.Kind {
 	case "struct":

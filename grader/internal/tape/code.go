@@ -22,6 +22,8 @@ type Code struct {
 	Statements []*Statement
 	// Globals has the constants and variables of the packages, by name.
 	Globals map[string]*ast.ValueSpec
+	// Constants has the const declarations of the packages.
+	Constants []*ast.GenDecl
 	// Structs has the fields of each struct type, by its name.
 	Structs map[string][]*ast.Ident
 	// Channels has the type of the elements of each field or parameter that is a channel, by name.
@@ -55,6 +57,10 @@ func Parse(files []File) *Code {
 					scope{Code: c, file: f, function: n}.body(n.Body)
 				}
 				return false
+			case *ast.GenDecl:
+				if n.Tok == token.CONST {
+					c.Constants = append(c.Constants, n)
+				}
 			case *ast.ValueSpec:
 				for _, name := range n.Names {
 					c.Globals[name.Name] = n
@@ -75,6 +81,32 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 			c.Structs[t.Name.Name] = append(c.Structs[t.Name.Name], field.Names...)
 		}
 	}
+}
+
+// structOf returns the struct type that declares the most fields that some cells are in. It returns "" unless that
+// is a single type with more than half of them. Embedded fields are not in Structs, so some can be missing.
+func (c *Code) structOf(cells []*cell) (best string) {
+	fields := map[string]bool{}
+	for _, cell := range cells {
+		field, _, _ := strings.Cut(string(cell.name.List()), ".")
+		fields[field] = true
+	}
+
+	most := len(fields) / 2
+	for name, declared := range c.Structs {
+		n := 0
+		for _, field := range declared {
+			if fields[field.Name] {
+				n++
+			}
+		}
+		if n > most {
+			best, most = name, n
+		} else if n == most {
+			best = ""
+		}
+	}
+	return best
 }
 
 func (c *Code) addChannels(fields *ast.FieldList) {
@@ -159,7 +191,7 @@ func (in scope) add(n ast.Stmt) *Statement {
 	}
 	s, inner := newStatement(n)
 	s.Function, s.Parent, s.number = in.function, in.parent, int32(len(in.Statements))
-	s.Tests = s.Tests && !printing.MatchString(in.function.Name.Name) // such a condition only switches the output
+	s.Tests = s.Tests && !s.InPrinter() // such a condition only switches the output
 	in.Statements = append(in.Statements, s)
 	claim := func(n ast.Node) {
 		if path, line := in.Position(n.Pos()); in.At(path, line) == nil {

@@ -16,6 +16,10 @@ type Recorder struct {
 	OtherCost func() int
 	// Maps makes it follow the maps of a service instead of the Variables. See Tape.Changes.
 	Maps bool
+	// Only, unless it is nil, restricts the tape to these nodes and the messages to them.
+	Only []int
+	// Stacks makes it collect the stacks of all goroutines at the end, unless the tape is full by then.
+	Stacks bool
 
 	tape            Tape
 	until           sim.Time
@@ -23,6 +27,7 @@ type Recorder struct {
 	cost, otherCost int
 	seen            int // records
 	ended           bool
+	running         map[int]sim.Server
 
 	// A server finishes a step before the simulation carries out its effects, and a crash can come between
 	// two of them. So the marks of a step wait here.
@@ -43,8 +48,11 @@ const (
 
 // NewRecorder returns a Recorder that stops at a violation, after a time, or at a limit for its Cost.
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
-	t := Tape{Code: code, Servers: servers, history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{}}
-	return &Recorder{tape: t, until: until, limit: limit}
+	t := Tape{
+		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
+		history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{},
+	}
+	return &Recorder{tape: t, until: until, limit: limit, running: map[int]sim.Server{}}
 }
 
 // Cost counts probes, records and data, in units that each take about as long as a probe.
@@ -61,6 +69,7 @@ func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := &server{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
 		s.Server.(host.Probed).SetProbe(s.probe)
+		r.running[node] = s.Server
 		return s
 	}
 }
@@ -73,12 +82,18 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	}
 	t, mark := &r.tape, Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
 	t.End = min(rec.T, r.until)
+	if rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault {
+		delete(r.running, rec.Node)
+	}
 	switch {
 	case rec.Kind == sim.RecViolation || rec.T > r.until:
 		r.flush()
 		r.ended, t.violated = true, rec.Kind == sim.RecViolation
+		r.collectStacks()
 		return
 	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind > sim.RecCrash:
+		return
+	case !r.follows(rec.Node) && (rec.Kind != sim.RecSend || !r.follows(rec.Peer)):
 		return
 	case rec.Kind == sim.RecObserve && rec.Status == nil, rec.Kind == sim.RecSend && rec.Peer < 0:
 		return // a trace may come from anybody
@@ -99,6 +114,18 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		r.otherCost = r.OtherCost()
 	}
 	r.spend(recordCost + (len(rec.Data)+len(rec.More))/bytesPerCost)
+}
+
+func (r *Recorder) follows(node int) bool {
+	return node < r.tape.Servers && (r.Only == nil || slices.Contains(r.Only, node))
+}
+
+func (r *Recorder) collectStacks() {
+	for node := range r.tape.Servers {
+		if s, ok := r.running[node].(host.Inspector); ok && r.Stacks && r.follows(node) {
+			r.tape.Stacks[node] = s.Goroutines()
+		}
+	}
 }
 
 // Write adds a step in which a server changes some variables. It is for tapes that tests write by hand.
@@ -152,7 +179,7 @@ type server struct {
 	ran        bool             // the student's code has run since the cells were read
 }
 
-func (s *server) watched() bool { return !s.r.ended && s.node < s.r.tape.Servers }
+func (s *server) watched() bool { return !s.r.ended && s.r.follows(s.node) }
 
 func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	fx, next := s.Server.Step(now, ev, fx)
@@ -163,9 +190,20 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 }
 
 func (s *server) mark(kind Kind, index int32) {
-	m, pending := Mark{kind, uint8(s.node), s.goroutine, index}, s.r.pending
-	if n := len(pending); kind != Ran || n == 0 || pending[n-1] != m {
-		s.r.pending = append(pending, m)
+	s.r.pending = append(s.r.pending, Mark{Kind: kind, Server: uint8(s.node), Goroutine: s.goroutine, index: index})
+}
+
+// markBlock adds the statements of a block. A statement that continues from the block before keeps its one mark.
+func (s *server) markBlock(block []*Statement) {
+	for i, statement := range block {
+		if n := len(s.r.pending); n > 0 {
+			last := s.r.pending[n-1]
+			if last.Kind == Ran && last.Goroutine == s.goroutine && last.index == statement.number {
+				continue
+			}
+		}
+		s.mark(Ran, statement.number)
+		s.r.pending[len(s.r.pending)-1].InBlock = i > 0
 	}
 }
 
@@ -188,13 +226,12 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 	case number == instrument.ProbeEffect:
 		s.mark(Recorded, 0)
 	case number == instrument.ProbeExit:
+		r.tape.Exited[s.goroutine] = true
 		delete(s.goroutines, goroutine)
 	case number == instrument.ProbeServer && !r.Maps:
 		s.findCells(m, uint64(sp)+wordSize)
 	case 0 <= block && block < len(r.tape.blocks):
-		for _, statement := range r.tape.blocks[block] {
-			s.mark(Ran, statement.number)
-		}
+		s.markBlock(r.tape.blocks[block])
 		s.ran = true
 		r.spend(1 + len(r.tape.blocks[block])/4)
 	}
@@ -202,7 +239,14 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 
 // findCells finds the variables of the server in the interface at an address.
 func (s *server) findCells(m memory, at uint64) {
-	s.address, s.cells = m.cellsOf(at)
+	address, cells := m.cellsOf(at)
+	name := s.r.tape.structOf(cells)
+	if s.r.Only != nil && name == "" { // the Raft below a service, whose code has no probes
+		return
+	}
+
+	s.address, s.cells = address, cells
+	s.r.tape.ServerTypes[s.node] = name
 	for _, c := range s.cells {
 		s.declare(c.name)
 		s.r.tape.kinds[c.name] = c.kind

@@ -26,8 +26,8 @@ type Statement struct {
 }
 
 type assignment struct {
-	name  string
-	value ast.Expr
+	name      string
+	to, value ast.Expr
 }
 
 var (
@@ -45,7 +45,7 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 		s.parts, s.Tests, inner = []ast.Node{n.Init, n.Cond, n.Post}, n.Cond != nil, n.Body.List
 	case *ast.RangeStmt:
 		s.parts, inner = []ast.Node{n.X}, n.Body.List
-		s.assignments = []assignment{{Name(n.Key), n.X}, {Name(n.Value), n.X}}
+		s.assignments = []assignment{{Name(n.Key), n.Key, n.X}, {Name(n.Value), n.Value, n.X}}
 	case *ast.SwitchStmt:
 		s.parts, inner = []ast.Node{n.Init, n.Tag}, n.Body.List
 	case *ast.TypeSwitchStmt:
@@ -76,7 +76,7 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 
 // note records what a part of the statement does.
 func (s *Statement) note(n ast.Node) {
-	assign := func(to, value ast.Expr) { s.assignments = append(s.assignments, assignment{Name(to), value}) }
+	assign := func(to, value ast.Expr) { s.assignments = append(s.assignments, assignment{Name(to), to, value}) }
 	_, onlyCalls := s.Node.(*ast.ExprStmt)
 	switch n := n.(type) {
 	case *ast.AssignStmt:
@@ -110,6 +110,9 @@ func (s *Statement) note(n ast.Node) {
 		assign(to, n.Args[len(n.Args)-1])
 	}
 }
+
+// InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
+func (s *Statement) InPrinter() bool { return printing.MatchString(s.Function.Name.Name) }
 
 // Inspect calls f for each node of the statement, except for those within function literals.
 func (s *Statement) Inspect(f func(ast.Node)) { inspect(s.parts, f) }
@@ -202,4 +205,19 @@ func (s *Statement) Sets(v Variable) ast.Expr {
 		}
 	}
 	return nil
+}
+
+// SetsOwn is stricter than Sets. It reports whether the statement assigns to the Variable's last field, and in a method
+// only through the receiver. So reply.Term = rf.Term doesn't count.
+func (s *Statement) SetsOwn(v Variable) bool {
+	return slices.ContainsFunc(s.assignments, func(a assignment) bool {
+		if a.name != "."+v.Field() {
+			return false
+		}
+		receiver := s.Function.Recv
+		if receiver.NumFields() == 0 || len(receiver.List[0].Names) == 0 {
+			return true
+		}
+		return slices.Contains(Names(a.to), receiver.List[0].Names[0].Name)
+	})
 }

@@ -19,6 +19,13 @@ type Tape struct {
 	End       sim.Time
 	Full      bool // the run went on after End
 
+	// Stacks has the dumps of the nodes that run at End. See Recorder.Stacks.
+	Stacks map[int]string
+	// Exited has the goroutines that have ended.
+	Exited map[int32]bool
+	// ServerTypes has the name of the struct that holds each server's Variables, if it is known.
+	ServerTypes map[int]string
+
 	violated bool
 	records  []record
 	changes  []Change
@@ -30,6 +37,7 @@ type Tape struct {
 type Mark struct {
 	Kind      Kind
 	Server    uint8
+	InBlock   bool  // the statement is in the same block of code as the one before it
 	Goroutine int32 // unique within the run
 	index     int32 // of the statement, record or pending write
 }
@@ -172,6 +180,34 @@ func (t *Tape) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	return -1
 }
 
+// large is the size from which a number is usually a time or a random ID.
+const large = 1_000_000
+
+// Format returns the value of a number, a flag or a short slice of them. It returns "" for anything else.
+func (t *Tape) Format(v Variable, version Version) string {
+	const longest = 9 // elements
+	kind := t.kinds[v]
+	if kind < reflect.Bool || kind > reflect.Uint64 || len(version.Value) == 0 || len(version.Value) > longest {
+		return ""
+	}
+
+	var texts []string
+	for _, n := range version.Value {
+		switch {
+		case n >= large, n < 0 && kind >= reflect.Uint:
+			return ""
+		case kind == reflect.Bool:
+			texts = append(texts, strconv.FormatBool(n != 0))
+		default:
+			texts = append(texts, strconv.FormatInt(n, 10))
+		}
+	}
+	if v.IsList() {
+		return "[" + strings.Join(texts, " ") + "]"
+	}
+	return texts[0]
+}
+
 // Difference describes the first difference between two values of a variable. name may be that of an element, or end
 // in .len. It is "" if only texts or large numbers differ. The tape has only checksums of texts, and large
 // numbers are usually times.
@@ -179,7 +215,6 @@ func (t *Tape) Difference(v Variable, a, b Version) (name, before, after string)
 	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
 		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))
 	}
-	const large = 1_000_000
 	for i := range min(len(a.Value), len(b.Value)) {
 		x, y := a.Value[i], b.Value[i]
 		if x == y {

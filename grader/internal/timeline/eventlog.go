@@ -97,7 +97,7 @@ func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next
 		}
 		r := tl.row(e)
 		if e.kind == sim.RecSend {
-			r.Detail = m.fields(e)
+			r.Detail = m.Fields(e.data)
 		}
 		rows = append(rows, r)
 	}

@@ -31,6 +31,8 @@ type Explanation struct {
 	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
+	// Stuck is set only for a liveness violation.
+	Stuck Stuck
 }
 
 // maxSteps limits the number of steps in an Explanation. The last ones are kept.

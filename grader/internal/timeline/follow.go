@@ -167,7 +167,9 @@ func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 // stall follows the first request that is never served or, without one, the servers since the last fault.
 func (x *explainer) stall() {
 	if ops := x.operations(); x.v.Property == check.ClientProgress && len(ops) > 0 {
-		x.followOperation(x.unserved(ops))
+		o := x.unserved(ops)
+		x.out.Stuck = x.stuckOperation(o)
+		x.followOperation(o)
 		return
 	}
 	isFault := func(e *event) bool {
@@ -183,6 +185,7 @@ func (x *explainer) stall() {
 	if won := last(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
 		x.addStep(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
+	x.out.Stuck = x.stuckServer(server, from)
 	x.followServer(server, from)
 }
 

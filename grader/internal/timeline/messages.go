@@ -48,8 +48,13 @@ func (m *Messages) Values(data []byte) []payload.Value {
 	return vs
 }
 
-// Fields returns the fields of an encoded message in a short form, or "".
-func (m *Messages) Fields(body []byte) string { return m.fields(&event{data: body}) }
+// Fields returns all fields of an encoded message, or "".
+func (m *Messages) Fields(body []byte) string {
+	if v := m.value(&event{data: body}); v != nil {
+		return v.AllFields()
+	}
+	return ""
+}
 
 // omits reports whether a message has a field that was not sent because it is zero.
 func (m *Messages) omits(e *event, name string) bool {

@@ -1,0 +1,152 @@
+package debug
+
+// This file finds the steps that a report talks about.
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Open goes to the cause of the failure, and returns the first screen: the report's steps and lines, and that step.
+func (d *Debugger) Open() string {
+	f := d.rec.Test.Failure
+	if f == nil {
+		return d.say("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n",
+			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n", len(d.rec.Steps)) + d.Here()
+	}
+
+	var b strings.Builder
+	b.WriteString(d.failure())
+	for _, e := range f.Steps {
+		number := ""
+		if n := d.stepOf(e); n > 0 {
+			number = "#" + strconv.Itoa(n)
+		}
+		writeLine(&b, "  %-6s %s  %s  %s", number, clock(e.Time), e.What.In(d.lang), e.Code)
+	}
+	b.WriteString(d.cause())
+	if f.Cause != nil {
+		for _, l := range f.Cause.Lines {
+			writeLine(&b, "  %s  %s%s", l.Place(), l.Text, comment(l.Role.In(d.lang)))
+		}
+	}
+
+	d.at = d.openingStep()
+	b.WriteString(d.say("\n%d steps. Type paths for the statements of this one, or help for all commands.\n",
+		"\n共 %d 步。输入 paths 查看这一步的语句，输入 help 查看所有命令。\n", len(d.rec.Steps)))
+	return b.String() + d.step()
+}
+
+func (d *Debugger) failure() string {
+	f := d.rec.Test.Failure
+	return f.Property + ": " + strings.Map(printable, f.Message.In(d.lang)) + "\n"
+}
+
+// cause returns a line about the failure's cause, or "".
+func (d *Debugger) cause() string {
+	c, n := d.rec.Test.Failure.Cause, d.causeStep()
+	if c == nil {
+		return ""
+	}
+	text := c.Title
+	if n > 0 {
+		text = i18n.Sprintf("%v (#%d)", "%v（#%d）", text, n)
+	}
+	if !c.What.IsZero() {
+		text = i18n.Sprintf("%v: %v", "%v：%v", text, c.What)
+	}
+	return strings.Map(printable, text.In(d.lang)) + "\n"
+}
+
+// openingStep returns the step of the cause. Without one, a stall or a service opens at the report's last event on a
+// server, because the run's last step is nearly always an unrelated heartbeat.
+func (d *Debugger) openingStep() int {
+	if n := d.causeStep(); n > 0 {
+		return n
+	}
+	if f := d.rec.Test.Failure; f.Servers > 0 || len(f.Activity) > 0 {
+		for _, e := range slices.Backward(f.Steps) {
+			if n := d.stepOf(e); n > 0 {
+				return n
+			}
+		}
+	}
+	return d.failingStep()
+}
+
+// causeStep returns the number of the step with the failure's cause, or 0.
+func (d *Debugger) causeStep() int {
+	if f := d.rec.Test.Failure; f != nil && f.Cause != nil {
+		for i, s := range slices.Backward(d.rec.Steps) {
+			if s.Server == f.Cause.Server && s.Time <= f.Cause.Time && !s.Down {
+				return i + 1
+			}
+		}
+	}
+	return 0
+}
+
+// failingStep returns the number of the last step up to the failure. After a stall, the run goes on for a moment to
+// look for a deadlock.
+func (d *Debugger) failingStep() int {
+	n, f := len(d.rec.Steps), d.rec.Test.Failure
+	for f != nil && n > 1 && d.rec.Steps[n-1].Time > f.Time {
+		n--
+	}
+	return n
+}
+
+// stepOf returns the number of the step in which an event of the report happens, or 0.
+func (d *Debugger) stepOf(e grader.TimelineEvent) int {
+	return 1 + slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time })
+}
+
+// stepAt returns the number of the first step from a time on. A report rounds its times, and several steps can share
+// one, so the report's own steps take precedence.
+func (d *Debugger) stepAt(t, precision sim.Time) int {
+	matches := func(exact sim.Time) bool {
+		return precision <= sim.Millisecond && t-precision/2 <= exact && exact < t+precision
+	}
+	if f := d.rec.Test.Failure; f != nil {
+		if n := d.causeStep(); n > 0 && matches(f.Cause.Time) {
+			return n
+		}
+		for _, e := range slices.Concat(f.Steps, f.Events) {
+			if n := d.stepOf(e); n > 0 && matches(e.Time) {
+				return n
+			}
+		}
+		if matches(f.Time) {
+			return d.failingStep()
+		}
+	}
+
+	if i := slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return s.Time >= t }); i >= 0 {
+		return i + 1
+	}
+	return len(d.rec.Steps)
+}
+
+// parseTime reads a time such as "2s", "1.698 s", "1.698" or "1698 ms". precision is the value of its last digit.
+func parseTime(text string) (t, precision sim.Time, ok bool) {
+	number, unit := text, sim.Second
+	if rest, ok := strings.CutSuffix(text, "ms"); ok {
+		number, unit = rest, sim.Millisecond
+	}
+	number = strings.TrimSpace(strings.TrimRight(number, "s秒"))
+	_, decimals, hasPoint := strings.Cut(number, ".")
+
+	value, err := strconv.ParseFloat(number, 64)
+	if isStep := number == text && !hasPoint; err != nil || isStep || math.IsNaN(value) {
+		return 0, 0, false
+	}
+	const longest = 1e18 // ns, so that nothing overflows
+	t = sim.Time(math.Round(min(max(value*float64(unit), 0), longest)))
+	return t, max(1, sim.Time(float64(unit)/math.Pow10(len(decimals)))), true
+}

@@ -1,0 +1,153 @@
+package debug
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// pathLines is the number of lines after which further paths get only their titles. A busy leader has several hundred.
+const pathLines = 120
+
+// paths shows the paths of a node up to the failure, or without arguments those of this step.
+func (d *Debugger) paths(args string) string {
+	words := strings.Fields(args)
+	if len(words) == 0 {
+		return d.pathsOfStep()
+	}
+	node, ok := d.node(words[0])
+	if !ok {
+		return d.noServer(words[0])
+	}
+
+	from, to := d.lastPeriod()
+	all := false
+	for _, word := range words[1:] {
+		t, precision, isTime := parseTime(word)
+		switch {
+		case isTime:
+			from = max(0, t-precision/2)
+		case word == "all":
+			all = true
+		default:
+			return d.say("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", word)
+		}
+	}
+
+	a := d.rec.Activity(node, from, to)
+	if a == nil {
+		return d.notFollowed()
+	}
+	paths, complete := d.listPaths(a.Paths, all)
+	if !complete {
+		paths += d.say("paths %s all shows the statements of every path.", "paths %s all 会显示每条路径的语句。", args)
+	}
+	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
+}
+
+func (d *Debugger) pathsOfStep() string {
+	if d.at == 0 {
+		return d.Here()
+	}
+	step := &d.rec.Steps[d.at-1]
+	a := d.rec.Activity(step.Server, step.Time, step.Time)
+	if a == nil {
+		return d.notFollowed()
+	}
+	paths, _ := d.listPaths(a.Paths, true)
+	return paths
+}
+
+func (d *Debugger) notFollowed() string {
+	return d.say("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
+}
+
+// lastPeriod returns the time of the stall, or else that from a second before this step to the end.
+func (d *Debugger) lastPeriod() (from, to sim.Time) {
+	f := d.rec.Test.Failure
+	switch from = max(0, d.now()-sim.Second); {
+	case f == nil:
+		return from, d.rec.Outcome.Run.Virtual
+	case len(f.Activity) > 0:
+		return f.Activity[0].Since, f.Time
+	}
+	return from, f.Time
+}
+
+// node reads the name of a server, or that of a client such as C0.
+func (d *Debugger) node(arg string) (int, bool) {
+	number, isClient := strings.CutPrefix(strings.ToUpper(arg), "C")
+	if !isClient {
+		return d.server(arg)
+	}
+	n, err := strconv.Atoi(number)
+	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
+}
+
+func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
+	if len(paths) == 0 {
+		return "  " + d.say("no statement was recorded in that time", "这段时间里没有记录到语句"), true
+	}
+
+	var b strings.Builder
+	complete = true
+	height := 0
+	for _, p := range paths {
+		count := i18n.Verbatim(fmt.Sprintf("%d×", p.Count))
+		if p.Count == 0 {
+			count = i18n.New("earlier:", "更早：")
+		}
+		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), clock(p.Time))
+		if height > pathLines && !all {
+			complete = false
+			continue
+		}
+		height += p.Height()
+
+		column := 0
+		for _, l := range p.Lines {
+			column = max(column, len(l.Place()))
+		}
+		for _, l := range p.Lines {
+			writeLine(&b, "    %-*s  %s%s", column, l.Place(), l.Text, comment(l.Values))
+		}
+		if !p.Sends.IsZero() {
+			writeLine(&b, "    %s", p.Sends.In(d.lang))
+		}
+	}
+	return b.String(), complete
+}
+
+func (d *Debugger) listWaits(a *activity.Activity) string {
+	if len(a.Waits) == 0 {
+		return ""
+	}
+	var functions, places int
+	for _, w := range a.Waits {
+		functions = max(functions, len(w.Function))
+		places = max(places, len(w.At.Place()))
+	}
+
+	var b strings.Builder
+	writeLine(&b, "%s", a.WaitsTitle(d.rec.Servers()).In(d.lang))
+	for _, w := range a.Waits {
+		writeLine(&b, "  %d×  %-*s  %-*s  %s%s", w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, comment(w.State.In(d.lang)))
+	}
+	return b.String()
+}
+
+func comment(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "  // " + text
+}
+
+// writeLine writes a line that may contain text from the student's program.
+func writeLine(b *strings.Builder, format string, args ...any) {
+	b.WriteString(strings.TrimRight(strings.Map(printable, fmt.Sprintf(format, args...)), " ") + "\n")
+}

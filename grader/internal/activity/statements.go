@@ -1,0 +1,111 @@
+package activity
+
+// This file classifies statements by their syntax.
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/tape"
+)
+
+func is[T ast.Stmt](s *tape.Statement) bool {
+	_, ok := s.Node.(T)
+	return ok
+}
+
+func within(s, outer *tape.Statement) bool {
+	return s.Parent != nil && (s.Parent == outer || within(s.Parent, outer))
+}
+
+func usesChannel(s *tape.Statement) bool {
+	found := is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)
+	s.Inspect(func(n ast.Node) {
+		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW {
+			found = true
+		}
+	})
+	return found
+}
+
+// mayWait reports whether a statement can end a path. Waiting for a lock doesn't count: that would split equal
+// paths at random places.
+func mayWait(code *tape.Code, s *tape.Statement) bool {
+	if loop, ok := s.Node.(*ast.RangeStmt); ok {
+		_, isChannel := code.Channels[lastName(loop.X)]
+		return isChannel || lastName(loop.X) == "C" // of a time.Ticker
+	}
+	return usesChannel(s) || s.Call("Sleep", "Wait", "Call") != nil
+}
+
+// lastName returns "role" for role, rf.role and rf.role[i].
+func lastName(e ast.Expr) string {
+	name := tape.Name(e)
+	if name != "" && name[0] == '.' {
+		return name[1:]
+	}
+	return name
+}
+
+// A weight says where a statement is shown.
+type weight int
+
+const (
+	hidden weight = iota
+	minor         // only in detailed paths
+	major         // always; paths are equal if their major statements are
+)
+
+// weigh returns the weight of each statement.
+func weigh(code *tape.Code) map[*tape.Statement]weight {
+	declared := map[string]bool{}
+	for _, s := range code.Statements {
+		declared[s.Function.Name.Name] = true
+	}
+	weights := map[*tape.Statement]weight{}
+	for _, s := range code.Statements {
+		weights[s] = weightOf(code, s, declared)
+	}
+	return weights
+}
+
+func weightOf(code *tape.Code, s *tape.Statement, declared map[string]bool) weight {
+	writesField := slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
+	switch {
+	case isRoutine(s):
+		return hidden
+	case s.Tests, writesField, mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
+		return major
+	}
+
+	switch n := s.Node.(type) {
+	case *ast.SwitchStmt:
+		if n.Tag != nil {
+			return major
+		}
+	case *ast.ExprStmt:
+		// One of the student's functions shows in its own statements.
+		if s.Calls == nil || declared[tape.Callee(s.Calls[0])] || s.Call("Encode") != nil {
+			return minor
+		}
+		return major
+	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ReturnStmt:
+		// The compiler may compute a small branch before its condition, as in if ok { n++ }. It also merges returns.
+		if conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent); !conditional || s.Calls != nil {
+			return minor
+		}
+	case *ast.RangeStmt:
+		return minor
+	}
+	return hidden
+}
+
+// isRoutine reports whether a statement only locks, prints, or checks whether the server was killed.
+func isRoutine(s *tape.Statement) bool {
+	const namesInCall = 2 // rf and killed
+	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
+	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() || s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil
+}
+
+func isBoolean(name string) bool { return name == "true" || name == "false" }

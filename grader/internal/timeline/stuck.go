@@ -1,0 +1,69 @@
+package timeline
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Stuck names the nodes to look at in a stall.
+type Stuck struct {
+	Server, Client int // or -1
+	Since          sim.Time
+}
+
+// lastRounds is long enough for a few elections or retries. A longer time would add paths from before the stall.
+const lastRounds = 2 * sim.Second
+
+// stuckOperation returns the client of an operation, and the server that should serve it. That is the last one that
+// it has reached, with a preference for leaders, and for other groups than the shard controller.
+func (x *explainer) stuckOperation(o operation) Stuck {
+	invoke := &x.events[o.invoked]
+	stuck := Stuck{Server: -1, Client: invoke.node, Since: max(invoke.t, x.v.Time-lastRounds)}
+	if invoke.node < x.servers { // a test of rsm calls the server itself
+		return Stuck{Server: invoke.node, Client: -1, Since: invoke.t}
+	}
+	tries := slices.DeleteFunc(x.triesOf(o), func(c exchange) bool { return c.arrived < 0 })
+	if len(tries) == 0 {
+		stuck.Since = invoke.t
+		return stuck
+	}
+
+	latest := x.events[tries[len(tries)-1].sent].t
+	tries = prefer(tries, func(c exchange) bool { return x.events[c.sent].t >= latest-lastRounds })
+	tries = prefer(tries, func(c exchange) bool { return x.groupOf(x.events[c.sent].peer) > 0 })
+	tries = prefer(tries, x.reachesLeader)
+
+	call := &x.events[tries[len(tries)-1].sent]
+	stuck.Server = call.peer
+	stuck.Since = min(stuck.Since, call.t)
+	return stuck
+}
+
+// prefer returns the exchanges that ok accepts, or all if it accepts none.
+func prefer(list []exchange, ok func(exchange) bool) []exchange {
+	if !slices.ContainsFunc(list, ok) {
+		return list
+	}
+	return slices.DeleteFunc(list, func(c exchange) bool { return !ok(c) })
+}
+
+// stuckServer returns the follower that is behind, if that isn't -1, or else the violation's server, or else the last
+// one that has made a call. The stall has begun at the position from.
+func (x *explainer) stuckServer(behind, from int) Stuck {
+	stuck := Stuck{Client: -1}
+	if len(x.events) > 0 {
+		stuck.Since = x.events[min(from, len(x.events)-1)].t
+	}
+
+	call := last(x.events, func(e *event) bool { return e.isCall() && e.node < x.servers })
+	switch {
+	case behind >= 0:
+		stuck.Server = behind
+	case x.v.Server >= 0:
+		stuck.Server = x.v.Server
+	case call >= 0:
+		stuck.Server = x.events[call].node
+	}
+	return stuck
+}

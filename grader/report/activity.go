@@ -1,0 +1,149 @@
+package report
+
+// This file writes what the stuck nodes of a stall do, and the debugger's command that shows more.
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+)
+
+// isStall reports whether a failure is a lack of progress that no wrong step explains.
+func isStall(f *grader.Failure) bool { return len(f.Activity) > 0 && !hasWrongStep(f) }
+
+func hasPaths(f *grader.Failure) bool {
+	return slices.ContainsFunc(f.Activity, func(a grader.Activity) bool { return len(a.Paths) > 0 })
+}
+
+// inPaths reports whether the paths of a failure show a line.
+func inPaths(f *grader.Failure, line diagnosis.Line) bool {
+	for _, a := range f.Activity {
+		for _, p := range a.Paths {
+			if slices.ContainsFunc(p.Lines, func(l activity.SourceLine) bool { return l.Place() == line.Place() }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (r *Report) paths(f *grader.Failure) {
+	for _, a := range f.Activity {
+		if len(a.Paths) == 0 {
+			continue
+		}
+		title := a.PathsTitle(f.Servers)
+		if a.MorePaths > 0 {
+			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）", title, len(a.Paths), len(a.Paths)+a.MorePaths)
+		}
+		r.printf("\n")
+		r.text("  ", r.in(title), r.p.bold)
+		for _, p := range a.Paths {
+			r.path(p)
+		}
+	}
+}
+
+func (r *Report) path(p activity.Path) {
+	r.labeled(r.times(p.Count), r.in(p.Title))
+	column := 0
+	for _, l := range p.Lines {
+		column = max(column, width(clean(path.Base(l.Place()))))
+	}
+	for _, l := range p.Lines {
+		values := clean(strings.ReplaceAll(l.Values, "→", r.g.becomes))
+		r.sourceLine("  "+pad(clean(path.Base(l.Place())), column), clean(l.Text), values, true)
+	}
+	if !p.Sends.IsZero() {
+		r.text("      ", r.in(p.Sends), r.p.plain)
+	}
+}
+
+func (r *Report) times(n int) string {
+	if r.o.ASCII {
+		return fmt.Sprintf("%dx", n)
+	}
+	return fmt.Sprintf("%d×", n)
+}
+
+func (r *Report) waits(f *grader.Failure) {
+	for _, a := range f.Activity {
+		if len(a.Waits) == 0 {
+			continue
+		}
+		r.section(r.in(a.WaitsTitle(f.Servers)), "")
+		var counts, functions, places int
+		for _, w := range a.Waits {
+			counts = max(counts, width(r.times(w.Count)))
+			functions = max(functions, width(clean(w.Function)))
+			places = max(places, width(clean(w.At.Place())))
+		}
+		for _, w := range a.Waits {
+			columns := []string{pad(clean(w.Function), functions), pad(clean(w.At.Place()), places), r.in(w.State)}
+			r.labeled(pad(r.times(w.Count), counts), strings.Join(columns, "  "))
+		}
+	}
+}
+
+// nextStep writes the command that asks the debugger the next question. shown says that the reader has seen the
+// failure's paths.
+func (r *Report) nextStep(t *grader.TestResult, shown bool) {
+	question, debugger := nextQuestion(t.Failure, shown), debugCommand(r.replay(t))
+	if question != "" && debugger != "" {
+		label := r.in(i18n.New("Next:", "下一步："))
+		r.printf("  %s %s\n", r.p.dim(label), r.p.command("echo "+clean(question)+" | "+debugger))
+	}
+}
+
+// debugCommand turns the command that repeats a run into the one that debugs it. It returns "" for a command such as
+// grade race, whose runs the debugger can't select.
+func debugCommand(replay string) string {
+	if file, ok := strings.CutPrefix(replay, "grade replay "); ok {
+		return "grade debug " + file
+	}
+	if selection, ok := strings.CutPrefix(replay, "grade --run "); ok {
+		return "grade debug --run " + selection
+	}
+	return ""
+}
+
+// nextQuestion returns a command of the debugger, or "" if it has nothing to add.
+func nextQuestion(f *grader.Failure, shown bool) string {
+	name := func(node int) string { return check.ShortName(node, f.Servers) }
+	switch c := f.Cause; {
+	case f.Unfinished || f.Time == 0:
+		return ""
+	case isStall(f):
+		return "paths " + name(nextStuck(f, shown))
+	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
+		return "paths " + name(f.Server)
+	case hasLines(f) && c.Variable != "":
+		return "when " + name(c.Server) + "." + c.Variable
+	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers: // the debugger has no steps of clients
+		return "paths " + name(c.Server)
+	case hasLines(f), len(f.History) > 0:
+		return "paths"
+	}
+	return ""
+}
+
+// nextStuck returns the stuck node. If the reader has seen all of its paths, it returns the peer, unless nothing
+// suggests that there is more to see.
+func nextStuck(f *grader.Failure, shown bool) int {
+	a := f.Activity[0]
+	if !shown || a.MorePaths > 0 || len(a.Paths) == 0 {
+		return a.Node
+	}
+	hasLine := hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == a.Peer })
+	if hasLine || f.Activity[len(f.Activity)-1].MorePaths > 0 {
+		return a.Peer
+	}
+	return a.Node
+}

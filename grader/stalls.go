@@ -1,0 +1,167 @@
+package grader
+
+// This file adds the activity of the stuck nodes to a liveness failure.
+
+import (
+	"context"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// An Activity has the paths that the goroutines of a stuck server or client take, and the places where they wait.
+type Activity = activity.Activity
+
+// pathLines is how many lines of paths a failure keeps. The debugger shows the rest.
+const pathLines = 25
+
+// addWaits names the stuck nodes of a failure. It takes the server's waits from the stacks that the run has collected.
+func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]string) {
+	sources := p.Sources()
+	if p.lab.Service.Model != "" && f.Property == string(check.ClientProgress) {
+		sources = slices.DeleteFunc(slices.Clone(sources), isRaft)
+	}
+	if len(sources) == 0 {
+		return
+	}
+
+	if stuck.Server >= 0 {
+		waits := activity.Waits(parseSources(sources), dumps[stuck.Server])
+		f.Activity = append(f.Activity, Activity{Node: stuck.Server, Peer: stuck.Client, Since: stuck.Since, Waits: waits})
+	}
+	if stuck.Client >= 0 {
+		f.Activity = append(f.Activity, Activity{Node: stuck.Client, Peer: stuck.Server, Since: stuck.Since})
+	}
+}
+
+// addPaths completes the activity of a failure from a tape of its run.
+func (t *taper) addPaths(f *Failure, test *script.Test, taped *tape.Tape) {
+	if f.Activity == nil {
+		return
+	}
+	if !t.service {
+		f.followCause(taped)
+	}
+	if taped.Full { // the counts would be too low
+		return
+	}
+
+	room := pathLines
+	for i := range f.Activity {
+		a := &f.Activity[i]
+		if waits := activity.FinalWaits(taped, a.Node); waits != nil {
+			a.Waits = waits
+		}
+
+		withPeer, others := activity.Paths(taped, t.program.pathQuery(test, a, f.Time))
+		all := slices.Concat(withPeer, others)
+		switch {
+		case activity.Height(all) <= room:
+			a.Paths = all
+		case activity.Height(withPeer) <= room:
+			a.Paths = withPeer
+		}
+		a.MorePaths = len(all) - len(a.Paths)
+		room -= activity.Height(a.Paths)
+	}
+}
+
+// followCause turns to the server that the cause of a stall is about. The first run could only guess that.
+func (f *Failure) followCause(taped *tape.Tape) {
+	if f.Cause == nil || !diagnosis.IsStall(f.Cause) {
+		return
+	}
+	a := &f.Activity[0]
+	node, peer := diagnosis.Stuck(f.Cause)
+	if node != a.Node {
+		if taped.Stacks[node] == "" { // keep the only waits that are known
+			return
+		}
+		a.Waits = nil
+	}
+	a.Node, a.Peer = node, peer
+
+	// A cause at the very end says what has failed to happen before it.
+	if f.Cause.Time < max(a.Since, f.Time-sim.Second) {
+		a.Since = f.Cause.Time
+	}
+}
+
+func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activity.Query {
+	return activity.Query{Node: a.Node, Peer: a.Peer, From: a.Since, To: to, Servers: test.Servers, Decode: p.messages().Values}
+}
+
+// followStuck repeats a stall for which no cause was found, and follows only its stuck nodes. That reaches the end of
+// a long run with many servers, and has the fields of a service.
+func (t *taper) followStuck(ctx context.Context, result *TestResult) {
+	f, run := result.Failure, result.failingRun()
+	test, err := t.program.lab.test(result.Part, result.Name)
+	if err != nil || f.Cause != nil || f.Activity == nil {
+		return
+	}
+	if a := f.Activity[0]; !t.service && len(a.Paths)+a.MorePaths > 0 { // the first tape had everything
+		return
+	}
+
+	e := extent{until: f.Time, limit: causesCost, stacks: true}
+	for _, a := range f.Activity {
+		e.only = append(e.only, a.Node)
+	}
+	f.analyze(func() {
+		if taped := t.repeat(ctx, test, &run, e); taped != nil {
+			t.addPaths(f, test, taped)
+		}
+	})
+}
+
+// Activity repeats the run, and returns all paths of a server or a client between two times, with its waits at the
+// second one. It needs FindLines. The result is nil if the run can't be followed that far.
+func (r *Recording) Activity(node int, from, to sim.Time) *Activity {
+	if r.follow == nil {
+		return nil
+	}
+	taped := r.follow(node, to)
+	if taped == nil || taped.Full {
+		return nil
+	}
+
+	a := &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(taped, node)}
+	if f := r.Test.Failure; f != nil {
+		for _, stuck := range f.Activity {
+			if stuck.Node == node {
+				a.Peer = stuck.Peer
+			} else if stuck.Peer == node {
+				a.Peer = stuck.Node
+			}
+		}
+	}
+
+	q := r.program.pathQuery(r.test, a, to)
+	q.Detailed = true
+	q.Idle = from < to
+	withPeer, others := activity.Paths(taped, q)
+	a.Paths = slices.Concat(withPeer, others)
+	return a
+}
+
+// tapeOf returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.
+func (r *Recording) tapeOf(ctx context.Context, node int, until sim.Time) *tape.Tape {
+	p, f := r.program, r.Test.Failure
+	inRaft := p.lab.Service.Model == "" || p.needsTape(r.Test) || (f != nil && diagnosis.IsSilentRaft(f.Cause))
+	newTaper := p.serviceTaper
+	if inRaft {
+		newTaper = p.taper
+	}
+	t, err := newTaper(ctx)
+	if err != nil {
+		return nil
+	}
+	defer t.close()
+	return t.repeat(ctx, r.test, &r.Outcome.Run, extent{until: until, limit: debuggerCost, only: []int{node}, stacks: true})
+}
