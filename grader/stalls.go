@@ -3,6 +3,7 @@ package grader
 // This file adds the activity of the stuck nodes to a liveness failure.
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -59,17 +60,36 @@ func (t *taper) addPaths(f *Failure, test *script.Test, taped *tape.Tape) {
 			a.Waits = waits
 		}
 
-		withPeer, others := activity.Paths(taped, t.program.pathQuery(test, a, f.Time))
-		all := slices.Concat(withPeer, others)
-		switch {
-		case activity.Height(all) <= room:
-			a.Paths = all
-		case activity.Height(withPeer) <= room:
-			a.Paths = withPeer
+		paths, relevant := rankedPaths(taped, t.program.pathQuery(test, a, f.Time), f.Cause)
+		a.Paths = paths
+		if activity.Height(paths) > room {
+			a.Paths = paths[:relevant]
 		}
-		a.MorePaths = len(all) - len(a.Paths)
+		for activity.Height(a.Paths) > room {
+			a.Paths = a.Paths[:len(a.Paths)-1]
+		}
+		a.MorePaths = len(paths) - len(a.Paths)
 		room -= activity.Height(a.Paths)
 	}
+}
+
+// rankedPaths returns first a path for each line of a cause, which may be nil, then those with the peer, and then the
+// rest. In a stall between two nodes, the first few are relevant enough to show without the others.
+func rankedPaths(taped *tape.Tape, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
+	withPeer, others := activity.Paths(taped, q)
+	rest := slices.Concat(withPeer, others)
+	for _, l := range cmp.Or(c, new(Cause)).Lines {
+		shows := func(p activity.Path) bool { return p.Shows(l.Place()) }
+		if i := slices.IndexFunc(rest, shows); i >= 0 && l.Server == q.Node && !slices.ContainsFunc(paths, shows) {
+			paths = append(paths, rest[i])
+			rest = slices.Delete(rest, i, i+1)
+		}
+	}
+
+	if q.Peer >= 0 {
+		relevant = cmp.Or(len(paths), len(withPeer))
+	}
+	return append(paths, rest...), relevant
 }
 
 // followCause turns to the server that the cause of a stall is about. The first run could only guess that.
@@ -132,7 +152,9 @@ func (r *Recording) Activity(node int, from, to sim.Time) *Activity {
 	}
 
 	a := &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(taped, node)}
-	if f := r.Test.Failure; f != nil {
+	var cause *Cause
+	if f := r.Test.Failure; f != nil && from < to { // a single step keeps its own order
+		cause = f.Cause
 		for _, stuck := range f.Activity {
 			if stuck.Node == node {
 				a.Peer = stuck.Peer
@@ -145,8 +167,7 @@ func (r *Recording) Activity(node int, from, to sim.Time) *Activity {
 	q := r.program.pathQuery(r.test, a, to)
 	q.Detailed = true
 	q.Idle = from < to
-	withPeer, others := activity.Paths(taped, q)
-	a.Paths = slices.Concat(withPeer, others)
+	a.Paths, _ = rankedPaths(taped, q, cause)
 	return a
 }
 

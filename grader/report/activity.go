@@ -26,7 +26,7 @@ func hasPaths(f *grader.Failure) bool {
 func inPaths(f *grader.Failure, line diagnosis.Line) bool {
 	for _, a := range f.Activity {
 		for _, p := range a.Paths {
-			if slices.ContainsFunc(p.Lines, func(l activity.SourceLine) bool { return l.Place() == line.Place() }) {
+			if p.Shows(line.Place()) {
 				return true
 			}
 		}
@@ -46,20 +46,42 @@ func (r *Report) paths(f *grader.Failure) {
 		r.printf("\n")
 		r.text("  ", r.in(title), r.p.bold)
 		for _, p := range a.Paths {
-			r.path(p)
+			r.path(p, commonFolder(f))
 		}
 	}
 }
 
-func (r *Report) path(p activity.Path) {
+// commonFolder returns the folder that has all lines of a failure's paths, with a slash at its end, or "".
+func commonFolder(f *grader.Failure) string {
+	var files []string
+	for _, a := range f.Activity {
+		for _, p := range a.Paths {
+			for _, l := range p.Lines {
+				files = append(files, l.File)
+			}
+		}
+	}
+	if files == nil {
+		return ""
+	}
+
+	folder, _ := path.Split(slices.Min(files))
+	for !strings.HasPrefix(slices.Max(files), folder) {
+		folder, _ = path.Split(strings.TrimSuffix(folder, "/"))
+	}
+	return folder
+}
+
+func (r *Report) path(p activity.Path, folder string) {
+	place := func(l activity.SourceLine) string { return clean(strings.TrimPrefix(l.Place(), folder)) }
 	r.labeled(r.times(p.Count), r.in(p.Title))
 	column := 0
 	for _, l := range p.Lines {
-		column = max(column, width(clean(path.Base(l.Place()))))
+		column = max(column, width(place(l)))
 	}
 	for _, l := range p.Lines {
 		values := clean(strings.ReplaceAll(l.Values, "→", r.g.becomes))
-		r.sourceLine("  "+pad(clean(path.Base(l.Place())), column), clean(l.Text), values, true)
+		r.sourceLine("  "+pad(place(l), column), clean(l.Text), values, true)
 	}
 	if !p.Sends.IsZero() {
 		r.text("      ", r.in(p.Sends), r.p.plain)
@@ -134,15 +156,18 @@ func nextQuestion(f *grader.Failure, shown bool) string {
 	return ""
 }
 
-// nextStuck returns the stuck node. If the reader has seen all of its paths, it returns the peer, unless nothing
-// suggests that there is more to see.
+// nextStuck returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
+// whose paths had no room, or a server with a line of the cause.
 func nextStuck(f *grader.Failure, shown bool) int {
-	a := f.Activity[0]
-	if !shown || a.MorePaths > 0 || len(a.Paths) == 0 {
+	a, client := f.Activity[0], f.Activity[len(f.Activity)-1]
+	switch {
+	case !shown || len(a.Paths) == 0:
 		return a.Node
-	}
-	hasLine := hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == a.Peer })
-	if hasLine || f.Activity[len(f.Activity)-1].MorePaths > 0 {
+	case client.Node != a.Node:
+		if len(client.Paths) == 0 {
+			return client.Node
+		}
+	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == a.Peer }):
 		return a.Peer
 	}
 	return a.Node

@@ -60,10 +60,12 @@ func (r *Report) briefCause(f *grader.Failure, d detail) {
 	if f.Cause == nil {
 		return
 	}
-	r.causeHead(f.Cause)
 	lines, places := f.Cause.Lines[:d.lines], 0
 	if d.paths {
 		lines = slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return inPaths(f, l) })
+	}
+	if len(lines) > 0 || !f.Cause.What.IsZero() || !d.paths {
+		r.causeHead(f.Cause)
 	}
 	for _, l := range lines {
 		places = max(places, width(clean(l.Place())))

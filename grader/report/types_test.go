@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/editor"
+	"github.com/raftlab/raftlab/grader/internal/activity"
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/races"
 	"github.com/raftlab/raftlab/grader/internal/stage"
@@ -39,6 +40,7 @@ func TestPageTypes(t *testing.T) {
 			reflect.TypeFor[editor.Place]():     "CodePlace",
 			reflect.TypeFor[check.Operation]():  "ClientOperation",
 			reflect.TypeFor[diagnosis.Line]():   "CauseLine",
+			reflect.TypeFor[activity.Path]():    "CodePath",
 			reflect.TypeFor[races.Place]():      "RacePlace",
 			reflect.TypeFor[races.Lock]():       "HeldLock",
 			reflect.TypeFor[labList]():          "Lab",

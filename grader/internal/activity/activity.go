@@ -9,6 +9,7 @@ package activity
 import (
 	"fmt"
 	"go/token"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -62,7 +63,8 @@ type Wait struct {
 
 // PathsTitle returns the heading for the paths. The nodes from servers on are clients.
 func (a Activity) PathsTitle(servers int) i18n.Text {
-	return i18n.Sprintf("What %v does from %.3f s on", "%v 从 %.3f s 起做了什么", check.NodeName(a.Node, servers), float64(a.Since)/float64(sim.Second))
+	return i18n.Sprintf("What %v does from %.3f s on, with the latest values", "%v 从 %.3f s 起做了什么，附最近一次的值",
+		check.NodeName(a.Node, servers), float64(a.Since)/float64(sim.Second))
 }
 
 // WaitsTitle returns the heading for the waits.
@@ -72,6 +74,11 @@ func (a Activity) WaitsTitle(servers int) i18n.Text {
 
 // Place returns the file and the line, such as raft/raft.go:42.
 func (l SourceLine) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
+
+// Shows reports whether a path has the line at a place.
+func (p Path) Shows(place string) bool {
+	return slices.ContainsFunc(p.Lines, func(l SourceLine) bool { return l.Place() == place })
+}
 
 // Height returns the number of lines that a path takes, if none is wrapped.
 func (p Path) Height() int {

@@ -43,6 +43,7 @@ type reader struct {
 type group struct {
 	count int
 	last  *turn
+	at    int // the first statement that last shows; it may have waited for a lock before
 }
 
 // Paths returns the paths that exchange messages with the query's Peer, and all others. In both lists, the most
@@ -84,14 +85,20 @@ func (r *reader) groups() (groups []*group) {
 			byKey[key].count++
 		}
 		byKey[key].last = u
+		byKey[key].at = u.positions[0]
+		if shown != nil {
+			byKey[key].at = shown[0]
+		}
 	}
-	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Compare(b.count, a.count) })
+	slices.SortStableFunc(groups, func(a, b *group) int { return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.at, b.at)) })
 	return groups
 }
 
 // stillWaits reports whether a turn is the last one of a goroutine that exists at the end of the tape.
 func (r *reader) stillWaits(u *turn) bool {
-	return u.latest && !r.Exited[u.goroutine] && u.positions[0] > r.lastBoot(len(r.Marks))
+	last := r.Statement(u.positions[len(u.positions)-1])
+	blocks := mayWait(r.Code, last) || last.Call("Lock", "RLock") != nil
+	return u.latest && blocks && !r.Exited[u.goroutine] && u.positions[0] > r.lastBoot(len(r.Marks))
 }
 
 // shown returns the positions of a turn's statements that have some weight. A loop shows each statement once.
@@ -141,7 +148,7 @@ func (r *reader) path(g *group) Path {
 	if r.Detailed {
 		least = minor
 	}
-	p := Path{Count: g.count, Time: r.Time(u.positions[0]), Title: r.title(u), Lines: []SourceLine{}}
+	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(u), Lines: []SourceLine{}}
 	for _, at := range r.shown(u, least) {
 		line := sourceLine(r.Code, r.Statement(at).Node.Pos())
 		line.Values = shorten(r.values(u, at))

@@ -57,15 +57,33 @@ const (
 	major         // always; paths are equal if their major statements are
 )
 
+// A local is a name in a function.
+type local struct {
+	function *ast.FuncDecl
+	name     string
+}
+
 // weigh returns the weight of each statement.
 func weigh(code *tape.Code) map[*tape.Statement]weight {
 	declared := map[string]bool{}
+	tested := map[local]bool{}
 	for _, s := range code.Statements {
 		declared[s.Function.Name.Name] = true
+		for _, name := range s.Names {
+			if s.Tests {
+				tested[local{s.Function, name}] = true
+			}
+		}
 	}
 	weights := map[*tape.Statement]weight{}
 	for _, s := range code.Statements {
 		weights[s] = weightOf(code, s, declared)
+
+		// A condition such as !serves says nothing without the statement that reads serves from the server.
+		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool { return tested[local{s.Function, name}] && s.Assigns(name) != nil })
+		if weights[s] == minor && is[*ast.AssignStmt](s) && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
+			weights[s] = major
+		}
 	}
 	return weights
 }

@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"go/ast"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/tape"
@@ -33,20 +34,27 @@ func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgRe
 // A splitter divides the statements of one node into turns.
 type splitter struct {
 	*tape.Tape
-	turns   []*turn
-	open    map[int32]*turn   // by goroutine
-	job     map[int32][]*turn // since the goroutine's last reply: the kit reuses it for further handlers
-	running int32             // the goroutine of the last statement in this step, or 0
+	turns    []*turn
+	open     map[int32]*turn   // by goroutine
+	job      map[int32][]*turn // since the goroutine's last reply: the kit reuses it for further handlers
+	running  int32             // the goroutine of the last statement in this step, or 0
+	previous map[frame]*tape.Statement
 
 	messages map[uint64]*sim.Record // by ID
 	callers  map[uint64]*turn       // by the ID of a call that has not returned
 	observer map[int32]bool         // the goroutines in which the grader calls GetState
 }
 
+// A frame is a function in a goroutine.
+type frame struct {
+	goroutine int32
+	function  *ast.FuncDecl
+}
+
 // turnsOf returns the turns of a node, in the order in which they begin.
 func turnsOf(t *tape.Tape, node int) []*turn {
 	s := &splitter{
-		Tape: t, open: map[int32]*turn{}, job: map[int32][]*turn{},
+		Tape: t, open: map[int32]*turn{}, job: map[int32][]*turn{}, previous: map[frame]*tape.Statement{},
 		messages: map[uint64]*sim.Record{}, callers: map[uint64]*turn{}, observer: map[int32]bool{},
 	}
 	for at, m := range t.Marks {
@@ -71,7 +79,25 @@ func turnsOf(t *tape.Tape, node int) []*turn {
 	return slices.DeleteFunc(s.turns, func(u *turn) bool { return s.observer[u.goroutine] })
 }
 
+// precedesRunningLoop reports whether the statement at a position stands before a loop that another one is in. The tape
+// can list such a statement again in each round.
+func (s *splitter) precedesRunningLoop(at int, inside *tape.Statement) bool {
+	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
+		loop := s.Statement(next)
+		if (is[*ast.ForStmt](loop) || is[*ast.RangeStmt](loop)) && loop.Parent == s.Statement(at).Parent && within(inside, loop) {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *splitter) add(goroutine int32, at int) {
+	f := frame{goroutine, s.Statement(at).Function}
+	if s.precedesRunningLoop(at, s.previous[f]) {
+		return
+	}
+	s.previous[f] = s.Statement(at)
+
 	u := s.open[goroutine]
 	if u == nil {
 		u = s.begin(goroutine)

@@ -132,7 +132,7 @@ func (r *reader) around(v tape.Variable, at int) (before, after tape.Version, ce
 	case len(writers) != 1:
 		return before, after, writers == nil && before.At == after.At
 	case writers[0] < at:
-		return after, after, true
+		return after, after, before.At != after.At // else the compiler may have put the write into the next block
 	case writers[0] > at:
 		return before, before, true
 	}

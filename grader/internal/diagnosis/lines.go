@@ -106,6 +106,17 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	return lines
 }
 
+// showLast shows the last statements of some goroutines. The tape lists the continue after a wait before it has run.
+func (r *replay) showLast(positions ...int) (lines []Line) {
+	for _, at := range positions {
+		if s := r.Statement(at); s != nil && is[*ast.BranchStmt](s) && r.Marks[at].InBlock {
+			at--
+		}
+		lines = append(lines, r.show(roleLast, at)...)
+	}
+	return lines
+}
+
 // showAction shows a statement with what it does, as far as its syntax says.
 func (r *replay) showAction(at int) []Line {
 	if s := r.Statement(at); s != nil {

@@ -73,7 +73,7 @@ func (r *replay) stuckIn(s *server, function string, called int) []Line {
 		holder = r.before(holder, is[*ast.SendStmt])
 	}
 	return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last),
-		r.show(roleLast, holder, r.latest(last, r.now))...)
+		r.showLast(holder, r.latest(last, r.now))...)
 }
 
 // startReturns blames the index that a call of Start has returned.
@@ -123,5 +123,5 @@ func (r *replay) leftUnapplied(s *server, c *call) []Line {
 	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
 	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.applies(st) })
 	last := r.latest(applier, r.now)
-	return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.show(roleLast, last), r.show(roleUses(applied), r.before(last, reads)))
+	return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.showLast(last), r.show(roleUses(applied), r.before(last, reads)))
 }

@@ -73,16 +73,16 @@ func (r *replay) fellSilent(s *server, c *call, since int) blame {
 	return func() []Line {
 		if !hasSent {
 			w := r.writer(s.id, r.Role, whole, since)
-			return slices.Concat(r.waiting(r.waiter(s.id, w, at, calling("Call"))), r.showWrite(r.Role, w), r.show(roleLast, r.latest(w, at)))
+			return slices.Concat(r.waiting(r.waiter(s.id, w, at, calling("Call"))), r.showWrite(r.Role, w), r.showLast(r.latest(w, at)))
 		}
 		last := r.latest(c.Sent, at)
 		if started := r.starter(c.Sent); started >= 0 && r.own(c.Sent, is[*ast.ForStmt]) < 0 {
 			last = r.latest(started, at)
 		}
 		if st := r.Statement(last); st != nil && st.Call("Call") != nil {
-			return append(r.waitsForReply(c), r.show(roleLast, last)...)
+			return append(r.waitsForReply(c), r.showLast(last)...)
 		}
-		waits := r.show(roleLast, last)
+		waits := r.showLast(last)
 		return slices.Concat(waits, r.constants(waits), r.show(roleSends, r.sender(c)))
 	}
 }

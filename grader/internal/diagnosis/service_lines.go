@@ -152,7 +152,7 @@ func (r *serviceRun) replySource(c *try) []Line {
 	}
 	w := r.own(c.answered, func(s *statement) bool { return s.Stores() && s.Function == r.Statement(last).Function })
 	if w < c.arrived {
-		return r.show(roleLast, last)
+		return r.showLast(last)
 	}
 	return append(r.show(roleReply, w), r.show(roleCondition, r.guard(w))...)
 }

@@ -57,6 +57,38 @@ export interface Cause {
   stack?: string;
   prints?: string[];
   others?: Cause[];
+  variable?: string;
+}
+
+export interface SourceLine {
+  file: string;
+  line: number;
+  text: string;
+  values?: string;
+}
+
+export interface CodePath {
+  count: number;
+  time: number;
+  title: Text;
+  lines: SourceLine[];
+  sends?: Text;
+}
+
+export interface Wait {
+  count: number;
+  function: string;
+  at: SourceLine;
+  state: Text;
+}
+
+export interface Activity {
+  node: number;
+  peer: number;
+  since: number;
+  paths?: CodePath[];
+  morePaths?: number;
+  waits?: Wait[];
 }
 
 export interface TimelineEvent {
@@ -107,6 +139,7 @@ export interface Failure {
   test?: string;
   source?: string;
   cause?: Cause;
+  activity?: Activity[];
   code?: string;
   stack?: string;
   events?: TimelineEvent[];

@@ -3,6 +3,7 @@
   // coding pages show it.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import Activity from './Activity.svelte';
   import { messages } from './messages.ts';
   import type { Failure } from './run.ts';
   import { runTexts } from './runTexts.ts';
@@ -14,6 +15,8 @@
     failure: Failure;
     /** The run in the player, with the steps that led to the failure. */
     run?: Snippet | undefined;
+    /** The steps, if they belong above the run. */
+    story?: Snippet | undefined;
     /** Shown after the run and the hints. */
     more?: Snippet | undefined;
     /** Opens a line of the student's code. */
@@ -27,7 +30,7 @@
     /** The line that has last changed a variable, if there is no better one. */
     last?: string | undefined;
   }
-  let { lang, failure: f, run, more, ongo, onmoment, searching = false, line, last }: Props = $props();
+  let { lang, failure: f, run, story, more, ongo, onmoment, searching = false, line, last }: Props = $props();
 
   const w = $derived(runTexts(lang));
   const m = $derived(messages(lang));
@@ -40,6 +43,8 @@
   const nodeOf = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
   /** The line of the student's code that was running: "raft/raft.go:12". */
   const code = $derived(f.cause?.lines ? undefined : f.code || line || last);
+  /** The search may turn to another server. */
+  const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
   const at = $derived(/^(.+):(\d+)$/.exec(code ?? ''));
 </script>
 
@@ -101,6 +106,16 @@
     <b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
     · {w.kinds[f.kind]} · {w.atTime(seconds(f.time))}{f.server >= 0 ? ` · ${nodeOf(f.server)}` : ''}
   </p>
+  {#if story || activity.length > 0}
+    <div class="columns">
+      {#if story}
+        <div>{@render story()}</div>
+      {/if}
+      {#each activity as a (a.node)}
+        <Activity {lang} activity={a} name={nodeOf(a.node)} open={f.cause?.kind !== 'wrong'} {place} />
+      {/each}
+    </div>
+  {/if}
   {#if run}
     {@render run()}
   {:else}
@@ -183,6 +198,11 @@
     flex-wrap: wrap;
     gap: 0.3rem 0.8rem;
     align-items: center;
+  }
+  .columns {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 32rem), 1fr));
+    gap: 0 1rem;
   }
   .cause {
     padding-inline-start: 0.6rem;

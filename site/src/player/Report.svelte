@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Lang } from '../base/lang.ts';
+  import { causeMoment } from './cause.ts';
   // One run of a test on a student's servers: the verdict, the player, and what
   // the servers saved and printed, the test's source, the clients' history.
   import { milliseconds, nodeName } from './describe.ts';
@@ -31,12 +32,14 @@
   const failure = $derived(info.failure);
   // svelte-ignore state_referenced_locally
   const asked = info.questions?.[0];
-  let time = $state(asked?.time ?? broken?.t ?? 0);
-  let at = $state(asked ? asked.record + 1 : broken ? broken.at + 1 : 0);
+  // svelte-ignore state_referenced_locally
+  const cause = failure && causeMoment(model, failure);
+  let time = $state(asked?.time ?? cause?.time ?? broken?.t ?? 0);
+  let at = $state((asked?.record ?? cause?.record ?? broken?.at ?? -1) + 1);
   // svelte-ignore state_referenced_locally
   let view = $state<View>(asked ? 'logs' : failure?.history ? 'clients' : 'events');
   // svelte-ignore state_referenced_locally
-  let selected = $state(failure?.server ?? -1);
+  let selected = $state(cause?.server ?? failure?.server ?? -1);
   let player: StudentPlayer | undefined = $state();
   let copied = $state(false);
   const variables = $derived(info.variables && new Variables(info.variables));
@@ -125,6 +128,7 @@
       {lang}
       {failure}
       run={play}
+      story={failure.steps && failure.activity ? story : undefined}
       {more}
       onmoment={(t, server) => player?.go(model.momentOf(t, server))}
     />
@@ -226,7 +230,7 @@
     bind:at
     bind:view
     bind:selected
-    story={failure?.steps ? story : undefined}
+    story={failure?.steps && !failure.activity ? story : undefined}
   />
   {#if failure?.history}
     <Witness {m} history={failure.history} {model} ongo={(record) => player?.go(record)} />

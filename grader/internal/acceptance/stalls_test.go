@@ -1,0 +1,120 @@
+package acceptance
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/debug"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// checkText matches a text against regular expressions, with single spaces for all white space. An expression that
+// begins with "!" must not match.
+func checkText(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	joined := strings.Join(strings.Fields(text), " ")
+	for _, pattern := range patterns {
+		expression, forbidden := strings.CutPrefix(pattern, "!")
+		if regexp.MustCompile(expression).MatchString(joined) == forbidden {
+			t.Errorf("want %s in:\n%s", pattern, text)
+		}
+	}
+}
+
+func TestStallsShowPathsAndWaits(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, lab, test string
+		want               []string
+	}{
+		{"nil-channel-stops-timer", "raft", "election/initial", []string{
+			`1× clock raft/raft.go:174 sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
+			`leads := rf.GetState`, `!× GetState`, // the student's calls, but not the grader's
+			`echo paths S0 \| grade debug --run election/initial --seed 1 --seeds 1$`,
+		}},
+		{"ticker-has-ended", "raft", "election/initial", []string{
+			`ticker raft/raft.go:\d+ was started here, and has ended`, `applier raft/apply.go:32 waits in Cond.Wait`, `!waits here|sleeps`,
+		}},
+		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{
+			`\d\d× AppendEntries from server \d \(.*LeaderCommit:1\)`, `args.Term=2 rf.currentTerm=2`,
+			`replication.go:57 if !rf.fits.* replication.go:93 .* replies \(Term:2 Success:false`, `× ticker raft.go`, `!lowers nextIndex|rf.nextIndex`,
+		}},
+		{"snapshot-reply-ignored", "raft", "compaction/install", []string{
+			`reply to InstallSnapshot \(Term:\d+\) snapshot.go:67 .* snapshot.go:74 if !ok { \d+×`,
+			`\d\d× sendEntries \S+ waits for Call to return`, `!After a refusal|sets nextIndex`,
+		}},
+		{"bugs-kv/handler-never-woken", "kv", "faults/old_leader", []string{
+			`Do kv/server.go:\d+ waits to receive`, `Where client \d waits at the end .* Put kv/client.go`, `!raft/`,
+		}},
+		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", []string{
+			`serves := .* reply.Wrong = true replies`, `What client 0 does .* if ck.config.Num == 0`,
+		}},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files()}.mustBuild(t)
+			failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
+			if failed == nil || len(failed.Failure.Activity) == 0 || failed.Failure.Activity[0].Waits == nil {
+				t.Fatalf("want a failure that has waits without a second run, got %+v", failed)
+			}
+			findCauses(t, p, *failed)
+
+			var shown, withheld strings.Builder
+			report.New(&shown, report.Options{Hints: 1}).Brief(failed)
+			checkText(t, shown.String(), c.want...)
+			report.New(&withheld, report.Options{}).Brief(failed.WithoutLines())
+			checkText(t, withheld.String(), `!\.go:`)
+		})
+	}
+}
+
+func openDebugger(t *testing.T, program, part, test string) (first string, do func(command string) string) {
+	p := setup{Dir: ".", Files: programNamed(t, program)}.mustBuild(t)
+	rec, err := p.RecordOnDemand(t.Context(), grader.Run{Part: part, Test: test, Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec.FindLines(t.Context())
+
+	d := debug.New(rec, "en", func(step, server int) (string, error) { return rec.Goroutines(t.Context(), step, server) })
+	return d.Open(), func(command string) string {
+		out, _ := d.Do(command)
+		return out
+	}
+}
+
+func TestDebuggerExaminesAStall(t *testing.T) {
+	t.Parallel()
+	first, do := openDebugger(t, "snapshot-reply-ignored", "compaction", "install")
+	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`, `LeaderCommit:\d`, `!dump|…`)
+	checkText(t, do("paths"), `^1× sendSnapshot`, `!ticker`)
+	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
+		`!continue`, `!if !ok { \S+ rf.unsent = false`) // the tape lists both where they don't run
+	checkText(t, do("paths S2 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
+	checkText(t, do("paths C0"), `expected a server`)
+	checkText(t, do("paths S2 soon"), `expected a time`)
+
+	checkText(t, do("jump failure"), `Agreement: `, `!dump`)
+	checkText(t, do("goroutines S2"), `\d\d goroutines like this one`, `!sendEntries.*sendEntries`)
+}
+
+func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "refuses-unless-at-end", "agreement", "leader_fails")
+	for _, time := range []string{"1.698 s", "1.698s", "1.698", "1698 ms"} {
+		do("jump 1")
+		checkText(t, do("jump "+time), `S1 gets the reply .* Where progress stops`)
+	}
+}
+
+func TestWhenFindsAnEqualAssignment(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "next-index-stays-zero", "agreement", "basic")
+	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`)
+	checkText(t, do("when S0.nextIndex"), `S0 starts`)
+
+	// The variables can't be read until Make returns, and must not appear as 0.
+	checkText(t, do("paths"), `rf.readPersist`, `!rf.\w+=0 .*go rf.ticker`)
+}

@@ -1,0 +1,36 @@
+package report_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
+	for lines, fits := range map[int]bool{10: true, 50: false} {
+		res := sample()
+		f := report.FixFirst(res).Failure
+		line := activity.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
+		f.Cause = nil
+		f.Activity = []grader.Activity{{
+			Node: 2, Peer: -1, Paths: []activity.Path{{Count: 9, Lines: slices.Repeat([]activity.SourceLine{line}, lines)}},
+			Waits: []activity.Wait{{Count: 3, Function: "ticker", At: line, State: i18n.Verbatim("sleeps")}},
+		}}
+
+		out := unwrapped(report.Options{}, res)
+		if strings.Contains(out, "if stuck") != fits || strings.Contains(out, "\x1b") {
+			t.Errorf("%d lines: want paths %v, and no escape sequence:\n%s", lines, fits, out)
+		}
+		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(out, "echo paths S2 | grade debug --run") {
+			t.Errorf("%d lines: want the waits and the command:\n%s", lines, out)
+		}
+		if out := unwrapped(report.Options{HideSeeds: true}, res); strings.Contains(out, "grade debug") {
+			t.Errorf("the command gives a hidden seed away:\n%s", out)
+		}
+	}
+}

@@ -1,0 +1,25 @@
+import type { Model } from './model.ts';
+import type { Failure } from './run.ts';
+
+interface Moment {
+  time: number;
+  server: number;
+  record: number;
+}
+
+/** The moment of a failure's cause. For a stall without one, it is that of the report's last step. */
+export function causeMoment(model: Model, f: Failure): Moment | undefined {
+  const target = f.cause ?? (f.kind === 'liveness' ? f.steps?.findLast((s) => s.server >= 0) : undefined);
+  if (!target) return undefined;
+
+  // At the time of a stall's failure, the only records are the grader's requests for stacks.
+  const latest = f.kind === 'liveness' ? Math.min(target.time, f.time - 1) : target.time;
+  // A cause in the failing step itself is best shown together with the violation.
+  if (latest === f.time) return undefined;
+
+  for (let record = model.countAt(latest) - 1; record >= model.first; record--) {
+    const r = model.record(record)!;
+    if (r.node === target.server) return { time: r.t, server: r.node, record };
+  }
+  return undefined;
+}
