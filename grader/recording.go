@@ -217,28 +217,33 @@ func (r *Recording) FindLines(ctx context.Context) {
 func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {
 		c := &r.Steps[i].Changes[k]
-		c.Code, c.Source = r.lastStatement(i, func(s *tape.Statement) bool { return s.Sets(tape.Variable(c.Field)) != nil })
+		sets := func(s *tape.Statement) bool { return s.Sets(tape.Variable(c.Field)) != nil }
+		if writes := r.writes(i, c.Field, sets); writes != nil {
+			c.Code, c.Source = writes[0].Code, writes[0].Source
+		}
 	}
 }
 
-// Assignment returns the place and the text of the last statement in Steps[i] that assigns to a field of the server,
-// even if the value stays the same. Both are empty if FindLines has seen none.
-func (r *Recording) Assignment(i int, field string) (place, source string) {
-	return r.lastStatement(i, func(s *tape.Statement) bool { return s.SetsOwn(tape.Variable(field)) })
+// Assignments returns the statements in Steps[i] that assign to a field of the server, even if its value stays the
+// same. The last one comes first, and none has Before or After. It needs FindLines.
+func (r *Recording) Assignments(i int, field string) []Change {
+	return r.writes(i, field, func(s *tape.Statement) bool { return s.SetsOwn(tape.Variable(field)) })
 }
 
-func (r *Recording) lastStatement(i int, ok func(*tape.Statement) bool) (place, source string) {
+func (r *Recording) writes(i int, field string, sets func(*tape.Statement) bool) (list []Change) {
 	t, step := r.tape, &r.Steps[i]
 	if t == nil || step.Down {
-		return "", ""
+		return nil
 	}
 	from := t.Of(step.record)
-	at := t.Last(step.Server, from, t.StepEnd(from), ok)
-	if at < 0 {
-		return "", ""
+	for at := t.Last(step.Server, from, t.StepEnd(from), sets); at >= 0; at = t.Last(step.Server, from, at-1, sets) {
+		file, line := t.Position(t.Statement(at).Node.Pos())
+		c := Change{Field: field, Code: fmt.Sprintf("%s:%d", file, line), Source: t.Text(file, line)}
+		if !slices.Contains(list, c) {
+			list = append(list, c)
+		}
 	}
-	file, line := t.Position(t.Statement(at).Node.Pos())
-	return fmt.Sprintf("%s:%d", file, line), t.Text(file, line)
+	return list
 }
 
 // Goroutines repeats a recorded run up to a step, and returns the locks that the server

@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -51,7 +52,24 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 			}
 		}
 	}
+	v.field = closestField(field, state)
+	if v.field != "" {
+		return v, nil
+	}
 	return fail(i18n.Sprintf("no server has a variable %q; state lists them", "没有服务器有变量 %q；state 会列出变量", field))
+}
+
+// closestField returns the shortest field that differs from a name only in the structs around it, or that contains it.
+// A report names a variable as Raft's code does, while the state may call it Raft.log, or show a struct as one value.
+func closestField(name string, state [][]host.Field) (closest string) {
+	for _, f := range slices.Concat(state...) {
+		fits := strings.HasSuffix(f.Name, "."+name) || strings.HasSuffix(name, "."+f.Name) ||
+			(strings.HasPrefix(name, f.Name+".") && strings.HasPrefix(f.Value, "{"))
+		if fits && (closest == "" || len(f.Name) < len(closest)) {
+			closest = f.Name
+		}
+	}
+	return closest
 }
 
 // value returns the variable's value; "" while the server isn't running.

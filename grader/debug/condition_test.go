@@ -53,3 +53,12 @@ func TestElements(t *testing.T) {
 		t.Errorf("found %q", got)
 	}
 }
+
+func TestVariablesMayLackTheirStructs(t *testing.T) {
+	state := [][]host.Field{{{Name: "KV.rf.log"}, {Name: "Raft.log"}, {Name: "term"}, {Name: "base", Value: "{1 2}"}}}
+	for name, want := range map[string]string{"log": "Raft.log", "saved.term": "term", "base.index": "base", "term.x": "", "og": ""} {
+		if v, _ := parseVariable("S0."+name, state); v.field != want {
+			t.Errorf("%s: got %q, want %q", name, v.field, want)
+		}
+	}
+}

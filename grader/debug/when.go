@@ -3,6 +3,8 @@ package debug
 import (
 	"slices"
 	"strings"
+
+	"github.com/raftlab/raftlab/grader"
 )
 
 // when goes back to the last step that has changed a variable, or has assigned it the value that it already had.
@@ -21,11 +23,12 @@ func (d *Debugger) when(arg string) string {
 		note := ""
 		if v.value(d.valuesAt(n-1)) == now {
 			// The index in an assignment is unknown, so a single element stops only where it changes.
-			place, source := d.assignment(n, v)
-			if place == "" || v.index >= 0 {
+			all := d.assignments(n, v)
+			if all == nil || v.index >= 0 {
 				continue
 			}
-			note = d.say("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s", v.field, now, place, source)
+			note = d.say("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
+				v.field, now, all[0].Code, strings.Map(printable, all[0].Source))
 		}
 		d.asked = found{v, n}
 		d.at = n
@@ -34,25 +37,25 @@ func (d *Debugger) when(arg string) string {
 	return d.say("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
 }
 
-// assignment returns the last statement of step n that assigns to a variable. place is "" if there is none.
-func (d *Debugger) assignment(n int, v variable) (place, source string) {
+// assignments returns the statements of step n that assign to a variable, the last one first.
+func (d *Debugger) assignments(n int, v variable) []grader.Change {
 	if d.rec.Steps[n-1].Server != v.server {
-		return "", ""
+		return nil
 	}
-	place, source = d.rec.Assignment(n-1, v.field)
-	return place, strings.Map(printable, source)
+	return d.rec.Assignments(n-1, v.field)
 }
 
-// earlierAssignments lists each line that has assigned to a variable before this step, with the last step in which
+// earlierAssignments lists each line that has assigned to a variable before the one shown, with the last step in which
 // it did. A line that runs for each heartbeat would otherwise hide the rest.
 func (d *Debugger) earlierAssignments(v variable) string {
 	var b strings.Builder
 	var places []string
-	for n := d.at - 1; n > 0; n-- {
-		place, source := d.assignment(n, v)
-		if place != "" && !slices.Contains(places, place) {
-			places = append(places, place)
-			writeLine(&b, "  #%-5d %s  %s  %s", n, clock(d.rec.Steps[n-1].Time), place, source)
+	for n := d.at; n > 0; n-- {
+		for i, a := range d.assignments(n, v) {
+			if shown := n == d.at && i == 0; !shown && !slices.Contains(places, a.Code) {
+				places = append(places, a.Code)
+				writeLine(&b, "  #%-5d %s  %s  %s", n, clock(d.rec.Steps[n-1].Time), a.Code, a.Source)
+			}
 		}
 	}
 	if places == nil {

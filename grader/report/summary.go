@@ -34,6 +34,12 @@ type detail struct {
 	steps, hints, others, lines int
 }
 
+// aroundPaths returns the detail without the sections that paths replace.
+func (d detail) aroundPaths() detail {
+	d.steps, d.variables, d.difference = 0, false, false
+	return d
+}
+
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
 
 // needsSteps reports whether a summary shows the events. Without a line, they are all that the reader has. The
@@ -131,8 +137,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		d.steps = 0
 	}
 
-	withPaths := d
-	withPaths.steps, withPaths.variables, withPaths.difference = 0, false, false
+	withPaths := d.aroundPaths()
 	withPaths.hints = min(d.hints, 1)
 	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
 		d = withPaths
@@ -200,7 +205,11 @@ func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d 
 
 // Brief writes what matters most about a test's failure, in about a screen.
 func (r *Report) Brief(t *grader.TestResult) {
-	r.brief([]*grader.TestResult{t}, r.fullDetail(t.Failure))
+	d := r.fullDetail(t.Failure)
+	if d.paths {
+		d = d.aroundPaths()
+	}
+	r.brief([]*grader.TestResult{t}, d)
 }
 
 // brief writes the first one of some failures with the same cause.

@@ -62,7 +62,7 @@ var table = []rule{
 	{"grader/race grader/races.go grader/internal/races", "test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests},
 	{
 		// These explain a failure, but change no run. A few tests show whether they accuse a correct server.
-		"grader/internal/diagnosis grader/internal/roles grader/internal/tape grader/internal/timeline internal/explain",
+		"grader/internal/activity grader/internal/diagnosis grader/internal/roles grader/internal/tape grader/internal/timeline internal/explain",
 		"test-verdicts BUGS=bugs,ruler/; test-verdicts BUGS=correct/,designs/ TESTS=walk|duels|old_leader|outdated; " +
 			"test-grader RUN=Reports|Sentences|Explanations|AdviceNames; " + ownTests,
 	},

@@ -24,7 +24,11 @@ const moment = (page: Page, sentence: string) =>
   page.locator('.chain li', { hasText: sentence }).getByRole('button').click();
 
 const pictures: Picture[] = [
-  { bug: 'vote-not-saved', test: 'persistence/two_candidates', set: async () => {} },
+  {
+    bug: 'vote-not-saved',
+    test: 'persistence/two_candidates',
+    set: (page) => page.click('.broken button'),
+  },
   {
     bug: 'snapshot-term-is-current',
     test: 'compaction/snapshot_term',

@@ -79,7 +79,7 @@ func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
 	if !ok || types.ExprString(receiver.List[0].Type) != "*"+r.ServerTypes[r.Node] {
 		return ""
 	}
-	i := slices.IndexFunc(r.Variables, func(v tape.Variable) bool { return string(v.List()) == field })
+	i := slices.IndexFunc(r.Variables, func(v tape.Variable) bool { return r.selects(field, v) })
 	if i < 0 {
 		return ""
 	}
@@ -105,6 +105,18 @@ func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
 		return ""
 	}
 	return name + "=" + old
+}
+
+// selects reports whether a selector such as config.Num leads from the server to a variable, perhaps through an
+// embedded struct.
+func (r *reader) selects(selector string, v tape.Variable) bool {
+	declares := func(path string) bool {
+		first, _, _ := strings.Cut(path, ".")
+		return slices.ContainsFunc(r.Structs[r.ServerTypes[r.Node]], func(field *ast.Ident) bool { return field.Name == first })
+	}
+	name := string(v.List())
+	_, promoted, _ := strings.Cut(name, ".")
+	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
 }
 
 // around returns a variable before and after the statement at a position. The tape reads the variables only between

@@ -15,7 +15,7 @@
     failure: Failure;
     /** The run in the player, with the steps that led to the failure. */
     run?: Snippet | undefined;
-    /** The steps, if they belong above the run. */
+    /** The steps that led to the failure, unless `run` has them. */
     story?: Snippet | undefined;
     /** Shown after the run and the hints. */
     more?: Snippet | undefined;

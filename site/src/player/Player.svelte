@@ -52,8 +52,6 @@
     tools?: Snippet | undefined;
     /** Shown instead of a caption. */
     news?: Snippet | undefined;
-    /** Shown below the dock. */
-    story?: Snippet | undefined;
     /** Shown instead of the logs, which a student's servers do not show: with a name, from the state after the first `at` records. */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
     /** Opens with this view in the panel. */
@@ -82,7 +80,6 @@
     actions,
     tools,
     news,
-    story,
     panel,
     view = $bindable('logs'),
     fill = false,
@@ -139,9 +136,7 @@
     return untrack(() => beats).slice(0, shown); // what is ahead of them may change
   });
   /** The moment of a failure, unless the page tells it. */
-  // A service's steps end with a reply, so only the banner leads to the moment of its failure.
-  const told = $derived(story && model.clients === 0);
-  const broken = $derived(told || model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
+  const broken = $derived(model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
 
   $effect(() => {
     if (time > reached) reached = time;
@@ -382,7 +377,6 @@
     class="raftlab-player not-content"
     class:fill
     class:details
-    class:with-story={story}
     class:grouped={model.groupSize > 0}
     aria-label={m.player}
     tabindex="0"
@@ -413,7 +407,10 @@
           {@const name = model.record(broken.at)?.name ?? ''}
           <p class="broken" class:brief={tools} role="alert">
             <button type="button" onclick={() => go(broken.at)}>
-              ✸ <span>{m.brokenBanner(m.properties[name] ?? name, milliseconds(broken.t))}</span>
+              ✸
+              <span
+                >{m.brokenBanner(m.properties[name] ?? name, milliseconds(model.failedAt ?? broken.t))}</span
+              >
             </button>
           </p>
         {/if}
@@ -466,8 +463,5 @@
         pacer.reset();
       }}
     />
-    {#if story}
-      <div class="story">{@render story()}</div>
-    {/if}
   </section>
 </div>

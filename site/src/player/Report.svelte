@@ -45,6 +45,7 @@
   const variables = $derived(info.variables && new Variables(info.variables));
 
   $effect.pre(() => {
+    model.failedAt = failure?.time;
     model.message = failure?.message[lang] ?? '';
     document.documentElement.lang = lang;
   });
@@ -128,7 +129,7 @@
       {lang}
       {failure}
       run={play}
-      story={failure.steps && failure.activity ? story : undefined}
+      story={failure.steps ? story : undefined}
       {more}
       onmoment={(t, server) => player?.go(model.momentOf(t, server))}
     />
@@ -230,7 +231,6 @@
     bind:at
     bind:view
     bind:selected
-    story={failure?.steps && !failure.activity ? story : undefined}
   />
   {#if failure?.history}
     <Witness {m} history={failure.history} {model} ongo={(record) => player?.go(record)} />

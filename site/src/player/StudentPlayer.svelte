@@ -1,7 +1,6 @@
 <script lang="ts">
   // The player with a student's run. Its first view shows what the servers hold,
   // once that is decoded.
-  import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { ClusterState, Model } from './model.ts';
   import Player from './Player.svelte';
@@ -22,8 +21,6 @@
     selected?: number;
     /** Fills its container. */
     fill?: boolean;
-    /** Shown below the dock. */
-    story?: Snippet | undefined;
   }
   let {
     model,
@@ -35,7 +32,6 @@
     view = $bindable(),
     selected = $bindable(-1),
     fill = false,
-    story,
   }: Props = $props();
 
   let player: Player | undefined = $state();
@@ -54,7 +50,6 @@
       {model}
       {lang}
       {fill}
-      {story}
       bind:time
       bind:at
       bind:view

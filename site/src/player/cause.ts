@@ -10,7 +10,8 @@ interface Moment {
 /** The moment of a failure's cause. For a stall without one, it is that of the report's last step. */
 export function causeMoment(model: Model, f: Failure): Moment | undefined {
   const target = f.cause ?? (f.kind === 'liveness' ? f.steps?.findLast((s) => s.server >= 0) : undefined);
-  if (!target) return undefined;
+  // A wrong answer shows only once all of its operations have returned.
+  if (!target || f.history) return undefined;
 
   // At the time of a stall's failure, the only records are the grader's requests for stacks.
   const latest = f.kind === 'liveness' ? Math.min(target.time, f.time - 1) : target.time;

@@ -358,6 +358,8 @@ export class Model {
   drawn = false;
   /** Why a graded run failed, in the reader's language. */
   message = '';
+  /** When the test gave up. After a stall, the run goes on for a moment to look for a deadlock. */
+  failedAt: number | undefined;
   /**
    * Whether the usual explanation of such an event (Messages.why) is true at time t. A student's
    * server may do anything, and in a live cluster rules can be switched off.

@@ -19,8 +19,15 @@ after(async () => {
   await views?.close();
 });
 
-test('the run opens where the property broke, with decoded messages, the disk, notes and the test', async () => {
+test('the run opens at the cause, and ends with decoded messages, the disk, notes and the test', async () => {
   const { page, errors } = await views.open('election');
+  const cause = Number.parseFloat(await page.innerText('.cause button')) * 1000;
+  assert.ok(Math.abs(Number.parseFloat(await page.innerText('.clock')) - cause) < 1);
+  await page.press('.raftlab-player', 'End');
+  await page
+    .getByText(/PROPERTY BROKEN/)
+    .first()
+    .waitFor();
   const text = await page.innerText('.report');
   assert.match(text, /Election Safety · §5\.2/);
   assert.match(text, /PROPERTY BROKEN/);
@@ -48,6 +55,7 @@ test('the run opens where the property broke, with decoded messages, the disk, n
 
 test('the variables show what was not saved, and lead to the events that set them', async () => {
   const { page, errors } = await views.open('election');
+  await page.press('.raftlab-player', 'End');
   await page.click('[data-view=logs]');
   const row = page.locator('.servers tr', { has: page.getByRole('rowheader', { name: 'votedFor' }) });
   const cell = row.locator('td').filter({ hasText: 'disk: -1' });
@@ -83,6 +91,24 @@ test('each sentence of what happened leads to its moment', async () => {
     .getByRole('button')
     .click();
   await place(':not(.down)').waitFor();
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('a stall has its steps, paths and waits on the first screen', async () => {
+  views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
+  const { page, errors } = await views.open('handler-never-woken');
+  const [server, client] = await page.locator('.activity').allInnerTexts();
+  assert.match(server!, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*waits to receive from a channel/);
+  assert.match(client!, /Where C\d waits/);
+  for (const part of ['.chain', '.activity li']) {
+    const box = await page.locator(part).first().boundingBox();
+    assert.ok(box!.y < page.viewportSize()!.height, part);
+  }
+  assert.doesNotMatch(await page.innerText('[role=tabpanel]'), /dump/);
+  await page.setViewportSize(PHONE);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
+  assert.deepEqual(await violations(page, { where: '.columns' }), []);
   assert.deepEqual(errors, []);
   await page.close();
 });
