@@ -215,7 +215,7 @@ func (w *witness) message(r *sim.Record, method int) bool {
 		return false
 	}
 	values, _ := w.types.Values(r.Data)
-	return w.words[method+1] == "" || (len(values) == 1 && w.words[method+1] == " ("+values[0].Brief(120)+")")
+	return w.words[method+1] == "" || (len(values) == 1 && w.words[method+1] == " ("+values[0].Uncut(120)+")")
 }
 
 type statement struct {

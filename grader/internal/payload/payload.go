@@ -639,6 +639,14 @@ func (v Value) AllFields() string {
 	return strings.Join(parts, " ")
 }
 
+// Uncut returns Brief if that has room for every field, and else AllFields.
+func (v Value) Uncut(most int) string {
+	if s := v.brief(most); len([]rune(s)) <= most {
+		return s
+	}
+	return v.AllFields()
+}
+
 func (v Value) brief(most int) string {
 	switch v.Kind {
 	case "struct":

@@ -165,8 +165,8 @@ func (x *explainer) conclude(a about, en, zh string, args ...any) {
 
 // messageText returns the fields of a message in parentheses, or "".
 func (x *explainer) messageText(e *event) string {
-	if v := x.m.value(e); v != nil && v.Brief(maxFields) != "" {
-		return " (" + v.Brief(maxFields) + ")"
+	if v := x.m.value(e); v != nil && v.Uncut(maxFields) != "" {
+		return " (" + v.Uncut(maxFields) + ")"
 	}
 	return ""
 }
