@@ -34,7 +34,7 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 
 	if stuck.Server >= 0 {
 		waits := activity.Waits(parseSources(sources), dumps[stuck.Server])
-		f.Activity = append(f.Activity, Activity{Node: stuck.Server, Peer: stuck.Client, Since: stuck.Since, Waits: waits})
+		f.Activity = append(f.Activity, Activity{Node: stuck.Server, Peer: stuck.Peer, Since: stuck.Since, Waits: waits})
 	}
 	if stuck.Client >= 0 {
 		f.Activity = append(f.Activity, Activity{Node: stuck.Client, Peer: stuck.Server, Since: stuck.Since})

@@ -16,7 +16,7 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 		res := sample()
 		f := report.FixFirst(res).Failure
 		line := activity.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
-		f.Cause = nil
+		f.Cause = &grader.Cause{Kind: "stall"}
 		f.Activity = []grader.Activity{{
 			Node: 2, Peer: -1, Paths: []activity.Path{{Count: 9, Lines: slices.Repeat([]activity.SourceLine{line}, lines)}},
 			Waits: []activity.Wait{{Count: 3, Function: "ticker", At: line, State: i18n.Verbatim("sleeps")}},

@@ -28,7 +28,7 @@ const mostOthers = 3
 
 // detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
 type detail struct {
-	variables, advice, difference, prints, evidence, stack, paths bool
+	variables, advice, difference, prints, evidence, stack, paths, waits, next bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources              bool
 	steps, hints, others, lines int
@@ -46,6 +46,12 @@ func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lin
 // lines of a stall or a panic are often not those of its cause, and in a service only the steps have the values.
 func needsSteps(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
+}
+
+// needsPaths reports whether a summary shows paths instead of events. In a Raft without a cause, the stuck server is
+// only a guess, and the events say more.
+func needsPaths(f *grader.Failure) bool {
+	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
 }
 
 // needsDifference reports whether a summary shows what was expected and found. Once the reason is known, that
@@ -104,7 +110,8 @@ func cuts(d *detail, f *grader.Failure) []func() {
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
-		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints, paths: isStall(f) && hasPaths(f),
+		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
+		paths: needsPaths(f), waits: isStall(f), next: true,
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -113,8 +120,8 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 }
 
 // summary writes the default report of a failing grading. It says what has failed, why, where, and which command
-// shows more. It leaves out details until that fits on a screen. A stack, and what the reader has asked for,
-// come on top.
+// shows more. It leaves out details until that fits on a screen. A stack, the debugger's command, and what the
+// reader has asked for come on top.
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
 		groups = inFirstPart(res, groups)
@@ -129,7 +136,8 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	draft.o.Hints = min(r.o.Hints, fittedHints)
 
 	d := draft.fullDetail(f)
-	d.stack = false
+	d.stack, d.next = false, false
+	d.waits = d.waits && hasLines(f) // without a line, they must not displace the events
 	d.variables = !hasLines(f) && !f.Unfinished
 	d.difference = needsDifference(f)
 	d.others = min(len(groups)-1, mostOthers)
@@ -138,6 +146,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	}
 
 	withPaths := d.aroundPaths()
+	withPaths.waits, withPaths.next = true, true
 	withPaths.hints = min(d.hints, 1)
 	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
 		d = withPaths
@@ -146,7 +155,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		draft.shorten(res, groups, &d, cuts(&d, f), screen)
 	}
 
-	d.stack = true
+	d.stack, d.next, d.waits = true, true, isStall(f)
 	d.variables = d.variables || r.o.State
 	if r.o.Hints > fittedHints {
 		d.hints = r.o.Hints
@@ -226,7 +235,7 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 	if d.paths {
 		r.paths(f)
 	}
-	if isStall(f) {
+	if d.waits {
 		r.waits(f)
 	}
 	r.panicAfter(tests)
@@ -263,5 +272,7 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
 	fewer.hints(f)
-	r.nextStep(t, d.paths)
+	if d.next {
+		r.nextStep(t, d.paths)
+	}
 }

@@ -177,15 +177,16 @@ func (x *explainer) stall() {
 	}
 	from := min(last(x.events, isFault)+1, x.recent(2*sim.Second)) // faults may go on to the end
 	aboutLeaders := x.v.Property == check.LeaderElected || x.v.Property == check.LeaderStability
-	server := -1
+	server, leader := -1, -1
 	if start, behind := x.unapplied(from); start >= 0 && !aboutLeaders {
 		x.addAccepted(x.events[start].data, x.events[start].index, start+1)
 		from, server = max(from, start), behind
+		leader = x.events[start].node
 	}
 	if won := last(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
 		x.addStep(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
-	x.out.Stuck = x.stuckServer(server, from)
+	x.out.Stuck = x.stuckServer(leader, server, from)
 	x.followServer(server, from)
 }
 

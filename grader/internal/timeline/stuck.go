@@ -9,6 +9,7 @@ import (
 // Stuck names the nodes to look at in a stall.
 type Stuck struct {
 	Server, Client int // or -1
+	Peer           int // the client or the follower that waits for Server, or -1
 	Since          sim.Time
 }
 
@@ -19,9 +20,9 @@ const lastRounds = 2 * sim.Second
 // it has reached, with a preference for leaders, and for other groups than the shard controller.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
-	stuck := Stuck{Server: -1, Client: invoke.node, Since: max(invoke.t, x.v.Time-lastRounds)}
+	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.v.Time-lastRounds)}
 	if invoke.node < x.servers { // a test of rsm calls the server itself
-		return Stuck{Server: invoke.node, Client: -1, Since: invoke.t}
+		return Stuck{Server: invoke.node, Client: -1, Peer: -1, Since: invoke.t}
 	}
 	tries := slices.DeleteFunc(x.triesOf(o), func(c exchange) bool { return c.arrived < 0 })
 	if len(tries) == 0 {
@@ -48,18 +49,19 @@ func prefer(list []exchange, ok func(exchange) bool) []exchange {
 	return slices.DeleteFunc(list, func(c exchange) bool { return !ok(c) })
 }
 
-// stuckServer returns the follower that is behind, if that isn't -1, or else the violation's server, or else the last
-// one that has made a call. The stall has begun at the position from.
-func (x *explainer) stuckServer(behind, from int) Stuck {
-	stuck := Stuck{Client: -1}
+// stuckServer returns the leader of a command that isn't applied, because its paths also have the replies of the
+// follower that is behind. If leader is -1, it returns the violation's server, or else the last one that has made a
+// call. The stall has begun at the position from.
+func (x *explainer) stuckServer(leader, behind, from int) Stuck {
+	stuck := Stuck{Client: -1, Peer: behind}
 	if len(x.events) > 0 {
 		stuck.Since = x.events[min(from, len(x.events)-1)].t
 	}
 
 	call := last(x.events, func(e *event) bool { return e.isCall() && e.node < x.servers })
 	switch {
-	case behind >= 0:
-		stuck.Server = behind
+	case leader >= 0:
+		stuck.Server = leader
 	case x.v.Server >= 0:
 		stuck.Server = x.v.Server
 	case call >= 0:
