@@ -23,6 +23,9 @@ const fittedHints = 2
 // fewSteps are a request, a call and its reply.
 const fewSteps = 3
 
+// twoExchanges are the steps of a request, and of two calls with their replies. They show how a stall develops.
+const twoExchanges = 5
+
 // mostOthers is the number of further causes that a summary names.
 const mostOthers = 3
 
@@ -94,16 +97,19 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		return list
 	}
 	for n := d.steps - 1; n > 1; n-- {
+		if d.waits && n < twoExchanges {
+			break
+		}
 		list = append(list, func() { d.steps = min(d.steps, n) })
 	}
-	list = append(list,
-		func() { d.steps = 0 }, // a single step tells no story
-		func() { d.evidence = false },
-	)
-	if isStall(f) { // its waits must not displace its lines
+	if d.waits { // they must not displace the lines of a stall, or the last events of one without lines
 		return list
 	}
-	return append(list, func() { d.lines = min(d.lines, 1) })
+	return append(list,
+		func() { d.steps = 0 }, // a single step tells no story
+		func() { d.evidence = false },
+		func() { d.lines = min(d.lines, 1) },
+	)
 }
 
 // fullDetail leaves nothing of a failure out.
@@ -136,8 +142,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	draft.o.Hints = min(r.o.Hints, fittedHints)
 
 	d := draft.fullDetail(f)
-	d.stack, d.next = false, false
-	d.waits = d.waits && hasLines(f) // without a line, they must not displace the events
+	d.stack, d.next, d.waits = false, false, false
 	d.variables = !hasLines(f) && !f.Unfinished
 	d.difference = needsDifference(f)
 	d.others = min(len(groups)-1, mostOthers)
@@ -153,9 +158,13 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	} else {
 		d.paths = false
 		draft.shorten(res, groups, &d, cuts(&d, f), screen)
+		if isStall(f) { // make room for the waits, which allow fewer cuts
+			d.waits = true
+			draft.shorten(res, groups, &d, cuts(&d, f), screen)
+		}
 	}
 
-	d.stack, d.next, d.waits = true, true, isStall(f)
+	d.stack, d.next = true, true
 	d.variables = d.variables || r.o.State
 	if r.o.Hints > fittedHints {
 		d.hints = r.o.Hints
