@@ -46,6 +46,9 @@ func (t *taper) addPaths(f *Failure, test *script.Test, taped *tape.Tape) {
 	if f.Activity == nil {
 		return
 	}
+
+	// A copy of the failure shares the slice, such as the one that is explained while the other tests still run.
+	f.Activity = slices.Clone(f.Activity)
 	if !t.service {
 		f.followCause(taped)
 	}

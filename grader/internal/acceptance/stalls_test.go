@@ -59,7 +59,11 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			if failed == nil || len(failed.Failure.Activity) == 0 || failed.Failure.Activity[0].Waits == nil {
 				t.Fatalf("want a failure that has waits without a second run, got %+v", failed)
 			}
+			copied := *failed.Failure
 			findCauses(t, p, *failed)
+			if a := copied.Activity[0]; len(a.Paths)+a.MorePaths > 0 {
+				t.Error("the search has changed a copy of the failure")
+			}
 
 			var shown, withheld strings.Builder
 			report.New(&shown, report.Options{Hints: 1}).Brief(failed)
