@@ -51,7 +51,7 @@ func init() {
 	commands = []command{
 		{"next", "n", "[N]", i18n.New("go N steps forward", "前进 N 步"), func(d *Debugger, a string) string { return d.move(a, 1) }},
 		{"back", "b", "[N]", i18n.New("go N steps back", "后退 N 步"), func(d *Debugger, a string) string { return d.move(a, -1) }},
-		{"jump", "j", "STEP|TIME|failure", i18n.New("go to a step, to a time such as 1.2s, or to the failure", "跳到某一步、某个时间（如 1.2s）或失败处"), (*Debugger).jump},
+		{"jump", "j", "STEP|TIME|cause|failure", i18n.New("go to a step, to a time such as 1.2s, to the cause, or to the failure", "跳到某一步、某个时间（如 1.2s）、原因处或失败处"), (*Debugger).jump},
 		{"until", "u", "COND", i18n.New("go forward until a condition holds, such as S1.commitIndex > 3 or S2.role changed", "前进到条件成立，如 S1.commitIndex > 3 或 S2.role changed"), (*Debugger).until},
 		{"when", "w", "VAR", i18n.New("go back to the step that set a variable; again: to the one before", "回到给变量赋值的那一步；重复则继续往前"), (*Debugger).when},
 		{"print", "p", "VAR,...", i18n.New("show variables, such as S1.currentTerm", "显示变量，如 S1.currentTerm"), (*Debugger).print},
@@ -64,8 +64,23 @@ func init() {
 	}
 }
 
-// Do runs a command and returns what to show. quit is true if the command ends the session.
+// Do runs a command, or several with semicolons between them, and returns what to show. quit is true if a command
+// ends the session.
 func (d *Debugger) Do(line string) (out string, quit bool) {
+	first, rest, _ := strings.Cut(line, ";")
+	if strings.Contains(first, `"`) { // the semicolon may be in a string of a condition
+		return d.doOne(line)
+	}
+
+	out, quit = d.doOne(first)
+	if quit || strings.TrimSpace(rest) == "" {
+		return out, quit
+	}
+	more, quit := d.Do(rest)
+	return out + more, quit
+}
+
+func (d *Debugger) doOne(line string) (out string, quit bool) {
 	name, args, _ := strings.Cut(strings.TrimSpace(line), " ")
 	if name == "" {
 		name = "next"
@@ -158,6 +173,9 @@ func (d *Debugger) goTo(n int) string {
 func (d *Debugger) jump(arg string) string {
 	if strings.HasPrefix("failure", strings.ToLower(arg)) {
 		return d.goTo(d.failingStep())
+	}
+	if strings.EqualFold(arg, "cause") {
+		return d.goTo(d.openingStep())
 	}
 	if t, precision, ok := parseTime(arg); ok {
 		return d.goTo(d.stepAt(t, precision))
@@ -293,7 +311,7 @@ func (d *Debugger) help() string {
 	for _, c := range commands {
 		fmt.Fprintf(&b, "  %-32s %s\n", c.name+", "+c.short+" "+c.args, c.help.In(d.lang))
 	}
-	b.WriteString("\n" + d.say("An empty line is next. The Tab key completes commands and variables.", "空行等于 next。Tab 键补全命令和变量。"))
+	b.WriteString("\n" + d.say("An empty line is next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
 	return b.String()
 }
 

@@ -70,7 +70,7 @@ func (d *Debugger) openingStep() int {
 	if n := d.causeStep(); n > 0 {
 		return n
 	}
-	if f := d.rec.Test.Failure; f.Servers > 0 || len(f.Activity) > 0 {
+	if f := d.rec.Test.Failure; f != nil && (f.Servers > 0 || len(f.Activity) > 0) {
 		for _, e := range slices.Backward(f.Steps) {
 			if n := d.stepOf(e); n > 0 {
 				return n

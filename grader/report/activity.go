@@ -118,10 +118,16 @@ func (r *Report) waits(f *grader.Failure) {
 // failure's paths.
 func (r *Report) nextStep(t *grader.TestResult, shown bool) {
 	question, debugger := nextQuestion(t.Failure, shown), debugCommand(r.replay(t))
-	if question != "" && debugger != "" {
-		label := r.in(i18n.New("Next:", "下一步："))
-		r.printf("  %s %s\n", r.p.dim(label), r.p.command("echo "+clean(question)+" | "+debugger))
+	if question == "" || debugger == "" {
+		return
 	}
+
+	// Piped commands begin at the end of the run. Only the paths of a stall are the same from every step.
+	if !isStall(t.Failure) {
+		question = "'jump cause; " + question + "'"
+	}
+	label := r.in(i18n.New("Next:", "下一步："))
+	r.printf("  %s %s\n", r.p.dim(label), r.p.command("echo "+question+" | "+debugger))
 }
 
 // debugCommand turns the command that repeats a run into the one that debugs it. It returns "" for a command such as

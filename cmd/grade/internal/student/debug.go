@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strconv"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -30,6 +31,7 @@ func (c *Commands) DebugCommand() *cobra.Command {
 		Long: c.Tr(`Repeat a failing run and walk through it, forward and backward. At every step you see
 what the server handled, which of your variables changed, and what it sent. It opens at
 the cause. For a stall, paths S1 shows what server 1 keeps doing, and where it waits.
+Commands from a pipe begin at the end of the run, and jump cause goes to the cause.
 
 Select tests and seeds as you do for grade, or name a file from grade --save, grade hunt
 or --shrink. If several tests fail, debug takes the failure to fix first. The run is
@@ -41,6 +43,7 @@ code then runs with all your permissions, so use this only for code you trust. I
 Delve and Go 1.26 or newer.`,
 			`重现一次失败的运行，可以前进也可以后退。每一步都显示服务器处理了什么、你的哪些变量变了、
 它发出了什么。调试器从原因所在的那一步开始。对于停滞，paths S1 显示服务器 1 反复做什么、在哪里等待。
+来自管道的命令从运行的末尾开始，用 jump cause 可以跳到原因处。
 
 选择测试和种子的方式与 grade 相同，也可以给出 grade --save、grade hunt 或 --shrink 写出的文件。
 如果有多项测试失败，debug 会选出最该先修复的失败。这就是失败的那次运行，查看不会改变它。
@@ -111,20 +114,56 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		fmt.Fprint(c.Stdout, out)
 		return nil
 	}
-	fmt.Fprint(c.Stdout, d.Open())
-	if in, out := os.Stdin, os.Stdout; cli.IsTerminal(out) && term.IsTerminal(int(in.Fd())) {
-		return c.debugTerminal(d, in, out)
+
+	typed := term.IsTerminal(int(os.Stdin.Fd()))
+	if typed {
+		fmt.Fprint(c.Stdout, d.Open())
+	} else {
+		c.openForScript(d, rec)
 	}
+	if typed && cli.IsTerminal(os.Stdout) {
+		return c.debugTerminal(d, os.Stdin, os.Stdout)
+	}
+
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		fmt.Fprintf(c.Stdout, "%s%s\n", d.Prompt(), lines.Text())
 		out, quit := d.Do(lines.Text())
+		fmt.Fprint(c.Stdout, out)
 		if quit {
 			break
 		}
-		fmt.Fprint(c.Stdout, out)
 	}
 	return lines.Err()
+}
+
+// openForScript begins at the end of the run instead of the cause. Users' scripts rely on that, because commands such
+// as print, back and when depend on the current step.
+func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
+	if n := lastWithClient(rec); n > 0 {
+		here, _ := d.Do("jump " + strconv.Itoa(n))
+		f := rec.Test.Failure
+		c.Print("%s: %v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
+			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s", f.Property, cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
+	} else {
+		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
+			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
+	}
+}
+
+// lastWithClient returns the number of the step in which a failing service has last dealt with the client that the
+// report follows, or 0. The run's very last step is nearly always one of Raft.
+func lastWithClient(rec *grader.Recording) int {
+	f := rec.Test.Failure
+	if f == nil || f.Servers == 0 || !slices.ContainsFunc(f.Steps, func(e grader.TimelineEvent) bool { return e.Server >= f.Servers }) {
+		return 0
+	}
+	for _, e := range slices.Backward(f.Steps) {
+		if i := slices.IndexFunc(rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time }); i >= 0 {
+			return i + 1
+		}
+	}
+	return 0
 }
 
 // recordRun records the run that the arguments name. Close the program afterwards.
@@ -231,10 +270,10 @@ func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
 			return err
 		}
 		text, quit := d.Do(line)
+		fmt.Fprint(screen, text)
 		if quit {
 			return nil
 		}
-		fmt.Fprint(screen, text)
 	}
 }
 
