@@ -5,6 +5,7 @@ package report
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -142,6 +143,10 @@ func debugCommand(replay string) string {
 	return ""
 }
 
+// fieldPath matches a name that is safe in a shell command. A cause's variable is read from the memory of the student's
+// program, or from a stored result, so it can be any text.
+var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
+
 // nextQuestion returns a command of the debugger, or "" if it has nothing to add.
 func nextQuestion(f *grader.Failure, shown bool) string {
 	name := func(node int) string { return check.ShortName(node, f.Servers) }
@@ -152,7 +157,7 @@ func nextQuestion(f *grader.Failure, shown bool) string {
 		return "paths " + name(nextStuck(f, shown))
 	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
 		return "paths " + name(f.Server)
-	case hasLines(f) && c.Variable != "":
+	case hasLines(f) && fieldPath.MatchString(c.Variable):
 		return "when " + name(c.Server) + "." + c.Variable
 	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers: // the debugger has no steps of clients
 		return "paths " + name(c.Server)

@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -31,6 +32,20 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 		}
 		if out := unwrapped(report.Options{HideSeeds: true}, res); strings.Contains(out, "grade debug") {
 			t.Errorf("the command gives a hidden seed away:\n%s", out)
+		}
+	}
+}
+
+func TestNextCommandHasOnlyPlainNames(t *testing.T) {
+	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", "x'; date; '.term": "paths", "": "paths"} {
+		res := sample()
+		report.FixFirst(res).Failure.Cause = &grader.Cause{
+			Server: 1, Variable: variable, Lines: []diagnosis.Line{{File: "raft/a.go", Line: 1}},
+		}
+
+		out, want := unwrapped(report.Options{}, res), "echo 'jump cause; "+question+"' | grade debug"
+		if !strings.Contains(out, want) {
+			t.Errorf("want %s in:\n%s", want, out)
 		}
 	}
 }
