@@ -2,6 +2,7 @@ package debug
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,16 +26,17 @@ func (d *Debugger) paths(args string) string {
 	}
 
 	from, to := d.lastPeriod()
-	all := false
-	for _, word := range words[1:] {
-		t, precision, isTime := parseTime(word)
-		switch {
-		case isTime:
+	all := slices.Contains(words, "all")
+	words = slices.DeleteFunc(words, func(word string) bool { return word == "all" })
+	if len(words) > 1 {
+		text := strings.Join(words[1:], " ") // a report writes a space before the unit
+		t, precision, ok := parseTime(text)
+		if !ok {
+			return d.say("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", text)
+		}
+		from = t
+		if precision <= sim.Millisecond { // a report may have rounded it up
 			from = max(0, t-precision/2)
-		case word == "all":
-			all = true
-		default:
-			return d.say("expected a time such as 1.2s, or all, found %q", "应为时间（如 1.2s）或 all，实为 %q", word)
 		}
 	}
 

@@ -29,12 +29,25 @@ func (d *Debugger) when(arg string) string {
 			}
 			note = d.say("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
 				v.field, now, all[0].Code, strings.Map(printable, all[0].Source))
+			note += d.lastChange(v, n)
 		}
 		d.asked = found{v, n}
 		d.at = n
 		return d.step() + note + d.verdict() + d.earlierAssignments(v)
 	}
 	return d.say("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
+}
+
+// lastChange names the last step before step n that has changed a variable. A follower may assign its role for each
+// heartbeat, and then repeating when would hardly get there.
+func (d *Debugger) lastChange(v variable, n int) string {
+	now := v.value(d.valuesAt(n))
+	for ; n > 0; n-- {
+		if v.value(d.valuesAt(n-1)) != now {
+			return d.say("    it has had this value since #%d", "    从 #%d 起一直是这个值", n)
+		}
+	}
+	return ""
 }
 
 // assignments returns the statements of step n that assign to a variable, the last one first.

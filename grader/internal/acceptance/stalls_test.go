@@ -97,6 +97,7 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
 		`!continue`, `!if !ok { \S+ rf.unsent = false`) // the tape lists both where they don't run
 	checkText(t, do("paths S2 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
+	checkText(t, do("paths S2 2 s"), `from 2.000 s on`)
 	checkText(t, do("paths C0"), `expected a server`)
 	checkText(t, do("paths S2 soon"), `expected a time`)
 
@@ -116,7 +117,7 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 func TestWhenFindsAnEqualAssignment(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "next-index-stays-zero", "agreement", "basic")
-	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`)
+	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #1\b`)
 	checkText(t, do("when S0.nextIndex"), `S0 starts`)
 
 	// The variables can't be read until Make returns, and must not appear as 0.
