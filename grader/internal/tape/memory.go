@@ -83,6 +83,8 @@ type cell struct {
 	number route  // from the server, or from an element
 	kind   reflect.Kind
 	size   uint64
+	// optional is set for a type such as *int, whose nil reads as 0.
+	optional bool
 
 	value []int64 // is only ever appended to, because the tape shares it
 	raw   []byte  // the slice's elements when they were last read
@@ -118,6 +120,7 @@ func (f *finder) walk(t uint64, c cell, depth int) {
 	case reflect.Bool <= k && k <= reflect.Uint64, k == reflect.String, k == reflect.Interface && inList:
 		f.cells = append(f.cells, &c)
 	case k == reflect.Pointer:
+		c.optional = f.kind(f.elem(t)) != reflect.Struct
 		c.number = append(slices.Clone(c.number), 0)
 		f.walk(f.elem(t), c, depth+1)
 	case k == reflect.Struct:

@@ -50,7 +50,7 @@ const (
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Tape{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
-		history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{},
+		history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
 	}
 	return &Recorder{tape: t, until: until, limit: limit, running: map[int]sim.Server{}}
 }
@@ -250,6 +250,7 @@ func (s *server) findCells(m memory, at uint64) {
 	for _, c := range s.cells {
 		s.declare(c.name)
 		s.r.tape.kinds[c.name] = c.kind
+		s.r.tape.optional[c.name] = c.optional
 		c.update(m, s.address)
 		s.wrote(c)
 	}

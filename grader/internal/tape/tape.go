@@ -29,6 +29,7 @@ type Tape struct {
 	violated bool
 	records  []record
 	changes  []Change
+	optional map[Variable]bool // see cell
 	kinds    map[Variable]reflect.Kind
 	history  map[variableOf][]Version
 }
@@ -194,7 +195,7 @@ func (t *Tape) Format(v Variable, version Version) string {
 	var texts []string
 	for _, n := range version.Value {
 		switch {
-		case n >= large, n < 0 && kind >= reflect.Uint:
+		case n >= large, n < 0 && kind >= reflect.Uint, n == 0 && t.optional[v]:
 			return ""
 		case kind == reflect.Bool:
 			texts = append(texts, strconv.FormatBool(n != 0))
