@@ -66,7 +66,7 @@ func (t *taper) addPaths(f *Failure, test *script.Test, taped *tape.Tape) {
 		paths, relevant := rankedPaths(taped, t.program.pathQuery(test, a, f.Time), f.Cause)
 		a.Paths = paths
 		if activity.Height(paths) > room {
-			a.Paths = paths[:relevant]
+			a.Paths = paths[:min(relevant, room)] // each takes at least a line
 		}
 		for activity.Height(a.Paths) > room {
 			a.Paths = a.Paths[:len(a.Paths)-1]

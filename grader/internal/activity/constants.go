@@ -31,7 +31,7 @@ func findConstants(code *tape.Code) constants {
 	families, found := constantFamilies(code), constants{}
 	link := func(field string, value ast.Expr) {
 		for _, k := range families[lastName(value)] {
-			if !slices.Contains(found[field], k) {
+			if len(found[field]) < maxFamily && !slices.Contains(found[field], k) {
 				found[field] = append(found[field], k)
 			}
 		}
@@ -60,7 +60,7 @@ func findConstants(code *tape.Code) constants {
 	return found
 }
 
-// maxFamily limits an enumeration, because the code is untrusted.
+// maxFamily limits an enumeration and the constants of a field, because the code is untrusted.
 const maxFamily = 64
 
 // constantFamilies returns each constant together with those that share its expression, as with iota.

@@ -634,7 +634,7 @@ func (v Value) AllFields() string {
 		if f.Value.Kind == "struct" {
 			text = "{" + f.Value.Brief(fieldRoom) + "}"
 		}
-		parts = append(parts, f.Name+":"+text)
+		parts = append(parts, fmt.Sprintf("%.*s:%s", fieldRoom, f.Name, text))
 	}
 	return strings.Join(parts, " ")
 }
