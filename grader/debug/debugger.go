@@ -182,7 +182,7 @@ func (d *Debugger) jump(arg string) string {
 	}
 	n, err := strconv.Atoi(strings.TrimPrefix(arg, "#"))
 	if err != nil {
-		return d.say("expected a step, a time such as 1.2s, or failure, found %q", "应为步号、时间（如 1.2s）或 failure，实为 %q", arg)
+		return d.say("expected a step, a time such as 1.2s, cause or failure, found %q", "应为步号、时间（如 1.2s）、cause 或 failure，实为 %q", arg)
 	}
 	return d.goTo(n)
 }

@@ -128,7 +128,11 @@ func (r *Report) nextStep(t *grader.TestResult, shown bool) {
 		question = "'jump cause; " + question + "'"
 	}
 	label := r.in(i18n.New("Next:", "下一步："))
-	r.printf("  %s %s\n", r.p.dim(label), r.p.command("echo "+question+" | "+debugger))
+	echo, gap := "echo "+question+" |", " "
+	if width("  "+label+" "+echo+gap+debugger) > r.o.Width {
+		gap = "\n    " // a shell continues a line that ends with a pipe
+	}
+	r.printf("  %s %s%s%s\n", r.p.dim(label), r.p.command(echo), gap, r.p.command(debugger))
 }
 
 // debugCommand turns the command that repeats a run into the one that debugs it. It returns "" for a command such as
