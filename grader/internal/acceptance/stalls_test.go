@@ -117,8 +117,8 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 func TestWhenFindsAnEqualAssignment(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "next-index-stays-zero", "agreement", "basic")
-	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #1\b`)
-	checkText(t, do("when S0.nextIndex"), `S0 starts`)
+	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #2\b`)
+	checkText(t, do("when S0.nextIndex"), `^#2 \S+ s S0 starts`)
 
 	// The variables can't be read until Make returns, and must not appear as 0.
 	checkText(t, do("paths"), `rf.readPersist`, `!rf.\w+=0 .*go rf.ticker`)
