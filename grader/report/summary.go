@@ -11,6 +11,9 @@ import (
 // screen is the number of lines that the default report of a failing grading aims to fit in.
 const screen = 35
 
+// pathsRoom is how many lines longer it may get for the paths of a stall, which replace its lines and events.
+const pathsRoom = 20
+
 // raceNoteLines are kept free for RaceNote, because the report doesn't wait for the search for data races.
 const raceNoteLines = 2
 
@@ -20,15 +23,24 @@ const fittedHints = 2
 // fewSteps are a request, a call and its reply.
 const fewSteps = 3
 
+// twoExchanges are the steps of a request, and of two calls with their replies. They show how a stall develops.
+const twoExchanges = 5
+
 // mostOthers is the number of further causes that a summary names.
 const mostOthers = 3
 
 // detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
 type detail struct {
-	variables, advice, difference, prints, evidence, stack bool
+	variables, advice, difference, prints, evidence, stack, paths, waits, next bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources              bool
 	steps, hints, others, lines int
+}
+
+// aroundPaths returns the detail without the sections that paths replace.
+func (d detail) aroundPaths() detail {
+	d.steps, d.variables, d.difference = 0, false, false
+	return d
 }
 
 func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
@@ -37,6 +49,12 @@ func hasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lin
 // lines of a stall or a panic are often not those of its cause, and in a service only the steps have the values.
 func needsSteps(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
+}
+
+// needsPaths reports whether a summary shows paths instead of events. In a Raft without a cause, the stuck server is
+// only a guess, and the events say more.
+func needsPaths(f *grader.Failure) bool {
+	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
 }
 
 // needsDifference reports whether a summary shows what was expected and found. Once the reason is known, that
@@ -79,7 +97,13 @@ func cuts(d *detail, f *grader.Failure) []func() {
 		return list
 	}
 	for n := d.steps - 1; n > 1; n-- {
+		if d.waits && n < twoExchanges {
+			break
+		}
 		list = append(list, func() { d.steps = min(d.steps, n) })
+	}
+	if d.waits { // they must not displace the lines of a stall, or the last events of one without lines
+		return list
 	}
 	return append(list,
 		func() { d.steps = 0 }, // a single step tells no story
@@ -93,6 +117,7 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
 		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
+		paths: needsPaths(f), waits: isStall(f), next: true,
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -101,8 +126,8 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 }
 
 // summary writes the default report of a failing grading. It says what has failed, why, where, and which command
-// shows more. It leaves out details until that fits on a screen. A stack, and what the reader has asked for,
-// come on top.
+// shows more. It leaves out details until that fits on a screen. A stack, the debugger's command, and what the
+// reader has asked for come on top.
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
 		groups = inFirstPart(res, groups)
@@ -112,30 +137,34 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	}
 	f := r.withTellingEvents(groups[0][0].Failure)
 
-	var b strings.Builder
 	draft := *r
-	draft.w = &b
 	draft.o.Budgets, draft.o.State = false, false
 	draft.o.Hints = min(r.o.Hints, fittedHints)
 
 	d := draft.fullDetail(f)
-	d.stack = false
+	d.stack, d.next, d.waits = false, false, false
 	d.variables = !hasLines(f) && !f.Unfinished
 	d.difference = needsDifference(f)
 	d.others = min(len(groups)-1, mostOthers)
 	if !needsSteps(f) {
 		d.steps = 0
 	}
-	for _, cut := range cuts(&d, f) {
-		b.Reset()
-		draft.summarise(res, groups, d)
-		if strings.Count(b.String(), "\n") <= screen-raceNoteLines {
-			break
+
+	withPaths := d.aroundPaths()
+	withPaths.waits, withPaths.next = true, true
+	withPaths.hints = min(d.hints, 1)
+	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
+		d = withPaths
+	} else {
+		d.paths = false
+		draft.shorten(res, groups, &d, cuts(&d, f), screen)
+		if isStall(f) { // make room for the waits, which allow fewer cuts
+			d.waits = true
+			draft.shorten(res, groups, &d, cuts(&d, f), screen)
 		}
-		cut()
 	}
 
-	d.stack = true
+	d.stack, d.next = true, true
 	d.variables = d.variables || r.o.State
 	if r.o.Hints > fittedHints {
 		d.hints = r.o.Hints
@@ -144,6 +173,24 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		d.others = len(groups) - 1
 	}
 	r.summarise(res, groups, d)
+}
+
+// shorten cuts details from a summary until it has at most a number of lines, and reports whether it has succeeded.
+func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *detail, cuts []func(), lines int) bool {
+	fits := func() bool {
+		var b strings.Builder
+		draft := *r
+		draft.w = &b
+		draft.summarise(res, groups, *d)
+		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
+	}
+	for _, cut := range cuts {
+		if fits() {
+			return true
+		}
+		cut()
+	}
+	return fits()
 }
 
 // inFirstPart returns the first group, and the others that have a test in the first failing part. Later parts
@@ -176,7 +223,11 @@ func (r *Report) summarise(res *grader.Result, groups [][]*grader.TestResult, d 
 
 // Brief writes what matters most about a test's failure, in about a screen.
 func (r *Report) Brief(t *grader.TestResult) {
-	r.brief([]*grader.TestResult{t}, r.fullDetail(t.Failure))
+	d := r.fullDetail(t.Failure)
+	if d.paths {
+		d = d.aroundPaths()
+	}
+	r.brief([]*grader.TestResult{t}, d)
 }
 
 // brief writes the first one of some failures with the same cause.
@@ -190,6 +241,12 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		r.holder(f.Cause)
 	}
 	r.briefCause(f, d)
+	if d.paths {
+		r.paths(f)
+	}
+	if d.waits {
+		r.waits(f)
+	}
 	r.panicAfter(tests)
 	if d.stack && f.Property == string(check.NoPanic) {
 		r.stack(f)
@@ -224,4 +281,7 @@ func (r *Report) brief(tests []*grader.TestResult, d detail) {
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
 	fewer.hints(f)
+	if d.next {
+		r.nextStep(t, d.paths)
+	}
 }

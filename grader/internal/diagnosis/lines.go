@@ -20,8 +20,8 @@ var (
 	roleReads     = i18n.New("reads the saved state", "读取保存的状态")
 	roleApplies   = i18n.New("sends to the service", "发送给服务")
 	roleStarts    = i18n.New("starts the goroutine", "启动 goroutine")
-	roleLast      = i18n.New("the last line that a goroutine has reached", "某个 goroutine 最后到达的一行")
-	roleWaits     = i18n.New("waits here", "在这里等待")
+	roleLast      = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
+	roleWaits     = i18n.New("waits here at the end", "最后在这里等待") // only for a place in a stack
 	roleTimer     = i18n.New("sets a timer", "设置定时器")
 )
 
@@ -102,6 +102,17 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 		if s := r.Statement(at); s != nil {
 			lines = append(lines, r.showPart(role, at, s.Node.Pos()))
 		}
+	}
+	return lines
+}
+
+// showLast shows the last statements of some goroutines. The tape lists the continue after a wait before it has run.
+func (r *replay) showLast(positions ...int) (lines []Line) {
+	for _, at := range positions {
+		if s := r.Statement(at); s != nil && is[*ast.BranchStmt](s) && r.Marks[at].InBlock {
+			at--
+		}
+		lines = append(lines, r.show(roleLast, at)...)
 	}
 	return lines
 }

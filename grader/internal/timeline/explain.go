@@ -31,6 +31,8 @@ type Explanation struct {
 	Missing Parts
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
+	// Stuck is set only for a liveness violation.
+	Stuck Stuck
 }
 
 // maxSteps limits the number of steps in an Explanation. The last ones are kept.
@@ -163,8 +165,8 @@ func (x *explainer) conclude(a about, en, zh string, args ...any) {
 
 // messageText returns the fields of a message in parentheses, or "".
 func (x *explainer) messageText(e *event) string {
-	if v := x.m.value(e); v != nil && v.Brief(maxFields) != "" {
-		return " (" + v.Brief(maxFields) + ")"
+	if v := x.m.value(e); v != nil && v.Uncut(maxFields) != "" {
+		return " (" + v.Uncut(maxFields) + ")"
 	}
 	return ""
 }

@@ -1,0 +1,189 @@
+package report
+
+// This file writes what the stuck nodes of a stall do, and the debugger's command that shows more.
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+)
+
+// isStall reports whether a failure is a lack of progress that no wrong step explains.
+func isStall(f *grader.Failure) bool { return len(f.Activity) > 0 && !hasWrongStep(f) }
+
+func hasPaths(f *grader.Failure) bool {
+	return slices.ContainsFunc(f.Activity, func(a grader.Activity) bool { return len(a.Paths) > 0 })
+}
+
+// inPaths reports whether the paths of a failure show a line.
+func inPaths(f *grader.Failure, line diagnosis.Line) bool {
+	for _, a := range f.Activity {
+		for _, p := range a.Paths {
+			if p.Shows(line.Place()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (r *Report) paths(f *grader.Failure) {
+	for _, a := range f.Activity {
+		if len(a.Paths) == 0 {
+			continue
+		}
+		title := a.PathsTitle(f.Servers)
+		if a.MorePaths > 0 {
+			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）", title, len(a.Paths), len(a.Paths)+a.MorePaths)
+		}
+		r.printf("\n")
+		r.text("  ", r.in(title), r.p.bold)
+		for _, p := range a.Paths {
+			r.path(p, commonFolder(f))
+		}
+	}
+}
+
+// commonFolder returns the folder that has all lines of a failure's paths, with a slash at its end, or "".
+func commonFolder(f *grader.Failure) string {
+	var files []string
+	for _, a := range f.Activity {
+		for _, p := range a.Paths {
+			for _, l := range p.Lines {
+				files = append(files, l.File)
+			}
+		}
+	}
+	if files == nil {
+		return ""
+	}
+
+	folder, _ := path.Split(slices.Min(files))
+	for !strings.HasPrefix(slices.Max(files), folder) {
+		folder, _ = path.Split(strings.TrimSuffix(folder, "/"))
+	}
+	return folder
+}
+
+func (r *Report) path(p activity.Path, folder string) {
+	place := func(l activity.SourceLine) string { return clean(strings.TrimPrefix(l.Place(), folder)) }
+	r.labeled(r.times(p.Count), r.in(p.Title))
+	column := 0
+	for _, l := range p.Lines {
+		column = max(column, width(place(l)))
+	}
+	for _, l := range p.Lines {
+		values := clean(strings.ReplaceAll(l.Values, "→", r.g.becomes))
+		r.sourceLine("  "+pad(place(l), column), clean(l.Text), values, true)
+	}
+	if !p.Sends.IsZero() {
+		r.text("      ", r.in(p.Sends), r.p.plain)
+	}
+}
+
+func (r *Report) times(n int) string {
+	if r.o.ASCII {
+		return fmt.Sprintf("%dx", n)
+	}
+	return fmt.Sprintf("%d×", n)
+}
+
+func (r *Report) waits(f *grader.Failure) {
+	for _, a := range f.Activity {
+		if len(a.Waits) == 0 {
+			continue
+		}
+		r.section(r.in(a.WaitsTitle(f.Servers)), "")
+		var counts, functions, places int
+		for _, w := range a.Waits {
+			counts = max(counts, width(r.times(w.Count)))
+			functions = max(functions, width(clean(w.Function)))
+			places = max(places, width(clean(w.At.Place())))
+		}
+		for _, w := range a.Waits {
+			columns := []string{pad(clean(w.Function), functions), pad(clean(w.At.Place()), places), r.in(w.State)}
+			r.labeled(pad(r.times(w.Count), counts), strings.Join(columns, "  "))
+		}
+	}
+}
+
+// nextStep writes the command that asks the debugger the next question. shown says that the reader has seen the
+// failure's paths.
+func (r *Report) nextStep(t *grader.TestResult, shown bool) {
+	question, debugger := nextQuestion(t.Failure, shown), debugCommand(r.replay(t))
+	if question == "" || debugger == "" {
+		return
+	}
+
+	// Piped commands begin at the end of the run. Only the paths of a stall are the same from every step.
+	if !isStall(t.Failure) {
+		question = "'jump cause; " + question + "'"
+	}
+	label := r.in(i18n.New("Next:", "下一步："))
+	echo, gap := "echo "+question+" |", " "
+	if width("  "+label+" "+echo+gap+debugger) > r.o.Width {
+		gap = "\n    " // a shell continues a line that ends with a pipe
+	}
+	r.printf("  %s %s%s%s\n", r.p.dim(label), r.p.command(echo), gap, r.p.command(debugger))
+}
+
+// debugCommand turns the command that repeats a run into the one that debugs it. It returns "" for a command such as
+// grade race, whose runs the debugger can't select.
+func debugCommand(replay string) string {
+	if file, ok := strings.CutPrefix(replay, "grade replay "); ok {
+		return "grade debug " + file
+	}
+	if selection, ok := strings.CutPrefix(replay, "grade --run "); ok {
+		return "grade debug --run " + selection
+	}
+	return ""
+}
+
+// fieldPath matches a name that is safe in a shell command. A cause's variable is read from the memory of the student's
+// program, or from a stored result, so it can be any text.
+var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
+
+// nextQuestion returns a command of the debugger, or "" if it has nothing to add.
+func nextQuestion(f *grader.Failure, shown bool) string {
+	name := func(node int) string { return check.ShortName(node, f.Servers) }
+	switch c := f.Cause; {
+	case f.Unfinished || f.Time == 0:
+		return ""
+	case isStall(f):
+		return "paths " + name(nextStuck(f, shown))
+	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
+		return "paths " + name(f.Server)
+	case hasLines(f) && fieldPath.MatchString(c.Variable):
+		return "when " + name(c.Server) + "." + c.Variable
+	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers: // the debugger has no steps of clients
+		return "paths " + name(c.Server)
+	case hasLines(f), len(f.History) > 0:
+		return "paths"
+	}
+	return ""
+}
+
+// nextStuck returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
+// whose paths had no room, or a server with a line of the cause.
+func nextStuck(f *grader.Failure, shown bool) int {
+	a, client := f.Activity[0], f.Activity[len(f.Activity)-1]
+	switch {
+	case !shown || len(a.Paths) == 0:
+		return a.Node
+	case client.Node != a.Node:
+		if len(client.Paths) == 0 {
+			return client.Node
+		}
+	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == a.Peer }):
+		return a.Peer
+	}
+	return a.Node
+}
