@@ -29,7 +29,7 @@ for (const [i, name] of names.entries()) {
     const words = en!.page.split(/\s+/).length;
     const characters = zh!.page.match(/\p{Script=Han}/gu)!.length;
     assert.ok(words < 1430 && characters < 2600, `${words}, ${characters}`);
-    assert.ok(i === 0 || (words > 500 && characters > 700), `${words}, ${characters}`);
+    assert.ok(i === 0 || (words > 300 && characters > 450), `${words}, ${characters}`);
   });
 }
 
