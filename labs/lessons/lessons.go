@@ -161,6 +161,9 @@ func LoadFS(fsys fs.FS) ([]Lesson, error) {
 		if err == nil {
 			err = json.Unmarshal(data, l)
 		}
+		if err == nil {
+			err = expandScripts(data, l.Tasks, l.Scenario.Actions)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"testing"
+	"testing/fstest"
 )
 
 func TestLoad(t *testing.T) {
@@ -22,6 +23,24 @@ func TestLoad(t *testing.T) {
 				t.Errorf("%s, %s is incomplete: %v, %+v, %+v", l.Name, task.ID, err, s, task.Solution)
 			}
 		}
+	}
+}
+
+func TestATaskHasTheScriptsThatItContinues(t *testing.T) {
+	all, err := LoadFS(fstest.MapFS{"a/en.md": {}, "a/zh.md": {}, "a/lesson.json": {Data: []byte(`{
+		"scenario": {"script": ["kind raft", "servers 3"], "actions": ["10 timeOut S1"]},
+		"scripts": {
+			"first": {"script": ["servers 5"], "story": [{"actions": ["20 crash S1"], "until": 30}, {"until": 90}]},
+			"second": {"from": "first:1", "script": ["seed 7"], "actions": ["40 restart S1"]}},
+		"tasks": [
+			{"scenario": {"from": "second"}},
+			{"scenario": {"script": ["servers 5", "seed 7"],
+				"actions": ["10 timeOut S1", "20 crash S1", "30 wait", "40 restart S1"]}}]}`)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := all[0].Tasks[0].Scenario, all[0].Tasks[1].Scenario; !reflect.DeepEqual(got, want) {
+		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
 }
 

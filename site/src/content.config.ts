@@ -26,8 +26,16 @@ export const collections = {
       title: z.string(),
       description: z.string(),
       minutes: z.number().int().positive(),
-      parts: z.array(
-        z.union([z.object({ html: z.string() }), z.object({ directive: z.string(), id: z.string() })]),
+      sections: z.array(
+        z.array(
+          z.object({
+            kind: z.string(),
+            id: z.string(),
+            text: z.string(),
+            html: z.string(),
+            sentences: z.array(z.string()),
+          }),
+        ),
       ),
       lesson,
     }),

@@ -1,21 +1,27 @@
 <script lang="ts">
   // The lesson's live cluster. It belongs to the scene that is open.
-  import { onMount } from 'svelte';
+  import { onMount, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type Bench from '../playground/Bench.svelte';
   import { benchMessages } from '../playground/messages.ts';
+  import { Drawings } from './drawings.ts';
   import { type Lesson, offersOf } from './format.ts';
   import { inline } from './inline.ts';
+  import { lightUp } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import { PARTS } from './presenter.ts';
+  import Subtitle from './Subtitle.svelte';
   import { page } from './state.svelte.ts';
+  import { prefersStill } from './story.svelte.ts';
 
   interface Props {
     name: string;
     lesson: Lesson;
+    /** The sentences of each story, by the name of its script. */
+    stories: Record<string, string[]>;
     lang: Lang;
   }
-  let { name, lesson, lang }: Props = $props();
+  let { name, lesson, stories, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
   const bm = $derived(benchMessages(lang));
@@ -23,14 +29,41 @@
   let bench: Bench | undefined = $state();
   let ready = $state(false);
   let closed = $state('');
-  /** The panel with logs and events is open. */
-  let details = $state(false);
+  let selected = $state(-1);
+
+  const view = $derived(
+    ready ? (page.scenario?.view ?? (page.scenario?.logs ? 'logs' : undefined)) : undefined,
+  );
+  /** The panel is open. The learner's choice lasts until a page asks for another view. */
+  let details = $derived(view !== undefined && innerWidth >= 1200);
+  const narrating = $derived(ready && page.narrating);
+
+  $effect.pre(() => {
+    const { session, scenario } = page;
+    if (!session) {
+      selected = -1;
+      return;
+    }
+    const draws = scenario?.draws;
+    const drawings = new Drawings(session.model, (t) => session.settings(t), lang);
+    session.model.card = (node, state, t) => (draws ? drawings.card(draws, node, state, t) : []);
+  });
+
+  $effect(() => {
+    const { session, story } = page;
+    if (!bench || !session) return;
+    untrack(() => story?.attach(session.model, (t) => bench?.pauseAt(t)));
+  });
+
+  // A story waits for a learner who opens a server's menu, or who starts the player.
+  $effect(() => {
+    if (selected >= 0 || page.plays) untrack(() => page.story?.pause());
+  });
 
   onMount(() => {
     page.open(name, lesson);
     page.stage = { undo: async () => bench?.undo(), pauseAt: (t) => bench?.pauseAt(t) };
     ready = true;
-    details = lesson.scenario.logs === true && innerWidth >= 1200;
     void import('../playground/Bench.svelte').then((module) => (View = module.default));
   });
 
@@ -43,10 +76,9 @@
       document.querySelector<HTMLElement>('.scenes .next')?.click();
       return;
     }
-    const calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
     after.tabIndex = -1;
     after.focus({ preventScroll: true });
-    after.scrollIntoView({ behavior: calm ? 'auto' : 'smooth', block: 'start' });
+    after.scrollIntoView({ behavior: prefersStill() ? 'auto' : 'smooth', block: 'start' });
   }
 
   /** Where the lesson's tasks let servers time out, so do its other pages. */
@@ -61,6 +93,14 @@
     if (!page.won) closed = '';
   });
 </script>
+
+<svelte:document onpointerover={lightUp} onfocusin={lightUp} />
+
+{#snippet subtitle()}
+  {#if page.story}
+    <Subtitle story={page.story} sentences={stories[page.story.name]!} {lang} />
+  {/if}
+{/snippet}
 
 {#snippet success()}
   {#if won}
@@ -80,6 +120,9 @@
 
 <div
   class="lesson-stage not-content"
+  class:narrating
+  class:calm={lesson.calm}
+  class:plain={ready && page.plain}
   role="group"
   aria-label={m.cluster}
   data-cluster={ready && page.session && View ? 'on' : undefined}
@@ -92,15 +135,19 @@
       <View
         bind:this={bench}
         session={page.session}
-        onact={() => page.start()}
+        onact={() => page.onAction()}
         {lang}
         {details}
         {before}
+        view={view ?? 'logs'}
+        plain={page.plain}
+        begin={page.story?.time}
+        bind:selected
         next={page.next}
         until={Math.min(page.until, page.waiting?.end ?? Infinity)}
         hurries={page.helping || page.waiting !== null}
         offers={page.task ? offersOf(page.task) : timeOuts}
-        news={won && !page.past ? success : undefined}
+        news={narrating ? subtitle : won && !page.past ? success : undefined}
         bind:playing={page.plays}
         onshow={(at, time) => page.see(at, time)}
       />

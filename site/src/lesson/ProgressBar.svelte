@@ -24,5 +24,9 @@
 
 <div class="lesson-progress not-content" data-done={ready ? done : undefined}>
   <progress max={ids.length} value={done} aria-label={m.lessonProgress}></progress>
-  <span>{m.progressOf(done, ids.length)}</span>
+  {#if done === ids.length}
+    <b class="finished">✓ {m.finished}</b>
+  {:else}
+    <span>{m.progressOf(done, ids.length)}</span>
+  {/if}
 </div>

@@ -5,11 +5,11 @@
   import type { Lang } from '../base/lang.ts';
   import { benchMessages, plainAction } from '../playground/messages.ts';
   import type { Task } from './format.ts';
-  import { inline } from './inline.ts';
+  import { rich } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
+  import Prediction from './Prediction.svelte';
   import { ourSolution } from './score.ts';
   import { explain } from './setback.ts';
-  import { shuffled } from './shuffle.ts';
   import { page } from './state.svelte.ts';
 
   interface Props {
@@ -31,8 +31,6 @@
   const over = $derived(done || (ready && page.watched.has(task.id)));
   let skipped = $state(false);
   const expected = $derived(ready ? page.expected.get(task.id) : undefined);
-  const choices = $derived(task.expect ? shuffled(task.expect.choices.length, task.id) : []);
-  const right = $derived(task.expect?.choices.find((c) => c.correct)?.text[lang] ?? '');
   const begun = $derived(expected !== undefined || over || !task.expect || !ready);
   const steps = $derived(mine ? page.steps : done ? task.goal.steps.length : 0);
   const helped = $derived(ready && page.helped.has(task.id));
@@ -66,6 +64,7 @@
   class="task not-content"
   class:done
   class:mine
+  class:challenge={task.challenge}
   aria-labelledby="task-{task.id}"
   data-task={task.id}
   data-ready={ready || undefined}
@@ -75,33 +74,19 @@
     {task.title[lang]}
     <small>{done ? `✓ ${helped ? m.solvedWithHelp : m.solved}` : over ? m.watched : ''}</small>
   </h3>
-  {#if task.expect && expected === undefined && !over}
-    <fieldset>
-      <legend>{@html inline(task.expect.prompt[lang])}</legend>
-      {#each choices as i (i)}
-        <button type="button" class="choice" disabled={!ready} onclick={() => choose(i)}>
-          {@html inline(task.expect.choices[i]!.text[lang])}
-        </button>
-      {/each}
-    </fieldset>
-  {:else if task.expect && (expected !== undefined || over)}
-    <p class="expected">
-      {#if expected === undefined}
-        {@html inline(task.expect.prompt[lang])}
-        <br><b>{@html inline(right)}</b>
-      {:else}
-        <b>{m.youExpect}</b> {@html inline(task.expect.choices[expected]!.text[lang])}
-        {#if over}
-          <br><b>{task.expect.choices[expected]!.correct ? m.asExpected : m.inFact}</b>
-          {#if !task.expect.choices[expected]!.correct}
-            {@html inline(right)}
-          {/if}
-        {/if}
-      {/if}
-    </p>
+  {#if task.expect}
+    <Prediction
+      prediction={task.expect}
+      seed={task.id}
+      {lang}
+      chosen={expected}
+      {over}
+      disabled={!ready}
+      onchoose={choose}
+    />
   {/if}
   {#if begun}
-    <p>{@html inline(task.text[lang])}</p>
+    <p>{@html rich(task.text[lang])}</p>
     {#if !task.challenge}
       <ol class="steps">
         {#each task.goal.steps as s, i (i)}
@@ -113,7 +98,7 @@
             <span class="sign" aria-hidden="true"
               >{i < steps ? '✓' : setback?.final && i === steps ? '✕' : ''}</span
             >
-            <span>{@html inline(s.say?.[lang] ?? '')}</span>
+            <span>{@html rich(s.say?.[lang] ?? '')}</span>
             {#if i < steps}
               <span class="sr">({m.stepDone})</span>
             {/if}
@@ -123,13 +108,13 @@
     {/if}
     {#if setback}
       <p class="again setback" role={setback.final ? 'alert' : 'status'}>
-        {@html inline(explanation)}
+        {@html rich(explanation)}
         <button type="button" onclick={() => page.goBack()}>{m.goBack}</button>
       </p>
     {:else if mine && !page.showing && !page.plays && task.goal.steps[steps]?.pause}
       <p class="quiet" role="status">{m.paused}</p>
     {/if}
-    {#if mine && steps === 0 && !over && !page.showing}
+    {#if mine && steps === 0 && !over && !page.showing && !page.plain}
       <p class="quiet">{m.howTo}</p>
     {/if}
     {#if mine && page.stuck && !setback}
@@ -166,7 +151,7 @@
     </div>
   {/if}
   <div class="row">
-    {#if begun}
+    {#if begun && !(mine && page.plain && steps === 0)}
       <button
         type="button"
         class="main"
@@ -178,7 +163,7 @@
     {/if}
     <details>
       <summary>{m.help}</summary>
-      <p>{@html inline(task.hint[lang])}</p>
+      <p>{@html rich(task.hint[lang])}</p>
       <div class="row">
         {#if mine && begun && !page.won && !setback?.final}
           <button type="button" disabled={page.helping} onclick={() => page.help()}>{m.nextAction}</button>

@@ -1,5 +1,6 @@
 // What a lesson's cluster starts from, and what is done in it.
-import type { Lesson, Scenario, Task } from './schema.ts';
+import type { Lang } from '../base/lang.ts';
+import type { Lesson, Scenario, Task, Variation } from './schema.ts';
 
 export type { Lesson, Question, Step, Task, Text } from './schema.ts';
 
@@ -7,12 +8,40 @@ export type { Lesson, Question, Step, Task, Text } from './schema.ts';
 export const idsOf = ({ tasks, questions }: Lesson): string[] =>
   [...tasks.filter((t) => !t.challenge), ...questions].map((x) => x.id);
 
-/** A task's script continues the lesson's, unless it begins with a kind of cluster. */
-export function scenarioOf({ scenario }: Lesson, task: Task): Scenario {
-  const own = task.scenario?.script ?? [];
-  const alone = own[0]?.startsWith('kind ');
-  return { ...scenario, ...task.scenario, script: alone ? own : [...scenario.script, ...own] };
+/** Returns a lesson without the other language, and without the parts that only tests read. */
+export function forPage(lesson: Lesson, lang: Lang): Lesson {
+  const dropped = [lang === 'en' ? 'zh' : 'en', 'shows', 'mistakes'];
+  return JSON.parse(JSON.stringify(lesson, (key, value) => (dropped.includes(key) ? undefined : value)));
 }
+
+export const scenarioOf = (lesson: Lesson, task: Task): Scenario => varied(lesson, task.scenario ?? {});
+
+/** A variation's script continues that of its base, unless it begins with a kind of cluster. */
+function varied(lesson: Lesson, { from, script = [], actions, ...stage }: Variation): Scenario {
+  const base = from ? scriptEnd(lesson, from) : lesson.scenario;
+  return {
+    ...base,
+    ...stage,
+    script: script[0]?.startsWith('kind ') ? script : [...base.script, ...script],
+    actions: from ? [...base.actions!, ...(actions ?? [])] : (actions ?? base.actions ?? []),
+  };
+}
+
+/** Returns the scenario that runs a named script to its end. "name:3" stops after three sentences. */
+export function scriptEnd(lesson: Lesson, reference: string): Scenario {
+  const [name = '', sentences = Infinity] = reference.split(':');
+  const script = lesson.scripts?.[name];
+  if (!script) throw new Error(`lesson.json has no script "${name}"`);
+
+  const { story = [], shows: _shows, ...variation } = script;
+  const scenario = varied(lesson, variation);
+  const told = story.slice(0, Number(sentences)).flatMap((s) => [...(s.actions ?? []), `${s.until} wait`]);
+  return { ...scenario, actions: [...scenario.actions!, ...told] };
+}
+
+/** Returns the time, in ms, at which the first sentence of a script begins. */
+export const storyBegin = (lesson: Lesson, name: string): number =>
+  timed(scriptEnd(lesson, `${name}:0`).actions!.at(-1) ?? '0 wait').at;
 
 /** The head of a script; see wasm/cluster/session/script.go. */
 export const scriptOf = (s: Scenario): string => ['raftlab-cluster 1', ...s.script, ''].join('\n');

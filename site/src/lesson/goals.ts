@@ -48,6 +48,8 @@ export class Goal {
   private readonly steps: readonly Step[];
   private readonly forbids: readonly ActionKind[];
   private readonly world: Tracker;
+  /** When the learner got the cluster, ns. */
+  private readonly handedAt: number;
   private step = 0;
   /** When the open step's time began to run. For an action, that is when it was last possible. */
   private since = 0;
@@ -65,7 +67,12 @@ export class Goal {
   /** Restarts that were asked for, each with the server's life. A server needs a moment to start. */
   private readonly restarts = new Set<string>();
 
-  constructor(goal: { steps: readonly Step[]; forbids?: readonly ActionKind[] | undefined }, cluster: Head) {
+  constructor(
+    goal: { steps: readonly Step[]; forbids?: readonly ActionKind[] | undefined },
+    cluster: Head,
+    handedAt = Infinity,
+  ) {
+    this.handedAt = handedAt;
     this.steps = goal.steps;
     this.forbids = goal.forbids ?? [];
     this.isChecklist = goal.steps[0]?.do !== undefined;
@@ -202,7 +209,9 @@ export class Goal {
     const s = this.open!;
     const held = s.event !== undefined && this.allHold(s.while);
     const facts = this.world.take(r);
-    if (facts.length === 0 || !this.judges) return;
+    // The moment for an urgent first action can pass before the learner has done anything.
+    const urgent = s.pause && !this.setback && r.t > this.handedAt;
+    if (facts.length === 0 || !(this.judges || urgent)) return;
 
     const those = (p: Predicate): Fact[] => facts.filter((f) => matches(p, f, this.world.n));
     if (s.without?.some((p) => those(p).length > 0)) {

@@ -1,12 +1,12 @@
 // Reads labs/lessons into a content collection: each lesson in each language as
-// a list of parts, text and directives in turn, with what lesson.json says.
+// the parts of its pages, with what lesson.json says.
 
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import { lessonNames } from './names.mjs';
+import { sectionsOf } from './pages.ts';
 
 const folder = new URL('../../../labs/lessons/', import.meta.url);
-const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/m;
 
 export function lessonLoader(): Loader {
   return {
@@ -19,21 +19,21 @@ export function lessonLoader(): Loader {
           for (const lang of ['en', 'zh']) {
             const id = `${name}/${lang}`;
             const file = await readFile(new URL(`${id}.md`, folder), 'utf8');
-            const [, front = '', body = ''] = /^---\n([\s\S]*?)\n---\n([\s\S]*)$/.exec(file) ?? [];
+            const [, front = ''] = /^---\n([\s\S]*?)\n---\n/.exec(file) ?? [];
             const meta = Object.fromEntries(
               front.split('\n').map((l) => [l.slice(0, l.indexOf(':')), l.slice(l.indexOf(':') + 1).trim()]),
             );
-            // Split keeps what the groups caught: text, directive, id, text, ...
-            const pieces = body.split(new RegExp(DIRECTIVE, 'gm'));
-            const parts: unknown[] = [];
-            for (let i = 0; i < pieces.length; i += 3) {
-              if (pieces[i]!.trim() !== '') parts.push({ html: (await renderMarkdown(pieces[i]!)).html });
-              if (pieces[i + 1] !== undefined)
-                parts.push({ directive: pieces[i + 1], id: pieces[i + 2] ?? '' });
+            const sections = [];
+            for (const parts of sectionsOf(file)) {
+              const rendered = parts.map(async (p) => ({
+                ...p,
+                html: p.text && (await renderMarkdown(p.text)).html,
+              }));
+              sections.push(await Promise.all(rendered));
             }
             const data = await parseData({
               id,
-              data: { ...meta, minutes: Number(meta['minutes']), name, lang, parts, lesson },
+              data: { ...meta, minutes: Number(meta['minutes']), name, lang, sections, lesson },
             });
             store.set({ id, data });
           }

@@ -1,4 +1,4 @@
-// Reads the first form of lesson.json, in which the cluster and its actions were objects.
+// Reads the earlier forms of lesson.json.
 
 interface Action {
   [word: string]: unknown;
@@ -55,8 +55,19 @@ function scriptOf({ kind, servers, clients, seed, exact, config = {}, load = [] 
   ].map((words) => words.join(' ').trimEnd());
 }
 
-/** A lesson with lines instead of objects. */
-export function modern(lesson: unknown): unknown {
+/** Returns a lesson in today's form. */
+export const modern = (lesson: unknown): unknown => withScripts(withLines(lesson));
+
+/** `pages` had the actions of pages without a task, by page number. They become scripts named page-N. */
+function withScripts(lesson: unknown): unknown {
+  const { pages, scripts, ...rest } = lesson as { pages?: object; scripts?: object };
+  if (!pages) return lesson;
+  const named = Object.entries(pages).map(([number, actions]) => [`page-${number}`, { actions }]);
+  return { ...rest, scripts: { ...Object.fromEntries(named), ...scripts } };
+}
+
+/** In the first form, the cluster and its actions were objects instead of lines. */
+function withLines(lesson: unknown): unknown {
   const { scenario: base, tasks = [], ...rest } = lesson as Lesson;
   if (!base?.config) return lesson;
   const lines = (s: Scenario): object => ({

@@ -1,5 +1,6 @@
 // The state in which each page of a lesson opens.
-import { type Lesson, scenarioOf, solutionOf, type Task } from './format.ts';
+import { type Lesson, scenarioOf, scriptEnd, solutionOf, type Task } from './format.ts';
+import type { Page } from './pages.ts';
 import type { Scenario } from './schema.ts';
 
 /** Virtual ms after which an untouched cluster has a leader. */
@@ -12,14 +13,19 @@ const andThen = (s: Scenario, ...actions: string[]): Scenario => ({
   actions: [...(s.actions ?? []), ...actions],
 });
 
-/** A task opens when its first action is possible. */
-export const taskOpening = (lesson: Lesson, task: Task): Scenario =>
-  andThen(scenarioOf(lesson, task), `${solutionOf(task)[0]!.at - LEAD} wait`);
+/** A task opens where its named script ends, or else when its first action is possible. */
+export function taskOpening(lesson: Lesson, task: Task): Scenario {
+  const scenario = scenarioOf(lesson, task);
+  return task.scenario?.from ? scenario : andThen(scenario, `${solutionOf(task)[0]!.at - LEAD} wait`);
+}
 
-/** A page without a task, by its number from 1. `after` is the task that its text follows. */
-export function pageOpening(lesson: Lesson, page: number, after: Task | undefined): Scenario {
-  const actions = lesson.pages?.[page];
-  if (actions) return { ...lesson.scenario, actions };
+/** A page shows its first task, or its script, or else the end of the task that its text follows. */
+export function pageOpening(lesson: Lesson, page: Page): Scenario {
+  const first = lesson.tasks.find((t) => t.id === page.tasks[0]);
+  if (first) return taskOpening(lesson, first);
+  if (page.script) return scriptEnd(lesson, page.script);
+
+  const after = lesson.tasks.find((t) => t.id === page.after);
   if (!after) return andThen(lesson.scenario, `${SETTLED} wait`);
   const end = solutionOf(after).at(-1)!.at + SETTLED;
   return andThen(scenarioOf(lesson, after), ...after.solution, `${end} wait`);

@@ -1,11 +1,13 @@
 // Shows a scene part by part, for lectures. Each step needs one key.
 
-/** Selects the paragraphs, tasks and questions of the open scene. */
-export const PARTS = '.lesson-scene.open :is(.words > :not(h2), .task, .question, .figure16)';
+/** Selects the paragraphs, stories, tasks and questions of the open scene. */
+export const PARTS = '.lesson-scene.open :is(.words > :not(h2), .narration, .task, .question, .figure16)';
 
 export interface Slides {
   /** Shows how a task can be solved. */
   solve(task: string): void;
+  /** Moves the story by a sentence; returns false if there is none. */
+  tell(by: 1 | -1): boolean;
   /** Goes to the beginning of the next or previous scene; returns false if there is none. */
   turn(by: 1 | -1): boolean;
 }
@@ -35,6 +37,7 @@ export class Presenter {
 
   next(): void {
     const part = this.parts()[this.at];
+    if (part?.matches('.narration') && this.slides.tell(1)) return;
     if (part?.matches('.task, .question') && !this.answered.has(part)) {
       this.answered.add(part);
       if (part.dataset['task']) this.slides.solve(part.dataset['task']);
@@ -45,6 +48,7 @@ export class Presenter {
   }
 
   back(): void {
+    if (this.parts()[this.at]?.matches('.narration') && this.slides.tell(-1)) return;
     if (this.at > 0) this.show(this.at - 1);
     else if (this.slides.turn(-1)) this.show(this.parts().length - 1);
   }

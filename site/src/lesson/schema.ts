@@ -164,11 +164,18 @@ const goal = z
   .strictObject({ steps: z.array(step).min(1), forbids: z.array(actionKind).optional() })
   .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action');
 
+const drawing = z.enum(['start', 'vote', 'session', 'lease', 'members']);
+export type Drawing = z.infer<typeof drawing>;
+
 const scenario = z.strictObject({
   script: z.array(word),
   actions: z.array(word).optional(),
   /** The panel with the logs is open from the start, where there is room. */
   logs: z.boolean().optional(),
+  /** The panel is open with this view, where there is room. */
+  view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
+  /** The cards that the nodes get; see drawings.ts. */
+  draws: z.array(drawing).optional(),
 });
 export type Scenario = z.infer<typeof scenario>;
 
@@ -178,6 +185,37 @@ const choices = <T extends typeof choice>(one: T) =>
     .array(one)
     .min(2)
     .refine((all) => all.some((c) => c.correct), 'no choice is correct');
+
+const prediction = z.strictObject({ prompt: text, choices: choices(choice) });
+export type Prediction = z.infer<typeof prediction>;
+
+/** Changes to the lesson's scenario, or to the end of the script `from`. "name:3" ends with sentence 3. */
+const variation = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
+export type Variation = z.infer<typeof variation>;
+
+/** Facts by their subjects, such as {"S1 S2": "follower, term 1"}. Only tests read them. */
+const facts = z.record(word, word);
+
+const sentence = z.strictObject({
+  /** Asked before the sentence is told. */
+  expect: prediction.optional(),
+  actions: z.array(word).optional(),
+  until: z.int().min(1),
+  shows: facts.optional(),
+});
+export type Sentence = z.infer<typeof sentence>;
+
+const script = variation.extend({ story: z.array(sentence).min(1).optional(), shows: facts.optional() });
+
+/** A wrong try, and how the page must judge it. Only tests read it. */
+const mistake = z.strictObject({
+  actions: z.array(word),
+  ticks: z.int(),
+  setback: word,
+  lost: z.boolean(),
+  /** How many actions remain after going back. */
+  keeps: z.int(),
+});
 
 const task = z
   .strictObject({
@@ -191,11 +229,12 @@ const task = z
     counts: z.enum(['crash', 'cut']).optional(),
     /** It goes on with the run in which the learner has solved the task before it. */
     continues: yes.optional(),
-    expect: z.strictObject({ prompt: text, choices: choices(choice) }).optional(),
+    expect: prediction.optional(),
     won: z.strictObject({ title: text, text }),
-    scenario: scenario.partial().optional(),
+    scenario: variation.optional(),
     goal,
     solution: z.array(word).min(1),
+    mistakes: z.array(mistake).optional(),
   })
   .refine((t) => !t.challenge !== !t.expect, 'expected a prediction, or else a challenge');
 export type Task = z.infer<typeof task>;
@@ -208,8 +247,13 @@ export const lesson = z.preprocess(
   z
     .strictObject({
       scenario,
-      /** The actions with which pages without a task open, by their numbers. */
-      pages: z.record(z.string().regex(/^[1-9]\d*$/), z.array(word)).optional(),
+      /** The stage looks like the home page, runs at once, and offers only to crash and to restart. */
+      calm: yes.optional(),
+      scripts: z.record(id, script).optional(),
+      /** For each page, the numbers N for which #scene-N leads to it. By default, its position. */
+      anchors: z.array(z.array(z.int().min(1)).min(1)).optional(),
+      /** The tasks and questions that were removed, each with the anchor of the page that replaces it. */
+      retired: z.record(id, z.int().min(1)).optional(),
       tasks: z.array(task),
       questions: z.array(question).min(2).max(4),
     })
@@ -219,8 +263,8 @@ export const lesson = z.preprocess(
     }, 'an id is used twice')
     .refine(({ tasks }) => {
       const challenges = tasks.filter((t) => t.challenge).length;
-      return challenges < 2 && tasks.length - challenges >= 2 && tasks.length - challenges <= 5;
-    }, 'expected 2 to 5 tasks, and at most one challenge'),
+      return challenges < 2 && tasks.length - challenges >= 1 && tasks.length - challenges <= 5;
+    }, 'expected 1 to 5 tasks, and at most one challenge'),
 );
 export type Lesson = z.infer<typeof lesson>;
 export type Text = z.infer<typeof text>;

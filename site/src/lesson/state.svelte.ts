@@ -2,34 +2,25 @@
 // The page's islands (cluster, tasks, questions, progress) share the one `page`.
 // It is touched in the browser only: on the server every page would share it.
 
-import { tick } from 'svelte';
+import { tick, untrack } from 'svelte';
 import { persist } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
 import type { Actor, LiveSession, runActions } from '../cluster/live.ts';
 import { followed, subjectOf } from '../playground/next.ts';
-import { type Lesson, scriptOf, solutionOf, type Task, timed } from './format.ts';
+import { type Lesson, scriptOf, solutionOf, storyBegin, type Task, timed } from './format.ts';
 import { Goal, type Setback } from './goals.ts';
 import { pageOpening, taskOpening } from './opening.ts';
+import type { Page } from './pages.ts';
 import { type Kept, nothing, type Progress, ProgressStore } from './progress.ts';
+import type { Scenario } from './schema.ts';
 import { ownSolution, type Solution } from './score.ts';
+import { prefersStill, Story } from './story.svelte.ts';
 
 /** Virtual ns after its last action in which a solution reaches its goal. */
 const PATIENCE = 15e9;
 
 /** Virtual ns. A longer wait has a counter, and doesn't stop at each event. */
 const LONG_WAIT = 1e9;
-
-/** A page of the lesson. */
-export interface Scene {
-  /** From 1. */
-  number: number;
-  /** The task that is open there. */
-  task: Task | null;
-  /** The page's first task, also if it is done. */
-  first: Task | undefined;
-  /** The last task of the pages before it. */
-  after: Task | undefined;
-}
 
 /** Thrown inside a played solution when it is not to go on. */
 const over = Symbol('the solution is not played any more');
@@ -44,6 +35,10 @@ class LessonState {
   /** Steps of the task's goal that have matched in this world. */
   steps = $state(0);
   session = $state.raw<LiveSession | null>(null);
+  /** The scenario of the cluster on the stage. It is null until the first page has opened. */
+  scenario = $state.raw<Scenario | null>(null);
+  /** The story that leads up to this cluster. */
+  story = $state.raw<Story | null>(null);
   /** The moment shown: so many records have happened. */
   private at = 0;
   private time = 0;
@@ -95,10 +90,12 @@ class LessonState {
   /** goBack is under way. A second click must not undo more. */
   private undoing = false;
   private turn = 0;
-  /** The scene that is open. */
-  private wanted: Scene | undefined;
+  /** The page that is open, and whether a link has led straight to its task. */
+  private wanted: { page: Page; atTask: boolean } | undefined;
   /** Actions that belong to the cluster as it was given. */
   private given = 0;
+  /** When the learner got the cluster, ns. */
+  private handedAt = 0;
   /** How many actions the learner had done when we last looked. */
   private acted = 0;
   /** Time was stopped until the next action. */
@@ -112,19 +109,74 @@ class LessonState {
   open(name: string, lesson: Lesson): void {
     this.name = name;
     this.lesson = lesson;
-    if (this.wanted !== undefined) void this.scene(this.wanted);
+    if (this.wanted) void this.turnTo(this.wanted.page, this.wanted.atTask);
   }
 
-  /** A scene has opened. The learner's run stays if the text goes on from it. */
-  async scene(scene: Scene): Promise<void> {
-    this.wanted = scene;
+  get opened(): boolean {
+    return this.scenario !== null;
+  }
+
+  /** The stage hides every control except "Crash" and "Restart". */
+  get plain(): boolean {
+    return this.opened && this.lesson!.calm === true && !this.task?.challenge;
+  }
+
+  /** The stage shows a sentence of the story. */
+  get narrating(): boolean {
+    const { story } = this;
+    if (!story || story.takenOver || this.plays) return false;
+    return story.time < story.end || (story.time === story.end && !this.started);
+  }
+
+  /** Opens a page. The learner's run stays if the text goes on from it. */
+  async turnTo(page: Page, atTask: boolean): Promise<void> {
+    this.wanted = { page, atTask };
     if (!this.lesson) return;
-    const { task, first, after, number } = scene;
-    if (task && this.task?.id === task.id) return;
-    const follows = this.won && this.task?.id === after?.id;
-    if (follows && !first && !this.lesson.pages?.[number]) return;
-    if (follows && task?.continues && this.carryOn(task)) return;
-    await this.begin(task, false, false);
+    const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
+    const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
+    if (task && this.task?.id === task.id) {
+      if (atTask && !this.story?.told) this.story?.skip();
+      return;
+    }
+
+    // A story is only true of its recording, so a page with a script never keeps the learner's run.
+    const follows = this.won && this.task?.id === page.after && !page.script;
+    if (follows && (page.tasks.length === 0 || (task?.continues && this.carryOn(task)))) {
+      this.setStory(null);
+      return;
+    }
+
+    this.setStory(this.storyOf(task));
+    if (atTask) this.story?.skip();
+    await this.load(task, false, false);
+  }
+
+  /** Returns the open page's story, unless the stage goes to a later task of that page. */
+  private storyOf(task: Task | null): Story | null {
+    const lesson = this.lesson!;
+    const { narrated, script, tasks } = this.wanted!.page;
+    if (!narrated || (task && task.id !== tasks[0])) return null;
+    return new Story(script, lesson.scripts![script]!.story!, storyBegin(lesson, script));
+  }
+
+  private setStory(story: Story | null): void {
+    this.story?.detach();
+    this.story = story;
+  }
+
+  /** Moves the story on. Returns false if it has nothing left to tell. */
+  tell(): boolean {
+    // A press that comes before the cluster must not turn the page.
+    if (!this.opened) return this.wanted?.page.narrated ?? false;
+    if (!this.story?.takenOver) return this.story?.next() ?? false;
+    void this.resumeStory();
+    return true;
+  }
+
+  /** Discards the learner's actions, and returns to the sentence in which they took over. */
+  resumeStory(): Promise<void> {
+    this.story?.detach();
+    return this.load(this.task, false, false);
   }
 
   /** Gives the present run to the next task, unless the learner has taken it somewhere else. */
@@ -134,6 +186,7 @@ class LessonState {
     if (this.past || this.showing || session.actions.length !== this.wonAfter) return false;
     if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
     this.reset(task, false);
+    this.scenario = taskOpening(this.lesson!, task);
     this.plays = false;
     this.hand(session);
     return true;
@@ -146,7 +199,7 @@ class LessonState {
     this.failure = this.trouble = this.next = '';
     this.again = this.won = this.past = this.helping = this.stands = this.stuck = this.started = false;
     this.until = Infinity;
-    this.holds = false;
+    this.holds = !show && task?.goal.steps[0]?.pause === true;
     this.goal = this.waiting = this.setback = null;
   }
 
@@ -154,33 +207,50 @@ class LessonState {
   private hand(session: LiveSession): void {
     session.seal();
     this.given = session.actions.length;
+    this.handedAt = this.time;
     if (this.task) this.judge(session, this.task, true);
   }
 
   /** Lets time run, unless it has run before: then a pause is the learner's choice. */
   start(): void {
-    if (!this.started) this.plays = this.started = true;
+    if (this.started) return;
+    this.started = true;
+    if (!this.holds) this.plays = true;
+  }
+
+  /** The learner has done an action. If a story has paused the cluster, it plays on. */
+  onAction(): void {
+    if (this.story?.pausedRun && !this.holds) this.plays = true;
+    this.start();
+  }
+
+  /** Leaves a sentence that is being replayed: the task begins where the story ends. */
+  private leaveStory(): void {
+    if (this.narrating) this.story!.skip();
   }
 
   /** Notes what the learner expects of a task, and lets it begin. */
   expect(task: Task, choice: number): void {
     this.expected = new Map([...this.expected, [task.id, choice]]);
+    this.leaveStory();
     if (this.task?.id === task.id && this.session) this.start();
     else void this.begin(task, false);
   }
 
-  /**
-   * Starts a new world: of a task, or of the lesson itself. With `show` its
-   * solution is played.
-   */
-  async begin(task: Task | null, show: boolean, plays = true): Promise<void> {
-    const lesson = this.lesson;
-    if (!lesson) return;
+  /** Starts a task afresh, after its story. With `show`, its solution is played. */
+  async begin(task: Task, show: boolean): Promise<void> {
+    if (!this.lesson || !this.wanted) return;
+    this.setStory(this.storyOf(task));
+    this.story?.skip();
+    await this.load(task, show, true);
+  }
+
+  /** Starts a new cluster for a task, or else for the open page. */
+  private async load(task: Task | null, show: boolean, plays: boolean): Promise<void> {
+    const lesson = this.lesson!;
     const turn = ++this.turn;
-    const about = task ?? this.wanted!.first;
-    const scenario = about
-      ? taskOpening(lesson, about)
-      : pageOpening(lesson, this.wanted!.number, this.wanted!.after);
+    const scenario = task ? taskOpening(lesson, task) : pageOpening(lesson, this.wanted!.page);
+    this.scenario = scenario;
     void this.session?.close();
     this.session = null;
     this.reset(task, show);
@@ -193,8 +263,9 @@ class LessonState {
       if (turn !== this.turn) return session.close();
       await live.runActions(live.actorOf(session), (scenario.actions ?? []).map(timed));
     } catch (e) {
-      if (turn === this.turn)
-        this.failure = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
+      if (turn !== this.turn) return;
+      this.setStory(null);
+      this.failure = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
       return;
     }
     if (turn !== this.turn) return session.close();
@@ -203,11 +274,26 @@ class LessonState {
     this.time = session.model.end;
     this.hand(session);
     session.watch((forked) => {
-      if (forked && this.task) this.judge(session, this.task, true);
+      if (forked) this.forked(session);
     });
-    this.plays = this.started = show || (plays && this.begun(task));
+    const runsAtOnce = this.plain && !this.story && !prefersStill();
+    this.started = show || runsAtOnce || (plays && this.begun(task));
+    this.plays = this.started && !this.holds;
     this.session = session;
     if (show && task) await this.show(session, task, live.runActions);
+  }
+
+  /** The run's history has changed. If the story's end is gone, the task has lost its starting point. */
+  private forked(session: LiveSession): void {
+    const { story, task } = this;
+    if (story && !story.takenOver && session.model.end < story.end) {
+      story.pause();
+      story.takenOver = true;
+      this.reset(task, false);
+      this.holds = false;
+      session.seal();
+    }
+    if (task && !story?.takenOver) this.judge(session, task, true);
   }
 
   /** The player shows the moment after so many records. What it has not shown is not judged. */
@@ -215,7 +301,8 @@ class LessonState {
     const { session, task } = this;
     this.at = at;
     this.time = time;
-    if (!session || !task) return;
+    if (session) untrack(() => this.story?.see(time));
+    if (!session || !task || this.story?.takenOver) return;
     this.judge(session, task, false);
     this.past = this.won && at < this.wonAt;
     this.next = this.showing || this.won || !this.begun(task) ? '' : this.invite(session, task);
@@ -228,6 +315,7 @@ class LessonState {
 
   /** Helps with the next action: time runs until it is due. */
   help(): void {
+    this.leaveStory();
     this.helping = this.started = true;
     this.stands = false;
     this.see(this.at, this.time);
@@ -275,6 +363,9 @@ class LessonState {
   async goBack(): Promise<void> {
     const { session, task, setback, stage } = this;
     if (!session || !task || !setback || !stage || this.undoing) return;
+    // No undo brings back the moment for an urgent first action.
+    if (setback.keep === 0 && task.goal.steps[0]!.pause) return this.begin(task, false);
+
     this.plays = this.helping = this.stands = false;
     this.undoing = true;
     try {
@@ -324,7 +415,7 @@ class LessonState {
     const { model } = session;
     const anew = forked || this.time < (this.goal?.setback?.at ?? 0);
     if (anew || !this.goal) {
-      this.goal = new Goal(task.goal, session.head);
+      this.goal = new Goal(task.goal, session.head, this.handedAt);
       this.fed = model.first;
     }
     const to = Math.min(this.at, model.count);

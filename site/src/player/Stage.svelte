@@ -2,6 +2,7 @@
   // The cluster at one moment: its nodes on a plate, with water between those that can't
   // talk, and the messages on their way. The stage does not know the clock.
   import { type Snippet, untrack } from 'svelte';
+  import Card from './Card.svelte';
   import { messageText, nodeName, noteText, operationText, show } from './describe.ts';
   import Flying from './Flying.svelte';
   import Group from './Group.svelte';
@@ -63,6 +64,7 @@
   const height = $derived(Math.round(room?.height ?? 0));
   let svg: SVGSVGElement | undefined = $state();
   const servers = $derived(model.servers);
+  const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
 
   // The same text when nothing was cut or healed: then the layout stays.
   const cuts = $derived(cluster.cut.join(''));
@@ -346,6 +348,7 @@
             class:candidate={n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate)}
             class:selected={selected === i}
             data-node={i}
+            data-name={nodeName(model, i)}
             style:transform="translate({p.x}px, {p.y}px)"
             role="button"
             tabindex="0"
@@ -373,6 +376,11 @@
               <text class="say" y="33">{short(i)}</text>
             {/if}
           </g>
+          {#if cards[i]?.length}
+            <g transform="translate({p.x} {p.y})">
+              <Card lines={cards[i]} room={[p.x, width - p.x]} radius={l.radius} />
+            </g>
+          {/if}
         {/each}
 
         <!-- In their own group: when one comes or goes, the browser restyles only the group. -->
@@ -430,7 +438,7 @@
 <!-- What a node's signs say, for those who do not see them. -->
 <div hidden>
   {#each cluster.nodes as n, i (i)}
-    <span id="{uid}-{i}">{label(i, n)}</span>
+    <span id="{uid}-{i}">{[label(i, n), ...cards[i]!.map((c) => `${c.label} ${c.value}`)].join(', ')}</span>
   {/each}
 </div>
 

@@ -38,7 +38,7 @@ const en = {
   why: {
     campaign: 'Its election timer ran out, so it asks for votes.',
     elected: 'A majority voted for it.',
-    committed: 'A majority has stored it, so it can no longer be lost.',
+    committed: 'A committed entry can’t be lost.',
     crash: 'What it had on disk remains.',
     restart: 'It reads its term, its vote and its log from disk.',
   } as Partial<Record<string, string>>,
@@ -313,7 +313,7 @@ const zh: Messages = {
   why: {
     campaign: '它的选举计时器到时了，于是请求投票。',
     elected: '多数派投票给了它。',
-    committed: '多数派已保存它，它不会再丢失。',
+    committed: '已提交的条目不会丢失。',
     crash: '磁盘上的内容还在。',
     restart: '它从磁盘读回任期、投票和日志。',
   },

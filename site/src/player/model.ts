@@ -93,6 +93,13 @@ export interface ClusterState {
   line: string;
 }
 
+/** A line of the card next to a node. `bar` is the length of a bar below the value, from 0 to 1. */
+export interface CardLine {
+  label: string;
+  value: string;
+  bar?: number;
+}
+
 /** Kinds of moments that have a name and can be jumped to. */
 export type MarkKind =
   | 'elected'
@@ -363,6 +370,8 @@ export class Model {
    * server may do anything, and in a live cluster rules can be switched off.
    */
   explains: (kind: MarkKind, t: number) => boolean = (kind) => !this.graded || kind === 'crash';
+  /** Returns the card that the stage draws next to a node at time t. Only lessons have cards. */
+  card: (node: number, state: ClusterState, t: number) => CardLine[] = () => [];
   /** The text of the test's lines, by file:line. */
   lines: Readonly<Record<string, string>> = {};
   /** The servers are in groups of this size, with a Raft each; 0: one group. */

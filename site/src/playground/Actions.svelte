@@ -18,6 +18,8 @@
     next: string;
     /** Actions that get their own button; see Bench. */
     offers: readonly string[];
+    /** A server can only crash and restart. */
+    plain: boolean;
     /** The rarer actions are shown, too. */
     more: boolean;
     act: (line: string) => Promise<void>;
@@ -32,6 +34,7 @@
     selectedMessage,
     next,
     offers,
+    plain,
     more = $bindable(),
     act,
   }: Props = $props();
@@ -132,6 +135,14 @@
   </button>
 {/snippet}
 
+{#snippet power()}
+  {#if node?.up}
+    <button type="button" class:now={usual} onclick={() => act(`crash ${me}`)}>{m.crash}</button>
+  {:else}
+    <button type="button" class:now={usual} onclick={() => act(`restart ${me}`)}>{m.restart}</button>
+  {/if}
+{/snippet}
+
 {#snippet own()}
   {#each offered as line (line)}
     <button type="button" onclick={() => act(line)}>{offerText(m, line)}</button>
@@ -203,14 +214,10 @@
     {#if underWay}
       <span class="hint">{m.waits(`${underWay.name} ${show(underWay.argument)}`)}</span>
     {/if}
+  {:else if plain}
+    {@render power()}
   {:else}
-    {#if node?.up}
-      <button type="button" class:now={usual} onclick={() => act(`crash ${me}`)}>
-        {m.crash}
-      </button>
-    {:else}
-      <button type="button" class:now={usual} onclick={() => act(`restart ${me}`)}>{m.restart}</button>
-    {/if}
+    {@render power()}
     {#if lost.length < model.nodes - 1}
       <button type="button" onclick={() => links('cut')}>{m.isolate}</button>
     {/if}

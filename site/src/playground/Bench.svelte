@@ -27,6 +27,8 @@
     rests?: boolean;
     /** Nothing can be done to the cluster. Of the tools, only `before` is shown. */
     locked?: boolean;
+    /** Servers can only crash and restart, and no tools are shown. */
+    plain?: boolean;
     /** See Player for these. */
     panel?: ComponentProps<typeof Player>['panel'];
     view?: View;
@@ -60,6 +62,7 @@
     details = true,
     rests = false,
     locked = false,
+    plain = false,
     panel,
     view = 'logs',
     selected = $bindable(-1),
@@ -227,6 +230,7 @@
     {selectedMessage}
     next={selected === target && selectedMessage === 0 ? line : ''}
     {offers}
+    {plain}
     bind:more={rarer}
     {act}
   />
@@ -301,13 +305,14 @@
     bind:selected
     bind:selectedMessage
     ondrag={(a, b) => {
+      if (plain) return;
       const cut = frame.cut[a * model.nodes + b] === 1;
       void act(`${cut ? 'heal' : 'cut'} ${name(a)} ${name(b)}`);
     }}
-    onslice={divide}
+    onslice={plain ? undefined : divide}
     actions={locked ? undefined : actions}
     {news}
-    tools={locked ? own : tools}
+    tools={plain ? undefined : locked ? own : tools}
   />
 </div>
 

@@ -13,28 +13,37 @@ after(async () => {
 });
 
 test('one key shows the next part, solves a task or answers a question', async () => {
-  const { page, errors } = await site.open('lessons/12-snapshots/');
+  const { page, errors } = await site.open('lessons/10-divergence/');
   await page.waitForSelector('[data-cluster=on]');
   await page.waitForSelector('.scenes[data-ready]');
   assert.equal(await page.getByRole('button', { name: 'Present' }).count(), 0, 'learners see no such button');
   await page.goto(site.url);
   await page.getByRole('link', { name: 'Present the lessons in class' }).click();
   await page.getByLabel('Add a “Present” button').check();
-  await page.goto(`${site.url}lessons/12-snapshots/`);
+  await page.goto(`${site.url}lessons/10-divergence/`);
   await page.waitForSelector('[data-cluster=on]');
   await page.getByRole('button', { name: 'Present' }).click();
   assert.equal(await page.locator('.lesson-scene.open .words > p:visible').count(), 1);
-  for (let i = 0; i < 4; i++) await page.keyboard.press('PageDown');
-  // The class votes before the run.
-  await page.locator('[data-task=first-snapshot] .choice').first().waitFor();
+  const pressUntil = async (key: string, selector: string): Promise<number> => {
+    let presses = 0;
+    for (; !(await page.locator(selector).first().isVisible()); presses++) {
+      assert.ok(presses < 40, selector);
+      await page.keyboard.press(key);
+    }
+    return presses;
+  };
+
+  // The story is told sentence by sentence, and the class votes before the run.
+  assert.ok((await pressUntil('PageDown', '[data-task=three-histories] .choice')) > 6);
   await page.keyboard.press('PageDown');
-  await page.waitForSelector('[data-of=first-snapshot][data-cluster=on]');
-  for (let i = 0; i < 5; i++) await page.keyboard.press('ArrowRight');
-  await page.waitForSelector('[data-question=own-snapshot].done');
+  await page.waitForSelector('[data-node="1"]:not(.down)');
+
+  const question = '[data-question=may-it-be-dropped]';
+  await pressUntil('ArrowRight', `${question}.done`);
   await page.keyboard.press('PageUp');
-  assert.equal(await page.locator('[data-question=own-snapshot]').isVisible(), false);
+  assert.equal(await page.locator(question).isVisible(), false);
   await page.keyboard.press('Escape');
-  await page.locator('[data-question=own-snapshot]').waitFor();
+  await page.locator(question).waitFor();
   assert.equal(await pagesOnPaper(page), 1);
   assert.deepEqual(errors, []);
   await page.close();

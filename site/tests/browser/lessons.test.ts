@@ -73,15 +73,15 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
     await page.getByRole('button', { name, exact: true }).click();
     await page.locator('.pop').waitFor({ state: 'detached' });
   };
-  await act(page.locator('.node.leader'), 'Crash'); // the first action starts the task
+  await act(page.locator('.node.leader'), 'Crash');
   await setPace(page, 'fast');
   await page.waitForSelector('.won');
   const moment = await page.innerText('.clock');
-  await page.locator('.scenes .next').click();
+  await page.locator('.scenes li a').nth(1).click();
   await page.waitForSelector('[data-of=old-leader-returns][data-cluster=on]');
   assert.equal(await page.innerText('.clock'), moment);
 
-  await page.locator('.scenes .next').click();
+  await page.locator('.scenes li a').nth(2).click();
   await page.waitForSelector('[data-of=challenge][data-cluster=on]');
   for (const n of [0, 1]) await act(page.locator('.node:not(.leader, .client)').nth(n), 'Cut off');
   await act(page.locator('.node.leader'), 'Crash');
@@ -127,16 +127,16 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   };
   // At this pace, one frame is longer than the 50 ms in which S0 has to crash.
   await setPace(page, '10');
-  await act(0, 'Propose b');
   await task.getByText('the cluster is paused for this action').waitFor();
   await act(2, 'Crash');
   await act(0, 'Crash');
   assert.match(await task.getByRole('alert').innerText(), /You did “Crash S2”, but the list says “Crash S0/);
-  assert.equal(await task.locator('.steps .on').count(), 2);
+  assert.equal(await task.locator('.steps .on').count(), 0);
 
   await task.getByRole('button', { name: 'Go back' }).click();
   await task.locator('.setback').waitFor({ state: 'detached' });
   await act(0, 'Crash');
+  await setPace(page, '10');
   await act(1, 'Time out');
   await task.locator('.steps .next', { hasText: 'Propose c' }).waitFor();
   await act(1, 'Propose c');
@@ -165,15 +165,15 @@ async function press(page: Page, node: number, name: string): Promise<void> {
 
 test('a double click on “Go back” undoes only the mistake', async () => {
   const { page, task } = await beginTask('10-divergence', 'figure-eight');
-  await press(page, 0, 'Crash');
+  await press(page, 4, 'Restart');
   await press(page, 1, 'Crash');
   await task.getByRole('button', { name: 'Go back' }).evaluate((button: HTMLElement) => {
     button.click();
     button.click();
   });
   await task.locator('.setback').waitFor({ state: 'detached' });
-  await press(page, 4, 'Restart');
-  assert.equal(await task.locator('.steps .on').count(), 2);
+  for (let i = 0; i < 2; i++) await press(page, 4, 'Time out');
+  await over(page, 'figure-eight');
   await page.close();
 });
 
@@ -329,7 +329,7 @@ test('no WebAssembly: a message, and the text stays', async () => {
   await page.goto(`${site.url}lessons/07-timeouts/`);
   await page.waitForSelector('.lesson-stage [role=alert]');
   assert.match((await page.textContent('.lesson-stage [role=alert]')) ?? '', /WebAssembly/);
-  assert.ok(await page.getByText('How does a follower know that its leader is dead?').isVisible());
+  assert.ok(await page.locator('.lesson-scene.open .words p').last().isVisible());
   await ready(page, '.figure16');
   await page.waitForSelector('.figure16 [role=alert]');
   await page.close();

@@ -6,6 +6,22 @@ import { lessonOf } from '../unit/course.ts';
 import { openEmpty, type Site } from './browser.ts';
 import { setPace } from './playground.ts';
 
+/** Goes through the open page's story with "Next", if it has one, and makes its predictions. */
+export async function hearStory(page: Page): Promise<void> {
+  const story = page.locator('.lesson-scene.open .narration');
+  if ((await story.count()) === 0) return;
+  await story.and(page.locator('[data-ready]')).waitFor();
+
+  // It looks and presses in one step: the story may end in between, and "Next" would then turn the page.
+  await page.waitForFunction(() => {
+    const untold = document.querySelector('.lesson-scene.open .narration:not([data-told])');
+    if (!untold) return true;
+    (untold.querySelector<HTMLElement>('.choice') ??
+      document.querySelector<HTMLElement>('.scenes .next'))!.click();
+    return false;
+  });
+}
+
 /** Opens the scene of a task or question, and waits until it answers. */
 export async function ready(page: Page, selector: string): Promise<void> {
   await page.waitForSelector('.scenes[data-ready]');
@@ -14,6 +30,7 @@ export async function ready(page: Page, selector: string): Promise<void> {
     return all.indexOf(e.closest('[data-scene]')!);
   });
   if (scene >= 0) await page.locator('.scenes li a').nth(scene).click();
+  await hearStory(page);
   while (!(await page.locator(selector).isVisible())) {
     const before = page.locator('.lesson-scene.open .task:not([data-over])').first();
     const id = await before.getAttribute('data-task');

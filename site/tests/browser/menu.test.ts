@@ -13,7 +13,7 @@ after(async () => {
 });
 
 for (const [name, path] of [
-  ['a lesson', 'zh/lessons/10-divergence/#scene-5'],
+  ['a lesson', 'zh/lessons/10-divergence/#task-figure-eight'],
   ['the playground', 'zh/playground/'],
 ] as const) {
   test(`in ${name}, a menu leaves its server visible`, async () => {

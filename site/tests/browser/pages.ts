@@ -7,7 +7,7 @@ export const PHONE = { width: 390, height: 844 };
 
 /** Waits until the interactive parts of a page work. */
 export async function alive(page: Page, path: string): Promise<void> {
-  if (/lessons\/./.test(path)) await page.waitForSelector('[data-cluster=on]');
+  if (/lessons\/./.test(path)) await page.waitForSelector('[data-cluster=on]', { state: 'attached' });
   else if (/^(zh\/)?$/.test(path)) await page.waitForSelector('.hero [data-live]');
   else if (/clinic\/./.test(path)) await page.waitForSelector('[data-case=on]');
   else if (path.includes('playground')) await page.waitForSelector('.raftlab-player .node');

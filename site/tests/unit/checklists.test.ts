@@ -7,15 +7,13 @@ import { changesLinks, kindOf } from '../../src/lesson/patterns.ts';
 import { nodeName } from '../../src/player/describe.ts';
 import { layout } from '../../src/player/layout.ts';
 import { SHORT } from '../tools.ts';
-import { TASKS } from './course.ts';
+import { namesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { Learner } from './learner.ts';
 
 const engine = await Engine.load();
 const CHECKLISTS = TASKS.filter(({ task }) => !task.challenge);
 const CHALLENGES = TASKS.filter(({ task }) => task.challenge);
-
-const namesIn = (text: string): string[] => [...new Set(text.match(/\b[SC]\d\b/g))].sort();
 
 /** How an item begins that asks for an action, by the action's kind. */
 const VERBS: Record<string, RegExp> = {
@@ -258,41 +256,14 @@ async function tried(name: string, actions: string[]): Promise<Learner> {
   return learner;
 }
 
-// Each case has the number of ticks, the kind of setback, whether the try is lost, and how many actions
-// remain after going back.
-for (const [name, actions, want] of [
-  ['03-majority: two-sides', '2000 cut leader all; 2000 cut all leader', [0, 'otherCut', false, 0]],
-  ['03-majority: three-of-five', '2000 crash leader', [0, 'stray', true, 0]],
-  ['02-split-brain: same-silence', '500 crash S1; 600 client C2 lock -', [1, 'stray', false, 1]],
-  [
-    '02-split-brain: go-on-alone',
-    '500 crash S1; 600 client C2 lock -; 1500 client C1 lock -',
-    [2, 'result', true, 1],
-  ],
-  ['09-old-leader: deaf-leader', '3000 cut follower1 leader', [0, 'partialCut', false, 0]],
-  ['09-old-leader: deaf-leader', '3000 cut leader all; 3000 cut all leader', [0, 'otherCut', false, 0]],
-  ['10-divergence: keep-the-unknown', '1500 propose S0 1 b; 1700 crash S0', [2, 'miss', true, 0]],
-  [
-    '06-terms-and-elections: forgotten-vote',
-    '500 partition S1/rest; 600 timeOut S0; 1500 healAll; 2000 wait',
-    [3, 'miss', true, 2],
-  ],
-  ['12-snapshots: too-far-behind', '2000 partition C1,follower1/rest', [1, 'late', true, 0]],
-  [
-    '07-timeouts: too-nervous',
-    '2000 set electionMs 110 150; 2010 set electionMs 110 900',
-    [0, 'stray', false, 1],
-  ],
-  ['13-exactly-once: challenge', '1500 client C1 add - x 100', [1, 'result', true, 0]],
-] as const) {
-  test(`${name}: the page explains ${actions}`, { skip: SHORT }, async () => {
-    const { goal, report } = await tried(name, actions.split('; '));
-    assert.deepEqual(
-      [goal.progress, goal.setback?.kind, goal.setback?.final, goal.setback?.keep],
-      want,
-      report,
-    );
-  });
+for (const { name, task } of TASKS) {
+  for (const { actions, ...want } of task.mistakes ?? []) {
+    test(`${name}: the page explains ${actions.join('; ')}`, { skip: SHORT }, async () => {
+      const { goal, report } = await tried(name, actions);
+      const { kind, final, keep } = goal.setback ?? {};
+      assert.deepEqual({ ticks: goal.progress, setback: kind, lost: final, keeps: keep }, want, report);
+    });
+  }
 }
 
 test('the challenge of lesson 14 takes any two commands', { skip: SHORT }, async () => {

@@ -12,6 +12,9 @@ export const read = (file: string): string => readFileSync(`${root}labs/${file}`
 export const lessonOf = (name: string): Lesson =>
   lesson.parse(JSON.parse(read(`lessons/${name}/lesson.json`)));
 
+/** The servers and clients that a text names. */
+export const namesIn = (text: string): string[] => [...new Set(text.match(/\b[SC]\d\b/g))].sort();
+
 /** Every task, and a name for its test. */
 export const TASKS = (lessonNames() as string[]).flatMap((name) => {
   const all = lessonOf(name);

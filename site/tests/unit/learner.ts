@@ -3,6 +3,7 @@ import { ActionError } from '../../src/cluster/api.ts';
 import { type Actor, modelOf, readScript, runActions } from '../../src/cluster/live.ts';
 import { type Lesson, scenarioOf, scriptOf, type Task, timed } from '../../src/lesson/format.ts';
 import { Goal } from '../../src/lesson/goals.ts';
+import { taskOpening } from '../../src/lesson/opening.ts';
 import type { Model } from '../../src/player/model.ts';
 import { withNames } from '../../src/playground/next.ts';
 import { begin } from './course.ts';
@@ -20,7 +21,11 @@ export class Learner implements Actor {
   private constructor(engine: Engine, lesson: Lesson, task: Task) {
     const head = readScript(scriptOf(scenarioOf(lesson, task)));
     this.engine = engine;
-    this.goal = new Goal(task.goal, head);
+    this.goal = new Goal(
+      task.goal,
+      head,
+      timed(taskOpening(lesson, task).actions!.at(-1) ?? '0 wait').at * MS,
+    );
     this.model = modelOf(head);
     this.listen();
   }

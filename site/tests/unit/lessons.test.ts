@@ -1,11 +1,9 @@
 // Every task of every lesson is solved by its own solution, and by nothing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readScript, runActions } from '../../src/cluster/live.ts';
-import { scenarioOf, scriptOf, timed } from '../../src/lesson/format.ts';
-import { pageOpening } from '../../src/lesson/opening.ts';
-import { leadersOf, Model } from '../../src/player/model.ts';
-import { lessonOf, TASKS } from './course.ts';
+import { readScript } from '../../src/cluster/live.ts';
+import { scenarioOf, scriptOf, solutionOf } from '../../src/lesson/format.ts';
+import { TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { Learner } from './learner.ts';
 
@@ -28,6 +26,13 @@ for (const { name, lesson, task } of TASKS) {
     const opened = model.count;
     await engine.runTo(engine.now + MINUTE * 1e6);
     assert.equal(goal.solved, false, 'waiting has solved it');
+    // The page pauses for such a first action. A reader who plays on anyway must not end up stuck in silence.
+    if (task.goal.steps[0]!.pause) {
+      await learner.attempt(solutionOf(task)[0]!.line);
+      await learner.watch();
+      assert.ok(goal.solved || goal.setback || goal.choices.length > 0, learner.report);
+      return;
+    }
     // Only a lesson about lost heartbeats says that leaders change by themselves.
     if (!Number(head.set.get('loss')?.[0]))
       assert.deepEqual(
@@ -42,23 +47,4 @@ test('every lesson counts its servers from S0, as the steps do', () => {
   for (const { name, lesson, task } of TASKS)
     for (const scenario of [lesson.scenario, scenarioOf(lesson, task)])
       assert.equal(readScript(scriptOf(scenario)).firstServer, 0, name);
-});
-
-test('pages without a task open on the logs that they describe', async () => {
-  for (const [name, page, want] of [
-    ['03-majority', 5, ['down a', 'down a', 'a', '', '']],
-    ['10-divergence', 4, ['down ab', 'ab', 'a']],
-  ] as const) {
-    const scenario = pageOpening(lessonOf(name), page, undefined);
-    const model = new Model(want.length, 0);
-    engine.onrecords = (records) => model.append(records);
-    engine.create(scriptOf(scenario));
-    await runActions(engine, scenario.actions!.map(timed));
-    const state = model.stateAfter(model.count);
-    assert.deepEqual(
-      state.nodes.map((n) => (n.up ? '' : 'down ') + n.log.map((e) => Buffer.from(e.data)).join('')),
-      want,
-    );
-    assert.deepEqual(leadersOf(state, want.length), []);
-  }
 });

@@ -25,11 +25,12 @@ import { memory } from './memory.ts';
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
 const path = await loadPath('en', true);
 
-/** The names of everything that can be done now. */
+/** The names of everything that can be done now, or that a lesson has retired. */
 function ids(): Set<string> {
   const lessons = lessonNames().flatMap((name) => {
-    const { tasks, questions } = json(`lessons/${name}/lesson.json`) as Lesson;
-    return [...tasks, ...questions].map((t) => `${name}/${t.id}`);
+    const { tasks, questions, retired = {} } = json(`lessons/${name}/lesson.json`) as Lesson;
+    const present = [...tasks, ...questions].map((t) => t.id);
+    return [...present, ...Object.keys(retired)].map((id) => `${name}/${id}`);
   });
   const cases = readdirSync(`${root}labs/clinic/cases`).map((f) => `clinic/${f.replace('.json', '')}`);
   const parts = Object.values(PARTS).flatMap((p) => p.map((name) => `code/${name}`));

@@ -1,11 +1,16 @@
 // The texts of the lessons, the quiz and the Raft lab, without a cluster.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
+import { pageOpening } from '../../src/lesson/opening.ts';
+import { pagesOf, sectionsOf } from '../../src/lesson/pages.ts';
 import { EVENTS, lesson, question, STATES, text } from '../../src/lesson/schema.ts';
 import { lessonOf, read } from './course.ts';
 
 const names = lessonNames() as string[];
+/** A lesson from before stories. */
+const FIXTURE = readFileSync(new URL('../fixtures/lesson.json.txt', import.meta.url), 'utf8');
 const HANDOUTS = ['raft/handout/en.md', 'raft/handout/zh.md'];
 
 for (const [i, name] of names.entries()) {
@@ -13,7 +18,6 @@ for (const [i, name] of names.entries()) {
     assert.match(name, new RegExp(`^${String(i).padStart(2, '0')}-[a-z0-9-]+$`));
     const { tasks, questions } = lessonOf(name);
     const want = [
-      '::cluster',
       ...tasks.map((t) => `::task{id=${t.id}}`),
       ...questions.map((q) => `::question{id=${q.id}}`),
     ];
@@ -25,7 +29,10 @@ for (const [i, name] of names.entries()) {
       return { page, directives: directives.map((d) => d.trim()) };
     });
     assert.deepEqual(en!.directives, zh!.directives);
-    assert.deepEqual(en!.directives.filter((d) => d !== '::figure16').sort(), want.sort());
+    assert.deepEqual(
+      en!.directives.filter((d) => !/^::(figure16$|story\{|picture\{)/.test(d)).sort(),
+      want.sort(),
+    );
     const words = en!.page.split(/\s+/).length;
     const characters = zh!.page.match(/\p{Script=Han}/gu)!.length;
     assert.ok(words < 1430 && characters < 2600, `${words}, ${characters}`);
@@ -43,7 +50,7 @@ test('the quiz asks about lessons that exist', () => {
 });
 
 test('a mistake in a lesson is found and named', () => {
-  const good = read('lessons/03-majority/lesson.json');
+  const good = FIXTURE;
   for (const [old, wrong, message] of [
     ['"script":', '"scripts":', 'script'],
     ['"event": "campaign"', '"event": "campain"', 'campain'],
@@ -65,7 +72,7 @@ test('a mistake in a lesson is found and named', () => {
 });
 
 test('a lesson in the first form of lesson.json is read', () => {
-  const now = lessonOf('03-majority');
+  const now = lesson.parse(JSON.parse(FIXTURE));
   const was = {
     ...now,
     scenario: {
@@ -111,6 +118,13 @@ test('a lesson in the first form of lesson.json is read', () => {
     '80 set latencyMs 10 20',
     '90 healAll',
   ]);
+});
+
+test('a lesson with `pages` and ::cluster is read', () => {
+  const file = JSON.parse(FIXTURE);
+  const old = lesson.parse(file);
+  const pages = pagesOf(old, sectionsOf(`Text\n\n::cluster\n\n${'## Page\n\n'.repeat(5)}`), 'Title');
+  assert.deepEqual(pageOpening(old, pages[4]!).actions, file.pages[5]);
 });
 
 test('the hints are complete', () => {

@@ -1,0 +1,28 @@
+<script lang="ts">
+  // Says on the last page that the lesson is finished, or which pages still have something open.
+  import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { lessonMessages } from './messages.ts';
+  import type { Page } from './pages.ts';
+  import { page } from './state.svelte.ts';
+
+  let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
+
+  const m = $derived(lessonMessages(lang));
+  let ready = $state(false);
+  onMount(() => {
+    ready = true;
+  });
+  const open = $derived(pages.filter((p) => p.required.some((id) => !page.isDone(lesson, id))));
+</script>
+
+{#if ready && open.length === 0}
+  <p class="outcome finished">✓ {m.finishedLesson}</p>
+{:else if ready}
+  <p class="outcome">
+    {m.stillOpen}
+    {#each open as p (p.anchors[0])}
+      <a href="#scene-{p.anchors[0]}">{p.title}</a>
+    {/each}
+  </p>
+{/if}

@@ -1,0 +1,99 @@
+<script lang="ts">
+  // The sentences of a story. They appear one by one, and a click plays one again.
+  import { onMount, tick } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { rich } from './mentions.ts';
+  import { lessonMessages } from './messages.ts';
+  import Prediction from './Prediction.svelte';
+  import { page } from './state.svelte.ts';
+
+  interface Props {
+    /** The name of the story's script. */
+    name: string;
+    sentences: string[];
+    lang: Lang;
+  }
+  let { name, sentences, lang }: Props = $props();
+
+  const m = $derived(lessonMessages(lang));
+  let ready = $state(false);
+  onMount(() => {
+    ready = true;
+  });
+
+  const story = $derived(ready && page.story?.name === name ? page.story : null);
+  // If the cluster has failed, or belongs to a later task, the story is plain text.
+  const told = $derived(story ? story.told : ready && page.opened);
+  const revealed = $derived(story?.revealed ?? (told ? sentences.length : 1));
+  const current = $derived(story?.current ?? -1);
+  const heard = $derived(story?.heard ?? 0);
+
+  let box: HTMLElement;
+  $effect(() => {
+    if (current < 0 || !story?.moved) return;
+    const ended = heard === sentences.length && current === heard - 1;
+    void tick().then(() => {
+      const following = ended ? box.parentElement!.nextElementSibling : null;
+      const target = following ?? box.querySelector('fieldset') ?? box.querySelector('[aria-current]');
+      target?.scrollIntoView({ block: 'nearest' });
+    });
+  });
+
+  function predict(sentence: number, choice: number): void {
+    story!.expected[sentence] = choice;
+    story!.tell(sentence);
+  }
+
+  function skip(): void {
+    box.focus({ preventScroll: true });
+    story!.skip();
+  }
+</script>
+
+<div
+  bind:this={box}
+  class="narration not-content"
+  tabindex="-1"
+  data-told={told || undefined}
+  data-ready={(story ? story.ready : told) || undefined}
+  data-heard={heard}
+>
+  <ol>
+    {#each sentences as text, i (i)}
+      {@const prediction = i <= heard && !story?.takenOver ? story?.sentences[i]?.expect : undefined}
+      <li class:untold={i >= revealed && !prediction}>
+        {#if prediction}
+          {@const chosen = story?.expected[i]}
+          <Prediction
+            {prediction}
+            {lang}
+            {chosen}
+            seed="{name}-{i}"
+            over={i < (chosen === undefined ? revealed : heard)}
+            onchoose={(choice) => predict(i, choice)}
+          />
+        {/if}
+        <button
+          type="button"
+          class="sentence"
+          class:untold={i >= revealed}
+          aria-current={i === current ? 'step' : undefined}
+          onclick={() => story?.tell(i)}
+        >
+          {@html rich(text)}
+        </button>
+      </li>
+    {/each}
+  </ol>
+  {#if story?.takenOver}
+    <p class="aside" role="status">
+      {m.takenOver}
+      <button type="button" onclick={() => page.resumeStory()}>{m.resumeStory}</button>
+    </p>
+  {:else if story && !told}
+    <p class="aside">
+      {revealed === 1 ? m.howToGoOn : `${current + 1} / ${sentences.length}`}
+      <button type="button" class="skip-story" onclick={skip}>{m.skipStory}</button>
+    </p>
+  {/if}
+</div>

@@ -1,0 +1,30 @@
+<script lang="ts">
+  // A story's current sentence, below the cluster. It replaces the player's caption and timeline.
+  import type { Lang } from '../base/lang.ts';
+  import { rich } from './mentions.ts';
+  import { lessonMessages } from './messages.ts';
+  import { page } from './state.svelte.ts';
+  import type { Story } from './story.svelte.ts';
+
+  let { story, sentences, lang }: { story: Story; sentences: string[]; lang: Lang } = $props();
+
+  const PAUSE = 'M7 5v10M13 5v10';
+  const PLAY = 'M6.5 4.5v11l9-5.5z';
+  const REPLAY = 'M4.5 11a5.6 5.6 0 1 0 1.2-4.6M5 3v4h4';
+
+  const m = $derived(lessonMessages(lang));
+  const control = $derived.by(() => {
+    if (story.playing) return { label: m.pauseStory, icon: PAUSE, press: () => story.pause() };
+    if (!story.rests) return { label: m.playStory, icon: PLAY, press: () => story.play() };
+    if (story.time === story.end && !page.task)
+      return { label: m.runOn, icon: PLAY, press: () => page.start() };
+    return { label: m.replay, icon: REPLAY, press: () => story.tell(story.current) };
+  });
+</script>
+
+<div class="subtitle">
+  <button type="button" title={control.label} aria-label={control.label} onclick={() => control.press()}>
+    <svg viewBox="0 0 20 20" aria-hidden="true"><path d={control.icon} /></svg>
+  </button>
+  <p aria-live="polite" aria-atomic="true">{@html rich(sentences[story.current] ?? '')}</p>
+</div>

@@ -1,0 +1,23 @@
+// The names of servers and clients in a lesson's text. Pointing at one lights up its node on the stage.
+import { inline } from './inline.ts';
+
+/** Marks names such as S4 and C1 in HTML. Tags stay as they are. */
+export const withMentions = (html: string): string =>
+  html.replace(/<[^>]*>|\b([SC]\d)\b(?!′)/g, (all, name?: string) =>
+    name ? `<span data-mention="${name}">${name}</span>` : all,
+  );
+
+/** Returns the HTML of a line of Markdown, with its names marked. */
+export const rich = (text: string): string => withMentions(inline(text));
+
+/** Lights up the name under the pointer, or all names in the control that has the keyboard's focus. */
+export function lightUp({ type, target }: Event): void {
+  if (!(target instanceof Element)) return;
+  const focused = type === 'focusin';
+  if (focused && !target.matches(':focus-visible')) return;
+
+  const mentions = focused ? (target.closest('button')?.querySelectorAll('[data-mention]') ?? []) : [target];
+  const names = [...mentions].map((e) => e.getAttribute('data-mention'));
+  for (const node of document.querySelectorAll('.lesson-stage [data-name]'))
+    node.toggleAttribute('data-lit', names.includes(node.getAttribute('data-name')));
+}

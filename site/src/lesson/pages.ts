@@ -1,0 +1,101 @@
+// Divides a lesson's text into pages, and decides what the stage shows on each.
+import type { Lesson } from './format.ts';
+
+/** A piece of a page. Only `words` has Markdown, and only `story` has sentences. */
+export interface Part {
+  /** `words`, or the name of a directive. */
+  kind: string;
+  id: string;
+  text: string;
+  sentences: string[];
+}
+
+export interface Page {
+  title: string;
+  /** The numbers N for which #scene-N leads here. The first one is the page's address. */
+  anchors: number[];
+  tasks: string[];
+  questions: string[];
+  /** The tasks and questions that count for the learner's progress. */
+  required: string[];
+  /** Tasks that no longer exist, and whose links lead here. */
+  retired: string[];
+  picture: 'cluster' | 'chart' | 'none';
+  /** The name of the script that the stage shows, or ''. */
+  script: string;
+  /** The page tells the script's story. Otherwise it shows the script's end. */
+  narrated: boolean;
+  /** The last task of the earlier pages, or ''. */
+  after: string;
+}
+
+const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
+const LIST = /^\s*(\d+\. .*\n)+/;
+
+/** Returns the parts of each page of a text. A page begins at a heading. */
+export function sectionsOf(markdown: string): Part[][] {
+  const body = markdown.replace(/^---\n[\s\S]*?\n---/, '');
+  return body.split(/^(?=## )/m).map(partsOf);
+}
+
+function partsOf(section: string): Part[] {
+  const words = (text: string): Part[] =>
+    text.trim() ? [{ kind: 'words', id: '', text, sentences: [] }] : [];
+
+  // Split keeps what the groups caught: text, directive, id, text, and so on.
+  const pieces = section.split(DIRECTIVE);
+  const parts = words(pieces[0]!);
+  for (let i = 1; i < pieces.length; i += 3) {
+    const [kind = '', id = '', rest = ''] = pieces.slice(i, i + 3);
+    const list = kind === 'story' ? (LIST.exec(rest)?.[0] ?? '') : '';
+    parts.push({ kind, id, text: '', sentences: list.match(/(?<=^\d+\. ).*/gm) ?? [] });
+    parts.push(...words(rest.slice(list.length)));
+  }
+  return parts;
+}
+
+/** Describes the pages of a lesson. The first one has no heading, so it gets the lesson's title. */
+export function pagesOf(lesson: Lesson, sections: Part[][], title: string): Page[] {
+  const isRequired = (id: string): boolean => !lesson.tasks.some((t) => t.id === id && t.challenge);
+  const pages: Page[] = [];
+
+  for (const [i, parts] of sections.entries()) {
+    const ids = (kind: string): string[] => parts.filter((p) => p.kind === kind).map((p) => p.id);
+    const tasks = ids('task');
+    const anchors = lesson.anchors?.[i] ?? [i + 1];
+
+    // The summary continues nothing, and no page shows the solution of a challenge.
+    const earlier = i === sections.length - 1 ? [] : pages;
+    const previous = earlier.at(-1);
+    const inherited = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
+    // The name page-N comes from older lesson files; see old.ts.
+    const own = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
+
+    let picture: Page['picture'] = 'cluster';
+    if (ids('picture').includes('none')) picture = 'none';
+    if (ids('figure16').length > 0 && tasks.length === 0 && !own) picture = 'chart';
+
+    pages.push({
+      title: /^## (.*)/.exec(parts[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '') ?? title,
+      anchors,
+      tasks,
+      questions: ids('question'),
+      required: [...tasks, ...ids('question')].filter(isRequired),
+      retired: Object.entries(lesson.retired ?? {}).flatMap(([id, n]) => (anchors.includes(n) ? [id] : [])),
+      picture,
+      script: own ?? inherited,
+      narrated: ids('story').length > 0,
+      after: earlier.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
+    });
+  }
+  return pages;
+}
+
+/** Returns the index of the page to which a fragment such as #scene-3 or #task-two-sides leads, or -1. */
+export function pageAt(pages: readonly Page[], hash: string): number {
+  return pages.findIndex(
+    ({ anchors, tasks, retired }) =>
+      anchors.some((n) => hash === `#scene-${n}`) ||
+      [...tasks, ...retired].some((id) => hash === `#task-${id}`),
+  );
+}

@@ -1,0 +1,69 @@
+<script lang="ts">
+  // A card next to a node on the stage, with a part of the node's state, such as its vote.
+  import type { CardLine } from './model.ts';
+
+  interface Props {
+    lines: CardLine[];
+    /** The node's distance from the left and the right edge of the stage, px. */
+    room: [number, number];
+    radius: number;
+  }
+  let { lines, room, radius }: Props = $props();
+
+  const ROW = 36;
+  const PADDING = 7;
+
+  /** Estimates a text's width in ems. Measuring it would lay the page out in every frame. */
+  const ems = (text: string): number => [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
+
+  const scale = $derived(radius < 25 ? 0.76 : 1);
+  const width = $derived(
+    2 * PADDING + Math.max(...lines.flatMap((l) => [13 * ems(l.label), 15 * ems(l.value)])),
+  );
+  const height = $derived(lines.length * ROW + 6);
+  /** Messages fly through the middle, so the card stands on the outer side if it fits there. */
+  const x = $derived.by(() => {
+    const gap = radius + 10;
+    const reach = gap + width * scale;
+    const [left, right] = room;
+    const onLeft = left < right - 1 ? left > reach : right < reach;
+    return onLeft ? -reach : gap;
+  });
+  /** A tall card grows upwards, because the log is below. */
+  const y = $derived(Math.min((-height * scale) / 2, radius + 8 - height * scale));
+</script>
+
+<g class="state-card" transform="translate({x} {y}) scale({scale})" aria-hidden="true">
+  <rect class="sheet" {width} {height} rx="7" />
+  {#each lines as { label, value, bar }, i (i)}
+    <g transform="translate({PADDING} {i * ROW})">
+      {#if bar}
+        <rect class="bar" y="36" width={bar * (width - 2 * PADDING)} height="3" />
+      {/if}
+      <text class="label" y="16">{label}</text>
+      <text class="value" y="33">{value}</text>
+    </g>
+  {/each}
+</g>
+
+<style>
+  .state-card {
+    pointer-events: none;
+  }
+  .sheet {
+    fill: var(--sunk);
+    stroke: var(--edge);
+  }
+  .bar {
+    fill: var(--ink);
+  }
+  .label {
+    fill: var(--quiet);
+    font-size: 13px;
+  }
+  .value {
+    fill: var(--ink);
+    font-size: 15px;
+    font-weight: 700;
+  }
+</style>

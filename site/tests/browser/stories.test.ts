@@ -1,0 +1,170 @@
+// Narrated pages, "Next", and a finished lesson.
+import assert from 'node:assert/strict';
+import { after, before, type TestContext, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { idsOf } from '../../src/lesson/format.ts';
+import { encodeProgress, nothing } from '../../src/lesson/progress.ts';
+import { lessonOf } from '../unit/course.ts';
+import { openEmpty, openSite, type Site } from './browser.ts';
+import { hearStory, over } from './lessons.ts';
+import { PHONE } from './pages.ts';
+import { setPace } from './playground.ts';
+
+let site: Site;
+before(async () => {
+  site = await openSite({ serviceWorkers: 'block' });
+});
+after(async () => {
+  await site?.close();
+});
+
+const FIGURE_8 = '10-divergence/#scene-5';
+
+/** Opens a lesson for a learner who has done these things. */
+async function open(
+  t: TestContext,
+  path: string,
+  { still = true, done = [] as string[] } = {},
+): Promise<Page> {
+  const { page, errors } = await openEmpty(site);
+  t.after(async () => {
+    await page.close();
+    assert.deepEqual(errors, []);
+  });
+  await page.evaluate(
+    (progress) => {
+      localStorage.clear();
+      localStorage.setItem('raftlab-progress', progress);
+    },
+    encodeProgress({ ...nothing(), done: new Set(done) }),
+  );
+  await page.emulateMedia({ reducedMotion: still ? 'reduce' : 'no-preference' });
+  await page.goto(`${site.url}lessons/${path}`);
+  await page.waitForSelector('[data-cluster=on] .node');
+  return page;
+}
+
+const heard = (page: Page, n: number) => page.waitForSelector(`.open .narration[data-heard="${n}"]`);
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+
+async function act(page: Page, node: string, name: string): Promise<void> {
+  await page.click(`[data-name=${node}]`);
+  await press(page, name);
+  await page.locator('.pop').waitFor({ state: 'detached' });
+}
+
+test('the first sentence plays at once, and a story can be paused', async (t) => {
+  const page = await open(t, FIGURE_8, { still: false });
+  await heard(page, 1);
+  assert.equal(await page.locator('.sentence:visible').count(), 1);
+  await page.evaluate(async () => {
+    document.querySelector<HTMLElement>('.scenes .next')!.click();
+    await new Promise(requestAnimationFrame);
+    document.querySelector<HTMLElement>('[aria-label="Pause the story"]')!.click();
+  });
+  await press(page, 'Continue the story');
+  await heard(page, 2);
+});
+
+test('the arrow keys move through a story, which is announced, and names light up', async (t) => {
+  const page = await open(t, FIGURE_8);
+  const lit = () => page.locator('[data-lit]').evaluateAll((all) => all.map((e) => e.dataset['name']));
+  for (let i = 0; i < 2; i++) await page.keyboard.press('ArrowRight');
+  await page.waitForSelector('[data-name=S4].leader');
+  assert.match(await page.innerText('.subtitle [aria-live]'), /S4 wins term 2/);
+  await page.keyboard.press('ArrowLeft');
+  await page.waitForSelector('[data-name=S0].leader');
+
+  await page.focus('.sentence[aria-current]');
+  assert.deepEqual(await lit(), ['S0', 'S1']);
+  await page.hover('.open .sentence [data-mention=S4]');
+  assert.deepEqual(await lit(), ['S4']);
+});
+
+test('on a phone, the last sentence and the prediction are in view, and “Next” stops there', async (t) => {
+  const page = await open(t, FIGURE_8);
+  await page.setViewportSize(PHONE);
+  await hearStory(page);
+  assert.match(await page.innerText('.subtitle'), /S4 still has c/);
+  await page.waitForFunction(() => {
+    const [prediction, text] = ['.open .prediction', '.lesson > .text'].map((s) =>
+      document.querySelector(s)!.getBoundingClientRect(),
+    );
+    return prediction!.top >= text!.top && prediction!.bottom <= text!.bottom;
+  });
+
+  await page.click('.scenes .next');
+  assert.match(await page.innerText('.reminder'), /still open/);
+  await page.getByRole('link', { name: 'Skip →' }).click();
+  await page.getByText('It can!').waitFor();
+  await page.click('.scenes .next');
+  await page.waitForURL('**/#scene-6');
+});
+
+test('“Next” stops at a prediction in a story, and at an open question', async (t) => {
+  const page = await open(t, '10-divergence/#scene-4');
+  for (let i = 0; i < 2; i++) await page.click('.scenes .next');
+  await page.waitForSelector('.narration fieldset:focus');
+  await press(page, 'Yes, because S2 asks first.');
+  await page.getByText('In fact:').waitFor();
+  for (let i = 0; i < 2; i++) await page.click('.scenes .next');
+  await page.waitForSelector('[data-question=who-can-win]:focus');
+  await page.click('.scenes .next');
+  await page.waitForURL('**/#scene-5');
+});
+
+test('a learner takes over in the middle of a story, returns, and solves the task', async (t) => {
+  const page = await open(t, FIGURE_8);
+  await page.click('.scenes .next');
+  await act(page, 'S1', 'Crash');
+  await page.waitForSelector('[data-name=S1].down');
+  await press(page, 'Back to the story');
+  await page.waitForSelector('[data-name=S1]:not(.down)');
+  assert.match(await page.innerText('.subtitle'), /The network splits/);
+
+  await hearStory(page);
+  await press(page, 'Yes.');
+  await act(page, 'S4', 'Restart');
+  await page.waitForSelector('[data-name=S4]:not(.down)');
+
+  // A look back at the story returns to the try as it was.
+  await page.locator('.open .sentence').nth(5).click();
+  await page.waitForSelector('[data-name=S4].down');
+  await page.click('.scenes .next');
+  await page.waitForSelector('[data-name=S4]:not(.down)');
+  await setPace(page, '1');
+  for (let i = 0; i < 2; i++) await act(page, 'S4', 'Time out');
+  await over(page, 'figure-eight');
+});
+
+test('a learner who lets the moment for the first action pass is told so', async (t) => {
+  const page = await open(t, '10-divergence/#task-keep-the-unknown');
+  await press(page, 'It keeps the entry.');
+  await press(page, 'Play');
+  await press(page, 'Go back');
+  await act(page, 'S0', 'Crash');
+  await page.waitForSelector('.open .steps .on');
+});
+
+test('without WebAssembly, a story is plain text and its task is shown', async (t) => {
+  const page = await open(t, FIGURE_8);
+  await page.addInitScript('delete globalThis.WebAssembly');
+  await page.reload();
+  await page.waitForSelector('[data-task=figure-eight]');
+  assert.equal(await page.locator('.sentence:visible').count(), 7);
+});
+
+test('lesson 0 moves at once, and offers only what its task needs', async (t) => {
+  const page = await open(t, '00-crash-the-leader/', { still: false });
+  await page.getByText('Its heartbeats tell the others').waitFor();
+  await page.click('.node.leader');
+  await page.waitForSelector('.pop');
+  assert.equal(await page.locator('.lesson-stage button:visible').count(), 2, '“Crash” and “Pause”');
+});
+
+test('a link to a deleted page opens the summary, and a finished lesson looks finished', async (t) => {
+  const done = idsOf(lessonOf('10-divergence')).map((id) => `10-divergence/${id}`);
+  const page = await open(t, '10-divergence/#scene-7', { done });
+  await page.getByText('You have finished this lesson').waitFor();
+  assert.equal(await page.locator('.scenes li a:not(.done, .optional)').count(), 0);
+});

@@ -1,0 +1,161 @@
+// The picture shows what the text says, tasks are short, and released links find their pages.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { forPage, scriptEnd, storyBegin, timed } from '../../src/lesson/format.ts';
+import { lessonNames } from '../../src/lesson/names.mjs';
+import { pageAt, pagesOf, sectionsOf } from '../../src/lesson/pages.ts';
+import { ourSolution } from '../../src/lesson/score.ts';
+import { durationOf, momentAfter, stretchesOf } from '../../src/lesson/tempo.ts';
+import { lessonOf, namesIn, read } from './course.ts';
+import { Engine } from './engine.ts';
+import { record, untrue } from './facts.ts';
+
+const engine = await Engine.load();
+const names = lessonNames() as string[];
+
+/** How many pages each lesson had in release d35a2f3d. */
+const RELEASED_PAGES = [5, 8, 8, 9, 7, 7, 7, 8, 7, 6, 9, 8, 7, 7, 8];
+
+for (const [number, name] of names.entries()) {
+  const lesson = lessonOf(name);
+  const en = sectionsOf(read(`lessons/${name}/en.md`));
+  const zh = sectionsOf(read(`lessons/${name}/zh.md`));
+  const pages = pagesOf(lesson, en, name);
+
+  for (const [id, { story = [], shows = {} }] of Object.entries(lesson.scripts ?? {})) {
+    test(`${name}: script ${id} shows what it declares`, async () => {
+      const scenario = scriptEnd(lesson, id);
+      const times = scenario.actions!.map((a) => timed(a).at);
+      assert.deepEqual(
+        times,
+        times.toSorted((a, b) => a - b),
+        'times must not decrease',
+      );
+
+      const { model, factsAt } = await record(engine, scenario);
+      const wrong = story.flatMap((s, i) =>
+        untrue(s.shows ?? {}, factsAt(s.until)).map((line) => `sentence ${i + 1}, ${line}`),
+      );
+      assert.deepEqual([...wrong, ...untrue(shows, factsAt(model.end / 1e6))], []);
+      if (story.length > 0)
+        assert.equal(model.end, story.at(-1)!.until * 1e6, 'an action had to wait for a role');
+    });
+
+    if (story.length === 0) continue;
+    test(`${name}: each sentence of ${id} has its moment, and facts about each node that it names`, () => {
+      const [english, chinese] = [en, zh].map((text) => {
+        const parts = text.flat().filter((p) => p.kind === 'story' && p.id === id);
+        assert.deepEqual(
+          parts.map((p) => p.sentences.length),
+          [story.length],
+        );
+        return parts[0]!.sentences;
+      });
+      assert.ok(!story[0]!.expect, 'the first sentence plays at once, so it has no prediction');
+
+      for (const [i, { actions = [], until, shows: facts = {} }] of story.entries()) {
+        const sentence = english![i]!;
+        const previous = story[i - 1]?.until ?? storyBegin(lesson, id);
+        assert.ok(
+          Math.min(until, ...actions.map((a) => timed(a).at)) > previous,
+          `begins too early: ${sentence}`,
+        );
+        assert.deepEqual(namesIn(chinese![i]!), namesIn(sentence), sentence);
+
+        const subjects = Object.keys(facts).flatMap((key) => key.split(' '));
+        assert.ok(subjects.length > 0, `no facts: ${sentence}`);
+        for (const node of namesIn(sentence))
+          assert.ok(subjects.includes(node), `no fact about ${node}: ${sentence}`);
+      }
+    });
+  }
+
+  test(`${name}: a page has one picture, and its task begins where its story ends`, () => {
+    for (const [i, parts] of en.entries()) {
+      const { title, tasks } = pages[i]!;
+      const [picture, another] = parts.filter((p) => p.kind === 'story' || p.kind === 'picture');
+      assert.ok(!another, title);
+      if (!picture) continue;
+
+      const script = lesson.scripts?.[picture.id];
+      const task = lesson.tasks.find((t) => t.id === tasks[0]);
+      if (picture.kind === 'picture') {
+        assert.ok(!task, `${title}: a task brings its picture`);
+        assert.ok(picture.id === 'none' || script?.shows || script?.story, `${title}: no script with facts`);
+        continue;
+      }
+
+      assert.ok(script?.story, `${title}: no story ${picture.id}`);
+      if (!task) continue;
+      assert.ok(!task.challenge && parts.indexOf(picture) < parts.findIndex((p) => p.kind === 'task'), title);
+      assert.deepEqual(task.scenario, { from: picture.id }, title);
+      assert.ok(
+        timed(task.solution[0]!).at >= script.story.at(-1)!.until,
+        `${title}: the solution begins too early`,
+      );
+    }
+  });
+
+  test(`${name}: released links lead to a page`, () => {
+    assert.equal(zh.length, en.length);
+    assert.equal(lesson.anchors?.length ?? en.length, en.length, 'expected anchors for each page');
+    const anchors = pages.flatMap((p) => p.anchors);
+    assert.equal(new Set(anchors).size, anchors.length, 'an anchor is used twice');
+
+    const released = RELEASED_PAGES[number] ?? pages.length;
+    for (let n = 1; n < released; n++) assert.ok(pageAt(pages, `#scene-${n}`) >= 0, `#scene-${n}`);
+    assert.equal(pageAt(pages, `#scene-${released}`), pages.length - 1, 'the summary has lost its anchor');
+    for (const id of Object.keys(lesson.retired ?? {})) assert.ok(pageAt(pages, `#task-${id}`) >= 0, id);
+  });
+
+  test(`${name}: no task needs more than five actions`, () => {
+    const long = lesson.tasks.filter((task) => {
+      const listed = task.goal.steps.filter((s) => s.do).length;
+      return !task.challenge && Math.max(listed, ourSolution(task).lines.length) > 5;
+    });
+    assert.deepEqual(
+      long.map((t) => t.id),
+      [],
+    );
+  });
+}
+
+test('the lessons take at most 345 minutes', () => {
+  for (const lang of ['en', 'zh']) {
+    const minutes = names.map((name) =>
+      Number(/^minutes: (\d+)$/m.exec(read(`lessons/${name}/${lang}.md`))![1]),
+    );
+    assert.ok(minutes.reduce((a, b) => a + b) <= 345, minutes.join(' + '));
+  }
+});
+
+test('an English page carries no Chinese lesson', () => {
+  for (const name of names)
+    assert.doesNotMatch(JSON.stringify(forPage(lessonOf(name), 'en')), /\p{Script=Han}/u);
+});
+
+test('a false fact is found, also in a cluster without Raft', async () => {
+  const script = ['kind lock', 'fromZero', 'servers 2', 'clients 1'];
+  const { factsAt } = await record(engine, { script, actions: ['100 client C1 lock -', '900 wait'] });
+  const shows = { 'S0 S1': 'holder C1', C1: 'got granted' };
+  assert.deepEqual(untrue(shows, factsAt(900)), []);
+  assert.equal(untrue(shows, factsAt(50)).length, 3);
+});
+
+test('a sentence skips idle time, and gives its messages time at any latency', async () => {
+  for (const latency of [2, 40]) {
+    const script = [
+      'kind raft',
+      'servers 3',
+      'set electionMs 600 900',
+      `set latencyMs ${latency} ${latency}`,
+    ];
+    const { model } = await record(engine, { script, actions: ['9000 propose leader 1 a', '9500 wait'] });
+    const stretches = stretchesOf(model, 3e9, 9.5e9);
+    const command = stretches.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
+
+    assert.ok(durationOf(stretches.filter((s) => s.to <= 9e9)) <= 2000);
+    assert.ok(durationOf(command) >= 700);
+    assert.equal(momentAfter(stretches, 8001), 9.5e9);
+  }
+});
