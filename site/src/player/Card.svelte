@@ -7,8 +7,9 @@
     /** The node's distance from the left and the right edge of the stage, px. */
     room: [number, number];
     radius: number;
+    small: boolean;
   }
-  let { lines, room, radius }: Props = $props();
+  let { lines, room, radius, small }: Props = $props();
 
   const ROW = 36;
   const PADDING = 7;
@@ -16,21 +17,23 @@
   /** Estimates a text's width in ems. Measuring it would lay the page out in every frame. */
   const ems = (text: string): number => [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
 
-  const scale = $derived(radius < 25 ? 0.76 : 1);
+  const scale = $derived(small ? 0.76 : 1);
   const width = $derived(
     2 * PADDING + Math.max(...lines.flatMap((l) => [13 * ems(l.label), 15 * ems(l.value)])),
   );
   const height = $derived(lines.length * ROW + 6);
-  /** Messages fly through the middle, so the card stands on the outer side if it fits there. */
-  const x = $derived.by(() => {
-    const gap = radius + 10;
-    const reach = gap + width * scale;
+  const { x, y } = $derived.by(() => {
+    const w = width * scale;
+    const h = height * scale;
+    const gap = radius + 9;
     const [left, right] = room;
-    const onLeft = left < right - 1 ? left > reach : right < reach;
-    return onLeft ? -reach : gap;
+    const onLeft = left < right - 1;
+
+    // Messages fly through the middle, so the card stands on the outer side, or else above the node.
+    if (Math.min(left, right) < gap + w) return { x: onLeft ? 12 - left : right - 12 - w, y: -gap - h };
+    // A tall card grows upwards, because a log or an operation is written below the node.
+    return { x: onLeft ? -gap - w : gap, y: Math.min(-h / 2, radius - 3 - h) };
   });
-  /** A tall card grows upwards, because the log is below. */
-  const y = $derived(Math.min((-height * scale) / 2, radius + 8 - height * scale));
 </script>
 
 <g class="state-card" transform="translate({x} {y}) scale({scale})" aria-hidden="true">

@@ -378,7 +378,12 @@
           </g>
           {#if cards[i]?.length}
             <g transform="translate({p.x} {p.y})">
-              <Card lines={cards[i]} room={[p.x, width - p.x]} radius={l.radius} />
+              <Card
+                lines={cards[i]}
+                room={[p.x, width - p.x]}
+                radius={i < servers ? l.radius : 21}
+                small={l.radius < 25}
+              />
             </g>
           {/if}
         {/each}

@@ -24,7 +24,7 @@ for (const [i, name] of names.entries()) {
     const [en, zh] = ['en', 'zh'].map((lang) => {
       const page = read(`lessons/${name}/${lang}.md`);
       assert.match(page, /^---\ntitle: .+\ndescription: .+\nminutes: [1-9]\d*\n---\n/);
-      assert.match(page, /\n## (In short|小结)\n\n(- .+\n){4,}$/);
+      assert.match(page, /\n## (In short|小结)\n\n(::picture.+\n\n)?(- .+\n){4,}$/);
       const directives = page.split('\n\n').filter((p) => p.startsWith('::'));
       return { page, directives: directives.map((d) => d.trim()) };
     });
