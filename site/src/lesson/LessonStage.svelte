@@ -137,7 +137,7 @@
         session={page.session}
         onact={() => page.onAction()}
         {lang}
-        {details}
+        details={details && !page.plain}
         {before}
         view={view ?? 'logs'}
         plain={page.plain}

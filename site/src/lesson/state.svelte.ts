@@ -218,9 +218,9 @@ class LessonState {
     if (!this.holds) this.plays = true;
   }
 
-  /** The learner has done an action. If a story has paused the cluster, it plays on. */
+  /** The learner has done an action. A plain stage plays on, and so does a run that a replay has paused. */
   onAction(): void {
-    if (this.story?.pausedRun && !this.holds) this.plays = true;
+    if ((this.plain || this.story?.pausedRun) && !this.holds) this.plays = true;
     this.start();
   }
 
