@@ -141,7 +141,7 @@
         {before}
         view={view ?? 'logs'}
         plain={page.plain}
-        begin={page.story?.time}
+        begin={page.story && page.story.time < page.story.end ? page.story.time : undefined}
         bind:selected
         next={page.next}
         until={Math.min(page.until, page.waiting?.end ?? Infinity)}

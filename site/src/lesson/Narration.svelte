@@ -44,6 +44,12 @@
     story!.tell(sentence);
   }
 
+  // The buttons for these two go away, and the focus would be lost with them.
+  function resume(): void {
+    box.focus({ preventScroll: true });
+    void page.resumeStory();
+  }
+
   function skip(): void {
     box.focus({ preventScroll: true });
     story!.skip();
@@ -88,7 +94,7 @@
   {#if story?.takenOver}
     <p class="aside" role="status">
       {m.takenOver}
-      <button type="button" onclick={() => page.resumeStory()}>{m.resumeStory}</button>
+      <button type="button" onclick={resume}>{m.resumeStory}</button>
     </p>
   {:else if story && !told}
     <p class="aside">

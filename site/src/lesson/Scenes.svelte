@@ -61,7 +61,7 @@
   const sentence = $derived(page.story?.current);
   $effect(() => {
     // Any answer or action ends the reminder.
-    void [done, sentence, page.expected, page.steps, page.watched];
+    void [done, sentence, page.expected, page.steps, page.watched, page.rewound];
     reminder = null;
   });
 
@@ -88,14 +88,13 @@
       }
     }
 
-    const replays = page.story?.told && page.story.time < page.story.end;
     const unanswered = [
       ...document.querySelectorAll<HTMLElement>(`.lesson-scene.open :is(${UNANSWERED})`),
     ].find(
       (part) =>
         part.offsetParent !== null && (part.matches('.task') || !pointedOut.has(part)) && part !== skipped,
     );
-    if (unanswered && !replays) {
+    if (unanswered && !page.story?.replays) {
       pointedOut.add(unanswered);
       reminder = unanswered;
       void reveal(unanswered);
@@ -136,7 +135,11 @@
   function go(i: number, atTask = false): void {
     history.replaceState(null, '', address(i));
     show(i, atTask);
-    // The text comes before these links, so Tab would reach it only after the whole cluster.
+    focusText();
+  }
+
+  /** The text comes before the links, so Tab would reach it only after the whole cluster. */
+  function focusText(): void {
     if (presenter) presenter.show(0);
     else document.querySelector<HTMLElement>('.lesson > .text')?.focus({ preventScroll: true });
   }
@@ -186,13 +189,20 @@
     );
   }
 
+  function followLink(): void {
+    // A link such as "Skip to content" names no page, and must not end the story or the try.
+    if (location.hash !== '' && pageAt(scenes, location.hash) < 0) return;
+    fromAddress();
+    focusText();
+  }
+
   onMount(() => {
     const forget = page.recall();
     ready = true;
     fromAddress();
-    addEventListener('hashchange', fromAddress);
+    addEventListener('hashchange', followLink);
     return () => {
-      removeEventListener('hashchange', fromAddress);
+      removeEventListener('hashchange', followLink);
       forget();
     };
   });

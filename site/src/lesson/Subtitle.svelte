@@ -1,5 +1,6 @@
 <script lang="ts">
   // A story's current sentence, below the cluster. It replaces the player's caption and timeline.
+  import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { rich } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
@@ -16,10 +17,16 @@
   const control = $derived.by(() => {
     if (story.playing) return { label: m.pauseStory, icon: PAUSE, press: () => story.pause() };
     if (!story.rests) return { label: m.playStory, icon: PLAY, press: () => story.play() };
-    if (story.time === story.end && !page.task)
-      return { label: m.runOn, icon: PLAY, press: () => page.start() };
+    if (story.time === story.end && !page.task) return { label: m.runOn, icon: PLAY, press: runOn };
     return { label: m.replay, icon: REPLAY, press: () => story.tell(story.current) };
   });
+
+  /** The player's controls replace the subtitle, and its "Pause" takes over the focus. */
+  async function runOn(): Promise<void> {
+    page.start();
+    await tick();
+    document.querySelector<HTMLElement>('.lesson-stage .transport .play')?.focus();
+  }
 </script>
 
 <div class="subtitle">

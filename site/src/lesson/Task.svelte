@@ -106,7 +106,9 @@
         {/each}
       </ol>
     {/if}
-    {#if setback}
+    {#if mine && page.rewound}
+      <p class="again" role="alert">{m.rewound}</p>
+    {:else if setback}
       <p class="again setback" role={setback.final ? 'alert' : 'status'}>
         {@html rich(explanation)}
         <button type="button" onclick={() => page.goBack()}>{m.goBack}</button>
@@ -151,7 +153,7 @@
     </div>
   {/if}
   <div class="row">
-    {#if begun && !(mine && page.plain && steps === 0)}
+    {#if begun && !(mine && page.plain && steps === 0 && !page.rewound)}
       <button
         type="button"
         class="main"
@@ -165,7 +167,7 @@
       <summary>{m.help}</summary>
       <p>{@html rich(task.hint[lang])}</p>
       <div class="row">
-        {#if mine && begun && !page.won && !setback?.final}
+        {#if mine && begun && !page.won && !page.rewound && !setback?.final}
           <button type="button" disabled={page.helping} onclick={() => page.help()}>{m.nextAction}</button>
         {/if}
         <button type="button" disabled={!ready} onclick={() => page.begin(task, true)}>

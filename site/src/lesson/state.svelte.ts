@@ -50,6 +50,8 @@ class LessonState {
   setback = $state.raw<Setback | null>(null);
   /** The controls of the cluster on the page. */
   stage: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
+  /** The learner has acted before the moment at which they got the cluster, so the run isn't judged. */
+  rewound = $state(false);
   /** The steps had to begin again. */
   again = $state(false);
   /** The task was solved just now, or its solution has ended. */
@@ -125,7 +127,11 @@ class LessonState {
   get narrating(): boolean {
     const { story } = this;
     if (!story || story.takenOver || this.plays) return false;
-    return story.time < story.end || (story.time === story.end && !this.started);
+    if (story.time !== story.end) return story.time < story.end;
+
+    // A checklist that is already open needs the tools, which the subtitle hides.
+    const listIsOpen = this.task?.expect !== undefined && this.begun(this.task);
+    return !this.started && !listIsOpen;
   }
 
   /** Opens a page. The learner's run stays if the text goes on from it. */
@@ -134,19 +140,20 @@ class LessonState {
     if (!this.lesson) return;
     const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
-    if (task && this.task?.id === task.id) {
+    const story = this.storyOf(task);
+    if (task && this.task?.id === task.id && this.story?.name === story?.name) {
       if (atTask && !this.story?.told) this.story?.skip();
       return;
     }
 
     // A story is only true of its recording, so a page with a script never keeps the learner's run.
-    const follows = this.won && this.task?.id === page.after && !page.script;
+    const follows = this.won && !this.past && this.task?.id === page.after && !page.script;
     if (follows && (page.tasks.length === 0 || (task?.continues && this.carryOn(task)))) {
       this.setStory(null);
       return;
     }
 
-    this.setStory(this.storyOf(task));
+    this.setStory(story);
     if (atTask) this.story?.skip();
     await this.load(task, false, false);
   }
@@ -183,7 +190,7 @@ class LessonState {
   private carryOn(task: Task): boolean {
     const session = this.session!;
     const { model } = session;
-    if (this.past || this.showing || session.actions.length !== this.wonAfter) return false;
+    if (this.showing || session.actions.length !== this.wonAfter) return false;
     if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
     this.reset(task, false);
     this.scenario = taskOpening(this.lesson!, task);
@@ -198,6 +205,7 @@ class LessonState {
     this.steps = this.acted = 0;
     this.failure = this.trouble = this.next = '';
     this.again = this.won = this.past = this.helping = this.stands = this.stuck = this.started = false;
+    this.rewound = false;
     this.until = Infinity;
     this.holds = !show && task?.goal.steps[0]?.pause === true;
     this.goal = this.waiting = this.setback = null;
@@ -283,17 +291,17 @@ class LessonState {
     if (show && task) await this.show(session, task, live.runActions);
   }
 
-  /** The run's history has changed. If the story's end is gone, the task has lost its starting point. */
+  /** The run's history has changed. If a given action is gone, the task has lost its starting point. */
   private forked(session: LiveSession): void {
     const { story, task } = this;
-    if (story && !story.takenOver && session.model.end < story.end) {
-      story.pause();
-      story.takenOver = true;
+    if (!this.rewound && session.actions.length < this.given) {
+      story?.takeOver();
       this.reset(task, false);
+      this.rewound = true;
       this.holds = false;
       session.seal();
     }
-    if (task && !story?.takenOver) this.judge(session, task, true);
+    if (task && !this.rewound) this.judge(session, task, true);
   }
 
   /** The player shows the moment after so many records. What it has not shown is not judged. */
@@ -302,15 +310,16 @@ class LessonState {
     this.at = at;
     this.time = time;
     if (session) untrack(() => this.story?.see(time));
-    if (!session || !task || this.story?.takenOver) return;
+    if (!session || !task || this.rewound) return;
     this.judge(session, task, false);
     this.past = this.won && at < this.wonAt;
     this.next = this.showing || this.won || !this.begun(task) ? '' : this.invite(session, task);
   }
 
-  /** The learner has said what they expect, if they are asked. */
+  /** The learner has said what they expect, if they are asked. One who has seen the result isn't. */
   private begun(task: Task | null): boolean {
-    return !task?.expect || this.expected.has(task.id);
+    if (!task?.expect) return true;
+    return this.expected.has(task.id) || this.watched.has(task.id) || this.isDone(this.name, task.id);
   }
 
   /** Helps with the next action: time runs until it is due. */

@@ -65,6 +65,11 @@ export class Story {
     return this.reached >= this.end && !this.takenOver;
   }
 
+  /** The learner has gone back to a part that they have heard. */
+  get replays(): boolean {
+    return this.time < (this.stops[this.heard - 1] ?? 0);
+  }
+
   /** The moment shown is the end of a sentence. */
   get rests(): boolean {
     return this.stops.includes(this.time);
@@ -88,6 +93,11 @@ export class Story {
     this.stage = null;
   }
 
+  takeOver(): void {
+    this.pause();
+    this.takenOver = true;
+  }
+
   /** Notes the moment that the stage shows. */
   see(time: number): void {
     if (this.takenOver) return;
@@ -109,7 +119,8 @@ export class Story {
     const { current } = this;
     const following = this.sentences[current + 1];
     // A prediction appears when the sentence before it ends, and a hasty press must not pass it.
-    if (!following || (following.expect && this.heard <= current)) this.jump(this.stops[current]!);
+    const asks = following?.expect !== undefined && this.revealed <= current + 1;
+    if (!following || (asks && !this.rests)) this.jump(this.stops[current]!);
     else this.tell(current + 1);
     return true;
   }

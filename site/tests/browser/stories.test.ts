@@ -119,6 +119,7 @@ test('a learner takes over in the middle of a story, returns, and solves the tas
   await act(page, 'S1', 'Crash');
   await page.waitForSelector('[data-name=S1].down');
   await press(page, 'Back to the story');
+  await page.waitForSelector('.narration:focus');
   await page.waitForSelector('[data-name=S1]:not(.down)');
   assert.match(await page.innerText('.subtitle'), /The network splits/);
 
@@ -144,6 +145,52 @@ test('a learner who lets the moment for the first action pass is told so', async
   await press(page, 'Go back');
   await act(page, 'S0', 'Crash');
   await page.waitForSelector('.open .steps .on');
+});
+
+test('after “Back”, “Next” first returns to an open prediction, and then stops there', async (t) => {
+  const page = await open(t, '10-divergence/#scene-4');
+  for (const key of ['ArrowRight', 'ArrowLeft', 'ArrowRight']) await page.keyboard.press(key);
+  assert.match(await page.innerText('.subtitle'), /S2 times out first/);
+  await page.keyboard.press('ArrowRight');
+  await page.waitForSelector('.narration fieldset:focus');
+});
+
+test('a task that was solved on an earlier visit starts again with its tools and its help', async (t) => {
+  const page = await open(t, '10-divergence/#task-three-histories', {
+    done: ['10-divergence/three-histories'],
+  });
+  await press(page, 'Start again');
+  await page.getByRole('button', { name: 'Heal all links' }).waitFor();
+  await page.click('.open .task summary');
+  await page.locator('.open .task details button').first().click();
+  await page.locator('.pop .now', { hasText: 'Restart' }).waitFor();
+});
+
+test('a learner who returns to an open checklist has the tools for it', async (t) => {
+  const page = await open(t, '10-divergence/#task-three-histories');
+  await press(page, 'It merges all entries.');
+  for (const n of [1, 0]) await page.locator('.scenes li a').nth(n).click();
+  await hearStory(page);
+  await page.getByRole('button', { name: 'Heal all links' }).waitFor();
+});
+
+test('a learner who acts before the opening of a task is told to start again', async (t) => {
+  const page = await open(t, '10-divergence/#task-challenge');
+  await page.press('.raftlab-player', 'Home');
+  await act(page, 'S0', 'Crash');
+  const alert = page.getByText('this try doesn’t count');
+  await alert.waitFor();
+  await press(page, 'Start again');
+  await alert.waitFor({ state: 'detached' });
+});
+
+test('“Skip to content” keeps the page, and “Let the cluster run” keeps the focus', async (t) => {
+  const page = await open(t, '10-divergence/#scene-10');
+  await hearStory(page);
+  await page.getByRole('link', { name: 'Skip to content' }).press('Enter');
+  await press(page, 'Let the cluster run');
+  await page.waitForSelector('.transport .play:focus');
+  assert.equal(await page.innerText('.open h2'), 'One question repairs a log');
 });
 
 test('without WebAssembly, a story is plain text and its task is shown', async (t) => {
