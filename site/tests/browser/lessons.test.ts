@@ -24,7 +24,7 @@ test('a solution that is shown keeps the time between its first actions', () =>
   study(site, 'en', '11-reads'));
 
 test('a learner who asks for help gets one action at a time, and time stands meanwhile', () =>
-  askForHelp(site, '14-membership', ['two-majorities'], 2000));
+  askForHelp(site, '10-divergence', ['keep-the-unknown'], 2000));
 
 test('pressing what the page offers solves nothing', async () => {
   assert.deepEqual(await pressOffers(site, '12-snapshots'), []);
@@ -178,31 +178,36 @@ test('a double click on “Go back” undoes only the mistake', async () => {
 });
 
 test('“Heal its links” also heals the link from a server to a client', async () => {
-  const { page, task } = await beginTask('13-exactly-once', 'paid-twice');
-  await page.locator('[data-node="0"]').dragTo(page.locator('[data-node="3"]'));
-  await task.locator('.steps .on').waitFor();
-  await press(page, 3, 'add x 100 → the leader');
-  await task.getByText('the cluster is paused for this action').waitFor();
-  await press(page, 0, 'Heal its links');
+  const { page } = await beginTask('13-exactly-once', 'paid-twice');
+  for (const server of [1, 2, 0]) await press(page, server, 'Heal its links');
   await over(page, 'paid-twice');
   await page.close();
 });
 
-test('the menu alone divides the network, and changes the members in one step', async () => {
-  const { page, task } = await beginTask('14-membership', 'two-majorities');
-  await press(page, 0, 'Cut off');
+test('the menu alone divides the network', async () => {
+  const { page, task } = await beginTask('03-majority', 'two-sides');
+  const leader = Number(await page.getAttribute('.node.leader', 'data-node'));
+  await press(page, leader, 'Cut off');
   await task.locator('.setback', { hasText: 'under “Network”' }).getByRole('button').click();
   await task.locator('.setback').waitFor({ state: 'detached' });
 
   const menu = page.locator('.tools .menu');
   await menu.locator('> summary').click();
   await menu.getByText('Network', { exact: true }).click();
-  for (const name of ['S0', 'S1']) await menu.getByRole('checkbox', { name }).check();
+  for (const name of [`S${leader}`, leader === 0 ? 'S1' : 'S0'])
+    await menu.getByRole('checkbox', { name }).check();
   await menu.getByRole('button', { name: 'Divide' }).click();
-  await task.getByText('the cluster is paused for this action').waitFor();
+  await task.locator('.steps .on', { hasText: 'second leader' }).waitFor();
+  await page.close();
+});
+
+test('the menu changes the members', async () => {
+  const { page } = await beginTask('14-membership', 'removed-and-angry');
+  const menu = page.locator('.tools .menu');
+  await menu.locator('> summary').click();
   await menu.getByText('Settings', { exact: true }).click();
-  await menu.getByRole('combobox', { name: 'Members' }).selectOption('5');
-  await over(page, 'two-majorities');
+  await menu.getByRole('combobox', { name: 'Members' }).selectOption('3');
+  await over(page, 'removed-and-angry');
   await page.close();
 });
 
@@ -230,10 +235,8 @@ test('a learner solves a task with the keyboard alone', async () => {
     );
   };
   await setPace(page, '1');
-  for (const server of [1, 2]) {
-    await timeOut(server);
-    await page.waitForSelector(`[data-node="${server}"].leader`);
-  }
+  await timeOut(2);
+  await page.waitForSelector('[data-node="2"].leader');
   await over(page, id);
   assert.match((await page.textContent('.won')) ?? '', /\w/);
   assert.deepEqual(errors, []);
@@ -329,7 +332,8 @@ test('no WebAssembly: a message, and the text stays', async () => {
   await page.goto(`${site.url}lessons/07-timeouts/`);
   await page.waitForSelector('.lesson-stage [role=alert]');
   assert.match((await page.textContent('.lesson-stage [role=alert]')) ?? '', /WebAssembly/);
-  assert.ok(await page.locator('.lesson-scene.open .words p').last().isVisible());
+  await page.locator('.lesson-scene.open .words p').last().waitFor();
+  assert.equal(await page.locator('.sentence:visible').count(), 4);
   await ready(page, '.figure16');
   await page.waitForSelector('.figure16 [role=alert]');
   await page.close();
