@@ -74,6 +74,7 @@ export function readScript(script: string): Head {
 export function modelOf(head: Head): Model {
   const model = new Model(head.servers, head.clients);
   model.firstServer = head.firstServer;
+  model.initialMembers = Number(head.set.get('members')?.[0]) || head.servers;
   return model;
 }
 

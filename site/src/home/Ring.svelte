@@ -77,7 +77,8 @@
           name="S{i}"
           radius={RADIUS}
           timer={timerLeft(node, picture.t)}
-          tally={null}
+          tallies={[]}
+          simple
           note=""
           follow={null}
         />

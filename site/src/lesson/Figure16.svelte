@@ -46,7 +46,7 @@
   const DASHES = ['', '7 4', '2 3', '10 3 2 3', '4 2', '12 5', '1 2', '6 2 1 2', '3 5', '9 2'];
   const WIDTH = 640;
   const HEIGHT = 340;
-  const BOX = { left: 50, right: 624, top: 14, bottom: 286 };
+  const BOX = { left: 50, right: 608, top: 14, bottom: 286 };
   const SPAN = [50, LONGEST] as const;
   const TICKS = [100, 1000, 10_000, 100_000];
   const x = (ms: number): number =>

@@ -61,7 +61,7 @@
   const sentence = $derived(page.story?.current);
   $effect(() => {
     // Any answer or action ends the reminder.
-    void [done, sentence, page.expected, page.steps, page.watched, page.rewound];
+    void [done, sentence, page.expected, page.steps, page.watched, page.skipped, page.rewound];
     reminder = null;
   });
 

@@ -29,7 +29,7 @@
   const mine = $derived(ready && page.task?.id === task.id);
   const done = $derived(ready && page.isDone(lesson, task.id));
   const over = $derived(done || (ready && page.watched.has(task.id)));
-  let skipped = $state(false);
+  const skipped = $derived(ready && page.skipped.has(task.id));
   const expected = $derived(ready ? page.expected.get(task.id) : undefined);
   const begun = $derived(expected !== undefined || over || !task.expect || !ready);
   const steps = $derived(mine ? page.steps : done ? task.goal.steps.length : 0);
@@ -50,6 +50,10 @@
     if (explanation || (mine && steps > 0 && !page.showing))
       (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
   });
+
+  function skip(): void {
+    page.skipped = new Set(page.skipped).add(task.id);
+  }
 
   /** The steps take more room than the choices. */
   async function choose(choice: number): Promise<void> {
@@ -176,7 +180,7 @@
       </div>
     </details>
     {#if !over && !skipped}
-      <button type="button" class="skip" disabled={!ready} onclick={() => (skipped = true)}>{m.skip}</button>
+      <button type="button" class="skip" disabled={!ready} onclick={skip}>{m.skip}</button>
     {/if}
   </div>
   {#if mine && page.showing}

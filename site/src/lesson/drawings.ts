@@ -22,7 +22,6 @@ interface Memory {
   applied: string[];
 }
 
-const MEMBERS = /^members (\d(?:\+\d)?)$/;
 /** How many commands of applyCh are shown. */
 const LAST = 3;
 
@@ -34,8 +33,6 @@ export class Drawings {
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
   private memories: Memory[] = [];
-  /** The member lists that were applied, such as "3+5", by their index. A snapshot hides their entries. */
-  private lists = new Map<number, string>();
   /** How many records were read, and of which history. */
   private read = 0;
   private rewritten = -1;
@@ -109,19 +106,11 @@ export class Drawings {
     return value && this.setting('fencing', t) === 'true' ? [{ label: this.m.token, value }] : [];
   }
 
-  /** A server uses the last list in its log, committed or not. */
-  private members(node: number, { log, base }: NodeState): CardLine[] {
+  private members(node: number, server: NodeState): CardLine[] {
     const { m, model } = this;
-    const initial = Number(this.setting('members', -1)) || model.servers;
-    const list = [
-      ...(node < initial ? [String(initial)] : []),
-      ...[...this.lists].flatMap(([index, sizes]) => (index <= base ? [sizes] : [])),
-      ...log.flatMap((e) => MEMBERS.exec(show(e.data))?.[1] ?? []),
-    ].at(-1);
-
-    const range = (size: string): string =>
-      [...new Set([0, Number(size) - 1])].map((i) => nodeName(model, i)).join('–');
-    const [first = m.empty, second] = list?.split('+').map(range) ?? [];
+    const range = (size: number): string =>
+      [...new Set([0, size - 1])].map((i) => nodeName(model, i)).join('–');
+    const [first = m.empty, second] = model.members(node, server).map(range);
     if (!second) return [{ label: m.members, value: first }];
     return [
       { label: m.oldMembers, value: first },
@@ -141,7 +130,6 @@ export class Drawings {
     const { model } = this;
     if (count < this.read || model.rewritten !== this.rewritten) {
       this.memories = Array.from({ length: model.servers }, () => newMemory());
-      this.lists = new Map();
       this.read = model.first;
       this.rewritten = model.rewritten;
     }
@@ -165,13 +153,10 @@ export class Drawings {
       case Kind.ApplySnapshot:
         memory.service = new Service(decode(r.data));
         break;
-      case Kind.Apply: {
+      case Kind.Apply:
         memory.applied.push(showEntry(r.data));
         memory.service.apply(decode(r.data), this.deduplicates(r.t));
-        const list = MEMBERS.exec(show(r.data))?.[1];
-        if (list) this.lists.set(r.index, list);
         break;
-      }
       case Kind.Request:
         if (r.name === 'start') memory.start = { command: show(r.data, 8), index: this.indexOf(r) };
         break;

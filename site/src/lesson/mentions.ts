@@ -7,8 +7,18 @@ export const withMentions = (html: string): string =>
     name ? `<span data-mention="${name}">${name}</span>` : all,
   );
 
+/** Curls the quotes outside of code, as Markdown does in the text around it. */
+function curlQuotes(text: string): string {
+  return text.replace(/`[^`]*`|["']/g, (found, at: number) => {
+    if (found.length > 1) return found;
+    const before = text.slice(0, at);
+    if (found === '"') return before.split('"').length % 2 === 1 ? '“' : '”';
+    return /(^|[\s("])$/.test(before) ? '‘' : '’';
+  });
+}
+
 /** Returns the HTML of a line of Markdown, with its names marked. */
-export const rich = (text: string): string => withMentions(inline(text));
+export const rich = (text: string): string => withMentions(inline(curlQuotes(text)));
 
 /** Lights up the name under the pointer, or all names in the control that has the keyboard's focus. */
 export function lightUp({ type, target }: Event): void {

@@ -35,6 +35,8 @@ class LessonState {
   /** Steps of the task's goal that have matched in this world. */
   steps = $state(0);
   session = $state.raw<LiveSession | null>(null);
+  /** The tasks that the learner has skipped during this visit. */
+  skipped = $state.raw<ReadonlySet<string>>(new Set());
   /** The scenario of the cluster on the stage. It is null until the first page has opened. */
   scenario = $state.raw<Scenario | null>(null);
   /** The story that leads up to this cluster. */

@@ -4,7 +4,7 @@
 
   interface Props {
     lines: CardLine[];
-    /** The node's distance from the left and the right edge of the stage, px. */
+    /** The node's distance from the left and the right edge of the plate, px. */
     room: [number, number];
     radius: number;
     small: boolean;
@@ -13,6 +13,7 @@
 
   const ROW = 36;
   const PADDING = 7;
+  const MARGIN = 4;
 
   /** Estimates a text's width in ems. Measuring it would lay the page out in every frame. */
   const ems = (text: string): number => [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
@@ -30,7 +31,8 @@
     const onLeft = left < right - 1;
 
     // Messages fly through the middle, so the card stands on the outer side, or else above the node.
-    if (Math.min(left, right) < gap + w) return { x: onLeft ? 12 - left : right - 12 - w, y: -gap - h };
+    if (Math.min(left, right) < gap + w + MARGIN)
+      return { x: onLeft ? MARGIN - left : right - MARGIN - w, y: -gap - h };
     // A tall card grows upwards, because a log or an operation is written below the node.
     return { x: onLeft ? -gap - w : gap, y: Math.min(-h / 2, radius - 3 - h) };
   });

@@ -79,8 +79,8 @@
                   {#if e?.term === 0}
                     <span class="gone" title={m.unread}>?</span>
                   {:else if e}
-                    {@const committed = index <= n.commit}
-                    {@const applied = index <= n.applied}
+                    {@const committed = n.up && index <= n.commit}
+                    {@const applied = n.up && index <= n.applied}
                     {@const followed = follow?.index === index && follow.term === e.term}
                     <button
                       type="button"

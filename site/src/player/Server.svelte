@@ -14,13 +14,15 @@
     radius: number;
     /** Share of the election timer that is left, 0 to 1. */
     timer: number;
-    /** Servers that said yes to this one, of how many; null: nothing is being decided. */
-    tally: { yes: number; of: number } | null;
+    /** Servers that said yes to this one, of how many, for each majority that it is waiting for. */
+    tallies: { yes: number; of: number }[];
+    /** For the home page: a candidate has no timer, and a crash only fades the log. */
+    simple?: boolean;
     /** What a server without terms says about itself. */
     note: string;
     follow: { index: number; term: number } | null;
   }
-  let { m, node: n, name, radius: r, timer, tally, note, follow }: Props = $props();
+  let { m, node: n, name, radius: r, timer, tallies, simple = false, note, follow }: Props = $props();
 
   const LAST = 6;
   /** A snapshot is as wide as this many entries. */
@@ -36,6 +38,9 @@
   const small = $derived(r < 25);
   const leads = $derived(n.up && n.role === Role.Leader);
   const stands = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
+  const timed = $derived(n.up && !leads && !(stands && simple) && n.deadline - n.armedAt < HOUR);
+  /** The commit index is not on the disk, so a crash loses it. */
+  const commit = $derived(n.up || simple ? n.commit : 0);
   const cell = $derived(small ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 });
   const tail = $derived.by(() => {
     const from = Math.max(0, n.log.length - LAST);
@@ -45,7 +50,7 @@
         index,
         term: e.term,
         name: NAME.test(showEntry(e.data)) ? showEntry(e.data) : e.term || '?',
-        open: index > n.commit,
+        open: index > commit,
         followed: follow !== null && follow.index === index && follow.term === e.term,
       };
     });
@@ -55,7 +60,10 @@
   const cells = $derived(covered + tail.length);
   /** What its key/value store says about itself: x = 3. A crash deletes the store. */
   const value = $derived(n.up && n.note === 'value' ? show(n.noteData) : '');
-  const below = $derived(r + 10 + (tally ? 14 : 0));
+  const below = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
+
+  /** Returns the width of the first tallies in dots, with a space after each. */
+  const dots = (count: number): number => tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
 
   function arc(part: number): string {
     const a = 2 * Math.PI * Math.min(part, 0.9999);
@@ -65,7 +73,7 @@
 </script>
 
 <circle class="halo" r={r + 13} />
-{#if n.up && !leads && !stands && n.deadline - n.armedAt < HOUR}
+{#if timed}
   <circle class="track" r={r + 7} />
   {#if timer > 0}
     <path class="timer" d={arc(timer)} />
@@ -77,7 +85,7 @@
       class="body"
       class:pre={n.role === Role.PreCandidate}
       d={leads ? CROWN : DIAMOND}
-      transform="scale({r / 33})"
+      transform="scale({timed ? (r + 3) / 40 : r / 33})"
     />
   {:else}
     <circle class="body" {r} />
@@ -91,10 +99,10 @@
     </text>
   {/if}
 </g>
-{#if tally}
+{#each tallies as tally, k (k)}
   <g
     class="tally t{termTone(n.term)}"
-    transform="translate({-(tally.of * 11) / 2 + 5} {r + 13})"
+    transform="translate({(dots(k) + 1 - dots(tallies.length) / 2) * 11} {r + (timed ? 15 : 13)})"
     aria-hidden="true"
   >
     {#each { length: tally.of } as _, i (i)}
@@ -102,7 +110,7 @@
     {/each}
     <path class="majority" d="M{(Math.floor(tally.of / 2) + 0.5) * 11} -7v14" />
   </g>
-{/if}
+{/each}
 <g class="tail" class:faded={!n.up} aria-hidden="true">
   {#if covered > 0}
     {@const width = (covered - 1) * cell.step + cell.w}

@@ -110,36 +110,35 @@
     return list;
   });
 
-  /** A bridge goes around the servers in between, which would look connected otherwise. */
-  function bridge(from: number, to: number): string {
+  /** A link goes around the servers in between, which would look connected otherwise. */
+  function link(from: number, to: number): string {
     const path = way(l, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
     return [l.places[from]!, ...between, l.places[to]!].map((p) => `${p.x},${p.y}`).join(' ');
   }
 
-  /** Votes that have reached a candidate, or copies of a leader's newest open entry. */
-  function tally(i: number): { yes: number; of: number } | null {
+  /** Votes that have reached a candidate, or copies of a leader's newest open entry, by member list. */
+  function tallies(i: number): { yes: number; of: number }[] {
     const n = cluster.nodes[i]!;
-    if (!n.up || !n.full || servers < 2 || model.groupSize > 0) return null;
-    const others = cluster.nodes.slice(0, servers);
+    if (!n.up || !n.full || servers < 2 || model.groupSize > 0) return [];
     const answering = new Set<number>();
     for (const f of cluster.flights.values())
       if (f.to === i && (f.kind === MsgKind.Reply || f.method.endsWith('Reply'))) answering.add(f.from);
+
+    const count = (agrees: (other: NodeState) => boolean) =>
+      model.members(i, n).map((of) => ({
+        yes: cluster.nodes.slice(0, of).filter((o, j) => agrees(o) && (j === i || !answering.has(j))).length,
+        of,
+      }));
+
     if (n.role === Role.Candidate) {
-      if (n.vote < 0) return null; // votes are unknown
-      const yes = others.filter(
-        (o, j) => o.vote === i && o.term === n.term && (j === i || !answering.has(j)),
-      );
-      return { yes: yes.length, of: servers };
+      if (n.vote < 0) return []; // votes are unknown
+      return count((o) => o.vote === i && o.term === n.term);
     }
     const last = n.base + n.log.length;
-    if (n.role !== Role.Leader || last <= n.commit) return null;
     const term = n.log.at(-1)?.term;
-    if (!term) return null;
-    const yes = others.filter(
-      (o, j) => o.log[last - o.base - 1]?.term === term && (j === i || !answering.has(j)),
-    );
-    return { yes: yes.length, of: servers };
+    if (n.role !== Role.Leader || last <= n.commit || !term) return [];
+    return count((o) => o.log[last - o.base - 1]?.term === term);
   }
 
   function label(i: number, n: NodeState): string {
@@ -317,13 +316,15 @@
             {/each}
             {#each ['pier', 'bridge'] as kind (kind)}
               {#each l.bridges as [i, j] (`${i}-${j}`)}
-                <polyline class={kind} points={bridge(i, j)} />
+                <polyline class={kind} points={link(i, j)} />
               {/each}
             {/each}
           </g>
         {/if}
         {#each l.gaps as [i, j] (`${i}-${j}`)}
-          <line class="gap" x1={l.places[i]!.x} y1={l.places[i]!.y} x2={l.places[j]!.x} y2={l.places[j]!.y} />
+          {@const middle = way(l, i, j, servers)(0.5)}
+          <polyline class="gap" points={link(i, j)} />
+          <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />
         {/each}
         {#each l.arrows as [i, j] (`${i}-${j}`)}
           {@const path = way(l, i, j, servers)}
@@ -365,7 +366,7 @@
                   name={nodeName(model, i)}
                   radius={l.radius}
                   timer={timerLeft(n, t)}
-                  tally={tally(i)}
+                  tallies={tallies(i)}
                   note={noteText(m, model, n)}
                   {follow}
                 />
@@ -380,7 +381,7 @@
             <g transform="translate({p.x} {p.y})">
               <Card
                 lines={cards[i]}
-                room={[p.x, width - p.x]}
+                room={[p.x - l.plate.x, l.plate.x + l.plate.width - p.x]}
                 radius={i < servers ? l.radius : 21}
                 small={l.radius < 25}
               />
@@ -491,7 +492,13 @@
     stroke: var(--plate);
     stroke-width: 14px;
   }
+  .cross {
+    stroke: var(--ink);
+    stroke-width: 2.5;
+    stroke-linecap: round;
+  }
   .gap {
+    fill: none;
     stroke: var(--edge);
     stroke-width: 2;
     stroke-dasharray: 3 9;

@@ -29,9 +29,9 @@ export interface Layout {
   channels: [Place, Place][];
   /** Nodes that can talk, although others have their land between them. */
   bridges: [number, number][];
-  /** Links that are cut between servers that can talk through others. */
+  /** Links that are cut, from one node to another, although they are connected through other servers. */
   gaps: [number, number][];
-  /** Links over water that still work in one direction. */
+  /** Links that still work in one direction. */
   arrows: [number, number][];
   /** Ways of messages that were already looked for, by nodes. */
   ways: Map<string, Way>;
@@ -193,7 +193,13 @@ function divide(
     for (let j = 0; j < n; j++) {
       if (i === j || (i >= servers && j >= servers)) continue;
       if (i < servers && j < servers && talk(i, j)) {
-        if (i < j && !linked(i, j)) found.gaps.push([i, j]);
+        if (cut(i, j) && (i < j || !cut(j, i))) found.gaps.push([i, j]);
+        if (!cut(i, j) && cut(j, i)) found.arrows.push([i, j]);
+      } else if (i >= servers && cut(i, j) && cut(j, i)) {
+        // Water can't part a client from a distant server on an island that it reaches.
+        const reachesIsland = reach(i).some((s) => talk(s, j));
+        const water = border(sites, owners.indexOf(i), j, plate);
+        if (reachesIsland && !water && !grouped) found.gaps.push([i, j]);
       } else if (!cut(i, j) && cut(j, i)) {
         const link = `${home.get(i) ?? `C${i}`} ${home.get(j) ?? `C${j}`}`;
         if (!known.has(link)) found.arrows.push([i, j]);

@@ -48,7 +48,7 @@ const en = {
   /** A beat in one or two words. */
   short: {
     elected: (n: string) => `${n} elected`,
-    campaign: (n: string) => `${n} stands`,
+    campaign: (n: string) => `${n}: candidate`,
     vote: (n: string) => `${n} votes`,
     committed: () => 'committed',
     broken: () => 'broken',
@@ -250,7 +250,7 @@ const en = {
     elected: (n: string, term: number) => `${n} is elected leader of term ${term}`,
     campaign: (n: string, term: number) => `${n} becomes a candidate in term ${term}`,
     votes: (n: string, to: string, term: number) => `${n} votes for ${to} in term ${term}`,
-    safe: (what: string) => (what ? `“${what}” is committed` : 'the new leader’s empty entry is committed'),
+    safe: (what: string) => (what ? `“${what}” is committed` : 'The new leader’s empty entry is committed'),
     committed: (n: string, index: number) => `Entry ${index} is committed (first known at ${n})`,
     logWrite: (n: string, from: number, to: number) =>
       to > from ? `${n} writes entries ${from} to ${to}` : `${n} writes entry ${from}`,

@@ -327,6 +327,14 @@ export function apply(s: ClusterState, r: TraceRecord): void {
   }
 }
 
+const utf8 = new TextDecoder();
+
+/** Returns the sizes of the member lists in a command such as "members 3+5". */
+function memberSizes(command: Uint8Array): number[] | undefined {
+  const match = /^members (\d(?:\+\d)?)$/.exec(utf8.decode(command));
+  return match?.[1]?.split('+').map(Number);
+}
+
 /** When the copies of a message arrive or are lost. */
 interface Fate {
   t: number;
@@ -376,6 +384,8 @@ export class Model {
   lines: Readonly<Record<string, string>> = {};
   /** The servers are in groups of this size, with a Raft each; 0: one group. */
   groupSize = 0;
+  /** How many servers, from the first one on, are members at the start. */
+  initialMembers: number;
   /** The operations, by ID, that show together how a property broke; set before the records come. */
   readonly witness: ReadonlyMap<number, ClientOperation>;
 
@@ -385,6 +395,8 @@ export class Model {
   private fates = new Map<number, Fate[]>();
   private expected = new Map<number, number>();
   private commit = 0;
+  /** The changes of the members that were applied. A snapshot hides their entries. */
+  private memberChanges: { at: number; index: number; sizes: number[] }[] = [];
 
   constructor(
     servers: number,
@@ -398,6 +410,7 @@ export class Model {
     this.graded = graded;
     this.firstServer = graded ? 0 : 1;
     this.servers = servers;
+    this.initialMembers = servers;
     this.clients = clients;
     this.head = newState(servers + clients);
     this.cursor = copyState(this.head);
@@ -439,6 +452,7 @@ export class Model {
       this.noteMark(r);
       this.noteFate(r);
       this.noteOperation(r);
+      this.noteMembers(r);
       const led = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
       apply(this.head, r);
@@ -469,6 +483,7 @@ export class Model {
     this.marks = [];
     this.reigns.clear();
     this.history = [];
+    this.memberChanges = [];
     this.head = newState(this.nodes);
     this.cursor = copyState(this.head);
     this.frames = [copyState(this.head)];
@@ -492,6 +507,7 @@ export class Model {
     this.records.length = keep - this.first;
     this.frames = this.frames.filter((f) => f.at <= keep);
     this.marks = this.marks.filter((m) => m.at < keep);
+    this.memberChanges = this.memberChanges.filter((c) => c.at < keep);
     for (const [from, to] of this.reigns) if (to >= keep) this.reigns.delete(from);
     this.history = this.history.filter((o) => o.from < keep);
     for (const o of this.history)
@@ -578,6 +594,27 @@ export class Model {
   nextMark(at: number, step: 1 | -1, kinds: ReadonlySet<MarkKind>): Mark | undefined {
     if (step > 0) return this.marks.find((m) => m.at > at && kinds.has(m.kind));
     return this.marks.findLast((m) => m.at < at && kinds.has(m.kind));
+  }
+
+  /**
+   * Returns the sizes of the member lists that a server uses: two during joint consensus, and none
+   * before it has joined. The last change in its log counts, committed or not.
+   */
+  members(node: number, { log, base }: NodeState): number[] {
+    if (this.graded) return [this.servers];
+
+    const entry = log.findLast((e) => memberSizes(e.data));
+    if (entry) return memberSizes(entry.data)!;
+
+    const compacted = this.memberChanges.findLast((c) => c.index <= base);
+    return compacted?.sizes ?? (node < this.initialMembers ? [this.initialMembers] : []);
+  }
+
+  private noteMembers(r: TraceRecord): void {
+    if (this.graded || r.kind !== Kind.Apply) return;
+    const sizes = memberSizes(r.data);
+    if (sizes && r.index > (this.memberChanges.at(-1)?.index ?? 0))
+      this.memberChanges.push({ at: this.count, index: r.index, sizes });
   }
 
   private mark(kind: MarkKind, r: TraceRecord): void {

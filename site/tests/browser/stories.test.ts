@@ -101,6 +101,15 @@ test('on a phone, the last sentence and the prediction are in view, and “Next�
   await page.waitForURL('**/#scene-6');
 });
 
+test('skipping a task ends the reminder', async (t) => {
+  const page = await open(t, '10-divergence/#task-figure-eight');
+  await hearStory(page);
+  await page.click('.scenes .next');
+  await page.getByText('still open').waitFor();
+  await page.click('.open .task .skip');
+  await page.getByText('still open').waitFor({ state: 'detached' });
+});
+
 test('“Next” stops at a prediction in a story, and at an open question', async (t) => {
   const page = await open(t, '10-divergence/#scene-4');
   for (let i = 0; i < 2; i++) await page.click('.scenes .next');

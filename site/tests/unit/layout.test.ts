@@ -106,3 +106,19 @@ test('a client stands on the land of those it can talk to', () => {
     assert.ok(l.channels.length > 0);
   }
 });
+
+test('a cut in one direction shows which one still works', () => {
+  const cuts = new Uint8Array(9);
+  cuts[2 * 3 + 1] = 1;
+  const l = layout(3, 0, cuts, ...STAGES[0]);
+  assert.deepEqual([l.gaps, l.arrows], [[[2, 1]], [[1, 2]]]);
+});
+
+test('a cut between a client and any one server is drawn', () => {
+  for (let server = 0; server < 5; server++) {
+    const cuts = new Uint8Array(36);
+    cuts[5 * 6 + server] = cuts[server * 6 + 5] = 1;
+    const l = layout(5, 1, cuts, ...STAGES[0]);
+    assert.ok(l.gaps.length + l.channels.length > 0, `S${server}`);
+  }
+});
