@@ -33,8 +33,10 @@
     // What a student's servers send is binary.
     const short = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
     const text = short ? show(f.body) : f.method;
-    // A list of numbers means nothing without the names of its fields.
-    if (/^\d+( \d+)+$/.test(text)) return f.method.slice(0, 14);
+
+    // The lessons' messages begin with a serial number. Numbers and names alone don't say what is asked.
+    if (f.method === 'Reply') return text.replace(/^\d+ /, '').slice(0, 14);
+    if (!reply && /^\d+( [SC]?\d*)*$/.test(text)) return f.method.slice(0, 14);
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
   });
   const sign = $derived.by(() => {
