@@ -184,6 +184,14 @@ test('“Heal its links” also heals the link from a server to a client', async
   await page.close();
 });
 
+test('dragging a server onto a client cuts their link', async () => {
+  const { page } = await site.open('lessons/11-reads/');
+  await page.waitForSelector('.open .narration[data-heard="1"]');
+  await page.locator('[data-name=S0]').dragTo(page.locator('[data-name=C1]'));
+  await page.locator('.stage :is(.gap, .arrow)').waitFor({ state: 'attached' });
+  await page.close();
+});
+
 test('the menu alone divides the network', async () => {
   const { page, task } = await beginTask('03-majority', 'two-sides');
   const leader = Number(await page.getAttribute('.node.leader', 'data-node'));

@@ -105,9 +105,9 @@ test('skipping a task ends the reminder', async (t) => {
   const page = await open(t, '10-divergence/#task-figure-eight');
   await hearStory(page);
   await page.click('.scenes .next');
-  await page.getByText('still open').waitFor();
+  await page.getByText('is still open').waitFor();
   await page.click('.open .task .skip');
-  await page.getByText('still open').waitFor({ state: 'detached' });
+  await page.getByText('is still open').waitFor({ state: 'detached' });
 });
 
 test('“Next” stops at a prediction in a story, and at an open question', async (t) => {
