@@ -93,6 +93,13 @@ export interface ClusterState {
   line: string;
 }
 
+/** A line of the card next to a node. `bar` is the length of a bar below the value, from 0 to 1. */
+export interface CardLine {
+  label: string;
+  value: string;
+  bar?: number;
+}
+
 /** Kinds of moments that have a name and can be jumped to. */
 export type MarkKind =
   | 'elected'
@@ -320,6 +327,14 @@ export function apply(s: ClusterState, r: TraceRecord): void {
   }
 }
 
+const utf8 = new TextDecoder();
+
+/** Returns the sizes of the member lists in a command such as "members 3+5". */
+function memberSizes(command: Uint8Array): number[] | undefined {
+  const match = /^members (\d(?:\+\d)?)$/.exec(utf8.decode(command));
+  return match?.[1]?.split('+').map(Number);
+}
+
 /** When the copies of a message arrive or are lost. */
 interface Fate {
   t: number;
@@ -365,10 +380,14 @@ export class Model {
    * server may do anything, and in a live cluster rules can be switched off.
    */
   explains: (kind: MarkKind, t: number) => boolean = (kind) => !this.graded || kind === 'crash';
+  /** Returns the card that the stage draws next to a node at time t. Only lessons have cards. */
+  card: (node: number, state: ClusterState, t: number) => CardLine[] = () => [];
   /** The text of the test's lines, by file:line. */
   lines: Readonly<Record<string, string>> = {};
   /** The servers are in groups of this size, with a Raft each; 0: one group. */
   groupSize = 0;
+  /** How many servers, from the first one on, are members at the start. */
+  initialMembers: number;
   /** The operations, by ID, that show together how a property broke; set before the records come. */
   readonly witness: ReadonlyMap<number, ClientOperation>;
 
@@ -378,6 +397,8 @@ export class Model {
   private fates = new Map<number, Fate[]>();
   private expected = new Map<number, number>();
   private commit = 0;
+  /** The changes of the members that were applied. A snapshot hides their entries. */
+  private memberChanges: { at: number; index: number; sizes: number[] }[] = [];
 
   constructor(
     servers: number,
@@ -391,6 +412,7 @@ export class Model {
     this.graded = graded;
     this.firstServer = graded ? 0 : 1;
     this.servers = servers;
+    this.initialMembers = servers;
     this.clients = clients;
     this.head = newState(servers + clients);
     this.cursor = copyState(this.head);
@@ -432,6 +454,7 @@ export class Model {
       this.noteMark(r);
       this.noteFate(r);
       this.noteOperation(r);
+      this.noteMembers(r);
       const led = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
       apply(this.head, r);
@@ -462,6 +485,7 @@ export class Model {
     this.marks = [];
     this.reigns.clear();
     this.history = [];
+    this.memberChanges = [];
     this.head = newState(this.nodes);
     this.cursor = copyState(this.head);
     this.frames = [copyState(this.head)];
@@ -485,6 +509,7 @@ export class Model {
     this.records.length = keep - this.first;
     this.frames = this.frames.filter((f) => f.at <= keep);
     this.marks = this.marks.filter((m) => m.at < keep);
+    this.memberChanges = this.memberChanges.filter((c) => c.at < keep);
     for (const [from, to] of this.reigns) if (to >= keep) this.reigns.delete(from);
     this.history = this.history.filter((o) => o.from < keep);
     for (const o of this.history)
@@ -571,6 +596,27 @@ export class Model {
   nextMark(at: number, step: 1 | -1, kinds: ReadonlySet<MarkKind>): Mark | undefined {
     if (step > 0) return this.marks.find((m) => m.at > at && kinds.has(m.kind));
     return this.marks.findLast((m) => m.at < at && kinds.has(m.kind));
+  }
+
+  /**
+   * Returns the sizes of the member lists that a server uses: two during joint consensus, and none
+   * before it has joined. The last change in its log counts, committed or not.
+   */
+  members(node: number, { log, base }: NodeState): number[] {
+    if (this.graded) return [this.servers];
+
+    const entry = log.findLast((e) => memberSizes(e.data));
+    if (entry) return memberSizes(entry.data)!;
+
+    const compacted = this.memberChanges.findLast((c) => c.index <= base);
+    return compacted?.sizes ?? (node < this.initialMembers ? [this.initialMembers] : []);
+  }
+
+  private noteMembers(r: TraceRecord): void {
+    if (this.graded || r.kind !== Kind.Apply) return;
+    const sizes = memberSizes(r.data);
+    if (sizes && r.index > (this.memberChanges.at(-1)?.index ?? 0))
+      this.memberChanges.push({ at: this.count, index: r.index, sizes });
   }
 
   private mark(kind: MarkKind, r: TraceRecord): void {

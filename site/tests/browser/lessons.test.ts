@@ -24,7 +24,7 @@ test('a solution that is shown keeps the time between its first actions', () =>
   study(site, 'en', '11-reads'));
 
 test('a learner who asks for help gets one action at a time, and time stands meanwhile', () =>
-  askForHelp(site, '14-membership', ['two-majorities'], 2000));
+  askForHelp(site, '10-divergence', ['keep-the-unknown'], 2000));
 
 test('pressing what the page offers solves nothing', async () => {
   assert.deepEqual(await pressOffers(site, '12-snapshots'), []);
@@ -73,15 +73,15 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
     await page.getByRole('button', { name, exact: true }).click();
     await page.locator('.pop').waitFor({ state: 'detached' });
   };
-  await act(page.locator('.node.leader'), 'Crash'); // the first action starts the task
+  await act(page.locator('.node.leader'), 'Crash');
   await setPace(page, 'fast');
   await page.waitForSelector('.won');
   const moment = await page.innerText('.clock');
-  await page.locator('.scenes .next').click();
+  await page.locator('.scenes li a').nth(1).click();
   await page.waitForSelector('[data-of=old-leader-returns][data-cluster=on]');
   assert.equal(await page.innerText('.clock'), moment);
 
-  await page.locator('.scenes .next').click();
+  await page.locator('.scenes li a').nth(2).click();
   await page.waitForSelector('[data-of=challenge][data-cluster=on]');
   for (const n of [0, 1]) await act(page.locator('.node:not(.leader, .client)').nth(n), 'Cut off');
   await act(page.locator('.node.leader'), 'Crash');
@@ -127,16 +127,16 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   };
   // At this pace, one frame is longer than the 50 ms in which S0 has to crash.
   await setPace(page, '10');
-  await act(0, 'Propose b');
   await task.getByText('the cluster is paused for this action').waitFor();
   await act(2, 'Crash');
   await act(0, 'Crash');
   assert.match(await task.getByRole('alert').innerText(), /You did “Crash S2”, but the list says “Crash S0/);
-  assert.equal(await task.locator('.steps .on').count(), 2);
+  assert.equal(await task.locator('.steps .on').count(), 0);
 
   await task.getByRole('button', { name: 'Go back' }).click();
   await task.locator('.setback').waitFor({ state: 'detached' });
   await act(0, 'Crash');
+  await setPace(page, '10');
   await act(1, 'Time out');
   await task.locator('.steps .next', { hasText: 'Propose c' }).waitFor();
   await act(1, 'Propose c');
@@ -165,44 +165,57 @@ async function press(page: Page, node: number, name: string): Promise<void> {
 
 test('a double click on “Go back” undoes only the mistake', async () => {
   const { page, task } = await beginTask('10-divergence', 'figure-eight');
-  await press(page, 0, 'Crash');
+  await press(page, 4, 'Restart');
   await press(page, 1, 'Crash');
   await task.getByRole('button', { name: 'Go back' }).evaluate((button: HTMLElement) => {
     button.click();
     button.click();
   });
   await task.locator('.setback').waitFor({ state: 'detached' });
-  await press(page, 4, 'Restart');
-  assert.equal(await task.locator('.steps .on').count(), 2);
+  for (let i = 0; i < 2; i++) await press(page, 4, 'Time out');
+  await over(page, 'figure-eight');
   await page.close();
 });
 
 test('“Heal its links” also heals the link from a server to a client', async () => {
-  const { page, task } = await beginTask('13-exactly-once', 'paid-twice');
-  await page.locator('[data-node="0"]').dragTo(page.locator('[data-node="3"]'));
-  await task.locator('.steps .on').waitFor();
-  await press(page, 3, 'add x 100 → the leader');
-  await task.getByText('the cluster is paused for this action').waitFor();
-  await press(page, 0, 'Heal its links');
+  const { page } = await beginTask('13-exactly-once', 'paid-twice');
+  for (const server of [1, 2, 0]) await press(page, server, 'Heal its links');
   await over(page, 'paid-twice');
   await page.close();
 });
 
-test('the menu alone divides the network, and changes the members in one step', async () => {
-  const { page, task } = await beginTask('14-membership', 'two-majorities');
-  await press(page, 0, 'Cut off');
+test('dragging a server onto a client cuts their link', async () => {
+  const { page } = await site.open('lessons/11-reads/');
+  await page.waitForSelector('.open .narration[data-heard="1"]');
+  await page.locator('[data-name=S0]').dragTo(page.locator('[data-name=C1]'));
+  await page.locator('.stage :is(.gap, .arrow)').waitFor({ state: 'attached' });
+  await page.close();
+});
+
+test('the menu alone divides the network', async () => {
+  const { page, task } = await beginTask('03-majority', 'two-sides');
+  const leader = Number(await page.getAttribute('.node.leader', 'data-node'));
+  await press(page, leader, 'Cut off');
   await task.locator('.setback', { hasText: 'under “Network”' }).getByRole('button').click();
   await task.locator('.setback').waitFor({ state: 'detached' });
 
   const menu = page.locator('.tools .menu');
   await menu.locator('> summary').click();
   await menu.getByText('Network', { exact: true }).click();
-  for (const name of ['S0', 'S1']) await menu.getByRole('checkbox', { name }).check();
+  for (const name of [`S${leader}`, leader === 0 ? 'S1' : 'S0'])
+    await menu.getByRole('checkbox', { name }).check();
   await menu.getByRole('button', { name: 'Divide' }).click();
-  await task.getByText('the cluster is paused for this action').waitFor();
+  await task.locator('.steps .on', { hasText: 'second leader' }).waitFor();
+  await page.close();
+});
+
+test('the menu changes the members', async () => {
+  const { page } = await beginTask('14-membership', 'removed-and-angry');
+  const menu = page.locator('.tools .menu');
+  await menu.locator('> summary').click();
   await menu.getByText('Settings', { exact: true }).click();
-  await menu.getByRole('combobox', { name: 'Members' }).selectOption('5');
-  await over(page, 'two-majorities');
+  await menu.getByRole('combobox', { name: 'Members' }).selectOption('3');
+  await over(page, 'removed-and-angry');
   await page.close();
 });
 
@@ -230,10 +243,8 @@ test('a learner solves a task with the keyboard alone', async () => {
     );
   };
   await setPace(page, '1');
-  for (const server of [1, 2]) {
-    await timeOut(server);
-    await page.waitForSelector(`[data-node="${server}"].leader`);
-  }
+  await timeOut(2);
+  await page.waitForSelector('[data-node="2"].leader');
   await over(page, id);
   assert.match((await page.textContent('.won')) ?? '', /\w/);
   assert.deepEqual(errors, []);
@@ -329,7 +340,8 @@ test('no WebAssembly: a message, and the text stays', async () => {
   await page.goto(`${site.url}lessons/07-timeouts/`);
   await page.waitForSelector('.lesson-stage [role=alert]');
   assert.match((await page.textContent('.lesson-stage [role=alert]')) ?? '', /WebAssembly/);
-  assert.ok(await page.getByText('How does a follower know that its leader is dead?').isVisible());
+  await page.locator('.lesson-scene.open .words p').last().waitFor();
+  assert.equal(await page.locator('.sentence:visible').count(), 4);
   await ready(page, '.figure16');
   await page.waitForSelector('.figure16 [role=alert]');
   await page.close();

@@ -1,0 +1,74 @@
+<script lang="ts">
+  // A card next to a node on the stage, with a part of the node's state, such as its vote.
+  import type { CardLine } from './model.ts';
+
+  interface Props {
+    lines: CardLine[];
+    /** The node's distance from the left and the right edge of the plate, px. */
+    room: [number, number];
+    radius: number;
+    small: boolean;
+  }
+  let { lines, room, radius, small }: Props = $props();
+
+  const ROW = 36;
+  const PADDING = 7;
+  const MARGIN = 4;
+
+  /** Estimates a text's width in ems. Measuring it would lay the page out in every frame. */
+  const ems = (text: string): number => [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : 0.56), 0);
+
+  const scale = $derived(small ? 0.76 : 1);
+  const width = $derived(
+    2 * PADDING + Math.max(...lines.flatMap((l) => [13 * ems(l.label), 15 * ems(l.value)])),
+  );
+  const height = $derived(lines.length * ROW + 6);
+  const { x, y } = $derived.by(() => {
+    const w = width * scale;
+    const h = height * scale;
+    const gap = radius + 9;
+    const [left, right] = room;
+    const onLeft = left < right - 1;
+
+    // Messages fly through the middle, so the card stands on the outer side, or else above the node.
+    if (Math.min(left, right) < gap + w + MARGIN)
+      return { x: onLeft ? MARGIN - left : right - MARGIN - w, y: -gap - h };
+    // A tall card grows upwards, because a log or an operation is written below the node.
+    return { x: onLeft ? -gap - w : gap, y: Math.min(-h / 2, radius - 3 - h) };
+  });
+</script>
+
+<g class="state-card" transform="translate({x} {y}) scale({scale})" aria-hidden="true">
+  <rect class="sheet" {width} {height} rx="7" />
+  {#each lines as { label, value, bar }, i (i)}
+    <g transform="translate({PADDING} {i * ROW})">
+      {#if bar}
+        <rect class="bar" y="36" width={bar * (width - 2 * PADDING)} height="3" />
+      {/if}
+      <text class="label" y="16">{label}</text>
+      <text class="value" y="33">{value}</text>
+    </g>
+  {/each}
+</g>
+
+<style>
+  .state-card {
+    pointer-events: none;
+  }
+  .sheet {
+    fill: var(--sunk);
+    stroke: var(--edge);
+  }
+  .bar {
+    fill: var(--ink);
+  }
+  .label {
+    fill: var(--quiet);
+    font-size: 13px;
+  }
+  .value {
+    fill: var(--ink);
+    font-size: 15px;
+    font-weight: 700;
+  }
+</style>
