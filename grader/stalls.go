@@ -144,17 +144,20 @@ func (t *taper) followStuck(ctx context.Context, result *TestResult) {
 }
 
 // Activity repeats the run, and returns all paths of a server or a client between two times, with its waits at the
-// second one. It needs FindLines. The result is nil if the run can't be followed that far.
-func (r *Recording) Activity(node int, from, to sim.Time) *Activity {
+// second one. It needs FindLines. If the run can't be followed that far, a is nil, and end says how far it can be.
+func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.Time) {
 	if r.follow == nil {
-		return nil
+		return nil, 0
 	}
 	taped := r.follow(node, to)
-	if taped == nil || taped.Full {
-		return nil
+	if taped == nil {
+		return nil, 0
+	}
+	if taped.Full {
+		return nil, taped.End
 	}
 
-	a := &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(taped, node)}
+	a = &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(taped, node)}
 	var cause *Cause
 	if f := r.Test.Failure; f != nil && from < to { // a single step keeps its own order
 		cause = f.Cause
@@ -171,7 +174,7 @@ func (r *Recording) Activity(node int, from, to sim.Time) *Activity {
 	q.Detailed = true
 	q.Idle = from < to
 	a.Paths, _ = rankedPaths(taped, q, cause)
-	return a
+	return a, to
 }
 
 // tapeOf returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.

@@ -92,7 +92,7 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 	rec, records := tape.NewRecorder(t.code, nodes, e.until, e.limit), sim.NewRecorder(false)
 	rec.Only, rec.Stacks = e.only, e.stacks
 
-	factory, fuel := t.probed.FactoryWithFuel(ctx, 0)
+	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
 	if e.only == nil { // otherwise the work of the other nodes must not end the tape
 		rec.Maps = t.service
 		rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
@@ -113,10 +113,16 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e
 	}
 	// The tape ends elsewhere, so compare it with as many records of the program itself.
 	want := sim.NewRecorder(false)
-	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, 0)
+	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, Spec{}.runFuel(test))
 	t.program.watch(ctx, test, run, factory, want.Watch, func() bool { return want.Records() >= records.Records() })
 	if t.cost += int(fuel() / fuelPerCost); want.Hash() != records.Hash() {
 		return nil
+	}
+
+	// A tape of some nodes can outlast the fuel of its repetition, if the run itself was given more.
+	if e.only != nil && taped.End < e.until {
+		taped.Full = true
+		clear(taped.Stacks)
 	}
 	return taped
 }

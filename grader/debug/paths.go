@@ -40,9 +40,9 @@ func (d *Debugger) paths(args string) string {
 		}
 	}
 
-	a := d.rec.Activity(node, from, to)
+	a, end := d.rec.Activity(node, from, to)
 	if a == nil {
-		return d.notFollowed()
+		return d.notFollowed(end)
 	}
 	paths, complete := d.listPaths(a.Paths, all)
 	if !complete {
@@ -56,15 +56,19 @@ func (d *Debugger) pathsOfStep() string {
 		return d.Here()
 	}
 	step := &d.rec.Steps[d.at-1]
-	a := d.rec.Activity(step.Server, step.Time, step.Time)
+	a, end := d.rec.Activity(step.Server, step.Time, step.Time)
 	if a == nil {
-		return d.notFollowed()
+		return d.notFollowed(end)
 	}
 	paths, _ := d.listPaths(a.Paths, true)
 	return paths
 }
 
-func (d *Debugger) notFollowed() string {
+func (d *Debugger) notFollowed(end sim.Time) string {
+	if end > 0 {
+		return d.say("the recording of these statements is full at %s; jump to an earlier step, and type paths",
+			"这些语句的记录在 %s 已满；请用 jump 跳到更早的步骤，再输入 paths", clock(end))
+	}
 	return d.say("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
 }
 

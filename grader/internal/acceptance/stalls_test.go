@@ -74,8 +74,8 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 	}
 }
 
-func openDebugger(t *testing.T, program, part, test string) (first string, do func(command string) string) {
-	p := setup{Dir: ".", Files: programNamed(t, program)}.mustBuild(t)
+func openDebugger(t *testing.T, program, lab, part, test string) (first string, do func(command string) string) {
+	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
 	rec, err := p.RecordOnDemand(t.Context(), grader.Run{Part: part, Test: test, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -91,7 +91,7 @@ func openDebugger(t *testing.T, program, part, test string) (first string, do fu
 
 func TestDebuggerExaminesAStall(t *testing.T) {
 	t.Parallel()
-	first, do := openDebugger(t, "snapshot-reply-ignored", "compaction", "install")
+	first, do := openDebugger(t, "snapshot-reply-ignored", "raft", "compaction", "install")
 	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`, `LeaderCommit:\d`, `!dump|…`)
 	checkText(t, do("paths"), `^1× sendSnapshot`, `!ticker`)
 	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
@@ -107,7 +107,7 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 
 func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 	t.Parallel()
-	_, do := openDebugger(t, "refuses-unless-at-end", "agreement", "leader_fails")
+	_, do := openDebugger(t, "refuses-unless-at-end", "raft", "agreement", "leader_fails")
 	for _, time := range []string{"1.698 s", "1.698s", "1.698", "1698 ms"} {
 		do("jump 1")
 		checkText(t, do("jump "+time), `S1 gets the reply .* Where progress stops`)
@@ -116,10 +116,16 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 
 func TestWhenFindsAnEqualAssignment(t *testing.T) {
 	t.Parallel()
-	_, do := openDebugger(t, "next-index-stays-zero", "agreement", "basic")
+	_, do := openDebugger(t, "next-index-stays-zero", "raft", "agreement", "basic")
 	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #2\b`)
 	checkText(t, do("when S0.nextIndex"), `^#2 \S+ s S0 starts`)
 
 	// The variables can't be read until Make returns, and must not appear as 0.
 	checkText(t, do("paths"), `rf.readPersist`, `!rf.\w+=0 .*go rf.ticker`)
+}
+
+func TestPathsOfALongRun(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "heartbeats-fill-the-tape", "raft", "election", "initial")
+	checkText(t, do("paths S2"), `is full at \d+\.\d+ s`, `!waits at the end`)
 }
