@@ -172,15 +172,17 @@ func nextQuestion(f *grader.Failure, shown bool) string {
 }
 
 // nextStuck returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
-// whose paths had no room, or a server with a line of the cause.
+// whose paths had no room, or a server with a line of the cause. The leader of a stuck follower always does.
 func nextStuck(f *grader.Failure, shown bool) int {
-	a, client := f.Activity[0], f.Activity[len(f.Activity)-1]
+	a, last := f.Activity[0], f.Activity[len(f.Activity)-1]
 	switch {
+	case last.Node != a.Node && last.Node < f.Servers: // its leader
+		return last.Node
 	case !shown || len(a.Paths) == 0:
 		return a.Node
-	case client.Node != a.Node:
-		if len(client.Paths) == 0 {
-			return client.Node
+	case last.Node != a.Node: // its client
+		if len(last.Paths) == 0 {
+			return last.Node
 		}
 	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == a.Peer }):
 		return a.Peer

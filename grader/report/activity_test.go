@@ -49,3 +49,14 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 		}
 	}
 }
+
+func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
+	res := sample()
+	f := report.FixFirst(res).Failure
+	f.Cause, f.Servers = nil, 9
+	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
+
+	if out := unwrapped(report.Options{}, res); !strings.Contains(out, "echo paths S8 |") {
+		t.Errorf("want the paths of server 8 as the next step:\n%s", out)
+	}
+}

@@ -11,6 +11,9 @@ type Stuck struct {
 	Server, Client int // or -1
 	Peer           int // the client or the follower that waits for Server, or -1
 	Since          sim.Time
+	// Leader is nil unless Server is a follower in a group that serves shards. Such a follower can refuse a request
+	// because its leader doesn't get a configuration or a shard.
+	Leader *int
 }
 
 // lastRounds is long enough for a few elections or retries. A longer time would add paths from before the stall.
@@ -38,7 +41,20 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 	call := &x.events[tries[len(tries)-1].sent]
 	stuck.Server = call.peer
 	stuck.Since = min(stuck.Since, call.t)
+	if group := x.groupOf(call.peer); group > 0 && !x.nodes[call.peer].leads {
+		stuck.Leader = x.finalLeader(group)
+	}
 	return stuck
+}
+
+// finalLeader returns the leader with the highest term in a group at the end of the run, or nil.
+func (x *explainer) finalLeader(group int) (leader *int) {
+	for id, n := range x.nodes {
+		if x.groupOf(id) == group && n.leads && (leader == nil || n.term > x.nodes[*leader].term) {
+			leader = &id
+		}
+	}
+	return leader
 }
 
 // prefer returns the exchanges that ok accepts, or all if it accepts none.
