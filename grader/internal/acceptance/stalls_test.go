@@ -129,3 +129,12 @@ func TestPathsOfALongRun(t *testing.T) {
 	_, do := openDebugger(t, "heartbeats-fill-the-tape", "raft", "election", "initial")
 	checkText(t, do("paths S2"), `is full at \d+\.\d+ s`, `!waits at the end`)
 }
+
+func TestPathsOfHeartbeats(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "sends-through-helpers", "raft", "election", "initial")
+	paths := do("paths S0 0s all") + do("paths S1 0s all") + do("paths S2 0s all")
+	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`) // the starter's statement
+	checkText(t, paths, `answered := [^×]* sends AppendEntries`, `!(if|return) answered[^×]* sends AppendEntries`)
+	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
+}

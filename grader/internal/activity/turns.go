@@ -68,7 +68,7 @@ func turnsOf(t *tape.Tape, node int) []*turn {
 			s.record(rec, m.Goroutine)
 		case m.Kind == tape.Idle:
 			s.switchTo(0)
-		case m.Kind == tape.Ran:
+		case m.Kind == tape.Ran && !m.OfStarter:
 			s.switchTo(m.Goroutine)
 			s.add(m.Goroutine, at)
 		}
@@ -173,6 +173,10 @@ func (s *splitter) send(rec *sim.Record, goroutine int32) {
 		return
 	}
 	u.sends = rec
+	if !isReply(rec) {
+		u.positions = s.upToCall(u)
+	}
+
 	next := s.begin(goroutine)
 	if !isReply(rec) {
 		next.after = rec
@@ -185,4 +189,29 @@ func (s *splitter) send(rec *sim.Record, goroutine int32) {
 		earlier.resumed = i > 0
 	}
 	delete(s.job, goroutine)
+}
+
+// upToCall returns the positions of a turn without the statements that can run only after its Call has returned. The
+// tape lists them in the block of the Call, or of an inlined call that leads to it, if they have no code of their own.
+func (s *splitter) upToCall(u *turn) (kept []int) {
+	calling := map[string]bool{"Call": true} // the functions that wait for the reply
+	var call *tape.Statement                 // of such a function, in the current block
+	for i, at := range u.positions {
+		statement := s.Statement(at)
+		if !s.Marks[at].InBlock {
+			call = nil
+		}
+
+		hasReturned := i == 0 && u.after != nil
+		waits := slices.ContainsFunc(statement.Calls, func(c *ast.CallExpr) bool { return calling[tape.Callee(c)] })
+		switch {
+		case waits && !hasReturned:
+			call = statement
+			calling[statement.Function.Name.Name] = true
+		case call != nil && statement.Function == call.Function && statement.Node.Pos() > call.Node.Pos():
+			continue
+		}
+		kept = append(kept, at)
+	}
+	return kept
 }

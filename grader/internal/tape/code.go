@@ -34,6 +34,7 @@ type Code struct {
 	byLine    map[instrument.Line]*Statement // by path, and by the compiled name
 	oneLiners map[instrument.Line]*Statement // those in the first line of a function
 	blocks    [][]*Statement
+	starts    []*Statement // for each block, the go statement in which its function begins, or nil
 }
 
 // Parse reads the files. It skips those with errors.
@@ -236,7 +237,9 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 	}
 	previous := map[*ast.FuncDecl]inFunction{}
 	c.blocks = make([][]*Statement, len(blocks))
+	c.starts = make([]*Statement, len(blocks))
 	for i, b := range blocks {
+		c.starts[i] = c.goStatementAt(b.Head)
 		unlisted := func(s *Statement) bool { return s != nil && !listed[inFunction{b.Function, s}] }
 		for _, l := range b.Lines {
 			s := find(b, l)
@@ -256,6 +259,27 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 			}
 		}
 	}
+}
+
+// goStatementAt returns the go statement in a line, or nil. It also returns nil if a declared function begins there.
+func (c *Code) goStatementAt(l instrument.Line) *Statement {
+	s := c.byLine[l]
+	if s == nil {
+		return nil
+	}
+	_, starts := s.Node.(*ast.GoStmt)
+	_, declared := c.Position(s.Function.Pos())
+	if !starts || declared == l.Line {
+		return nil
+	}
+	return s
+}
+
+// ofStarter reports whether a statement of a block belongs to the goroutine that has started the block's function.
+// A function literal begins and ends in lines of its go statement, so its blocks list that and its neighbours.
+func (c *Code) ofStarter(block int, s *Statement) bool {
+	start := c.starts[block]
+	return start != nil && s.Function == start.Function && s.Parent == start.Parent
 }
 
 // withNeighbours returns s with the unlisted statements that run with it: those right before it, and those

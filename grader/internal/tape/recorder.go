@@ -194,8 +194,8 @@ func (s *server) mark(kind Kind, index int32) {
 }
 
 // markBlock adds the statements of a block. A statement that continues from the block before keeps its one mark.
-func (s *server) markBlock(block []*Statement) {
-	for i, statement := range block {
+func (s *server) markBlock(block int) {
+	for i, statement := range s.r.tape.blocks[block] {
 		if n := len(s.r.pending); n > 0 {
 			last := s.r.pending[n-1]
 			if last.Kind == Ran && last.Goroutine == s.goroutine && last.index == statement.number {
@@ -203,7 +203,9 @@ func (s *server) markBlock(block []*Statement) {
 			}
 		}
 		s.mark(Ran, statement.number)
-		s.r.pending[len(s.r.pending)-1].InBlock = i > 0
+		added := &s.r.pending[len(s.r.pending)-1]
+		added.InBlock = i > 0
+		added.OfStarter = s.r.tape.ofStarter(block, statement)
 	}
 }
 
@@ -231,7 +233,7 @@ func (s *server) probe(from host.Memory, number int, goroutine, sp uint32) {
 	case number == instrument.ProbeServer && !r.Maps:
 		s.findCells(m, uint64(sp)+wordSize)
 	case 0 <= block && block < len(r.tape.blocks):
-		s.markBlock(r.tape.blocks[block])
+		s.markBlock(block)
 		s.ran = true
 		r.spend(1 + len(r.tape.blocks[block])/4)
 	}

@@ -39,6 +39,7 @@ type Mark struct {
 	Kind      Kind
 	Server    uint8
 	InBlock   bool  // the statement is in the same block of code as the one before it
+	OfStarter bool  // the statement doesn't run here: see Code.ofStarter
 	Goroutine int32 // unique within the run
 	index     int32 // of the statement, record or pending write
 }
