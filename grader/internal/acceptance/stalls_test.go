@@ -137,4 +137,5 @@ func TestPathsOfHeartbeats(t *testing.T) {
 	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`) // the starter's statement
 	checkText(t, paths, `answered := [^×]* sends AppendEntries`, `!(if|return) answered[^×]* sends AppendEntries`)
 	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
+	checkText(t, paths, `counts S\d, S\d together[^×]* sends AppendEntries`, `!× AppendEntries from[^×]* together`)
 }

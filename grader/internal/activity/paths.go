@@ -44,6 +44,32 @@ type group struct {
 	count int
 	last  *turn
 	at    int // the first statement that last shows; it may have waited for a lock before
+
+	senders, receivers []int // of the messages that the counted turns handle and send
+}
+
+// add counts a turn.
+func (g *group) add(u *turn) {
+	g.count++
+	if u.after != nil {
+		g.senders = append(g.senders, u.after.Peer)
+	} else if u.request != nil {
+		g.senders = append(g.senders, u.request.Node)
+	}
+	if u.sends != nil {
+		g.receivers = append(g.receivers, u.sends.Peer)
+	}
+}
+
+// varyingPeers returns the senders if there are several, and likewise the receivers.
+func (g *group) varyingPeers() (peers []int) {
+	for _, nodes := range [][]int{g.senders, g.receivers} {
+		if len(nodes) > 0 && slices.Min(nodes) != slices.Max(nodes) {
+			peers = append(peers, nodes...)
+		}
+	}
+	slices.Sort(peers)
+	return slices.Compact(peers)
 }
 
 // Paths returns the paths that exchange messages with the query's Peer, and all others. In both lists, the most
@@ -82,7 +108,7 @@ func (r *reader) groups() (groups []*group) {
 			groups = append(groups, byKey[key])
 		}
 		if !earlier {
-			byKey[key].count++
+			byKey[key].add(u)
 		}
 		byKey[key].last = u
 		byKey[key].at = u.positions[0]
@@ -153,6 +179,15 @@ func (r *reader) path(g *group) Path {
 		line := sourceLine(r.Code, r.Statement(at).Node.Pos())
 		line.Values = shorten(r.values(u, at))
 		p.Lines = append(p.Lines, line)
+	}
+
+	// The messages name only the last peer, which must not seem to account for the whole count.
+	var names []string
+	for _, peer := range g.varyingPeers() {
+		names = append(names, check.ShortName(peer, r.Query.Servers))
+	}
+	if names != nil {
+		p.Title = i18n.Sprintf("%v; counts %s together", "%v；次数为 %s 的合计", p.Title, strings.Join(names, ", "))
 	}
 
 	switch m := u.sends; {
