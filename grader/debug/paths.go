@@ -132,8 +132,9 @@ func (d *Debugger) listWaits(a *activity.Activity) string {
 	if len(a.Waits) == 0 {
 		return ""
 	}
-	var functions, places int
+	var counts, functions, places int
 	for _, w := range a.Waits {
+		counts = max(counts, len(strconv.Itoa(w.Count)))
 		functions = max(functions, len(w.Function))
 		places = max(places, len(w.At.Place()))
 	}
@@ -141,7 +142,8 @@ func (d *Debugger) listWaits(a *activity.Activity) string {
 	var b strings.Builder
 	writeLine(&b, "%s", a.WaitsTitle(d.rec.Servers()).In(d.lang))
 	for _, w := range a.Waits {
-		writeLine(&b, "  %d×  %-*s  %-*s  %s%s", w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, comment(w.State.In(d.lang)))
+		writeLine(&b, "  %*d×  %-*s  %-*s  %s%s",
+			counts, w.Count, functions, w.Function, places, w.At.Place(), w.At.Text, comment(w.State.In(d.lang)))
 	}
 	return b.String()
 }

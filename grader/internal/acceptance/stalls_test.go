@@ -97,7 +97,11 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
 		`!continue`, `!if !ok { \S+ rf.unsent = false`) // the tape lists both where they don't run
 	checkText(t, do("paths S2 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
-	checkText(t, do("paths S2 2 s"), `from 2.000 s on`)
+	later := do("paths S2 2 s")
+	checkText(t, later, `from 2.000 s on`)
+	if !strings.Contains(later, "\n   1×  applier") {
+		t.Errorf("want the waits aligned with a count of two digits:\n%s", later)
+	}
 	checkText(t, do("paths C0"), `expected a server`)
 	checkText(t, do("paths S2 soon"), `expected a time`)
 
