@@ -67,3 +67,12 @@ func TestConstantsNameOnlyTheirFields(t *testing.T) {
 		}
 	}
 }
+
+func TestDelayedCallWaitsForItsReturn(t *testing.T) {
+	const clerk = "package kv\nfunc get() {\n\tserver.Call()\n}"
+	code := tape.Parse([]tape.File{{Path: "client.go", Compiled: "lab/client.go", Data: []byte(clerk)}})
+	waits := Waits(code, "goroutine 1 [sleep]:\nget()\n\tlab/client.go:3\n")
+	if len(waits) != 1 || waits[0].State.En != "waits for Call to return" {
+		t.Errorf("got %+v", waits)
+	}
+}

@@ -73,7 +73,7 @@ func stateOf(state string, s *tape.Statement) i18n.Text {
 		return i18n.New("waits for a lock", "等待锁")
 	case state == "sync.Cond.Wait", state == "sync.WaitGroup.Wait":
 		return i18n.Sprintf("waits in %s", "在 %s 中等待", strings.TrimPrefix(state, "sync."))
-	case state == "chan receive" && s.Call("Call") != nil:
+	case (state == "chan receive" || state == "sleep") && s.Call("Call") != nil: // the kit can delay a request
 		return i18n.New("waits for Call to return", "等待 Call 返回")
 	case state == "sleep" && s.Call("Sleep") != nil:
 		return i18n.New("sleeps", "休眠")
