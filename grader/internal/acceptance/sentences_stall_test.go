@@ -155,6 +155,15 @@ var stallSentences = []causeSentence{
 			last := later[len(later)-1]
 			c.require(last.number(variable) == commit && last.commit == commit && commit < index, "it stays at that: it is at %d", last.commit)
 		}},
+	{"not-committed", "Server # leads term # and knows that a majority has its entry #, but NAME stays at # until SECONDS s.",
+		func(c *claim, server, term, index int, variable string, commit int, until string) {
+			now := c.now()
+			c.require(now.leads && now.term == term && now.at(index).term == term, "it leads that term, and has such an entry")
+			c.require(c.mayCommit(server, term, index, c.time), "a majority has confirmed the entry")
+			c.require(c.state(server, c.time+heldUp).number(variable) == commit && commit < index, "it stays at that")
+			advanced := firstThat(c.states(server, c.time, c.end), func(s *serverState) bool { return s.commit > commit })
+			c.require(advanced != nil && secondsText(advanced.time) == until, "it advances at that time")
+		}},
 	{"commit-ignored", "Server # accepts a request which says that entry # is committed, but its NAME stays at #.",
 		func(c *claim, server, index int, variable string, commit int) {
 			c.require(slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {

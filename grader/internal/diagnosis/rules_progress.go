@@ -2,7 +2,11 @@ package diagnosis
 
 // Rules about a leader that gets nowhere.
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/tape"
+)
 
 // How many setbacks in a row make a stall. Lost and overtaken replies can cause a few.
 const (
@@ -96,6 +100,14 @@ func (r judge) noteUncommitted(s *server, wait int) {
 		return
 	}
 	now, commit := r.now, r.Number(s.id, v, r.now)
+
+	// A late commit explains a failure only if that follows soon.
+	later := r.Versions(s.id, v, len(r.Marks))[len(r.Versions(s.id, v, now)):]
+	advance := slices.IndexFunc(later, func(version tape.Version) bool { return version.Element(0) > commit })
+	if advance >= 0 && r.longAgo(later[advance].At) {
+		return
+	}
+
 	for peer, i := range o.confirmed {
 		at := o.confirmedAt[peer]
 		open := i > max(commit, s.applied) && o.log[i] == s.term
@@ -103,7 +115,7 @@ func (r judge) noteUncommitted(s *server, wait int) {
 		if !open || r.age(at) < wait || !r.majority(s, hadConfirmed) {
 			continue
 		}
-		r.note(s, at, func() []Line {
+		lines := func() []Line {
 			counts, match := r.decided(r.missed(s.id, at, now, r.setting(v))), r.Named.Match
 			for _, p := range []int{peer, s.id} {
 				w := r.writer(s.id, match, p, now)
@@ -113,7 +125,17 @@ func (r judge) noteUncommitted(s *server, wait int) {
 				}
 			}
 			return counts
-		}, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
-			"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit).between(s.id, peer).healed = never
+		}
+
+		var f *finding
+		if advance < 0 {
+			f = r.note(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
+				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit)
+		} else {
+			f = r.note(s, at, lines, "Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d until %.3f s.",
+				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d，直到 %.3f s。",
+				s.term, i, nameOf(v), commit, r.seconds(later[advance].At))
+		}
+		f.between(s.id, peer).healed = never
 	}
 }

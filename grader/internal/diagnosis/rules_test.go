@@ -315,6 +315,14 @@ var ruleCases = []struct {
 		s.commit(0, either[int64](wrong, 0, 1))
 		s.wait(100)
 	}},
+	{notCommitted, "Server 0 leads term 1 and knows that a majority has its entry 1, but commitIndex stays at 0 until 2.021 s.", func(s *script, wrong bool) {
+		s.start(0, 0)
+		s.replicate(0, 1)
+		s.wait(2000)
+		s.start(0, 0)
+		s.commit(0, 1)
+		s.wait(either(wrong, 100, 6000))
+	}},
 
 	{noReturn, "On server 0, Start has not returned after 101 ms.", func(s *script, wrong bool) {
 		id, _ := s.callStart(0)
