@@ -212,8 +212,16 @@ func (r *replay) own(at int, ok filter) int {
 	return found
 }
 
-// leading is like own, but goes on in the goroutines that have started this one, and then in all.
+// leading is like inherited, but then goes on in all goroutines.
 func (r *replay) leading(at int, ok filter) int {
+	if found := r.inherited(at, ok); found >= 0 {
+		return found
+	}
+	return r.before(at, ok)
+}
+
+// inherited is like own, but goes on in the goroutines that have started this one.
+func (r *replay) inherited(at int, ok filter) int {
 	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.starter(from), depth+1 {
 		if depth > 0 && ok(r.Statement(from)) {
 			return from
@@ -222,7 +230,7 @@ func (r *replay) leading(at int, ok filter) int {
 			return found
 		}
 	}
-	return r.before(at, ok)
+	return -1
 }
 
 // starter returns the go statement that has started the goroutine of a position.

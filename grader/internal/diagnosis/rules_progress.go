@@ -27,7 +27,7 @@ var notSent = &rule{
 	returned: func(r judge, s *server, c *call) {
 		if s.links[c.To].reached(sentNothing, manyHeartbeats) {
 			r.note(s, r.now, func() []Line {
-				return append(top(1, r.filled(c.Sent, "Entries")), r.requested(c, c.request.Index.Name())...)
+				return append(top(1, r.filledRequest(c, "Entries")), r.requested(c, c.request.Index.Name())...)
 			},
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
 				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last()).between(s.id, c.To).healed = r.getsOn(s, c)
@@ -80,7 +80,7 @@ var sentAgain = &rule{
 		if c.index() < o.confirmed[c.To] && r.age(o.confirmedAt[c.To]) > longestPause {
 			r.note(s, r.now, func() []Line {
 				next := r.Named.Next
-				return append(top(2, r.filled(c.Sent, q.Index.Name())), r.assigned(next, r.writer(s.id, next, c.To, c.Sent))...)
+				return append(top(2, r.filledRequest(c, q.Index.Name())), r.assigned(next, r.writer(s.id, next, c.To, c.Sent))...)
 			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
 				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, o.confirmed[c.To])
 		}

@@ -302,9 +302,19 @@ func (r *replay) filled(at int, field string) []Line {
 	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.sources(w, value)...)
 }
 
-// requested is filled for a request, followed by the call.
+// filledRequest is filled for a request. If the sending goroutine or its starters have built the request, an assignment
+// in any other goroutine belongs to another request.
+func (r *replay) filledRequest(c *call, field string) []Line {
+	senderSets := func(name string) bool { return r.inherited(c.Sent, r.filling(name)) >= 0 }
+	if senderSets(c.request.Term.Name()) && !senderSets(field) {
+		return nil
+	}
+	return r.filled(c.Sent, field)
+}
+
+// requested is filledRequest, followed by the call.
 func (r *replay) requested(c *call, field string) []Line {
-	lines := r.filled(c.Sent, field)
+	lines := r.filledRequest(c, field)
 	if built, omits := r.omits(c, field); omits {
 		lines = append(r.decided(r.missed(c.From, built, r.StepEnd(built), r.filling(field))),
 			r.show(i18n.Sprintf("builds the request without %s", "构造请求时没有设置 %s", field), built)...)
