@@ -192,7 +192,7 @@ func (s *splitter) send(rec *sim.Record, goroutine int32) {
 }
 
 // upToCall returns the positions of a turn without the statements that can run only after its Call has returned. The
-// tape lists them in the block of the Call, or of an inlined call that leads to it, if they have no code of their own.
+// tape lists them in the block of the Call, or of an inlined call that leads to it, if they compile to nothing.
 func (s *splitter) upToCall(u *turn) (kept []int) {
 	calling := map[string]bool{"Call": true} // the functions that wait for the reply
 	var call *tape.Statement                 // of such a function, in the current block
