@@ -47,7 +47,7 @@ interface Shown {
 
 function shown(node: NodeState): Shown {
   const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
-  const props = { m, node, name: 'S1', radius: 33, timer: 0, tally: null, note, follow: null };
+  const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [], note, follow: null };
   const html = render(Server, { props }).body.replace(/<!--.*?-->/g, '');
   const text = (name: string): string =>
     new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
@@ -120,7 +120,7 @@ test('a snapshot stands before the entries, while the row has room for it', () =
   function row(base: number, commands: string): string {
     const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
     const node = { ...newNode(), up: true, base, log };
-    const props = { m, node, name: '', radius: 33, timer: 0, tally: null, note: '', follow: null };
+    const props = { m, node, name: '', radius: 33, timer: 0, tallies: [], note: '', follow: null };
     const cells = render(Server, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
     return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
   }
