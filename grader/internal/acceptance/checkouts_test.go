@@ -103,7 +103,7 @@ func TestWriteAppliedTwiceFails(t *testing.T) {
 	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
 		"if msg.CommandIndex == 1 { rsm.sm.DoOp(op.Req) }\n"+apply)
 	failsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
-		"another request")
+		"Submit returned a wrong count")
 }
 
 func TestSlowClerkIsNoLabError(t *testing.T) {

@@ -68,6 +68,12 @@ func TestSkeletonsOfServices(t *testing.T) {
 		"\t// TODO part 1: Choose a key, and put cfg.String() there.\n", "\tsck.Put(\"config\", cfg.String(), 0)\n",
 		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
 	).Replace(string(skeleton)))}}
+
+	// As in the course, these tests need only the controller's store, or only one group.
+	passing := map[string][]string{
+		"shards without groups":  {"shards/init_query"},
+		"shards that don't move": {"shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"},
+	}
 	for _, x := range []struct {
 		name, lab string
 		done      []fs.FS
@@ -79,8 +85,8 @@ func TestSkeletonsOfServices(t *testing.T) {
 		{"lock without a server", "kvlock", nil, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
 		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
 		{"shards alone", "shardkv", nil, "Shard Assignment", "Query returned nil"},
-		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), first}, "Linearizability", `Put("0", "<0.0>", 0) returned the error ""`},
-		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), first}, "Shard Assignment", "Join has returned, but the configuration has the wrong groups"},
+		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), first}, "Linearizability", `Put("k0", "<1.0>", 0) returned the error ""`},
+		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), first}, "Shard Assignment", "Query doesn't return the configuration"},
 		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token", `got the lock "l" with token 0, but token 0 had already been issued`},
 	} {
 		t.Run(x.name, func(t *testing.T) {
@@ -89,20 +95,24 @@ func TestSkeletonsOfServices(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if r.Points != 0 {
+			if r.Points != 0 && passing[x.name] == nil {
 				t.Errorf("expected 0 points, found %g", r.Points)
 			}
+			var passed []string
 			for _, p := range r.Parts {
 				for _, test := range p.Tests {
 					f := test.Failure
 					if f == nil {
-						t.Errorf("%s/%s passes", p.Name, test.Name)
+						passed = append(passed, p.Name+"/"+test.Name)
 						continue
 					}
 					if f.Kind == check.Fault || f.Kind == check.Engine || f.Message.IsZero() || len(f.Hints) == 0 {
 						t.Errorf("%s/%s: expected a failure that helps, found %s %s: %q, %d hints", p.Name, test.Name, f.Kind, f.Property, f.Message, len(f.Hints))
 					}
 				}
+			}
+			if !slices.Equal(passed, passing[x.name]) {
+				t.Errorf("%v pass, want %v", passed, passing[x.name])
 			}
 			if f := firstFailure(r); f == nil || f.Property != x.property || !strings.Contains(f.Message.En, x.message) {
 				t.Errorf("expected first %s: ...%s..., found %+v", x.property, x.message, f)
