@@ -69,7 +69,9 @@ func (r *FailedRun) firstGap() *gap {
 	if r.Service {
 		finders = serviceGaps
 	}
-	needsRaft := !r.Service || r.testsRSM() || len(r.replicated()) > 0
+	// A test may wait for a leader before any client has called the service.
+	awaitsLeader := r.Violation.Property == check.LeaderElected
+	needsRaft := !r.Service || awaitsLeader || r.testsRSM() || len(r.replicated()) > 0
 	if r.raft != nil && r.Servers > 1 && needsRaft {
 		finders = slices.Concat(finders, raftGaps)
 	}
