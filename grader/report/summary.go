@@ -31,6 +31,8 @@ const mostOthers = 3
 
 // detail says how much a summary shows. It always has the message, the cause, a hint, the command and the points.
 type detail struct {
+	names bool // of the tests with the same cause
+
 	variables, advice, difference, prints, evidence, stack, paths, waits, next bool
 	// roles adds the role of a cause's line even if that takes another line. sources quotes a line of each other cause.
 	roles, sources              bool
@@ -171,6 +173,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	}
 	if isStored(res) { // its reader has lost points for each cause, and can't ask for a verbose report
 		d.others = len(groups) - 1
+		d.names = true
 	}
 	r.summarise(res, groups, d)
 }
@@ -234,6 +237,9 @@ func (r *Report) Brief(t *grader.TestResult) {
 func (r *Report) brief(tests []*grader.TestResult, d detail) {
 	t, f := tests[0], r.withTellingEvents(tests[0].Failure)
 	r.failureHead(t)
+	if d.names && len(tests) > 1 {
+		r.text("  ", SameReason(fullNames(tests), r.o.Lang), r.p.plain)
+	}
 	if again := r.replay(t); again != "" {
 		r.printf("  %s %s\n", r.p.dim(r.m.closer), r.p.command(again))
 	}
