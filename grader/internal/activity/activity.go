@@ -31,7 +31,8 @@ type Activity struct {
 	Waits []Wait `json:"waits,omitempty"`
 }
 
-// A Path is what a goroutine does between two waits. Its messages and values are from the last time that it ran.
+// A Path is what a goroutine does between two waits. The same path can run many times.
+// The messages and values shown are those of its last execution.
 type Path struct {
 	Count int      `json:"count"` // 0 for an earlier path: see Query.Idle
 	Time  sim.Time `json:"time"`

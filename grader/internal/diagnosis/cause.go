@@ -87,7 +87,8 @@ func IsStall(c *Cause) bool { return c.Kind == kindStall }
 // IsSilentRaft reports whether a service is stuck because Raft delivers nothing. c may be nil.
 func IsSilentRaft(c *Cause) bool { return c != nil && c.Rule == raftSilent.name }
 
-// Stuck returns the server whose paths show a stall that Find has returned, and the other server involved, or -1.
+// Stuck returns the server to examine for a stall, and the peer with which it makes no progress.
+// peer is -1 if the stall involves only one server. c must come from Find.
 func Stuck(c *Cause) (server, peer int) {
 	if c.link == nil {
 		return c.Server, -1

@@ -212,7 +212,7 @@ func (r *replay) own(at int, ok filter) int {
 	return found
 }
 
-// leading is like inherited, but then goes on in all goroutines.
+// leading is like inherited, but searches all goroutines if that finds nothing.
 func (r *replay) leading(at int, ok filter) int {
 	if found := r.inherited(at, ok); found >= 0 {
 		return found
@@ -220,7 +220,7 @@ func (r *replay) leading(at int, ok filter) int {
 	return r.before(at, ok)
 }
 
-// inherited is like own, but goes on in the goroutines that have started this one.
+// inherited is like own, but also searches the goroutine's ancestors.
 func (r *replay) inherited(at int, ok filter) int {
 	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.starter(from), depth+1 {
 		if depth > 0 && ok(r.Statement(from)) {

@@ -102,11 +102,11 @@ type finding struct {
 	latent *rule
 	// hint, unless it is empty, fits this sentence better than the rule's hint.
 	hint i18n.Text
-	// link is nil unless the finding is a stall between two servers.
+	// link names the two servers of a stall between them. It is nil for all other findings.
 	link *stuckLink
 }
 
-// A stuckLink is a server whose handling of a peer's messages leads nowhere.
+// A stuckLink is a pair of servers that exchange messages but make no progress.
 type stuckLink struct{ server, peer int }
 
 // between sets the link of a finding, and returns the finding.

@@ -101,7 +101,7 @@ func (r judge) noteUncommitted(s *server, wait int) {
 	}
 	now, commit := r.now, r.Number(s.id, v, r.now)
 
-	// A late commit explains a failure only if that follows soon.
+	// A late commit explains a failure only if the run fails soon after it.
 	later := r.Versions(s.id, v, len(r.Marks))[len(r.Versions(s.id, v, now)):]
 	advance := slices.IndexFunc(later, func(version tape.Version) bool { return version.Element(0) > commit })
 	if advance >= 0 && r.longAgo(later[advance].At) {

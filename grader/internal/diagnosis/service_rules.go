@@ -160,7 +160,7 @@ var appliedTwice = &rule{
 			}
 
 			// Several Appends may be doubled. A failure of Exactly Once is about one that a client has read.
-			// A full recording may end before that read, and then any of them will do.
+			// If the recording hit its size limit, it may lack that read, so accept any doubled Append.
 			o := appends[c.Key][i]
 			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
 				return read.key == c.Key && strings.Count(strings.Join(read.result, " "), added) > 1

@@ -21,7 +21,7 @@ type Tape struct {
 
 	// Stacks has the dumps of the nodes that run at End. See Recorder.Stacks.
 	Stacks map[int]string
-	// Exited has the goroutines that have ended.
+	// Exited is the set of IDs of the goroutines that have ended.
 	Exited map[int32]bool
 	// ServerTypes has the name of the struct that holds each server's Variables, if it is known.
 	ServerTypes map[int]string

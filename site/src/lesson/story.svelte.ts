@@ -155,7 +155,7 @@ export class Story {
     let elapsed = 0;
     let last = Infinity;
     const step = (now: number): void => {
-      // A hidden tab gets no frames, and the sentence should go on where it was.
+      // A hidden tab gets no frames. Cap the step, so that playback doesn't jump when it returns.
       elapsed += Math.max(0, Math.min(now - last, 100));
       last = now;
       const t = momentAfter(stretches, elapsed);
