@@ -19,7 +19,7 @@ const CHALLENGES = TASKS.filter(({ task }) => task.challenge);
 const VERBS: Record<string, RegExp> = {
   crash: /^Crash /,
   restart: /^Restart /,
-  timeOut: /^Let S\d time out/,
+  timeOut: /^Make S\d time out/,
   cut: /^(Cut|Divide) /,
   heal: /^Heal /,
   propose: /^Propose /,
@@ -36,7 +36,7 @@ test('an item names one action, and checks each server, client and value that it
       assert.deepEqual(kinds, step.do ? [kindOf(step.do)] : [], item);
       assert.doesNotMatch(
         say.en,
-        /\b(and|then) (let|crash|restart|cut|heal|propose|change|wait|watch)\b/,
+        /\b(and|then) (let|make|crash|restart|cut|heal|propose|change|wait|watch)\b/,
         item,
       );
       assert.deepEqual(namesIn(say.zh), namesIn(say.en), item);
