@@ -64,15 +64,31 @@
   const step = $derived(Math.max(0, Math.min(110, (width - 2 * EDGE) / Math.max(1, beats.length))));
   const x = (i: number): number => EDGE + step * (i + 0.5);
 
+  /** A label near either end moves inwards, so that it isn't cut off. */
+  const labelX = (i: number): number => Math.max(40, Math.min(width - 40, x(i)));
+
+  /** The turning points of a run. Other beats have a label only while they are the current one. */
+  const LABELLED: MarkKind[] = [
+    'elected',
+    'crash',
+    'restart',
+    'network',
+    'broken',
+    'fault',
+    'witness',
+    'difference',
+  ];
+
   /** Labels, as many as have room; the current one first. */
   const labels = $derived.by(() => {
     const room = 92;
     const shown: number[] = [];
-    const order = beats.map((_, i) => i).filter((i) => Math.abs(i - happened + 1) * step < width);
+    const order = beats
+      .flatMap((k, i) => (i === happened - 1 || LABELLED.includes(k.kind) ? [i] : []))
+      .filter((i) => Math.abs(i - happened + 1) * step < width);
     order.sort((a, b) => Math.abs(a - happened + 1) - Math.abs(b - happened + 1));
     for (const i of order.slice(0, 60)) {
-      if (x(i) < 36 || x(i) > width - 30) continue;
-      if (shown.every((j) => Math.abs(i - j) * step >= room)) shown.push(i);
+      if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= room)) shown.push(i);
     }
     return shown;
   });
@@ -124,6 +140,8 @@
     <p class="caption" aria-live="polite" aria-atomic="true">
       {#if said}
         {said}
+      {:else if last?.kind === 'broken'}
+        <span class="violation"><b>{text.what}{m.stop}</b> {text.why}</span>
       {:else}
         <b>{text.what}{stop}</b> {text.why}
       {/if}
@@ -195,7 +213,7 @@
             {/if}
           {/each}
           {#each labels as i (i)}
-            <text class="what" class:on={i === happened - 1} class:ahead={i >= happened} x={x(i)} y="54">
+            <text class="what" class:on={i === happened - 1} class:ahead={i >= happened} x={labelX(i)} y="54">
               {name(beats[i]!)}
             </text>
           {/each}
@@ -276,6 +294,15 @@
     min-block-size: 1.4em;
     font-size: var(--s3);
     line-height: 1.4;
+  }
+  /* A page may cut other captions off after one line, but never the reason for a failure. */
+  .violation {
+    display: block;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+  .violation b {
+    color: var(--broken);
   }
   .transport {
     display: flex;

@@ -103,7 +103,7 @@
     <p>{f.conclusion[lang]}</p>
   {/if}
   <p class="kind">
-    <b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
+    {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
     · {w.kinds[f.kind]} · {w.atTime(seconds(f.time))}{f.server >= 0 ? ` · ${nodeOf(f.server)}` : ''}
   </p>
   {#if story || activity.length > 0}

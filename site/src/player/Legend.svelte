@@ -1,74 +1,56 @@
 <script lang="ts">
-  // The signs of the stage, drawn as they are there.
+  // Explains the signs that are on the stage at the moment shown.
   import { WITNESS } from './format.ts';
   import type { Messages } from './messages.ts';
+  import type { ClusterState, Model } from './model.ts';
+  import { type Sign, signsOn } from './signs.ts';
+  import { Role } from './trace.ts';
 
-  interface Props {
-    m: Messages;
-    /** The servers are a student's. */
-    graded: boolean;
-    /** Also the signs of logs and messages that only the core shows. */
-    raft: boolean;
-    /** Also the mark of operations that show how a property broke. */
-    witness: boolean;
-    /** Also the signs of shards: there are groups that serve them. */
-    groups: boolean;
-  }
-  let { m, graded, raft, witness, groups }: Props = $props();
+  let { m, model, state: cluster }: { m: Messages; model: Model; state: ClusterState } = $props();
+
+  const groups = $derived(model.groupSize > 0);
+  const names: Record<Sign, string | undefined> = $derived({
+    follower: m.roles[Role.Follower],
+    leader: m.roles[Role.Leader],
+    candidate: m.roles[Role.Candidate],
+    preCandidate: m.roles[Role.PreCandidate],
+    down: m.down,
+    committed: m.entryCommitted,
+    uncommitted: m.entryOpen,
+    heartbeat: m.heartbeat,
+    ballot: m.ballot,
+    vote: m.vote,
+    refusal: m.refusal,
+  });
 </script>
 
 <ul class="legend t3" aria-label={m.legend}>
-  <li>
-    <svg viewBox="-13 -13 26 26" aria-hidden="true"><circle class="full" r="9" /></svg>{m.roles[1]}
-  </li>
-  <li>
-    <svg viewBox="-13 -13 26 26" aria-hidden="true"><path class="full" d="M0 -12L12 0L0 12L-12 0Z" /></svg>{m
-      .roles[3]}
-  </li>
-  <li>
-    <svg viewBox="-13 -13 26 26" aria-hidden="true">
-      <path class="full" d="M-11 -9L-5 -4L0 -11L5 -4L11 -9L9 10L-9 10Z" />
-    </svg>
-    {m.roles[4]}
-  </li>
-  <li>
-    <svg viewBox="-13 -13 26 26" aria-hidden="true"><circle class="down" r="9" /></svg>{m.down}
-  </li>
-  {#if raft}
+  {#each signsOn(model, cluster) as sign (sign)}
     <li>
       <svg viewBox="-13 -13 26 26" aria-hidden="true">
-        <path class="open" d="M0 -11L11 0L0 11L-11 0Z" />
-      </svg>{m.roles[2]}
+        {#if sign === 'follower' || sign === 'down'}
+          <circle class={sign === 'down' ? 'down' : 'full'} r="9" />
+        {:else if sign === 'leader'}
+          <path class="full" d="M-11 -9L-5 -4L0 -11L5 -4L11 -9L9 10L-9 10Z" />
+        {:else if sign === 'candidate' || sign === 'preCandidate'}
+          <path class={sign === 'candidate' ? 'full' : 'open'} d="M0 -11L11 0L0 11L-11 0Z" />
+        {:else if sign === 'committed' || sign === 'uncommitted'}
+          <rect class={sign === 'committed' ? 'full' : 'open'} x="-8" y="-10" width="16" height="20" rx="3" />
+        {:else if sign === 'vote'}
+          <circle class="full" r="6" />
+        {:else if sign === 'heartbeat'}
+          <circle class="open" r="5" />
+        {:else if sign === 'ballot'}
+          <circle class="open" r="9" />
+          <text y="4.5">?</text>
+        {:else}
+          <circle class="open" r="9" />
+          <path class="open" d="M-4 4L4 -4" />
+        {/if}
+      </svg>
+      {names[sign]}
     </li>
-    <li>
-      <svg viewBox="-13 -13 26 26" aria-hidden="true">
-        <rect class="full" x="-8" y="-10" width="16" height="20" rx="3" />
-      </svg>{m.entryCommitted}
-    </li>
-    <li>
-      <svg viewBox="-13 -13 26 26" aria-hidden="true">
-        <rect class="open" x="-8" y="-10" width="16" height="20" rx="3" />
-      </svg>{m.entryOpen}
-    </li>
-    <li>
-      <svg viewBox="-13 -13 26 26" aria-hidden="true"><circle class="full" r="6" /></svg>{m.vote}
-    </li>
-    <li>
-      <svg viewBox="-13 -13 26 26" aria-hidden="true"><circle class="open" r="5" /></svg>{m.heartbeat}
-    </li>
-    <li>
-      <svg viewBox="-13 -13 26 26" aria-hidden="true">
-        <circle class="open" r="9" />
-        <text y="4.5">?</text>
-      </svg>{m.ballot}
-    </li>
-    <li>
-      <svg viewBox="-13 -13 26 26" aria-hidden="true">
-        <circle class="open" r="9" />
-        <path class="open" d="M-4 4L4 -4" />
-      </svg>{m.refusal}
-    </li>
-  {/if}
+  {/each}
   {#if groups}
     {#each ['serves', 'waits', 'extra'] as const as part (part)}
       <li>
@@ -77,20 +59,18 @@
         </svg>{m.shardSigns[part]}
       </li>
     {/each}
+    <li class="long">{m.fromZeroInGroup}</li>
   {/if}
-  {#if graded}
-    <li class="long">{groups ? m.fromZeroInGroup : m.fromZero}</li>
-  {/if}
-  {#if witness}
+  {#if model.witness.size > 0}
     <li class="long">{WITNESS} {m.witnessOf}</li>
   {/if}
 </ul>
 
 <style>
   .legend {
-    display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(7rem, 1fr));
-    gap: 0.2rem 0.6rem;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.2rem 1rem;
     margin: auto 0 0;
     padding: 0.6rem 1rem;
     list-style: none;
@@ -99,6 +79,9 @@
     color: var(--quiet);
     font-size: var(--s1);
   }
+  .legend:not(:has(li)) {
+    display: none;
+  }
   li {
     display: flex;
     align-items: center;
@@ -106,7 +89,7 @@
     margin: 0;
   }
   .long {
-    grid-column: 1 / -1;
+    flex-basis: 100%;
   }
   svg {
     inline-size: 24px;

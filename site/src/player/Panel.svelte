@@ -170,11 +170,5 @@
       <EventList {m} {model} {at} {version} {selected} {follow} {followTerm} {ongo} />
     {/if}
   </div>
-  <Legend
-    {m}
-    graded={model.graded}
-    raft={(model.drawn || !model.graded) && greatestTerm > 0}
-    witness={model.witness.size > 0}
-    groups={model.groupSize > 0}
-  />
+  <Legend {m} {model} state={cluster} />
 </div>

@@ -5,7 +5,7 @@
   import type { Lang } from '../base/lang.ts';
   import { beatAfter, beatsOf, caption, Pacer } from './beats.ts';
   import Dock from './Dock.svelte';
-  import { describe, messageText, milliseconds, nodeName } from './describe.ts';
+  import { describe, messageText, nodeName } from './describe.ts';
   import Later from './Later.svelte';
   import { messages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
@@ -137,6 +137,16 @@
   });
   /** The moment of a failure, unless the page tells it. */
   const broken = $derived(model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
+
+  /** The stage's inset for one row of tools, and the greatest height of such a row, px. */
+  const INSET = 30;
+  const ROW = 44;
+  let overlay = $state<DOMRectReadOnly>();
+  /** The cluster moves down if the failure's banner needs further rows. */
+  const inset = $derived.by(() => {
+    if (broken) return INSET + Math.max(0, Math.ceil(overlay?.height ?? 0) - ROW);
+    return tools ? INSET : 0;
+  });
 
   $effect(() => {
     if (time > reached) reached = time;
@@ -311,7 +321,10 @@
     }
     ({ at, time } = next);
     const beat = beats[beatAfter(beats, at) - 1];
-    if (at > before && beat && beat.at >= before) pacer.read(caption(m, model, beat).what.length);
+    if (at > before && beat && beat.at >= before) {
+      const { what, why } = caption(m, model, beat);
+      pacer.read(what.length + (beat.kind === 'broken' ? why.length : 0));
+    }
     // Without a leader, a long timeout may still run out.
     if (rests && idle && !pacer.idle && (said !== '' || ++rounds > 1)) {
       playing = false;
@@ -395,22 +408,20 @@
         {selectedMessage}
         {follow}
         {actions}
-        inset={tools || broken ? 30 : 0}
+        {inset}
         onserver={(i) => selectServer(selected === i ? -1 : i)}
         onmessage={(id) => selectMessage(selectedMessage === id ? 0 : id)}
         {ondrag}
         {onslice}
       />
-      <div class="over">
+      <div class="over" bind:contentRect={overlay}>
         {@render tools?.()}
         {#if broken}
           {@const name = model.record(broken.at)?.name ?? ''}
           <p class="broken" class:brief={tools} role="alert">
             <button type="button" onclick={() => go(broken.at)}>
               ✸
-              <span
-                >{m.brokenBanner(m.properties[name] ?? name, milliseconds(model.failedAt ?? broken.t))}</span
-              >
+              <span>{m.brokenBanner(m.violated(name), Math.round((model.failedAt ?? broken.t) / 1e6))}</span>
             </button>
           </p>
         {/if}

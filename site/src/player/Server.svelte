@@ -3,6 +3,7 @@
   // is left of the election timer. Below it: votes or copies, the log's end, a value.
   import { show, showEntry } from './describe.ts';
   import { termTone } from './format.ts';
+  import { LOG_CELLS, logCell } from './layout.ts';
   import type { Messages } from './messages.ts';
   import type { NodeState } from './model.ts';
   import { Role } from './trace.ts';
@@ -16,15 +17,27 @@
     timer: number;
     /** Servers that said yes to this one, of how many, for each majority that it is waiting for. */
     tallies: { yes: number; of: number }[];
+    /** How many of the log's last entries have room. */
+    capacity?: number;
     /** For the home page: a candidate has no timer, and a crash only fades the log. */
     simple?: boolean;
     /** What a server without terms says about itself. */
     note: string;
     follow: { index: number; term: number } | null;
   }
-  let { m, node: n, name, radius: r, timer, tallies, simple = false, note, follow }: Props = $props();
+  let {
+    m,
+    node: n,
+    name,
+    radius: r,
+    timer,
+    tallies,
+    capacity = LOG_CELLS,
+    simple = false,
+    note,
+    follow,
+  }: Props = $props();
 
-  const LAST = 6;
   /** A snapshot is as wide as this many entries. */
   const SNAPSHOT = 3;
   /** ns. A timer that runs longer is as good as none. */
@@ -41,9 +54,9 @@
   const timed = $derived(n.up && !leads && !(stands && simple) && n.deadline - n.armedAt < HOUR);
   /** The commit index is not on the disk, so a crash loses it. */
   const commit = $derived(n.up || simple ? n.commit : 0);
-  const cell = $derived(small ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 });
+  const cell = $derived(logCell(r));
   const tail = $derived.by(() => {
-    const from = Math.max(0, n.log.length - LAST);
+    const from = Math.max(0, n.log.length - capacity);
     return n.log.slice(from).map((e, i) => {
       const index = n.base + from + i + 1;
       return {
@@ -56,7 +69,7 @@
     });
   });
   /** The cells that the snapshot takes. Like an old entry, it leaves the picture when the log grows. */
-  const covered = $derived(n.base > 0 && SNAPSHOT + tail.length <= LAST ? SNAPSHOT : 0);
+  const covered = $derived(n.base > 0 && SNAPSHOT + tail.length <= capacity ? SNAPSHOT : 0);
   const cells = $derived(covered + tail.length);
   /** What its key/value store says about itself: x = 3. A crash deletes the store. */
   const value = $derived(n.up && n.note === 'value' ? show(n.noteData) : '');

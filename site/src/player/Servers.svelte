@@ -69,7 +69,7 @@
         <h3>
           {nodeName(model, i)}
           <small
-            >{node.up ? w.up : w.down}, {w.life(node.life)}{node.seen
+            >{node.up ? w.up : w.down}{node.seen
               ? `, ${node.role === Role.Leader ? w.leader : w.term} ${node.term}`
               : ''}{model.history.length === 0 || node.applied > 0
               ? `, ${w.applied} ${node.applied}`

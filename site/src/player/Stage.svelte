@@ -12,7 +12,8 @@
   import type { Messages } from './messages.ts';
   import { type ClusterState, type Flight, type Model, type NodeState, timerLeft } from './model.ts';
   import Server from './Server.svelte';
-  import { Kind, MsgKind, Role } from './trace.ts';
+  import { talliesOf } from './tallies.ts';
+  import { Kind, Role } from './trace.ts';
 
   interface Props {
     m: Messages;
@@ -115,30 +116,6 @@
     const path = way(l, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
     return [l.places[from]!, ...between, l.places[to]!].map((p) => `${p.x},${p.y}`).join(' ');
-  }
-
-  /** Votes that have reached a candidate, or copies of a leader's newest open entry, by member list. */
-  function tallies(i: number): { yes: number; of: number }[] {
-    const n = cluster.nodes[i]!;
-    if (!n.up || !n.full || servers < 2 || model.groupSize > 0) return [];
-    const answering = new Set<number>();
-    for (const f of cluster.flights.values())
-      if (f.to === i && (f.kind === MsgKind.Reply || f.method.endsWith('Reply'))) answering.add(f.from);
-
-    const count = (agrees: (other: NodeState) => boolean) =>
-      model.members(i, n).map((of) => ({
-        yes: cluster.nodes.slice(0, of).filter((o, j) => agrees(o) && (j === i || !answering.has(j))).length,
-        of,
-      }));
-
-    if (n.role === Role.Candidate) {
-      if (n.vote < 0) return []; // votes are unknown
-      return count((o) => o.vote === i && o.term === n.term);
-    }
-    const last = n.base + n.log.length;
-    const term = n.log.at(-1)?.term;
-    if (n.role !== Role.Leader || last <= n.commit || !term) return [];
-    return count((o) => o.log[last - o.base - 1]?.term === term);
   }
 
   function label(i: number, n: NodeState): string {
@@ -366,7 +343,8 @@
                   name={nodeName(model, i)}
                   radius={l.radius}
                   timer={timerLeft(n, t)}
-                  tallies={tallies(i)}
+                  tallies={talliesOf(model, cluster, i)}
+                  capacity={l.logCells}
                   note={noteText(m, model, n)}
                   {follow}
                 />

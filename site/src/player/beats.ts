@@ -1,7 +1,7 @@
 // Playback is paced by events, not by the clock. A beat is an event worth a sentence.
 // Its messages take a second however long they really took, and idle time is skipped.
 
-import { describe, nodeName, showEntry } from './describe.ts';
+import { describe, nodeName, showEntry, violationText } from './describe.ts';
 import { islands } from './layout.ts';
 import type { Messages } from './messages.ts';
 import type { Mark, MarkKind, Model } from './model.ts';
@@ -43,6 +43,8 @@ export function beatAfter(beats: readonly Mark[], at: number): number {
 export function caption(m: Messages, model: Model, beat: Mark): { what: string; why: string } {
   const r = model.record(beat.at);
   if (!r) return { what: '', why: '' };
+  if (r.kind === Kind.Violation) return violationText(m, model, r);
+
   const why = (model.explains(beat.kind, beat.t) && m.why[beat.kind]) || '';
   if (beat.kind === 'network' && r.kind !== Kind.Link) {
     const s = model.stateAfter(beat.at + 1);

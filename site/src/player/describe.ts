@@ -3,6 +3,7 @@
 import { moves } from './groups.ts';
 import type { Messages } from './messages.ts';
 import type { Model, NodeState } from './model.ts';
+import { plain } from './plain.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 
@@ -127,6 +128,19 @@ export function touchesEntry(r: TraceRecord, index: number, term: number): boole
 /** A decoded value without Go's quotes, for a sentence that has its own. */
 const unquoted = (value = ''): string => value.replace(/^"(.*)"$/, '$1');
 
+/** Returns the headline of a violation, and the sentence that explains it. */
+export function violationText(m: Messages, model: Model, r: TraceRecord): { what: string; why: string } {
+  const what = m.violated(r.name);
+  if (!r.name) return { what, why: m.whichProperty };
+
+  // In a graded run, the record has no term or index. The grader's message has the details.
+  const name = (node: number): string => (node >= 0 ? nodeName(model, node) : '');
+  const reason = model.graded
+    ? model.message
+    : m.broken[r.name]?.(name(r.node), name(r.peer), r.index, r.term);
+  return { what, why: reason ? plain(reason) : '' };
+}
+
 /** One record as a sentence. `at` is its number, for what its mark says. */
 export function describe(m: Messages, model: Model, r: TraceRecord, at: number): string {
   const n = r.node >= 0 ? nodeName(model, r.node) : '';
@@ -194,7 +208,7 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
     case Kind.Busy:
       return say.busy(n);
     case Kind.Fault:
-      return say.fault(n, r.name);
+      return say.fault(n, m.faults[r.name] ?? r.name);
     case Kind.Crash:
       return say.crash(n, r.flag);
     case Kind.Cut:
@@ -221,14 +235,12 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
       return say.invoke(peer, operationText(model, { name: r.name, argument: r.data }, OPERATION));
     case Kind.Return:
       return say.returned(peer, show(r.data, OPERATION));
-    case Kind.Violation:
-      // Of a student's server no term or index is known: the trace's header has the message.
-      return say.violation(
-        m.properties[r.name] ?? r.name,
-        model.graded ? model.message : (m.broken[r.name]?.(n, peer, r.index, r.term) ?? ''),
-      );
+    case Kind.Violation: {
+      const { what, why } = violationText(m, model, r);
+      return `${what}${m.stop} ${why}`.trimEnd();
+    }
     case Kind.Phase:
-      return say.phase(r.name);
+      return r.name.startsWith('set ') ? say.setting(r.name) : r.name;
     default:
       return say.other(r.kind);
   }

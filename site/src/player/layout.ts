@@ -23,6 +23,8 @@ export interface Layout {
   areas: Box[];
   /** By node: servers, then clients. */
   places: Place[];
+  /** How many log entries have room below a server. */
+  logCells: number;
   /** How many characters have room below a client. */
   clientText: number;
   /** Water on the plate, from one place to another. */
@@ -56,6 +58,31 @@ const CHARACTER = 7.5;
 const GAP = 26;
 /** Channels end so far outside of the plate. */
 const OUTSIDE = 40;
+
+/** The most entries that are drawn below a server. */
+export const LOG_CELLS = 6;
+/** The election timer's ring is this much wider than its server, px. */
+const TIMER = 7;
+
+/** Returns the size of a log entry below a server, and the distance from one entry to the next, px. */
+export const logCell = (radius: number): { w: number; h: number; step: number } =>
+  radius < 25 ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 };
+
+/** Returns how far below a server another one must stand to be clear of its tally, log and value. */
+const rowHeight = (radius: number): number => 2 * radius + TIMER + BELOW[radius < 25 ? 'small' : 'large'];
+
+/** Returns how many entries each log can show without touching another server or its log. */
+function cellsThatFit(servers: Place[], radius: number): number {
+  const widths = servers.flatMap((a, i) =>
+    servers.slice(0, i).map((b) => {
+      if (Math.abs(a.y - b.y) >= rowHeight(radius) - 1) return Infinity;
+      const apart = Math.abs(a.x - b.x);
+      return Math.min(apart - 2, 2 * (apart - radius - TIMER));
+    }),
+  );
+  const cells = Math.floor(Math.min(...widths) / logCell(radius).step);
+  return Math.max(2, Math.min(LOG_CELLS, cells));
+}
 
 /** Groups of servers that are connected, directly or not, by links that work both ways. */
 export function islands(servers: number, cut: (from: number, to: number) => boolean): number[][] {
@@ -108,10 +135,33 @@ export function layout(
   const places = settle(plate, radius, grouped ? 0 : servers, clients, rows);
   const all = grouped ? areas({ ...plate, height: plate.height - rows.height }, servers / groupSize) : [];
   if (grouped) places.unshift(...all.flatMap((area) => inArea(area, radius, groupSize)));
-  else visit(plate, radius, servers, places, cuts);
+  else if (!onlyClientsCut(servers, places.length, cuts)) visit(plate, radius, servers, places, cuts);
   const clientText = grouped ? Math.min(22, Math.floor(rows.apart / CHARACTER)) : clients > 6 ? 10 : 22;
   const water = divide(servers, places, cuts, plate, grouped);
-  return { width, height, radius, plate, areas: all, places, clientText, ...water, ways: new Map() };
+  const logCells = cellsThatFit(places.slice(0, servers), radius);
+  return {
+    width,
+    height,
+    radius,
+    plate,
+    areas: all,
+    places,
+    logCells,
+    clientText,
+    ...water,
+    ways: new Map(),
+  };
+}
+
+/**
+ * Whether all servers and at least one client are still fully connected. Water around the other clients
+ * would seem to cut that one off too, so their links are crossed out one by one instead.
+ */
+function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boolean {
+  const connected = Array.from({ length: nodes }, (_, i) =>
+    [...Array(servers).keys()].every((s) => !cuts[i * nodes + s] && !cuts[s * nodes + i]),
+  );
+  return !connected.slice(0, servers).includes(false) && connected.slice(servers).includes(true);
 }
 
 /** Moves clients next to a server that they can talk to, if they stand near one that they can't. */
@@ -121,8 +171,8 @@ function visit(plate: Box, radius: number, servers: number, places: Place[], cut
   const all = places.slice(0, servers);
   for (let c = servers; c < n; c++) {
     const reach = all.filter((_, s) => !cuts[c * n + s] && !cuts[s * n + c]);
-    const nearest = all.reduce((a, b) => (apart(b, places[c]!) < apart(a, places[c]!) ? b : a));
-    if (reach.length === 0 || reach.includes(nearest)) continue;
+    const nearest = Math.min(...all.map((s) => apart(s, places[c]!)));
+    if (reach.length === 0 || reach.some((s) => apart(s, places[c]!) < nearest + 1)) continue;
     const far = radius < 25 ? 66 : 103;
     const spot = reach
       .flatMap((s) => [far, -far].map((by) => ({ x: s.x + by, y: s.y })))
@@ -159,7 +209,9 @@ function divide(
 
   // Clients that can talk to all servers have no land: they stand on any, or between. Next to groups, they
   // stand so close that each needs its land.
-  const owners = places.flatMap((_, i) => (grouped || i < servers || reach(i).length < servers ? [i] : []));
+  const crossedOut = onlyClientsCut(servers, n, cuts);
+  const needsLand = (c: number): boolean => (crossedOut ? reach(c).length === 0 : reach(c).length < servers);
+  const owners = places.flatMap((_, i) => (grouped || i < servers || needsLand(i) ? [i] : []));
   // A server's log stands below it. Where there is little room, the server itself matters.
   const low = plate.height > 450 ? 18 : 0;
   const sites = owners.map((i) => ({ x: places[i]!.x, y: places[i]!.y + (i < servers ? low : 0) }));
@@ -198,7 +250,7 @@ function divide(
       } else if (i >= servers && cut(i, j) && cut(j, i)) {
         // Water can't part a client from a distant server on an island that it reaches.
         const reachesIsland = reach(i).some((s) => talk(s, j));
-        const water = border(sites, owners.indexOf(i), j, plate);
+        const water = owners.includes(i) && border(sites, owners.indexOf(i), j, plate);
         if (reachesIsland && !water && !grouped) found.gaps.push([i, j]);
       } else if (!cut(i, j) && cut(j, i)) {
         const link = `${home.get(i) ?? `C${i}`} ${home.get(j) ?? `C${j}`}`;
@@ -274,12 +326,16 @@ function settle(
   });
   // On a low plate, a ring's sides come too close. There, the servers stand evenly from left to right,
   // in two rows, so that nobody covers what stands below another one.
-  const close = (a: Place, b: Place): boolean => Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + 7);
-  if (n > 1 && places.some((p, i) => close(p, places[(i + 1) % n]!))) {
+  const close = (a: Place, b: Place): boolean => Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER);
+  const serversTouch = n > 1 && places.some((p, i) => close(p, places[(i + 1) % n]!));
+  // With more than five servers, two rows have no more room for the logs than a ring.
+  const logsTouch = n <= 5 && cellsThatFit(places, radius) < LOG_CELLS;
+  if (serversTouch || logsTouch) {
+    const lowestOfUpperRow = logsTouch ? Math.max(top, bottom - rowHeight(radius)) : top;
     const across = places.toSorted((a, b) => a.x - b.x);
     for (const [i, p] of across.entries()) {
       p.x = cx + rx * ((2 * i) / (n - 1) - 1);
-      p.y = p.y <= cy ? top : bottom;
+      p.y = p.y <= cy ? Math.min(p.y, lowestOfUpperRow) : bottom;
     }
   }
   for (let i = 0; i < clients; i++) {

@@ -2,6 +2,8 @@
 // English has, with the same parameters: the compiler checks it.
 
 import type { Lang } from '../base/lang.ts';
+import { SETTINGS, settingText } from './settings.ts';
+import { VIOLATIONS } from './violations.ts';
 
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;
 
@@ -51,7 +53,7 @@ const en = {
     campaign: (n: string) => `${n}: candidate`,
     vote: (n: string) => `${n} votes`,
     committed: () => 'committed',
-    broken: () => 'broken',
+    broken: () => 'failure',
     crash: (n: string) => `${n} crashes`,
     restart: (n: string) => `${n} is back`,
     network: () => 'network',
@@ -101,7 +103,6 @@ const en = {
   emptyValue: '(empty)',
   witness: 'Smallest history that shows it',
   witnessTitle: "The smallest part of the clients' history that shows it",
-  fromZero: 'S0 is the first server: numbers begin at 0, as in your code',
   fromZeroInGroup: 'In your code, the servers of each group are numbered from 0',
   witnessOf: 'belongs to the smallest history that shows how the property broke',
   witnessLast: 'with this answer it shows',
@@ -158,9 +159,21 @@ const en = {
   votedFor: (name: string) => `vote: ${name}`,
   waitsToCrash: 'will crash',
   window: 'Width in time',
-  /** Without a name, learners are to find out which it is. */
-  brokenBanner: (name: string, ms: string) =>
-    name ? `Property broken: ${name}, at ${ms} ms` : `A property breaks at ${ms} ms`,
+  /** The headline for a broken property. In the clinic it has no name, because the learner has to find it. */
+  violated: (name: string) =>
+    VIOLATIONS[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
+  violatedProperty: 'Violated property: ',
+  whichProperty: 'Which one?',
+  brokenBanner: (headline: string, ms: number) => `${headline}, at ${ms} ms`,
+  /** The kinds of sim.Fault. */
+  faults: {
+    stack: 'stack overflow',
+    protocol: 'misuse of the framework',
+    spin: 'endless loop',
+    work: 'too much computation',
+    memory: 'out of memory',
+    output: 'too much output',
+  } as Record<string, string>,
   properties: {
     'Election Safety': 'Election Safety',
     'Leader Append-Only': 'Leader Append-Only',
@@ -226,7 +239,7 @@ const en = {
     'dropped by hand': 'dropped by hand',
   } as Record<string, string>,
   say: {
-    boot: (n: string, life: number) => (life > 1 ? `${n} restarts (life ${life})` : `${n} starts`),
+    boot: (n: string, life: number) => (life > 1 ? `${n} restarts` : `${n} starts`),
     tick: (n: string) => `${n}: a timer fires`,
     receive: (n: string, from: string, m: string) => `${n} receives ${m} from ${from}`,
     callFailed: (n: string, to: string, m: string) => `${n}: no answer from ${to} to ${m}`,
@@ -272,9 +285,7 @@ const en = {
     line: (where: string, data: string) => `${where} ${data}`,
     invoke: (c: string, what: string) => `${c} asks: ${what}`,
     returned: (c: string, data: string) => `${c} gets: ${data || '(empty)'}`,
-    violation: (name: string, data: string) =>
-      name ? `PROPERTY BROKEN: ${name}. ${data}` : 'A PROPERTY IS BROKEN. Which one?',
-    phase: (name: string) => name.replace(/^set /, 'New setting: '),
+    setting: (action: string) => settingText(SETTINGS.en, action),
     configuration: (n: number, moves: string) => `Configuration ${n}: ${moves || 'no shard moves'}`,
     other: (kind: number) => `record of kind ${kind}`,
   },
@@ -325,7 +336,7 @@ const zh: Messages = {
     campaign: (n) => `${n} 参选`,
     vote: (n) => `${n} 投票`,
     committed: () => '已提交',
-    broken: () => '被破坏',
+    broken: () => '出错',
     crash: (n) => `${n} 崩溃`,
     restart: (n) => `${n} 恢复`,
     network: () => '网络',
@@ -374,7 +385,6 @@ const zh: Messages = {
   emptyValue: '（空）',
   witness: '能说明问题的最小历史',
   witnessTitle: '能说明问题的最小一段客户端历史',
-  fromZero: 'S0 是第一台服务器：和你的代码一样，从 0 开始编号',
   fromZeroInGroup: '在你的代码里，每个组的服务器都从 0 开始编号',
   witnessOf: '属于能说明性质如何被破坏的最小一段历史',
   witnessLast: '由这个回答可见',
@@ -429,7 +439,20 @@ const zh: Messages = {
   votedFor: (name) => `投票：${name}`,
   waitsToCrash: '即将崩溃',
   window: '时间宽度',
-  brokenBanner: (name, ms) => (name ? `性质被破坏：${name}，在 ${ms} 毫秒` : `${ms} 毫秒时有一条性质被破坏`),
+  violated: (name) => VIOLATIONS[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
+  violatedProperty: '被破坏的性质：',
+  whichProperty: '是哪一条？',
+  brokenBanner: (headline, ms) => `${ms} 毫秒：${headline}`,
+  faults: {
+    stack: '栈溢出',
+    protocol: '误用了框架',
+    spin: '死循环',
+    work: '计算量太大',
+    memory: '内存不足',
+    output: '输出太多',
+    deadlock: '死锁',
+    exit: '自行退出',
+  },
   properties: {
     'Election Safety': '选举安全性（Election Safety）',
     'Leader Append-Only': '领导者只追加（Leader Append-Only）',
@@ -493,7 +516,7 @@ const zh: Messages = {
     'dropped by hand': '被手动丢弃',
   },
   say: {
-    boot: (n, life) => (life > 1 ? `${n} 重启（第 ${life} 次运行）` : `${n} 启动`),
+    boot: (n, life) => (life > 1 ? `${n} 重启` : `${n} 启动`),
     tick: (n) => `${n}：定时器到期`,
     receive: (n, from, m) => `${n} 收到 ${from} 的 ${m}`,
     callFailed: (n, to, m) => `${n}：${to} 没有回答 ${m}`,
@@ -536,8 +559,7 @@ const zh: Messages = {
     line: (where, data) => `${where} ${data}`,
     invoke: (c, what) => `${c} 请求：${what}`,
     returned: (c, data) => `${c} 得到：${data || '（空）'}`,
-    violation: (name, data) => (name ? `性质被破坏：${name}。${data}` : '有一条性质被破坏。是哪一条？'),
-    phase: (name) => name.replace(/^set /, '新设置：'),
+    setting: (action) => settingText(SETTINGS.zh, action),
     configuration: (n, moves) => `配置 ${n}：${moves || '没有分片移动'}`,
     other: (kind) => `第 ${kind} 类记录`,
   },

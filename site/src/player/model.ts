@@ -86,6 +86,8 @@ export interface ClusterState {
   cut: Uint8Array;
   /** Up to which index leaders know that others have their log: match[leader * n + other]. */
   match: Uint32Array;
+  /** The last term in which a vote has reached a candidate: granted[candidate * n + voter]. */
+  granted: Uint32Array;
   flights: Map<number, Flight>;
   /** The operations under way and the last one of each client. */
   operations: Map<number, Operation>;
@@ -167,6 +169,7 @@ export function newState(nodes: number): ClusterState {
     nodes: Array.from({ length: nodes }, newNode),
     cut: new Uint8Array(nodes * nodes),
     match: new Uint32Array(nodes * nodes),
+    granted: new Uint32Array(nodes * nodes),
     flights: new Map(),
     operations: new Map(),
     violations: 0,
@@ -180,6 +183,7 @@ function copyState(s: ClusterState): ClusterState {
     nodes: s.nodes.slice(),
     cut: s.cut.slice(),
     match: s.match.slice(),
+    granted: s.granted.slice(),
     flights: new Map(s.flights),
     operations: new Map(s.operations),
   };
@@ -203,6 +207,17 @@ function change(s: ClusterState, node: number, to: Partial<NodeState>): void {
   const n = s.nodes[node];
   if (n && (Object.keys(to) as (keyof NodeState)[]).some((k) => n[k] !== to[k]))
     s.nodes[node] = { ...n, ...to };
+}
+
+/** Notes what a server of the core learns from a reply that it receives. */
+function noteReply(s: ClusterState, f: Flight): void {
+  if (f.method !== 'AppendEntriesReply' && f.method !== 'RequestVoteReply') return;
+  const body = decodeRaftMessage(f.method, f.body);
+  if (!body || body.reject || body.term !== s.nodes[f.to]!.term) return;
+
+  const i = f.to * s.nodes.length + f.from;
+  if (f.method === 'RequestVoteReply') s.granted[i] = body.term;
+  else s.match[i] = Math.max(s.match[i]!, body.index);
 }
 
 /** Applies the next record to the state. */
@@ -294,12 +309,7 @@ export function apply(s: ClusterState, r: TraceRecord): void {
     case Kind.Receive:
     case Kind.Drop: {
       const f = s.flights.get(r.id);
-      if (f && r.kind === Kind.Receive && f.method === 'AppendEntriesReply') {
-        const body = decodeRaftMessage(f.method, f.body);
-        const i = f.to * s.nodes.length + f.from;
-        if (body && !body.reject && body.term === s.nodes[f.to]!.term)
-          s.match[i] = Math.max(s.match[i]!, body.index);
-      }
+      if (f && r.kind === Kind.Receive) noteReply(s, f);
       if (f && f.copies > 1) s.flights.set(r.id, { ...f, copies: f.copies - 1 });
       else s.flights.delete(r.id);
       break;

@@ -25,12 +25,12 @@ test('the run opens at the cause, and ends with decoded messages, the disk, note
   assert.ok(Math.abs(Number.parseFloat(await page.innerText('.clock')) - cause) < 1);
   await page.press('.raftlab-player', 'End');
   await page
-    .getByText(/PROPERTY BROKEN/)
+    .getByText(/Election Safety is violated\./)
     .first()
     .waitFor();
   const text = await page.innerText('.report');
   assert.match(text, /Election Safety · §5\.2/);
-  assert.match(text, /PROPERTY BROKEN/);
+  assert.match(text, /Election Safety is violated\. \w+/);
   assert.match(text, /sends Raft\.RequestVote \{Term: \d+, CandidateID: \d/);
   assert.match(text, /The test · election\.star:\d+/);
   assert.match(await page.innerText('.source .now'), /c\.\w+/);
@@ -178,7 +178,7 @@ test('its operations can be gone to: from the list, one after the other, all in 
   }
   await page.click('[data-view=events]');
   await page.locator('[role=tabpanel] button.witness[aria-current]', { hasText: '◆' }).waitFor();
-  await page.getByRole('button', { name: /^✸ Property broken/ }).click();
+  await page.getByRole('button', { name: /^✸ .*, at \d+ ms/ }).click();
   await page.click('[data-view=spacetime]');
   // The diagram is a picture: in the colour of the marks there is something only when they are in view.
   const painted = (): Promise<number> =>

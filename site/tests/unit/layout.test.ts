@@ -1,7 +1,7 @@
 // Where things stand on the stage.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout, panelAt, way } from '../../src/player/layout.ts';
+import { layout, logCell, panelAt, way } from '../../src/player/layout.ts';
 
 /** Width and height of the stage, and the room at its top: playground, phone, home page, result, lesson on a phone. */
 const STAGES = [
@@ -121,4 +121,33 @@ test('a cut between a client and any one server is drawn', () => {
     const l = layout(5, 1, cuts, ...STAGES[0]);
     assert.ok(l.gaps.length + l.channels.length > 0, `S${server}`);
   }
+});
+
+test('on a phone, no log of five servers touches another server or log', () => {
+  for (const width of [320, 360, 390])
+    for (let height = 220; height <= 480; height += 10) {
+      const l = layout(5, 0, new Uint8Array(25), width, height, 54);
+      const { h, step } = logCell(l.radius);
+      const body = { half: l.radius + 7, top: -l.radius - 7, bottom: l.radius + 7 };
+      // A tally moves the log down by 14 px.
+      const log = { half: (l.logCells * step) / 2, top: l.radius + 10, bottom: l.radius + 24 + h };
+
+      for (const a of l.places)
+        for (const b of l.places.filter((p) => p !== a))
+          for (const other of [body, log]) {
+            const apart =
+              Math.abs(a.x - b.x) >= log.half + other.half ||
+              a.y + log.bottom <= b.y + other.top ||
+              a.y + log.top >= b.y + other.bottom;
+            assert.ok(apart, `${width}x${height}`);
+          }
+      if (width === 390) assert.ok(l.logCells >= 4, `${height}: ${l.logCells} entries`);
+    }
+});
+
+test('one client’s cut link doesn’t look as if it cut off the other client', () => {
+  const cuts = new Uint8Array(16);
+  cuts[2 * 4 + 1] = cuts[1 * 4 + 2] = 1;
+  const l = layout(2, 2, cuts, ...STAGES[0]);
+  assert.deepEqual([l.channels, l.gaps], [[], [[2, 1]]]);
 });

@@ -1,0 +1,46 @@
+// Which signs the legend has to explain.
+import type { ClusterState, Flight, Model } from './model.ts';
+import { decodeRaftMessage } from './raftMessage.ts';
+import { Role } from './trace.ts';
+
+export type Sign =
+  | 'follower'
+  | 'leader'
+  | 'committed'
+  | 'heartbeat'
+  | 'down'
+  | 'uncommitted'
+  | 'candidate'
+  | 'preCandidate'
+  | 'ballot'
+  | 'vote'
+  | 'refusal';
+
+/**
+ * Returns the signs on the stage, the lasting ones first. Heartbeats count as long as there is a leader,
+ * and votes during the whole election, so that the legend doesn't flicker with each message.
+ */
+export function signsOn(model: Model, state: ClusterState): Sign[] {
+  const servers = state.nodes.slice(0, model.servers);
+  const flights = [...state.flights.values()];
+  const has = (role: number): boolean => servers.some((s) => s.up && s.role === role);
+  const refuses = (f: Flight): boolean =>
+    model.run?.gist(f.record)?.yes === false || decodeRaftMessage(f.method, f.body)?.reject === true;
+  const election =
+    has(Role.Candidate) || has(Role.PreCandidate) || flights.some((f) => /vote/i.test(f.method));
+
+  const shown: Record<Sign, boolean> = {
+    follower: has(Role.Follower),
+    leader: has(Role.Leader),
+    committed: servers.some((s) => s.up && s.commit > s.base),
+    heartbeat: has(Role.Leader),
+    down: servers.some((s) => !s.up),
+    uncommitted: servers.some((s) => s.log.length > (s.up ? Math.max(0, s.commit - s.base) : 0)),
+    candidate: has(Role.Candidate),
+    preCandidate: has(Role.PreCandidate),
+    ballot: election,
+    vote: election,
+    refusal: flights.some(refuses),
+  };
+  return (Object.keys(shown) as Sign[]).filter((sign) => shown[sign]);
+}
