@@ -104,8 +104,9 @@ export class LiveSession {
   private readonly preface: string;
   /** The histories before each action, for undo, and those undone, for redo. */
   private past: History[] = [];
-  private sealed = 0;
   private future: History[] = [];
+  /** The actions that belong to the cluster as it was given. */
+  private sealed: ReadonlySet<Done> = new Set();
 
   /** The engine has run the script, with these news. Without a model, it runs the core. */
   constructor(cluster: Engine, script: string, news: News, model?: Model) {
@@ -187,16 +188,21 @@ export class LiveSession {
     });
   }
 
-  /** What was done up to now belongs to the cluster as it is given: no undo. */
-  seal(): void {
-    this.sealed = this.actions.length;
+  /** The first `count` actions belong to the cluster as it is given, so they can't be undone. */
+  seal(count = this.actions.length): void {
+    this.sealed = new Set(this.actions.slice(0, count));
     this.past = [];
     this.future = [];
     this.tell(false);
   }
 
+  /** The actions that the viewer has added to the given ones. */
+  get ownActions(): readonly Done[] {
+    return this.actions.filter((a) => !this.sealed.has(a));
+  }
+
   get undoable(): boolean {
-    return this.actions.length > this.sealed;
+    return this.ownActions.length > 0;
   }
 
   get redoable(): boolean {
@@ -235,6 +241,18 @@ export class LiveSession {
     });
   }
 
+  /** Returns the script that repeats all actions, and runs at least up to time t. */
+  scriptUntil(t: number): string {
+    return this.scriptOf({
+      actions: this.actions,
+      end: Math.max(Math.ceil(t), this.actions.at(-1)?.at ?? 0),
+    });
+  }
+
+  private scriptOf({ actions, end }: History): string {
+    return [this.preface, ...actions.map((a) => `at ${a.at} ${a.line}`), `until ${end}`, ''].join('\n');
+  }
+
   private get history(): History {
     return { actions: this.actions, end: this.model.end };
   }
@@ -255,14 +273,8 @@ export class LiveSession {
       this.model.end,
       to.end,
     );
-    const script = [
-      this.preface,
-      ...to.actions.map((a) => `at ${a.at} ${a.line}`),
-      `until ${to.end}`,
-      '',
-    ].join('\n');
     const from = parting <= this.model.start ? 0 : parting; // what both share may be forgotten
-    const news = await this.cluster.create(script, from);
+    const news = await this.cluster.create(this.scriptOf(to), from);
     this.actions = to.actions;
     if (from === 0) this.model.clear();
     this.model.cutTo(this.model.countAt(from - 1), from);

@@ -33,7 +33,7 @@
   const nodes = $derived(Array.from({ length: model.nodes }, (_, i) => i));
   const done = $derived.by(() => {
     void version;
-    return session.actions;
+    return session.ownActions;
   });
 
   const FIGURE3 = [

@@ -8,7 +8,8 @@
   import { fetchRun, fromText, keepRun, SCRIPT_TYPE, shortId, toText } from '../cluster/short.ts';
   import Bench from './Bench.svelte';
   import { benchMessages } from './messages.ts';
-  import type { Prepared } from './scenarios.ts';
+  import { saveRun, takeSavedRun } from './saved.ts';
+  import { emptyCluster, OPENING, OPENING_END, type Prepared } from './scenarios.ts';
 
   interface Props {
     lang: Lang;
@@ -18,6 +19,8 @@
   const m = $derived(benchMessages(lang));
   /** ns before its first action at which a scenario is shown. */
   const LEAD = 3e8;
+  /** A saved run ends at most this many ns after its last action. Replaying hours of heartbeats is slow. */
+  const LONGEST_IDLE = 60e9;
 
   let session = $state.raw<LiveSession | null>(null);
   let notice = $state('');
@@ -30,17 +33,25 @@
   /** Where the player begins, ns; the present if undefined. */
   let begin = $state<number | undefined>(undefined);
   let scenario = $state(-1);
+  /** The moment shown, ns. */
+  let time = $state(0);
+  /** The visitor hasn't acted on the first cluster yet. */
+  let untouched = $state(false);
 
-  async function open(script: string, actions: Prepared['actions'] = []): Promise<boolean> {
+  /** Replaces the cluster. `prepare` runs before it is shown, and returns the value for `begin`. */
+  async function open(
+    script: string,
+    prepare?: (created: LiveSession) => Promise<number | undefined>,
+  ): Promise<boolean> {
     try {
-      const fresh = await LiveSession.create(script);
-      await runActions(actorOf(fresh), actions);
-      // A scenario has happened already. It is shown from just before its first action.
-      const first = fresh.actions[0]?.at ?? 0;
-      begin = actions.length > 0 ? Math.max(0, first - LEAD) : undefined;
-      if (actions.length > 0) fresh.seal();
+      const created = await LiveSession.create(script);
+      begin = await prepare?.(created);
       session?.close();
-      session = fresh;
+      session = created;
+      servers = created.head.servers;
+      clients = created.head.clients;
+      seed = Number(created.head.seed);
+      untouched = false;
       failure = '';
       return true;
     } catch (e) {
@@ -49,24 +60,60 @@
     }
   }
 
-  async function choose(i: number): Promise<void> {
-    const s = scenarios[i];
-    if (!s) return fresh();
+  /** Removes a link from the address once the run differs from it. A reload would go back to that link. */
+  function dropLink(): void {
     notice = short = '';
-    runs = true;
     if (location.hash) history.replaceState(null, '', location.pathname);
-    scenario = i;
-    await open(s.script, s.actions);
   }
 
-  async function fresh(): Promise<void> {
-    notice = short = '';
+  /** Opens a scenario, or the first cluster for -1. */
+  async function choose(i: number): Promise<void> {
+    dropLink();
+    runs = true;
+    scenario = i;
+
+    const chosen = scenarios[i];
+    await open(chosen?.script ?? OPENING, async (created) => {
+      await runActions(actorOf(created), chosen?.actions ?? []);
+      created.seal();
+      // A scenario has happened already. It is shown from just before its first action.
+      return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD);
+    });
+    untouched = !chosen;
+  }
+
+  async function openEmpty(): Promise<void> {
+    dropLink();
     runs = true;
     scenario = -1;
-    if (location.hash) history.replaceState(null, '', location.pathname);
-    await open(
-      `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${Math.max(0, Math.floor(seed || 0))}\n`,
-    );
+    await open(emptyCluster(servers, clients, Math.max(0, Math.floor(seed || 0))));
+  }
+
+  function save(): void {
+    if (!session) return;
+    const given = session.actions.length - session.ownActions.length;
+    const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + LONGEST_IDLE);
+    saveRun({ script: session.scriptUntil(until), given, time: until, playing: runs, scenario, untouched });
+  }
+
+  /** Opens the run that this tab had before, if there is one. */
+  async function resume(): Promise<boolean> {
+    const saved = takeSavedRun();
+    if (!saved) return false;
+
+    runs = saved.playing;
+    scenario = saved.scenario;
+    const opened = await open(saved.script, async (created) => {
+      created.seal(saved.given);
+      return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
+    });
+    untouched = saved.untouched;
+    return opened;
+  }
+
+  function onact(): void {
+    untouched = false;
+    dropLink();
   }
 
   async function share(): Promise<void> {
@@ -98,10 +145,9 @@
       if (!shared) return false;
       runs = false;
       short = '';
+      scenario = -1;
       if (!(await open(shared.script))) throw new LinkError('broken');
       const { hash } = await session!.identity();
-      const head = session!.head;
-      [servers, clients, seed] = [head.servers, head.clients, Number(head.seed)];
       notice = hash.startsWith(shared.hash)
         ? shared.engine === ENGINE
           ? m.fromLink
@@ -110,7 +156,7 @@
       return true;
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
-      await fresh();
+      await choose(-1);
       notice = { newer: m.newerLink, gone: m.goneLink, offline: m.offlineLink, broken: m.brokenLink }[e.code];
       return true;
     }
@@ -118,7 +164,8 @@
 
   onMount(() => {
     void (async () => {
-      if (!(await fromLink())) await fresh();
+      const opened = (await fromLink()) || (await resume());
+      if (!opened) await choose(-1);
     })();
     const onhash = () => void fromLink();
     addEventListener('hashchange', onhash);
@@ -129,12 +176,23 @@
   });
 </script>
 
+<!-- A phone may discard a hidden tab without any further event. -->
+<svelte:document onvisibilitychange={save} />
+<svelte:window onpagehide={save} />
+
+{#snippet instruction()}
+  <p class="instruction">
+    <span class="mouse">{m.tryMouse}</span>
+    <span class="touch">{m.tryTouch}</span>
+  </p>
+{/snippet}
+
 {#snippet more()}
   <form
     class="row"
     onsubmit={(e) => {
       e.preventDefault();
-      void fresh();
+      void openEmpty();
     }}
   >
     <label>{m.servers} <input type="number" min="1" max="9" required bind:value={servers}></label>
@@ -174,7 +232,17 @@
     <p class="notice" role="alert">{failure}</p>
   {:else if session}
     {#key session}
-      <Bench {session} {lang} playing={runs} {begin} {before} {more} />
+      <Bench
+        {session}
+        {lang}
+        bind:playing={runs}
+        {begin}
+        {before}
+        {more}
+        {onact}
+        onshow={(_, t) => (time = t)}
+        news={untouched && time >= OPENING_END ? instruction : undefined}
+      />
     {/key}
   {:else}
     <p class="opening">{m.opening}</p>
@@ -189,6 +257,30 @@
   }
   .playground > :global(.bench) {
     grid-row: 2;
+  }
+  /* It is as high as the caption that replaces it, so the cluster stays in place. */
+  .instruction {
+    grid-column: 1 / -1;
+    margin: 0;
+    font-size: var(--s3);
+    font-weight: 700;
+    line-height: 1.4;
+  }
+  .instruction span {
+    padding: 0.2rem 0.6rem;
+    background: var(--now-soft);
+    border-radius: 8px;
+  }
+  /* A finger can't draw a line, because that scrolls the page. */
+  @media (pointer: coarse) {
+    .mouse {
+      display: none;
+    }
+  }
+  @media not (pointer: coarse) {
+    .touch {
+      display: none;
+    }
   }
   .scenario {
     font-size: var(--s1);
@@ -240,11 +332,24 @@
     overflow-wrap: anywhere;
   }
   @container (max-width: 36rem) {
+    .instruction {
+      align-content: center;
+      min-block-size: 2.8em;
+      font-size: var(--s2);
+    }
+    .playground :global(.raftlab-player .dock.with-news > :is(.transport, .time)) {
+      display: flex;
+    }
     .scenario span {
       display: none;
     }
+    /* It shrinks when "Heal all links" appears. */
+    .playground label.scenario {
+      flex: 0 1 8rem;
+      min-inline-size: 0;
+    }
     .scenario select {
-      max-inline-size: 8rem;
+      inline-size: 100%;
     }
   }
 </style>

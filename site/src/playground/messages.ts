@@ -1,6 +1,7 @@
 // Texts of the panel under a live cluster and of the playground.
 
 import type { Lang } from '../base/lang.ts';
+import { SETTINGS, settingText } from '../player/settings.ts';
 
 const en = {
   loading: 'Starting the cluster…',
@@ -36,7 +37,6 @@ const en = {
   drop: 'Drop',
   delay: 'Delay',
   duplicate: 'Duplicate',
-  ms: 'ms',
   operations: {
     put: 'put',
     get: 'get',
@@ -69,9 +69,7 @@ const en = {
   done: (line: string) => `Done: ${line}`,
   /** Actions of wasm/cluster/session/act.go in words. */
   verbs: {
-    crash: 'crash',
     restart: 'restart',
-    timeOut: 'time out',
     cut: 'cut',
     heal: 'heal',
     partition: 'divide',
@@ -82,12 +80,20 @@ const en = {
     drop: 'drop',
     delay: 'delay',
     duplicate: 'duplicate',
-    propose: 'propose at',
     wait: 'wait',
-    work: 'sends requests:',
-    rest: 'stops:',
   } as Record<string, string>,
-  words: { all: 'all', true: 'on', false: 'off' } as Record<string, string>,
+  /** The actions whose word order differs between the languages. */
+  phrases: {
+    crash: (server: string, when: string) => `crash ${server}${when && `, ${when}`}`,
+    timeOut: (server: string) => `time out ${server}`,
+    propose: (server: string, command: string) => `propose ${command} to ${server}`,
+    client: (client: string, operation: string) => `${client}: ${operation}`,
+    work: (client: string, ms: string) => `${client} sends requests, with pauses of ${ms} ms`,
+    set: (setting: string) => setting,
+    test: (line: string) => line,
+    rest: (client: string) => `${client} stops sending requests`,
+  },
+  words: { all: 'all' } as Record<string, string>,
   /** Servers that a solution doesn't name. */
   roles: {
     leader: 'the leader',
@@ -97,33 +103,7 @@ const en = {
   } as Record<string, string>,
   forks: 'You are in the past: what you do now begins another history here. Undo brings this one back.',
   settings: 'Settings',
-  set: {
-    electionMs: 'Election timeout',
-    heartbeatMs: 'Heartbeat',
-    latencyMs: 'Delay of messages',
-    loss: 'Loss of messages',
-    preVote: 'PreVote',
-    checkQuorum: 'CheckQuorum',
-    persistence: 'Persistence',
-    commitRule: 'Rule of section 5.4.2',
-    randomTimeouts: 'Random timeouts',
-    members: 'Members',
-    maxPending: 'Most uncommitted entries',
-    reads: 'Reads',
-    policy: 'Policy',
-    variant: 'Service',
-  } as Record<string, string>,
-  choices: {
-    log: 'through the log',
-    index: 'by the leader, after asking a majority',
-    leader: 'by the leader alone',
-    any: 'by any server',
-    waitForBoth: 'wait for both',
-    goOnAlone: 'go on alone',
-    mapreduce: 'MapReduce',
-    gfs: 'GFS',
-    vmft: 'VM fault tolerance',
-  } as Record<string, string>,
+  ...SETTINGS.en,
   least: 'least',
   most: 'most',
   properties: 'Properties watched',
@@ -131,6 +111,8 @@ const en = {
   broke: (ms: string) => `broke at ${ms} ms`,
   scenario: 'Scenario',
   free: 'Free play',
+  tryMouse: 'Click a server, or draw a line between servers.',
+  tryTouch: 'Tap a server to crash it or cut it off.',
   newCluster: 'New cluster',
   close: 'Close',
   servers: 'Servers',
@@ -192,7 +174,6 @@ const zh: BenchMessages = {
   drop: '丢弃',
   delay: '延迟',
   duplicate: '复制',
-  ms: '毫秒',
   operations: {
     put: 'put',
     get: 'get',
@@ -222,14 +203,12 @@ const zh: BenchMessages = {
   undone: (line) => `已撤销：${line}`,
   redo: '重做',
   redone: (line) => `已重做：${line}`,
-  done: (line) => `已执行：${line}`,
+  done: (line) => `已${line}`,
   verbs: {
-    crash: '崩溃',
     restart: '重启',
-    timeOut: '超时',
     cut: '切断',
     heal: '恢复',
-    partition: '分区',
+    partition: '把网络分成',
     healAll: '恢复所有链路',
     dropMessage: '丢弃消息',
     delayMessage: '延迟消息',
@@ -237,42 +216,23 @@ const zh: BenchMessages = {
     drop: '丢弃',
     delay: '延迟',
     duplicate: '复制',
-    propose: '提议于',
     wait: '等待',
-    work: '自己操作：',
-    rest: '不再操作：',
   },
-  words: { all: '所有', true: '开', false: '关' },
+  phrases: {
+    crash: (server, when) => `让 ${server} ${when && `在${when}`}崩溃`,
+    timeOut: (server) => `让 ${server} 超时`,
+    propose: (server, command) => `向 ${server} 提议命令 ${command}`,
+    client: (client, operation) => `让 ${client} 请求 ${operation}`,
+    work: (client, ms) => `让 ${client} 每隔 ${ms} 毫秒发送请求`,
+    set: (setting) => `设置“${setting}”`,
+    test: (line) => `执行 ${line}`,
+    rest: (client) => `让 ${client} 停止发送请求`,
+  },
+  words: { all: '所有服务器' },
   roles: { leader: '领导者', oldLeader: '旧领导者', follower: '一个跟随者', down: '一台已崩溃的服务器' },
   forks: '你在过去：现在的操作会从这里开始另一段历史。撤销可以回到现在这一段。',
   settings: '设置',
-  set: {
-    electionMs: '选举超时',
-    heartbeatMs: '心跳间隔',
-    latencyMs: '消息延迟',
-    loss: '消息丢失率',
-    preVote: 'PreVote（预投票）',
-    checkQuorum: 'CheckQuorum（检查多数）',
-    persistence: '持久化',
-    commitRule: '5.4.2 节的规则',
-    randomTimeouts: '随机超时',
-    members: '成员数',
-    maxPending: '未提交条目上限',
-    reads: '读操作',
-    policy: '策略',
-    variant: '服务',
-  },
-  choices: {
-    log: '经过日志',
-    index: '由领导者回答，先问过多数',
-    leader: '由领导者独自回答',
-    any: '问到谁就由谁回答',
-    waitForBoth: '等两台都回答',
-    goOnAlone: '跳过沉默者',
-    mapreduce: 'MapReduce',
-    gfs: 'GFS',
-    vmft: '虚拟机容错',
-  },
+  ...SETTINGS.zh,
   least: '最小',
   most: '最大',
   properties: '正在监视的性质',
@@ -280,6 +240,8 @@ const zh: BenchMessages = {
   broke: (ms) => `在 ${ms} 毫秒被破坏`,
   scenario: '场景',
   free: '自由操作',
+  tryMouse: '点击一台服务器，或在服务器之间画一条线。',
+  tryTouch: '点一台服务器，让它崩溃或把它隔离。',
   newCluster: '新集群',
   close: '关闭',
   servers: '服务器',
@@ -309,7 +271,7 @@ export function benchMessages(lang: Lang): BenchMessages {
 
 /** An action's line in the reader's language. */
 export function actionText(m: BenchMessages, line: string): string {
-  if (line.startsWith('c.')) return line; // a line of a test
+  if (line.startsWith('c.')) return m.phrases.test(line);
   const text = words(m, line);
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
@@ -340,19 +302,17 @@ function words(m: BenchMessages, line: string): string {
   const [, both, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
   if (both) return `${both === 'cut' ? m.isolate : m.healOne} ${node}`;
   const [verb = '', ...rest] = line.split(' ');
+  const [subject = ''] = rest;
   const word = (w: string): string => m.words[w] ?? w;
   switch (verb) {
+    case 'timeOut':
+      return m.phrases.timeOut(subject);
     case 'work':
-      return rest[1] === '0'
-        ? `${m.verbs['rest']} ${rest[0]}`
-        : `${m.verbs['work']} ${rest[0]} (${rest[1]} ${m.ms})`;
+      return rest[1] === '0' ? m.phrases.rest(subject) : m.phrases.work(subject, rest[1] ?? '');
     case 'client':
-      return `${rest[0]}: ${[rest[1], ...rest.slice(3)].join(' ')}`;
+      return m.phrases.client(subject, [rest[1], ...rest.slice(3)].join(' '));
     case 'set':
-      return `${m.set[rest[0]!] ?? rest[0]}: ${rest
-        .slice(1)
-        .map((w) => m.choices[w] ?? word(w))
-        .join('–')}`;
+      return m.phrases.set(settingText(m, line));
     case 'cut':
     case 'heal':
       return `${m.verbs[verb]} ${word(rest[0] ?? '')} → ${word(rest[1] ?? '')}`;
@@ -362,13 +322,13 @@ function words(m: BenchMessages, line: string): string {
       return `${m.verbs[verb]} ${(rest[0] ?? '').split('/').join(' | ')}`;
     case 'crash': {
       const point = rest.slice(1).join(' ') as keyof BenchMessages['crashPoints'];
-      return `${m.verbs[verb]} ${rest[0]}${point ? `, ${m.crashPoints[point] ?? point}` : ''}`;
+      return m.phrases.crash(subject, m.crashPoints[point] ?? point);
     }
     case 'delayMessage':
     case 'duplicateMessage':
       return `${m.verbs[verb]} ${rest[0]}, ${rest[1]} ${m.ms}`;
     case 'propose':
-      return `${m.verbs[verb]} ${rest[0]}: ${rest.slice(2).join(' ')}${rest[1] === '1' ? '' : ` ×${rest[1]}`}`;
+      return m.phrases.propose(subject, `${rest.slice(2).join(' ')}${rest[1] === '1' ? '' : ` ×${rest[1]}`}`);
     default:
       return [m.verbs[verb] ?? verb, ...rest.filter((w) => w !== '-').map(word)].join(' ');
   }

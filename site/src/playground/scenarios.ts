@@ -34,3 +34,18 @@ export interface Prepared {
   script: string;
   actions: { at: number; line: string }[];
 }
+
+/** Returns the script of an empty cluster. PreVote is off, because the Raft paper doesn't have it. */
+export const emptyCluster = (servers: number, clients: number, seed: number): string =>
+  `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\n`;
+
+/** The time at which the visitor gets the first cluster, ns. */
+export const OPENING_END = 500e6;
+
+/** The first cluster: S0 leads, and every server has committed three entries. */
+export const OPENING = `${emptyCluster(5, 1, 1)}at 100000000 timeOut S0
+at 200000000 propose S0 1 a
+at 270000000 propose S0 1 b
+at 340000000 propose S0 1 c
+until ${OPENING_END}
+`;

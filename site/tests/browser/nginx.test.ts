@@ -11,7 +11,6 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { headersOf, readHeaders } from '../../scripts/headers.mjs';
 import { openSite } from './browser.ts';
-import { jump } from './playground.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const dist = join(root, 'site/dist');
@@ -138,7 +137,6 @@ test('the page works behind nginx, and nothing breaks its policy', { skip }, asy
   try {
     const { page, errors } = await site.open('playground/');
     await page.waitForSelector('.raftlab-player .node');
-    await jump(page, 'elected');
     await page.waitForSelector('.node.leader');
     assert.deepEqual(errors, []);
   } finally {

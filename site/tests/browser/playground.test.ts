@@ -198,7 +198,14 @@ test('settings change while it runs, and a property breaks without persistence',
   }
   await toLeader();
   await page.waitForSelector('p.broken');
-  assert.match((await page.textContent('p.broken'))!, /Property broken: .*, at [\d.]+ ms/);
+  assert.match(
+    (await page.textContent('p.broken'))!,
+    /(Election Safety|Leader Completeness) is violated, at \d+ ms|Two votes in one term, at \d+ ms/,
+  );
+  await page.waitForFunction(() => {
+    const box = (selector: string): DOMRect => document.querySelector(selector)!.getBoundingClientRect();
+    return box('p.broken').bottom <= box('.stage .plate').top;
+  });
 });
 
 test('the keyboard alone plays, steps, and changes the view', async () => {
@@ -396,7 +403,7 @@ test('a share link replays to the hash of a native run', async () => {
   await saysNow('crash');
   await toLeader();
   await page.getByRole('button', { name: 'Copy link' }).click();
-  await page.waitForFunction((old) => location.hash !== `#${old}`, start);
+  await page.waitForFunction(() => location.hash !== '');
   const link = new URL(page.url()).hash;
   const shared = (await decodeLink(link.slice(1)))!;
   assert.equal(native(shared.script).hash.slice(0, 16), shared.hash);
@@ -448,4 +455,28 @@ test('a new cluster counts from S0, and a link without fromZero from S1', async 
   await follow(fresh, start);
   assert.equal(await first.textContent(), 'S1');
   await fresh.close();
+});
+
+test('the first cluster has a leader and entries, and a run survives a reload and the other language', async () => {
+  const { page: tab, errors: wrong } = await site.open('playground/');
+  await tab.getByText('Click a server, or draw a line').waitFor();
+  await tab.waitForFunction(() => document.querySelectorAll('.node .entry:not(.open)').length === 15);
+  assert.equal(await tab.getAttribute('.node.leader', 'data-name'), 'S0');
+
+  // The link in the address must not win over what was done after copying it.
+  await tab.getByRole('button', { name: 'Copy link' }).click();
+  await tab.waitForSelector('.notice');
+  await selectServer(tab, 3);
+  await tab.getByRole('button', { name: 'Crash', exact: true }).click();
+  await tab.waitForSelector('.instruction', { state: 'detached' });
+  await tab.reload();
+  await tab.waitForSelector('.down[data-name=S3]');
+  await tab.getByRole('link', { name: '中文' }).click();
+  await tab.waitForSelector(':lang(zh) .down[data-name=S3]');
+
+  await tab.getByRole('button', { name: '撤销' }).click();
+  await tab.waitForSelector('[data-name=S3]:not(.down)');
+  await tab.getByRole('button', { name: '撤销', disabled: true }).waitFor();
+  assert.deepEqual(wrong, []);
+  await tab.close();
 });

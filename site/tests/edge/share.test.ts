@@ -6,7 +6,7 @@ import { fromText } from '../../src/cluster/short.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { openSite, type Site } from '../browser/browser.ts';
 import { COMPILER, drop, folder, planted, root, withhold } from '../browser/coding.ts';
-import { jump, selectServer } from '../browser/playground.ts';
+import { selectServer } from '../browser/playground.ts';
 import { native } from '../unit/engine.ts';
 import { Cli } from '../unit/studio.ts';
 
@@ -30,7 +30,6 @@ test('made here, opened elsewhere', async () => {
   const maker = await fresh('en', 'allow'); // the site's service worker leaves the Worker's routes alone
   const { page, errors } = await maker.open('playground/');
   await page.waitForSelector('.raftlab-player');
-  await jump(page, 'elected');
   await page.waitForSelector('.node.leader');
   await selectServer(page, Number(await page.getAttribute('.node.leader', 'data-node')));
   await page.getByRole('button', { name: 'Propose' }).click();

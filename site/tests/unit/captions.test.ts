@@ -1,0 +1,86 @@
+// The captions, dots and legend of the stage are true of the run.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { modelOf, readScript } from '../../src/cluster/live.ts';
+import { caption } from '../../src/player/beats.ts';
+import { describe } from '../../src/player/describe.ts';
+import { messages } from '../../src/player/messages.ts';
+import { Model } from '../../src/player/model.ts';
+import { signsOn } from '../../src/player/signs.ts';
+import { talliesOf } from '../../src/player/tallies.ts';
+import { Kind, type TraceRecord } from '../../src/player/trace.ts';
+import { VIOLATIONS } from '../../src/player/violations.ts';
+import { actionText, benchMessages } from '../../src/playground/messages.ts';
+import { OPENING } from '../../src/playground/scenarios.ts';
+import { Engine, root } from './engine.ts';
+
+const engine = await Engine.load();
+
+/** Runs the playground's opening, then the actions, and then 100 ms more. */
+async function run(...actions: string[]) {
+  const model = modelOf(readScript(OPENING));
+  engine.onrecords = (records, now) => model.append(records, now);
+  engine.create(OPENING);
+  for (const action of actions) await engine.act(action);
+  await engine.runTo(engine.now + 100e6);
+  return { model, state: model.stateAfter(model.count) };
+}
+
+test('each property of the grader has a headline', () => {
+  const source = readFileSync(`${root}grader/check/property.go`, 'utf8');
+  const names = [...source.matchAll(/ Property = "(.+?)"/g)].map((match) => match[1]);
+  assert.deepEqual(Object.keys(VIOLATIONS).sort(), [...names, 'Fresh Reads'].sort());
+});
+
+test('a violation says what went wrong, with the whole reason', () => {
+  for (const [lang, name, message, wanted] of [
+    [
+      'en',
+      'Leader Elected',
+      'no server sent an RPC',
+      'The servers didn’t settle on a leader. No server sent an RPC.',
+    ],
+    ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. S0 waits for a lock.'],
+    ['zh', 'Leader Elected', '', '服务器没能确定领导者。'],
+    ['en', 'Fairness', '', '“Fairness” is violated.'],
+    ['en', '', 'a spoiler', 'A property is violated. Which one?'],
+  ] as const) {
+    const model = new Model(3, 0, undefined, true);
+    model.message = message;
+    const record = { kind: Kind.Violation, name, node: -1, peer: -1 } as TraceRecord;
+    assert.equal(describe(messages(lang), model, record, 0), wanted);
+  }
+});
+
+test('a new setting is told in words', async () => {
+  const { model } = await run('set electionMs 110 150');
+  const mark = model.marks.findLast((k) => k.kind === 'phase')!;
+  assert.equal(caption(messages('en'), model, mark).what, 'Election timeout: 110–150 ms');
+  assert.equal(caption(messages('zh'), model, mark).what, '选举超时：110–150 毫秒');
+});
+
+test('the Chinese status line is a sentence', () => {
+  const m = benchMessages('zh');
+  assert.equal(m.done(actionText(m, 'propose S0 1 left')), '已向 S0 提议命令 left');
+  assert.equal(m.done(actionText(m, 'crash S1 save')), '已让 S1 在下一次写磁盘之后崩溃');
+});
+
+test('the dots count only the replies that have arrived', async () => {
+  for (const [server, actions] of [
+    [0, ['cut S2,S3,S4 S0', 'propose S0 1 d']],
+    [1, ['cut S2,S3,S4 S1', 'timeOut S1']],
+  ] as const) {
+    const { model, state } = await run(...actions);
+    assert.deepEqual(talliesOf(model, state, server), [{ yes: 2, of: 5 }], actions[1]);
+  }
+});
+
+test('the legend has only the signs that are on the stage', async () => {
+  const calm = await run();
+  assert.deepEqual(signsOn(calm.model, calm.state), ['follower', 'leader', 'committed', 'heartbeat']);
+
+  const election = await run('crash S0', 'cut all S1', 'timeOut S1');
+  const signs = signsOn(election.model, election.state);
+  assert.deepEqual(signs, ['follower', 'committed', 'down', 'uncommitted', 'candidate', 'ballot', 'vote']);
+});
