@@ -5,6 +5,7 @@
   import type Bench from '../playground/Bench.svelte';
   import { benchMessages } from '../playground/messages.ts';
   import { Drawings } from './drawings.ts';
+  import { controlFor, GO_BACK, READ_ON, TaskFocus } from './focus.ts';
   import { type Lesson, offersOf } from './format.ts';
   import { inline } from './inline.ts';
   import { lightUp } from './mentions.ts';
@@ -92,8 +93,39 @@
   $effect(() => {
     if (!page.won) closed = '';
   });
+
+  const focus = new TaskFocus();
+  /** The selector of the control that the task needs next, or ''. */
+  const needed = $derived.by(() => {
+    if (won) return READ_ON;
+    if (!ready || !page.session || !page.started || page.showing || !page.begun(page.task)) return '';
+    if (page.setback?.final) return GO_BACK;
+    return page.asked && controlFor(page.asked);
+  });
+
+  /** How many of the checklist's actions are ticked. */
+  const acted = $derived(page.task?.goal.steps.slice(0, page.steps).filter((s) => s.do).length ?? 0);
+  // After such an action, the server's menu would only hide what follows.
+  $effect(() => {
+    if (acted === 0) return;
+    untrack(() => {
+      if (selected < 0) return;
+      focus.moveTo(`.lesson-stage [data-node="${selected}"]`);
+      selected = -1;
+    });
+  });
+
+  $effect(() => {
+    void page.next; // "Show the next action" leads there, too
+    if (needed) focus.moveTo(needed);
+    return () => focus.cancel();
+  });
 </script>
 
+<svelte:window
+  onkeydowncapture={() => (focus.keyboard = true)}
+  onpointerdowncapture={() => (focus.keyboard = false)}
+/>
 <svelte:document onpointerover={lightUp} onfocusin={lightUp} />
 
 {#snippet subtitle()}
@@ -125,6 +157,7 @@
   class:plain={ready && page.plain}
   role="group"
   aria-label={m.cluster}
+  data-pagefind-ignore
   data-cluster={ready && page.session && View ? 'on' : undefined}
   data-of={ready ? (page.task?.id ?? '') : undefined}
 >

@@ -179,8 +179,18 @@
     e.preventDefault();
   }
 
+  /** Returns the page that the address names, or -1. The search links to a page's heading. */
+  function linkedPage(): number {
+    const named = pageAt(scenes, location.hash);
+    if (named >= 0) return named;
+
+    const isLinked = (heading: Element): boolean => `#${encodeURI(heading.id)}` === location.hash;
+    const sections = [...document.querySelectorAll('[data-scene]')];
+    return sections.findIndex((s) => [...s.querySelectorAll('h2, h3')].some(isLinked));
+  }
+
   function fromAddress(): void {
-    const n = pageAt(scenes, location.hash);
+    const n = linkedPage();
     const stopped = scenes.findIndex((s) => s.required.some((id) => !page.isDone(lesson, id)));
     const begun = all.some((id) => page.isDone(lesson, id));
     show(
@@ -191,7 +201,7 @@
 
   function followLink(): void {
     // A link such as "Skip to content" names no page, and must not end the story or the try.
-    if (location.hash !== '' && pageAt(scenes, location.hash) < 0) return;
+    if (location.hash !== '' && linkedPage() < 0) return;
     fromAddress();
     focusText();
   }
@@ -213,6 +223,7 @@
 <nav
   class="scenes not-content"
   aria-label={m.lessonProgress}
+  data-pagefind-ignore
   data-done={ready ? done : undefined}
   data-ready={ready || undefined}
 >

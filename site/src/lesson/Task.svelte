@@ -41,6 +41,9 @@
   /** Its cluster is on the stage, and still waits. */
   const fresh = $derived(mine && !page.started && !page.plays);
 
+  /** The learner has solved something after lesson 0, whose stage has no gestures to explain. */
+  const knowsStage = $derived([...page.done].some((id) => Number.parseInt(id, 10) > 0));
+
   const setback = $derived(mine && !page.showing && !page.won ? page.setback : null);
   const explanation = $derived(setback ? explain(setback, task.goal.steps[steps]!, lang) : '');
 
@@ -120,7 +123,7 @@
     {:else if mine && !page.showing && !page.plays && task.goal.steps[steps]?.pause}
       <p class="quiet" role="status">{m.paused}</p>
     {/if}
-    {#if mine && steps === 0 && !over && !page.showing && !page.plain}
+    {#if mine && steps === 0 && !over && !page.showing && !page.plain && !knowsStage}
       <p class="quiet">{m.howTo}</p>
     {/if}
     {#if mine && page.stuck && !setback}
@@ -156,7 +159,7 @@
       {/each}
     </div>
   {/if}
-  <div class="row">
+  <div class="row" data-pagefind-ignore>
     {#if begun && !(mine && page.plain && steps === 0 && !page.rewound)}
       <button
         type="button"
@@ -170,6 +173,9 @@
     <details>
       <summary>{m.help}</summary>
       <p>{@html rich(task.hint[lang])}</p>
+      {#if mine && knowsStage && !page.plain}
+        <p>{m.howTo}</p>
+      {/if}
       <div class="row">
         {#if mine && begun && !page.won && !page.rewound && !setback?.final}
           <button type="button" disabled={page.helping} onclick={() => page.help()}>{m.nextAction}</button>

@@ -34,6 +34,8 @@ class LessonState {
   showing = $state(false);
   /** Steps of the task's goal that have matched in this world. */
   steps = $state(0);
+  /** An action that the open item of the checklist accepts, or ''. */
+  asked = $state('');
   session = $state.raw<LiveSession | null>(null);
   /** The tasks that the learner has skipped during this visit. */
   skipped = $state.raw<ReadonlySet<string>>(new Set());
@@ -205,7 +207,7 @@ class LessonState {
     this.task = task;
     this.showing = show;
     this.steps = this.acted = 0;
-    this.failure = this.trouble = this.next = '';
+    this.failure = this.trouble = this.next = this.asked = '';
     this.again = this.won = this.past = this.helping = this.stands = this.stuck = this.started = false;
     this.rewound = false;
     this.until = Infinity;
@@ -319,7 +321,7 @@ class LessonState {
   }
 
   /** The learner has said what they expect, if they are asked. One who has seen the result isn't. */
-  private begun(task: Task | null): boolean {
+  begun(task: Task | null): boolean {
     if (!task?.expect) return true;
     return this.expected.has(task.id) || this.watched.has(task.id) || this.isDone(this.name, task.id);
   }
@@ -437,6 +439,9 @@ class LessonState {
     const advanced = steps > this.steps;
     if (steps !== this.steps) this.again = !advanced && !anew && !this.goal.isChecklist;
     this.steps = steps;
+    // It stays the same as long as it is accepted, because the keyboard's focus follows it.
+    const { choices } = this.goal;
+    if (!choices.includes(this.asked)) this.asked = choices[0] ?? '';
     this.setback = this.goal.setback;
     if (advanced && !this.showing) this.pace(this.goal);
     const { from = 0, to: end = 0 } = this.goal.holding ?? {};

@@ -219,35 +219,38 @@ test('the menu changes the members', async () => {
   await page.close();
 });
 
-test('a learner solves a task with the keyboard alone', async () => {
-  const { page, errors } = await site.open('lessons/06-terms-and-elections/');
-  const id = 'king-maker';
+test('a learner solves a task with the keyboard alone, and the focus leads the way', async (t) => {
+  // Another test solves this task in the shared profile.
+  const fresh = await openSite({ serviceWorkers: 'block' });
+  t.after(() => fresh.close());
+  const { page, errors } = await fresh.open('lessons/06-terms-and-elections/');
+  const id = 'two-candidates';
   await ready(page, `[data-task="${id}"]`);
-  await page.locator(`[data-task="${id}"] .choice`).first().focus();
-  await page.keyboard.press('Enter');
   await page.waitForSelector(`[data-of="${id}"][data-cluster=on] .raftlab-player`);
-  const timeOut = async (server: number): Promise<void> => {
-    await page.focus('.raftlab-player');
-    await page.keyboard.press('Escape');
-    await page.keyboard.press(String(server));
-    const more = page.getByRole('button', { name: 'More actions' });
-    if ((await more.getAttribute('aria-expanded')) === 'false') {
-      await more.focus();
-      await page.keyboard.press('Enter');
-    }
-    await page.getByRole('button', { name: 'Time out', exact: true }).focus();
-    await page.keyboard.press('Enter');
-    await page.waitForFunction(
-      (n) => document.querySelector('.said')?.textContent?.toLowerCase().includes(`time out s${n}`),
-      server,
-    );
-  };
   await setPace(page, '1');
-  await timeOut(2);
-  await page.waitForSelector('[data-node="2"].leader');
-  await over(page, id);
-  assert.match((await page.textContent('.won')) ?? '', /\w/);
+  await page.locator(`[data-task="${id}"] .choice`).first().press('Enter');
+
+  for (const server of ['S0', 'S1']) {
+    await page.waitForSelector(`[data-name=${server}]:focus`);
+    await page.keyboard.press('Enter');
+    await page.waitForSelector('.pop button');
+    for (const button of ['Crash', 'Cut off', 'Time out']) {
+      await page.keyboard.press('Tab');
+      assert.equal(await page.innerText(':focus'), button);
+    }
+    await page.keyboard.press('Enter');
+  }
+  await page.waitForSelector('.won button:focus');
   assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('a server’s long menu closes once its item is ticked', async () => {
+  const { page } = await beginTask('09-old-leader', 'doubt-yourself');
+  await page.click('.node.leader');
+  await page.getByRole('button', { name: 'More actions' }).click();
+  await page.getByRole('button', { name: 'Cut incoming' }).click();
+  await page.locator('.pop').waitFor({ state: 'detached' });
   await page.close();
 });
 

@@ -1,0 +1,50 @@
+// Moves the keyboard's focus along a task, so that the next action is never a dozen Tabs away.
+
+export const READ_ON = '.lesson-stage .won .main';
+export const GO_BACK = '.task.mine .setback button';
+const MENU = '.lesson-stage .tools .menu';
+
+/** Returns the selector of the control with which an action begins, such as S2 for "timeOut S2". */
+export function controlFor(action: string): string {
+  if (action === 'healAll') return '.lesson-stage .tools > button:has(+ .menu)';
+
+  // Settings, and links between particular nodes, are in the cluster's menu.
+  const [verb, ...words] = action.split(/[ ,/]/);
+  const nodes = words.filter((word) => /^[SC]\d$/.test(word));
+  const atNode = verb === 'client' || nodes.length === 1;
+  return atNode ? `.lesson-stage [data-name="${nodes[0]}"]` : `${MENU} > summary`;
+}
+
+export class TaskFocus {
+  /** The last input came from the keyboard. */
+  keyboard = false;
+  private frame = 0;
+
+  /** Focuses a control as soon as it is drawn, if the learner is working on the task with the keyboard. */
+  moveTo(selector: string): void {
+    this.cancel();
+    if (!this.mayMove()) return;
+
+    const control = document.querySelector<HTMLElement>(selector);
+    if (!control) {
+      this.frame = requestAnimationFrame(() => this.moveTo(selector));
+      return;
+    }
+
+    // The open menu would hide the cluster.
+    const menu = document.querySelector<HTMLDetailsElement>(MENU);
+    if (menu && !menu.contains(control)) menu.open = false;
+    control.focus();
+  }
+
+  cancel(): void {
+    cancelAnimationFrame(this.frame);
+  }
+
+  private mayMove(): boolean {
+    // In a lecture and in the text, the arrow keys turn pages. The stage would take them for itself.
+    if (!this.keyboard || document.querySelector('.presenting')) return false;
+    const active = document.activeElement ?? document.body;
+    return active === document.body || active.closest('.task, .lesson-stage') !== null;
+  }
+}
