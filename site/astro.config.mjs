@@ -8,6 +8,16 @@ import offline from './scripts/offline.mjs';
 // SITE_BASE=/raftlab/ npm run build
 const base = (process.env.SITE_BASE ?? '/').replace(/\/?$/, '/');
 
+// Many apps show a link's preview image only if its address is absolute, and only the publisher knows
+// the host: SITE_ORIGIN=https://example.edu npm run build
+const origin = process.env.SITE_ORIGIN ? new URL(process.env.SITE_ORIGIN).origin : '';
+const preview = {
+  'og:image': `${origin}${base}preview.jpg`,
+  'og:image:width': '1200',
+  'og:image:height': '630',
+  'og:image:alt': 'A Raft cluster: a leader and four followers, each with its log',
+};
+
 export default defineConfig({
   base,
   trailingSlash: 'always',
@@ -20,9 +30,17 @@ export default defineConfig({
         root: { label: 'English', lang: 'en' },
         zh: { label: '简体中文', lang: 'zh-CN' },
       },
-      components: { Header: './src/Header.astro', MarkdownContent: './src/Content.astro' },
+      components: {
+        Header: './src/Header.astro',
+        Footer: './src/Footer.astro',
+        MarkdownContent: './src/Content.astro',
+      },
       customCss: ['./src/styles/site.css'],
       head: [
+        ...Object.entries(preview).map(([property, content]) => ({
+          tag: 'meta',
+          attrs: { property, content },
+        })),
         {
           // It fetches the whole site, so it waits until the page has settled.
           tag: 'script',

@@ -19,9 +19,10 @@ const TYPES = {
   '.webmanifest': 'application/manifest+json',
   '.woff2': 'font/woff2',
   '.png': 'image/png',
+  '.jpg': 'image/jpeg',
   '.ico': 'image/x-icon',
 };
-const PLAIN = new Set(['.woff2', '.png', '.ico', '.pf_meta', '.pf_index', '.pf_fragment']);
+const PLAIN = new Set(['.woff2', '.png', '.jpg', '.ico', '.pf_meta', '.pf_index', '.pf_fragment']);
 
 /**
  * Starts the server on a free port; returns its address and a way to end it.

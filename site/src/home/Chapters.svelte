@@ -2,11 +2,19 @@
   // The route in chapters. Each links to its first open lesson and step, and counts them once one is finished.
   import type { Lang } from '../base/lang.ts';
   import type { Stop } from '../lesson/stops.ts';
+  import Cards, { type Card } from './Cards.svelte';
   import { chaptersOf } from './chapters.ts';
   import { followLearner } from './learner.svelte.ts';
   import { routeMessages } from './messages.ts';
 
-  let { lang, route, others }: { lang: Lang; route: Stop[]; others: Stop[] } = $props();
+  interface Props {
+    lang: Lang;
+    route: Stop[];
+    others: Stop[];
+    /** What the lessons' cards say, by name. With it, each lesson has a card instead of a shared link. */
+    lessons?: Record<string, Pick<Card, 'about' | 'time'>>;
+  }
+  let { lang, route, others, lessons }: Props = $props();
 
   const m = $derived(routeMessages(lang));
   const learner = followLearner(
@@ -20,6 +28,7 @@
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
     {@const here = c.rows.some((row) => next && row.stops.includes(next))}
+    {@const expanded = lessons && c.rows.find((row) => row.stops[0]!.kind === 'lesson')}
     <li class="t{i + 1}" aria-current={here ? 'step' : undefined}>
       <span class="cell" aria-hidden="true">{i + 1}</span>
       <div class="head">
@@ -29,8 +38,11 @@
         {/if}
       </div>
       <p>{c.about}</p>
+      {#if expanded}
+        <Cards {lang} cards={expanded.stops.map((stop) => ({ ...stop, ...lessons![stop.name]! }))} />
+      {/if}
       <div class="rows">
-        {#each c.rows as { label, stops, done, href } (label)}
+        {#each c.rows.filter((row) => row !== expanded) as { label, stops, done, href } (label)}
           <a href={next && stops.includes(next) ? next.href : href}>
             <span class="label">{label}</span>
             {#if done > 0}

@@ -14,22 +14,22 @@
   });
 </script>
 
-<section class="lesson-card not-content" aria-labelledby="teach">
-  <h2 class="title" id="teach">{m.forTeachers}</h2>
-  <label>
-    <input
-      type="checkbox"
-      checked={on}
-      disabled={on === undefined}
-      onchange={(e) => setLectures(e.currentTarget.checked)}
-    >
-    {m.offerPresent}
-  </label>
-</section>
+<label>
+  <input
+    type="checkbox"
+    checked={on}
+    disabled={on === undefined}
+    onchange={(e) => setLectures(e.currentTarget.checked)}
+  >
+  {m.offerPresent}
+</label>
 
 <style>
   label {
-    display: block;
-    padding-block: 0.6rem;
+    display: flex;
+    gap: 0.6rem;
+    align-items: baseline;
+    margin-block-end: 1.5rem;
+    accent-color: var(--ink);
   }
 </style>

@@ -51,13 +51,7 @@
   }
 </script>
 
-<section
-  class="lesson-card not-content"
-  aria-labelledby="keep-progress"
-  data-keep
-  data-ready={ready || undefined}
->
-  <h2 class="title" id="keep-progress">{m.progress}</h2>
+<div class="prose" data-keep data-ready={ready || undefined}>
   <p>{m.keptHere}</p>
   <NotKept {lang} />
   <div class="row">
@@ -73,4 +67,16 @@
     >
   </div>
   <p role="status" class:bad>{said}</p>
-</section>
+</div>
+
+<style>
+  .row {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem;
+    margin-block-end: 0.5rem;
+  }
+  .bad {
+    color: var(--broken);
+  }
+</style>

@@ -4,12 +4,9 @@ import type { Lang } from '../base/lang.ts';
 
 const en = {
   lessons: 'Lessons',
-  lessonsIntro:
-    'A short one to begin with, and 14 in the order of a lecture. Each has a text, a live cluster, tasks that check themselves, questions, and a challenge.',
   lesson: (n: number) => `Lesson ${n}`,
   minutes: (n: number) => `about ${n} minutes`,
   lessonProgress: 'Progress in this lesson',
-  progressOf: (done: number, all: number) => `${done} of ${all} done`,
   question: 'Question',
   youExpect: 'You expect:',
   asExpected: 'You were right.',
@@ -28,7 +25,6 @@ const en = {
   runOn: 'Let the cluster run',
   takenOver: 'You have taken over the cluster.',
   resumeStory: 'Back to the story',
-  finished: 'Finished',
   finishedLesson: 'You have finished this lesson.',
   stillOpen: 'Still open:',
   cards: {
@@ -69,7 +65,7 @@ const en = {
     'Click a server or a client to see what you can do with it. Drag from one server to another to cut their link, or draw a line between servers to divide the cluster.',
   challenge: 'Challenge',
   yourSolution: (score: string) => `Your solution: ${score}`,
-  ourSolution: (score: string) => `Another one: ${score}`,
+  ourSolution: (score: string) => `Our solution: ${score}`,
   counts: {
     action: (n: number) => (n === 1 ? '1 action' : `${n} actions`),
     crash: (n: number) => (n === 1 ? '1 crash' : `${n} crashes`),
@@ -126,7 +122,7 @@ const en = {
   newer: (name: string) =>
     `${name} was made by a newer version of raftlab than this page. Reload the page and try again. Nothing was changed.`,
   damaged: (name: string) =>
-    `${name} is a raftlab progress file, but a damaged one. Export it anew where it came from. Nothing was changed.`,
+    `${name} is a raftlab progress file, but a damaged one. Export it again where it came from. Nothing was changed.`,
   unreadable: (name: string) => `${name} could not be read. Nothing was changed.`,
   figure: 'Figure 16: how long a cluster is without a leader',
   figureText:
@@ -159,12 +155,9 @@ export type LessonMessages = typeof en;
 
 const zh: LessonMessages = {
   lessons: '课程',
-  lessonsIntro:
-    '先是很短的一课，然后是 14 课，按讲课的顺序。每课都有正文、一个运行中的集群、会自动检查的任务、问题，还有一个挑战。',
   lesson: (n) => `第 ${n} 课`,
   minutes: (n) => `约 ${n} 分钟`,
   lessonProgress: '本课进度',
-  progressOf: (done, all) => `已完成 ${done} / ${all}`,
   question: '问题',
   youExpect: '你的预测：',
   asExpected: '预测正确。',
@@ -183,7 +176,6 @@ const zh: LessonMessages = {
   runOn: '让集群继续运行',
   takenOver: '你接管了集群。',
   resumeStory: '回到讲解',
-  finished: '已学完',
   finishedLesson: '你学完了这一课。',
   stillOpen: '还没有完成：',
   cards: {
@@ -224,7 +216,7 @@ const zh: LessonMessages = {
     '点击服务器或客户端，就能看到可以对它做什么。从一台服务器拖到另一台，可以切断它们之间的链路；在服务器之间画一条线，可以把集群分开。',
   challenge: '挑战',
   yourSolution: (score) => `你的解法：${score}`,
-  ourSolution: (score) => `另一种解法：${score}`,
+  ourSolution: (score) => `我们的解法：${score}`,
   counts: { action: (n) => `${n} 步操作`, crash: (n) => `${n} 台崩溃`, cut: (n) => `切断 ${n} 条链路` },
   waited: (done, all) => `${done} / ${all} 秒`,
   otherResult: (got, wanted) => `回答是“${got}”，但这一步等的是“${wanted}”。`,

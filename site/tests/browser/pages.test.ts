@@ -1,7 +1,9 @@
 // One page of each kind: accessible, without an error on the console, no wider than
 // a phone, and light. tests/long has all pages, in both themes and widths.
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
+import { REPOSITORY, repositoryFile } from '../../src/base/project.ts';
 import { tooWide, violations } from './accessible.ts';
 import { openSite, pageWeight, type Site } from './browser.ts';
 import { alive, HEAVIEST, PHONE } from './pages.ts';
@@ -53,4 +55,47 @@ test('a page without its wasm is light, and its text comes first', async () => {
   assert.ok(bytes < HEAVIEST, `${bytes} bytes`);
   // The text is in the page itself, whatever is loaded after it.
   assert.ok(html.includes('</h1>'));
+});
+
+test('the link to the other language keeps the place', async () => {
+  const { page } = await site.open('lessons/03-majority/');
+  await page.locator('.scenes[data-ready] li a').nth(2).click();
+  const hash = await page.evaluate(() => location.hash);
+  await page.getByRole('link', { name: '中文' }).click();
+  await page.waitForURL(`**/zh/lessons/03-majority/${hash}`);
+  await page.waitForSelector('.scenes li:nth-child(3) .open');
+  await page.close();
+});
+
+test('the links to the repository name its files, and the preview image exists', async () => {
+  const root = new URL('../../../', import.meta.url);
+  const module = /^module (.+)/.exec(readFileSync(new URL('go.mod', root), 'utf8'))![1];
+  assert.equal(REPOSITORY, `https://${module}`);
+
+  for (const path of ['', 'zh/lessons/', 'clinic/']) {
+    const { page } = await site.open(path);
+    await page.waitForSelector(`footer a[href="${REPOSITORY}"]`);
+    const links = await page.locator(`a[href^="${repositoryFile('')}"]`).all();
+    assert.ok(links.length >= 3);
+    for (const link of links) {
+      const file = (await link.getAttribute('href'))!.slice(repositoryFile('').length);
+      assert.ok(existsSync(new URL(file, root)), file);
+    }
+
+    const image = new URL((await page.getAttribute('meta[property="og:image"]', 'content'))!, site.url);
+    const response = await fetch(new URL(image.pathname, site.url));
+    assert.equal(response.headers.get('content-type'), 'image/jpeg');
+    await page.close();
+  }
+});
+
+test('a search for nextIndex leads to the page that explains it', async () => {
+  for (const path of ['code/', 'zh/code/']) {
+    const { page } = await site.open(path);
+    await page.click('[data-open-modal]');
+    await page.fill('dialog input', 'nextIndex');
+    await page.locator('dialog a[href*="#"]').first().click();
+    await page.locator('.lesson-scene.open', { hasText: 'nextIndex' }).waitFor({ state: 'attached' });
+    await page.close();
+  }
 });

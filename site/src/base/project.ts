@@ -1,0 +1,10 @@
+// Where the project lives. The manual is a folder of the repository, and not part of the website.
+
+/** The module path in go.mod. */
+const MODULE = 'github.com/raftlab/raftlab';
+
+export const REPOSITORY = `https://${MODULE}`;
+export const INSTALL = `go install ${MODULE}/cmd/grade@latest`;
+
+/** Returns the address of a file in the repository, such as "docs/README.md". */
+export const repositoryFile = (path: string): string => `${REPOSITORY}/blob/HEAD/${path}`;

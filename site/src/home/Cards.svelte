@@ -1,0 +1,108 @@
+<script module lang="ts">
+  /** A lesson, a part of a lab, or a case of the clinic. */
+  export interface Card {
+    href: string;
+    /** Such as "Lesson 3". */
+    label: string;
+    title: string;
+    about: string;
+    /** How long it takes. */
+    time?: string;
+    /** Everything that must be done, as in the stored progress. */
+    ids: string[];
+  }
+</script>
+
+<script lang="ts">
+  // A grid of cards in the colour of the surrounding chapter. A card shows progress once there is some.
+  import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { page } from '../lesson/state.svelte.ts';
+  import { routeMessages } from './messages.ts';
+
+  let { lang, cards }: { lang: Lang; cards: Card[] } = $props();
+
+  const m = $derived(routeMessages(lang));
+  let ready = $state(false);
+  onMount(() => {
+    ready = true;
+    return page.recall();
+  });
+</script>
+
+<ol class="cards" data-ready={ready || undefined}>
+  {#each cards as { href, label, title, about, time, ids } (href)}
+    {@const done = ready ? ids.filter((id) => page.done.has(id)).length : 0}
+    <li>
+      <a class="card" {href} data-done={ready ? done : undefined}>
+        <span class="top">
+          <span class="label">{label}</span>
+          {#if done === ids.length}
+            <b>✓ {m.finished}</b>
+          {:else if done > 0}
+            <b>{m.count(done, ids.length)}</b>
+          {:else}
+            {time}
+          {/if}
+        </span>
+        <strong>{title}</strong>
+        <p>{about}</p>
+        {#if done > 0}
+          <span class="progress" style:--done="{(100 * done) / ids.length}%"></span>
+        {/if}
+      </a>
+    </li>
+  {/each}
+</ol>
+
+<style>
+  .cards {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 15rem), 1fr));
+    gap: 1rem;
+    margin: 1rem 0 0.5rem;
+    padding: 0;
+    list-style: none;
+  }
+  li {
+    display: grid;
+  }
+  a {
+    position: relative;
+    padding: 1rem 1.1rem 1.15rem;
+  }
+  .top {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    color: var(--quiet);
+    font-size: var(--s1);
+  }
+  .label {
+    padding: 0.1rem 0.5rem;
+    color: var(--on);
+    background: var(--t);
+    border-radius: 6px;
+    font-weight: 700;
+  }
+  b {
+    color: var(--ink);
+  }
+  strong {
+    display: block;
+    margin-block: 0.7rem 0.3rem;
+    font-size: 1.1875rem;
+    line-height: 1.25;
+  }
+  p {
+    margin: 0;
+    color: var(--quiet);
+    font-size: var(--s2);
+  }
+  .progress {
+    position: absolute;
+    inset: auto 0 0;
+    block-size: 5px;
+    background: linear-gradient(to right, var(--t) var(--done), var(--line) 0);
+  }
+</style>
