@@ -330,7 +330,9 @@ function settle(
   const serversTouch = n > 1 && places.some((p, i) => close(p, places[(i + 1) % n]!));
   // With more than five servers, two rows have no more room for the logs than a ring.
   const logsTouch = n <= 5 && cellsThatFit(places, radius) < LOG_CELLS;
-  if (serversTouch || logsTouch) {
+  // In a flat triangle, the link between the lower servers crosses the value of the upper one.
+  const flat = n === 3 && places[1]!.y - places[0]!.y < rowHeight(radius);
+  if (serversTouch || logsTouch || flat) {
     const lowestOfUpperRow = logsTouch ? Math.max(top, bottom - rowHeight(radius)) : top;
     const across = places.toSorted((a, b) => a.x - b.x);
     for (const [i, p] of across.entries()) {
