@@ -305,7 +305,7 @@ site/node_modules: site/package-lock.json
 	@touch $@
 
 # The website is built again if a setting has changed, or a source is newer than the start of the last build.
-SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_SOLUTIONS) \
+SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_ORIGIN) $(SITE_SOLUTIONS) \
 	$(if $(filter -buildvcs=false,$(GOFLAGS)),,$$(git describe --always --dirty 2>/dev/null))
 SITE_SOURCES = go.* cmd/grade/internal/steps grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
@@ -365,7 +365,7 @@ player: site/node_modules ## rebuild the player in the command's HTML report
 	cd site && npm run player
 
 .PHONY: pictures
-pictures: build site ## take the pictures of the README and docs/students/debugging.md again
+pictures: build site ## take the pictures of the README, the manual and link previews again
 	sh .ci/chromium
 	cd site && npm run --silent pictures
 

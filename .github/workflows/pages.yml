@@ -32,6 +32,7 @@ jobs:
       - run: make site
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}/
+          SITE_ORIGIN: ${{ steps.pages.outputs.origin }}
       # GitHub compresses by itself, but not packs.
       - run: find site/dist -name '*.br' -delete && node site/scripts/zip-packs.mjs site/dist
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
