@@ -1,7 +1,9 @@
-// The headline for a violation of each property in grader/check/property.go.
+// The headline for a violation of each property in grader/check/property.go, and of the
+// playground's Fresh Reads.
 //
 // A property's name often states what should hold, so "Leader Elected" alone reads like good news. A
-// headline must be true of every way in which its property can break. The failure's message has the details.
+// headline must be true of every way in which its property can break. That includes the labs' tests and the
+// steps' checks, which report related mistakes under the same name. The failure's message has the details.
 import type { Lang } from '../base/lang.ts';
 
 export const VIOLATIONS: Record<string, Record<Lang, string>> = {
@@ -20,25 +22,25 @@ export const VIOLATIONS: Record<string, Record<Lang, string>> = {
     zh: '领导者只追加（Leader Append-Only）被破坏',
   },
   'Vote Once': { en: 'Two votes in one term', zh: '同一任期投了两次票' },
-  'Apply Order': { en: 'Entries were applied out of order', zh: '条目没有按顺序应用' },
+  'Apply Order': { en: 'Entries weren’t applied once each, in order', zh: '条目没有按顺序各应用一次' },
   'Apply Integrity': { en: 'Something invalid was applied', zh: '应用了无效的内容' },
   'Term Monotonicity': { en: 'A term went backwards', zh: '任期倒退了' },
-  'Durable Term': { en: 'A term was lost in a crash', zh: '崩溃后丢失了任期' },
-  'Snapshot Integrity': { en: 'A snapshot is wrong', zh: '快照有误' },
-  'Start Contract': { en: 'Start returned a wrong result', zh: 'Start 返回了错误的结果' },
-  'Commit Without Majority': { en: 'An entry was committed too early', zh: '条目提交得太早' },
+  'Durable Term': { en: 'State wasn’t saved or restored correctly', zh: '状态没有正确保存或恢复' },
+  'Snapshot Integrity': { en: 'A snapshot was mishandled', zh: '快照处理有误' },
+  'Start Contract': { en: 'Start broke its contract', zh: 'Start 违反了约定' },
+  'Commit Without Majority': { en: 'The commit rule is violated', zh: '违反了提交规则' },
   Linearizability: { en: 'Linearizability is violated', zh: '线性一致性（Linearizability）被破坏' },
   'Exactly Once': { en: 'An operation didn’t take effect exactly once', zh: '操作没有恰好生效一次' },
-  'Lost Update': { en: 'An update was lost', zh: '更新丢失了' },
+  'Lost Update': { en: 'A value doesn’t match what was written', zh: '值与写入的内容不符' },
   'Stale Read': { en: 'A read returned stale data', zh: '读到了过期的数据' },
   'Fresh Reads': { en: 'A read returned the wrong value', zh: '读到了错误的值' },
   'Mutual Exclusion': { en: 'Mutual exclusion is violated', zh: '互斥被破坏' },
   'Fencing Token': { en: 'A fencing token is wrong', zh: '防护令牌有误' },
   'Shard Assignment': { en: 'The shards are assigned wrongly', zh: '分片分配有误' },
-  'Leader Elected': { en: 'The servers didn’t settle on a leader', zh: '服务器没能确定领导者' },
-  Agreement: { en: 'The servers didn’t agree in time', zh: '服务器没有按时达成一致' },
-  'Leader Stability': { en: 'The leadership isn’t stable', zh: '领导权不稳定' },
-  Recovery: { en: 'A server didn’t catch up in time', zh: '有服务器没有按时追上' },
+  'Leader Elected': { en: 'Leader election went wrong', zh: '领导者选举出了问题' },
+  Agreement: { en: 'Log replication went wrong', zh: '日志复制出了问题' },
+  'Leader Stability': { en: 'Leader Stability is violated', zh: '领导者稳定性被破坏' },
+  Recovery: { en: 'A server can’t recover as required', zh: '有服务器无法按要求恢复' },
   'Start Returns': { en: 'Start didn’t return in time', zh: 'Start 没有按时返回' },
   'Client Progress': { en: 'A client wasn’t served as required', zh: '客户端没有按要求得到服务' },
   'Kill Stops': { en: 'Kill didn’t stop the server', zh: 'Kill 没有让服务器停下' },
@@ -48,7 +50,7 @@ export const VIOLATIONS: Record<string, Record<Lang, string>> = {
   Work: { en: 'Too much computation', zh: '计算量太大' },
   'No Empty Entry': { en: 'An entry has no command', zh: '有条目不含命令' },
   'No Shared Variable': { en: 'Nodes can’t share a package variable', zh: '节点之间不能共享包级变量' },
-  'No Panic': { en: 'The program crashed', zh: '程序崩溃了' },
+  'No Panic': { en: 'The program couldn’t continue', zh: '程序无法继续运行' },
   'No Deadlock': { en: 'Deadlock', zh: '发生死锁' },
   'No Busy Loop': { en: 'Busy loop', zh: '陷入忙循环' },
   Memory: { en: 'The program uses too much memory', zh: '程序占用的内存太多' },

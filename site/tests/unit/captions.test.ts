@@ -35,14 +35,9 @@ test('each property of the grader has a headline', () => {
 
 test('a violation says what went wrong, with the whole reason', () => {
   for (const [lang, name, message, wanted] of [
-    [
-      'en',
-      'Leader Elected',
-      'no server sent an RPC',
-      'The servers didn’t settle on a leader. No server sent an RPC.',
-    ],
+    ['en', 'Leader Elected', 'no server sent an RPC', 'Leader election went wrong. No server sent an RPC.'],
     ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. S0 waits for a lock.'],
-    ['zh', 'Leader Elected', '', '服务器没能确定领导者。'],
+    ['zh', 'Leader Elected', '', '领导者选举出了问题。'],
     ['en', 'Fairness', '', '“Fairness” is violated.'],
     ['en', '', 'a spoiler', 'A property is violated. Which one?'],
   ] as const) {
