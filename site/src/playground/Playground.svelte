@@ -8,7 +8,7 @@
   import { fetchRun, fromText, keepRun, SCRIPT_TYPE, shortId, toText } from '../cluster/short.ts';
   import Bench from './Bench.svelte';
   import { benchMessages } from './messages.ts';
-  import { saveRun, takeSavedRun } from './saved.ts';
+  import { loadRun, saveRun } from './saved.ts';
   import { emptyCluster, OPENING, OPENING_END, type Prepared } from './scenarios.ts';
 
   interface Props {
@@ -48,6 +48,7 @@
       begin = await prepare?.(created);
       session?.close();
       session = created;
+      watchActions(created);
       servers = created.head.servers;
       clients = created.head.clients;
       seed = Number(created.head.seed);
@@ -89,16 +90,24 @@
     await open(emptyCluster(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
 
-  function save(): void {
-    if (!session) return;
+  function save(): boolean {
+    if (!session) return false;
+
     const given = session.actions.length - session.ownActions.length;
     const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + LONGEST_IDLE);
-    saveRun({ script: session.scriptUntil(until), given, time: until, playing: runs, scenario, untouched });
+    return saveRun({
+      script: session.scriptUntil(until),
+      given,
+      time: until,
+      playing: runs,
+      scenario,
+      untouched,
+    });
   }
 
   /** Opens the run that this tab had before, if there is one. */
   async function resume(): Promise<boolean> {
-    const saved = takeSavedRun();
+    const saved = loadRun();
     if (!saved) return false;
 
     runs = saved.playing;
@@ -108,12 +117,22 @@
       return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
     untouched = saved.untouched;
+    failure = ''; // the first cluster replaces a run that doesn't open
     return opened;
   }
 
-  function onact(): void {
-    untouched = false;
-    dropLink();
+  /** Saves the run after each action, undo and redo. */
+  function watchActions(watched: LiveSession): void {
+    let last = watched.actions.at(-1);
+    watched.watch(() => {
+      if (watched.actions.at(-1) === last) return;
+      last = watched.actions.at(-1);
+      untouched = false;
+
+      // Without storage, the link is all that a reload can bring back.
+      const saved = save();
+      if (saved) dropLink();
+    });
   }
 
   async function share(): Promise<void> {
@@ -239,7 +258,6 @@
         {begin}
         {before}
         {more}
-        {onact}
         onshow={(_, t) => (time = t)}
         news={untouched && time >= OPENING_END ? instruction : undefined}
       />
@@ -347,6 +365,9 @@
     .playground label.scenario {
       flex: 0 1 8rem;
       min-inline-size: 0;
+    }
+    .scenario + button {
+      flex: none;
     }
     .scenario select {
       inline-size: 100%;

@@ -15,20 +15,25 @@ export interface SavedRun {
   untouched: boolean;
 }
 
-export function saveRun(run: SavedRun): void {
+/** Returns false if the storage is full or blocked. */
+export function saveRun(run: SavedRun): boolean {
   try {
     sessionStorage.setItem(KEY, JSON.stringify(run));
+    return true;
   } catch {
-    // The run then lasts as long as the page.
+    return false;
   }
 }
 
-/** Returns the saved run and removes it, so that a run which fails to open is tried only once. */
-export function takeSavedRun(): SavedRun | null {
+/** Returns the saved run, or null if it is missing or damaged. The cluster itself checks the script. */
+export function loadRun(): SavedRun | null {
   try {
-    const text = sessionStorage.getItem(KEY);
-    sessionStorage.removeItem(KEY);
-    return JSON.parse(text ?? 'null') as SavedRun | null;
+    const run = JSON.parse(sessionStorage.getItem(KEY) ?? '{}') as SavedRun;
+    const complete =
+      typeof run.script === 'string' &&
+      [run.given, run.time, run.scenario].every(Number.isFinite) &&
+      [run.playing, run.untouched].every((flag) => typeof flag === 'boolean');
+    return complete ? run : null;
   } catch {
     return null;
   }

@@ -474,9 +474,25 @@ test('the first cluster has a leader and entries, and a run survives a reload an
   await tab.getByRole('link', { name: '中文' }).click();
   await tab.waitForSelector(':lang(zh) .down[data-name=S3]');
 
+  await tab.getByRole('button', { name: '复制链接' }).click();
+  await tab.waitForSelector('.notice');
   await tab.getByRole('button', { name: '撤销' }).click();
+  await tab.waitForSelector('[data-name=S3]:not(.down)');
+  await tab.reload();
   await tab.waitForSelector('[data-name=S3]:not(.down)');
   await tab.getByRole('button', { name: '撤销', disabled: true }).waitFor();
   assert.deepEqual(wrong, []);
   await tab.close();
+});
+
+test('the first cluster replaces a damaged saved run', async () => {
+  const unknownScript = { script: '?', given: 0, time: 0, playing: true, scenario: -1, untouched: false };
+  for (const damaged of ['{', JSON.stringify({ script }), JSON.stringify(unknownScript)]) {
+    const { page: tab, errors: wrong } = await site.open('code/');
+    await tab.evaluate((text) => sessionStorage.setItem('raftlab-playground', text), damaged);
+    await tab.goto(new URL('playground/', site.url).href);
+    await tab.waitForSelector('.instruction');
+    assert.deepEqual(wrong, []);
+    await tab.close();
+  }
 });
