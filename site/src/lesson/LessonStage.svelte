@@ -122,10 +122,7 @@
   });
 </script>
 
-<svelte:window
-  onkeydowncapture={() => (focus.keyboard = true)}
-  onpointerdowncapture={() => (focus.keyboard = false)}
-/>
+<svelte:window onkeydowncapture={(e) => focus.onKey(e)} onpointerdowncapture={() => focus.onPointer()} />
 <svelte:document onpointerover={lightUp} onfocusin={lightUp} />
 
 {#snippet subtitle()}

@@ -16,9 +16,19 @@ export function controlFor(action: string): string {
 }
 
 export class TaskFocus {
-  /** The last input came from the keyboard. */
-  keyboard = false;
+  /** The learner operates the controls with the keyboard. */
+  private keyboard = false;
   private frame = 0;
+
+  /** Only Tab and Enter count, because mouse users also press keys to scroll or to switch windows. */
+  onKey(e: KeyboardEvent): void {
+    if (e.altKey || e.ctrlKey || e.metaKey) return;
+    if (e.key === 'Tab' || e.key === 'Enter') this.keyboard = true;
+  }
+
+  onPointer(): void {
+    this.keyboard = false;
+  }
 
   /** Focuses a control as soon as it is drawn, if the learner is working on the task with the keyboard. */
   moveTo(selector: string): void {
@@ -44,7 +54,11 @@ export class TaskFocus {
   private mayMove(): boolean {
     // In a lecture and in the text, the arrow keys turn pages. The stage would take them for itself.
     if (!this.keyboard || document.querySelector('.presenting')) return false;
+
+    // Items also tick while the learner steps through the run or reads the details.
     const active = document.activeElement ?? document.body;
+    if (active.closest('.raftlab-player :is(.dock, .side)')) return false;
+
     return active === document.body || active.closest('.task, .lesson-stage') !== null;
   }
 }
