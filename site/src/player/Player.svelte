@@ -177,6 +177,16 @@
     onpick?.({ record: i });
   }
 
+  /** The value of `at` for which the viewer has opened the failure's reason, or -1. */
+  let reasonAt = $state(-1);
+
+  /** Goes to a failure. If news hides the caption, this also opens or closes the reason below the banner. */
+  function showFailure(failure: Mark): void {
+    const wasOpen = reasonAt === at;
+    go(failure.at);
+    reasonAt = wasOpen ? -1 : at;
+  }
+
   /** Shows the present of a model that was changed from outside. */
   export function refresh(): void {
     version = model.version;
@@ -417,13 +427,16 @@
       <div class="over" bind:contentRect={overlay}>
         {@render tools?.()}
         {#if broken}
-          {@const name = model.record(broken.at)?.name ?? ''}
-          <p class="broken" class:brief={tools} role="alert">
-            <button type="button" onclick={() => go(broken.at)}>
+          {@const { what, why } = caption(m, model, broken)}
+          <p class="broken" role="alert">
+            <button type="button" onclick={() => showFailure(broken)}>
               ✸
-              <span>{m.brokenBanner(m.violated(name), Math.round((model.failedAt ?? broken.t) / 1e6))}</span>
+              <span>{m.brokenBanner(what, Math.round((model.failedAt ?? broken.t) / 1e6))}</span>
             </button>
           </p>
+          {#if news && reasonAt === at}
+            <p class="reason" role="status"><b>{what}{m.stop}</b> {why}</p>
+          {/if}
         {/if}
       </div>
     </div>
