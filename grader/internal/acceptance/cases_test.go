@@ -16,7 +16,8 @@ import (
 // A case is a correct solution with some lines replaced. Its first line names the
 // solution: "base lab" for testdata/correct, "base y2021" for the Raft of that
 // course year, "base kvraft2024" for that year's key/value service, and
-// "base services2025" for all labs of 2025. "base variants/actor" names another design.
+// "base services2025" for all labs of 2025. "base variants/actor" names another design,
+// and "base correct-kv" adds our own service to testdata/correct.
 // The sections are those of testdata/bugs: "1/file", "1/old", "1/new", and so on. Others are new files.
 func layCase(t *testing.T, name string) string {
 	t.Helper()
@@ -66,6 +67,13 @@ func layBase(t *testing.T, base string) string {
 	if base == "correct" || strings.HasPrefix(base, "variants/") {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS("testdata/"+base)); err != nil {
+			t.Fatal(err)
+		}
+		return dir
+	}
+	if base == "correct-kv" {
+		dir := layBase(t, "correct")
+		if err := os.CopyFS(dir, os.DirFS("testdata/correct-kv")); err != nil {
 			t.Fatal(err)
 		}
 		return dir

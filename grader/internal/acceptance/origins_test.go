@@ -29,3 +29,9 @@ func TestOriginOfAFieldIsNotAnotherRequest(t *testing.T) {
 	checkText(t, briefFailure(t, "heartbeat-lacks-previous-term", "raft", "agreement/basic"),
 		`with PrevLogTerm 0`, `beat, .* sends the request`, `!sets PrevLogTerm`)
 }
+
+func TestOriginOfAnAnswerEndsAtItsRead(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "kv-reads-before-waiting", "kv", "(service|faults)/.*"),
+		`Where the answer comes from, at \S+ s \S+ early := \S+ // reads data`, `!sends on a channel`)
+}

@@ -160,10 +160,22 @@ func (r *serviceRun) replySource(c *try) []Line {
 // computed shows what a server has done for an answer: its last decision about the data, the last write to the
 // key, and how the result has reached the handler.
 func (r *serviceRun) computed(o *clientOp, c *try) []Line {
-	var write []Line
+	var read, write []Line
 	stored := r.stored()
+
+	// If the handler of a Get reads the data itself, no later change can be the source of its answer.
+	until := c.answered
+	if o.name == "Get" && stored != nil {
+		field := stored[0].Field()
+		at := r.own(c.answered, func(s *statement) bool { return s.Uses(field) && s.Assigns("."+field) == nil })
+		if at > c.arrived {
+			until = at
+			read = r.show(roleUses(variable(field)), at)
+		}
+	}
+
 	for _, change := range slices.Backward(stored) {
-		if change.Server == c.Peer && change.At < c.answered && change.Key == o.key {
+		if change.Server == c.Peer && change.At < until && change.Key == o.key {
 			write = r.written(change)
 			break
 		}
@@ -178,13 +190,13 @@ func (r *serviceRun) computed(o *clientOp, c *try) []Line {
 			applies[s.Function] = true
 		}
 	}
-	decision := r.Last(c.Peer, c.arrived, c.answered, func(s *statement) bool { return applies[s.Function] && decides(s) })
-	handsOn := r.Last(c.Peer, c.arrived, c.answered, is[*ast.SendStmt])
+	decision := r.Last(c.Peer, c.arrived, until, func(s *statement) bool { return applies[s.Function] && decides(s) })
+	handsOn := r.Last(c.Peer, c.arrived, until, is[*ast.SendStmt])
 	decided := r.show(roleCondition, decision)
 	if o.name == "Get" {
 		decided, write = write, decided
 	}
-	return slices.Concat(decided, r.show(roleHandsOn, handsOn), write, r.replySource(c))
+	return slices.Concat(read, decided, r.show(roleHandsOn, handsOn), write, r.replySource(c))
 }
 
 // released shows the last Release of any client before an operation has ended.
