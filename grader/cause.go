@@ -111,12 +111,22 @@ func bySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 }
 
 // costLimit returns how much the run at position i of bySymptom's order may cost, if those before it have cost spent.
-func costLimit(i, symptoms, spent int) int {
-	left, symptoms := causesCost-spent, min(symptoms, maxSymptoms)
-	if i == 0 || i >= symptoms {
-		return left
+// kind is the kind of its failure, and groups the number of its Raft groups.
+func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
+	if i == 0 && kind == check.Safety && groups > 1 {
+		return shardsCost
 	}
-	return max(left/(symptoms-i), sampleCost)
+
+	limit := causesCost - spent
+	symptoms = min(symptoms, maxSymptoms)
+	if 0 < i && i < symptoms { // leave an equal share for each remaining symptom
+		limit = max(limit/(symptoms-i), sampleCost)
+	}
+
+	if kind == check.Budget {
+		return min(limit, floodCost)
+	}
+	return limit
 }
 
 // symptomKey returns a text that is equal for tests whose failing runs look the same without a tape.

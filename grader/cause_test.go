@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/check"
+
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -36,13 +38,30 @@ func TestCostLimitReachesEachSymptom(t *testing.T) {
 		for symptoms := 1; symptoms < 50; symptoms++ {
 			spent, examined := first, 1
 			for i := 1; i < 50; i++ { // each further run takes all that it may
-				if limit := costLimit(i, symptoms, spent); limit >= sampleCost {
+				if limit := costLimit(check.Safety, 1, i, symptoms, spent); limit >= sampleCost {
 					spent, examined = spent+limit, examined+1
 				}
 			}
 			if examined < min(symptoms, maxSymptoms) || spent > 2*causesCost {
 				t.Errorf("%d symptoms, the first costs %d: examined %d runs for %d", symptoms, first, examined, spent)
 			}
+		}
+	}
+}
+
+func TestCostLimitDependsOnTheFailure(t *testing.T) {
+	for _, c := range []struct {
+		kind                   check.Kind
+		groups, position, want int
+	}{
+		{check.Safety, 1, 0, causesCost},
+		{check.Safety, 3, 0, shardsCost},
+		{check.Safety, 3, 1, causesCost},
+		{check.Liveness, 3, 0, causesCost},
+		{check.Budget, 3, 0, floodCost},
+	} {
+		if got := costLimit(c.kind, c.groups, c.position, 1, 0); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
 		}
 	}
 }

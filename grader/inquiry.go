@@ -118,15 +118,7 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 		}
 		inquiries = append(inquiries, inquiry{
 			test: test, run: &result.Runs[run], until: f.Time, failure: f, stacks: f.Kind == check.Liveness,
-			limit: func(spent int) int {
-				if f.Kind == check.Budget {
-					return min(costLimit(i, symptoms, spent), floodCost)
-				}
-				if i == 0 && f.Kind == check.Safety && test.Groups() > 1 {
-					return shardsCost
-				}
-				return costLimit(i, symptoms, spent)
-			},
+			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
 			read: func(taped *tape.Tape) {
 				t.program.fill(f, nil, t.causeOf(f, test, taped))
 				f.Steps = diagnosis.AddCode(taped, f.Steps)
