@@ -299,10 +299,10 @@ var statements = []statement{
 	say("N calls ANY", func(w *witness) bool {
 		return w.any(sim.RecInvoke, -1, func(r *sim.Record) bool { return w.now(r) && r.Peer == w.number(0) })
 	}),
-	say("nobody has made any call", func(w *witness) bool {
+	say("no RPC was sent", func(w *witness) bool {
 		return !slices.ContainsFunc(w.records, func(r sim.Record) bool { return isCall(&r, "") })
 	}),
-	say("nobody has made a call since #.# s", func(w *witness) bool {
+	say("no RPC was sent after #.# s", func(w *witness) bool {
 		since := sim.Time(1000*w.number(0)+w.number(1)+1) * sim.Millisecond
 		return !slices.ContainsFunc(w.records, func(r sim.Record) bool { return isCall(&r, "") && r.T > since })
 	}),

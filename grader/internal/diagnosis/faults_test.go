@@ -32,3 +32,16 @@ func TestSendsWithLockNeedsOneSenderInTheHolder(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAStackProvesThatTheHolderWaits(t *testing.T) {
+	code := tape.Parse([]tape.File{{Path: "a.go", Data: []byte("package a\nfunc f() {\nmu.Lock()\nother.Lock()\n}")}})
+	for stack, want := range map[string]string{
+		"goroutine 7 [sync.Mutex.Lock]:\na.f(...)\n\ta.go:4": "waits for a lock",
+		"goroutine 7 [sync.Mutex.Lock]:\na.f(...)\n\ta.go:3": "runs while the lock is held",
+		"": "runs while the lock is held",
+	} {
+		if got := holderRole(code, stack, Line{File: "a.go", Line: 4}); got.En != want {
+			t.Errorf("%q: got %q, want %q", stack, got.En, want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/activity"
 	"github.com/raftlab/raftlab/grader/internal/roles"
 	"github.com/raftlab/raftlab/grader/internal/tape"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -59,7 +60,7 @@ var lockHolder = regexp.MustCompile(` held for \d+ us by (\S+) at `)
 
 var (
 	roleLock   = i18n.New("takes the lock", "获得锁")
-	roleHolder = i18n.New("the last line that the lock's holder has reached", "持锁者最后到达的一行")
+	roleHolder = i18n.New("runs while the lock is held", "在持锁期间执行")
 )
 
 // SendsWithLock is like Deadlock, but needs no tape. It returns nil unless the function that has taken the lock
@@ -81,10 +82,10 @@ func SendsWithLock(code *tape.Code, dump string, server int, time sim.Time) *Cau
 		return nil
 	}
 	lines := senders[0]
-	lines[0].Role = roleHolder
 	c := newCause(deadlock, kindStall, time, server)
-	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
 	c.Stack = holderStack(dump, lines[0])
+	lines[0].Role = holderRole(code, c.Stack, lines[0])
+	c.addLines(slices.Concat(lines[:1], held, lines[1:]))
 	return c
 }
 
@@ -121,7 +122,9 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 		c.addLines(append(r.show(roleReturns, left), takes...))
 		return c
 	}
-	c.Stack = holderStack(dump, r.show(roleHolder, last)[0])
+
+	reached := r.show(roleHolder, last)[0]
+	c.Stack = holderStack(dump, reached)
 	if deferred := r.defersUnlock(took, last); deferred >= 0 {
 		c.Rule = lockedTwice.name
 		c.setKind(kindWrong)
@@ -130,12 +133,23 @@ func Deadlock(t *tape.Tape, dump string, server int) *Cause {
 		c.addLines(append(r.show(i18n.New("unlocks only when the function returns", "函数返回时才解锁"), deferred), takes...))
 		return c
 	}
-	c.addLines(r.show(roleHolder, last))
+
+	c.addLines(r.show(holderRole(t.Code, c.Stack, reached), last))
 	c.addLines(takes)
 	if t.Statement(last).Function != lock.Function {
 		c.addLines(r.showCall(r.caller(last)))
 	}
 	return c
+}
+
+// holderRole labels the last line that a lock's holder has reached. Only the holder's stack, which may be empty, can
+// prove that it waits there.
+func holderRole(code *tape.Code, stack string, reached Line) i18n.Text {
+	waits := activity.Waits(code, stack)
+	if len(waits) == 1 && waits[0].At.Place() == reached.Place() {
+		return waits[0].State
+	}
+	return roleHolder
 }
 
 // holderStack returns the stack of the goroutine that holds the first lock in a dump, and has reached a line. It

@@ -207,9 +207,9 @@ func (x *explainer) addSilence() {
 		if x.v.Time-x.events[at].t < sim.Second || oneGroup {
 			return
 		}
-		x.addSummary(-1, "nobody has made a call since %.3f s", "从 %.3f s 起，没有谁再发起调用", float64(x.events[at].t)/float64(sim.Second))
+		x.addSummary(-1, "no RPC was sent after %.3f s", "%.3f s 之后没有再发送 RPC", float64(x.events[at].t)/float64(sim.Second))
 	} else if x.dropped == 0 && !oneGroup {
-		x.addSummary(-1, "nobody has made any call", "没有谁发起过任何调用")
+		x.addSummary(-1, "no RPC was sent", "没有发送过任何 RPC")
 	}
 }
 
