@@ -68,10 +68,12 @@ func (f *Failure) hasBadIndex() bool {
 	return stopped && f.Property == string(check.NoPanic) && timeline.IsBadIndex(f.Found.En)
 }
 
+func (f *Failure) isDeadlock() bool { return f.Property == string(check.NoDeadlock) }
+
 // explained reports whether the first run has already named the cause. Then a tape only completes the steps.
 func (f *Failure) explained() bool {
 	if f.Cause != nil {
-		return f.Cause.Lines != nil && f.Property != string(check.NoDeadlock) // a tape knows when the lock was taken
+		return f.Cause.Lines != nil && !f.isDeadlock() // a tape knows when the lock was taken
 	}
 	return !f.Conclusion.IsZero()
 }

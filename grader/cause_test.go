@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/check"
-
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 

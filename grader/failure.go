@@ -55,6 +55,10 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 			if f.Kind == check.Liveness && !diagnosis.IsUnwritten(c) {
 				p.addWaits(f, x.Stuck, out.Dumps)
 			}
+			if f.isDeadlock() && !diagnosis.IsUnwritten(c) {
+				stuck := timeline.Stuck{Server: v.Server, Client: -1, Peer: -1, Since: v.Time}
+				p.addWaits(f, stuck, map[int]string{v.Server: v.Stack})
+			}
 		}
 		if c == nil && p.lab.findsCauses() {
 			c = p.evidentCause(f, x, out, events)

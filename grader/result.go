@@ -224,7 +224,7 @@ type Failure struct {
 	// Cause is nil if it is unknown. For most failures, only FindCauses finds it or its lines.
 	Cause *Cause `json:"cause,omitempty"`
 	// Activity describes the stuck server and the stuck client of a liveness failure. The run itself has only the
-	// server's waits, and FindCauses adds the rest.
+	// server's waits, and FindCauses adds the rest. A deadlock has only the waits of its server.
 	Activity []Activity `json:"activity,omitempty"`
 	// Code is the line of the student's code that the evidence points to.
 	Code  string `json:"code,omitempty"`

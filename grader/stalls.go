@@ -1,6 +1,6 @@
 package grader
 
-// This file adds the activity of the stuck nodes to a liveness failure.
+// This file adds the activity of the stuck nodes to a liveness failure or a deadlock.
 
 import (
 	"cmp"
@@ -47,7 +47,7 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 
 // addPaths completes the activity of a failure from a tape of its run.
 func (t *taper) addPaths(f *Failure, test *script.Test, taped *tape.Tape) {
-	if f.Activity == nil {
+	if f.Activity == nil || f.isDeadlock() { // the stack of the lock's holder says more than paths
 		return
 	}
 
@@ -124,15 +124,12 @@ func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activit
 	return activity.Query{Node: a.Node, Peer: a.Peer, From: a.Since, To: to, Servers: test.Servers, Decode: p.messages().Values}
 }
 
-// followStuck repeats a stall for which no cause was found, and follows only its stuck nodes. That reaches the end of
-// a long run with many servers, and has the fields of a service.
+// followStuck repeats a stall or a deadlock that the first tape hasn't explained, and follows only its stuck nodes.
+// That reaches the end of a long run with many servers, and has the fields of a service.
 func (t *taper) followStuck(ctx context.Context, result *TestResult) {
 	f, run := result.Failure, result.failingRun()
 	test, err := t.program.lab.test(result.Part, result.Name)
-	if err != nil || f.Cause != nil || f.Activity == nil {
-		return
-	}
-	if a := f.Activity[0]; !t.service && len(a.Paths)+a.MorePaths > 0 { // the first tape had everything
+	if err != nil || !t.needsSecondTape(f) {
 		return
 	}
 
@@ -141,10 +138,29 @@ func (t *taper) followStuck(ctx context.Context, result *TestResult) {
 		e.only = append(e.only, a.Node)
 	}
 	f.analyze(func() {
-		if taped := t.repeat(ctx, test, &run, e); taped != nil {
-			t.addPaths(f, test, taped)
+		taped := t.repeat(ctx, test, &run, e)
+		if taped == nil {
+			return
 		}
+		if f.isDeadlock() {
+			t.program.fill(f, nil, t.causeOf(f, test, taped))
+		}
+		t.addPaths(f, test, taped)
 	})
+}
+
+// needsSecondTape reports whether a tape of only the stuck nodes can add something to a failure.
+func (t *taper) needsSecondTape(f *Failure) bool {
+	if f.Activity == nil {
+		return false
+	}
+	if f.isDeadlock() {
+		// A cause that comes from the stacks alone has the time of the failure, and not that of the Lock.
+		return f.Cause == nil || f.Cause.Time == f.Time
+	}
+
+	hasPaths := len(f.Activity[0].Paths)+f.Activity[0].MorePaths > 0
+	return f.Cause == nil && (t.service || !hasPaths)
 }
 
 // Activity repeats the run, and returns all paths of a server or a client between two times, with its waits at the

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/activity"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -78,7 +79,7 @@ func (d *Debugger) lastPeriod() (from, to sim.Time) {
 	switch from = max(0, d.now()-sim.Second); {
 	case f == nil:
 		return from, d.rec.Outcome.Run.Virtual
-	case len(f.Activity) > 0:
+	case f.Kind == check.Liveness && len(f.Activity) > 0:
 		return f.Activity[0].Since, f.Time
 	}
 	return from, f.Time

@@ -16,8 +16,10 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/diagnosis"
 )
 
-// isStall reports whether a failure is a lack of progress that no wrong step explains.
-func isStall(f *grader.Failure) bool { return len(f.Activity) > 0 && !hasWrongStep(f) }
+// isStall reports whether a failure is a lack of progress that neither a wrong step nor a deadlock explains.
+func isStall(f *grader.Failure) bool {
+	return len(f.Activity) > 0 && !hasWrongStep(f) && f.Property != string(check.NoDeadlock)
+}
 
 func hasPaths(f *grader.Failure) bool {
 	return slices.ContainsFunc(f.Activity, func(a grader.Activity) bool { return len(a.Paths) > 0 })

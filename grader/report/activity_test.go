@@ -60,3 +60,18 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 		t.Errorf("want the paths of server 8 as the next step:\n%s", out)
 	}
 }
+
+func TestSummaryHasWaitsWhateverTheCause(t *testing.T) {
+	for _, property := range []string{"Agreement", "No Deadlock"} {
+		for _, cause := range []*grader.Cause{nil, {Kind: "stall"}, {Kind: "wrong", What: i18n.Verbatim("It errs.")}} {
+			res := sample()
+			f := report.FixFirst(res).Failure
+			f.Property, f.Cause = property, cause
+			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []activity.Wait{{Count: 3, Function: "ticker"}}}}
+
+			if out := unwrapped(report.Options{}, res); !strings.Contains(out, "3× ticker") {
+				t.Errorf("%s, %+v: want the waits in:\n%s", property, cause, out)
+			}
+		}
+	}
+}

@@ -119,7 +119,7 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
 		roles: true, sources: true, steps: len(f.Steps), hints: r.o.Hints,
-		paths: needsPaths(f), waits: isStall(f), next: true,
+		paths: needsPaths(f), waits: true, next: true,
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -128,8 +128,8 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 }
 
 // summary writes the default report of a failing grading. It says what has failed, why, where, and which command
-// shows more. It leaves out details until that fits on a screen. A stack, the debugger's command, and what the
-// reader has asked for come on top.
+// shows more. It leaves out details until that fits on a screen. A stack, the waits after a deadlock or a wrong step,
+// the debugger's command, and what the reader has asked for come on top.
 func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
 		groups = inFirstPart(res, groups)
@@ -166,7 +166,7 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		}
 	}
 
-	d.stack, d.next = true, true
+	d.stack, d.next, d.waits = true, true, true
 	d.variables = d.variables || r.o.State
 	if r.o.Hints > fittedHints {
 		d.hints = r.o.Hints
