@@ -20,7 +20,7 @@ type Query struct {
 	Peer int // see Activity
 	// From and To select the paths that run at some time between them.
 	From, To sim.Time
-	// Detailed adds assignments to local variables, and calls of the student's own functions.
+	// Detailed adds assignments to local variables, and calls of the student's own functions. It also shows long strings.
 	Detailed bool
 	// Idle adds the last path of each goroutine that has been waiting since before From.
 	Idle bool
@@ -179,6 +179,9 @@ func (r *reader) path(g *group) Path {
 		line := sourceLine(r.Code, r.Statement(at).Node.Pos())
 		line.Values = shorten(r.values(u, at))
 		p.Lines = append(p.Lines, line)
+		for _, s := range r.mergedWrites(u, at) {
+			p.Lines = append(p.Lines, sourceLine(r.Code, s.Node.Pos()))
+		}
 	}
 
 	// The messages name only the last peer, which must not seem to account for the whole count.
@@ -198,6 +201,24 @@ func (r *reader) path(g *group) Path {
 		p.Sends = i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s", method(m), r.name(m.Peer), r.fields(m))
 	}
 	return p
+}
+
+// mergedWrites returns the writes that directly follow the one at a position, and that the tape lacks. The compiler
+// merges neighboring stores, as in reply.Value = ""; reply.Err = ErrNoKey, and keeps only the line of the first.
+func (r *reader) mergedWrites(u *turn, at int) (writes []*tape.Statement) {
+	// A write can panic, so the others have certainly run only if the goroutine has gone on.
+	goesOn := u.sends != nil || slices.ContainsFunc(u.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
+	if !goesOn || !isPlainWrite(r.Statement(at)) {
+		return nil
+	}
+
+	for s := r.Statement(at).Next(); s != nil && isPlainWrite(s); s = s.Next() {
+		if slices.ContainsFunc(u.positions, func(other int) bool { return r.Statement(other) == s }) {
+			break
+		}
+		writes = append(writes, s)
+	}
+	return writes
 }
 
 // function returns the first function in a turn that the turn doesn't call. The statements of an inlined helper can
@@ -265,6 +286,9 @@ func (r *reader) fields(message *sim.Record) string {
 	v := r.decode(message)
 	if len(v.Fields) == 0 {
 		return ""
+	}
+	if r.Detailed {
+		return " (" + v.WithLongStrings() + ")"
 	}
 	return " (" + v.AllFields() + ")"
 }

@@ -29,6 +29,15 @@ func usesChannel(s *tape.Statement) bool {
 	return found
 }
 
+func writesField(s *tape.Statement) bool {
+	return slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
+}
+
+// isPlainWrite reports whether a statement assigns to a field, and neither calls nor waits.
+func isPlainWrite(s *tape.Statement) bool {
+	return is[*ast.AssignStmt](s) && writesField(s) && s.Calls == nil && !usesChannel(s)
+}
+
 // mayWait reports whether a statement can end a path. Waiting for a lock doesn't count: that would split equal
 // paths at random places.
 func mayWait(code *tape.Code, s *tape.Statement) bool {
@@ -89,11 +98,10 @@ func weigh(code *tape.Code) map[*tape.Statement]weight {
 }
 
 func weightOf(code *tape.Code, s *tape.Statement, declared map[string]bool) weight {
-	writesField := slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
 	switch {
 	case isRoutine(s):
 		return hidden
-	case s.Tests, writesField, mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
+	case s.Tests, writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
 		return major
 	}
 

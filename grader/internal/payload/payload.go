@@ -619,7 +619,12 @@ func (v Value) Brief(most int) string {
 }
 
 // AllFields is like Brief, but shortens each field of a struct by itself, so that none is cut off.
-func (v Value) AllFields() string {
+func (v Value) AllFields() string { return v.allFields(false) }
+
+// WithLongStrings is like AllFields, but shows up to maxText bytes of a field that is a string.
+func (v Value) WithLongStrings() string { return v.allFields(true) }
+
+func (v Value) allFields(longStrings bool) string {
 	const (
 		listRoom   = 32 // characters; a longer list shows only its length
 		fieldRoom  = 120
@@ -633,6 +638,8 @@ func (v Value) AllFields() string {
 		text := f.Value.Brief(listRoom)
 		if f.Value.Kind == "struct" {
 			text = "{" + f.Value.Brief(fieldRoom) + "}"
+		} else if f.Value.Kind == "string" && longStrings {
+			text = f.Value.Text
 		}
 		parts = append(parts, fmt.Sprintf("%.*s:%s", fieldRoom, f.Name, text))
 	}

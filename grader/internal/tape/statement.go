@@ -32,6 +32,7 @@ type assignment struct {
 
 var (
 	printing = regexp.MustCompile(`(?i)print|debug|^(info|trace|warn|log)f?$`)
+	exiting  = regexp.MustCompile(`(?i)^(fatal|panic)(f|ln)?$`)
 	storing  = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
 )
 
@@ -71,6 +72,9 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 	}
 	s.Names = Names(s.parts...)
 	s.Inspect(s.note)
+	if s.Calls != nil && exiting.MatchString(Callee(s.Calls[0])) { // it has a format, but does more than print
+		s.noise = false
+	}
 	return s, inner
 }
 
@@ -110,6 +114,9 @@ func (s *Statement) note(n ast.Node) {
 		assign(to, n.Args[len(n.Args)-1])
 	}
 }
+
+// Next returns the following statement within the same braces or case, or nil.
+func (s *Statement) Next() *Statement { return s.after }
 
 // InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
 func (s *Statement) InPrinter() bool { return printing.MatchString(s.Function.Name.Name) }

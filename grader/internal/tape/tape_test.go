@@ -94,3 +94,17 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 		t.Error("no memory had a variable")
 	}
 }
+
+func TestACallThatEndsTheProgramIsNoNoise(t *testing.T) {
+	for call, noise := range map[string]bool{
+		`log.Printf("%d", n)`:         true,
+		`log.Fatalf("%d", n)`:         false,
+		`log.Panicf("%d", n)`:         false,
+		`panic(fmt.Sprintf("%d", n))`: false,
+	} {
+		c := Parse([]File{{Path: "a.go", Data: []byte("package a\nfunc f() { " + call + " }")}})
+		if got := c.Statements[0].noise; got != noise {
+			t.Errorf("%s: noise is %v, want %v", call, got, noise)
+		}
+	}
+}

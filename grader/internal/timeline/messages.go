@@ -51,7 +51,7 @@ func (m *Messages) Values(data []byte) []payload.Value {
 // Fields returns all fields of an encoded message, or "".
 func (m *Messages) Fields(body []byte) string {
 	if v := m.value(&event{data: body}); v != nil {
-		return v.AllFields()
+		return v.WithLongStrings()
 	}
 	return ""
 }
