@@ -67,11 +67,7 @@ func init() {
 // Do runs a command, or several with semicolons between them, and returns what to show. quit is true if a command
 // ends the session.
 func (d *Debugger) Do(line string) (out string, quit bool) {
-	first, rest, _ := strings.Cut(line, ";")
-	if strings.Contains(first, `"`) { // the semicolon may be in a string of a condition
-		return d.doOne(line)
-	}
-
+	first, rest := cutCommand(line, d.values)
 	out, quit = d.doOne(first)
 	if quit || strings.TrimSpace(rest) == "" {
 		return out, quit
@@ -353,6 +349,9 @@ func (d *Debugger) step() string {
 		fmt.Fprintf(&b, "    %s\n", s.Code)
 	}
 	for _, c := range s.Changes {
+		if repeatsRaft(c, s.Changes) {
+			continue
+		}
 		text := fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After)
 		if c.Before == "" { // the server has just started
 			if text = c.Field + " = " + c.After; slices.Contains(empty, c.After) {
@@ -375,6 +374,20 @@ func (d *Debugger) step() string {
 		b.WriteString(strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n")
 	}
 	return b.String()
+}
+
+// repeatsRaft reports whether a change is also listed under Raft's own name. In every skeleton, a service keeps its
+// Raft in a field rf, so KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
+func repeatsRaft(c grader.Change, all []grader.Change) bool {
+	path := "." + c.Field
+	if strings.HasSuffix(path, ".rf") { // an interface, which shows the whole Raft as one value
+		return strings.HasPrefix(c.After, "{")
+	}
+
+	_, name, inRaft := strings.Cut(path, ".rf.")
+	return inRaft && slices.ContainsFunc(all, func(other grader.Change) bool {
+		return strings.TrimPrefix(other.Field, "Raft.") == name
+	})
 }
 
 func printable(r rune) rune {
