@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -125,16 +126,32 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		return c.debugTerminal(d, os.Stdin, os.Stdout)
 	}
 
+	status := io.Discard // saved output must not depend on the machine's speed
+	if cli.IsTerminal(c.Stderr) {
+		status = c.Stderr
+	}
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		fmt.Fprintf(c.Stdout, "%s%s\n", d.Prompt(), lines.Text())
-		out, quit := d.Do(lines.Text())
+		out, quit := c.runDebugCommand(d, lines.Text(), status)
 		fmt.Fprint(c.Stdout, out)
 		if quit {
 			break
 		}
 	}
 	return lines.Err()
+}
+
+// slowCommand is how long a command of the debugger may take before the user is asked to wait.
+const slowCommand = 2 * time.Second
+
+// runDebugCommand runs a line of commands, and writes a note to status if that takes long.
+func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
+	note := time.AfterFunc(slowCommand, func() {
+		fmt.Fprint(status, c.Tr("Please wait: this command repeats the run.\n", "请稍候：这条命令需要重新执行这次运行。\n"))
+	})
+	defer note.Stop()
+	return d.Do(line)
 }
 
 // openForScript begins at the end of the run instead of the cause. Users' scripts rely on that, because commands such
@@ -172,6 +189,8 @@ func (c *Commands) recordRun(ctx context.Context, t *debugTarget, run *report.Li
 	if err != nil {
 		return nil, nil, err
 	}
+
+	run.Progress(grader.Progress{Stage: c.Tr("recording the run; a long one can take a minute", "正在记录这次运行，较长的运行可能需要一分钟")})
 	rec, err := program.RecordOnDemand(ctx, r)
 	if err == nil {
 		rec.FindLines(ctx)
@@ -269,7 +288,7 @@ func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
 		if err != nil {
 			return err
 		}
-		text, quit := d.Do(line)
+		text, quit := c.runDebugCommand(d, line, screen)
 		fmt.Fprint(screen, text)
 		if quit {
 			return nil
