@@ -143,3 +143,26 @@ func TestPathsOfHeartbeats(t *testing.T) {
 	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
 	checkText(t, paths, `counts S\d, S\d together[^×]* sends AppendEntries`, `!× AppendEntries from[^×]* together`)
 }
+
+func TestDebuggerExaminesAService(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "kv-refuses-every-result", "kv", "service", "basic")
+	paths := do("paths S0 0s; paths S1 0s; paths S2 0s")
+	checkText(t, paths, `reply.Value = "" \S+ reply.Err = "this [^"]*" replies \([^)]*another one"`, `!deposed"`)
+
+	do("jump 1")
+	checkText(t, do("until S0.commitIndex > 0"), `Raft.commitIndex: 0 → 1`, ` applied: 0 → 1`, `!commitIndex:.*commitIndex:`)
+}
+
+func TestDeadlockShowsWaits(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "bugs-kv/handler-holds-lock", "kv", "service/basic"),
+		`<-w.ch // waits to receive from a channel`, `waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
+}
+
+// A tape of all servers is full before this run ends.
+func TestDebuggerOpensAtTheLockOfAShardedService(t *testing.T) {
+	t.Parallel()
+	first, _ := openDebugger(t, "shards-lock-twice", "shardkv", "shards", "join_leave")
+	checkText(t, first, `// waits for a lock .* // takes the lock`, `all commands. #\d+ \d\.\d+ s S\d handles ShardKV.Do`)
+}
