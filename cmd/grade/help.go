@@ -4,9 +4,32 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
-func init() { cobra.EnableCommandSorting = false } // grade help lists what you need first, first
+func init() {
+	cobra.EnableCommandSorting = false // grade help lists what you need first, first
+	cobra.AddTemplateFunc("flagUsages", flagUsages)
+}
+
+// flagUsages lists flags as the user must type them. An optional value needs an equals sign, which pflag doesn't
+// show. So such a flag gets two rows, such as --regrade and --regrade=accept, and its usage has a line for each.
+func flagUsages(flags *pflag.FlagSet) string {
+	rows := pflag.NewFlagSet("", pflag.ContinueOnError)
+	rows.SortFlags = false
+	flags.VisitAll(func(f *pflag.Flag) {
+		value, usage := pflag.UnquoteUsage(f)
+		if f.NoOptDefVal == "" || value == "" || f.Hidden {
+			rows.AddFlag(f)
+			return
+		}
+
+		alone, withValue, _ := strings.Cut(usage, "\n")
+		rows.BoolP(f.Name, f.Shorthand, false, alone)
+		rows.Bool(f.Name+"="+value, false, withValue)
+	})
+	return rows.FlagUsages()
+}
 
 // addGroup adds commands that grade help lists under a title.
 func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
@@ -36,10 +59,10 @@ const commandHelp = `{{if .Runnable}}{{.UseLine}}{{else}}{{.CommandPath}} COMMAN
 {{range .Commands}}{{if .IsAvailableCommand}}
   {{rpad .CommandPath 24}}{{.Short}}{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
 
-{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}{{end}}{{if .HasAvailableInheritedFlags}}
+{{flagUsages .LocalFlags | trimTrailingWhitespaces}}{{end}}{{if .HasAvailableInheritedFlags}}
 
 FLAGS-OF-ALL
-{{.InheritedFlags.FlagUsages | trimTrailingWhitespaces}}{{end}}
+{{flagUsages .InheritedFlags | trimTrailingWhitespaces}}{{end}}
 `
 
 func (c *commands) setHelp(root *cobra.Command) {
@@ -61,7 +84,7 @@ func (c *commands) setHelp(root *cobra.Command) {
 		common.Flags().AddFlag(root.Flags().Lookup(name))
 	}
 	common.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
-	root.SetUsageTemplate(usage + overview + c.Tr("Flags:", "选项：") + "\n" + common.Flags().FlagUsages() + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
+	root.SetUsageTemplate(usage + overview + c.Tr("Flags:", "选项：") + "\n" + flagUsages(common.Flags()) + "\n" + c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes") + "\n")
 }
 
@@ -88,7 +111,7 @@ func (c *commands) exitCodesTopic() *cobra.Command {
 
 // flagsTopic lists every flag of grade itself.
 func (c *commands) flagsTopic(root *cobra.Command) *cobra.Command {
-	flags := root.Flags().FlagUsages() + "\n" + c.flagsOfAll() + "\n" + root.PersistentFlags().FlagUsages()
+	flags := flagUsages(root.Flags()) + "\n" + c.flagsOfAll() + "\n" + flagUsages(root.PersistentFlags())
 	return &cobra.Command{Use: "flags", Short: c.Tr("List all flags", "列出所有选项"),
 		Long: c.Tr(`grade [PART...] [DIR] [flags]
 

@@ -90,6 +90,11 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
   grade batch merge --out results/ shard1/ shard2/ ... 合并所有份额
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
 		Args: func(cmd *cobra.Command, args []string) error {
+			if f.regrade == string(batch.PreviewRegrade) && slices.Contains(args, string(batch.AcceptRegrade)) {
+				if _, err := os.Stat(string(batch.AcceptRegrade)); err != nil {
+					return i18n.Errorf("write --regrade=accept, with an equals sign", "请写成 --regrade=accept，中间是等号")
+				}
+			}
 			if f.explain != "" && len(args) > 0 {
 				return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
 					"--explain 只读取结果文件夹，不需要其他文件，却给了 %s", args[0])
@@ -114,8 +119,8 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 		"只评第 `I/N` 份额的提交，例如 2/8"))
 	fl.BoolVar(&f.player, "player", true, c.Tr("write each student's first failing run to feedback.html",
 		"把每个学生第一次失败的运行写成网页 feedback.html"))
-	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change; `accept` uses the new grades",
-		"重新为所有人评分，并列出会改变的成绩；`accept` 表示采用新成绩"))
+	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change\ngrade everyone again and `accept` the new grades",
+		"重新为所有人评分，并列出会改变的成绩\n重新为所有人评分，并采用（`accept`）新成绩"))
 	fl.Lookup("regrade").NoOptDefVal = string(batch.PreviewRegrade)
 	c.Choice(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
 	c.cacheFlag(cmd, &f.cache)
