@@ -8,7 +8,7 @@ spec:
       description: The parts of the lab to grade, separated by spaces. The default is all.
       default: ''
     course:
-      description: A course file in the repository, for the same tests and points as in the final grading.
+      description: A course file in the repository, for the same tests and points as in the final grading. The default is grade.toml in the graded folder or in the root, if it exists.
       default: ''
     seeds:
       description: How often to run each test. By default, the course file or the test decides.
@@ -58,6 +58,11 @@ grade:
         GOBIN=/usr/local/bin go install "github.com/raftlab/raftlab/cmd/grade@$GRADE_VERSION"
       fi
     - set -- --lang "$GRADE_LANG" --color never --format junit=junit.xml --format markdown=feedback.md
+    # The course file may have been added after the job was written.
+    - |
+      for file in "$GRADE_DIRECTORY/grade.toml" grade.toml; do
+        if [ -z "$GRADE_COURSE" ] && [ -f "$file" ]; then GRADE_COURSE=$file; fi
+      done
     - if [ -n "$GRADE_COURSE" ]; then set -- "$@" --course "$GRADE_COURSE"; fi
     - if [ "$GRADE_SEEDS" != 0 ]; then set -- "$@" --seeds "$GRADE_SEEDS"; fi
     # The parts are separate words, so they must be split.

@@ -544,3 +544,38 @@ func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 		t.Errorf("%d paths; both stages need Go %s", n, goRelease(t))
 	}
 }
+
+func TestJobsFindACourseFileThatWasAddedLater(t *testing.T) {
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("no bash here")
+	}
+	scripts := map[string]string{"github": repositoryFile(t, ".github/actions/grade/grade.sh")}
+	for _, line := range at(ciFile(t, ".ci/gitlab.yml")[1], "grade", "script").([]any) {
+		scripts["gitlab"] += line.(string) + "\n"
+	}
+	const fakeGrade = `grade() { echo "$@"; }; `
+
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "lab"), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct{ added, input, want string }{
+		{"lab/raft.go", "", ""},
+		{"grade.toml", "", "--course grade.toml"},
+		{"lab/grade.toml", "", "--course lab/grade.toml"},
+		{"other.toml", "other.toml", "--course other.toml"},
+	} {
+		write(t, filepath.Join(dir, step.added), "")
+		for service, script := range scripts {
+			cmd := exec.Command("bash", "-ec", fakeGrade+script)
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "COURSE="+step.input, "GRADE_COURSE="+step.input,
+				"DIRECTORY=lab", "GRADE_DIRECTORY=lab", "GRADE=grade", "RUNNER_TEMP=.", "GITHUB_OUTPUT=output",
+				"PARTS=", "LAB=", "SEEDS=0", "LANG_OF_REPORT=en", "HINTS=", "JUNIT=", "FAIL_ON_ERROR=true")
+			out, err := cmd.CombinedOutput()
+			if got := regexp.MustCompile(`--course \S+`).Find(out); err != nil || string(got) != step.want {
+				t.Errorf("%s with %s: %v, want %q in\n%s", service, step.added, err, step.want, out)
+			}
+		}
+	}
+}

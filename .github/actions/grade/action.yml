@@ -15,7 +15,7 @@ inputs:
     description: The folder of your own lab. The default is the built-in Raft lab.
     default: ''
   course:
-    description: A course file in the repository, for the same tests and points as in the final grading.
+    description: A course file in the repository, for the same tests and points as in the final grading. The default is grade.toml in the graded folder or in the root, if it exists.
     default: ''
   seeds:
     description: How often to run each test. By default, the course file or the test decides.

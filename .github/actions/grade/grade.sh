@@ -10,6 +10,12 @@ fi
 if [ "$SEEDS" != 0 ]; then
 	args+=(--seeds "$SEEDS")
 fi
+# The course file may have been added after the workflow was written.
+for file in "$DIRECTORY/grade.toml" grade.toml; do
+	if [ -z "$COURSE" ] && [ -f "$file" ]; then
+		COURSE=$file
+	fi
+done
 if [ -n "$COURSE" ]; then
 	args+=(--course "$COURSE")
 fi
