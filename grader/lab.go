@@ -53,6 +53,11 @@ func ReadLab(files fs.FS) (*Lab, error) {
 	if exists(files, mainAdapter) {
 		lab.Adapters = files
 	}
+	if !exists(lab.Adapters, "adapter") {
+		if err := borrowAdapters(lab); err != nil {
+			return nil, err
+		}
+	}
 	if lab.Hash, err = hashWithGiven(lab.Hash, files); err != nil {
 		return nil, &script.Error{Pos: givenDir, Msg: err.Error()}
 	}
@@ -65,6 +70,25 @@ func ReadLab(files fs.FS) (*Lab, error) {
 		return nil, err
 	}
 	return &Lab{Lab: lab, files: files, hints: hints, course: course}, nil
+}
+
+// borrowAdapters gives a lab the adapters of the built-in lab with the same packages, if there is one.
+func borrowAdapters(lab *script.Lab) error {
+	wanted := slices.Sorted(slices.Values(lab.Packages))
+	for _, name := range labs.Names {
+		files, _ := labs.Named(name)
+		builtin, err := script.Load(files, labs.Named)
+		if err != nil {
+			return err
+		}
+
+		if slices.Equal(wanted, slices.Sorted(slices.Values(builtin.Packages))) {
+			lab.Adapters = builtin.Adapters
+			lab.Packages = builtin.Packages // the service's package must come first
+			return nil
+		}
+	}
+	return nil
 }
 
 // Files returns the lab's folder.

@@ -70,6 +70,9 @@ func (ld *loader) extend(name string) error {
 	base := declared.lab
 	l.Extends = append(base.Extends, name)
 	l.Needs = append(l.Needs, append(base.Needs, name)...)
+	if slices.Equal(l.Packages, base.Packages) && l.Service.Model == "" && base.Service.Model != "" {
+		l.Service = base.Service
+	}
 	if len(l.Packages) == 0 {
 		l.Packages, l.Service, l.Adapters = base.Packages, base.Service, base.Adapters
 		l.First = append(l.First, base.First...)

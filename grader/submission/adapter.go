@@ -164,6 +164,14 @@ func (l *layout) findAdapter() error {
 	if err != nil {
 		return fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
+	if len(all) == 0 {
+		return fail(Internal, nil, i18n.Sprintf(
+			"the lab has no adapter for its packages: %s",
+			"实验没有适用于这些包的适配器：%s", strings.Join(l.lab.Packages, ", ")), i18n.New(
+			"Add adapter/main.go.txt to the lab, or remove packages from its lab.star.",
+			"请为实验添加 adapter/main.go.txt，或从 lab.star 里删除 packages。"))
+	}
+
 	from, first := 0, math.MaxInt
 	for year := range all {
 		first = min(first, year)

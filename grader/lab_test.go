@@ -1,0 +1,38 @@
+package grader
+
+import (
+	"io/fs"
+	"reflect"
+	"testing"
+	"testing/fstest"
+)
+
+func TestLabWithBuiltInPackagesGetsTheirAdapters(t *testing.T) {
+	for arguments, name := range map[string]string{
+		`packages = ["raft"]`:                                "raft",
+		`packages = ["raft"], extends = "raft"`:              "raft",
+		`packages = ["kv", "raft"], extends = "kv"`:          "kv",
+		`packages = ["raft", "kv"], model = "kv"`:            "kv",
+		`packages = ["kvsrv"], model = "kv", extends = "kv"`: "kvsrv",
+	} {
+		lab, err := ReadLab(fstest.MapFS{
+			"lab.star": {Data: []byte(`lab(name = "ours", parts = ["a.star"], ` + arguments + `)`)},
+			"a.star":   {Data: []byte("part('a', points = 1)\ndef idle(c):\n    'Nothing happens.'\ntest(idle, title = 'idle')\n")},
+		})
+		if err != nil {
+			t.Fatal(arguments, err)
+		}
+		builtin, err := OpenLab(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		describe := func(l *Lab) []any {
+			adapter, err := fs.ReadFile(l.Submission().Files, "adapter/2025.go.txt")
+			return []any{adapter, err, l.Packages, l.Service.Model}
+		}
+		if !reflect.DeepEqual(describe(lab), describe(builtin)) {
+			t.Errorf("a lab with %s doesn't grade the same code as the lab %s", arguments, name)
+		}
+	}
+}
