@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"archive/zip"
 	"cmp"
 	"io"
 	"io/fs"
@@ -127,7 +126,7 @@ func areDownloads(args []string) bool {
 		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
 			return false
 		}
-		z, err := zip.OpenReader(name)
+		z, err := intake.OpenZip(name)
 		if err != nil {
 			return true
 		}
@@ -140,7 +139,7 @@ func areDownloads(args []string) bool {
 // archive adds the submissions of a class, or a single one.
 func (c *Class) archive(name string, download bool) error {
 	s := lms.Single(filepath.Base(name))
-	if z, err := zip.OpenReader(name); err == nil {
+	if z, err := intake.OpenZip(name); err == nil {
 		defer z.Close()
 		if root, ok := lms.IsClass(z); ok && s.System == lms.Plain && !download {
 			c.Notes = append(c.Notes, i18n.Sprintf(

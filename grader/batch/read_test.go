@@ -282,7 +282,9 @@ func TestUnfitArchives(t *testing.T) {
 		{"up in the middle", []member{{"a/../../b.go", "x", 0}}, Unreadable, "points outside"},
 		{"absolute", []member{{"/etc/cron.d/x.go", "x", 0}}, Unreadable, "points outside"},
 		{"drive", []member{{"C:/x.go", "x", 0}}, Unreadable, "drive letter"},
-		{"backslash", []member{{`raft\..\..\x.go`, "x", 0}}, Unreadable, "backslash"},
+		{"backslash", []member{{`raft\..\..\x.go`, "x", 0}}, Unreadable, "points outside"},
+		{"network path", []member{{`\\host\x.go`, "x", 0}}, Unreadable, "points outside"},
+		{"both separators", []member{ok, {`raft\raft.go`, "x", 0}}, Unreadable, "two files"},
 		{"newline", []member{{"a\nb.go", "x", 0}}, Unreadable, "control characters"},
 		{"escape", []member{{"\x1b[2Ja.go", "x", 0}}, Unreadable, "control characters"},
 		{"not UTF-8", []member{{"a\xff.go", "x", 0}}, Unreadable, "control characters"},
@@ -367,5 +369,25 @@ func TestLargeArchiveInADownload(t *testing.T) {
 		if !errors.As(err, &r) || r.Verdict != TooBig || r.Reason.En != "the archive has 67108881 bytes; the limit is 67108864" {
 			t.Errorf("%v", err)
 		}
+	}
+}
+
+func TestBackslashesSeparateFolders(t *testing.T) {
+	want, err := Unpack("zip", lab(t, "++++"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	members := []member{{`lab\`, "", 0}, {`.\lab\go.mod`, "module x\n", 0}, {`lab\raft\raft.go`, "++++", 0}, {`lab\.git\HEAD`, "x", 0}}
+	for kind, data := range map[string][]byte{"zip": zipped(t, members...), "tar.gz": tarred(t, members...)} {
+		if got, err := Unpack(kind, data); err != nil || got.Hash() != want.Hash() {
+			t.Errorf("%s has other files than with slashes: %v", kind, err)
+		}
+	}
+
+	const folder = `all\Ana_1_assignsubmission_file\`
+	download := filepath.Join(t.TempDir(), "download.zip")
+	put(t, download, zipped(t, member{`all\`, "", 0}, member{folder, "", 0}, member{folder + "lab.zip", string(zipped(t, members...)), 0}))
+	if b, err := command(t.TempDir(), download); err != nil || b.finals()["Ana"] != 100 {
+		t.Errorf("a download with backslashes: %+v, %v", b, err)
 	}
 }

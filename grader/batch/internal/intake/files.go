@@ -94,7 +94,7 @@ func (t *importer) name(name string) (clean string, wanted bool, err error) {
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
-	clean = strings.TrimSuffix(strings.TrimPrefix(name, "./"), "/")
+	clean = strings.TrimSuffix(strings.TrimPrefix(withSlashes(name), "./"), "/")
 	full := clean
 	if t.prefix != "" {
 		full = t.prefix + "/" + clean
@@ -110,16 +110,15 @@ func (t *importer) name(name string) (clean string, wanted bool, err error) {
 		return "", false, unreadable(handIn, i18n.Sprintf(
 			"the name %s contains control characters or is not valid UTF-8",
 			"名字 %s 含有控制字符，或不是有效的 UTF-8", shown(clean)))
-	case strings.Contains(clean, `\`) || hasDrive(clean):
-		return "", false, unreadable(i18n.New(
-			"Create the archive with a program that uses / as the path separator.",
-			"请用以 / 作为路径分隔符的程序来打包。"), i18n.Sprintf(
-			"the name %s has a backslash or a drive letter",
-			"名字 %s 含有反斜杠或盘符", shown(clean)))
+	case hasDrive(clean):
+		return "", false, unreadable(handIn, i18n.Sprintf("the name %s has a drive letter", "名字 %s 含有盘符", shown(clean)))
 	case !fs.ValidPath(clean):
 		return "", false, unreadable(handIn, i18n.Sprintf(
 			"the name %s points outside of the submission",
 			"名字 %s 指向提交内容之外", shown(name)))
+	}
+	if strings.HasSuffix(name, `\`) { // a folder, even if the archive doesn't mark it as one
+		return clean, false, nil
 	}
 	for dir := range strings.SplitSeq(clean, "/") {
 		switch {
@@ -129,6 +128,9 @@ func (t *importer) name(name string) (clean string, wanted bool, err error) {
 	}
 	return full, true, nil
 }
+
+// withSlashes converts a path as Windows PowerShell writes it into archives, such as raft\raft.go.
+func withSlashes(name string) string { return strings.ReplaceAll(name, `\`, "/") }
 
 func hasDrive(name string) bool { return len(name) > 1 && name[1] == ':' }
 

@@ -208,7 +208,7 @@ func openDownload(name string) (fs.FS, io.Closer, error) {
 		return nil, nil, err
 	}
 	if !info.IsDir() {
-		z, err := zip.OpenReader(name)
+		z, err := OpenZip(name)
 		return z, z, err
 	}
 	root, err := os.OpenRoot(name)
@@ -216,6 +216,20 @@ func openDownload(name string) (fs.FS, io.Closer, error) {
 		return nil, nil, err
 	}
 	return root.FS(), root, nil
+}
+
+// OpenZip opens a download as a file system. Package zip would take a folder whose name ends with a backslash
+// for a file, and hide its contents.
+func OpenZip(name string) (*zip.ReadCloser, error) {
+	z, err := zip.OpenReader(name)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, f := range z.File {
+		f.Name = withSlashes(f.Name)
+	}
+	return z, nil
 }
 
 // Cause removes the operation and the path that package os adds to an error.
