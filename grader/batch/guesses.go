@@ -66,6 +66,9 @@ func (r *review) checkPeople() {
 	r.guess("stranger",
 		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
 		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), marked(roll.Stranger))
+	r.guess("shared-number",
+		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas", "文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
+		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), marked(roll.SharedNumber))
 	gone := dropouts(r.folder.Roll)
 	r.guess("dropout",
 		i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),

@@ -73,11 +73,6 @@ func (d *Download) Recognised() bool {
 }
 
 var (
-	// lovelaceada_LATE_812_9034_lab.zip: the user's number, then the file's. Names are
-	// lowercase there, but may have underscores.
-	canvasFile = regexp.MustCompile(`^(.+?)(_LATE)?_(\d+)_(\d+)_(.+)$`)
-	canvasText = regexp.MustCompile(`^(.+?)(_LATE)?_(\d+)()_((?:text|link)\.html)$`)
-	canvasAnon = regexp.MustCompile(`^(?:(LATE)_)?anon_([^_]+)_(\d+)_(.+)$`)
 	// Ada Lovelace_812345_assignsubmission_file: a folder, or the start of a file's name. The default
 	// group has no number.
 	moodleEntry = regexp.MustCompile(`^(.+?)(?:_(\d+))?_assignsubmission_[a-z]+_?(.*)$`)
@@ -170,6 +165,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 		d.Notes = append(d.Notes, i18n.Sprintf("%s can't be read to the end: %v", "%s 无法完整读取：%v", gradescopeFile, err))
 	}
 	var unnamed []string
+	notCanvas := sharedNumbers(entries)
 	for _, e := range entries {
 		p := path.Join(dir, e.Name())
 		switch people := meta[e.Name()]; {
@@ -184,7 +180,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 			if meta != nil && e.IsDir() {
 				unnamed = append(unnamed, e.Name())
 			}
-			d.add(fsys, p, e.IsDir(), name)
+			d.add(fsys, p, e.IsDir(), name, notCanvas)
 		}
 	}
 	if len(unnamed) > 0 {
@@ -202,7 +198,7 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 // Single returns the submission in an archive with a name.
 func Single(name string) *Submission {
 	d := &Download{}
-	d.add(nil, name, false, "")
+	d.add(nil, name, false, "", nil)
 	// Blackboard's download of a class may look like a file from Canvas.
 	if len(d.Submissions) == 0 || strings.HasPrefix(name, "gradebook_") {
 		return &Submission{ID: stem(name)}
@@ -210,8 +206,8 @@ func Single(name string) *Submission {
 	return d.Submissions[0]
 }
 
-// add finds out whose file it is.
-func (d *Download) add(fsys fs.FS, p string, dir bool, folder string) {
+// add finds out whose file it is. notCanvas has the sharedNumbers of its folder.
+func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas map[string]bool) {
 	name := path.Base(p)
 	if m := moodleEntry.FindStringSubmatch(name); m != nil {
 		s := d.of(Submission{System: Moodle, ID: m[1], Name: m[1], Number: m[2]})
@@ -244,14 +240,11 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string) {
 		s.Files = append(s.Files, File{p, m[4], dir})
 		return
 	}
-	m := canvasFile.FindStringSubmatch(name)
-	if m == nil {
-		m = canvasText.FindStringSubmatch(name)
-	}
+	n, fromCanvas := parseCanvasName(name)
 	switch {
-	case m != nil && !(dir && clones.MatchString(name)):
-		s := d.of(Submission{System: Canvas, ID: m[1], Number: m[3], Late: m[2] != ""})
-		s.Files = append(s.Files, File{p, m[5], dir})
+	case fromCanvas && !notCanvas[n.numbers()] && !(dir && clones.MatchString(name)):
+		s := d.of(Submission{System: Canvas, ID: n.student, Number: n.userID, Late: n.late})
+		s.Files = append(s.Files, File{p, n.original, dir})
 	case dir && exists(fsys, path.Join(p, ".git")):
 		if m := clones.FindStringSubmatch(folder); m != nil {
 			name = strings.TrimPrefix(name, m[1]+"-")

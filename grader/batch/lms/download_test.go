@@ -154,3 +154,24 @@ func TestBlackboardUsersWithUnderscores(t *testing.T) {
 		t.Errorf("%v\n%s\nexpected\n%s", err, show(d), want)
 	}
 }
+
+func TestOnlyNamesFromCanvasHaveAUserID(t *testing.T) {
+	for name, want := range map[string]string{
+		"ben_2026_10_01.zip":                  "",
+		"ben_2026_10_12_lab.tar.gz":           "",
+		"ben_12_10_2026.zip":                  "",
+		"ben_26_10_12_lab.zip":                "",
+		"ben_03_1_lab.zip":                    "",
+		"ben_lab_3_2026_10_12.zip":            "",
+		"ben_20261012_2359_lab.zip":           "",
+		"ben_6_5840_lab3.zip":                 "",
+		"Ben Birch_451_3_lab.zip":             "",
+		"birchben_2026_9034_lab.zip":          "2026",
+		"birchben_812_9034_2026_10_01.zip":    "812",
+		"birchben_20261012_190340021_A B.zip": "20261012",
+	} {
+		if got := Single(name).Number; got != want {
+			t.Errorf("%s has the user ID %q, want %q", name, got, want)
+		}
+	}
+}

@@ -37,7 +37,9 @@ func serial(a *ledger.Attempt) (n uint64) {
 		names = append(names, path.Base(f.Path))
 	}
 	for _, name := range names {
-		_, rest, _ := strings.Cut(name, "_"+lms.Single(name).Number+"_")
+		// Earlier releases took more names for Canvas's, and those attempts keep their order.
+		user := cmp.Or(lms.Single(name).Number, a.Number)
+		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")
 		k, _ := strconv.ParseUint(digits, 10, 64) // 0 if there is none
 		n = max(n, k)

@@ -22,6 +22,7 @@ const (
 	GroupKind                    // the number of authors tells a team from a section
 	Backdated                    // a first list of teams without a download applies to all earlier attempts
 	Unlisted                     // a list that names only some members of a team leaves the others as they are
+	SharedNumber                 // files with the same number in their names are from one user in Canvas
 )
 
 func (s *Student) mark(g Guess, about string) {
@@ -133,4 +134,39 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 			s.mark(Unlisted, filepath.Base(g.list.Source))
 		}
 	}
+}
+
+// markSharedNumbers marks the students whose files may be from several people, because only a number in their
+// names connects them, and no table says that it is a user in Canvas.
+func (b *builder) markSharedNumbers() {
+	users := make(map[string]bool)
+	for _, t := range b.sheets {
+		for _, row := range t.Rows {
+			if row.System == lms.Canvas {
+				users[row.Number] = true
+			}
+		}
+	}
+
+	for _, s := range b.Students {
+		for i, o := range s.offers {
+			if o.serial == 0 || users[o.Number] {
+				continue
+			}
+			for _, old := range s.offers[:i] {
+				otherFile := old.serial == o.serial && old.fileName() != o.fileName() && old.Submission != o.Submission
+				if old.Number == o.Number && (old.ID != o.ID || otherFile) {
+					s.mark(SharedNumber, old.fileName()+", "+o.fileName())
+				}
+			}
+		}
+	}
+}
+
+// fileName returns the name of an offer's first file or folder.
+func (o *offer) fileName() string {
+	if len(o.Files) > 0 {
+		return filepath.Base(o.Files[0].Path)
+	}
+	return filepath.Base(o.Path)
 }

@@ -135,6 +135,7 @@ func build(log ledger.Log, o Options) *Roll {
 	b.markStrangers()
 	b.markOtherAssignments()
 	b.markTwinLists()
+	b.markSharedNumbers()
 	return b.Roll
 }
 
