@@ -152,12 +152,14 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 	})
 	for _, s := range enrolled(f.Roll) {
 		for i, e := range s.Extensions {
-			until, _ := c.place(e.Until)
-			isFor := func(p *script.Part) bool { return c.extends(c.deadline(p), until) }
-			takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.setDue(s, p).Equal(c.deadline(p)) })
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roll.Extension) bool { return x.From == e.From })
-			if !takenBack && !replaced {
-				extension(called(s)+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
+			for _, stamp := range e.All {
+				until, _ := c.place(stamp)
+				isFor := func(p *script.Part) bool { return c.extends(c.deadline(p), until) }
+				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool { return isFor(p) && f.setDue(s, p).Equal(c.deadline(p)) })
+				if !takenBack && !replaced {
+					extension(called(s)+" ("+filepath.Base(e.From)+", "+until.Format(time.DateOnly)+")", s, until, isFor)
+				}
 			}
 		}
 	}

@@ -51,12 +51,12 @@ type grant struct {
 
 // grants returns the extensions of a student for a deadline, at most one from each table.
 //
-// A table has one extension for each student. So with several deadlines, the next extension leaves that of
+// A table may have only the current extension. So with several deadlines, the next extension leaves that of
 // an earlier part alone, and so does an empty cell after the student has submitted again.
 func (c *Course) grants(s *roll.Student, regular time.Time) []grant {
 	all := make(map[string]grant)
 	for _, e := range s.Extensions {
-		t, _ := c.place(e.Until)
+		t := c.extensionFor(e, regular)
 		takenBack := !e.Resubmitted && t.Before(all[e.From].until)
 		switch {
 		case c.extends(regular, t):
@@ -76,6 +76,19 @@ func (c *Course) grants(s *roll.Student, regular time.Time) []grant {
 		list = append(list, all[from])
 	}
 	return list
+}
+
+// extensionFor returns the longest extension in a table that moves a deadline, or else the longest of all.
+func (c *Course) extensionFor(e roll.Extension, regular time.Time) time.Time {
+	var fitting, longest time.Time
+	for _, stamp := range e.All {
+		until, _ := c.place(stamp)
+		longest = later(longest, until)
+		if c.extends(regular, until) {
+			fitting = later(fitting, until)
+		}
+	}
+	return cmp.Or(fitting, longest)
 }
 
 // lapsed reports whether an extension is no longer in its table, but still counts for a part.

@@ -82,6 +82,9 @@ func (r *review) checkPeople() {
 	r.guess("group-kind",
 		i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
 		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roll.GroupKind))
+	r.guess("two-teams",
+		i18n.New("A list puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
+		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), marked(roll.TwoTeams))
 	r.guess("unlisted-member",
 		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
 		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roll.Unlisted))

@@ -27,7 +27,8 @@ func (s *Student) attempt(source string) ledger.Attempt {
 }
 
 func (s *Student) row() ledger.Row {
-	return ledger.Row{Person: s.person(), Group: s.Group, Extension: ledger.Stamp{Time: s.Extension, Local: s.localExtension}}
+	return ledger.Row{Person: s.person(), Group: s.Group, Extension: ledger.Stamp{Time: s.Extension, Local: s.localExtension},
+		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam}
 }
 
 // studentOf returns a student with an attempt, which may be nil.

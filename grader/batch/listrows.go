@@ -43,18 +43,25 @@ func (l *listRows) add(s *Student, line int) {
 	}
 }
 
-// repeat completes a student with a further row. If both rows have a value, the first one stays.
+// repeat completes a student with a further row. All extensions count, but only the first team and folder.
 func (l *listRows) repeat(first, s *Student, line int) {
 	if first.Group == "" {
 		first.Group = s.Group
 	}
-	if first.Extension.IsZero() && first.localExtension == "" {
+
+	known, extension := first.row(), s.row().Extension
+	switch {
+	case known.Extension.IsZero():
 		first.Extension, first.localExtension = s.Extension, s.localExtension
+	case !extension.IsZero() && !slices.ContainsFunc(known.Extensions(), extension.Equal):
+		first.moreExtensions = append(first.moreExtensions, extension)
 	}
-	extended := !s.Extension.IsZero() || s.localExtension != ""
-	otherExtension := extended && (!s.Extension.Equal(first.Extension) || s.localExtension != first.localExtension)
+
 	otherTeam := s.Group != "" && table.Fold(s.Group) != table.Fold(first.Group)
-	if otherExtension || otherTeam || s.Folder != first.Folder {
+	if otherTeam {
+		first.otherTeam = s.Group
+	}
+	if otherTeam || s.Folder != first.Folder {
 		l.conflicts = append(l.conflicts, line)
 	}
 }
@@ -69,8 +76,8 @@ func (l *listRows) report(t *table.Table) error {
 		}
 	}
 	t.Note(l.nobody, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
-	t.Note(l.conflicts, i18n.New("an earlier row gives the student another team, extension or folder, and that row counts",
-		"前面已有一行给这名学生写了不同的小组、延期或文件夹，以那一行为准"))
+	t.Note(l.conflicts, i18n.New("an earlier row gives the student another team or folder, and that row counts",
+		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
 	if lines := l.teams["0"]; len(lines) > 1 { // a lookup turns an empty cell into 0
 		t.Note(lines, i18n.New(`"0" counts as the name of a team. If it means no team, empty these cells`,
 			`"0" 被当作小组的名称。如果它表示没有小组，请清空这些单元格`))

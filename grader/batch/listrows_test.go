@@ -86,7 +86,7 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 		"student,team\nana,0\nben,0":                                  `lines 2-3: "0" counts as the name of a team. If it means no team, empty these cells`,
 		"student,team\nana,red\nben,\ncyd,blue\ndev,":                 "lines 3, 5: there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
 		"student,team,role\nana,,\n,red,\ngrace,,teacher":             "lines 3-4: not used, because it names no student or has a staff role",
-		"student,team\nana,red\nana,blue":                             "line 3: an earlier row gives the student another team, extension or folder, and that row counts",
+		"student,team\nana,red\nana,blue":                             "line 3: an earlier row gives the student another team or folder, and that row counts",
 
 		canvas + "\n,,,Manual Posting,,\nPoints Possible,,,50,10,(read only)\nAna,812,A,,9,90\n\"Student, Test\",9,A,,,": "",
 		canvas + ",Notes\nAna,812,A,,9,,ill":                         `columns not used: "Notes"`,

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -51,6 +52,10 @@ type Student struct {
 	Extension time.Time `json:"extension,omitzero"`
 
 	localExtension string // like LocalTime
+
+	// These are described in ledger.Row.
+	moreExtensions []ledger.Stamp
+	otherTeam      string
 }
 
 func nothingSubmitted() *Rejection {

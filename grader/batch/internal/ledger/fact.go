@@ -187,11 +187,22 @@ type Row struct {
 	Submitted Stamp  `json:"submitted,omitzero"`
 	Extension Stamp  `json:"extension,omitzero"`
 	Draft     bool   `json:"draft,omitempty"`
+	// MoreExtensions and OtherTeam come from the student's further rows in a class list. OtherTeam doesn't count.
+	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`
+	OtherTeam      string  `json:"otherTeam,omitempty"`
 	// EarlierDue is described in lms.Person.
 	EarlierDue Stamp `json:"earlierDue,omitzero"`
 
 	// Corrected is the index of a later fact that has set Submitted, or 0. See Log.InForce.
 	Corrected int `json:"-"`
+}
+
+// Extensions returns all extensions in the row.
+func (r *Row) Extensions() []Stamp {
+	if r.Extension.IsZero() {
+		return nil
+	}
+	return append([]Stamp{r.Extension}, r.MoreExtensions...)
 }
 
 // Course is a version of the course file.

@@ -23,6 +23,7 @@ const (
 	Backdated                    // a first list of teams without a download applies to all earlier attempts
 	Unlisted                     // a list that names only some members of a team leaves the others as they are
 	SharedNumber                 // files with the same number in their names are from one user in Canvas
+	TwoTeams                     // the first of a student's teams in one list counts
 )
 
 func (s *Student) mark(g Guess, about string) {
@@ -101,8 +102,10 @@ func (b *builder) markTwinLists() {
 			}
 			for k, row := range old.Rows {
 				s := old.rows[k].root().student
-				if !row.Extension.IsZero() && !row.Extension.Equal(s.lastExtension(t.Source).Until) {
-					s.mark(TwinList, old.Source)
+				for _, until := range row.Extensions() {
+					if !slices.ContainsFunc(s.lastExtension(t.Source).All, until.Equal) {
+						s.mark(TwinList, old.Source)
+					}
 				}
 			}
 		}

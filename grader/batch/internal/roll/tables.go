@@ -18,8 +18,9 @@ type Book struct {
 
 // An Extension is what a version of a table says about a student's extension.
 type Extension struct {
-	Until ledger.Stamp // zero if it no longer has one
-	From  string       // the table's path, or its system
+	Until ledger.Stamp   // zero if it no longer has one
+	All   []ledger.Stamp // Until, and the further extensions that a class list gives the student
+	From  string         // the table's path, or its system
 	// Resubmitted means that the table may be about a later submission than its version before.
 	Resubmitted bool
 	Legacy      bool // see ledger.Fact.Legacy
@@ -134,6 +135,7 @@ func (b *builder) apply(t *sheet) {
 	if t.Book != nil {
 		from = string(t.Book.System)
 	}
+	listed := t.listedExtensions()
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
 		if book.Students[i] = s; s == nil || t.UploadOnly {
@@ -152,7 +154,15 @@ func (b *builder) apply(t *sheet) {
 			s.draft = row.Draft
 		}
 		if t.fresh {
-			s.extend(Extension{Until: s.extensionIn(&row, from), From: from, Legacy: b.log[t.fact].Legacy(), submitted: st.at})
+			e := Extension{From: from, Legacy: b.log[t.fact].Legacy(), All: listed[s], submitted: st.at}
+			if e.All == nil || e.Legacy {
+				e.All = []ledger.Stamp{s.extensionIn(&row, from)}
+			}
+			e.Until = e.All[0]
+			s.extend(e)
+		}
+		if row.OtherTeam != "" && t.Grouping == ledger.Teams {
+			s.mark(TwoTeams, row.Group+", "+row.OtherTeam)
 		}
 	}
 	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
@@ -168,6 +178,24 @@ func (b *builder) apply(t *sheet) {
 			x.InLast = x.Hash() == t.Hash()
 		}
 	}
+}
+
+// listedExtensions returns the extensions in all rows of each student, or nil for a grade book.
+func (t *sheet) listedExtensions() map[*Student][]ledger.Stamp {
+	if t.Book != nil {
+		return nil
+	}
+
+	all := make(map[*Student][]ledger.Stamp)
+	for i, row := range t.Rows {
+		s := t.rows[i].root().student
+		for _, until := range row.Extensions() {
+			if !slices.ContainsFunc(all[s], until.Equal) {
+				all[s] = append(all[s], until)
+			}
+		}
+	}
+	return all
 }
 
 // lastExtension returns what a table has last said about the student's extension.
