@@ -37,8 +37,12 @@ func (b *batch) admit(ctx context.Context) error {
 		return err
 	}
 
-	// Try the input first. Names in Remove may come from it, and it is stored only if it changes something.
 	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
+	if err := b.readClones(ctx, log, in); err != nil {
+		return err
+	}
+
+	// Try the input first. Names in Remove may come from it, and it is stored only if it changes something.
 	named := o.Course.roll(append(log, &ledger.Fact{Input: in}))
 	gone, err := leaving(named, o.Remove, o.OnlyThese)
 	if err = cmp.Or(named.Twice, err); err != nil {
@@ -112,7 +116,18 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 		return err
 	}
 	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return b.keep(a, files, err)
+}
+
+// keep stores the result of reading an attempt: its files, or the error.
+func (b *batch) keep(a *ledger.Attempt, files *Files, err error) error {
 	if err == nil {
+		if hash := rejectionHash(a.ID, Unreadable); b.old.keys[hash] != nil {
+			a.Unreadable = hash
+		}
 		a.Submission = files.Hash()
 		b.given[a.Submission], b.old.code[a.Submission] = nil, slices.ContainsFunc(intake.Names(files), isGoFile)
 		if b.o.Store.hasSubmission(a.Submission) {
@@ -122,9 +137,6 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 	}
 	var rejection *Rejection
 	if !errors.As(err, &rejection) {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
 		// The machine has failed, or the roster is wrong. That concerns only this student.
 		b.tell(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
 		a.Failed = true

@@ -141,13 +141,18 @@ func (g *Grade) since(was *pastGrade) i18n.Text {
 
 // origin says where a student's attempt comes from.
 func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
+	source := a.Path
+	if a.Commits != nil {
+		source += " (" + a.Commit + ")"
+	}
+
 	switch author := a.Author(); {
 	case author == nil:
-		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, a.ID)
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, a.ID)
 	case author != s:
-		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, called(author))
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, called(author))
 	}
-	return i18n.Verbatim(a.Path)
+	return i18n.Verbatim(source)
 }
 
 // called lists students in a message. An ID that is only a number follows the name.

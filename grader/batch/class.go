@@ -78,6 +78,12 @@ func FindStudents(args []string) (*Class, error) {
 			c.Unused = append(c.Unused, lms.Unused{Path: arg, Reason: i18n.New("it has no submissions", "里面没有提交")})
 		}
 	}
+	// A table inside a download is used if it is also an argument.
+	c.Unused = slices.DeleteFunc(c.Unused, func(u lms.Unused) bool {
+		path := absolute(u.Path)
+		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
+	})
+
 	c.Students, c.found = []Student{}, []Student{}
 	r := new(Course).roll(ledger.Log{c.unread()})
 	if r.Twice != nil {

@@ -28,7 +28,7 @@ func (s *Student) attempt(source string) ledger.Attempt {
 
 func (s *Student) row() ledger.Row {
 	return ledger.Row{Person: s.person(), Group: s.Group, Extension: ledger.Stamp{Time: s.Extension, Local: s.localExtension},
-		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam}
+		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits}
 }
 
 // studentOf returns a student with an attempt, which may be nil.

@@ -45,6 +45,7 @@ func (l *listRows) add(s *Student, line int) {
 
 // repeat completes a student with a further row. All extensions count, but only the first team and folder.
 func (l *listRows) repeat(first, s *Student, line int) {
+	first.commits = append(first.commits, s.commits...)
 	if first.Group == "" {
 		first.Group = s.Group
 	}

@@ -40,6 +40,7 @@ func (s *Store) review(b *GradeBook, lab *grader.Lab, past *pastBook, now time.T
 	r.checkPeople()
 	r.checkAttempts()
 	r.checkTimes()
+	r.checkClones()
 	r.checkParts()
 	return s.writePeaks(r.peaks)
 }

@@ -54,6 +54,7 @@ type Student struct {
 	localExtension string // like LocalTime
 
 	// These are described in ledger.Row.
+	commits        []ledger.Commit
 	moreExtensions []ledger.Stamp
 	otherTeam      string
 }
@@ -107,6 +108,10 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 		}
 		p := s.person()
 		key := [3]string{p.Key(), s.Path, s.Commit}
+		if s.Path == "" && s.Commit != "" { // the repository is in a download
+			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
+			key = [3]string{p.Key()}
+		}
 		i, again := seen[key]
 		if again {
 			rows.repeat(&all[i], &s, r.Line)

@@ -68,7 +68,7 @@ var ClassList = &table.Kind{
 		{Key: "group", Names: []string{"team", "group", "group_name", "groups", "小组", "组"}},
 		{Key: "role", Names: []string{"role", "roles"}},
 		{Key: "path", Names: []string{"path"}},
-		{Key: "commit", Names: []string{"commit"}},
+		{Key: "commit", Names: []string{"commit", "submission_tag"}},
 		{Key: "folder", Names: []string{"folder"}},
 		{Key: "submitted", Names: []string{"submitted", "submission time", "submission_timestamp", "datetime", "submitted_at", "提交时间"},
 			Times: true},

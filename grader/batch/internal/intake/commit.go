@@ -111,7 +111,7 @@ type gitCommand struct {
 }
 
 func startGit(ctx context.Context, dir string, args ...string) (*gitCommand, error) {
-	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append([]string{"-c", "safe.directory=" + dir, "--git-dir=" + dir}, args...)...)}
+	g := &gitCommand{cmd: exec.CommandContext(ctx, "git", append([]string{"-c", "core.fsmonitor=false", "-c", "safe.directory=" + dir, "--git-dir=" + dir}, args...)...)}
 	g.cmd.Env = []string{
 		"GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
 		// In a partial clone, git would fetch missing objects with programs that the

@@ -115,6 +115,16 @@ type Attempt struct {
 	Commit string     `json:"commit,omitempty"`
 	Folder string     `json:"folder,omitempty"`
 
+	// Commits is set if a table has chosen Commit from a clone in a download. It has Commit, and then the
+	// following submitted commits with the same Go code.
+	Commits []string `json:"commits,omitempty"`
+	// WorkTree is the hash of the checked-out files of that clone.
+	WorkTree string `json:"workTree,omitempty"`
+	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
+	Committed time.Time `json:"committed,omitzero"`
+	// Unreadable is the Submission of the student's earlier uploads that couldn't be opened, or "".
+	Unreadable string `json:"unreadable,omitempty"`
+
 	// Own means that the source lists the attempt for each member of a team, so it needs no sharing.
 	Own bool `json:"own,omitempty"`
 	// Failed means that the code couldn't be read, through no fault of the student.
@@ -190,11 +200,19 @@ type Row struct {
 	// MoreExtensions and OtherTeam come from the student's further rows in a class list. OtherTeam doesn't count.
 	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`
 	OtherTeam      string  `json:"otherTeam,omitempty"`
+	// Commits are those that the student's rows name without a path.
+	Commits []Commit `json:"commits,omitempty"`
 	// EarlierDue is described in lms.Person.
 	EarlierDue Stamp `json:"earlierDue,omitzero"`
 
 	// Corrected is the index of a later fact that has set Submitted, or 0. See Log.InForce.
 	Corrected int `json:"-"`
+}
+
+// A Commit is a submitted commit or tag of a student's repository.
+type Commit struct {
+	Name      string `json:"name"`
+	Submitted Stamp  `json:"submitted,omitzero"`
 }
 
 // Extensions returns all extensions in the row.

@@ -329,7 +329,9 @@ func (l Log) Repeats(in *Input) bool {
 	}
 	return !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Fact) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
+		sameHistory := func(a, b Attempt) bool { return a.Committed.Equal(b.Committed) && a.WorkTree == b.WorkTree }
 		return slices.EqualFunc(f.Input.Files(), in.Files(), sameFile) &&
+			slices.EqualFunc(f.Input.Attempts, in.Attempts, sameHistory) &&
 			slices.Equal(f.Input.Unused, in.Unused) && slices.Equal(f.Input.Notes, in.Notes)
 	})
 }

@@ -118,6 +118,8 @@ func (b *builder) joinAttempts() {
 		o.group, o.author.offers = o.author.groupAt(o.fact), append(o.author.offers, o)
 		o.author.InLast = o.author.InLast || o.fact == b.last
 	}
+	b.listCommits()
+	b.dropMisread()
 	works := b.findWorks()
 	all := b.findTeams(groups, works)
 	b.claimTimes()
@@ -143,6 +145,7 @@ func (b *builder) joinAttempts() {
 	for _, s := range b.Students {
 		s.sortAttempts()
 		b.markStrayTimes(s)
+		s.markUnreadCommits()
 		b.markTeam(s, groups)
 		if n := len(s.Attempts); s.draft && n > 0 {
 			s.mark(Draft, s.Attempts[n-1].Label)
@@ -224,6 +227,8 @@ func (o *offer) resubmits(a *Attempt) bool {
 	switch first := a.offers[0]; {
 	case o.serial != 0: // a new upload has a new number, so findWorks has already told them apart
 		return false
+	case o.pinned() && first.pinned():
+		return o.Commit != first.Commit
 	case !o.claim.known() || !a.when.known(): // without times, only other code in between shows it
 		return o.reverted
 	case !o.claim.listed: // a system goes on reporting the time that a class list has corrected

@@ -24,6 +24,7 @@ const (
 	Unlisted                     // a list that names only some members of a team leaves the others as they are
 	SharedNumber                 // files with the same number in their names are from one user in Canvas
 	TwoTeams                     // the first of a student's teams in one list counts
+	UnreadCommit                 // other code counts instead of a commit that a table names
 )
 
 func (s *Student) mark(g Guess, about string) {

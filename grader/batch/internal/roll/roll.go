@@ -41,6 +41,9 @@ type Roll struct {
 	Revives bool
 	// Overruled are the tables of the last input that were passed before, and that a later one overrules.
 	Overruled []string
+	// Commits has the commits that the tables of the last input name for its attempts, by Attempt.Work. The
+	// oldest comes first.
+	Commits map[string][]string
 
 	people  registry
 	first   map[string]*mention // the oldest mention, by Person.Key
@@ -71,6 +74,7 @@ type Student struct {
 
 	memberships []membership // in the order of the facts
 	times       []statement  // in the order of the facts
+	commits     []statement  // one for each commit that a table names; its time may be unknown
 	explained   []time.Time  // those of times that belong to code, or that a class list overrules
 	offers      []*offer     // that the student is the author of
 }

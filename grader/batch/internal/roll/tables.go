@@ -143,6 +143,15 @@ func (b *builder) apply(t *sheet) {
 		}
 		s.InLast = s.InLast || t.fact == b.last
 		st := b.statement(row.Submitted, t.Source, t.fact)
+		for _, commit := range row.Commits {
+			named := b.statement(commit.Submitted, t.Source, t.fact)
+			named.commit, named.fact = commit.Name, t.fact
+			named.listed, named.stale, named.since = true, !t.fresh, max(t.since, row.Corrected)
+			s.commits = append(s.commits, named)
+			if st.known() && st.at.Equal(named.at) {
+				st.commit = commit.Name
+			}
+		}
 		if st.known() {
 			st.number, st.listed, st.stale, st.since = row.Number, t.Book == nil, !t.fresh, max(t.since, row.Corrected)
 			s.times = append(s.times, st)

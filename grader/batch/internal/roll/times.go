@@ -26,6 +26,7 @@ type statement struct {
 	source string       // the file that says so
 	delays string       // the file that gave the same upload to Canvas an earlier time, or ""
 	number string       // of the account that it is about, or ""
+	commit string       // that it is about, or ""
 	fact   int          // in which it was made
 	since  int          // the fact in which it was first made
 	listed bool         // by a class list, which can correct a time; a system only reports one
@@ -56,6 +57,11 @@ func (s statement) beats(other statement) bool {
 func (s statement) ofOtherAssignment(o *offer) bool {
 	otherNumber := s.number != "" && o.Number != "" && s.number != o.Number
 	return !s.listed && o.System == lms.Moodle && otherNumber
+}
+
+// mayDate reports false for the time of one commit and the code of another.
+func (s statement) mayDate(o *offer) bool {
+	return s.commit == "" || !o.pinned() || s.commit == o.Commit
 }
 
 // corrects reports whether s counts rather than the time that an attempt has.
@@ -113,7 +119,9 @@ func (b *builder) claimTimes() {
 		if o.Failed || o.team() == nil {
 			continue
 		}
-		if o.claim = b.ownTime(o); together[k] == nil {
+		o.claim = b.ownTime(o)
+		o.claimCommitTime()
+		if together[k] == nil {
 			keys = append(keys, k)
 		}
 		together[k] = append(together[k], &Attempt{offer: o, when: o.claim})
@@ -124,7 +132,7 @@ func (b *builder) claimTimes() {
 			next := slices.IndexFunc(all[i+1:], func(x *Attempt) bool { return x.Number == a.Number || x.Number == "" || a.Number == "" })
 			if next < 0 {
 				a.claimTableTime()
-			} else if x := all[i+1+next]; order(a, x) == 0 && a.Submission != x.Submission && k.fact == b.last {
+			} else if x := all[i+1+next]; order(a, x) == 0 && a.Submission != x.Submission && k.fact == b.last && !(a.pinned() && x.pinned()) {
 				b.Twice = i18n.Errorf(
 					"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
 					"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
@@ -173,7 +181,7 @@ func (o *offer) claimTableTime() {
 			st = statement{}
 		}
 	}
-	if st.listed || !o.claim.known() {
+	if st.mayDate(o) && (st.listed || !o.claim.known()) {
 		o.claim = st
 	}
 	for _, s := range about {
@@ -289,7 +297,7 @@ func (b *builder) matchLooseTimes(s *Student) {
 		all := sorted(mine(st.fact))
 		n := len(all)
 		hasTarget := n == 1 || correctsLastAttempt(b.log[st.fact], st, all)
-		if st.listed && !s.explains(st.at) && hasTarget && !b.aboutMissingCode(st, all[n-1]) {
+		if st.listed && !s.explains(st.at) && hasTarget && st.mayDate(all[n-1].offer) && !b.aboutMissingCode(st, all[n-1]) {
 			use(all[n-1], st)
 		}
 	}
@@ -304,7 +312,7 @@ func (b *builder) aboutMissingCode(st statement, a *Attempt) bool {
 
 // fits reports whether a time keeps an attempt in its place among the others of its author.
 func (s *Student) fits(a *Attempt, st statement) bool {
-	if a.author == s && st.ofOtherAssignment(a.offer) {
+	if !st.mayDate(a.offer) || (a.author == s && st.ofOtherAssignment(a.offer)) {
 		return false
 	}
 	return !slices.ContainsFunc(s.Attempts, func(x *Attempt) bool {

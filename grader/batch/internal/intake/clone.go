@@ -1,0 +1,119 @@
+package intake
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// OpenClone returns a folder in which git can read the repository at dir in a download. If the download is a zip,
+// the folder is a temporary copy. Unless there is an error, the caller must call release.
+func OpenClone(download, dir string) (repo string, release func(), err error) {
+	fsys, closer, err := openDownload(download)
+	if err != nil {
+		return "", nil, err
+	}
+	defer closer.Close()
+
+	git := path.Join(dir, ".git")
+	if _, err := fs.Stat(fsys, git); err != nil {
+		return "", nil, err
+	}
+	if _, isFolder := closer.(*os.Root); isFolder {
+		return filepath.Join(download, filepath.FromSlash(dir)), func() {}, nil
+	}
+
+	temp, err := os.MkdirTemp("", "raftlab-clone-")
+	if err != nil {
+		return "", nil, err
+	}
+	if err := copyHistory(temp, fsys, git); err != nil {
+		os.RemoveAll(temp)
+		return "", nil, err
+	}
+	return temp, func() { os.RemoveAll(temp) }, nil
+}
+
+// copyHistory copies the objects and references of an untrusted .git folder, within the limits of a submission.
+// It leaves out settings, hooks and links.
+func copyHistory(to string, fsys fs.FS, git string) error {
+	root, err := os.OpenRoot(to)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if err := root.Mkdir("refs", 0o700); err != nil { // git needs it, but an archive may lack empty folders
+		return err
+	}
+
+	limit, entries := &bounded{left: MaxUnpacked}, 0
+	return fs.WalkDir(fsys, git, func(p string, e fs.DirEntry, err error) error {
+		entries++
+		if err != nil || entries > MaxEntries {
+			return cmp.Or(err, errUnpacked)
+		}
+		name := strings.TrimPrefix(p, git+"/")
+		top, _, _ := strings.Cut(name, "/")
+		if !e.Type().IsRegular() || !slices.Contains([]string{"HEAD", "objects", "refs", "packed-refs", "shallow"}, top) {
+			return nil
+		}
+
+		in, err := fsys.Open(p)
+		if err != nil {
+			return err
+		}
+		defer in.Close()
+		if err := root.MkdirAll(path.Dir(name), 0o700); err != nil {
+			return err
+		}
+		out, err := root.Create(name)
+		if err != nil {
+			return err
+		}
+		limit.r = in
+		_, err = io.Copy(out, limit)
+		return cmp.Or(err, out.Close())
+	})
+}
+
+// LastChange returns the date of the last commit, up to the given one, that changed Go code in the folder sub.
+// It returns zero if git can't tell. It avoids git log, which can run programs that the repository's settings name.
+func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
+	dir, err := gitDir(repo)
+	if err != nil || strings.HasPrefix(commit, "-") {
+		return time.Time{}
+	}
+	list, err := startGit(ctx, dir, "rev-list", "-1", "--first-parent", "--timestamp", commit, "--", ":(top)"+path.Join(sub, "*.go"))
+	if err != nil {
+		return time.Time{}
+	}
+	defer list.end()
+
+	var seconds uint32 // so that a forged date can't exceed the years that JSON can store
+	if _, err := fmt.Fscan(list.out, &seconds); err != nil {
+		return time.Time{}
+	}
+	return time.Unix(int64(seconds), 0).UTC()
+}
+
+// SameCode reports whether a later submission b only adds or edits files that no build reads, such as a README.
+func SameCode(a, b *Files) bool {
+	for _, name := range slices.Concat(a.names(), b.names()) {
+		_, inA := a.entries[name]
+		_, inB := b.entries[name]
+		// Deleting a link or a C file can make a refused submission acceptable.
+		if (inA && !inB) || !bytes.Equal(Contents(a, name), Contents(b, name)) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,78 @@
+package roll
+
+import (
+	"slices"
+	"time"
+)
+
+// dropMisread removes the offers whose submission another command has read correctly. Otherwise both would be
+// attempts, and the misread one would keep the time.
+func (b *builder) dropMisread() {
+	byID := make(map[string][]*offer)
+	for _, o := range b.offers {
+		if o.pinned() || o.Unreadable != "" {
+			byID[o.ID] = append(byID[o.ID], o)
+		}
+	}
+
+	misread := make(map[*offer]bool)
+	for _, o := range b.offers {
+		if byID[o.ID] == nil {
+			continue
+		}
+		at := b.statedTime(o)
+		misread[o] = slices.ContainsFunc(byID[o.ID], func(x *offer) bool {
+			return x.author == o.author && x.fact != o.fact && (b.opens(x, o, at) || x.pins(o, at))
+		})
+	}
+
+	isMisread := func(o *offer) bool { return misread[o] }
+	b.offers = slices.DeleteFunc(b.offers, isMisread)
+	for _, s := range b.Students {
+		s.offers = slices.DeleteFunc(s.offers, isMisread)
+	}
+}
+
+// statedTime returns the time that the files of an offer's own command give it, or zero.
+func (b *builder) statedTime(o *offer) time.Time {
+	if commits := o.ownCommits(); len(commits) > 0 {
+		return commits[0].at
+	}
+	if !o.Submitted.IsZero() {
+		return b.Time(o.Submitted)
+	}
+	for _, s := range o.submitters() {
+		if st := s.said(o.fact, o.Number); st.known() {
+			return st.at
+		}
+	}
+	return time.Time{}
+}
+
+// opens reports whether o has the code of an upload that couldn't be opened before. The instructor may have
+// packed it again, or upgraded grade. at is the statedTime of old.
+func (b *builder) opens(o, old *offer, at time.Time) bool {
+	if o.Unreadable != old.Submission || o.serial != old.serial {
+		return false
+	}
+	return o.serial != 0 || (o.fact > old.fact && o.fileName() == old.fileName() && b.statedTime(o).Equal(at))
+}
+
+// pins reports whether o is the commit that was submitted, while other is only the checked-out files of the
+// clone, or a commit that a table has named by mistake. at is the statedTime of other.
+func (o *offer) pins(other *offer, at time.Time) bool {
+	switch {
+	case !o.pinned():
+		return false
+	case other.pinned():
+		corrects := o.fact > other.fact && o.WorkTree == other.WorkTree && !slices.Contains(o.Commits, other.Commit)
+		if !corrects {
+			return false
+		}
+	case other.Commit != "" || other.System != o.System:
+		return false
+	case at.IsZero():
+		return o.WorkTree == other.Submission
+	}
+	return slices.ContainsFunc(o.ownCommits(), func(st statement) bool { return st.at.Equal(at) })
+}
