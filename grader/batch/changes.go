@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -28,6 +29,10 @@ type Change struct {
 // pastBook is as much of an earlier grade book as explains a change.
 type pastBook struct {
 	Students []pastGrade `json:"students"`
+
+	// These can name any student, so an erasure must not write them back.
+	notes   []i18n.Text
+	uploads []Upload
 }
 
 type pastGrade struct {
@@ -65,6 +70,15 @@ func (s *Store) pastGrades(name string) *pastBook {
 			return nil
 		}
 		b.Students = append(b.Students, g)
+	}
+	if b.Students == nil {
+		return b
+	}
+
+	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads}
+	for _, err := d.Token(); err == nil && d.More(); { // the first token ends the students
+		key, _ := d.Token() // after an error, Decode fails too
+		err = d.Decode(cmp.Or(fields[key], any(new(json.RawMessage))))
 	}
 	return b
 }

@@ -75,7 +75,8 @@ type Course struct {
 	// ReplaceGrades lets an upload replace grades that are already in a grade book. It is no
 	// setting of the file, because the file outlives the decision.
 	ReplaceGrades bool `toml:"-"`
-	// ReplaceOnly does the same for some students, who also get a separate file for upload.
+	// ReplaceOnly does the same for some students, who also get a separate file for upload, or for "all". Only it
+	// replaces grades that were edited in the grade book since an upload.
 	ReplaceOnly []string `toml:"-"`
 
 	// Confirm names the students whose lower grades are right, so that Report no longer lists them.

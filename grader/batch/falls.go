@@ -21,6 +21,8 @@ type peak struct {
 	Parts map[string]partPoints `json:"parts,omitempty"`
 	// Notes has the noteKey of each current guess about the student, and whether it is confirmed.
 	Notes map[string]bool `json:"notes,omitempty"`
+	// Uploads has the grades that the folder has written for the student.
+	Uploads uploadHistory `json:"uploads,omitempty"`
 }
 
 func (s *Store) peaksFile() string { return filepath.Join(s.dir, "highest.json") }

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -143,6 +144,28 @@ func currentRaft(r grader.Raft) grader.Raft {
 		return grader.ReferenceRaft
 	}
 	return r
+}
+
+// importUploads adds the uploads in a past grade book, which may be nil, to the students' histories. Releases up to
+// d35a2f3d kept no histories, so only their last two grade books tell what they wrote.
+func importUploads(histories map[string]uploadHistory, past *pastBook) {
+	if past == nil {
+		return
+	}
+
+	for _, u := range past.uploads {
+		b := book{GradeBook: &lms.GradeBook{System: u.System}, export: "unknown"}
+		for _, s := range u.Students {
+			h := histories[s.ID]
+			if h == nil {
+				continue
+			}
+			if s.Outcome == lms.Changed { // the instructor has already agreed to replace the old grade
+				h.record(b, lms.Change{New: s.Old})
+			}
+			h.record(b, s.Change)
+		}
+	}
 }
 
 // releasedNoteNames has the names under which highest.json stores the notes that are older than their IDs. Each name

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -24,7 +25,7 @@ type review struct {
 const wholeClass = ""
 
 // review fills b.Unresolved, and stores the peaks and the confirmations. past is the last grade book.
-func (s *Store) review(b *GradeBook, lab *grader.Lab, past *pastBook, now time.Time) error {
+func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
 	old, err := s.peaks()
 	if err != nil {
 		return err
@@ -36,6 +37,7 @@ func (s *Store) review(b *GradeBook, lab *grader.Lab, past *pastBook, now time.T
 		}
 	}
 	r.checkFalls(past)
+	r.checkUploads(uploads)
 	r.checkEffects(lab, now)
 	r.checkPeople()
 	r.checkAttempts()
@@ -67,37 +69,54 @@ func noteKey(noteID, subject string) string {
 	return ledger.Hash([]byte(name + subject))[:12]
 }
 
+var confirmHint = i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")
+
 // guess lists the students whose grades rest on a guess that nobody has confirmed.
 func (r *review) guess(noteID string, what, remedy i18n.Text, about subject) {
-	r.list(r.finding(what, remedy, func(g *Grade) string {
+	r.missing(what, remedy.Add(confirmHint), func(g *Grade) string {
 		if text := about(g); text != "" && !r.confirmed(g.ID, noteID, text) {
 			return text
 		}
 		return ""
-	}))
+	})
+}
+
+// keepConfirmations is for a guess that this command doesn't list, but that an earlier one may have listed.
+func (r *review) keepConfirmations(noteID string, about subject) {
+	for _, g := range r.Students {
+		text := about(g)
+		if _, shown := r.old[g.ID].Notes[noteKey(noteID, text)]; shown {
+			r.confirmed(g.ID, noteID, text)
+		}
+	}
 }
 
 // missing lists the students whose grades lack information. That can't be confirmed.
 func (r *review) missing(what, remedy i18n.Text, about subject) {
-	if f := r.finding(what, remedy, about); f.Keys != nil {
-		r.unresolved(f.Message())
-	}
-}
-
-func (r *review) finding(what, remedy i18n.Text, about subject) coursefile.Finding {
-	f := coursefile.Finding{What: what, Remedy: remedy}
+	var students []i18n.Text
 	for _, g := range r.Students {
-		if text := about(g); text != "" {
-			f.Keys = append(f.Keys, called(g.student)+" ("+text+")")
+		text := about(g)
+		if text == "" {
+			continue
+		}
+
+		// Confirmations are stored by subject, so the word that explains an ID is only added here.
+		first, _, _ := strings.Cut(text, " ")
+		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
+			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", called(g.student), text))
+		} else {
+			students = append(students, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), text))
 		}
 	}
-	return f
+	if students != nil {
+		r.unresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", what, i18n.Join(students, comma), remedy))
+	}
 }
 
 // list adds a finding that the instructor can confirm, unless it is empty.
 func (r *review) list(f coursefile.Finding) {
 	if len(f.Keys) > 0 {
-		r.unresolved(f.Message().Add(i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")))
+		r.unresolved(f.Message().Add(confirmHint))
 	}
 }
 

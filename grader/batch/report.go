@@ -55,11 +55,12 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		g.notDue = f.notDue(g, now)
 	}
 	b.Notes = append(b.Notes, b.Class.Notes...)
-	if err := s.uploads(b, v, now); err != nil {
+	uploads, err := s.uploads(b, past, v, now)
+	if err != nil {
 		return nil, err
 	}
 	b.noteGrades()
-	if err := s.review(b, lab, past, now); err != nil {
+	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
 	if err := s.compare(b, past); err != nil {

@@ -32,7 +32,7 @@ import (
 //	costs/KEY.json         what the grading took
 //	labs/HASH.zip          the tests of these results
 //	batch.json             the students and their submissions, derived from the facts
-//	highest.json           the best grade that each student has had
+//	highest.json           the best grade that each student has had, confirmations, and the grades in uploads
 //	the rest               written by Report from these files
 type Store struct {
 	dir     string

@@ -81,11 +81,26 @@ func checkUpload(r *roll.Roll, books []*lms.GradeBook, course *Course, lab *grad
 // titles are the names that the assignment may have.
 func (c *Course) titles(lab string) []string { return []string{c.Title, lab} }
 
+// namesColumn reports whether a column of Canvas, such as "Raft lab (77)", is certainly the course's assignment.
+// A name that only contains the lab's, such as "Raft paper questions (70)", is not enough.
+func (c *Course) namesColumn(column, lab string) bool {
+	i := strings.LastIndexAny(column, "(（")
+	if i < 0 {
+		return false
+	}
+	name, number := table.Fold(column[:i]), table.Fold(column[i:])
+	if c.Assignment != "" {
+		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
+	}
+	return slices.Contains([]string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}, name)
+}
+
 // book is a grade book with the student of each of its People, or nil.
 type book struct {
 	*lms.GradeBook
 	students []*roll.Student
-	recent   bool // it came with the last input
+	recent   bool   // it came with the last input
+	export   string // see writtenGrade.Export
 }
 
 // only returns the rows of some students.
@@ -106,7 +121,7 @@ func booksOf(r *roll.Roll, system lms.System) (all []book) {
 		if x.Book.System != system {
 			continue
 		}
-		b := book{x.Book, x.Students, x.InLast}.only(func(s *roll.Student) bool {
+		b := book{x.Book, x.Students, x.InLast, x.Hash()[:12]}.only(func(s *roll.Student) bool {
 			isNewest := all == nil
 			missingSoFar := s != nil && !s.Removed && !seen[s]
 			return isNewest || missingSoFar
@@ -214,22 +229,40 @@ func unmatched(r *roll.Roll) (names []string, err error) {
 // uploader makes the files with grades.
 type uploader struct {
 	*GradeBook
-	view     view
-	now      time.Time
-	grades   map[*roll.Student]*Grade
-	selected map[*roll.Student]bool // by Course.ReplaceOnly
+	view       view
+	now        time.Time
+	grades     map[*roll.Student]*Grade
+	selected   map[*roll.Student]bool // by Course.ReplaceOnly
+	replaceAll bool                   // Course.ReplaceOnly names everyone
+
+	histories map[string]uploadHistory // by ID
+	// edited and overwritten describe the cells that may have been entered by hand. Those in edited stay.
+	edited, overwritten map[*roll.Student]string
+	guessedColumns      []string
 }
 
 // uploads writes the grades for Canvas and Moodle: into the grade books that were exported from
 // there, or for the students whose submissions come from there.
-func (s *Store) uploads(b *GradeBook, v view, now time.Time) error {
-	u := &uploader{b, v, now, make(map[*roll.Student]*Grade), make(map[*roll.Student]bool)}
+func (s *Store) uploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
+	histories, err := s.uploadHistories(b.folder, past)
+	if err != nil {
+		return nil, err
+	}
+	u := &uploader{
+		GradeBook: b, view: v, now: now, histories: histories,
+		grades: make(map[*roll.Student]*Grade), selected: make(map[*roll.Student]bool),
+		edited: make(map[*roll.Student]string), overwritten: make(map[*roll.Student]string),
+	}
 	for _, g := range b.Students {
 		u.grades[g.student] = g
 	}
 	for _, name := range b.folder.course.ReplaceOnly {
-		student, _ := b.folder.Find(name) // unanswered has checked it
-		u.selected[student] = true
+		student, _ := b.folder.Find(name) // unanswered accepts only a student or "all"
+		if student == nil {
+			u.replaceAll = true
+		} else {
+			u.selected[student] = true
+		}
 	}
 	names, wrong := unmatched(b.folder.Roll)
 	if len(names) > 0 && wrong == nil {
@@ -243,7 +276,7 @@ func (s *Store) uploads(b *GradeBook, v view, now time.Time) error {
 	for _, file := range b.Uploads {
 		b.wrote(file.File)
 		if err := disk.Write(filepath.Join(s.dir, file.File), file.CSV); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	entries, err := os.ReadDir(s.dir)
@@ -252,7 +285,7 @@ func (s *Store) uploads(b *GradeBook, v view, now time.Time) error {
 			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
 		}
 	}
-	return err
+	return u, err
 }
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
@@ -262,11 +295,6 @@ func (u *uploader) system(system lms.System, wrong error) {
 	c, stem := u.folder.course, "grades-"+strings.ToLower(string(system))
 	books := booksOf(u.folder.Roll, system)
 	exported := books != nil
-	if exported && !books[0].recent {
-		u.Notes = append(u.Notes, i18n.Sprintf(
-			"The grade book of %s is from an earlier batch. If grades have changed there since, export it again and pass it, too",
-			"%s 的成绩册来自之前的批次。如果之后那里的成绩有变化，请重新导出，并同时给出", system))
-	}
 	if !exported {
 		var b book
 		var people []lms.Person
@@ -289,6 +317,7 @@ func (u *uploader) system(system lms.System, wrong error) {
 	}
 	groups := system == lms.Canvas && u.noteGroups(books)
 	var all, selected []*Upload
+	refilled := false
 	for _, b := range books {
 		file, err := u.fill(b, groups)
 		if err = cmp.Or(err, wrong); err != nil && all == nil {
@@ -299,12 +328,21 @@ func (u *uploader) system(system lms.System, wrong error) {
 				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
 			continue
 		}
+		refilled = u.record(b, file) || refilled
+		if exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab) && !slices.Contains(u.guessedColumns, file.Assignment) {
+			u.guessedColumns = append(u.guessedColumns, file.Assignment)
+		}
 		all = addUpload(all, file, stem)
 		if b = b.only(func(s *roll.Student) bool { return u.selected[s] }); len(b.students) > 0 {
 			if file, err := u.fill(b, groups); err == nil { // it has worked with all rows
 				selected = addUpload(selected, file, stem+"-selected")
 			}
 		}
+	}
+	if refilled || (exported && !books[0].recent) {
+		u.Notes = append(u.Notes, i18n.Sprintf(
+			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book and pass it",
+			"没有新导出的 %s 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请导出成绩册并给出", system))
 	}
 	u.notePoints(all[0], exported)
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
@@ -343,12 +381,24 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 			continue
 		}
 		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: earned,
-			Number: s.Numbers[b.System], Replace: u.selected[s]}
+			Number: s.Numbers[b.System], Replace: u.selected[s] || u.replaceAll}
 		if b.System == lms.Moodle && g.Path != "" {
 			grades[i].Comment = string(g.text(u.view))
 		}
 	}
-	out, err := b.Upload(c.Assignment, c.titles(u.Lab), grades, c.ReplaceGrades)
+
+	// The first pass finds the grades that differ from those in the grade book.
+	out, err := b.Upload(c.Assignment, c.titles(u.Lab), grades, false)
+	if err != nil {
+		return nil, err
+	}
+	for i, change := range out.Changes {
+		if change.Outcome == lms.Kept && !change.Final {
+			grades[i].Replace = u.decideReplacement(b, b.students[i], change)
+		}
+	}
+
+	out, err = b.Upload(c.Assignment, c.titles(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
 	}
@@ -360,6 +410,33 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
 	return file, nil
+}
+
+// decideReplacement reports whether the upload replaces a grade that the instructor hasn't selected by name.
+// It notes those that may have been entered by hand.
+func (u *uploader) decideReplacement(b book, s *roll.Student, change lms.Change) bool {
+	replace := u.folder.course.ReplaceGrades
+	switch from := u.histories[s.ID].provenance(b, change.Old); {
+	case from == editedInLMS:
+		u.edited[s] = change.Old + " ≠ " + change.New
+		return false
+	case from == uncertain && replace:
+		u.overwritten[s] = change.Old + " → " + change.New
+	}
+	return replace
+}
+
+// record adds an upload to the histories. It reports whether an earlier command has filled the same export with
+// other grades. The instructor has then probably uploaded those, and the export is out of date.
+func (u *uploader) record(b book, file *Upload) (refilled bool) {
+	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
+		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.export })
+	})
+	for _, s := range file.Students {
+		differs := u.histories[s.ID].record(b, s.Change)
+		refilled = refilled || (filled && differs)
+	}
+	return refilled
 }
 
 // noteGroups reports whether files from Canvas seem to be named after groups, although nobody said who

@@ -424,7 +424,7 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 			fmt.Fprintf(c.Stdout, "%s\n\n", cli.Printable(n.In(c.Lang)))
 		}
 	}
-	c.printUploads(book)
+	c.printUploads(book, r.course)
 	c.printUnresolved(book)
 	if s.OtherShards > 0 {
 		c.Print("%d students belong to other shards\n", "%d 名学生属于别的份额\n", s.OtherShards)

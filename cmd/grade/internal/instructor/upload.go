@@ -87,7 +87,7 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 		}
 	}
 	for _, name := range f.replace {
-		if all, err := strconv.ParseBool(name); err == nil && len(f.replace) == 1 {
+		if all, err := strconv.ParseBool(name); err == nil && (len(f.replace) == 1 || name == "true") {
 			r.course.ReplaceGrades = all
 		} else {
 			r.course.ReplaceOnly = append(r.course.ReplaceOnly, name)
@@ -99,7 +99,7 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 }
 
 // printUploads says what an upload of each file would change.
-func (c *Commands) printUploads(book *batch.GradeBook) {
+func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
@@ -137,7 +137,7 @@ func (c *Commands) printUploads(book *batch.GradeBook) {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
 		}
-		if replaceable {
+		if replaceable && !course.ReplaceGrades {
 			c.Print("To replace these grades, run the command again with --replace-grades.\n",
 				"要替换这些成绩，请再次运行同一条命令并加上 --replace-grades。\n")
 		}

@@ -1,0 +1,146 @@
+package batch
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// The folder remembers the grades that it has written into uploads, so that it can tell them from grades that the
+// instructor has entered in the LMS. It can't know which of its files were really uploaded.
+
+// A writtenGrade is a grade in a file for upload.
+type writtenGrade struct {
+	Points float64 `json:"points"` // scaled to the assignment
+	// Export identifies the exported grade book that was filled in. It is "" if there was none.
+	Export string `json:"export,omitempty"`
+}
+
+// An uploadHistory has a student's written grades for each system, the oldest first.
+type uploadHistory map[lms.System][]writtenGrade
+
+// provenance says where a grade in an exported grade book comes from.
+type provenance int
+
+const (
+	fromUpload  provenance = iota // the folder's last upload before the export
+	editedInLMS                   // none of the folder's uploads for this student
+	uncertain                     // it predates those uploads, or equals an outdated one
+)
+
+// provenance judges a student's cell in a grade book.
+func (h uploadHistory) provenance(b book, cell string) provenance {
+	all := h[b.System]
+	matches := func(w writtenGrade) bool { return shows(b.System, cell, w.Points) }
+	filledEarlierExport := func(w writtenGrade) bool { return w.Export != "" && w.Export != b.export }
+
+	switch {
+	case slices.ContainsFunc(all[h.lastBefore(b):], matches):
+		return fromUpload
+	case slices.ContainsFunc(all, filledEarlierExport) && !slices.ContainsFunc(all, matches):
+		return editedInLMS
+	}
+	return uncertain
+}
+
+// lastBefore returns the index of the last grade that was written before a grade book arrived, or 0.
+func (h uploadHistory) lastBefore(b book) int {
+	for i, w := range slices.Backward(h[b.System]) {
+		if w.Export != b.export {
+			return i
+		}
+	}
+	return 0
+}
+
+// record adds what an upload does to a cell, and reports whether the grade differs from the last written one.
+func (h uploadHistory) record(b book, change lms.Change) (differs bool) {
+	all := h[b.System]
+	if i := h.lastBefore(b); i > 0 && shows(b.System, change.Old, all[i].Points) {
+		// That upload has arrived. If an older grade comes back, such as a 0, someone has entered it.
+		all = all[i:]
+	}
+
+	points, err := strconv.ParseFloat(change.New, 64)
+	if err == nil && change.Outcome != lms.Kept {
+		differs = len(all) == 0 || all[len(all)-1].Points != points
+		all = slices.Compact(append(all, writtenGrade{points, b.export}))
+	}
+	if all != nil {
+		h[b.System] = all
+	}
+	return differs
+}
+
+// shows reports whether a cell of a grade book has the given points.
+func shows(system lms.System, cell string, points float64) bool {
+	value, ok := table.Number(cell)
+	decimals := 2
+	if system == lms.Moodle { // the course chooses the number of decimals, and digits are never grouped
+		cell = strings.Replace(cell, ",", ".", 1)
+		_, fraction, _ := strings.Cut(cell, ".")
+		parsed, err := strconv.ParseFloat(cell, 64)
+		value, ok, decimals = parsed, err == nil, min(2, len(fraction))
+	}
+
+	scale := math.Pow10(decimals)
+	return ok && math.Round(value*scale) == math.Round(points*scale)
+}
+
+// uploadHistories returns a history for each student of the folder, by ID. past is the last grade book, or nil.
+func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
+	peaks, err := s.peaks()
+	if err != nil {
+		return nil, err
+	}
+
+	all, stored := make(map[string]uploadHistory), false
+	for _, student := range f.Students {
+		all[student.ID] = uploadHistory{}
+		if h := peaks[student.ID].Uploads; h != nil {
+			all[student.ID], stored = h, true
+		}
+	}
+	if !stored && past != nil && past.uploads != nil {
+		importUploads(all, s.pastGrades("grades.previous.json"))
+		importUploads(all, past)
+	}
+	return all, nil
+}
+
+// checkUploads lists the guesses that the uploads rest on, and keeps the histories for the next command.
+func (r *review) checkUploads(u *uploader) {
+	for id, history := range u.histories {
+		if len(history) > 0 {
+			p := r.peaks[id]
+			p.Uploads = history
+			r.peaks[id] = p
+		}
+	}
+
+	edited := func(g *Grade) string { return u.edited[g.student] }
+	if r.folder.course.ReplaceGrades {
+		r.guess("edited-in-lms",
+			i18n.New("Edited in the grade book since an upload, so the edited grade stays", "上传之后在成绩册里被改过，所以保留改过的成绩"),
+			i18n.New("To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
+				"要替换它，请再加上 --replace-grades=STUDENTS。要在这里也采用它，请在课程文件里设置该学生的 points"), edited)
+	} else {
+		r.keepConfirmations("edited-in-lms", edited)
+	}
+	r.missing(i18n.New("The upload replaces grades that someone may have entered in the grade book", "上传会替换一些可能是手工录入成绩册的成绩"),
+		i18n.New("To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
+			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
+		func(g *Grade) string { return u.overwritten[g.student] })
+
+	for _, column := range u.guessedColumns {
+		if !r.confirmed(wholeClass, "guessed-column", column) {
+			r.unresolved(i18n.Sprintf("The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
+				"成绩会写入作业 %q，但这只是推测。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
+		}
+	}
+}
