@@ -90,10 +90,7 @@ func (b *batch) check() error {
 	if err := b.now.unanswered(); err != nil {
 		return err
 	}
-	warning, err := checkUpload(b.now.Roll, b.o.Class.Books, b.o.Course, b.lab)
-	if err == nil && !warning.IsZero() {
-		b.tell(warning)
-	}
+	_, err := checkUpload(b.now.Roll, b.o.Class.Books, b.o.Course, b.lab) // Report has the warning
 	return err
 }
 
@@ -161,7 +158,7 @@ func (b *batch) tellReplaced(passed map[string][]string) {
 		}
 	}
 	if len(names) > 0 {
-		b.tell(i18n.Sprintf("These files have an attempt that another one replaces: %s. To see all attempts: --explain STUDENT",
+		b.tell(i18n.Sprintf("For these students, another attempt counts instead of the one that you have just passed: %s. To see all attempts: --explain STUDENT",
 			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", few(names)))
 	}
 }

@@ -243,7 +243,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	case s.Removed:
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
 	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:
-		return append(lines, i18n.Sprintf("There is no grade, because the layout is unknown: %v", "无法识别目录结构，所以没有成绩：%v", g.Reason)), nil
+		return append(lines, i18n.Sprintf("There is no grade, because it is unclear which code to grade: %v", "无法确定该评哪些代码，所以没有成绩：%v", g.Reason)), nil
 	case g.Verdict == Ungraded:
 		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
 	}

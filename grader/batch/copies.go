@@ -150,7 +150,7 @@ func (b *GradeBook) writeSimilar(w io.Writer) error {
 }
 
 // noteCopies names the students with similar programs. The class report has a section for them instead.
-func (b *GradeBook) noteCopies() {
+func (b *GradeBook) noteCopies(past *pastBook) {
 	var groups []string
 	for _, group := range b.similar {
 		var names []string
@@ -162,7 +162,7 @@ func (b *GradeBook) noteCopies() {
 		groups = append(groups, "["+few(names)+"]")
 	}
 	if groups != nil {
-		b.Notes = append(b.Notes, i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",
-			"相似的程序，可能是抄袭：%s。证据见 report.html", few(groups)))
+		b.noteOnce(i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",
+			"相似的程序，可能是抄袭：%s。证据见 report.html", few(groups)), past)
 	}
 }

@@ -147,7 +147,7 @@ type LimitRules struct {
 // LateRules are the penalties for late submissions.
 type LateRules struct {
 	Grace    Duration `toml:"grace"`     // no penalty within this time after the deadline
-	PerDay   float64  `toml:"per_day"`   // percent of the points for each day that has begun
+	PerDay   float64  `toml:"per_day"`   // percent of the earned points for each day that has begun
 	MaxDays  int      `toml:"max_days"`  // after them nothing is left; 0: no such day
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }

@@ -4,10 +4,12 @@
 //
 //	class.go, roster.go      find the submissions and tables in a command's arguments
 //	admit.go, run.go         add them to the folder, and grade what has no record
+//	clones.go                reads the submitted commits of Git repositories
 //	withdraw.go, erase.go    take back a file, and erase a student
 //	facts.go                 derives the state of the folder
 //	grades.go, final.go      apply the course file, with corrections.go and extensions.go
 //	report.go                writes the files
+//	upload.go                fills in grade books; uploadhistory.go finds the grades that were edited there
 //	taken.go                 says what each file was taken for
 //	notes.go                 lists what needs a decision, from effects.go, guesses.go and falls.go
 //

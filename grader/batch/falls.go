@@ -77,10 +77,50 @@ func (r *review) checkFalls(past *pastBook) {
 	}
 }
 
+// acceptRequestedFalls lowers the peaks by what the instructor has just asked for: with a student's points or
+// adjust, or by accepting a regrade. A fall with another cause is still listed.
+func (b *batch) acceptRequestedFalls() error {
+	regraded := b.o.Regrade == AcceptRegrade
+	if b.old.spec == nil || (!regraded && b.fact.Course == nil) {
+		return nil
+	}
+	peaks, err := b.o.Store.peaks()
+	if err != nil || peaks == nil {
+		return err
+	}
+
+	before := make(map[string]*Grade)
+	for _, g := range b.old.gradeBook(b.o.Lab).Students {
+		before[g.ID] = g
+	}
+	for _, g := range b.now.gradeBook(b.o.Lab).Students {
+		was := before[g.ID]
+		p, ok := peaks[g.ID]
+		if !ok || was == nil || g.Verdict == Ungraded {
+			continue
+		}
+
+		switch {
+		case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
+			p.Final = round(p.Final - max(0, was.Final-g.Final))
+			for _, part := range was.counted {
+				if p.Parts[part.name] == part.points {
+					delete(p.Parts, part.name)
+				}
+			}
+		case g.personal(): // a deleted exception may be a wrong course file, so that fall is listed
+			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
+			p.Final = round(p.Final - max(0, deducted))
+		}
+		peaks[g.ID] = p
+	}
+	return b.o.Store.writePeaks(peaks)
+}
+
 // after returns the peak with a new grade, and where that grade is below it.
 func (p peak) after(g *Grade, byPart bool) (next peak, lost []i18n.Text) {
 	if next.Final = max(p.Final, g.Final); g.Final < p.Final {
-		lost = append(lost, i18n.Verbatim(number(p.Final)+" → "+number(g.Final)))
+		lost = append(lost, i18n.Verbatim(twoDecimals(p.Final)+" → "+twoDecimals(g.Final)))
 	}
 	if !byPart {
 		return next, lost

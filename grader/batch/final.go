@@ -177,8 +177,13 @@ func (c *Course) count(g *Grade, inst installment, choice policy.Choice, a *Grad
 	}
 	if all := g.student.Attempts; len(all) > 1 {
 		points, _ := new(Course).capped(a.Tests, inst.parts) // an empty course has no caps
-		step(i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
-			slices.Index(all, a.attempt)+1, twoDecimals(points)))
+		text := i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
+			slices.Index(all, a.attempt)+1, twoDecimals(points))
+		// The folder may lack some uploads, so the student may count them differently.
+		if !several && !a.Submitted.IsZero() {
+			text = text.Add(i18n.Sprintf(" (submitted %s)", "（提交于 %s）", c.clock(a.Submitted)))
+		}
+		step(text)
 	}
 	points, caps := c.capped(a.Tests, inst.parts)
 	g.Steps = append(g.Steps, caps...)

@@ -170,8 +170,15 @@ func (g *Grade) onTrack() bool {
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.forPeople(all)
 	class, onTrack := export.ClassOf(title, sheets), make(map[string]bool)
-	for _, g := range b.Students {
+	for i, g := range b.Students {
 		onTrack[names[g.ID]] = g.onTrack()
+
+		// Only report.html shows these rows. summary.md may be published, so it has no private reasons.
+		if rules := b.folder.rules[g.student]; rules != nil {
+			row := &class.Students[i]
+			exception := i18n.Sprintf("exception: %s", "例外：%s", rules.Reason).In(v.lang)
+			row.Reason = strings.TrimPrefix(row.Reason+"; "+exception, "; ")
+		}
 	}
 	class.Help = slices.DeleteFunc(class.Help, func(r export.Row) bool { return onTrack[r.Student] })
 	for _, n := range b.Notes {

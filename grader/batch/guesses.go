@@ -59,7 +59,8 @@ func partsWhere(applies func(*Grade, *script.Part) bool) subject {
 
 var (
 	pairFiles     = i18n.New("Pass each download together with its own table, or --withdraw the wrong file", "请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
-	chooseAttempt = i18n.New("To choose an attempt, set attempt or attempts.PART for the student", "要指定计分的提交，请为该学生设置 attempt 或 attempts.PART")
+	chooseAttempt = i18n.New(`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
+		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
 )
 
 func (r *review) checkPeople() {
@@ -102,34 +103,71 @@ func (r *review) checkPeople() {
 		}))
 }
 
-func (r *review) checkAttempts() {
+// checkUnreadable lists the submissions in which no code could be found.
+func (r *review) checkUnreadable() {
 	f := r.folder
-	open := func(g *Grade) bool { return f.chosen(g.student) == nil && f.forParts[g.student] == nil }
-	r.missing(i18n.New("Not graded, because the layout is unknown", "无法识别目录结构，所以没有评分"),
-		i18n.New("Ask for another submission, or set the student's points. If the whole class has this layout, set folder and add --regrade", "请让学生重新提交，或为其设置 points。如果全班都是这种结构，请设置 folder 并加上 --regrade"),
-		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
-			return a == g.attempt && g.Verdict == Ungraded && g.record.Unrecognized
-		}))
+	var unrecognized []i18n.Text
+	for _, g := range r.Students {
+		if g.Verdict == Ungraded && g.record.Unrecognized {
+			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), g.Reason))
+		}
+	}
+	if unrecognized != nil {
+		r.unresolved(i18n.Sprintf(
+			`Not graded, because it is unclear which code to grade: %s. Ask for another submission, or set the student's points in the course file. `+
+				`If everyone has the lab in the same folder, name it there, such as folder = "lab3", and add --regrade`,
+			`无法确定该评哪些代码，所以没有评分：%s。请让学生重新提交，或在课程文件里设置其 points。`+
+				`如果全班的实验都在同名文件夹里，请在课程文件里写明，例如 folder = "lab3"，并加上 --regrade`, i18n.Join(unrecognized, comma)))
+	}
+
+	closed := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
+	oneOfSeveral := func(g *Grade, a *roll.Attempt) bool {
+		if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || f.choosesAttempt(g) || !slices.Contains(f.candidates(g.student), a) {
+			return false
+		}
+		_, record := f.entry(g.student, a)
+		return record.Unrecognized || (closed(record) && g.partsOf(a) != nil)
+	}
 	r.guess("unreadable-attempt",
-		i18n.New("One of several attempts can't be opened, or has an unknown layout", "多次提交中有一次无法打开，或目录结构无法识别"), chooseAttempt,
+		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade", "多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
+		chooseAttempt, attemptsWhere(oneOfSeveral))
+	r.guess("unreadable-submission",
+		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code", "提交无法读取、太大或没有 Go 代码，所以没有得分"),
+		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it", "请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
 		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
-			if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || !open(g) || !slices.Contains(f.candidates(g.student), a) {
+			if f.setsPoints(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
 				return false
 			}
 			_, record := f.entry(g.student, a)
-			closed := record.Verdict == Unreadable || record.Verdict == TooBig
-			return record.Unrecognized || (closed && g.partsOf(a) != nil)
+			return closed(record) || record.Verdict == Nothing
 		}))
+	r.missing(i18n.New("Not graded, because a file is missing or can't be read on this machine", "文件不存在，或在这台机器上无法读取，所以没有评分"),
+		i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次"),
+		func(g *Grade) string {
+			if g.attempt != nil && g.attempt.Failed {
+				return g.Path
+			}
+			return ""
+		})
+}
+
+// choosesAttempt reports whether the course file chooses an attempt for any part of a grade.
+func (f *folder) choosesAttempt(g *Grade) bool {
+	return f.chosen(g.student) != nil || f.forParts[g.student] != nil
+}
+
+func (r *review) checkAttempts() {
+	f := r.folder
 	r.guess("unknown-order",
 		i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttempt,
 		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
 			all := f.withCode(g.student)
 			n := len(all)
-			return n > 1 && a == all[n-1] && roll.UnknownOrder(all[n-2], a) && open(g)
+			return n > 1 && a == all[n-1] && roll.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
 		}))
 	r.guess("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
-		i18n.New("To leave it out, set team.ATTEMPT = [] for the student", "如果不想计入，请为该学生设置 team.ATTEMPT = []"),
+		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID", "如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
 		lastWhere(func(g *Grade, a *roll.Attempt) bool {
 			return a.Label == g.student.Guesses[roll.Draft] && g.partsOf(a) != nil
 		}))
@@ -155,7 +193,8 @@ func (r *review) checkTimes() {
 		return
 	}
 	r.missing(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
-		i18n.New("Pass the download together with a table of its times, or set submitted.ATTEMPT for the student", "请同时给出下载的文件和写有提交时间的表格，或为该学生设置 submitted.ATTEMPT"),
+		i18n.New("Pass the download together with a table that has the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
+			"请同时给出下载的文件和含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
 		countedWhere(func(g *Grade, a *roll.Attempt) bool {
 			// Canvas marks late files, which is enough if there is only one deadline.
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
@@ -164,9 +203,7 @@ func (r *review) checkTimes() {
 	r.guess("stray-time",
 		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFiles.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), marked(roll.StrayTime))
-	r.guess("time-apart",
-		i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
-		countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart }))
+	r.checkTimesApart()
 	r.guess("late-before-deadline",
 		i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
@@ -188,6 +225,22 @@ func (r *review) checkTimes() {
 		}))
 }
 
+// checkTimesApart lists the attempts whose time came in another command, unless the instructor was asked for it.
+func (r *review) checkTimesApart() {
+	const noteID = "time-apart"
+	apart := countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart })
+	unasked := countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart && !a.FollowedUp })
+
+	r.keepConfirmations(noteID, apart)
+	r.guess(noteID, i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
+		func(g *Grade) string {
+			if unasked(g) == "" {
+				return ""
+			}
+			return apart(g) // confirmations are stored under this subject
+		})
+}
+
 // checkParts lists the guesses about which of several deadlines a team or an exception is for.
 func (r *review) checkParts() {
 	f := r.folder
@@ -197,7 +250,7 @@ func (r *review) checkParts() {
 	r.guess("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
 		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), marked(roll.Backdated))
-	decide := i18n.New("To decide, set deadlines.PART for the student", "要自己决定，请为该学生设置 deadlines.PART")
+	decide := i18n.New("To decide, set the part's deadline under [students.NAME] in the course file, such as deadlines.election", "要自己决定，请在课程文件的 [students.NAME] 下设置该部分的截止时间，例如 deadlines.election")
 	r.guess("lapsed-extension",
 		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.lapsed))
 	r.guess("unmoved-deadline",
@@ -205,7 +258,7 @@ func (r *review) checkParts() {
 		partsWhere(func(g *Grade, p *script.Part) bool { return f.missesExtension(g, p) || r.unmoved(g, p) }))
 	r.guess("exception-for-all-parts",
 		i18n.New("An exception counts for all parts, also later ones", "例外对所有部分生效，包括之后的部分"),
-		i18n.New("For one part, write adjust or attempts.PART instead", "只针对一个部分时，请改用 adjust 或 attempts.PART"),
+		i18n.New("For one part, write adjust instead of points, or name the part, such as attempts.election instead of attempt", "只针对一个部分时，请把 points 改成 adjust，或写明部分，例如把 attempt 改成 attempts.election"),
 		func(g *Grade) string {
 			switch a := f.chosen(g.student); {
 			case f.setsPoints(g):

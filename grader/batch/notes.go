@@ -40,6 +40,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkUploads(uploads)
 	r.checkEffects(lab, now)
 	r.checkPeople()
+	r.checkUnreadable()
 	r.checkAttempts()
 	r.checkTimes()
 	r.checkClones()
@@ -125,7 +126,7 @@ func (r *review) unresolved(note i18n.Text) {
 }
 
 // noteGrades adds the notes about the grades that need no decision.
-func (b *GradeBook) noteGrades() {
+func (b *GradeBook) noteGrades(past *pastBook) {
 	var penalized []string
 	releases, late := make(map[string]bool), false
 	for _, g := range b.Students {
@@ -140,11 +141,24 @@ func (b *GradeBook) noteGrades() {
 		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", few(penalized)))
 	}
 	if late && b.folder.course.penalizes() && slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return u.System == lms.Canvas }) {
-		b.Notes = append(b.Notes, i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
-			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分"))
+		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
+			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分")
+		if perDay := b.folder.course.Late.PerDay; perDay > 0 {
+			note = note.Add(i18n.Sprintf(". The penalties differ: per_day takes %g%% of the points that a student has earned, while Canvas takes its percentage of the possible points",
+				"。两者的算法不同：per_day 每天扣学生所得分数的 %g%%，而 Canvas 按满分的百分比扣分", perDay))
+		}
+		b.noteOnce(note, past)
 	}
 	if len(releases) > 1 {
 		b.Notes = append(b.Notes, i18n.Sprintf("The results come from several Go releases: %s. To use one for everyone, add --regrade",
 			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", few(slices.Sorted(maps.Keys(releases)))))
+	}
+}
+
+// noteOnce adds a note that needs to be read only once. past is the last grade book, or nil.
+func (b *GradeBook) noteOnce(note i18n.Text, past *pastBook) {
+	b.Notes = append(b.Notes, note)
+	if past != nil && slices.Contains(past.notes, note) {
+		b.Repeated = append(b.Repeated, note)
 	}
 }

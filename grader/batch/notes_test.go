@@ -52,7 +52,7 @@ func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	source := read(t, "guesses.go") + read(t, "effects.go") + read(t, "../../internal/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
-		if n := strings.Count(source, strconv.Quote(id)+","); n != 1 {
+		if n := strings.Count(source, strconv.Quote(id)); n != 1 {
 			t.Errorf("%d notes have the ID %q, want one", n, id)
 		}
 	}

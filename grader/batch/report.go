@@ -59,7 +59,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err != nil {
 		return nil, err
 	}
-	b.noteGrades()
+	b.noteGrades(past)
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.writeFiles(b, lab, v, formats); err != nil {
 		return nil, err
 	}
-	b.noteCopies()
+	b.noteCopies(past)
 	// This comes last, so that the command after an interrupted one still lists the changes.
 	b.wrote("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)

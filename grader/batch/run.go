@@ -121,6 +121,12 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		return nil, err
 	}
 	b.tellKept()
+	if o.Executor == nil && len(todo) > 0 {
+		b.progress(Progress{Stage: "prepare"})
+		if _, err := Prepare(ctx, o.Command, o.GoCache, true); err != nil {
+			return nil, err
+		}
+	}
 	if o.Regrade == KeepResults && len(todo) > 0 { // a regrade takes effect only when it is complete
 		if err := b.now.save(); err != nil {
 			return nil, err
@@ -160,13 +166,10 @@ type grading struct {
 	student         string // one of those who handed this in
 }
 
-// prepare determines the Spec and compiles what all gradings need.
+// prepare determines the Spec.
 func (b *batch) prepare(ctx context.Context) error {
 	o := b.o
-	if o.Executor == nil {
-		b.progress(Progress{Stage: "prepare"})
-	}
-	version, err := Prepare(ctx, o.Command, o.GoCache, o.Executor == nil)
+	version, err := Prepare(ctx, o.Command, o.GoCache, false)
 	if err != nil {
 		return err
 	}
@@ -411,6 +414,8 @@ func (b *batch) conclude(graded []*grading) (*Summary, error) {
 	if o.Regrade == PreviewRegrade && b.old.spec != nil {
 		f = b.old
 	} else if err := f.save(); err != nil {
+		return nil, err
+	} else if err := b.acceptRequestedFalls(); err != nil {
 		return nil, err
 	}
 	s := Count(o.Store, f.manifest())

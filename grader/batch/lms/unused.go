@@ -22,7 +22,7 @@ func noteColumns(t *table.Table) {
 	for col, name := range t.Header {
 		filled := slices.ContainsFunc(t.Rows, func(r table.Row) bool { return table.Fold(r.Cells[col]) != "" })
 		switch {
-		case !filled || known(t, col):
+		case !filled || known(t, col) || isStandard(t, name):
 		case name == "":
 			names = append(names, "#"+strconv.Itoa(col+1))
 		default:
@@ -38,6 +38,21 @@ func noteColumns(t *table.Table) {
 		note = i18n.Sprintf("%s. Extensions need a class list with the column %q", "%s。延期要写在学生名单的 %q 列里", note, "extended until")
 	}
 	t.Notes = append(t.Notes, note)
+}
+
+// standardColumns are the columns of unedited exports that can't affect a grade. The first one identifies the export.
+var standardColumns = [][]string{
+	{"submission_tag", "section", "score", "max_score", "submitted_by", "review_url", "late", "override"}, // Classroom 50
+	{"github_id", "section"}, // the rosters of Classroom 50 and GitHub Classroom
+	{"student_repository_url", "student_repository_name", "assignment_name", "assignment_url", "starter_code_url",
+		"points_awarded", "points_available"}, // GitHub Classroom
+	{"canvas_group_id", "group_id", "sections"}, // Canvas's groups
+}
+
+func isStandard(t *table.Table, column string) bool {
+	return slices.ContainsFunc(standardColumns, func(export []string) bool {
+		return slices.Contains(t.Header, export[0]) && slices.Contains(export, column)
+	})
 }
 
 // known reports whether we read a column. Canvas's assignments and totals count, too, because the upload

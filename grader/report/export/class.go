@@ -91,7 +91,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	tests, mistakes := make(map[string]int), make(map[string]int)
 	for _, s := range sheets {
 		r := Row{Student: s.Student, Name: s.Name, Page: s.Page, Interview: s.Interview, Points: round(s.Final), Max: s.Max,
-			Verdict: s.Verdict, Reason: s.problem(), Ungraded: s.State == Ungraded}
+			Verdict: s.Verdict, Reason: s.reason(), Ungraded: s.State == Ungraded}
 		c.Students = append(c.Students, r)
 		if s.Before != nil && !r.Ungraded {
 			r.Before = *s.Before
@@ -102,7 +102,8 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 				c.Worse = append(c.Worse, r)
 			}
 		}
-		if s.State != Graded || s.Final < fewPoints*s.Max {
+		// A penalty says nothing about what the student can do.
+		if s.State != Graded || max(s.Points, s.Final) < fewPoints*s.Max {
 			c.Help = append(c.Help, r)
 		}
 		if s.State == Ungraded {
@@ -166,6 +167,21 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	slices.SortStableFunc(c.Help, func(a, b Row) int { return cmp.Compare(a.Points, b.Points) })
 	slices.SortStableFunc(c.Mistakes, func(a, b Mistake) int { return len(b.Students) - len(a.Students) })
 	return c
+}
+
+// reason explains the points in a line: the first problem, then the penalties and exceptions.
+func (s *Sheet) reason() string {
+	var all []string
+	if problem := s.problem(); problem != "" {
+		all = append(all, problem)
+	}
+	if s.Final != s.Points {
+		all = append(all, s.Steps...)
+	}
+	if s.LateDays > 0 {
+		all = append(all, LateDeduction(s.Points, s.LateDays).In(s.Lang))
+	}
+	return strings.Join(all, "; ")
 }
 
 // problem returns what is wrong with a submission in a line.
@@ -273,11 +289,11 @@ func who(rows []Row) string {
 
 // classTexts holds the texts of the class report in one language.
 type classTexts struct {
-	Report, Students, Median, Full, Scores     string
-	Lecture, Mistakes, Mistake, Watch, Help    string
-	HelpWhy, Tests, Test, Passed, Changes      string
-	Better, Worse, Student, Points, First, All string
-	Similar, SimilarWhy, Interview             string
+	Report, Students, Median, Full, Scores      string
+	Lecture, Mistakes, Mistake, Watch, Help     string
+	HelpWhy, Tests, Test, Passed, Changes       string
+	Better, Worse, Student, Points, Reason, All string
+	Similar, SimilarWhy, Interview              string
 }
 
 var classEnglish = classTexts{
@@ -285,10 +301,10 @@ var classEnglish = classTexts{
 	Scores:  "Distribution of scores",
 	Lecture: "Explain in the next lecture", Mistakes: "Most frequent mistakes", Mistake: "Mistake",
 	Watch: "Watch a run that shows it",
-	Help:  "Who needs help", HelpWhy: "Students without a result or with less than half of the points",
+	Help:  "Who needs help", HelpWhy: "Students without a result or with less than half of the points before penalties",
 	Tests: "Tests", Test: "Test", Passed: "Passed", Changes: "Changes since the last batch",
 	Better: "Better", Worse: "Worse",
-	Student: "Student", Points: "Points", First: "First problem", All: "All students",
+	Student: "Student", Points: "Points", Reason: "Reason", All: "All students",
 	Interview: "Questions", Similar: "Similar programs",
 	SimilarWhy: "These programs have a common origin. Names, comments and the order of functions don't count. " +
 		"It doesn't say who wrote the code, or whether working together was allowed, so talk to the students first. " +
@@ -298,9 +314,9 @@ var classEnglish = classTexts{
 var classChinese = classTexts{
 	Report: "班级报告", Students: "学生", Median: "中位数", Full: "满分人数", Scores: "分数分布",
 	Lecture: "下次课值得讲解", Mistakes: "最常见的错误", Mistake: "错误", Watch: "观看出现这个错误的运行",
-	Help: "需要帮助的学生", HelpWhy: "没有结果，或者得分不到一半的学生",
+	Help: "需要帮助的学生", HelpWhy: "没有结果，或者扣分前的得分不到一半的学生",
 	Tests: "测试", Test: "测试", Passed: "通过", Changes: "与上次批次相比", Better: "提高", Worse: "下降",
-	Student: "学生", Points: "分数", First: "第一个问题", All: "全部学生",
+	Student: "学生", Points: "分数", Reason: "原因", All: "全部学生",
 	Interview: "面谈题目", Similar: "相似的程序",
 	SimilarWhy: "这些程序有共同的来源。比较时不看命名、注释和函数的顺序。这并不说明代码是谁写的，也不说明是否允许合作，" +
 		"所以请先和学生谈一谈。重写过的抄袭无法发现。",

@@ -144,7 +144,7 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 		if s.State == Ungraded {
 			points = ""
 		}
-		p.put(row(inline(s.Student), inline(s.Verdict), points, inline(s.problem())))
+		p.put(row(inline(s.Student), inline(s.Verdict), points, inline(s.reason())))
 	}
 	return p.write(w)
 }

@@ -275,13 +275,15 @@ func (c *Commands) explainGrade(r *results, f *batchFlags) error {
 // most limits the lists at the end of a command.
 const most = 10
 
+func twoDecimals(points float64) string { return fmt.Sprint(math.Round(points*100) / 100) }
+
 // printGrades shows the grades of a small class, or the distribution of a large one.
 func (c *Commands) printGrades(book *batch.GradeBook) {
 	var all []string
 	var points []float64
 	for _, g := range book.Students {
 		if g.Verdict != batch.Ungraded {
-			all, points = append(all, fmt.Sprint(called(book, g.ID), " ", math.Round(g.Final*100)/100)), append(points, g.Final)
+			all, points = append(all, fmt.Sprint(called(book, g.ID), " ", twoDecimals(g.Final))), append(points, g.Final)
 		}
 	}
 	n, text := len(points), strings.Join(all, ", ")
@@ -289,8 +291,8 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 		return
 	}
 	if slices.Sort(points); n > most {
-		text = c.Tr("lowest %.4g, median %.4g, highest %.4g; the middle half has %.4g to %.4g", "最低 %.4g，中位数 %.4g，最高 %.4g；中间一半为 %.4g 到 %.4g",
-			points[0], (points[(n-1)/2]+points[n/2])/2, points[n-1], points[n/4], points[n-1-n/4])
+		text = c.Tr("lowest %s, median %s, highest %s", "最低 %s，中位数 %s，最高 %s",
+			twoDecimals(points[0]), twoDecimals((points[(n-1)/2]+points[n/2])/2), twoDecimals(points[n-1]))
 	}
 	c.Print("Grades out of %v: %s\n\n", "成绩（满分 %v）：%s\n\n", book.Students[0].Max, text)
 }
@@ -301,7 +303,7 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		if none {
 			return c.Tr("no grade", "没有成绩")
 		}
-		return fmt.Sprint(x)
+		return twoDecimals(x)
 	}
 	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
 	rises := 0
@@ -404,8 +406,8 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	if s.Preview {
 		return nil
 	}
-	c.Print("%d students, %d different submissions: %d already done, %d graded now\n",
-		"%d 名学生，%d 份不同的提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Distinct, s.Reused, s.Graded)
+	c.Print("%d students. Submissions: %d already done, %d graded now\n",
+		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
 	fmt.Fprintln(c.Stdout)
 	for _, v := range []batch.Verdict{batch.Graded, batch.Nothing, batch.Unreadable, batch.TooBig, batch.Refused, batch.NoBuild, batch.SlowBuild, batch.TooSlow, batch.OutOfSpace, batch.Crashed, batch.Ungraded} {
 		if n := s.Verdicts[v]; n > 0 {
@@ -420,7 +422,7 @@ func (c *Commands) batchReport(r *results, s *batch.Summary) error {
 	c.printGrades(book)
 	c.printUnused(r.class)
 	for _, n := range book.Notes {
-		if !slices.Contains(book.Unresolved, n) {
+		if !slices.Contains(book.Unresolved, n) && !slices.Contains(book.Repeated, n) {
 			fmt.Fprintf(c.Stdout, "%s\n\n", cli.Printable(n.In(c.Lang)))
 		}
 	}

@@ -26,6 +26,10 @@ func newBatchProgress(c *Commands, w io.Writer) *batchProgress {
 }
 
 func (b *batchProgress) progress(p batch.Progress) {
+	if p.Stage == "grade" && p.Total == 0 {
+		return
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	begins := p.Stage != b.last.Stage
@@ -52,7 +56,7 @@ func (b *batchProgress) progress(p batch.Progress) {
 	switch {
 	case b.live:
 		const bar = 20
-		if p.Stage == "grade" && p.Total > 0 {
+		if p.Stage == "grade" {
 			full := bar * p.Done / p.Total
 			line = "[" + strings.Repeat("=", full) + strings.Repeat(" ", bar-full) + "] " + line
 		}

@@ -61,6 +61,9 @@ type Attempt struct {
 	TeamSet  bool       // by SetTeam
 	// Apart means that the time comes from another command than the code.
 	Apart bool
+	// FollowedUp means that a class list brought the missing time in the next input after the code, and that the
+	// code came without a table, as a download from Canvas or a single file does.
+	FollowedUp bool
 
 	offers  []*offer  // in the order of their facts
 	arrived int       // the fact that brought it

@@ -280,6 +280,7 @@ func (b *builder) matchLooseTimes(s *Student) {
 			m.explained = append(m.explained, st.at, a.when.at)
 		}
 		if st.corrects(a.when) {
+			a.FollowedUp = !a.when.known() && b.followsUp(st, a)
 			a.when, a.Apart = st, true
 		}
 	}
@@ -301,6 +302,17 @@ func (b *builder) matchLooseTimes(s *Student) {
 			use(all[n-1], st)
 		}
 	}
+}
+
+// followsUp reports whether a time makes an attempt FollowedUp.
+func (b *builder) followsUp(st statement, a *Attempt) bool {
+	if !st.listed || st.stale || st.fact <= a.arrived || b.commands[st.fact].newCode || b.log[st.fact].LostCode {
+		return false
+	}
+
+	hasNoTable := a.System == lms.Canvas || filepath.Base(a.Source) == a.fileName()
+	inputBetween := slices.ContainsFunc(b.log[a.arrived+1:st.fact], func(f *ledger.Fact) bool { return f.Input != nil })
+	return hasNoTable && !inputBetween
 }
 
 // aboutMissingCode reports whether a time is later than that of an attempt, and came with a download that lacks
