@@ -1,12 +1,14 @@
 package batch
 
 import (
+	"archive/zip"
 	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -33,6 +35,12 @@ func TestMistakes(t *testing.T) {
 func TestGuesses(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/guesses.txtar")
+}
+
+// TestSources plays semesters with clones, mailed files, and grades that were edited in the LMS.
+func TestSources(t *testing.T) {
+	tier.Long(t)
+	playHistories(t, "testdata/sources.txtar")
 }
 
 func playHistories(t *testing.T, file string) {
@@ -86,6 +94,12 @@ func (p *player) play(line string) {
 		p.dir = to
 	case "format":
 		p.downgrade()
+	case "push":
+		p.push(p.path(words[1]), strings.Fields(p.expand(right)))
+	case "pack":
+		p.pack(p.path(words[1]), p.path(right))
+	case "raw":
+		put(p.T, p.path(words[1]), []byte(right))
 	case "lose":
 		p.lose(right)
 	default:
@@ -159,6 +173,38 @@ func unpackAll(data []byte) (text string) {
 	return text
 }
 
+// push commits code and a new file of notes. args are the marks, the date and, optionally, a tag.
+func (p *player) push(repo string, args []string) {
+	if _, err := exec.LookPath("git"); err != nil {
+		p.Skip("no git here")
+	}
+	put(p.T, filepath.Join(repo, "lab/raft/raft.go"), []byte(args[0]))
+	put(p.T, filepath.Join(repo, args[1]+".md"), nil)
+
+	commands := []string{"init", "add -A", "-c user.name=x -c user.email=x@example.org commit -m work"}
+	if len(args) > 2 {
+		commands = append(commands, "tag "+args[2])
+	}
+	for _, command := range commands {
+		cmd := exec.Command("git", strings.Fields(command)...)
+		cmd.Dir = repo
+		cmd.Env = []string{"GIT_CONFIG_NOSYSTEM=1", "GIT_COMMITTER_DATE=" + args[1] + "T10:00:00Z"}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			p.Fatalf("git %s: %v\n%s", command, err, out)
+		}
+	}
+}
+
+// pack writes the contents of a folder as a zip.
+func (p *player) pack(name, dir string) {
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	if err := cmp.Or(z.AddFS(os.DirFS(dir)), z.Close()); err != nil {
+		p.Fatal(err)
+	}
+	put(p.T, name, b.Bytes())
+}
+
 // lose deletes the facts that contain a text.
 func (p *player) lose(text string) {
 	for name, data := range snapshot(p.T, p.path(p.out+"/facts")) {
@@ -200,6 +246,7 @@ var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
 	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
 	"BOOK", "Student,ID,SIS User ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,,100",
+	"SCORES", "username,datetime,submission_tag,score",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 
 // A folder warns when the Go release changes, and refuses to go on without one of its facts.

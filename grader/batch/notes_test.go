@@ -57,3 +57,19 @@ func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 		}
 	}
 }
+
+// Earlier releases listed a time that they had asked for.
+func TestDroppedNoteKeepsItsConfirmation(t *testing.T) {
+	a := audit{T: t, dir: t.TempDir()}
+	put(t, filepath.Join(a.dir, "ana_LATE_801_9001_lab.zip"), lab(t, "++++"))
+	a.write("c.toml", abbreviations.Replace("LATE"))
+	a.write("times.csv", "student,submitted\nana,2026-10-11 10:00")
+	key := noteKey("time-apart", a.run("c.toml", "ana_LATE_801_9001_lab.zip").Students[0].attempt.Label)
+	a.run("times.csv")
+
+	a.write("results/highest.json", `{"ana": {"notes": {"`+key+`": true}}}`)
+	a.run()
+	if stored := read(t, filepath.Join(a.dir, "results/highest.json")); !strings.Contains(stored, key+`":true`) {
+		t.Errorf("the confirmation is lost: %s", stored)
+	}
+}

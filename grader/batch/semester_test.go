@@ -132,6 +132,7 @@ func command(out string, args ...string) (*GradeBook, error) {
 	}
 	if err == nil {
 		o.Course.Confirm = flags["--confirm"]
+		o.Course.ReplaceGrades, o.Course.ReplaceOnly = flags["--replace-grades"] != nil, flags["--replace-only"]
 		_, err = Run(context.Background(), o)
 	}
 	if err != nil {

@@ -158,7 +158,7 @@ var english = messages{
 	firstCause:       "%s fails. The other tests go on.",
 	showAll:          "%d of %d tests failed. Run with --verbose to see every failure.",
 	labOf:            "Lab %s of %s",
-	sameReason:       "%d tests with this cause or property: %s",
+	sameReason:       "%d tests have this cause or break the same property: %s",
 	andMore:          "%s and %d more",
 	closer:           "More details:",
 	others:           "Other failures",
