@@ -109,7 +109,10 @@ func (r *review) checkClones() {
 	r.guess("older-than-time",
 		i18n.New("Counted as late, but the Go code was committed before the deadline", "按迟交计分，但 Go 代码在截止之前就已 commit"),
 		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again", "如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
-		r.whereLateDays(func(a *roll.Attempt, byTable, byGit int) bool { return a.Commit == "" && byGit == 0 && byTable > 0 }))
+		r.whereLateDays(func(a *roll.Attempt, byTable, byGit int) bool {
+			// A commit that a table names was submitted at that time, however old it is.
+			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0
+		}))
 }
 
 // whereLateDays finds attempts by their late days for a part that they count for: those that follow from the

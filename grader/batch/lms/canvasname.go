@@ -15,7 +15,7 @@ var (
 
 	// typedNumbers matches numbers that people put into a file's name, from the first number on.
 	typedNumbers = regexp.MustCompile(`^(` + strings.Join([]string{
-		`(\d+_)?0`,                         // Canvas writes no leading zeros
+		`(\d+_)?0\d`,                       // Canvas writes no leading zeros
 		`20\d\d_\d\d?_`,                    // 2026_10_12
 		`\d\d?_\d\d?_(20\d\d|\d\d?)(\D|$)`, // 12_10_2026, 26_10_12
 		`\d+_20\d\d_\d\d?_\d\d?(\D|$)`,     // a lab's or a student's number, then a date

@@ -62,7 +62,7 @@ func (b *builder) opens(o, old *offer, at time.Time) bool {
 // clone, or a commit that a table has named by mistake. at is the statedTime of other.
 func (o *offer) pins(other *offer, at time.Time) bool {
 	switch {
-	case !o.pinned():
+	case len(o.ownCommits()) == 0: // o is not pinned, or its table is withdrawn
 		return false
 	case other.pinned():
 		corrects := o.fact > other.fact && o.WorkTree == other.WorkTree && !slices.Contains(o.Commits, other.Commit)
