@@ -391,3 +391,17 @@ func TestBackslashesSeparateFolders(t *testing.T) {
 		t.Errorf("a download with backslashes: %+v, %v", b, err)
 	}
 }
+
+func TestRereadAttemptKeepsItsID(t *testing.T) {
+	const upload = "ana_LATE_801_9001_lab.zip"
+	a := audit{T: t, dir: t.TempDir()}
+	put(t, filepath.Join(a.dir, upload), []byte("damaged"))
+	id := a.run(upload).Students[0].attempt.Label
+	a.write("c.toml", abbreviations.Replace("LATE | students.ana = {reason = 'x', submitted."+id+" = @@11T10:00:00Z}"))
+	a.run("c.toml")
+
+	put(t, filepath.Join(a.dir, upload), lab(t, "++++"))
+	if got := a.run(upload).finals()["ana"]; got != 90 {
+		t.Errorf("ana has %v points, want 90", got)
+	}
+}

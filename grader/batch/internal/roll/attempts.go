@@ -25,6 +25,7 @@ type offer struct {
 	author   *Student  // the student that by means; nil if by is
 	group    *group    // at the time of the fact; nil without a group, or if its name is ambiguous
 	claim    statement // the time that its command gives it
+	misread  []string  // the hashes of the offers that it replaces, see dropMisread
 }
 
 // serial returns the highest number that Canvas gave to a file of an attempt, or 0.
@@ -296,6 +297,7 @@ func (s *Student) Attempt(label string) *Attempt {
 	for _, fits := range []func(*Attempt) bool{
 		func(a *Attempt) bool { return a.Label == label },
 		func(a *Attempt) bool { return len(label) >= 8 && strings.HasPrefix(a.Submission, label) },
+		func(a *Attempt) bool { return len(label) >= 8 && a.hadLabel(label) },
 	} {
 		if i := slices.IndexFunc(s.Attempts, fits); i >= 0 {
 			return s.Attempts[i]

@@ -2,6 +2,7 @@ package roll
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -21,9 +22,19 @@ func (b *builder) dropMisread() {
 			continue
 		}
 		at := b.statedTime(o)
-		misread[o] = slices.ContainsFunc(byID[o.ID], func(x *offer) bool {
-			return x.author == o.author && x.fact != o.fact && (b.opens(x, o, at) || x.pins(o, at))
-		})
+		for _, x := range byID[o.ID] {
+			if x.author != o.author || x.fact == o.fact {
+				continue
+			}
+
+			switch {
+			case b.opens(x, o, at), x.pins(o, at) && !at.IsZero():
+				misread[o] = true
+				x.misread = append(x.misread, o.Submission)
+			case x.pins(o, at): // without a time, the clone stood for no particular commit
+				misread[o] = true
+			}
+		}
 	}
 
 	isMisread := func(o *offer) bool { return misread[o] }
@@ -31,6 +42,13 @@ func (b *builder) dropMisread() {
 	for _, s := range b.Students {
 		s.offers = slices.DeleteFunc(s.offers, isMisread)
 	}
+}
+
+// hadLabel reports whether the attempt had a label while it was misread. The course file may still use that label.
+func (a *Attempt) hadLabel(label string) bool {
+	return slices.ContainsFunc(a.offers, func(o *offer) bool {
+		return slices.ContainsFunc(o.misread, func(hash string) bool { return strings.HasPrefix(hash, label) })
+	})
 }
 
 // statedTime returns the time that the files of an offer's own command give it, or zero.
