@@ -98,6 +98,10 @@ func (p *player) play(line string) {
 		p.push(p.path(words[1]), strings.Fields(p.expand(right)))
 	case "pack":
 		p.pack(p.path(words[1]), p.path(right))
+	case "delete":
+		if err := os.Remove(p.path(p.expand(right))); err != nil {
+			p.Fatal(err)
+		}
 	case "raw":
 		put(p.T, p.path(words[1]), []byte(right))
 	case "lose":

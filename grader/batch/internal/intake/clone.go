@@ -105,15 +105,19 @@ func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-// SameCode reports whether a later submission b only adds or edits files that no build reads, such as a README.
+// SameCode reports whether a later submission b differs only in files that no build reads, such as a README.
 func SameCode(a, b *Files) bool {
 	for _, name := range slices.Concat(a.names(), b.names()) {
 		_, inA := a.entries[name]
 		_, inB := b.entries[name]
 		// Deleting a link or a C file can make a refused submission acceptable.
-		if (inA && !inB) || !bytes.Equal(Contents(a, name), Contents(b, name)) {
+		mayRepair := inA && !inB && !slices.Contains(documentExtensions, strings.ToLower(path.Ext(name)))
+		if mayRepair || !bytes.Equal(Contents(a, name), Contents(b, name)) {
 			return false
 		}
 	}
 	return true
 }
+
+// documentExtensions are those of reports, logs and scripts, which never cause a submission to be refused.
+var documentExtensions = []string{"", ".md", ".txt", ".pdf", ".docx", ".html", ".png", ".jpg", ".log", ".out", ".json", ".sh", ".py"}
