@@ -3,6 +3,8 @@ package roll
 import (
 	"path/filepath"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
@@ -158,13 +160,22 @@ func (b *builder) markSharedNumbers() {
 				continue
 			}
 			for _, old := range s.offers[:i] {
-				otherFile := old.serial == o.serial && old.fileName() != o.fileName() && old.Submission != o.Submission
+				// Files that were passed one by one, such as lab_3_1041_ana.zip, may not be from Canvas at all.
+				mailed := len(old.Files) == 0 && len(o.Files) == 0 && letters(old.fileName()) != letters(o.fileName())
+				sameFileID := old.serial == o.serial && old.fileName() != o.fileName()
+				otherFile := (mailed || sameFileID) && old.Submission != o.Submission
 				if old.Number == o.Number && (old.ID != o.ID || otherFile) {
 					s.mark(SharedNumber, old.fileName()+", "+o.fileName())
 				}
 			}
 		}
 	}
+}
+
+// letters returns a file's name without the numbers and the mark that Canvas adds to each new upload.
+func letters(name string) string {
+	name = strings.Replace(name, "_LATE_", "_", 1)
+	return strings.Join(strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) }), "")
 }
 
 // fileName returns the name of an offer's first file or folder.
