@@ -19,6 +19,13 @@ func (b *batch) admit(ctx context.Context) error {
 	in := o.Class.input()
 	b.fact.Home = absolute(o.Store.dir)
 	known := b.old.log.Paths(b.fact.Home)
+	var err error
+	if b.fact.Withdrawn, err = b.withdrawals(known); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
+	keepCanvasAuthors(log, in)
+
 	for i := range in.Tables {
 		in.Tables[i].Source = known(in.Tables[i].Source)
 	}
@@ -29,15 +36,10 @@ func (b *batch) admit(ctx context.Context) error {
 			return err
 		}
 	}
-	var err error
-	if b.fact.Withdrawn, err = b.withdrawals(known); err != nil {
-		return &InputError{i18n.Message(err)}
-	}
 	if b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course); err != nil {
 		return err
 	}
 
-	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
 	if err := b.readClones(ctx, log, in); err != nil {
 		return err
 	}

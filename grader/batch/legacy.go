@@ -146,6 +146,41 @@ func currentRaft(r grader.Raft) grader.Raft {
 	return r
 }
 
+// keepCanvasAuthors leaves a file that is passed again with the student who has it. Releases up to d35a2f3d took
+// more names for Canvas's, so ben_2026_10_01.zip belongs to "ben" there, and must not become a second student.
+// If several names share the number, the old reading may have joined different students, and is not kept.
+func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
+	authors := make(map[string]*ledger.Attempt) // by file name
+	firstName, shared := make(map[string]string), make(map[string]bool)
+	for _, fact := range log.InForce() {
+		if fact.Input == nil {
+			continue
+		}
+		for _, a := range fact.Input.Attempts {
+			if a.System == lms.Canvas && a.Number != "" {
+				authors[a.FileName()] = &a
+				name := roll.Letters(a.FileName())
+				firstName[a.Number] = cmp.Or(firstName[a.Number], name)
+				shared[a.Number] = shared[a.Number] || firstName[a.Number] != name
+			}
+		}
+	}
+
+	for i := range in.Attempts {
+		a := &in.Attempts[i]
+		old := authors[a.FileName()]
+		if old == nil || shared[old.Number] {
+			continue
+		}
+
+		// A class list may give the file to someone else.
+		now := lms.Single(a.FileName())
+		if now.System == lms.Plain && a.ID == roll.SafeID(now.ID) {
+			a.Person, a.Late = old.Person, old.Late
+		}
+	}
+}
+
 // importUploads adds the uploads in a past grade book, which may be nil, to the students' histories. Releases up to
 // d35a2f3d kept no histories, so only their last two grade books tell what they wrote.
 func importUploads(histories map[string]uploadHistory, past *pastBook) {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -129,6 +130,14 @@ type Attempt struct {
 	Own bool `json:"own,omitempty"`
 	// Failed means that the code couldn't be read, through no fault of the student.
 	Failed bool `json:"failed,omitempty"`
+}
+
+// FileName returns the name of the attempt's first file or folder.
+func (a *Attempt) FileName() string {
+	if len(a.Files) > 0 {
+		return filepath.Base(a.Files[0].Path)
+	}
+	return filepath.Base(a.Path)
 }
 
 // Work is equal for attempts with the same code under the same name.

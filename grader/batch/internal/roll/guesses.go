@@ -161,27 +161,19 @@ func (b *builder) markSharedNumbers() {
 			}
 			for _, old := range s.offers[:i] {
 				// Files that were passed one by one, such as lab_3_1041_ana.zip, may not be from Canvas at all.
-				mailed := len(old.Files) == 0 && len(o.Files) == 0 && letters(old.fileName()) != letters(o.fileName())
-				sameFileID := old.serial == o.serial && old.fileName() != o.fileName()
+				mailed := len(old.Files) == 0 && len(o.Files) == 0 && Letters(old.FileName()) != Letters(o.FileName())
+				sameFileID := old.serial == o.serial && old.FileName() != o.FileName()
 				otherFile := (mailed || sameFileID) && old.Submission != o.Submission
 				if old.Number == o.Number && (old.ID != o.ID || otherFile) {
-					s.mark(SharedNumber, old.fileName()+", "+o.fileName())
+					s.mark(SharedNumber, old.FileName()+", "+o.FileName())
 				}
 			}
 		}
 	}
 }
 
-// letters returns a file's name without the numbers and the mark that Canvas adds to each new upload.
-func letters(name string) string {
+// Letters returns a file's name without the numbers and the mark that Canvas adds to each new upload.
+func Letters(name string) string {
 	name = strings.Replace(name, "_LATE_", "_", 1)
 	return strings.Join(strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) }), "")
-}
-
-// fileName returns the name of an offer's first file or folder.
-func (o *offer) fileName() string {
-	if len(o.Files) > 0 {
-		return filepath.Base(o.Files[0].Path)
-	}
-	return filepath.Base(o.Path)
 }

@@ -73,7 +73,7 @@ func (b *builder) opens(o, old *offer, at time.Time) bool {
 	if o.Unreadable != old.Submission || o.serial != old.serial {
 		return false
 	}
-	return o.serial != 0 || (o.fact > old.fact && o.fileName() == old.fileName() && b.statedTime(o).Equal(at))
+	return o.serial != 0 || (o.fact > old.fact && o.FileName() == old.FileName() && b.statedTime(o).Equal(at))
 }
 
 // pins reports whether o is the commit that was submitted, while other is only the checked-out files of the
