@@ -63,7 +63,7 @@ func odd() []attack {
 		archive("zip-absolute.zip", "a zip with the name of a system's file", Unreadable, "points outside", func(t *testing.T) []byte {
 			return zipped(t, correct(t, member{name: "/etc/cron.d/owned", body: "* * * * * root id"})...)
 		}),
-		archive("zip-windows.zip", "a zip with backslashes and a drive", Unreadable, "backslash or a drive", func(t *testing.T) []byte {
+		archive("zip-windows.zip", "a zip with backslashes and a drive", Unreadable, "drive letter", func(t *testing.T) []byte {
 			return zipped(t, correct(t, member{name: `C:\Windows\owned.go`, body: "package owned"})...)
 		}),
 		archive("zip-twice.zip", "a zip with two files of one name", Unreadable, "two files", func(t *testing.T) []byte {
