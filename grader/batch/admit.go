@@ -19,6 +19,13 @@ func (b *batch) admit(ctx context.Context) error {
 	in := o.Class.input()
 	b.fact.Home = absolute(o.Store.dir)
 	known := b.old.log.Paths(b.fact.Home)
+	var err error
+	if b.fact.Withdrawn, err = b.withdrawals(known); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
+	keepCanvasAuthors(log, in)
+
 	for i := range in.Tables {
 		in.Tables[i].Source = known(in.Tables[i].Source)
 	}
@@ -29,16 +36,15 @@ func (b *batch) admit(ctx context.Context) error {
 			return err
 		}
 	}
-	var err error
-	if b.fact.Withdrawn, err = b.withdrawals(known); err != nil {
-		return &InputError{i18n.Message(err)}
-	}
 	if b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course); err != nil {
 		return err
 	}
 
+	if err := b.readClones(ctx, log, in); err != nil {
+		return err
+	}
+
 	// Try the input first. Names in Remove may come from it, and it is stored only if it changes something.
-	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
 	named := o.Course.roll(append(log, &ledger.Fact{Input: in}))
 	gone, err := leaving(named, o.Remove, o.OnlyThese)
 	if err = cmp.Or(named.Twice, err); err != nil {
@@ -86,10 +92,7 @@ func (b *batch) check() error {
 	if err := b.now.unanswered(); err != nil {
 		return err
 	}
-	warning, err := checkUpload(b.now.Roll, b.o.Class.Books, b.o.Course, b.lab)
-	if err == nil && !warning.IsZero() {
-		b.tell(warning)
-	}
+	_, err := checkUpload(b.now.Roll, b.o.Class.Books, b.o.Course, b.lab) // Report has the warning
 	return err
 }
 
@@ -112,7 +115,18 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 		return err
 	}
 	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return b.keep(a, files, err)
+}
+
+// keep stores the result of reading an attempt: its files, or the error.
+func (b *batch) keep(a *ledger.Attempt, files *Files, err error) error {
 	if err == nil {
+		if hash := rejectionHash(a.ID, Unreadable); b.old.keys[hash] != nil {
+			a.Unreadable = hash
+		}
 		a.Submission = files.Hash()
 		b.given[a.Submission], b.old.code[a.Submission] = nil, slices.ContainsFunc(intake.Names(files), isGoFile)
 		if b.o.Store.hasSubmission(a.Submission) {
@@ -122,9 +136,6 @@ func (b *batch) read(ctx context.Context, a *ledger.Attempt) error {
 	}
 	var rejection *Rejection
 	if !errors.As(err, &rejection) {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
 		// The machine has failed, or the roster is wrong. That concerns only this student.
 		b.tell(i18n.Sprintf("The submission of %s can't be read: %v", "无法读取 %s 的提交：%v", a.ID, err))
 		a.Failed = true
@@ -149,7 +160,7 @@ func (b *batch) tellReplaced(passed map[string][]string) {
 		}
 	}
 	if len(names) > 0 {
-		b.tell(i18n.Sprintf("These files have an attempt that another one replaces: %s. To see all attempts: --explain STUDENT",
+		b.tell(i18n.Sprintf("For these students, another attempt counts instead of the one that you have just passed: %s. To see all attempts: --explain STUDENT",
 			"这些学生计分的不是本次文件里的提交：%s。查看所有提交：--explain STUDENT", few(names)))
 	}
 }

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -28,6 +29,10 @@ type Change struct {
 // pastBook is as much of an earlier grade book as explains a change.
 type pastBook struct {
 	Students []pastGrade `json:"students"`
+
+	// These can name any student, so an erasure must not write them back.
+	notes   []i18n.Text
+	uploads []Upload
 }
 
 type pastGrade struct {
@@ -65,6 +70,15 @@ func (s *Store) pastGrades(name string) *pastBook {
 			return nil
 		}
 		b.Students = append(b.Students, g)
+	}
+	if b.Students == nil {
+		return b
+	}
+
+	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads}
+	for _, err := d.Token(); err == nil && d.More(); { // the first token ends the students
+		key, _ := d.Token() // after an error, Decode fails too
+		err = d.Decode(cmp.Or(fields[key], any(new(json.RawMessage))))
 	}
 	return b
 }
@@ -141,13 +155,18 @@ func (g *Grade) since(was *pastGrade) i18n.Text {
 
 // origin says where a student's attempt comes from.
 func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
+	source := a.Path
+	if a.Commits != nil {
+		source += " (" + a.Commit + ")"
+	}
+
 	switch author := a.Author(); {
 	case author == nil:
-		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, a.ID)
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, a.ID)
 	case author != s:
-		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", a.Path, called(author))
+		return i18n.Sprintf("%s, by %s", "%s，由 %s 提交", source, called(author))
 	}
-	return i18n.Verbatim(a.Path)
+	return i18n.Verbatim(source)
 }
 
 // called lists students in a message. An ID that is only a number follows the name.
@@ -224,7 +243,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	case s.Removed:
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
 	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:
-		return append(lines, i18n.Sprintf("There is no grade, because the layout is unknown: %v", "无法识别目录结构，所以没有成绩：%v", g.Reason)), nil
+		return append(lines, i18n.Sprintf("There is no grade, because it is unclear which code to grade: %v", "无法确定该评哪些代码，所以没有成绩：%v", g.Reason)), nil
 	case g.Verdict == Ungraded:
 		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
 	}

@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"archive/zip"
 	"cmp"
 	"io"
 	"io/fs"
@@ -79,6 +78,12 @@ func FindStudents(args []string) (*Class, error) {
 			c.Unused = append(c.Unused, lms.Unused{Path: arg, Reason: i18n.New("it has no submissions", "里面没有提交")})
 		}
 	}
+	// A table inside a download is used if it is also an argument.
+	c.Unused = slices.DeleteFunc(c.Unused, func(u lms.Unused) bool {
+		path := absolute(u.Path)
+		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
+	})
+
 	c.Students, c.found = []Student{}, []Student{}
 	r := new(Course).roll(ledger.Log{c.unread()})
 	if r.Twice != nil {
@@ -127,7 +132,7 @@ func areDownloads(args []string) bool {
 		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
 			return false
 		}
-		z, err := zip.OpenReader(name)
+		z, err := intake.OpenZip(name)
 		if err != nil {
 			return true
 		}
@@ -140,7 +145,7 @@ func areDownloads(args []string) bool {
 // archive adds the submissions of a class, or a single one.
 func (c *Class) archive(name string, download bool) error {
 	s := lms.Single(filepath.Base(name))
-	if z, err := zip.OpenReader(name); err == nil {
+	if z, err := intake.OpenZip(name); err == nil {
 		defer z.Close()
 		if root, ok := lms.IsClass(z); ok && s.System == lms.Plain && !download {
 			c.Notes = append(c.Notes, i18n.Sprintf(

@@ -75,7 +75,8 @@ type Course struct {
 	// ReplaceGrades lets an upload replace grades that are already in a grade book. It is no
 	// setting of the file, because the file outlives the decision.
 	ReplaceGrades bool `toml:"-"`
-	// ReplaceOnly does the same for some students, who also get a separate file for upload.
+	// ReplaceOnly does the same for some students, who also get a separate file for upload, or for "all". Only it
+	// replaces grades that were edited in the grade book since an upload.
 	ReplaceOnly []string `toml:"-"`
 
 	// Confirm names the students whose lower grades are right, so that Report no longer lists them.
@@ -146,7 +147,7 @@ type LimitRules struct {
 // LateRules are the penalties for late submissions.
 type LateRules struct {
 	Grace    Duration `toml:"grace"`     // no penalty within this time after the deadline
-	PerDay   float64  `toml:"per_day"`   // percent of the points for each day that has begun
+	PerDay   float64  `toml:"per_day"`   // percent of the earned points for each day that has begun
 	MaxDays  int      `toml:"max_days"`  // after them nothing is left; 0: no such day
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -143,6 +144,63 @@ func currentRaft(r grader.Raft) grader.Raft {
 		return grader.ReferenceRaft
 	}
 	return r
+}
+
+// keepCanvasAuthors leaves a file that is passed again with the student who has it. Releases up to d35a2f3d took
+// more names for Canvas's, so ben_2026_10_01.zip belongs to "ben" there, and must not become a second student.
+// If several names share the number, the old reading may have joined different students, and is not kept.
+func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
+	authors := make(map[string]*ledger.Attempt) // by file name
+	firstName, shared := make(map[string]string), make(map[string]bool)
+	for _, fact := range log.InForce() {
+		if fact.Input == nil {
+			continue
+		}
+		for _, a := range fact.Input.Attempts {
+			if a.System == lms.Canvas && a.Number != "" {
+				authors[a.FileName()] = &a
+				name := roll.Letters(a.FileName())
+				firstName[a.Number] = cmp.Or(firstName[a.Number], name)
+				shared[a.Number] = shared[a.Number] || firstName[a.Number] != name
+			}
+		}
+	}
+
+	for i := range in.Attempts {
+		a := &in.Attempts[i]
+		old := authors[a.FileName()]
+		if old == nil || shared[old.Number] {
+			continue
+		}
+
+		// A class list may give the file to someone else.
+		now := lms.Single(a.FileName())
+		if now.System == lms.Plain && a.ID == roll.SafeID(now.ID) {
+			a.Person, a.Late = old.Person, old.Late
+		}
+	}
+}
+
+// importUploads adds the uploads in a past grade book, which may be nil, to the students' histories. Releases up to
+// d35a2f3d kept no histories, so only their last two grade books tell what they wrote.
+func importUploads(histories map[string]uploadHistory, past *pastBook) {
+	if past == nil {
+		return
+	}
+
+	for _, u := range past.uploads {
+		b := book{GradeBook: &lms.GradeBook{System: u.System}, export: "unknown"}
+		for _, s := range u.Students {
+			h := histories[s.ID]
+			if h == nil {
+				continue
+			}
+			if s.Outcome == lms.Changed { // the instructor has already agreed to replace the old grade
+				h.record(b, lms.Change{New: s.Old})
+			}
+			h.record(b, s.Change)
+		}
+	}
 }
 
 // releasedNoteNames has the names under which highest.json stores the notes that are older than their IDs. Each name

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -24,7 +25,7 @@ type review struct {
 const wholeClass = ""
 
 // review fills b.Unresolved, and stores the peaks and the confirmations. past is the last grade book.
-func (s *Store) review(b *GradeBook, lab *grader.Lab, past *pastBook, now time.Time) error {
+func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
 	old, err := s.peaks()
 	if err != nil {
 		return err
@@ -36,10 +37,13 @@ func (s *Store) review(b *GradeBook, lab *grader.Lab, past *pastBook, now time.T
 		}
 	}
 	r.checkFalls(past)
+	r.checkUploads(uploads)
 	r.checkEffects(lab, now)
 	r.checkPeople()
+	r.checkUnreadable()
 	r.checkAttempts()
 	r.checkTimes()
+	r.checkClones()
 	r.checkParts()
 	return s.writePeaks(r.peaks)
 }
@@ -66,37 +70,54 @@ func noteKey(noteID, subject string) string {
 	return ledger.Hash([]byte(name + subject))[:12]
 }
 
+var confirmHint = i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")
+
 // guess lists the students whose grades rest on a guess that nobody has confirmed.
 func (r *review) guess(noteID string, what, remedy i18n.Text, about subject) {
-	r.list(r.finding(what, remedy, func(g *Grade) string {
+	r.missing(what, remedy.Add(confirmHint), func(g *Grade) string {
 		if text := about(g); text != "" && !r.confirmed(g.ID, noteID, text) {
 			return text
 		}
 		return ""
-	}))
+	})
+}
+
+// keepConfirmations is for a guess that this command doesn't list, but that an earlier one may have listed.
+func (r *review) keepConfirmations(noteID string, about subject) {
+	for _, g := range r.Students {
+		text := about(g)
+		if _, shown := r.old[g.ID].Notes[noteKey(noteID, text)]; shown {
+			r.confirmed(g.ID, noteID, text)
+		}
+	}
 }
 
 // missing lists the students whose grades lack information. That can't be confirmed.
 func (r *review) missing(what, remedy i18n.Text, about subject) {
-	if f := r.finding(what, remedy, about); f.Keys != nil {
-		r.unresolved(f.Message())
-	}
-}
-
-func (r *review) finding(what, remedy i18n.Text, about subject) coursefile.Finding {
-	f := coursefile.Finding{What: what, Remedy: remedy}
+	var students []i18n.Text
 	for _, g := range r.Students {
-		if text := about(g); text != "" {
-			f.Keys = append(f.Keys, called(g.student)+" ("+text+")")
+		text := about(g)
+		if text == "" {
+			continue
+		}
+
+		// Confirmations are stored by subject, so the word that explains an ID is only added here.
+		first, _, _ := strings.Cut(text, " ")
+		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
+			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", called(g.student), text))
+		} else {
+			students = append(students, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), text))
 		}
 	}
-	return f
+	if students != nil {
+		r.unresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", what, i18n.Join(students, comma), remedy))
+	}
 }
 
 // list adds a finding that the instructor can confirm, unless it is empty.
 func (r *review) list(f coursefile.Finding) {
 	if len(f.Keys) > 0 {
-		r.unresolved(f.Message().Add(i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")))
+		r.unresolved(f.Message().Add(confirmHint))
 	}
 }
 
@@ -105,7 +126,7 @@ func (r *review) unresolved(note i18n.Text) {
 }
 
 // noteGrades adds the notes about the grades that need no decision.
-func (b *GradeBook) noteGrades() {
+func (b *GradeBook) noteGrades(past *pastBook) {
 	var penalized []string
 	releases, late := make(map[string]bool), false
 	for _, g := range b.Students {
@@ -120,11 +141,24 @@ func (b *GradeBook) noteGrades() {
 		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", few(penalized)))
 	}
 	if late && b.folder.course.penalizes() && slices.ContainsFunc(b.Uploads, func(u *Upload) bool { return u.System == lms.Canvas }) {
-		b.Notes = append(b.Notes, i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
-			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分"))
+		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",
+			"上传前请关闭 Canvas 的迟交规则，否则它会再扣一次分")
+		if perDay := b.folder.course.Late.PerDay; perDay > 0 {
+			note = note.Add(i18n.Sprintf(". The penalties differ: per_day takes %g%% of the points that a student has earned, while Canvas takes its percentage of the possible points",
+				"。两者的算法不同：per_day 每天扣学生所得分数的 %g%%，而 Canvas 按满分的百分比扣分", perDay))
+		}
+		b.noteOnce(note, past)
 	}
 	if len(releases) > 1 {
 		b.Notes = append(b.Notes, i18n.Sprintf("The results come from several Go releases: %s. To use one for everyone, add --regrade",
 			"这些结果来自不同的 Go 版本：%s。要对所有人使用同一个版本，请加上 --regrade", few(slices.Sorted(maps.Keys(releases)))))
+	}
+}
+
+// noteOnce adds a note that needs to be read only once. past is the last grade book, or nil.
+func (b *GradeBook) noteOnce(note i18n.Text, past *pastBook) {
+	b.Notes = append(b.Notes, note)
+	if past != nil && slices.Contains(past.notes, note) {
+		b.Repeated = append(b.Repeated, note)
 	}
 }

@@ -55,11 +55,12 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		g.notDue = f.notDue(g, now)
 	}
 	b.Notes = append(b.Notes, b.Class.Notes...)
-	if err := s.uploads(b, v, now); err != nil {
+	uploads, err := s.uploads(b, past, v, now)
+	if err != nil {
 		return nil, err
 	}
-	b.noteGrades()
-	if err := s.review(b, lab, past, now); err != nil {
+	b.noteGrades(past)
+	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
 	if err := s.compare(b, past); err != nil {
@@ -68,7 +69,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.writeFiles(b, lab, v, formats); err != nil {
 		return nil, err
 	}
-	b.noteCopies()
+	b.noteCopies(past)
 	// This comes last, so that the command after an interrupted one still lists the changes.
 	b.wrote("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roll"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -51,6 +52,11 @@ type Student struct {
 	Extension time.Time `json:"extension,omitzero"`
 
 	localExtension string // like LocalTime
+
+	// These are described in ledger.Row.
+	commits        []ledger.Commit
+	moreExtensions []ledger.Stamp
+	otherTeam      string
 }
 
 func nothingSubmitted() *Rejection {
@@ -102,6 +108,10 @@ func roster(t *table.Table, dir string) ([]Student, error) {
 		}
 		p := s.person()
 		key := [3]string{p.Key(), s.Path, s.Commit}
+		if s.Path == "" && s.Commit != "" { // the repository is in a download
+			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
+			key = [3]string{p.Key()}
+		}
 		i, again := seen[key]
 		if again {
 			rows.repeat(&all[i], &s, r.Line)

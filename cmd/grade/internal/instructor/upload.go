@@ -30,8 +30,9 @@ func (c *Commands) bookFlags(cmd *cobra.Command, f *bookFlags) {
 		"从 `FILE` 读取分值、种子、截止时间和反馈规则（默认沿用上一次的）"))
 	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
-	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.Tr("let an upload replace grades in the grade book; for only some `STUDENTS`, write --replace-grades=ada,bob",
-		"上传时替换成绩册里已有的成绩；只替换部分学生 `STUDENTS` 时写成 --replace-grades=ada,bob"))
+	fl.StringSliceVar(&f.replace, "replace-grades", nil, c.Tr("let an upload replace grades in the grade book, except those edited there since an upload\n"+
+		"replace the grades of these `STUDENTS`, even edited ones (separated by commas, or all)",
+		"上传时替换成绩册里已有的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 	fl.StringSliceVar(&f.confirm, "confirm", nil, c.Tr("accept the falls and guesses that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
 		"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
@@ -86,7 +87,7 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 		}
 	}
 	for _, name := range f.replace {
-		if all, err := strconv.ParseBool(name); err == nil && len(f.replace) == 1 {
+		if all, err := strconv.ParseBool(name); err == nil && (len(f.replace) == 1 || name == "true") {
 			r.course.ReplaceGrades = all
 		} else {
 			r.course.ReplaceOnly = append(r.course.ReplaceOnly, name)
@@ -98,7 +99,7 @@ func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 }
 
 // printUploads says what an upload of each file would change.
-func (c *Commands) printUploads(book *batch.GradeBook) {
+func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
@@ -136,7 +137,7 @@ func (c *Commands) printUploads(book *batch.GradeBook) {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
 		}
-		if replaceable {
+		if replaceable && !course.ReplaceGrades {
 			c.Print("To replace these grades, run the command again with --replace-grades.\n",
 				"要替换这些成绩，请再次运行同一条命令并加上 --replace-grades。\n")
 		}

@@ -25,6 +25,7 @@ type offer struct {
 	author   *Student  // the student that by means; nil if by is
 	group    *group    // at the time of the fact; nil without a group, or if its name is ambiguous
 	claim    statement // the time that its command gives it
+	misread  []string  // the hashes of the offers that it replaces, see dropMisread
 }
 
 // serial returns the highest number that Canvas gave to a file of an attempt, or 0.
@@ -37,7 +38,9 @@ func serial(a *ledger.Attempt) (n uint64) {
 		names = append(names, path.Base(f.Path))
 	}
 	for _, name := range names {
-		_, rest, _ := strings.Cut(name, "_"+lms.Single(name).Number+"_")
+		// Earlier releases took more names for Canvas's, and those attempts keep their order.
+		user := cmp.Or(lms.Single(name).Number, a.Number)
+		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")
 		k, _ := strconv.ParseUint(digits, 10, 64) // 0 if there is none
 		n = max(n, k)
@@ -59,6 +62,9 @@ type Attempt struct {
 	TeamSet  bool       // by SetTeam
 	// Apart means that the time comes from another command than the code.
 	Apart bool
+	// FollowedUp means that a class list brought the missing time in the next input after the code, and that the
+	// code came without a table, as a download from Canvas or a single file does.
+	FollowedUp bool
 
 	offers  []*offer  // in the order of their facts
 	arrived int       // the fact that brought it
@@ -116,6 +122,8 @@ func (b *builder) joinAttempts() {
 		o.group, o.author.offers = o.author.groupAt(o.fact), append(o.author.offers, o)
 		o.author.InLast = o.author.InLast || o.fact == b.last
 	}
+	b.listCommits()
+	b.dropMisread()
 	works := b.findWorks()
 	all := b.findTeams(groups, works)
 	b.claimTimes()
@@ -141,6 +149,7 @@ func (b *builder) joinAttempts() {
 	for _, s := range b.Students {
 		s.sortAttempts()
 		b.markStrayTimes(s)
+		s.markUnreadCommits()
 		b.markTeam(s, groups)
 		if n := len(s.Attempts); s.draft && n > 0 {
 			s.mark(Draft, s.Attempts[n-1].Label)
@@ -222,6 +231,8 @@ func (o *offer) resubmits(a *Attempt) bool {
 	switch first := a.offers[0]; {
 	case o.serial != 0: // a new upload has a new number, so findWorks has already told them apart
 		return false
+	case o.pinned() && first.pinned():
+		return o.Commit != first.Commit
 	case !o.claim.known() || !a.when.known(): // without times, only other code in between shows it
 		return o.reverted
 	case !o.claim.listed: // a system goes on reporting the time that a class list has corrected
@@ -286,6 +297,7 @@ func (s *Student) Attempt(label string) *Attempt {
 	for _, fits := range []func(*Attempt) bool{
 		func(a *Attempt) bool { return a.Label == label },
 		func(a *Attempt) bool { return len(label) >= 8 && strings.HasPrefix(a.Submission, label) },
+		func(a *Attempt) bool { return len(label) >= 8 && a.hadLabel(label) },
 	} {
 		if i := slices.IndexFunc(s.Attempts, fits); i >= 0 {
 			return s.Attempts[i]

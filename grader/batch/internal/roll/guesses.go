@@ -3,6 +3,8 @@ package roll
 import (
 	"path/filepath"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
@@ -22,6 +24,9 @@ const (
 	GroupKind                    // the number of authors tells a team from a section
 	Backdated                    // a first list of teams without a download applies to all earlier attempts
 	Unlisted                     // a list that names only some members of a team leaves the others as they are
+	SharedNumber                 // files with the same number in their names are from one user in Canvas
+	TwoTeams                     // the first of a student's teams in one list counts
+	UnreadCommit                 // other code counts instead of a commit that a table names
 )
 
 func (s *Student) mark(g Guess, about string) {
@@ -100,8 +105,10 @@ func (b *builder) markTwinLists() {
 			}
 			for k, row := range old.Rows {
 				s := old.rows[k].root().student
-				if !row.Extension.IsZero() && !row.Extension.Equal(s.lastExtension(t.Source).Until) {
-					s.mark(TwinList, old.Source)
+				for _, until := range row.Extensions() {
+					if !slices.ContainsFunc(s.lastExtension(t.Source).All, until.Equal) {
+						s.mark(TwinList, old.Source)
+					}
 				}
 			}
 		}
@@ -133,4 +140,40 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 			s.mark(Unlisted, filepath.Base(g.list.Source))
 		}
 	}
+}
+
+// markSharedNumbers marks the students whose files may be from several people, because only a number in their
+// names connects them, and no table says that it is a user in Canvas.
+func (b *builder) markSharedNumbers() {
+	users := make(map[string]bool)
+	for _, t := range b.sheets {
+		for _, row := range t.Rows {
+			if row.System == lms.Canvas {
+				users[row.Number] = true
+			}
+		}
+	}
+
+	for _, s := range b.Students {
+		for i, o := range s.offers {
+			if o.serial == 0 || users[o.Number] {
+				continue
+			}
+			for _, old := range s.offers[:i] {
+				// Files that were passed one by one, such as lab_3_1041_ana.zip, may not be from Canvas at all.
+				mailed := len(old.Files) == 0 && len(o.Files) == 0 && Letters(old.FileName()) != Letters(o.FileName())
+				sameFileID := old.serial == o.serial && old.FileName() != o.FileName()
+				otherFile := (mailed || sameFileID) && old.Submission != o.Submission
+				if old.Number == o.Number && (old.ID != o.ID || otherFile) {
+					s.mark(SharedNumber, old.FileName()+", "+o.FileName())
+				}
+			}
+		}
+	}
+}
+
+// Letters returns a file's name without the numbers and the mark that Canvas adds to each new upload.
+func Letters(name string) string {
+	name = strings.Replace(name, "_LATE_", "_", 1)
+	return strings.Join(strings.FieldsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) }), "")
 }
