@@ -29,7 +29,7 @@ type stepReport struct {
 	asked map[int]int // how many more pieces of help the learner has asked for, by step
 }
 
-// stepHints returns the value of --hints. Without the flag it is 0, because a step's first hint dictates its code.
+// stepHints returns the value of --hints. Without the flag it is 0, because a step's last hint dictates its code.
 func stepHints(cmd *cobra.Command, f *gradeFlags) int {
 	if !cmd.Flags().Changed("hints") {
 		return 0
