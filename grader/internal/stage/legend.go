@@ -23,6 +23,7 @@ type Meaning struct {
 type legend struct {
 	meanings                           []Meaning
 	log, vote, commit, snapshot, timer string
+	currentTerm                        string
 	role, candidate                    string            // a variable and its value
 	roles                              map[string]string // names of constants, by value
 	// An entry has so many fields. The others are positions among them, or -1.
@@ -60,11 +61,13 @@ func (l *legend) choose(name string, options []string, answers map[string]string
 
 func (s *source) legend(answers map[string]string) *legend {
 	l := &legend{meanings: []Meaning{}, roles: map[string]string{}}
-	var lists, numbers, times, states []string
+	var lists, numbers, times, states, terms []string
 	for _, v := range s.variables {
 		switch t := v.field.Type(); {
 		case entryOf(t) != nil:
 			lists = append(lists, v.name)
+		case isInteger(t) && roles.IsTerm("."+v.name):
+			terms = append(terms, v.name)
 		case isInteger(t) && !roles.OtherNames.Match(v.name):
 			numbers = append(numbers, v.name)
 		case s.times[v.field]:
@@ -76,6 +79,12 @@ func (s *source) legend(answers map[string]string) *legend {
 			}
 		}
 	}
+
+	// GetState usually has the term, so it isn't worth a question to the learner.
+	if len(terms) == 1 {
+		l.currentTerm = terms[0]
+	}
+
 	// A number with the usual name of one meaning is no option for another.
 	number := func(name string) string {
 		return l.choose(name, slices.DeleteFunc(slices.Clone(numbers), func(n string) bool {

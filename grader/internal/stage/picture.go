@@ -49,7 +49,7 @@ func valueOf(fields []host.Field, name string) string {
 	return ""
 }
 
-// draw reads a server's variables. The term and the leader are always those of GetState.
+// draw reads a server's variables. A leader and its term are always those of GetState.
 func (l *legend) draw(s *seen, known commands) picture {
 	p := picture{status: s.status}
 	if s.fields == nil {
@@ -61,6 +61,11 @@ func (l *legend) draw(s *seen, known commands) picture {
 		st.Role = sim.Follower
 		if valueOf(s.fields, l.role) == l.candidate {
 			st.Role = sim.Candidate
+		}
+
+		// GetState can't answer while another goroutine keeps the lock, so its term may be older than the role.
+		if n, err := strconv.ParseUint(valueOf(s.fields, l.currentTerm), 10, 64); err == nil {
+			st.Term = max(st.Term, n)
 		}
 	}
 	if n, err := strconv.Atoi(valueOf(s.fields, l.vote)); err == nil {

@@ -4,7 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/internal/host"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 func TestElements(t *testing.T) {
@@ -20,6 +23,23 @@ func TestElements(t *testing.T) {
 		if got := elements(text); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
+	}
+}
+
+func TestACandidateThatKeepsTheLockIsDrawnInItsNewTerm(t *testing.T) {
+	const code = `package raft
+		type role int
+		const (follower role = iota; candidate)
+		type Raft struct { role role; currentTerm, snapshotTerm int }
+		func (rf *Raft) GetState() {}`
+	legend := readSource([]submission.SourceFile{{Path: "raft/raft.go", Data: []byte(code)}}).legend(nil)
+
+	server := &seen{
+		status: sim.Status{Term: 0}, // GetState's last answer
+		fields: []host.Field{{Name: "role", Value: "1"}, {Name: "currentTerm", Value: "1"}},
+	}
+	if got := legend.draw(server, commands{}).status; got.Role != sim.Candidate || got.Term != 1 {
+		t.Errorf("got %+v, want a candidate in term 1", got)
 	}
 }
 
