@@ -9,7 +9,7 @@
 //
 //	read       folder, given
 //	recognise  layout, search, editions, gomod, workspace, packages, adapter
-//	check      check, rules, imports, syntax, modules, harness
+//	check      check, rules, imports, syntax, braces, modules, harness
 //	adapt      adapt, shape, persister, tester, additions, raftapi, core, loops
 //	lay out    tree, kit
 //

@@ -185,7 +185,7 @@ func splice(src []byte, edits []edit) []byte {
 	return append(out, src[at:]...)
 }
 
-// parse returns the file's syntax tree. With syntax errors, it adds them to ps and
+// parse returns the file's syntax tree. With syntax errors, it adds the first one to ps and
 // returns nil.
 func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.File {
 	if at := notUTF8(src); at >= 0 {
@@ -203,14 +203,32 @@ func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.Fil
 	}
 	file, err := parser.ParseFile(fset, shown, src, parser.ParseComments)
 	list, _ := err.(scanner.ErrorList)
-	for _, e := range list {
-		at := lineCol(src, e.Pos.Offset)
-		ps.add(Problem{File: shown, Line: at.line, Col: at.col, Reason: i18n.Sprintf("syntax error: %s", "语法错误：%s", e.Msg)})
+	if len(list) > 0 {
+		ps.add(syntaxProblem(shown, src, list))
 	}
 	if err != nil {
 		return nil
 	}
 	return file
+}
+
+// syntaxProblem describes a file's first syntax error. The later ones usually follow from it, in code that is right.
+func syntaxProblem(shown string, src []byte, list scanner.ErrorList) Problem {
+	// The list's own order follows //line comments.
+	first := slices.MinFunc(list, func(a, b *scanner.Error) int { return a.Pos.Offset - b.Pos.Offset })
+	at := lineCol(src, first.Pos.Offset)
+	reason := i18n.Sprintf("syntax error: %s", "语法错误：%s", first.Msg)
+
+	b, found := unmatchedBrace(src)
+	if found && b.offset < first.Pos.Offset {
+		at = lineCol(src, b.offset)
+		if b.opens {
+			reason = i18n.Sprintf("syntax error: the { in line %d is never closed", "语法错误：第 %d 行的 { 缺少配对的 }", at.line)
+		} else {
+			reason = i18n.Sprintf("syntax error: the } in line %d has no matching {", "语法错误：第 %d 行的 } 缺少配对的 {", at.line)
+		}
+	}
+	return Problem{File: shown, Line: at.line, Col: at.col, Reason: reason}
 }
 
 // notUTF8 returns the offset of the first byte that isn't UTF-8, or -1.
