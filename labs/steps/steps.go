@@ -9,6 +9,7 @@
 //     There, lines that start with "//-" are the code that the learner finds instead.
 //     The code after "//from NAME" joins the learner's file at that step. With "//from NAME EARLIER",
 //     other code calls it from step EARLIER on, so it waits in the learner's later.go.
+//   - runs has a recording of each step's problem, which the website plays while its compiler loads.
 //   - checks adds tests for unfinished servers to those of the Raft lab. Each step's own check, own/NAME,
 //     calls its method on prepared states.
 package steps

@@ -29,6 +29,8 @@
     locked?: boolean;
     /** Servers can only crash and restart, and no tools are shown. */
     plain?: boolean;
+    /** The tools include Undo and Redo. */
+    undoes?: boolean;
     /** See Player for these. */
     panel?: ComponentProps<typeof Player>['panel'];
     view?: View;
@@ -63,6 +65,7 @@
     rests = false,
     locked = false,
     plain = false,
+    undoes = true,
     panel,
     view = 'logs',
     selected = $bindable(-1),
@@ -243,19 +246,21 @@
 {#snippet tools()}
   <div class="tools" role="group" aria-label={m.tools}>
     {@render before?.()}
-    <!-- Not disabled: that would take the focus away from the button. -->
-    <button type="button" aria-disabled={!undoable} onclick={undo} title="{m.undo} (Ctrl+Z)">
-      ↶ <span>{m.undo}</span>
-    </button>
-    <button
-      type="button"
-      aria-disabled={!redoable}
-      onclick={redo}
-      title="{m.redo} (Ctrl+Y)"
-      aria-label={m.redo}
-    >
-      ↷
-    </button>
+    {#if undoes}
+      <!-- Not disabled: that would take the focus away from the button. -->
+      <button type="button" aria-disabled={!undoable} onclick={undo} title="{m.undo} (Ctrl+Z)">
+        ↶ <span>{m.undo}</span>
+      </button>
+      <button
+        type="button"
+        aria-disabled={!redoable}
+        onclick={redo}
+        title="{m.redo} (Ctrl+Y)"
+        aria-label={m.redo}
+      >
+        ↷
+      </button>
+    {/if}
     {#if next && target < 0}
       <button type="button" class="now" onclick={() => act(line)}>{actionText(m, line)}</button>
     {/if}

@@ -8,6 +8,7 @@
   import { describe } from '../player/describe.ts';
   import { messages } from '../player/messages.ts';
   import type { ClusterState } from '../player/model.ts';
+  import { withStageNames } from '../player/names.ts';
   import { runTexts } from '../player/runTexts.ts';
   import Servers from '../player/Servers.svelte';
   import { Kind } from '../player/trace.ts';
@@ -18,6 +19,7 @@
   import type { Spotlight } from './model.ts';
   import Prompt from './Prompt.svelte';
   import Question from './Question.svelte';
+  import './stage.css';
 
   interface Props {
     director: Director;
@@ -25,10 +27,12 @@
     lang: Lang;
     /** The buttons for a learner who has finished a scene. */
     onward?: Snippet | undefined;
+    /** Replaces the buttons that lead from a test to the learner's own cluster. */
+    testTools?: Snippet;
     /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
-    onlight: (light: Spotlight | undefined, asked: boolean) => void;
+    onlight?: (light: Spotlight | undefined, asked: boolean) => void;
   }
-  let { director, show, lang, onward, onlight }: Props = $props();
+  let { director, show, lang, onward, testTools, onlight }: Props = $props();
 
   const m = $derived(stageMessages(lang));
   // svelte-ignore state_referenced_locally
@@ -57,12 +61,19 @@
     }),
   );
   $effect(() => {
-    if (playing) untrack(() => onlight(undefined, false));
+    if (playing) untrack(() => onlight?.(undefined, false));
   });
 
   const scripted = $derived(
     performance !== undefined && performance.state !== 'left' && performance.state !== 'missed',
   );
+  /** A scene needs no undo and no timeline until the learner does something else with its cluster. */
+  const calm = $derived(performance !== undefined && !director.touched);
+
+  function noteTouch(e: Event): void {
+    if (!(e.target as Element).closest('.prompt')) director.touched = true;
+  }
+
   /** The moment at which the scene has something to say. */
   const stop = $derived(
     scripted &&
@@ -110,6 +121,7 @@
   }
 
   function noteGesture(): void {
+    director.touched = true;
     if (performance?.question) void proceed(session.actions.at(-1)!.at, () => performance.noteGesture());
     else void performance?.noteGesture();
   }
@@ -156,7 +168,7 @@
   /** Shows the moment after a record, and the code that ran there. */
   export function go(record: number, field = '', asked = false): void {
     bench.go(record);
-    if (model.record(record)?.step) onlight(model.spotlight(record, field), asked);
+    if (model.record(record)?.step) onlight?.(model.spotlight(record, field), asked);
   }
 
   export function pause(): void {
@@ -173,7 +185,7 @@
       if (model.handling(picked.message, at) < 0) await session.runTo(director.time + 3e8);
       step = model.handling(picked.message, at);
     }
-    onlight(model.spotlight(step), false);
+    onlight?.(model.spotlight(step), false);
   }
 </script>
 
@@ -185,7 +197,9 @@
 {/snippet}
 
 {#snippet before()}
-  {#if test}
+  {#if test && testTools}
+    {@render testTools()}
+  {:else if test}
     <button type="button" onclick={() => director.takeOver()}>{m.takeOver}</button>
     <button type="button" onclick={() => director.leaveTest()}>{m.leave}</button>
   {:else if director.script && !scripted}
@@ -261,6 +275,9 @@
 
 <div
   class="program-stage"
+  class:calm
+  onclickcapture={noteTouch}
+  onkeydowncapture={noteTouch}
   role="group"
   aria-label={m.label}
   inert={director.busy > 0 || director.error !== ''}
@@ -289,7 +306,7 @@
     {#if trouble}
       <p class="trouble">
         {#if failure?.time === trouble.t}
-          {failure.message[lang]}
+          {withStageNames(failure.message[lang])}
           {#if failure.property === 'Durable Term' && !has(Kind.Save)}
             <b>{m.needsDisk}</b>
           {/if}
@@ -310,6 +327,7 @@
     {session}
     {lang}
     details={opened}
+    undoes={!calm}
     {offers}
     {before}
     {more}
@@ -400,24 +418,6 @@
   .test {
     margin: 0;
     font-size: var(--s1);
-  }
-  /* The stage shares its column, so the dock is lower than in a lesson. */
-  .program-stage :global(.raftlab-player .dock) {
-    row-gap: 0;
-    padding-block: 0.25rem 0;
-  }
-  .program-stage :global(.raftlab-player .dock .caption) {
-    min-block-size: 1.4em;
-    overflow: hidden;
-    font-size: var(--s2);
-    text-overflow: ellipsis;
-    white-space: nowrap;
-  }
-  /* Only a phone lacks the room for a scene's text and the transport. */
-  @media (min-width: 45rem) {
-    .program-stage :global(.raftlab-player .dock.with-news > :is(.transport, .time)) {
-      display: flex;
-    }
   }
   .program-stage :global(.tools .menu) {
     position: static;

@@ -54,6 +54,14 @@ const PATIENCE = 2e9;
 /** Virtual ns that the cluster runs between two looks. */
 const STRIDE = 25e6;
 
+/** Replaces $A with the name of the first server of a cast, #A with its number, and so on. */
+export function withCast(text: string, cast: readonly number[]): string {
+  return text.replace(
+    /([$#])([A-E])/g,
+    (_, sign, name: Name) => `${sign === '$' ? 'S' : ''}${cast[NAMES.indexOf(name)]}`,
+  );
+}
+
 /** One run of a scene. */
 export class Performance {
   readonly scene: Scene;
@@ -65,9 +73,10 @@ export class Performance {
   stop = $state(0);
   /** The moment of the first `ask`. What comes before it only prepares the scene. */
   begin: number | undefined;
+  /** The servers that have the names $A, $B and so on. */
+  readonly cast: number[];
   private next = $state(0);
   private now = 0;
-  private readonly cast: number[];
   private readonly session: LiveSession;
   private readonly model: ProgramModel;
 
@@ -87,10 +96,7 @@ export class Performance {
 
   /** Replaces $A and the others with the names on the stage. */
   named(text: string): string {
-    return text.replace(
-      /([$#])([A-E])/g,
-      (_, sign, name: Name) => `${sign === '$' ? 'S' : ''}${this.server(name)}`,
-    );
+    return withCast(text, this.cast);
   }
 
   /** Follows the cues up to the next question, or to the end. */

@@ -25,6 +25,7 @@ interface Api {
   run(i: number): { outcome: string; trace?: Uint8Array } | string;
   result(outcomes: string): string;
   blame(question: string): string;
+  stage(call: string): object | string;
 }
 
 /** Starts the grader without the toolchain. */

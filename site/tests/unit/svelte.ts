@@ -1,11 +1,17 @@
-// Lets tests import Svelte components and render them on the server's side, without a browser.
+// Lets tests import Svelte components and modules, and run them on the server's side, without a browser.
 import { readFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
+import { registerHooks, stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { compile } from 'svelte/compiler';
+import { compile, compileModule } from 'svelte/compiler';
 
 registerHooks({
   load(url, context, next) {
+    if (url.endsWith('.svelte.ts')) {
+      const code = stripTypeScriptTypes(readFileSync(new URL(url), 'utf8'));
+      const { js } = compileModule(code, { generate: 'server' });
+      return { format: 'module', source: js.code, shortCircuit: true };
+    }
+
     if (!url.endsWith('.svelte')) return next(url, context);
     const filename = fileURLToPath(url);
     const { js } = compile(readFileSync(filename, 'utf8'), { filename, generate: 'server', css: 'external' });

@@ -1,0 +1,78 @@
+// The recordings that the steps play while the compiler loads are real runs of today's code.
+// With UPDATE=1, this file records them again.
+import './svelte.ts';
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { Order } from '../../src/grader/api.ts';
+import type { GraderWorker } from '../../src/grader/grader.ts';
+import { decodeRecording, encodeRecording, type Recording } from '../../src/stage/recording.ts';
+import { solvedFolder } from '../../src/steps/folder.ts';
+import { loadPath } from '../../src/steps/load.ts';
+import { STEPS } from '../../src/steps/scenes.ts';
+import { LAB } from '../../src/steps/steps.ts';
+import { SHORT } from '../tools.ts';
+import { root } from './engine.ts';
+import { StudioInNode } from './studio.ts';
+
+const RUNS = `${root}labs/steps/runs`;
+const UPDATE = process.env['UPDATE'] === '1';
+
+/** Plays a step's problem as the page does, with the grader on this thread. */
+async function record(studio: StudioInNode, name: string, files: Record<string, string>): Promise<Recording> {
+  const { Director } = await import('../../src/stage/director.svelte.ts');
+  const { api, manifest } = studio;
+  const worker = {
+    open: async (order: Order, wasm: Uint8Array) => api.open(JSON.stringify(order), wasm),
+    json: async (_: 'stage', call: string) => JSON.parse(api.stage(call) as string),
+    object: async (_: 'stage', call: string) => api.stage(call),
+  };
+
+  const director = new Director(worker as unknown as GraderWorker, 'en');
+  director.direct({ scene: STEPS[name]!.problem, asks: false }, {});
+  await director.load({
+    wasm: studio.compile(files, LAB),
+    order: { go: manifest.go, files, lab: LAB, lang: 'en' },
+  });
+  assert.equal(director.error, '');
+
+  const { model, performance, session } = director.show!;
+  const { state, cast, begin = 0, stop } = performance!;
+  assert.equal(state, 'done', 'the cluster shows the problem');
+
+  // The player needs to know when the last messages arrive.
+  const arrived = stop + 30e6;
+  await session.runTo(arrived);
+  // The steps point at lines of code, which the learner's files have elsewhere.
+  const records = model.records.slice(0, model.countAt(arrived)).map((r) => ({ ...r, step: undefined }));
+  return { go: /go\d+\.\d+/.exec(manifest.go)![0], cast, begin, end: stop, records };
+}
+
+test('each recording is the run that its step has today', { skip: SHORT }, async (t) => {
+  const studio = await StudioInNode.load();
+  const path = await loadPath('en', true);
+
+  for (const { name, number } of path.steps)
+    await t.test(name, async (step) => {
+      const file = `${RUNS}/${name}.run`;
+      const run = await record(studio, name, solvedFolder(path, number - 1));
+      if (UPDATE) writeFileSync(file, gzipSync(encodeRecording(run), { level: 9 }));
+
+      const stored = decodeRecording(gunzipSync(readFileSync(file)).toString());
+      if (stored.go !== run.go) return step.skip(`the recording is for ${stored.go}`);
+      assert.ok(
+        encodeRecording(stored) === encodeRecording(run),
+        'The run has changed. In site, run: UPDATE=1 npx node --test tests/unit/recordings.test.ts',
+      );
+    });
+});
+
+test('each step has a recording, made with the Go release in go.mod', () => {
+  const files = Object.keys(STEPS).map((name) => `${name}.run`);
+  assert.deepEqual(readdirSync(RUNS).sort(), files.sort());
+
+  const release = /^go (\d+\.\d+)/m.exec(readFileSync(`${root}go.mod`, 'utf8'))![1];
+  for (const file of files)
+    assert.equal(JSON.parse(gunzipSync(readFileSync(`${RUNS}/${file}`)).toString()).go, `go${release}`, file);
+});
