@@ -5,6 +5,7 @@
   // A failure on a coding page. Its steps lead to their moments on the stage.
   import Why from '../player/Failure.svelte';
   import { messages } from '../player/messages.ts';
+  import { allWithStageNames } from '../player/names.ts';
   import Steps from '../player/Steps.svelte';
   import Witness from '../player/Witness.svelte';
   import type { Director } from '../stage/director.svelte.ts';
@@ -21,6 +22,8 @@
     failure: Failure;
     /** The same failure, once its cause has been looked for. */
     withCause: Promise<Failure | undefined> | undefined;
+    /** Shows the run and all evidence, and not only the cause with its hints. */
+    full: boolean;
     trace: Uint8Array | undefined;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
@@ -38,6 +41,7 @@
     seeded,
     failure,
     withCause,
+    full,
     trace,
     ongo,
     onrun,
@@ -69,23 +73,25 @@
   });
   /** Without the test's source line and the simulator's terms. */
   const shown = $derived.by(() => {
-    const { test: _, message, ...rest } = explained ?? failure;
+    const { test: _, message, ...rest } = allWithStageNames(explained ?? failure, lang);
     return { ...rest, message: { ...message, [lang]: plain(message[lang]).replace(/[.。]$/, '') } };
   });
 </script>
 
-<Why
-  {lang}
-  failure={shown}
-  searching={!explained}
-  {ongo}
-  onmoment={model && ((t, server) => onmoment(model.momentOf(t, server)))}
-  line={explained && line}
-  last={explained && last}
-  run={model && run}
-  {more}
-/>
-{#if failure.replay}
+<div class:brief={!full}>
+  <Why
+    {lang}
+    failure={shown}
+    searching={!explained}
+    {ongo}
+    onmoment={model && ((t, server) => onmoment(model.momentOf(t, server)))}
+    line={explained && line}
+    last={explained && last}
+    run={model && run}
+    {more}
+  />
+</div>
+{#if full && failure.replay}
   <p>
     <small>{m.replay}: <code>{failure.replay}</code></small>
   </p>
@@ -94,7 +100,7 @@
 {#snippet run()}
   <Steps
     {lang}
-    steps={(explained ?? failure).steps ?? []}
+    steps={shown.steps ?? []}
     time={director!.time}
     ongo={(s) => onmoment(model!.momentOf(s.time, s.server))}
   />
@@ -119,6 +125,17 @@
 {/snippet}
 
 <style>
+  /* The details begin with the line that names the property. */
+  .brief :global(.failure > :is(.kind, .kind ~ *, details)) {
+    display: none;
+  }
+  /* Without its time, the cause's title needs a line to itself. */
+  .brief :global(.cause strong) {
+    display: block;
+  }
+  .brief :global(.cause strong + *) {
+    display: none;
+  }
   .actions {
     margin: 0.35rem 0;
   }

@@ -81,8 +81,6 @@
   let live: LiveCluster;
   /** A cluster that the learner has hidden follows neither edits nor tests. */
   let hidden = $state(false);
-  /** The result has left its room to the editor. */
-  let folded = $state(false);
   let comparing = $state(false);
   let dropping = $state(false);
   /** A message, perhaps with a button. */
@@ -234,6 +232,9 @@
     if (!begins()) return;
     if (!(await bench.grade(choice(), subject))) told = { text: m.cancelled };
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
+
+    // After a finished part, the next one is the thing to do.
+    if (document.activeElement?.matches('.runbar .btn')) result.querySelector<HTMLElement>('.now')?.focus();
   }
 
   /** Prepares the page for a run, unless there is one. */
@@ -241,7 +242,6 @@
     if (!studio || grading.stage) return false;
     void project.flush();
     told = undefined;
-    folded = false;
     bench.point(undefined, false);
     return true;
   }
@@ -463,7 +463,7 @@
       {#if project.saving === 'failed' || project.saving === 'newer'}
         <p class="told bad" role="alert">{project.saving === 'failed' ? m.notSaved : m.newerPage}</p>
       {/if}
-      <div class="grading" hidden={folded} bind:this={result}>
+      <div class="grading" bind:this={result}>
         <Verdict
           {m}
           {lang}
@@ -589,11 +589,6 @@
     {/each}
   </select>
   <button class="btn" onclick={hunt} disabled={!studio} title={m.huntTitle}>{m.hunt}</button>
-  {#if grading.verdict}
-    <button class="link aside" onclick={() => (folded = !folded)}>
-      {folded ? m.showResult : m.hideResult}
-    </button>
-  {/if}
 {/snippet}
 
 <style>

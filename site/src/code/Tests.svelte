@@ -12,13 +12,15 @@
     lang: Lang;
     grading: Grading;
     lab: Lab | undefined;
+    /** Shows the list and the whole failure, and not only its cause. */
+    full: boolean;
     oncause: (file: string, line: number) => void;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
     director: Director | undefined;
     onmoment: (record: number) => void;
   }
-  let { lang, grading, lab, oncause, ongo, onrun, director, onmoment }: Props = $props();
+  let { lang, grading, lab, full, oncause, ongo, onrun, director, onmoment }: Props = $props();
   const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
   const titles = $derived(
     new Map<string, string>(
@@ -101,7 +103,7 @@
   const number = (n: number): string => String(Math.round(n * 100) / 100);
 </script>
 
-<details class="tests" bind:open={listed}>
+<details class="tests" hidden={!full} bind:open={listed}>
   <summary>{m.allTests}{shown ? m.showing(shown.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
@@ -144,6 +146,7 @@
       name={shown.name}
       seeded={titles.has(shown.name)}
       {failure}
+      {full}
       withCause={(verdict?.withCause ?? earlyCause)?.(shown.failed)}
       trace={verdict && traces.get(shown.failed)}
       {ongo}

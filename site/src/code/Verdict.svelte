@@ -51,6 +51,8 @@
   }: Props = $props();
 
   const { runs, verdict, graded, hunted, races } = $derived(grading);
+  /** The learner has asked for more than the count and the cause. That holds for later gradings, too. */
+  let full = $state(false);
   const earlier = new Map<string, boolean>();
   let gained = $state.raw({ fixed: 0, broke: 0 });
   /** Undefined while the review is pending, and null if the verdict gets no review. */
@@ -111,23 +113,27 @@
     {@const count = m.testsPass(tests.filter((t) => t.status === 'passed').length, tests.length)}
     {@const changed = gained.fixed + gained.broke > 0}
     {@const better = gained.fixed > 0 && gained.broke === 0}
+    {@const notes = [
+      changed && count,
+      full && result.max > 0 && m.points(number(result.points), number(result.max)),
+      warnings > 0 && m.warnings(warnings),
+      result.raft === 'reference' && m.onCore,
+    ].filter(Boolean)}
     <div
       class="card verdict"
       class:passed={result.status === 'passed'}
       class:better
       data-status={result.status}
     >
-      <h2>{changed ? m.gain(gained.fixed, gained.broke) : count}</h2>
-      <p>
-        {[
-          changed && count,
-          result.max > 0 && m.points(number(result.points), number(result.max)),
-          warnings > 0 && m.warnings(warnings),
-          result.raft === 'reference' && m.onCore,
-        ]
-          .filter(Boolean)
-          .join(' · ')}
-      </p>
+      <div class="head">
+        <h2>{changed ? m.gain(gained.fixed, gained.broke) : count}</h2>
+        <button type="button" class="link full" aria-expanded={full} onclick={() => (full = !full)}>
+          <span aria-hidden="true">{full ? '▾' : '▸'}</span> {m.fullReport}
+        </button>
+      </div>
+      {#if notes.length > 0}
+        <p>{notes.join(' · ')}</p>
+      {/if}
       {#if finished && next}
         <p><a class="btn now" href="../{next}/">{m.nextPart}</a></p>
       {/if}
@@ -135,12 +141,17 @@
   {/if}
 </div>
 {#if runs.length}
-  <Tests {lang} {grading} {lab} {ongo} {oncause} {onrun} {director} {onmoment} />
-  {#if verdict}
-    <Change change={review?.change} busy={review === undefined} {ongo} />
-    <Races {lang} check={races} {ongo} {onrun} />
-    <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
-  {/if}
+  <Tests {lang} {grading} {lab} {full} {ongo} {oncause} {onrun} {director} {onmoment} />
+{/if}
+{#if verdict && full}
+  <Change change={review?.change} busy={review === undefined} {ongo} />
+{/if}
+<!-- Without a failure, these are the things left to fix. -->
+{#if verdict && (full || verdict.result.status === 'passed')}
+  <Races {lang} check={races} verbose={full} {ongo} {onrun} />
+  <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
+{/if}
+{#if full}
   {#if hunted}
     <!-- A scenario has no points to hand in. -->
   {:else if verdict && graded && 'files' in graded.subject}
@@ -169,6 +180,18 @@
 <style>
   .verdict.better:not(.passed) {
     background: var(--now-soft);
+  }
+  .head {
+    display: flex;
+    gap: 1rem;
+    align-items: baseline;
+    justify-content: space-between;
+  }
+  .head .full {
+    flex: none;
+    min-block-size: 24px;
+    font-size: var(--s1);
+    text-decoration: none;
   }
   .actions {
     display: flex;

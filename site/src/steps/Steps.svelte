@@ -14,7 +14,7 @@
   import Writing from '../workbench/Writing.svelte';
   import Files from './Files.svelte';
   import Finale from './Finale.svelte';
-  import { LATER } from './folder.ts';
+  import { LATER, stepAt } from './folder.ts';
   import { focusOn } from './gap.ts';
   import { stepMessages } from './messages.ts';
   import Survived from './Survived.svelte';
@@ -54,6 +54,13 @@
     return (stepper.isDone(s) ? '✓ ' : '') + label + s.title;
   }
 
+  /** Moves the keyboard focus between two selectors. If the learner has put it elsewhere, it stays there. */
+  async function moveFocus(from: string, to: string): Promise<void> {
+    await tick();
+    if (document.activeElement?.matches(from))
+      document.querySelector<HTMLElement>(`.desk ${to}`)?.focus({ preventScroll: true });
+  }
+
   onMount(() => {
     stepper.noteLabParts();
     void stepper.openAddress();
@@ -62,14 +69,19 @@
   $effect(() => {
     if (finale && downloads.deferred) untrack(() => bench.fetchCompiler());
   });
-  // The button that was pressed is gone, so the next action gets the keyboard focus.
+  // The search for data races would delay the scene that follows a pass, so it starts after that.
   $effect(() => {
-    const offered = resting || (passed && sceneless);
-    if (!offered || !(passed || finale)) return;
-    void tick().then(() => {
-      if (document.activeElement?.matches('body, .finale > .text'))
-        document.querySelector<HTMLElement>('.desk :is(a, button).now')?.focus({ preventScroll: true });
-    });
+    if (passed && (stepper.acting || sceneless)) untrack(() => grading.findRaces(grading.verdict!));
+  });
+  // After a pass, the keyboard focus goes to "Next", also from the editor.
+  $effect(() => {
+    if (passed) void moveFocus('body, .cm-content', '.next');
+  });
+  // A scene's question borrows it. The button that answers is then gone.
+  $effect(() => {
+    if (!(passed || finale)) return;
+    if (resting?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
+    else if (resting || (passed && sceneless)) void moveFocus('body, .finale > .text', ':is(a, button).now');
   });
   $effect(() => {
     if (!focused) return;
@@ -113,7 +125,15 @@
   write={code}
 >
   {#snippet cluster()}
-    <LiveCluster {lang} {bench} files={drafts.files} waits={grading.stage !== ''} retries={finale} {onward} />
+    <LiveCluster
+      {lang}
+      {bench}
+      files={drafts.files}
+      waits={grading.stage !== ''}
+      retries={finale}
+      preview={stepper.preview}
+      onward={passed ? undefined : onward}
+    />
   {/snippet}
 </Desk>
 
@@ -121,7 +141,7 @@
   {#if finale}
     <button type="button" onclick={() => stepper.playFinale()}>{t.again}</button>
   {:else}
-    <a class="btn now" href={next.href}>{t.next(next.label)}</a>
+    <a class="btn next" class:now={!stepper.hasQuestions} href={next.href}>{t.next(next.label)}</a>
   {/if}
 {/snippet}
 
@@ -180,7 +200,9 @@
     {/if}
     <p class="kind">{t.examParts}</p>
     {#each stepper.parts as part (part)}
-      <p><a href="../code/{part}/">{GOALS[part]![lang]}</a></p>
+      <p>
+        <a href="../code/{part}/" target="_blank" rel="noopener" title={t.newTab}>{GOALS[part]![lang]}</a>
+      </p>
     {/each}
   {:else}
     {#if script?.asks}
@@ -205,13 +227,19 @@
           </li>
         {/each}
       </ol>
-      <a href="https://raft.github.io/raft.pdf">{t.paper}</a>
+      <a href="https://raft.github.io/raft.pdf" target="_blank" rel="noopener" title={t.newTab}>{t.paper}</a>
     </details>
   {/if}
 {/snippet}
 
 {#snippet code()}
   <Writing {bench} label={passed ? '' : t.check}>
+    {#snippet origin({ file = '', line = 0 })}
+      {@const of = stepAt(path.steps, drafts.files, file, line)}
+      {#if of && (exam || of !== step)}
+        <a class="origin" href="#{of.name}">{t.errorIn(of.number, of.title)}</a>
+      {/if}
+    {/snippet}
     {#snippet bar()}
       <select aria-label={m.file} value={bench.shown} onchange={(e) => bench.show(e.currentTarget.value)}>
         {#each Object.keys(drafts.files).filter(
@@ -265,17 +293,16 @@
       {:else if passed}
         <div class="card passed">
           <h2>{drafts.received ? t.receivedPassed : exam ? t.examPassed : t.passed(number)}</h2>
+          <p class="onward">
+            {@render onward()}
+            {#if !exam && !sceneless && resting?.state !== 'done'}
+              {t.tryIt}
+            {/if}
+          </p>
           {#if exam}
             <Survived {lang} result={checked!.result!} />
           {/if}
-          {#if sceneless}
-            <p>{@render onward()}</p>
-          {:else if !exam && resting?.state !== 'done'}
-            <p>{t.tryIt}</p>
-          {/if}
         </div>
-      {/if}
-      {#if fresh}
         <Races {lang} check={grading.races} ongo={(file, line) => stepper.showLine(file, line)} />
       {/if}
     </div>
@@ -285,6 +312,21 @@
 <style>
   :global(.stepper .clock) {
     display: none;
+  }
+  /* One function leaves room for larger code. */
+  :global(.stepper) {
+    --code-size: clamp(0.78rem, 1vw, 1.05rem);
+  }
+  .origin {
+    display: block;
+    font-weight: 650;
+  }
+  .onward {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 0.8rem;
+    align-items: center;
+    padding-block: 0.3rem 0.2rem;
   }
   h3,
   .problem {

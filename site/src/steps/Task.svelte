@@ -24,6 +24,9 @@
     shown++;
     await tick();
     end.scrollIntoView({ block: 'nearest' });
+
+    // The last piece of help replaces the button that had the keyboard focus.
+    if (!help[shown]) (end.previousElementSibling as HTMLElement).focus({ preventScroll: true });
   }
 </script>
 
@@ -39,7 +42,7 @@
   {/if}
 {/each}
 {#each help.slice(0, shown) as { name, text, code } (name)}
-  <section>
+  <section tabindex="-1">
     <h3>{name}</h3>
     {#if code}
       <pre>{dedent(text)}</pre>
@@ -52,7 +55,10 @@
   {#if help[shown]}
     <button type="button" class="btn" onclick={more}>{help[shown]!.name}</button>
   {/if}
-  <a href="../lessons/{step.lesson}/">{t.explained(Number(step.lesson.slice(0, 2)))}</a>
+  <!-- Leaving this page would end the compiler, which takes long to start. -->
+  <a href="../lessons/{step.lesson}/" target="_blank" rel="noopener" title={t.newTab}
+    >{t.explained(Number(step.lesson.slice(0, 2)))} <span aria-hidden="true">↗</span></a
+  >
 </p>
 
 <style>

@@ -63,7 +63,6 @@
           ? t.role(role[lang])
           : ''}{t.stop}
       {/each}
-      {t.leadsTo}
     </p>
   {/if}
   {#if suspects.length > 0}

@@ -76,3 +76,21 @@ export function withRoom(steps: Step[], old: Files): Files {
       files[s.file] = files[s.file]!.replace(new RegExp(`^([ \\t]*)// END ${s.number}\\b`, 'm'), '$1\n$&');
   return files;
 }
+
+/**
+ * Returns the step whose code has probably caused an error in a line. An error such as "missing return" is
+ * outside the gap, so the nearest edited gap in the same function counts too.
+ */
+export function stepAt(steps: Step[], files: Files, file: string, line: number): Step | undefined {
+  const lines = (files[file] ?? '').split('\n');
+  const declarationOf = (n: number): number =>
+    lines.slice(0, n).findLastIndex((l) => /^(func|type) /.test(l));
+
+  const candidates = steps.flatMap((step) => {
+    const gap = step.file === file ? gapOf(step, files) : undefined;
+    if (!gap || gap.code.trim() === step.given.trim()) return [];
+    if (declarationOf(gap.first) !== declarationOf(line)) return [];
+    return [{ step, distance: Math.max(0, gap.first - line, line - gap.last) }];
+  });
+  return candidates.sort((a, b) => a.distance - b.distance)[0]?.step;
+}

@@ -12,6 +12,7 @@ const en = {
   pseudocode: 'Pseudocode',
   solution: 'Solution',
   explained: (lesson: number) => `Optional: lesson ${lesson}`,
+  newTab: 'Opens in a new tab',
   examProblem: 'There is nothing new to write. ',
   examTask:
     'Press “Check” to run the lab’s own tests on your code. They are harder than the checks so far, and may find a mistake in any step.',
@@ -24,6 +25,7 @@ const en = {
   whole: 'Whole file',
   hidden: (n: number) => `⋯ ${n} more lines`,
   back: (n: number) => `Back to step ${n}`,
+  errorIn: (n: number, title: string) => `This error is in step ${n}: ${title}`,
   onlyGap: 'Write between the STEP and END lines. To edit other code, turn on “Whole file”.',
   keepMarks: 'The STEP and END lines have to stay.',
   noMarks: (n: number, file: string) =>
@@ -39,7 +41,7 @@ const en = {
   check: 'Check',
   passed: (n: number) => `Step ${n} works`,
   examPassed: 'You passed the exam',
-  tryIt: 'Your cluster now faces the same problem again, with your new code.',
+  tryIt: 'Let’s replay it with your fix.',
   survived: 'Your Raft has survived:',
   /** By the lab's part. */
   ordeals: {
@@ -75,7 +77,6 @@ const en = {
   stop: '. ',
   colon: ': ',
   tried: 'We tried this case: ',
-  leadsTo: 'The mistake is there, or in the code that leads there.',
   rule: 'The rule: ',
   ruleOf: (n: number) => `The rule of step ${n}: `,
   openStep: (n: number, title: string) => `Open step ${n}: ${title}`,
@@ -129,6 +130,7 @@ const zh: typeof en = {
   pseudocode: '伪代码',
   solution: '答案',
   explained: (lesson) => `选读：第 ${lesson} 课`,
+  newTab: '在新标签页中打开',
   examProblem: '这里不用写新代码。',
   examTask: '点击“检查”，用实验本身的测试检验你的代码。它们比之前的检查更严格，可能发现任何一步里的错误。',
   examOver: '你的代码通过了实验里这一章的测试。',
@@ -140,6 +142,7 @@ const zh: typeof en = {
   whole: '整个文件',
   hidden: (n) => `⋯ 另有 ${n} 行`,
   back: (n) => `回到第 ${n} 步`,
+  errorIn: (n, title) => `这个错误在第 ${n} 步：${title}`,
   onlyGap: '请写在 STEP 和 END 两行之间。要改其他代码，请打开“整个文件”。',
   keepMarks: 'STEP 和 END 这两行不能删除。',
   noMarks: (n, file) => `${file} 里缺少“// STEP ${n}:”或“// END ${n}”。请把这两行放回这一步代码的前后。`,
@@ -185,7 +188,6 @@ const zh: typeof en = {
   stop: '。',
   colon: '：',
   tried: '我们试了这种情况：',
-  leadsTo: '错误就在那里，或在执行到那里之前的代码里。',
   rule: '规则：',
   ruleOf: (n) => `第 ${n} 步的规则：`,
   openStep: (n, title) => `打开第 ${n} 步：${title}`,

@@ -135,7 +135,7 @@ const missedSnapshot: Cue[] = [
   ...settled,
   propose('A', 'abc'),
   everywhere(3),
-  ask(snapshot, '$C is down. Let $A replace its log with a snapshot.', '$C 已宕机。让 $A 用快照替换日志。'),
+  ask(snapshot, '$C is down. Make $A replace its log with a snapshot.', '$C 已宕机。让 $A 用快照替换日志。'),
   until((v) => v.A.base === 3),
   ask(restart('C'), 'The entries are gone from $A. Bring $C back.', '$A 上的条目已经删掉了。让 $C 回来。'),
 ];
@@ -146,15 +146,12 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     setup: [started],
     fails: [until((v) => v.waited > 200 && v.all.every((n) => n.term === 0 && !stands(n)))],
     problem: text(
-      'These three servers run your code. Their timers run out, and nothing happens.',
-      '这三台服务器运行的是你的代码。它们的计时器到期了，却什么也没有发生。',
+      'Each ring is a server’s timer. The timers run out, and nothing happens.',
+      '每个圆环是一台服务器的计时器。计时器到期了，却什么也没有发生。',
     ),
     works: [{ find: 'A', who: stands }],
     title: text('Your servers run for election', '你的服务器开始竞选了'),
-    success: text(
-      'The timer of $A has run out, and it now stands for election.',
-      '$A 的计时器到期了，它成了候选人。',
-    ),
+    success: text('$A’s timer has run out, and it is now a candidate.', '$A 的计时器到期了，它成了候选人。'),
   }),
   timer: step({
     setup: [started],
@@ -186,7 +183,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     ),
     works: [until((v) => got(v, 'B', 'RequestVote') && got(v, 'C', 'RequestVote'))],
     title: text('Your candidates ask for votes', '你的候选人开始拉票了'),
-    success: text('The request of $A has reached both $B and $C.', '$A 的请求到达了 $B 和 $C。'),
+    success: text('$A’s request has reached both $B and $C.', '$A 的请求到达了 $B 和 $C。'),
   }),
   term: step({
     setup: [
@@ -317,18 +314,18 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     ),
     works: [until((v) => log(v.A) === 'a')],
     title: text('Your leader takes commands', '你的领导者接受命令了'),
-    success: text('“a” is the first entry in the log of $A.', '“a”成了 $A 日志里的第一个条目。'),
+    success: text('“a” is the first entry in $A’s log.', '“a”成了 $A 日志里的第一个条目。'),
   }),
   send: step({
     setup: oneCommand,
     fails: [still((v) => log(v.A) === 'a' && v.got('B').every((m) => m.entries === 0))],
     problem: text(
-      '“a” is in the log of $A, but its heartbeats don’t carry it.',
+      '“a” is in $A’s log, but its heartbeats don’t carry it.',
       '“a”进了 $A 的日志，心跳却没有带上它。',
     ),
     works: [until((v) => [v.got('B'), v.got('C')].every((all) => all.some((m) => m.entries > 0)))],
     title: text('The entry travels', '条目发出去了'),
-    success: text('The requests of $A have carried “a” to $B and $C.', '$A 的请求把“a”带给了 $B 和 $C。'),
+    success: text('$A’s requests have carried “a” to $B and $C.', '$A 的请求把“a”带给了 $B 和 $C。'),
   }),
   store: step({
     setup: oneCommand,
@@ -389,7 +386,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       everywhere(1),
       ask(
         gesture('c.pause_apply(#A)\npropose $A 1 b\npropose $A 1 c', 'Stall the service', '让服务卡住'),
-        'All have committed “a”. Now let the service on $A stall, while “b” and “c” come in.',
+        'All have committed “a”. Now make the service on $A stall, while “b” and “c” come in.',
         '大家都提交了“a”。现在让 $A 上的服务卡住，同时送来“b”和“c”。',
       ),
     ],
@@ -594,7 +591,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       everywhere(6),
       ask(
         snapshot,
-        'The service on $A has run six commands. Let it take a snapshot.',
+        'The service on $A has run six commands. Make it take a snapshot.',
         '$A 上的服务执行了六条命令。让它生成快照。',
       ),
     ],

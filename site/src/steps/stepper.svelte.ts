@@ -15,6 +15,7 @@ import { Workbench } from '../workbench/workbench.svelte.ts';
 import { gapOf, grown, LATER, solvedFolder, untouched, withRoom } from './folder.ts';
 import { fromLink, LINK_LIMIT } from './link.ts';
 import { stepMessages } from './messages.ts';
+import { recordingUrl } from './recordings.ts';
 import { EXAMS, FINALE, IDLE, STEPS } from './scenes.ts';
 import { isOwn, LAB, type Path, STEP_FILE, type Step } from './steps.ts';
 import { type Blame, blameOf, type Check, type Failed, questionOf, suspectsOf } from './verdict.ts';
@@ -166,13 +167,16 @@ export class Stepper {
   // The cluster
 
   private readonly problem = $derived.by(() => (this.exam ? IDLE : STEPS[this.stop.name]!.problem));
+  readonly preview = $derived.by(() =>
+    this.exam ? undefined : { scene: this.problem, url: recordingUrl(this.stop.name) },
+  );
   /** The scene that follows a pass. The last exam has none. */
   private readonly reward = $derived.by(() =>
     this.exam ? EXAMS[this.stop.name] : STEPS[this.stop.name]!.repaired,
   );
 
   /** The scene in which the learner acts, once it is on the stage. */
-  private readonly acting = $derived.by(() => {
+  readonly acting = $derived.by(() => {
     const performance = this.bench.director?.show?.performance;
     return performance?.asks && performance.scene === this.script?.scene ? performance : undefined;
   });
@@ -191,6 +195,11 @@ export class Stepper {
     const state = this.acting?.state;
     return !this.reward || state === 'missed' || state === 'left' || Boolean(this.bench.director?.error);
   });
+
+  /** The scene that follows a pass has something left for the learner to do. */
+  readonly hasQuestions = $derived.by(
+    () => !this.sceneless && this.resting?.state !== 'done' && this.reward!.cues.some((cue) => 'ask' in cue),
+  );
 
   playFinale(): void {
     this.script = { scene: FINALE, asks: true };
@@ -405,7 +414,6 @@ export class Stepper {
       const check = { files, steps: this.path.steps, upTo: this.step.number, failed };
       await this.explain(check).catch((e) => (this.notice = String(e)));
     }
-    if (stop === this.stop) await grading.findRaces(verdict);
   }
 
   private async runTests(files: Files): Promise<void> {

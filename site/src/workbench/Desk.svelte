@@ -58,7 +58,8 @@
     if (wanted !== 'text') return;
     words.scrollTo(0, 0);
     // The link that has led here is about to go, so the new text gets the keyboard focus.
-    if (document.activeElement?.matches('.now')) void tick().then(() => words.focus({ preventScroll: true }));
+    if (document.activeElement?.matches('.now, .next'))
+      void tick().then(() => words.focus({ preventScroll: true }));
   }
 
   function open(index: number): void {

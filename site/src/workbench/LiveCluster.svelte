@@ -7,6 +7,9 @@
   import { stageMessages } from '../stage/messages.ts';
   import type { Spotlight } from '../stage/model.ts';
   import ProgramStage from '../stage/ProgramStage.svelte';
+  import RecordedStage from '../stage/RecordedStage.svelte';
+  import { fetchRecording } from '../stage/recording.ts';
+  import type { Scene } from '../stage/scene.svelte.ts';
   import type { Checked } from './checker.svelte.ts';
   import { codeMessages } from './messages.ts';
   import type { Workbench } from './workbench.svelte.ts';
@@ -21,9 +24,11 @@
     /** Offers to repeat a failed download, for a page that hides the editor. */
     retries?: boolean;
     /** See ProgramStage. */
-    onward?: Snippet;
+    onward?: Snippet | undefined;
+    /** A recorded scene, which plays until the learner's code runs. */
+    preview?: { scene: Scene; url: string } | undefined;
   }
-  let { lang, bench, files, waits, retries = false, onward }: Props = $props();
+  let { lang, bench, files, waits, retries = false, onward, preview }: Props = $props();
 
   const { director, downloads, checker } = $derived(bench);
   const m = $derived(codeMessages(lang));
@@ -102,34 +107,57 @@
     {#key show}
       <ProgramStage bind:this={stage} {director} {show} {lang} {onward} onlight={light} />
     {/key}
+  {:else if preview}
+    {#key preview}
+      {#await fetchRecording(preview.url) then recording}
+        <RecordedStage {lang} scene={preview.scene} {recording} tools={previewNote} />
+      {:catch}
+        {@render empty()}
+      {/await}
+    {/key}
   {:else}
-    <div class="empty actions">
-      <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
-      <p>{bench.lacks.length > 0 ? m.missing(bench.lacks.join(', ')) : downloads.error || m.clusterSoon}</p>
-      {#if downloads.fetching}
-        <progress
-          max={downloads.fetching.total}
-          value={downloads.fetching.done}
-          aria-label={bench.loading}
-        ></progress>
-        <small>{bench.loading}</small>
-      {/if}
-      {#if downloads.error && retries}
-        <button type="button" class="btn" onclick={() => bench.load()}>{m.retry}</button>
-      {:else if downloads.deferred && !downloads.compiler}
-        <button type="button" class="btn" onclick={() => bench.fetchCompiler()}>
-          {m.startCluster}
-        </button>
-      {/if}
-      {#if downloads.sizes && !downloads.compiler}
-        <small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small>
-      {/if}
-    </div>
+    {@render empty()}
   {/if}
-  {#if status}
+  {#if status && (show || !preview)}
     <p class="status">{status}</p>
   {/if}
 </div>
+
+{#snippet previewNote()}
+  <p class="preview">
+    <b>{m.recording}</b>
+    {#if downloads.deferred && !downloads.compiler}
+      <button type="button" onclick={() => bench.fetchCompiler()}>{m.runOwn(downloads.sizes!.tools)}</button>
+    {:else if bench.lacks.length === 0 && !downloads.error}
+      {bench.loading || status || m.ownSoon}
+    {/if}
+  </p>
+{/snippet}
+
+{#snippet empty()}
+  <div class="empty actions">
+    <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
+    <p>{bench.lacks.length > 0 ? m.missing(bench.lacks.join(', ')) : downloads.error || m.clusterSoon}</p>
+    {#if downloads.fetching}
+      <progress
+        max={downloads.fetching.total}
+        value={downloads.fetching.done}
+        aria-label={bench.loading}
+      ></progress>
+      <small>{bench.loading}</small>
+    {/if}
+    {#if downloads.error && retries}
+      <button type="button" class="btn" onclick={() => bench.load()}>{m.retry}</button>
+    {:else if downloads.deferred && !downloads.compiler}
+      <button type="button" class="btn" onclick={() => bench.fetchCompiler()}>
+        {m.startCluster}
+      </button>
+    {/if}
+    {#if downloads.sizes && !downloads.compiler}
+      <small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small>
+    {/if}
+  </div>
+{/snippet}
 
 <style>
   .live {
@@ -149,6 +177,23 @@
   }
   .empty p {
     margin: 0;
+  }
+  .preview {
+    display: flex;
+    gap: 0.6rem;
+    align-items: center;
+    min-block-size: 36px;
+    margin: 0 0.5rem;
+    font-size: var(--s1);
+    font-variant-numeric: tabular-nums;
+    line-height: 1.2;
+  }
+  .preview b {
+    flex: none;
+    padding: 0.25rem 0.7rem;
+    color: var(--on-ink);
+    background: var(--ink);
+    border-radius: 1rem;
   }
   progress {
     accent-color: var(--ink);

@@ -1,5 +1,6 @@
 <script lang="ts">
   // What is wrong with the code, and what the lab's checks suspect.
+  import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Fix, Problem } from '../grader/api.ts';
   import { fixesOf } from './editor.ts';
@@ -9,16 +10,19 @@
     problems: readonly Problem[];
     findings: readonly Finding[];
     fixes: readonly Fix[];
+    /** Says which part of the learner's work has a problem. */
+    origin?: Snippet<[Problem]> | undefined;
     onfix: (fix: Fix) => void;
     ongo: (file: string, line: number) => void;
   }
-  let { lang, problems, findings, fixes, onfix, ongo }: Props = $props();
+  let { lang, problems, findings, fixes, origin, onfix, ongo }: Props = $props();
 </script>
 
 {#if problems.length}
   <ul class="list">
     {#each problems as p, i (i)}
       <li>
+        {@render origin?.(p)}
         {#if p.file && p.line}
           <button class="link" onclick={() => ongo(p.file!, p.line!)}>{p.file}:{p.line}</button>
         {:else if p.file}
@@ -57,7 +61,7 @@
   }
   li {
     margin: 0 0 0.2rem;
-    white-space: pre-wrap;
+    white-space: pre-line;
     overflow-wrap: anywhere;
   }
   .link {

@@ -9,10 +9,12 @@
     lang: Lang;
     /** It is undefined while the check runs. */
     check: RaceCheck | undefined;
+    /** It also says why the check was off. Otherwise, it is silent unless there is a race. */
+    verbose?: boolean;
     ongo: (file: string, line: number) => void;
     onrun?: (test: string, seed: number) => void;
   }
-  let { lang, check, ongo, onrun }: Props = $props();
+  let { lang, check, verbose = false, ongo, onrun }: Props = $props();
   const m = $derived(codeMessages(lang));
 </script>
 
@@ -57,9 +59,7 @@
   {#if check?.races.length}
     <p>{m.raceMeans}</p>
   {/if}
-  {#if !check}
-    <p>{m.racesSearching}</p>
-  {:else if check.unchecked}
+  {#if verbose && check?.unchecked}
     <p>{check.unchecked[lang]}</p>
   {/if}
 </div>

@@ -1,6 +1,7 @@
 <script lang="ts">
   // The middle of a desk: the editor, the button that tests its code, and the result.
   import { onMount, type Snippet } from 'svelte';
+  import type { Problem } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
   import Problems from './Problems.svelte';
   import type { Workbench } from './workbench.svelte.ts';
@@ -13,15 +14,23 @@
     bar: Snippet;
     /** Next to the button. */
     options?: Snippet;
+    /** See Problems. */
+    origin?: Snippet<[Problem]>;
     /** The result. */
     children: Snippet;
   }
-  let { bench, label, bar, options, children }: Props = $props();
+  let { bench, label, bar, options, origin, children }: Props = $props();
 
   const { page, downloads, grading, checker, lacks } = $derived(bench);
   const m = $derived(codeMessages(page.lang));
   let place: HTMLElement;
   onMount(() => bench.mount(place));
+
+  let button: HTMLElement | undefined = $state();
+
+  export function focusButton(): void {
+    button?.focus();
+  }
 </script>
 
 <div class="bar">{@render bar()}</div>
@@ -31,6 +40,7 @@
   problems={checker.problems}
   findings={checker.findings}
   fixes={page.change ? checker.fixes : []}
+  {origin}
   onfix={(fix) => page.change?.(fix.edits)}
   ongo={(file, line) => (page.goTo ? page.goTo(file, line, true) : bench.editor.go(line))}
 />
@@ -38,6 +48,7 @@
   <div class="runbar">
     <!-- It is one button, so that it keeps the keyboard focus. -->
     <button
+      bind:this={button}
       type="button"
       class="btn"
       class:main={!grading.stage}

@@ -57,7 +57,7 @@ const dark = HighlightStyle.define(
 const look = EditorView.theme({
   '&': {
     height: '100%',
-    fontSize: '0.78rem',
+    fontSize: 'var(--code-size, 0.78rem)',
     backgroundColor: 'var(--sl-color-bg)',
     color: 'var(--sl-color-text)',
   },

@@ -146,8 +146,13 @@ export class Workbench {
       const formatted = await studio.format(text);
       if (editor.text === text) editor.replace(formatted);
     } catch (e) {
-      const problem = e instanceof GraderError ? e.failed.problems?.[0] : undefined;
-      if (!problem) return page.tell(String(e));
+      const refusal = e instanceof GraderError ? e.failed.problems?.[0] : undefined;
+      if (!refusal) return page.tell(String(e));
+
+      // The checker finds a missing brace, which gofmt notices only in a later function.
+      const { files, lab, raft } = page.source();
+      const problems = await studio.check(files, lab, raft).catch(() => []);
+      const problem = problems.find((p) => p.file === shown && p.line) ?? refusal;
       editor.go(problem.line ?? 1);
       page.tell(`${shown}:${problem.line}: ${problem.reason[page.lang]}`);
     }

@@ -7,6 +7,7 @@ import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { serve } from '../../scripts/serve.mjs';
 import { EXECUTABLE, FLAGS } from '../browser/browser.ts';
 import { folder, keep, ready, root } from '../browser/coding.ts';
+import { noteFirstMovement } from '../browser/steps.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 const lines = Object.entries(correct)
@@ -62,6 +63,20 @@ const time = async (f: () => Promise<unknown>): Promise<number> => {
   return (performance.now() - begin) / 1000;
 };
 const s = (n: number): string => `${n.toFixed(2)} s`;
+
+const newcomer = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
+await visit(newcomer, 'allow', async (page) => {
+  await page.addInitScript(noteFirstMovement);
+  await page.goto(`${server.url}steps/`);
+  const moved = await page.locator('html[data-moved]').getAttribute('data-moved');
+  row('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
+
+  await page.locator('.program-stage').waitFor();
+  row(
+    'step 1, first visit: the learner’s code runs',
+    s((await page.evaluate(() => performance.now())) / 1000),
+  );
+}).finally(() => rmSync(newcomer, { recursive: true }));
 
 /** Chooses what to run, presses Run, waits for the verdict; the page's own account of it. */
 async function grade(page: Page, what: string): Promise<{ seconds: number; text: string }> {

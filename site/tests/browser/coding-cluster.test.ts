@@ -92,7 +92,7 @@ test('after an edit the story plays again, and one click leads from its differen
 
 for (const [fault, says] of [
   ['for {}', /busy loop/],
-  ['panic("no")', /server 2 panic/],
+  ['panic("no")', /(server |S)2 panic/],
 ] as const) {
   test(`${fault} stops one server and shows its line; grade replay agrees`, async () => {
     const code = PART_1.replace(VOTE, `if rf.me == 2 { ${fault} }\n${VOTE}`);
@@ -131,6 +131,22 @@ test('the simplest failure fits on the screen, at the moment that its text descr
   await inView(button('Show a hint'));
   const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
+});
+
+test('a result has the count, the cause and one button, and folds the rest', async () => {
+  await page.locator('.runbar select.what').selectOption('election/initial');
+  await paste(page, PART_1.replace(VOTE, `return\n${VOTE}`));
+  await restaged(page, () => button('Run').click());
+  await page.locator('.failure[aria-busy=false] .cause').waitFor();
+
+  const result = page.locator('.result');
+  const folded = [/points/, /liveness/, /seed \d/, /Share this run/, /All tests/];
+  assert.match(await result.innerText(), /0 of 1 test/);
+  assert.deepEqual(await result.locator('button:not(.link):visible').allInnerTexts(), ['Show a hint']);
+  for (const text of folded) assert.doesNotMatch(await result.innerText(), text);
+
+  await button('Full report').click();
+  for (const text of folded) assert.match(await result.innerText(), text);
 });
 
 test('a test that passes opens too, and the learner takes over', async () => {

@@ -11,7 +11,18 @@ import { fromZip } from '../../src/workbench/folder.ts';
 import { verdict } from '../unit/studio.ts';
 import { openSite, saved } from './browser.ts';
 import { caseOf } from './clinic.ts';
-import { explainsAs, folder, fromMenu, kept, openFile, planted, root, run, use } from './coding.ts';
+import {
+  explainsAs,
+  folder,
+  fromMenu,
+  kept,
+  openFile,
+  openReport,
+  planted,
+  root,
+  run,
+  use,
+} from './coding.ts';
 import { button, cli, page, site } from './coding-page.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
@@ -135,7 +146,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.match(await failure.innerText(), /Election Safety/);
   // Each step that led there moves the run to its moment.
-  const crash = failure.locator('.chain button', { hasText: /server \d crashes/ });
+  const crash = failure.locator('.chain button', { hasText: /S\d crashes/ });
   await crash.click();
   assert.equal(await crash.getAttribute('aria-current'), 'step');
   const stage = page.locator('.live');
@@ -328,8 +339,9 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
 
 test('a hunt finds a scenario in which the server fails; after the fix, the scenario passes', async () => {
   await use(page, startingWith('panic("no")', correct));
-  await button('Hunt').click();
+  await button('Find more bugs').click();
   await page.locator('.verdict[data-status=failed]').waitFor();
+  await openReport(page);
   assert.match(await page.locator('.result').innerText(), /failure in scenario 0[\s\S]*No Panic/);
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'found');
   await use(page, correct);

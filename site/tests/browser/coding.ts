@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
+import { withStageNames } from '../../src/player/names.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 import { openEmpty, type Site } from './browser.ts';
 
@@ -111,15 +112,23 @@ const outcome = (page: Page): Promise<string> =>
     .first()
     .evaluate((e: HTMLElement) => `${e.dataset['status']?.toUpperCase() ?? ''} ${e.innerText}`);
 
+/** Unfolds the full report, if there is a verdict. */
+export async function openReport(page: Page): Promise<void> {
+  const folded = page.locator('.verdict [aria-expanded=false]');
+  if ((await folded.count()) > 0) await folded.click();
+}
+
 /** Drops a module compiled elsewhere and waits for its verdict. */
 export async function drop(page: Page, file: string): Promise<string> {
   await counted(page, 'ended', () => page.locator('input[type=file]').setInputFiles(file));
+  await openReport(page);
   return outcome(page);
 }
 
-/** Presses Run and waits for how it ends: the verdict's text or the complaint's. */
+/** Presses Run, opens the full report, and returns the verdict's text or the complaint's. */
 export async function run(page: Page): Promise<string> {
   await counted(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
+  await openReport(page);
   return outcome(page);
 }
 
@@ -137,7 +146,7 @@ export async function explainsAs(page: Page, command: Result): Promise<void> {
   while ((await next.count()) > 0) await next.click();
   const text = (await shown.textContent())!;
   for (const want of [cause?.title, conclusion, ...hints])
-    if (want) assert.ok(text.includes(want.en), `${want.en} in ${text}`);
+    if (want) assert.ok(text.includes(withStageNames(want.en)), `${want.en} in ${text}`);
   for (const want of steps.flatMap((s) => [s.code, s.built, s.changes]))
     if (want) assert.ok(text.includes(want), `${want} in ${text}`);
   assert.deepEqual(

@@ -15,8 +15,8 @@ import { fromZip, toZip } from '../../src/workbench/folder.ts';
 import { GRADE } from '../tools.ts';
 import { violations } from './accessible.ts';
 import { openSite, type Site } from './browser.ts';
-import { folder, stepTo } from './coding.ts';
-import { onSteps } from './steps.ts';
+import { folder, stepTo, TOOLCHAIN } from './coding.ts';
+import { noteFirstMovement, onSteps } from './steps.ts';
 
 test('a build without solutions contains none', async () => {
   const without = JSON.stringify(await loadPath('en', false));
@@ -50,6 +50,39 @@ test('Continue leads to no step that lacks the code before it', () => {
     ['l1 s1 l2 s2 e1 s3 l3', undefined],
   ])
     assert.equal(nextOf(route, new Set(done!.split(' ')))?.ids[0], next, done!);
+});
+
+test('a step plays its problem before the compiler has loaded, and the learner can type', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block' });
+  t.after(() => site.close());
+  let deliver = (): void => {};
+  const delivery = new Promise<void>((resolve) => (deliver = resolve));
+  await site.context.route(TOOLCHAIN, (route) => delivery.then(() => route.continue()));
+  await site.context.addInitScript(noteFirstMovement);
+
+  const { page, errors } = await site.open('steps/');
+  const steps = onSteps(page);
+  await page.locator('html[data-moved]').waitFor();
+  await page.locator('.recorded-stage .prompt', { hasText: 'nothing happens' }).waitFor();
+  await steps.write('// early');
+  assert.deepEqual(await violations(page), []);
+
+  await steps.open('vote');
+  await page.locator('.recorded-stage .prompt', { hasText: /S\d and S\d now lead/ }).waitFor();
+  assert.equal(await page.locator('.node.leader').count(), 2);
+
+  await steps.open('candidate');
+  deliver();
+  assert.equal(await steps.scene(), 'done');
+  assert.equal(await page.locator('.recorded-stage').count(), 0);
+  await page.locator('.cm-gap', { hasText: '// early' }).waitFor();
+
+  // Undo and the timeline wait until the learner touches the cluster.
+  const controls = page.locator('.dock .time:visible, .tools button:has-text("Undo")');
+  assert.equal(await controls.count(), 0);
+  await page.locator('.node').first().click();
+  assert.equal(await controls.count(), 2);
+  assert.deepEqual(errors, []);
 });
 
 describe('a learner on a laptop', () => {
@@ -92,6 +125,29 @@ describe('a learner on a laptop', () => {
     assert.equal(await page.locator('.cm-content:focus').count(), 0);
   });
 
+  test('the optional lesson opens in another tab', async () => {
+    const [lesson] = await Promise.all([
+      site.context.waitForEvent('page'),
+      page.getByRole('link', { name: 'Optional: lesson' }).click(),
+    ]);
+    await lesson.waitForURL(/lessons\/06/);
+    assert.match(page.url(), /#candidate$/);
+  });
+
+  test('a missing brace is one error in the gap, and other steps name its step', async () => {
+    await steps.open('ask');
+    await steps.write('for peer := range rf.peers {\ngo rf.ask(peer, args)');
+    const problems = page.locator('.write .list li');
+    await problems.getByText('is never closed').waitFor();
+    assert.equal(await problems.count(), 1);
+    assert.equal(await problems.getByRole('link').count(), 0);
+    await page.locator('.cm-gap:has(.cm-lintRange-error)', { hasText: 'for peer' }).waitFor();
+
+    await steps.open('candidate');
+    await problems.getByRole('link', { name: 'This error is in step 3' }).click();
+    await page.waitForURL(/#ask$/);
+  });
+
   test('a lesson leads to its step', async () => {
     await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
@@ -130,16 +186,17 @@ describe('a learner on a laptop', () => {
     await steps.write(own.replace('votes = 1', 'votes = 0'));
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
+    assert.equal(await page.locator('.races').count(), 0);
     await steps.write(own);
     await steps.check();
-    await page.getByText('Step 1 works').waitFor();
+    assert.match(await page.locator('.passed').innerText(), /Step 1 works\s+Next: Step 2/);
     assert.equal(await steps.act(), 'Your servers run for election');
     assert.doesNotMatch(await page.locator('.stepper').innerText(), /Still to fix|time out together/);
     assert.equal(await page.getByRole('link', { name: 'Next: ' }).count(), 1);
     await page.locator('a:focus', { hasText: 'Next: Step 2' }).waitFor();
     assert.match((await steps.files())['raft/election.go']!, /\n\trf.currentTerm \+= 1\n\trf.role/, 'gofmt');
     assert.deepEqual(await violations(page), []);
-    await page.locator('.prompt').getByRole('link', { name: 'Next: Step 2' }).click();
+    await page.locator('.passed').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
     await page.locator('.text:focus').waitFor();
     for (const help of ['Hint 1', 'Hint 2', 'Pseudocode', 'Solution']) await steps.press(help);
@@ -168,7 +225,9 @@ describe('a learner on a laptop', () => {
     await steps.check();
     assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 6);
 
+    await page.locator('.prompt.question button:focus').waitFor();
     assert.equal(await steps.act(), 'One vote in each term');
+    await page.locator('.passed a:focus').waitFor();
     assert.equal(await page.locator('.node.leader').count(), 1);
 
     // A selected message lights its lines.

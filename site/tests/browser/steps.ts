@@ -52,3 +52,15 @@ export function onSteps(page: Page) {
     },
   };
 }
+
+/** Runs in a page. When a server's timer first moves, it sets data-moved on the root to the ms since the visit began. */
+export function noteFirstMovement(): void {
+  let first: string | undefined;
+  const look = (): void => {
+    const timer = document.querySelector('.live .node .timer')?.outerHTML;
+    first ??= timer;
+    if (timer && timer !== first) document.documentElement.dataset['moved'] = performance.now().toFixed();
+    else requestAnimationFrame(look);
+  };
+  look();
+}

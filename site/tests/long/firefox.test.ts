@@ -145,6 +145,8 @@ test('Firefox runs the live cluster, and grades as the command does', async () =
       await ${until(`document.querySelector('.verdict, .told.refused')`)};
       const seconds = (performance.now() - begin) / 1000;
       if (!document.querySelector('.verdict')) throw new Error(document.querySelector('.told.bad').innerText);
+      document.querySelector('.verdict .full').click();
+      await ${until(`document.querySelector('.result .actions button')`)};
       document.querySelector('.result .actions button').click();
       return JSON.stringify({ seconds, agent: navigator.userAgent, saved: await blob.text() });
     })()`);

@@ -88,7 +88,7 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await steps.fromWorkingCode();
   await steps.write(path.steps[8]!.solution);
   await steps.check();
-  await page.locator('.prompt').getByRole('link', { name: 'Next: Exam' }).click();
+  await page.locator('.passed').getByRole('link', { name: 'Next: Exam' }).click();
   await page.getByText('There is nothing new to write').waitFor();
   await steps.check();
   assert.match(await page.locator('.passed').innerText(), /You passed the exam.*split votes.*\d+ tests/s);

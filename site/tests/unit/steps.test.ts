@@ -9,7 +9,7 @@ import { render } from 'svelte/server';
 import type { Lang } from '../../src/base/lang.ts';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import type { Failure } from '../../src/grader/api.ts';
-import { gapOf, grown, LATER, solvedFolder, withRoom } from '../../src/steps/folder.ts';
+import { gapOf, grown, LATER, solvedFolder, stepAt, withRoom } from '../../src/steps/folder.ts';
 import { focusOn } from '../../src/steps/gap.ts';
 import { fromLink, toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
@@ -133,6 +133,37 @@ test('the grader contains no solutions', () => {
 test('sentences use the stage’s names', () => {
   assert.equal(plain('server 1 and servers [0 2] wait for 5s of virtual time'), 'S1 and S0, S2 wait for 5s.');
   assert.equal(plain('服务器 1 没有投票'), 'S1 没有投票。');
+  assert.equal(plain('servers 0 and 1 both lead term 1'), 'S0 and S1 both lead term 1.');
+  assert.equal(plain('服务器 0 和 1 都投票给服务器 2'), 'S0 和 S1 都投票给 S2。');
+});
+
+test('an error belongs to the step whose gap or function has it', () => {
+  const files = solvedFolder(path, steps.length);
+  for (const step of steps) {
+    assert.equal(stepAt(steps, files, step.file, gapOf(step, files)!.first + 1), step);
+    assert.equal(stepAt(steps, files, step.file, 1), undefined);
+  }
+
+  // "missing return" is at the end of the function. A gap that wasn't edited can't be its cause.
+  const late = steps[6]!;
+  const atEnd = (folder: typeof files) => stepAt(steps, folder, late.file, gapOf(late, folder)!.last + 1);
+  assert.equal(atEnd(files), late);
+  assert.equal(atEnd(solvedFolder(path, 6)), undefined);
+});
+
+test('a brace that is missing from any solution gives one error, in that step’s gap', () => {
+  const files = solvedFolder(path, steps.length);
+  for (const { name, file, solution, number } of steps)
+    for (const { index } of solution.matchAll(/\}/g)) {
+      const broken = solution.slice(0, index) + solution.slice(index + 1);
+      const folder = { ...files, [file]: files[file]!.replace(solution, broken) };
+      const { problems } = JSON.parse(api.check(JSON.stringify(folder), 'raft-steps'));
+      const gap = gapOf(steps[number - 1]!, folder)!;
+
+      assert.equal(problems.length, 1, name);
+      assert.match(problems[0].reason.en, /never closed/, name);
+      assert.ok(gap.first < problems[0].line && problems[0].line < gap.last, name);
+    }
 });
 
 test('a folded editor shows the gap of another step only if it has code', () => {
