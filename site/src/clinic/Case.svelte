@@ -7,17 +7,17 @@
   import NotKept from '../lesson/NotKept.svelte';
   import Question from '../lesson/Question.svelte';
   import { page } from '../lesson/state.svelte.ts';
-  import { milliseconds } from '../player/describe.ts';
   import { Model } from '../player/model.ts';
+  import { withStageNames } from '../player/names.ts';
   import { Run, type RunInfo } from '../player/run.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
   import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
   import type { View } from '../player/view.ts';
   import Desk from '../workbench/Desk.svelte';
-  import { type Case, type Fix, moments, snippet } from './cases.ts';
+  import { plain } from '../workbench/plain.ts';
+  import { type Case, CONSTANTS, type Fix, moments, type PassedRepair, snippet } from './cases.ts';
   import { clinicMessages } from './messages.ts';
-  import type Repair from './Repair.svelte';
 
   interface Props {
     lang: Lang;
@@ -47,10 +47,23 @@
   let player: StudentPlayer | undefined = $state();
   let sections: HTMLElement;
   let rule: HTMLElement | undefined = $state();
-  let Editor = $state.raw<typeof Repair | null>(null);
+  /** The learner has asked for the code without choosing a change. */
+  let writes = $state(false);
   /** The change that was chosen last. A new object puts it into the editor again. */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
+  /** The last change, if it has passed. */
+  let repair = $state.raw<PassedRepair>();
+  /** The learner has gone back to the failing run of a solved case. */
+  let revisits = $state(false);
+  const showsBug = $derived(!repaired || revisits);
+  let details = $state(false);
 
+  // These two guard the components that load on demand. They must be derived: plain state is a constant when Astro
+  // renders the page, so it would drop the imports as dead code, and their styles with them.
+  const editing = $derived(writes || chosen !== null);
+  const replayed = $derived(showsBug ? undefined : repair);
+
+  const message = $derived(info?.failure?.message[lang] ?? '');
   const trace = $derived(info && decodeTrace(Uint8Array.from(atob(info.trace), (ch) => ch.charCodeAt(0))));
   const shown = $derived.by(() => {
     if (!info || !trace) return undefined;
@@ -60,10 +73,10 @@
       : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
     const run = new Run(info, records);
     const model = Model.of(trace.header, records, run, true, info.failure?.history);
-    model.message = named ? (info.failure?.message[lang] ?? '') : '';
+    model.message = named ? withStageNames(message) : '';
     return { model, run };
   });
-  const variables = $derived(info?.variables && new Variables(info.variables));
+  const variables = $derived(info?.variables && new Variables(info.variables, CONSTANTS));
 
   const same = (s: string): Text => ({ en: s, zh: s });
   const property = $derived<Asked>({
@@ -72,7 +85,7 @@
     choices: [c.property, ...c.others].map((p) => ({
       text: properties[p]!,
       correct: p === c.property,
-      why: same(p === c.property ? (info?.failure?.message[lang] ?? '') : m.holds),
+      why: same(p === c.property ? message && plain(message) : m.holds),
     })),
   });
   const steps = $derived(info?.failure?.steps ?? []);
@@ -85,7 +98,7 @@
       id: `${name}-moment`,
       prompt: same(m.moment),
       choices: steps.map((s, i) => ({
-        text: same(`${milliseconds(s.time)} ms: ${s.what[lang]}`),
+        text: same(`${Math.round(s.time / 1e6)} ms: ${withStageNames(s.what[lang])}`),
         correct: right.includes(i),
         why: right.includes(i) ? c.moment : same(m.allowed),
       })),
@@ -104,34 +117,49 @@
     time = model.record(at - 1)?.t ?? 0;
   }
 
-  /** A right answer adds a section, which may begin out of view. */
+  /** A right answer adds a section, which may begin out of view. A learner with a keyboard goes on there. */
   async function showNext(right: boolean): Promise<void> {
     if (!right || repaired) return;
     await tick();
-    sections.lastElementChild?.querySelector('legend, h3 + p')?.scrollIntoView({ block: 'nearest' });
+
+    const section = sections.lastElementChild!;
+    section.querySelector('legend, h3 + p')?.scrollIntoView({ block: 'nearest' });
+    if (document.activeElement?.matches(':focus-visible'))
+      section.querySelector<HTMLElement>('input, button')?.focus();
   }
 
-  function showMoment(right: boolean, i: number): void {
+  async function showMoment(right: boolean, i: number): Promise<void> {
     void showNext(right);
+    revisits = true;
+    await tick();
+
     const s = steps[i]!;
     const record = shown?.model.momentOf(s.time, s.server) ?? -1;
     if (record >= 0) player?.go(record);
   }
 
   async function showCode(fix?: Fix): Promise<void> {
-    Editor ??= (await import('./Repair.svelte')).default;
     if (fix) chosen = { fix };
+    else writes = true;
+
     // The text has become narrower.
     await tick();
     document.activeElement?.scrollIntoView({ block: 'nearest' });
   }
 
-  async function finish(): Promise<void> {
+  async function finish(passed: PassedRepair): Promise<void> {
+    repair = passed;
+    revisits = false;
     page.finish('clinic', name);
     await tick();
     rule?.scrollIntoView({ block: 'nearest' });
     // The button that was pressed is gone.
     if (document.activeElement === document.body) rule?.querySelector('a')?.focus();
+  }
+
+  function fail(): void {
+    repair = undefined;
+    revisits = true;
   }
 
   onMount(() => {
@@ -156,14 +184,16 @@
   stops={cases.map((s) => (ready && page.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s))}
   kind={m.all}
   at={name}
-  without={Editor ? undefined : 'write'}
+  without={editing ? undefined : 'write'}
 >
   {#snippet text()}
     <NotKept {lang} />
     <p class="kind">{m.case(Number(name.slice(0, 2)))} {repaired ? `· ✓ ${m.solved}` : ''}</p>
     <h2>{c.title[lang]}</h2>
     <p>{c.story[lang]}</p>
-    <p>{m.watch}</p>
+    {#if showsBug}
+      <p>{m.watch}</p>
+    {/if}
     <div class="lesson" bind:this={sections}>
       <Question lesson="clinic" question={property} {lang} onanswer={showNext} />
       {#if named && info}
@@ -184,7 +214,7 @@
               <pre>{snippet(f.code)}</pre>
             </button>
           {/each}
-          {#if !Editor}
+          {#if !editing}
             <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
           {/if}
         </section>
@@ -199,10 +229,15 @@
     </div>
   {/snippet}
   {#snippet cluster()}
-    {#if Editor}
-      <p class="recorded">{m.recorded}</p>
-    {/if}
-    {#if shown}
+    {#if replayed}
+      {#key replayed}
+        {#await import('./RepairedRun.svelte') then { default: RepairedRun }}
+          <RepairedRun {lang} {c} repair={replayed} tools={fixTools} waiting={solved} />
+        {/await}
+      {/key}
+    {:else if !showsBug}
+      {@render solved('')}
+    {:else if shown}
       <StudentPlayer
         bind:this={player}
         model={shown.model}
@@ -210,6 +245,8 @@
         {variables}
         {lang}
         fill
+        bind:details
+        tools={bugTools}
         bind:time
         bind:at
         bind:view
@@ -219,15 +256,44 @@
     {/if}
   {/snippet}
   {#snippet write()}
-    {#if Editor}
-      <Editor {lang} {name} {c} {chosen} onpass={() => void finish()} />
+    {#if editing}
+      {#await import('./Repair.svelte') then { default: Repair }}
+        <Repair {lang} {name} {c} {chosen} onpass={finish} onfail={fail} />
+      {/await}
     {/if}
   {/snippet}
 </Desk>
 
+{#snippet bugTools()}
+  {#if editing || repaired}
+    <b class="which">{m.recorded}</b>
+  {/if}
+  {#if repair}
+    <button type="button" onclick={() => (revisits = false)}>{m.watchFix}</button>
+  {/if}
+  <button type="button" aria-pressed={details} onclick={() => (details = !details)}>{m.details}</button>
+{/snippet}
+
+{#snippet fixTools()}
+  <b class="which">✓ {m.withFix}</b>
+  <button type="button" onclick={() => (revisits = true)}>{m.watchBug}</button>
+{/snippet}
+
+{#snippet solved(status: string)}
+  <div class="solved">
+    <span class="tick" aria-hidden="true">✓</span>
+    <b>{m.passes}</b>
+    {#if status}
+      <p>{status}</p>
+    {/if}
+    <button type="button" class="btn" onclick={() => (revisits = true)}>{m.watchBug}</button>
+  </div>
+{/snippet}
+
 <style>
   .lesson :global(section) {
     margin-block-start: 1.1rem;
+    scroll-margin: 1rem;
   }
   section p {
     margin-block-end: 0.7rem;
@@ -243,17 +309,46 @@
     white-space: pre-wrap;
     overflow-wrap: anywhere;
   }
-  .choice[aria-pressed="true"] {
+  .lesson .task .choice {
+    display: block;
+    inline-size: 100%;
+    margin-block-end: 0.5rem;
+    padding-block: 0.55rem;
+    font-weight: 400;
+    text-align: start;
+  }
+  .lesson .task .choice[aria-pressed="true"] {
     border-color: var(--ink);
     background: var(--sunk);
   }
-  :global(.repair > .cluster > .raftlab-frame.fill:not(:first-child)) {
-    block-size: calc(100% - 1.8rem);
+  .which {
+    align-content: center;
+    min-block-size: 36px;
+    padding-inline: 0.4rem;
+    white-space: nowrap;
   }
-  .recorded {
-    block-size: 1.8rem;
-    padding: 0.5rem 0.75rem 0;
-    font-size: var(--s1);
+  .solved {
+    display: grid;
+    gap: 0.8rem;
+    place-content: center;
+    justify-items: center;
+    block-size: 100%;
+  }
+  .solved b {
+    font-size: var(--s4);
+  }
+  .tick {
+    display: grid;
+    place-items: center;
+    inline-size: 66px;
+    block-size: 66px;
+    color: var(--on-now);
+    background: var(--now);
+    border-radius: 50%;
+    font-size: 2rem;
+  }
+  :global(.repair .clock) {
+    display: none;
   }
   /* On a phone, the run stays in view while the learner answers the questions. */
   @media (max-width: 45rem) {
@@ -263,16 +358,13 @@
       inset-block-start: 0;
       z-index: 1;
     }
+    /* With its panel, it is too high for that. */
+    :global(.repair > .cluster:has(.raftlab-player.details)) {
+      --cluster-on-phone: 42rem;
+      position: static;
+    }
   }
   .loading {
     margin: 2rem;
-  }
-  @media (max-width: 1000px) {
-    :global(.repair .raftlab-player > .side) {
-      display: none;
-    }
-    :global(.repair .raftlab-player.fill.details) {
-      grid-template-rows: minmax(0, 1fr) auto;
-    }
   }
 </style>

@@ -1,17 +1,16 @@
 <script lang="ts">
   // The function with the bug in an editor, and the grader that tests it.
-  import { onMount, untrack } from 'svelte';
+  import { onMount, tick, untrack } from 'svelte';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
-  import { messages } from '../player/messages.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import { plain } from '../workbench/plain.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import Writing from '../workbench/Writing.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import type { Case, Fix } from './cases.ts';
+  import type { Case, Fix, PassedRepair } from './cases.ts';
   import { clinicMessages } from './messages.ts';
   import { split, withImports } from './server.ts';
 
@@ -21,9 +20,10 @@
     c: Case;
     /** Goes into the editor. */
     chosen: { fix: Fix } | null;
-    onpass: () => void;
+    onpass: (repair: PassedRepair) => void;
+    onfail: () => void;
   }
-  let { lang, name, c, chosen, onpass }: Props = $props();
+  let { lang, name, c, chosen, onpass, onfail }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const cm = $derived(codeMessages(lang));
@@ -33,6 +33,7 @@
   const { server, code: broken } = split(c, parseTxtar(archive));
   let code = $state(broken);
   let version = $state(0);
+  let writing: Writing;
   let told = $state('');
   const files = (): Files => ({ ...server, [file]: withImports(server, code) });
 
@@ -64,10 +65,15 @@
     if (!downloads.studio || grading.stage) return;
     told = '';
     if (!(await bench.grade({ lang, run: `^${c.test}$` }))) told = cm.cancelled;
-    if (passed) onpass();
+    if (passed) onpass({ verdict: grading.verdict!, studio: downloads.studio });
+    else if (grading.verdict) onfail();
   }
 
-  onMount(() => bench.show(file, code));
+  onMount(() => {
+    bench.show(file, code);
+    // The button "Show the code" is gone, so the editor takes the keyboard focus.
+    if (!chosen) bench.editor.go(1);
+  });
   $effect(() => {
     if (!chosen) return;
     untrack(() => {
@@ -75,9 +81,14 @@
       bench.editor.go(broken.split(`${c.broken}\n`)[0]!.split('\n').length, false);
     });
   });
+  // A change that was chosen by keyboard is tested next. The button takes the focus only once it is enabled.
+  $effect(() => {
+    if (chosen && downloads.studio && document.activeElement?.matches('button.choice:focus-visible'))
+      void tick().then(() => writing.focusButton());
+  });
 </script>
 
-<Writing {bench} label={passed && fresh ? '' : m.test}>
+<Writing bind:this={writing} {bench} label={passed && fresh ? '' : m.test}>
   {#snippet bar()}
     <span>{bench.loading || c.file}</span>
     <button type="button" class="btn aside" onclick={() => bench.editor.replace(broken)}>{m.reset}</button>
@@ -96,9 +107,7 @@
       >
         <h2>{passed ? m.passes : m.stillFails}</h2>
         {#if failure}
-          <p>
-            {messages(lang).properties[failure.property] ?? failure.property}: {plain(failure.message[lang])}
-          </p>
+          <p>{plain(failure.message[lang])}</p>
         {/if}
         {#if known}
           <p>{@html inline(known.why[lang])}</p>

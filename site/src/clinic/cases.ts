@@ -1,5 +1,6 @@
 // The cases of the bug clinic, as labs/clinic/clinic.go describes them.
 import type { Text } from '../lesson/format.ts';
+import type { Studio, Verdict } from '../workbench/studio.ts';
 
 export interface Fix {
   code: string;
@@ -23,6 +24,15 @@ export interface Case {
   section: string;
   rule: Text;
 }
+
+/** A learner's change that has passed the case's test, and the studio that can run it again. */
+export interface PassedRepair {
+  verdict: Verdict;
+  studio: Studio;
+}
+
+/** The names that labs/clinic/server gives the values of its variables. A recorded run has only the numbers. */
+export const CONSTANTS = new Map([['role', ['follower', 'candidate', 'leader']]]);
 
 /** Which of the steps that led to the failure are the responsible moment. */
 export function moments(c: Case, steps: string[]): number[] {

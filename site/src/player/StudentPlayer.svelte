@@ -1,6 +1,7 @@
 <script lang="ts">
   // The player with a student's run. Its first view shows what the servers hold,
   // once that is decoded.
+  import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { ClusterState, Model } from './model.ts';
   import Player from './Player.svelte';
@@ -21,6 +22,9 @@
     selected?: number;
     /** Fills its container. */
     fill?: boolean;
+    /** See Player for these. */
+    details?: boolean;
+    tools?: Snippet;
   }
   let {
     model,
@@ -32,10 +36,17 @@
     view = $bindable(),
     selected = $bindable(-1),
     fill = false,
+    details = $bindable(true),
+    tools,
   }: Props = $props();
 
   let player: Player | undefined = $state();
   let selectedMessage = $state(0);
+
+  // Only the panel says something about a selected server or message.
+  $effect(() => {
+    if (selected >= 0 || selectedMessage > 0) details = true;
+  });
 
   /** Shows the moment after a record. */
   export function go(record: number): void {
@@ -50,6 +61,8 @@
       {model}
       {lang}
       {fill}
+      {details}
+      {tools}
       bind:time
       bind:at
       bind:view

@@ -39,10 +39,7 @@
 </script>
 
 <div class="frame">
-  <table>
-    <caption>
-      {w.variables}
-    </caption>
+  <table aria-label={w.variables}>
     <thead>
       <tr>
         <td></td>
@@ -93,34 +90,34 @@
     margin-block-end: 0.5rem;
   }
   table {
+    inline-size: 100%;
     border-collapse: collapse;
-    font-size: 0.85rem;
+    font-size: 0.75rem;
   }
   label {
     display: block;
     padding-block: 0.4rem;
   }
-  caption {
-    font-weight: 700;
-    text-align: start;
-  }
   th,
   td {
-    padding: 0.15rem 0.5rem;
+    padding: 0.2rem 0.25rem;
     border-block-end: 1px solid var(--rl-line);
     text-align: start;
-    vertical-align: top;
+    vertical-align: baseline;
   }
   tbody th {
     font-family: var(--mono);
     font-weight: 400;
   }
-  td {
-    min-inline-size: 5.4rem;
+  /* Five servers fit next to each other, because a column may be as narrow as its longest word. */
+  td > * {
+    display: block;
     max-inline-size: 14rem;
-    overflow-wrap: anywhere;
+    overflow-wrap: break-word;
   }
   button {
+    min-inline-size: 24px;
+    min-block-size: 24px;
     padding: 0;
     border: 0;
     background: none;
@@ -128,7 +125,6 @@
     font: inherit;
     font-family: var(--mono);
     text-align: start;
-    overflow-wrap: anywhere;
     cursor: pointer;
   }
   button:hover {
@@ -144,9 +140,7 @@
     color: var(--rl-quiet-text);
   }
   em {
-    display: block;
     font-style: normal;
-    font-size: 0.8rem;
   }
   .unsaved {
     color: var(--rl-bad);

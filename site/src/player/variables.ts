@@ -49,11 +49,16 @@ export class Variables {
   private readonly disk: Track[][] = [];
   private readonly changing = new Set<number>();
 
-  constructor({ fields, values, memory, disk }: VariablesInfo) {
+  /** `constants` has the names of a field's values from 0 on, such as those of a role. */
+  constructor({ fields, values, memory, disk }: VariablesInfo, constants = new Map<string, string[]>()) {
+    const text = (field: number, value: number): string => {
+      const raw = values[value] ?? '';
+      return constants.get(fields[field]!)?.[Number.parseInt(raw, 10)] ?? raw;
+    };
+
     this.fields = [...fields];
-    for (const [at, server, field, value] of memory)
-      this.set(server, fields[field]!, values[value] ?? '', at);
-    for (const [at, server, field, value] of disk) this.save(server, fields[field]!, values[value] ?? '', at);
+    for (const [at, server, field, value] of memory) this.set(server, fields[field]!, text(field, value), at);
+    for (const [at, server, field, value] of disk) this.save(server, fields[field]!, text(field, value), at);
   }
 
   /** Numbers of the fields that look like Raft's state. A core one counts even if it never changes, which may be the bug. */

@@ -22,6 +22,12 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   const first = fix.code.split('\n')[0]!.trim();
   await page.locator('.repair .cm-line', { hasText: first }).waitFor();
 
+  // The page has the styles of the stage that it loads after a repair.
+  const css = await page.evaluate(() =>
+    [...document.styleSheets].flatMap((s) => [...s.cssRules].map((r) => r.cssText)).join(),
+  );
+  assert.ok(css.includes('.program-stage.svelte-'));
+
   // The editor follows the theme.
   const colour = (theme: string) =>
     page.evaluate(async (name) => {
@@ -34,10 +40,18 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   await page.close();
 });
 
-test('a case opens with the variables that matter', async () => {
+test('the details have the variables that matter, with the roles by name', async () => {
   const { page } = await site.open('clinic/04-forgotten-vote/');
   const names = page.locator('.servers tbody th');
-  await names.first().waitFor();
+  await page.locator('.node').first().waitFor();
+  assert.equal(await page.locator('.raftlab-player.details').count(), 0);
+  await page.getByRole('button', { name: 'Details' }).click();
+  await page.locator('.raftlab-player').press('End');
+  await page.locator('.servers td button', { hasText: 'leader' }).first().waitFor();
+  assert.equal(
+    await page.locator('.servers td button', { hasText: 'leader' }).count(),
+    await page.locator('.node.leader').count(),
+  );
   assert.deepEqual(await names.allInnerTexts(), [
     'role',
     'currentTerm',
@@ -48,5 +62,23 @@ test('a case opens with the variables that matter', async () => {
   ]);
   await page.getByLabel('Show all 16 variables').check();
   assert.equal(await names.count(), 16);
+  await page.close();
+});
+
+test('the variables of five servers fit into the panel', async () => {
+  const { page } = await site.open('clinic/03-two-of-five/');
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await page.getByRole('button', { name: 'Details' }).click();
+  await page.locator('.raftlab-player').press('End');
+  assert.ok(await page.locator('.servers .frame').evaluate((e) => e.scrollWidth <= e.clientWidth));
+  await page.close();
+});
+
+test('a right answer by keyboard moves the focus to the next question', async () => {
+  const { page } = await site.open('clinic/05-too-sure/');
+  await page.waitForSelector('[data-case=on]');
+  await page.locator('[data-correct] input').press('Space');
+  await page.locator('[data-question$=moment] input:focus').waitFor();
+  assert.doesNotMatch(await page.locator('.text').innerText(), /servers? \d|\.\d+ ms:/i);
   await page.close();
 });

@@ -46,6 +46,16 @@ export async function solve(site: Site, lang: 'en' | 'zh', name: string): Promis
   await page.getByRole('button', { name: clinicMessages(lang).test, exact: true }).click();
   await page.waitForSelector('[data-verdict=passed]');
   await page.waitForSelector('[data-rule]');
+
+  // The repaired run replaces the failure, which a later visit shows only on request.
+  const failure = page.locator('.over .broken');
+  await page.locator('.program-stage .node.leader').first().waitFor();
+  assert.equal(await failure.count(), 0);
+  await page.reload();
+  await page.waitForSelector('[data-case=on]');
+  assert.equal(await failure.count(), 0);
+  await page.getByRole('button', { name: clinicMessages(lang).watchBug }).click();
+  await failure.waitFor();
   assert.deepEqual(errors, []);
   await page.close();
 }
