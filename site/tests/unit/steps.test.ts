@@ -15,6 +15,7 @@ import { fromLink, toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
 import { type Blame, blameOf, type Check, questionOf, suspectsOf } from '../../src/steps/verdict.ts';
 import { plain } from '../../src/workbench/plain.ts';
+import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
 import { graderApi } from './studio.ts';
 
@@ -151,7 +152,7 @@ test('an error belongs to the step whose gap or function has it', () => {
   assert.equal(atEnd(solvedFolder(path, 6)), undefined);
 });
 
-test('a brace that is missing from any solution gives one error, in that step’s gap', () => {
+test('a brace that is missing from any solution gives one error, in that step’s gap', { skip: SHORT }, () => {
   const files = solvedFolder(path, steps.length);
   for (const { name, file, solution, number } of steps)
     for (const { index } of solution.matchAll(/\}/g)) {
