@@ -9,13 +9,13 @@
   import { page } from '../lesson/state.svelte.ts';
   import { Model } from '../player/model.ts';
   import { withStageNames } from '../player/names.ts';
+  import { plain } from '../player/plain.ts';
   import { Run, type RunInfo } from '../player/run.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
   import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
   import type { View } from '../player/view.ts';
   import Desk from '../workbench/Desk.svelte';
-  import { plain } from '../workbench/plain.ts';
   import { type Case, CONSTANTS, type Fix, moments, type PassedRepair, snippet } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 

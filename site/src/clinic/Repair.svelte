@@ -5,8 +5,8 @@
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import { inline } from '../lesson/inline.ts';
+  import { plain } from '../player/plain.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import { plain } from '../workbench/plain.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import Writing from '../workbench/Writing.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';

@@ -6,11 +6,11 @@
   import Why from '../player/Failure.svelte';
   import { messages } from '../player/messages.ts';
   import { allWithStageNames } from '../player/names.ts';
+  import { plain } from '../player/plain.ts';
   import Steps from '../player/Steps.svelte';
   import Witness from '../player/Witness.svelte';
   import type { Director } from '../stage/director.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import { plain } from '../workbench/plain.ts';
   import ShareRun from './ShareRun.svelte';
 
   interface Props {

@@ -96,6 +96,7 @@
   let present = $state(true);
 
   let said = $state('');
+  let refused = $state(false);
   /** The rarer actions are shown, too. */
   let rarer = $state(false);
   let version = $state(0);
@@ -170,6 +171,7 @@
       time = session.actions.at(-1)?.at ?? time;
       at = model.countAt(time);
       said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
+      refused = false;
       player?.wake();
       // The actions would hide what follows. They stay for the keyboard, and with their forms open.
       if (pointed && !rarer) {
@@ -181,6 +183,7 @@
     } catch (e) {
       if (!(e instanceof ActionError)) throw e;
       said = e.nobody ? m.nobody : m.actionFailed(e.message);
+      refused = true;
     } finally {
       underWay = '';
     }
@@ -204,6 +207,7 @@
     at = model.countAt(time);
     player?.refresh();
     said = say(actionText(m, action.line));
+    refused = false;
   }
 
   function divide(groups: [number[], number[]]): void {
@@ -284,7 +288,7 @@
     {#if !present && begin === undefined}
       <p class="fork">{m.forks}</p>
     {/if}
-    <p class="said" role="status">{said}</p>
+    <p class="said" class:refused role="status">{said}</p>
   </div>
 {/snippet}
 

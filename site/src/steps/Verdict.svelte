@@ -2,7 +2,7 @@
   import type { Lang } from '../base/lang.ts';
   // Says why a check has failed, and where.
   import { inline } from '../lesson/inline.ts';
-  import { plain } from '../workbench/plain.ts';
+  import { plain } from '../player/plain.ts';
   import { stepMessages } from './messages.ts';
   import type { Step } from './steps.ts';
   import type { Blame } from './verdict.ts';

@@ -1,6 +1,6 @@
 // Asks Go which step has the mistake, and puts the answer into words. The rules are in internal/blame.
 import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
-import { plain } from '../workbench/plain.ts';
+import { plain } from '../player/plain.ts';
 import { stepMessages } from './messages.ts';
 import type { Path, Step } from './steps.ts';
 
