@@ -18,6 +18,14 @@ type brace struct {
 	indent, statementIndent int
 }
 
+// linesUpWith reports whether a } is indented as if it belonged to a given {.
+func (b brace) linesUpWith(opening brace) bool {
+	if !b.startsLine && b.statementIndent == opening.statementIndent {
+		return true // a literal may end on a continuation line
+	}
+	return b.indent == opening.indent || b.indent == opening.statementIndent
+}
+
 // unmatchedBrace returns the brace that lacks its partner, if the file has more of one kind than of the other.
 //
 // Go's parser pairs a { with the next free }, so it notices a missing one only in a later function.
@@ -29,7 +37,11 @@ func unmatchedBrace(src []byte) (brace, bool) {
 	}
 
 	first := slices.IndexFunc(declarations, func(braces []brace) bool { return unclosed(braces) != 0 })
-	return likeliestUnmatched(declarations[first]), true
+	braces := declarations[first]
+	if unclosed(braces) > 0 {
+		return extraOpening(braces), true
+	}
+	return extraClosing(braces), true
 }
 
 // unclosed returns the number of { minus the number of }.
@@ -45,38 +57,70 @@ func unclosed(braces []brace) int {
 	return n
 }
 
-// likeliestUnmatched picks one of a function's braces, which must be unbalanced.
-func likeliestUnmatched(braces []brace) brace {
-	lacksClosing := unclosed(braces) > 0
-
+// extraOpening picks a { from a function that has too many.
+func extraOpening(braces []brace) brace {
 	var open []brace
+	for _, b := range braces {
+		if b.opens {
+			open = append(open, b)
+			continue
+		}
+		if len(open) == 0 {
+			continue
+		}
+
+		partner := open[len(open)-1]
+		open = open[:len(open)-1]
+
+		// A } that lines up with no block at all is only badly indented.
+		endsOuterBlock := !b.linesUpWith(partner) && slices.ContainsFunc(open, b.linesUpWith)
+		// In code without indentation, an inner block lines up with the } that was meant to end the function.
+		endsFunction := b == braces[len(braces)-1] && b.indent == 0
+		if b.startsLine && (endsOuterBlock || endsFunction) {
+			return partner
+		}
+	}
+	return open[len(open)-1]
+}
+
+// extraClosing picks a } from a function that has too many.
+func extraClosing(braces []brace) brace {
+	var open []brace
+	// After an extra }, each enclosing block ends too early. suspect is the first } of such a series.
+	var suspect *brace
+	suspectDepth := 0
+
 	for i, b := range braces {
 		if b.opens {
 			open = append(open, b)
 			continue
 		}
 		if len(open) == 0 {
-			// The previous } has ended the function too early.
+			// The indentation gives no clue, so assume that the previous } has ended the function too early.
 			return braces[max(i-1, 0)]
 		}
 
 		partner := open[len(open)-1]
 		open = open[:len(open)-1]
-		if !b.startsLine {
+
+		// A block that began after the suspect says nothing about it.
+		if suspect != nil && len(open) >= suspectDepth {
+			continue
+		}
+		if b.linesUpWith(partner) {
+			suspect = nil
 			continue
 		}
 
-		misaligned := b.indent != partner.indent && b.indent != partner.statementIndent
-		// In code without indentation, an inner block lines up with the } that was meant to end the function.
-		endsFunction := i == len(braces)-1 && b.indent == 0
-		switch {
-		case lacksClosing && (misaligned || endsFunction):
-			return partner
-		case misaligned:
-			return b
+		if suspect == nil {
+			suspect = &b
+		}
+		suspectDepth = len(open)
+		if suspectDepth == 0 {
+			break
 		}
 	}
-	return open[len(open)-1]
+	return *suspect
 }
 
 // bracesByDeclaration returns a file's braces, in groups that begin at each top-level declaration of a function
