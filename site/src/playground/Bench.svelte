@@ -359,10 +359,18 @@
     text-overflow: ellipsis;
     white-space: nowrap;
   }
+  /* Nothing else tells why an action had no effect, so a refusal is never cut off or hidden. */
+  .said.refused {
+    padding: 0.2rem 0.6rem;
+    color: var(--ink);
+    background: var(--now-soft);
+    border-radius: 8px;
+    white-space: normal;
+  }
   /* On phones only the signs of the buttons have room. */
   @container (max-width: 36rem) {
     .tools button span,
-    .said {
+    .said:not(.refused) {
       position: absolute;
       inline-size: 1px;
       block-size: 1px;
