@@ -73,7 +73,7 @@
       : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
     const run = new Run(info, records);
     const model = Model.of(trace.header, records, run, true, info.failure?.history);
-    model.message = named ? withStageNames(message) : '';
+    model.message = named ? message : '';
     return { model, run };
   });
   const variables = $derived(info?.variables && new Variables(info.variables, CONSTANTS));

@@ -21,7 +21,7 @@
   }
   let { lang, scene, recording, tools }: Props = $props();
 
-  /** Real ms for a run without messages. It is about timers, whose waits the player's own pace would skip. */
+  /** How long a run without messages plays, in real ms. The player's own pace would skip its timers. */
   const SILENT_RUN = 5000;
 
   const m = $derived(stageMessages(lang));

@@ -9,7 +9,6 @@ import { Cancelled } from '../grader/remote.ts';
 import { describe } from '../player/describe.ts';
 import { messages } from '../player/messages.ts';
 import type { Mark, Model } from '../player/model.ts';
-import { withStageNames } from '../player/names.ts';
 import { ask, ProgramEngine } from './engine.ts';
 import { firstDifference, type ProgramModel, SAME_MOMENT } from './model.ts';
 import { Performance, type Scene } from './scene.svelte.ts';
@@ -246,7 +245,7 @@ export class Director {
     const from = failure ? Math.max(0, Math.floor(end - (run.virtual * STEPS) / Math.max(1, run.steps))) : 0;
     const engine = new ProgramEngine(this.worker, failure);
     await engine.watch(test.index, from, end);
-    engine.model.message = withStageNames(failure?.message[this.lang] ?? '');
+    engine.model.message = failure?.message[this.lang] ?? '';
     // Only a whole run tells where the shards are.
     const show = await this.run(engine, built, [], failure || engine.model.groupSize > 0 ? end : 0);
     this.present({ ...show, test, begin: failure ? end : 0, plays: !failure });

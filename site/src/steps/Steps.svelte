@@ -77,7 +77,7 @@
   $effect(() => {
     if (passed) void moveFocus('body, .cm-content', '.next');
   });
-  // A scene's question borrows it. The button that answers is then gone.
+  // A scene's question takes the focus. Its button disappears once it is pressed, so the focus then moves on.
   $effect(() => {
     if (!(passed || finale)) return;
     if (resting?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
@@ -132,6 +132,7 @@
       waits={grading.stage !== ''}
       retries={finale}
       preview={stepper.preview}
+      fixed={script?.asks}
       onward={passed ? undefined : onward}
     />
   {/snippet}

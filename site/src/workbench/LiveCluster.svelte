@@ -27,8 +27,10 @@
     onward?: Snippet | undefined;
     /** A recorded scene, which plays until the learner's code runs. */
     preview?: { scene: Scene; url: string } | undefined;
+    /** The learner has already fixed the problem that the preview shows. */
+    fixed?: boolean | undefined;
   }
-  let { lang, bench, files, waits, retries = false, onward, preview }: Props = $props();
+  let { lang, bench, files, waits, retries = false, onward, preview, fixed }: Props = $props();
 
   const { director, downloads, checker } = $derived(bench);
   const m = $derived(codeMessages(lang));
@@ -125,7 +127,7 @@
 
 {#snippet previewNote()}
   <p class="preview">
-    <b>{m.recording}</b>
+    <b>{fixed ? m.beforeFix : m.recording}</b>
     {#if downloads.deferred && !downloads.compiler}
       <button type="button" onclick={() => bench.fetchCompiler()}>{m.runOwn(downloads.sizes!.tools)}</button>
     {:else if bench.lacks.length === 0 && !downloads.error}
