@@ -148,7 +148,7 @@ const SHOWS = {
     finished: [...releases.get('47a1d1d5')!.steps!, 'exam-election', 'exam-agreement', 'exam-compaction'],
     crashed: /S1/,
     run: /agreement\/late_requests.*hash 26678dc83b593127/s,
-    property: /Apply Order/,
+    property: /Entries weren’t applied once each, in order/,
     time: /957\.89/,
   },
   '40a43ab2': {
