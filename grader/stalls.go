@@ -155,7 +155,7 @@ func (t *taper) needsSecondTape(f *Failure) bool {
 		return false
 	}
 	if f.isDeadlock() {
-		// A cause that comes from the stacks alone has the time of the failure, and not that of the Lock.
+		// Stacks don't show when the lock was taken, so a cause found without a tape has the failure's time.
 		return f.Cause == nil || f.Cause.Time == f.Time
 	}
 

@@ -20,7 +20,8 @@ func (b *batch) admit(ctx context.Context) error {
 	b.fact.Home = absolute(o.Store.dir)
 	known := b.old.log.Paths(b.fact.Home)
 	var err error
-	if b.fact.Withdrawn, err = b.withdrawals(known); err != nil {
+	b.fact.Withdrawn, err = b.withdrawals(known)
+	if err != nil {
 		return &InputError{i18n.Message(err)}
 	}
 	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})

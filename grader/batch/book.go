@@ -33,7 +33,7 @@ type GradeBook struct {
 	Notes []i18n.Text `json:"notes,omitempty"`
 	// Unresolved are those Notes that name grades which may be wrong. They stay until someone acts.
 	Unresolved []i18n.Text `json:"unresolved,omitempty"`
-	// Repeated are those Notes that need to be read only once, and that the Report before had too.
+	// Repeated lists the one-time notes in Notes that the previous Report already included.
 	Repeated []i18n.Text `json:"-"`
 	// Uploads are the files with grades for learning management systems.
 	Uploads []*Upload `json:"uploads,omitempty"`

@@ -206,7 +206,7 @@ func (r *reader) path(g *group) Path {
 // mergedWrites returns the writes that directly follow the one at a position, and that the tape lacks. The compiler
 // merges neighboring stores, as in reply.Value = ""; reply.Err = ErrNoKey, and keeps only the line of the first.
 func (r *reader) mergedWrites(u *turn, at int) (writes []*tape.Statement) {
-	// A write can panic, so the others have certainly run only if the goroutine has gone on.
+	// A write can panic, so only a later statement or message proves that the following writes ran.
 	goesOn := u.sends != nil || slices.ContainsFunc(u.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
 	if !goesOn || !isPlainWrite(r.Statement(at)) {
 		return nil

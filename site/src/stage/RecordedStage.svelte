@@ -66,7 +66,7 @@
     if (visible && !matchMedia('(prefers-reduced-motion: reduce)').matches) untrack(play);
     return () => cancelAnimationFrame(frame);
   });
-  // The records go on a little, so that the messages in flight have somewhere to arrive.
+  // The recording runs past the scene's end, because drawing a message needs its arrival time.
   $effect(() => {
     if (!playing || time < end) return;
     playing = false;

@@ -33,7 +33,7 @@ func (o *offer) namedCommits() (all []statement) {
 	return all
 }
 
-// ownCommits returns those of namedCommits that have the offer's code.
+// ownCommits returns the commits from namedCommits that contain this submission's code.
 func (o *offer) ownCommits() []statement {
 	return slices.DeleteFunc(o.namedCommits(), func(st statement) bool { return !slices.Contains(o.Commits, st.commit) })
 }
