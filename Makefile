@@ -20,14 +20,14 @@ GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test
 FAST = build install release lint lint-go test-changed $(SITE_TESTS) $(GO_TESTS) soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
-bin/wazero/go.work: go.mod $(shell find grader/internal/host/fastwazero -type f)
-	GOWORK=off $(GO) run ./grader/internal/host/fastwazero $(@D)
+bin/wazero/go.work: go.mod $(shell find grader/internal/sandbox/host/fastwazero -type f)
+	GOWORK=off $(GO) run ./grader/internal/sandbox/host/fastwazero $(@D)
 
 # The Go tests compile several hundred servers. They keep them apart from the user's, in a cache with room for all.
 export TEST_CACHE := $(or $(TEST_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests)
 export GOCACHE := $(shell $(GO) env GOCACHE)
 $(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
-BIG_CACHE = -X=github.com/raftlab/raftlab/grader/internal/cache.megabytes=3000
+BIG_CACHE = -X=github.com/raftlab/raftlab/grader/internal/sandbox/cache.megabytes=3000
 
 # Go's test cache doesn't see the files that a test hands to another program, so it stays off. lint runs go vet.
 TEST_FLAGS = -count=1 -vet=off -timeout 0
@@ -35,7 +35,7 @@ GO_TEST = $(GO) test -ldflags=$(BIG_CACHE) $(TEST_FLAGS)
 ACCEPTANCE = $(GO_TEST) ./grader/internal/acceptance
 
 # The table of verdicts keeps no machine code of whole modules, which would need 11 GB.
-ONLY_FUNCTIONS = -X=github.com/raftlab/raftlab/grader/internal/host.onlyFunctions=yes
+ONLY_FUNCTIONS = -X=github.com/raftlab/raftlab/grader/internal/sandbox/host.onlyFunctions=yes
 # With value, make leaves a $ in the regular expression alone.
 TABLE = $(GO) test -ldflags='$(BIG_CACHE) $(ONLY_FUNCTIONS)' $(TEST_FLAGS) ./grader/internal/acceptance \
 	-run '^TestVerdicts$$' -bugs '$(BUGS)' -tests '$(value TESTS)' -quick=$(or $(QUICK),0)

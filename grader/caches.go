@@ -12,9 +12,9 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/cache"
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/selftest"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/gocheck"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/labs"
@@ -82,7 +82,7 @@ func compileSkeleton(ctx context.Context, o build.Options, file string) error {
 // was done before. Builds that follow can then run in parallel. Its error is a
 // *submission.Error.
 func Warm(ctx context.Context, o build.Options) error {
-	o.SelfTest = selftest.Run
+	o.SelfTest = gocheck.Run
 	if err := build.Warm(ctx, o); err != nil {
 		return err
 	}

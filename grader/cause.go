@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
 // A Cause is the step at which a run went wrong, with up to three of the student's lines.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/callgraph"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 	"github.com/raftlab/raftlab/grader/script"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -151,7 +151,7 @@ func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
 	if r.Property == string(check.ApplyOrder) && repeats(&strict) {
 		return &strict
 	}
-	for _, v := range []*facts.Vocabulary{nil, facts.Trusting} {
+	for _, v := range []*schema.Vocabulary{nil, schema.Trusting} {
 		if byNames := strict.withVocabulary(v); repeats(byNames) {
 			return byNames
 		}

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/tape"
-	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -22,10 +22,10 @@ type Recording struct {
 
 	program  *Program
 	test     *script.Test
-	spans    []span                                    // of steps whose Changes are known
-	load     func(n int)                               // adds a span that has step n; nil if none is missing
-	tape     *tape.Tape                                // nil without FindLines
-	follow   func(node int, until sim.Time) *tape.Tape // records one node; nil without FindLines
+	spans    []span                                         // of steps whose Changes are known
+	load     func(n int)                                    // adds a span that has step n; nil if none is missing
+	tape     *exectrace.Tape                                // nil without FindLines
+	follow   func(node int, until sim.Time) *exectrace.Tape // records one node; nil without FindLines
 	messages []sentMessage
 	decoder  *timeline.Messages
 }
@@ -208,7 +208,7 @@ func (r *Recording) FindLines(ctx context.Context) {
 	}
 	defer taper.close()
 	r.tape = taper.repeat(ctx, r.test, &r.Outcome.Run, extent{until: sim.Never, limit: debuggerCost})
-	r.follow = func(node int, until sim.Time) *tape.Tape { return r.tapeOf(ctx, node, until) }
+	r.follow = func(node int, until sim.Time) *exectrace.Tape { return r.tapeOf(ctx, node, until) }
 	for i := range r.Steps {
 		r.addLines(i)
 	}
@@ -217,7 +217,7 @@ func (r *Recording) FindLines(ctx context.Context) {
 func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {
 		c := &r.Steps[i].Changes[k]
-		sets := func(s *tape.Statement) bool { return s.Sets(tape.Variable(c.Field)) != nil }
+		sets := func(s *exectrace.Statement) bool { return s.Sets(exectrace.Variable(c.Field)) != nil }
 		if writes := r.writes(i, c.Field, sets); writes != nil {
 			c.Code, c.Source = writes[0].Code, writes[0].Source
 		}
@@ -227,10 +227,10 @@ func (r *Recording) addLines(i int) {
 // Assignments returns the statements in Steps[i] that assign to a field of the server, even if its value stays the
 // same. The last one comes first, and none has Before or After. It needs FindLines.
 func (r *Recording) Assignments(i int, field string) []Change {
-	return r.writes(i, field, func(s *tape.Statement) bool { return s.SetsOwn(tape.Variable(field)) })
+	return r.writes(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
 }
 
-func (r *Recording) writes(i int, field string, sets func(*tape.Statement) bool) (list []Change) {
+func (r *Recording) writes(i int, field string, sets func(*exectrace.Statement) bool) (list []Change) {
 	t, step := r.tape, &r.Steps[i]
 	if t == nil || step.Down {
 		return nil

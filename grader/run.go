@@ -9,9 +9,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/facts"
-	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -49,7 +49,7 @@ type Outcome struct {
 	rollback        bool // see check.Violation
 	struck          *WrongStep
 	strikes         []script.Strike
-	vocabulary      *facts.Vocabulary
+	vocabulary      *schema.Vocabulary
 }
 
 // Repeat runs a test again that had this outcome before, perhaps on another program.

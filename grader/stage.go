@@ -4,25 +4,25 @@ import (
 	"context"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/stage"
-	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
 // LoadStage is like Load, but also returns the program as a live cluster for the page. The stage's methods
 // are internal, and may change with any release. Close it before the program.
-func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *stage.Stage, error) {
+func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livecluster.Stage, error) {
 	wasm, code, err := withProbes(m)
 	if err != nil { // then the stage shows no lines
-		wasm, code = m.Wasm, tape.Parse(nil)
+		wasm, code = m.Wasm, exectrace.Parse(nil)
 	}
 	p, err := load(ctx, lab, m, wasm, host.Options{Probed: err == nil})
 	if err != nil {
 		return nil, nil, err
 	}
 	saved, messages := p.savedFields(), p.messages()
-	return p, stage.New(stage.Host{
+	return p, livecluster.New(livecluster.Host{
 		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstLine,
 		Saved: func(state []byte) map[string]string {
 			values := map[string]string{}

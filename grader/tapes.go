@@ -7,28 +7,28 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/host/instrument"
-	"github.com/raftlab/raftlab/grader/internal/roles"
-	"github.com/raftlab/raftlab/grader/internal/tape"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // code parses the student's files.
-func (p *Program) code() *tape.Code { return parseSources(p.Sources()) }
+func (p *Program) code() *exectrace.Code { return parseSources(p.Sources()) }
 
-func parseSources(sources []submission.SourceFile) *tape.Code {
-	var files []tape.File
+func parseSources(sources []submission.SourceFile) *exectrace.Code {
+	var files []exectrace.File
 	for _, f := range sources {
-		files = append(files, tape.File{Path: f.Path, Compiled: f.Module, Data: f.Data})
+		files = append(files, exectrace.File{Path: f.Path, Compiled: f.Module, Data: f.Data})
 	}
-	return tape.Parse(files)
+	return exectrace.Parse(files)
 }
 
 // withProbes returns a module's code with probes, and the statements that they stand for.
-func withProbes(m *build.Module) ([]byte, *tape.Code, error) {
+func withProbes(m *build.Module) ([]byte, *exectrace.Code, error) {
 	wasm, blocks, err := instrument.Probes(m.Wasm, func(file string) bool { return m.SourceMap[file] != "" })
 	if err != nil {
 		return nil, nil, err
@@ -42,9 +42,9 @@ func withProbes(m *build.Module) ([]byte, *tape.Code, error) {
 type taper struct {
 	program *Program
 	probed  *host.Module
-	code    *tape.Code
+	code    *exectrace.Code
 	service bool         // the probes are in the service and its clients, and not in Raft
-	cost    int          // of all runs so far: see tape.Recorder
+	cost    int          // of all runs so far: see exectrace.Recorder
 	roles   *roles.Roles // of the variables; nil until the first inquiry, and for a service
 }
 
@@ -73,23 +73,23 @@ func (t *taper) close() { t.probed.Close() }
 type extent struct {
 	until  sim.Time
 	limit  int   // of its cost
-	only   []int // see tape.Recorder
+	only   []int // see exectrace.Recorder
 	stacks bool  // likewise
 }
 
 // record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
-func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*tape.Tape,
+func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Tape,
 	*sim.Recorder) {
 	return t.recordRun(ctx, test, &RunResult{Seed: seed}, extent{until: until, limit: limit})
 }
 
 // recordRun is like record, and also repeats the run's strike.
-func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, e extent) (*tape.Tape, *sim.Recorder) {
+func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, e extent) (*exectrace.Tape, *sim.Recorder) {
 	nodes := test.Servers
 	if t.service || e.only != nil {
 		nodes += test.Clients
 	}
-	rec, records := tape.NewRecorder(t.code, nodes, e.until, e.limit), sim.NewRecorder(false)
+	rec, records := exectrace.NewRecorder(t.code, nodes, e.until, e.limit), sim.NewRecorder(false)
 	rec.Only, rec.Stacks = e.only, e.stacks
 
 	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
@@ -106,7 +106,7 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 }
 
 // repeat returns the tape of a run that had this result, or nil if the probes have changed it.
-func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e extent) *tape.Tape {
+func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e extent) *exectrace.Tape {
 	taped, records := t.recordRun(ctx, test, run, e)
 	if records.Hash().String() == run.Hash {
 		return taped

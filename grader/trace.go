@@ -12,10 +12,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/roles"
-	"github.com/raftlab/raftlab/grader/internal/tape"
-	"github.com/raftlab/raftlab/grader/internal/timeline"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs"
@@ -110,11 +110,11 @@ const maxTapeServers = 64
 
 // causeIn returns the cause that the records of a trace show, or nil. It has no lines.
 func causeIn(t *sim.Trace, f *Failure) *Cause {
-	rec := tape.NewRecorder(tape.Parse(nil), t.Header.Servers, f.Time, causesCost)
+	rec := exectrace.NewRecorder(exectrace.Parse(nil), t.Header.Servers, f.Time, causesCost)
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
 	}
-	return diagnosis.Find(rec.Tape(), roles.Infer([]*tape.Tape{rec.Tape()}, nil), nil, f.symptom())
+	return diagnosis.Find(rec.Tape(), roles.Infer([]*exectrace.Tape{rec.Tape()}, nil), nil, f.symptom())
 }
 
 // failureText returns the Failure of a trace's header.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/globals"
+	"github.com/raftlab/raftlab/grader/internal/source/globals"
 )
 
 // blameUnshared returns the violation to report for v. That is v itself, unless a service has given a wrong answer

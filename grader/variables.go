@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/scan"
+	"github.com/raftlab/raftlab/grader/internal/source/scan"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

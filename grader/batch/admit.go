@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -153,7 +153,7 @@ func (b *batch) keep(a *ledger.Attempt, files *Files, err error) error {
 func (b *batch) tellReplaced(passed map[string][]string) {
 	var names []string
 	for _, s := range enrolled(b.now.Roll) {
-		given := func(a *roll.Attempt) bool {
+		given := func(a *roster.Attempt) bool {
 			return slices.Contains(passed[s.ID], a.Submission) && b.now.hasCode(a.Submission)
 		}
 		if slices.ContainsFunc(s.Attempts, given) && !slices.ContainsFunc(b.now.candidates(s), given) {
@@ -176,7 +176,7 @@ func tellNewTeams(old, now *folder, tell func(i18n.Text)) {
 	}
 	var names []string
 	for _, s := range enrolled(now.Roll) {
-		if slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool {
+		if slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool {
 			was, known := before[a.Work()+a.Label]
 			return known && !a.TeamSet && was != ids(a.Team)
 		}) {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -97,7 +97,7 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 }
 
 // score returns the points of an attempt's tests, or nil if it has no record yet.
-func (b *GradeBook) score(s *roll.Student, a *roll.Attempt) *Grade {
+func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	e, r := b.folder.entry(s, a)
 	if r == nil {
 		return nil

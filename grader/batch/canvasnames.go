@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/script"
 )
@@ -14,14 +14,14 @@ import (
 // the grades for which a table or the course file says something else.
 
 // namedByCanvas is false for a path in a class list, even if its row has a number from Canvas.
-func namedByCanvas(a *roll.Attempt) bool {
+func namedByCanvas(a *roster.Attempt) bool {
 	return a.System == lms.Canvas && (len(a.Files) > 0 || lms.Single(filepath.Base(a.Path)).System == lms.Canvas)
 }
 
 // lateWithoutMark finds the parts in which lateness costs points or free days, although Canvas saw none.
 func (r *review) lateWithoutMark() subject {
 	f, c := r.folder, r.folder.course
-	unmarked := func(a *roll.Attempt) bool {
+	unmarked := func(a *roster.Attempt) bool {
 		return a != nil && !a.Late && a.TimeSource() != byCourse && namedByCanvas(a)
 	}
 	latest := make(map[int]time.Time)  // of each command's unmarked files; Canvas's deadline was no earlier
@@ -38,7 +38,7 @@ func (r *review) lateWithoutMark() subject {
 	}
 	return partsWhere(func(g *Grade, p *script.Part) bool {
 		// The penalty may be the reason why another attempt counts.
-		return g.Verdict != Ungraded && !f.setsPoints(g) && slices.ContainsFunc(f.candidates(g.student), func(a *roll.Attempt) bool {
+		return g.Verdict != Ungraded && !f.setsPoints(g) && slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
 			if !unmarked(a) {
 				return false
 			}
@@ -55,24 +55,24 @@ func (r *review) lateWithoutMark() subject {
 
 // ofOtherGroup finds the files whose group is not the team that they count for.
 func (r *review) ofOtherGroup() subject {
-	byNumber := make(map[string]*roll.Student)
+	byNumber := make(map[string]*roster.Student)
 	sameNames := false // the lists call the teams as Canvas does
 	for _, s := range r.folder.Students {
 		if n := s.Numbers[lms.Canvas]; n != "" {
 			byNumber[n] = s
 		}
-		sameNames = sameNames || slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool { return a.Author() == nil })
+		sameNames = sameNames || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.Author() == nil })
 	}
-	contradicts := func(a *roll.Attempt) bool {
+	contradicts := func(a *roster.Attempt) bool {
 		author := a.Author()
 		if author == nil {
 			return byNumber[a.Number] != nil && !slices.Contains(a.Team, byNumber[a.Number])
 		}
-		renamed := slices.ContainsFunc(author.Attempts, func(x *roll.Attempt) bool {
+		renamed := slices.ContainsFunc(author.Attempts, func(x *roster.Attempt) bool {
 			return x.Number == a.Number && x.ID != a.ID && x.Fact() < a.Fact() && ids(x.Team) == ids(a.Team)
 		})
 		unlisted := sameNames && a.TeamName != ""
-		return (renamed || unlisted) && author.Name != "" && !roll.Resembles(a.ID, author.Name)
+		return (renamed || unlisted) && author.Name != "" && !roster.Resembles(a.ID, author.Name)
 	}
 	return func(g *Grade) string {
 		var files []string

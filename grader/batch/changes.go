@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -154,7 +154,7 @@ func (g *Grade) since(was *pastGrade) i18n.Text {
 }
 
 // origin says where a student's attempt comes from.
-func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
+func origin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	source := a.Path
 	if a.Commits != nil {
 		source += " (" + a.Commit + ")"
@@ -170,12 +170,12 @@ func origin(s *roll.Student, a *roll.Attempt) i18n.Text {
 }
 
 // called lists students in a message. An ID that is only a number follows the name.
-func called(all ...*roll.Student) string {
+func called(all ...*roster.Student) string {
 	var names []string
 	for _, s := range all {
 		name := s.ID
 		if s.Name != "" && strings.Trim(s.ID, "0123456789") == "" {
-			name = roll.SafeID(s.Name) + " [" + s.ID + "]"
+			name = roster.SafeID(s.Name) + " [" + s.ID + "]"
 		}
 		names = append(names, name)
 	}
@@ -183,7 +183,7 @@ func called(all ...*roll.Student) string {
 	return strings.Join(names, ", ")
 }
 
-func ids(all []*roll.Student) string {
+func ids(all []*roster.Student) string {
 	var names []string
 	for _, s := range all {
 		names = append(names, s.ID)
@@ -193,7 +193,7 @@ func ids(all []*roll.Student) string {
 }
 
 // timeOf formats the time of one of a grade's attempts. It returns "" if that is unknown.
-func (b *GradeBook) timeOf(g *Grade, a *roll.Attempt) string {
+func (b *GradeBook) timeOf(g *Grade, a *roster.Attempt) string {
 	switch at, ok := b.folder.course.place(a.When(), g.dues...); {
 	case !ok:
 		return at.Format("2006-01-02 15:04")
@@ -262,7 +262,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	}
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
 	for _, m := range b.folder.Students {
-		shared := slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool { return slices.Contains(a.Team, m) })
+		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
 		if r := b.folder.rules[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
 			lines = append(lines, i18n.Sprintf("Private reason for the exception of %s: %s", "%s 的例外原因（不公开）：%s", called(m), r.Reason))
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -170,7 +170,7 @@ func (c *Class) archive(name string, download bool) error {
 		}
 	}
 	c.Systems[s.System]++
-	st := Student{ID: roll.SafeID(s.ID), Name: s.Name, System: s.System,
+	st := Student{ID: roster.SafeID(s.ID), Name: s.Name, System: s.System,
 		Number: s.Number, Late: s.Late, Path: name, LocalTime: s.LocalTime}
 	c.attempts = append(c.attempts, st.attempt(absolute(name)))
 	return nil
@@ -199,7 +199,7 @@ func (c *Class) add(d *lms.Download, from string) {
 	people := ledger.Table{Source: absolute(from)}
 	for _, s := range slices.Concat(d.Earlier, d.Submissions) {
 		st := Student{
-			ID: roll.SafeID(s.ID), Name: s.Name, Email: s.Email, Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
+			ID: roster.SafeID(s.ID), Name: s.Name, Email: s.Email, Submitted: s.Submitted, LocalTime: s.LocalTime, Group: s.Group,
 			System: s.System, Number: s.Number, Late: s.Late, Path: from, Files: s.Files,
 		}
 		switch {
@@ -255,7 +255,7 @@ func (c *Class) table(name string) error {
 		c.book(book, absolute(name))
 		return nil
 	}
-	all, err := roster(t, filepath.Dir(name))
+	all, err := studentsInRoster(t, filepath.Dir(name))
 	if err != nil {
 		return fail(err)
 	}

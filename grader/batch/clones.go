@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -100,16 +100,16 @@ func (b *batch) readCommits(ctx context.Context, repo string, clone ledger.Attem
 func (r *review) checkClones() {
 	r.guess("unread-commit",
 		i18n.New("A table names a submitted commit that was not found, so other code is graded", "没有找到表格里写的提交（commit），所以评的是别的代码"),
-		i18n.New("Pass the table together with clones that have this commit or tag", "请把表格和含有这个 commit 或标签的克隆一起给出"), marked(roll.UnreadCommit))
+		i18n.New("Pass the table together with clones that have this commit or tag", "请把表格和含有这个 commit 或标签的克隆一起给出"), marked(roster.UnreadCommit))
 
 	r.guess("newer-than-time",
 		i18n.New("The graded code was committed after the deadline, and later than its submission time", "评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
 		i18n.New("Correct the time in the table, or name the submitted commit in a column commit. Then pass the table together with the clones", "请改正表格里的时间，或在 commit 一列写上学生提交的 commit，再把表格和克隆一起给出"),
-		r.whereLateDays(func(_ *roll.Attempt, byTable, byGit int) bool { return byGit > byTable }))
+		r.whereLateDays(func(_ *roster.Attempt, byTable, byGit int) bool { return byGit > byTable }))
 	r.guess("older-than-time",
 		i18n.New("Counted as late, but the Go code was committed before the deadline", "按迟交计分，但 Go 代码在截止之前就已 commit"),
 		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again", "如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
-		r.whereLateDays(func(a *roll.Attempt, byTable, byGit int) bool {
+		r.whereLateDays(func(a *roster.Attempt, byTable, byGit int) bool {
 			// A commit that a table names was submitted at that time, however old it is.
 			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0
 		}))
@@ -117,9 +117,9 @@ func (r *review) checkClones() {
 
 // whereLateDays finds attempts by their late days for a part that they count for: those that follow from the
 // time of the submission, and those that Git's date would give.
-func (r *review) whereLateDays(applies func(a *roll.Attempt, byTable, byGit int) bool) subject {
+func (r *review) whereLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subject {
 	c := r.folder.course
-	return countedWhere(func(g *Grade, a *roll.Attempt) bool {
+	return countedWhere(func(g *Grade, a *roster.Attempt) bool {
 		submitted, _ := c.place(a.When(), g.dues...)
 		if submitted.IsZero() || a.LastChange().IsZero() || a.TimeSource() == byCourse {
 			return false

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -114,7 +114,7 @@ func (s *Store) similar(b *GradeBook, c *Course, lab *grader.Lab) error {
 // onePerTeam leaves out all but one member of each team, so that no submission is compared with itself.
 func onePerTeam(grades []*Grade) (all []*Grade) {
 	type work struct {
-		team       *roll.Student // its first member
+		team       *roster.Student // its first member
 		submission string
 	}
 	seen := make(map[work]bool)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 )
@@ -18,15 +18,15 @@ const byCourse = "course file"
 // A choice is an attempt that the instructor has chosen for a part.
 type choice struct {
 	part    string
-	attempt *roll.Attempt
+	attempt *roster.Attempt
 }
 
 // findCorrections applies what the course file says about single attempts. An attempt is one record, so a
 // correction for one member of a team applies to all.
 func (f *folder) findCorrections() {
-	times, teams := make(map[*roll.Attempt]time.Time), make(map[*roll.Attempt][]*roll.Student)
-	var corrected []*roll.Attempt
-	f.eachRule(func(s *roll.Student, r *StudentRules, key string) {
+	times, teams := make(map[*roster.Attempt]time.Time), make(map[*roster.Attempt][]*roster.Student)
+	var corrected []*roster.Attempt
+	f.eachRule(func(s *roster.Student, r *StudentRules, key string) {
 		if r.SameAs != "" {
 			if other, err := f.Find(r.SameAs); other != s { // the other account may not have arrived yet
 				f.ask(key+".same_as", err)
@@ -61,8 +61,8 @@ func (f *folder) findCorrections() {
 		}
 	}
 
-	f.forParts = make(map[*roll.Student][]choice)
-	f.eachRule(func(s *roll.Student, r *StudentRules, key string) {
+	f.forParts = make(map[*roster.Student][]choice)
+	f.eachRule(func(s *roster.Student, r *StudentRules, key string) {
 		if r.Attempt != "" && len(s.Attempts) > 0 {
 			f.findAttempt(s, r.Attempt, key)
 		}
@@ -80,7 +80,7 @@ func contradiction(label string) error {
 }
 
 // eachRule calls visit for each student with exceptions. key is their table in the course file.
-func (f *folder) eachRule(visit func(s *roll.Student, r *StudentRules, key string)) {
+func (f *folder) eachRule(visit func(s *roster.Student, r *StudentRules, key string)) {
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
 		if s, _ := f.Find(name); s != nil && f.rules[s] == f.course.Students[name] { // findExceptions reports errors
 			visit(s, f.rules[s], "students."+name)
@@ -89,7 +89,7 @@ func (f *folder) eachRule(visit func(s *roll.Student, r *StudentRules, key strin
 }
 
 // findAttempt returns the attempt that a setting names. For an unknown attempt, it adds a question.
-func (f *folder) findAttempt(s *roll.Student, label, key string) *roll.Attempt {
+func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attempt {
 	a := s.Attempt(label)
 	if a == nil {
 		f.ask(key, i18n.Errorf("%s has no attempt %s. --explain lists the attempts", "%s 没有提交 %s。--explain 会列出所有提交", s.ID, label))
@@ -97,7 +97,7 @@ func (f *folder) findAttempt(s *roll.Student, label, key string) *roll.Attempt {
 	return a
 }
 
-func (f *folder) findTeam(names []string, key string) (team []*roll.Student) {
+func (f *folder) findTeam(names []string, key string) (team []*roster.Student) {
 	for _, name := range names {
 		s, err := findStudent(f.Roll, name)
 		if f.ask(key, err); s != nil && !slices.Contains(team, s) {
@@ -108,7 +108,7 @@ func (f *folder) findTeam(names []string, key string) (team []*roll.Student) {
 }
 
 // chooseFor lets an attempt count for a part, for all members of its team.
-func (f *folder) chooseFor(part string, a *roll.Attempt, key string) {
+func (f *folder) chooseFor(part string, a *roster.Attempt, key string) {
 	for _, m := range a.Team {
 		theirs := a
 		if !slices.Contains(m.Attempts, a) { // some systems give each member a copy
@@ -124,12 +124,12 @@ func (f *folder) chooseFor(part string, a *roll.Attempt, key string) {
 
 // chosen returns the attempt that the instructor has chosen for all parts of a student or of another member of
 // that attempt's team, or nil.
-func (f *folder) chosen(s *roll.Student) *roll.Attempt {
-	return cmp.Or(f.chosenBy(s), f.chosenByMate(s, func(*roll.Student) bool { return true }))
+func (f *folder) chosen(s *roster.Student) *roster.Attempt {
+	return cmp.Or(f.chosenBy(s), f.chosenByMate(s, func(*roster.Student) bool { return true }))
 }
 
 // chosenBy returns the attempt that a student's own exceptions choose for all parts, or nil.
-func (f *folder) chosenBy(s *roll.Student) *roll.Attempt {
+func (f *folder) chosenBy(s *roster.Student) *roster.Attempt {
 	if r := f.rules[s]; r != nil && r.Attempt != "" {
 		return s.Attempt(r.Attempt)
 	}
@@ -137,7 +137,7 @@ func (f *folder) chosenBy(s *roll.Student) *roll.Attempt {
 }
 
 // chosenByMate returns an attempt of s that is chosen for a member of its team whom counts accepts, or nil.
-func (f *folder) chosenByMate(s *roll.Student, counts func(*roll.Student) bool) *roll.Attempt {
+func (f *folder) chosenByMate(s *roster.Student, counts func(*roster.Student) bool) *roster.Attempt {
 	for _, a := range s.Attempts {
 		for _, m := range a.Team {
 			r := f.rules[m]
@@ -152,8 +152,8 @@ func (f *folder) chosenByMate(s *roll.Student, counts func(*roll.Student) bool) 
 
 // choosesAll reports whether the attempt that chosen returns counts for every part. A teammate's choice may
 // not, if the student has had other teams.
-func (f *folder) choosesAll(s *roll.Student, chosen *roll.Attempt) bool {
-	otherTeam := func(a *roll.Attempt) bool { return ids(a.Team) != ids(chosen.Team) }
+func (f *folder) choosesAll(s *roster.Student, chosen *roster.Attempt) bool {
+	otherTeam := func(a *roster.Attempt) bool { return ids(a.Team) != ids(chosen.Team) }
 	if f.forParts[s] != nil {
 		return false
 	}
@@ -161,11 +161,11 @@ func (f *folder) choosesAll(s *roll.Student, chosen *roll.Attempt) bool {
 }
 
 // chosenFor is like chosen, for one part.
-func (f *folder) chosenFor(s *roll.Student, p *script.Part) *roll.Attempt {
+func (f *folder) chosenFor(s *roster.Student, p *script.Part) *roster.Attempt {
 	if i := slices.IndexFunc(f.forParts[s], func(c choice) bool { return p.HasName(c.part) }); i >= 0 {
 		return f.forParts[s][i].attempt
 	}
-	return cmp.Or(f.chosenBy(s), f.chosenByMate(s, func(m *roll.Student) bool { return f.course.didTogether(s, m, p) }))
+	return cmp.Or(f.chosenBy(s), f.chosenByMate(s, func(m *roster.Student) bool { return f.course.didTogether(s, m, p) }))
 }
 
 // corrections describes the corrections for the grade book.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -135,8 +135,8 @@ func TestSafeID(t *testing.T) {
 	for in, want := range map[string]string{
 		"ann": "ann", "Ann Lee": "Ann Lee", "李明": "李明", "../x": "_.._x", "a/b": "a_b", "-rf": "_-rf", "nul": "_nul", "CON.txt": "_CON.txt", "a\x1b[2J": "a_[2J", "x.": "x", "\xff": "_",
 	} {
-		if got := roll.SafeID(in); got != want {
-			t.Errorf("roll.SafeID(%q) = %q, expected %q", in, got, want)
+		if got := roster.SafeID(in); got != want {
+			t.Errorf("roster.SafeID(%q) = %q, expected %q", in, got, want)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -45,9 +45,9 @@ func (g *Grade) address(system lms.System) (to address, ok bool) {
 	if a == nil {
 		return to, false
 	}
-	shared := func(x *roll.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
+	shared := func(x *roster.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
 	if len(s.Mates) > 1 || slices.ContainsFunc(s.Attempts, shared) {
-		to.team = cmp.Or(s.Team, roll.SafeID(a.ID))
+		to.team = cmp.Or(s.Team, roster.SafeID(a.ID))
 	}
 	files := a.Files
 	if len(files) == 0 {
@@ -71,7 +71,7 @@ func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 	for _, g := range b.Students {
 		// An unknown layout gets feedback without a grade, because the student can fix it.
 		pending := g.Verdict == Ungraded && !g.record.Unrecognized
-		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roll.Attempt) bool { return a.System == system })
+		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""
 		if g.Path == "" || pending || elsewhere {
 			continue

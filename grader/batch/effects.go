@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/coursefile"
@@ -103,8 +103,8 @@ func (c *Course) idleSettings(lab *grader.Lab, graded []*script.Part, now time.T
 
 // idleGroups returns the setting and the lists that promise teams, if the class has never had one.
 func (f *folder) idleGroups() (keys []string) {
-	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roll.Student) bool {
-		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roll.Attempt) bool { return len(a.Team) > 1 })
+	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roster.Student) bool {
+		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return len(a.Team) > 1 })
 	}) {
 		return nil
 	}
@@ -124,11 +124,11 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 	c := f.course
 	var shortens, unused, free, empty []string
 	// extension checks that a time is the student's deadline for one of the parts that it is for.
-	extension := func(key string, s *roll.Student, until time.Time, isFor func(*script.Part) bool) {
+	extension := func(key string, s *roster.Student, until time.Time, isFor func(*script.Part) bool) {
 		i := slices.IndexFunc(graded, func(p *script.Part) bool {
 			// The regular deadline can take back the extension in a table.
 			differs := !until.Equal(c.deadline(p)) || c.grants(s, until) != nil
-			return isFor(p) && differs && f.dueFor([]*roll.Student{s}, p).Equal(until)
+			return isFor(p) && differs && f.dueFor([]*roster.Student{s}, p).Equal(until)
 		})
 		switch {
 		case until.IsZero():
@@ -140,7 +140,7 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 			free = append(free, key)
 		}
 	}
-	f.eachRule(func(s *roll.Student, r *StudentRules, key string) {
+	f.eachRule(func(s *roster.Student, r *StudentRules, key string) {
 		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
 		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
 			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return p.HasName(part) })
@@ -152,7 +152,7 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 	})
 	for _, s := range enrolled(f.Roll) {
 		for i, e := range s.Extensions {
-			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roll.Extension) bool { return x.From == e.From })
+			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roster.Extension) bool { return x.From == e.From })
 			for _, stamp := range e.All {
 				until, _ := c.place(stamp)
 				isFor := func(p *script.Part) bool { return c.extends(c.deadline(p), until) }

@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -64,12 +64,12 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 // An eraser rewrites the facts of a folder without one student.
 type eraser struct {
 	*folder
-	everything *roll.Roll      // with the files that are withdrawn or corrected
-	student    *roll.Student   // of the folder if it has them, or else of everything
+	everything *roster.Roll    // with the files that are withdrawn or corrected
+	student    *roster.Student // of the folder if it has them, or else of everything
 	keys       map[string]bool // each Person.Key that means the student
 	names      *redactor
-	shared     []*roll.Attempt // which the student submitted for a team
-	alone      map[string]bool // the groupWork of the groups with no other member
+	shared     []*roster.Attempt // which the student submitted for a team
+	alone      map[string]bool   // the groupWork of the groups with no other member
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
@@ -111,8 +111,8 @@ func newEraser(f *folder, name string) (*eraser, error) {
 }
 
 // find returns the student with a name, who may be removed, or be only in files that no longer count.
-func (e *eraser) find(name string) (*roll.Student, error) {
-	for _, find := range []func(string) (*roll.Student, error){e.Find, e.FindRemoved} {
+func (e *eraser) find(name string) (*roster.Student, error) {
+	for _, find := range []func(string) (*roster.Student, error){e.Find, e.FindRemoved} {
 		if s, err := find(name); s != nil || err != nil {
 			return s, err
 		}
@@ -234,7 +234,7 @@ func (e *eraser) removeFromInput(f *ledger.Fact, index int) {
 		if a.Fact() != index {
 			continue
 		}
-		heir := a.Team[slices.IndexFunc(a.Team, func(s *roll.Student) bool { return s != e.student })]
+		heir := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
 		in.Attempts = slices.Insert(in.Attempts, 0,
 			ledger.Attempt{Person: heir.Ref, Source: a.Source, Submission: a.Submission, Submitted: a.When(), Late: a.Late, Path: erased})
 		if heir.Removed { // an attempt would bring them back
@@ -285,7 +285,7 @@ func (e *eraser) check(now *folder, lab *grader.Lab) error {
 				"抹除 %s 会让 %s 出现在成绩里。请先撤回含有这个名称的文件，或给出列有其成员的学生名单", e.student.ID, s.ID)}
 		}
 	}
-	after := make(map[*roll.Student]float64)
+	after := make(map[*roster.Student]float64)
 	for _, g := range now.gradeBook(lab).Students {
 		after[g.student] = g.Final
 	}
@@ -311,7 +311,7 @@ func (e *eraser) warning() i18n.Text {
 	text := i18n.Sprintf("This erases %s from every file in %s, and can't be undone. It doesn't change your downloads, tables, course file or backups.",
 		"即将从 %[2]s 的所有文件里抹除 %[1]s，无法撤销。你的下载文件、表格、课程文件和备份不会改变。", who, e.store.dir)
 	own := e.ownSubmissions()
-	if slices.ContainsFunc(e.student.Attempts, func(a *roll.Attempt) bool { return !own[a.Submission] }) {
+	if slices.ContainsFunc(e.student.Attempts, func(a *roster.Attempt) bool { return !own[a.Submission] }) {
 		text = text.Add(i18n.New(" Code that also counts for others stays, even if it contains the name.", "别人也在使用的代码会保留，即使其中写有该学生的名字。"))
 	}
 	return text

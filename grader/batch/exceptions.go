@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -125,7 +125,7 @@ func fitPatterns(file, key string, patterns []string, lab *grader.Lab) error {
 
 // findExceptions finds the student of each exception.
 func (f *folder) findExceptions() {
-	f.rules = make(map[*roll.Student]*StudentRules)
+	f.rules = make(map[*roster.Student]*StudentRules)
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
 		r := f.course.Students[name]
 		s, err := f.Find(name)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
@@ -17,7 +17,7 @@ func (c *Course) extends(due, until time.Time) bool {
 }
 
 // dueFor returns a team's deadline for a part, which is the latest one of its members.
-func (f *folder) dueFor(team []*roll.Student, p *script.Part) (latest time.Time) {
+func (f *folder) dueFor(team []*roster.Student, p *script.Part) (latest time.Time) {
 	regular := f.course.deadline(p)
 	for _, s := range team {
 		set := f.setDue(s, p)
@@ -31,7 +31,7 @@ func (f *folder) dueFor(team []*roll.Student, p *script.Part) (latest time.Time)
 }
 
 // setDue returns the deadline that the course file sets for a student and a part, or zero.
-func (f *folder) setDue(s *roll.Student, p *script.Part) (due time.Time) {
+func (f *folder) setDue(s *roster.Student, p *script.Part) (due time.Time) {
 	c, r := f.course, f.rules[s]
 	if r == nil {
 		return due
@@ -53,7 +53,7 @@ type grant struct {
 //
 // A table may have only the current extension. So with several deadlines, the next extension leaves that of
 // an earlier part alone, and so does an empty cell after the student has submitted again.
-func (c *Course) grants(s *roll.Student, regular time.Time) []grant {
+func (c *Course) grants(s *roster.Student, regular time.Time) []grant {
 	all := make(map[string]grant)
 	for _, e := range s.Extensions {
 		t := c.extensionFor(e, regular)
@@ -79,7 +79,7 @@ func (c *Course) grants(s *roll.Student, regular time.Time) []grant {
 }
 
 // extensionFor returns the longest extension in a table that moves a deadline, or else the longest of all.
-func (c *Course) extensionFor(e roll.Extension, regular time.Time) time.Time {
+func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 	var fitting, longest time.Time
 	for _, stamp := range e.All {
 		until, _ := c.place(stamp)
@@ -99,7 +99,7 @@ func (f *folder) lapsed(g *Grade, p *script.Part) bool {
 
 // missesExtension reports whether an attempt is late for a part only because a teammate's extension doesn't reach it.
 func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
-	return slices.ContainsFunc(g.student.Attempts, func(a *roll.Attempt) bool {
+	return slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool {
 		if len(a.Team) < 2 || !f.setDue(g.student, p).IsZero() {
 			return false
 		}
@@ -117,7 +117,7 @@ func (b *GradeBook) unmoved(g *Grade, q *script.Part) bool {
 		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.dueOf(g.student, a, p).After(c.deadline(p)) {
 			return false
 		}
-		decided := slices.ContainsFunc(a.Team, func(s *roll.Student) bool {
+		decided := slices.ContainsFunc(a.Team, func(s *roster.Student) bool {
 			r := f.rules[s]
 			return r != nil && !cmp.Or(ofPart(r.deadlines, p), ofPart(r.deadlines, q)).IsZero()
 		})

@@ -22,7 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -93,7 +93,7 @@ func (s *Store) hasOurManifest() bool {
 
 // folder is what follows from the facts of a results folder and a course.
 type folder struct {
-	*roll.Roll
+	*roster.Roll
 	store  *Store
 	log    ledger.Log          // all facts, including withdrawn inputs and facts that are not saved yet
 	course *Course             // never nil
@@ -101,9 +101,9 @@ type folder struct {
 	keys   map[string][]string // see ledger.Log.Results
 	code   map[string]bool     // caches hasCode
 
-	rules    map[*roll.Student]*StudentRules // only of students who are not removed
-	forParts map[*roll.Student][]choice      // see findCorrections
-	nobodys  []string                        // names in the course file that fit no student
+	rules    map[*roster.Student]*StudentRules // only of students who are not removed
+	forParts map[*roster.Student][]choice      // see findCorrections
+	nobodys  []string                          // names in the course file that fit no student
 }
 
 // open derives the state of the folder from its stored facts.
@@ -130,14 +130,14 @@ func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 	return f, f.setLog(log)
 }
 
-func (c *Course) roll(log ledger.Log) *roll.Roll {
+func (c *Course) roll(log ledger.Log) *roster.Roll {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
 		if other := c.Students[name].SameAs; other != "" {
 			same = append(same, [2]string{name, other})
 		}
 	}
-	return roll.Build(log, roll.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
+	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
 		at, _ := c.place(s)
 		return at
 	}})
@@ -154,8 +154,8 @@ func (f *folder) setLog(log ledger.Log) error {
 }
 
 // enrolled returns the students who were not removed.
-func enrolled(r *roll.Roll) []*roll.Student {
-	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roll.Student) bool { return s.Removed })
+func enrolled(r *roster.Roll) []*roster.Student {
+	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
 }
 
 // result returns the final record that counts for a submission, or nil.
@@ -169,7 +169,7 @@ func (f *folder) result(submission string) *Record {
 }
 
 // entry returns a student with one of their attempts, or with none, and its record if that exists.
-func (f *folder) entry(s *roll.Student, a *roll.Attempt) (Entry, *Record) {
+func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
 	if a != nil {
 		e.Submission = a.Submission
@@ -191,12 +191,12 @@ func (f *folder) entry(s *roll.Student, a *roll.Attempt) (Entry, *Record) {
 }
 
 // candidates returns the attempts that can count for a student. Without any, it returns one that is nil.
-func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
+func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
 	switch chosen := f.chosen(s); {
 	case len(s.Attempts) == 0:
-		return []*roll.Attempt{nil}
+		return []*roster.Attempt{nil}
 	case chosen != nil && f.choosesAll(s, chosen):
-		return []*roll.Attempt{chosen}
+		return []*roster.Attempt{chosen}
 	case f.course.Attempts == bestAttempt || len(f.course.deadlines) > 0:
 		return f.withCode(s)
 	}
@@ -206,11 +206,11 @@ func (f *folder) candidates(s *roll.Student) []*roll.Attempt {
 
 // withCode returns a student's attempts without uploads such as a write-up, unless the instructor has chosen
 // one of them, or there is nothing else.
-func (f *folder) withCode(s *roll.Student) []*roll.Attempt {
+func (f *folder) withCode(s *roster.Student) []*roster.Attempt {
 	if len(s.Attempts) < 2 {
 		return s.Attempts
 	}
-	all := slices.DeleteFunc(slices.Clone(s.Attempts), func(a *roll.Attempt) bool {
+	all := slices.DeleteFunc(slices.Clone(s.Attempts), func(a *roster.Attempt) bool {
 		return !f.hasCode(a.Submission) && !slices.ContainsFunc(f.forParts[s], func(c choice) bool { return c.attempt == a })
 	})
 	if len(all) == 0 {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
@@ -40,7 +40,7 @@ func (s *Store) feedback(g *Grade, v view, b *GradeBook) error {
 }
 
 // heading returns the name that people read. An ID never changes, so it may spell a former name.
-func (g *Grade) heading() string { return cmp.Or(roll.SafeID(g.Name), g.ID) }
+func (g *Grade) heading() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
 
 // due returns the grade without the tests of the parts that aren't due yet.
 func (g *Grade) due() *Grade {

@@ -6,21 +6,21 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/policy"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // An installment is the parts that a student has to submit by one deadline.
 type installment struct {
-	parts   []string      // in the lab's order; at least one
-	regular time.Time     // the deadline without extensions; zero without a deadline
-	dues    []time.Time   // for each attempt, with the extensions of its team
-	chosen  *roll.Attempt // by the instructor, or nil
+	parts   []string        // in the lab's order; at least one
+	regular time.Time       // the deadline without extensions; zero without a deadline
+	dues    []time.Time     // for each attempt, with the extensions of its team
+	chosen  *roster.Attempt // by the instructor, or nil
 }
 
 // installments groups the graded parts that have the same deadlines and the same chosen attempt.
-func (f *folder) installments(s *roll.Student, attempts []*Grade) (all []installment) {
+func (f *folder) installments(s *roster.Student, attempts []*Grade) (all []installment) {
 	last := attempts[len(attempts)-1]
 	for _, p := range last.lab.Parts {
 		if !slices.ContainsFunc(last.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
@@ -43,7 +43,7 @@ func (f *folder) installments(s *roll.Student, attempts []*Grade) (all []install
 
 // conclude returns a student's grade. attempts are those that can count, with the points of their tests.
 // The steps are: caps for safety, the late penalty, the choice of attempts, and personal exceptions.
-func (f *folder) conclude(s *roll.Student, attempts []*Grade) *Grade {
+func (f *folder) conclude(s *roster.Student, attempts []*Grade) *Grade {
 	c, last := f.course, attempts[len(attempts)-1]
 	// An unknown layout stays unknown, so it must not hold back a later attempt or the instructor's points.
 	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 )
@@ -40,11 +40,11 @@ type Grade struct {
 	// hideLines is the setting of the course.
 	hideLines bool
 
-	student  *roll.Student // set by folder.conclude
-	attempt  *roll.Attempt // the one that Entry describes, or nil
-	counted  []countedPart // each graded part; nil if the verdict is Ungraded
-	rejected *Grade        // the last attempt, if it didn't run and an earlier one counts
-	notDue   []string      // parts that the feedback sets apart; set by Report
+	student  *roster.Student // set by folder.conclude
+	attempt  *roster.Attempt // the one that Entry describes, or nil
+	counted  []countedPart   // each graded part; nil if the verdict is Ungraded
+	rejected *Grade          // the last attempt, if it didn't run and an earlier one counts
+	notDue   []string        // parts that the feedback sets apart; set by Report
 
 	record *Record     // of attempt; nil after dropRecords
 	lab    *grader.Lab // with its tests
@@ -58,7 +58,7 @@ type Grade struct {
 // countedPart is a part with the attempt that counts for it, which is nil if the student has none.
 type countedPart struct {
 	name    string
-	attempt *roll.Attempt
+	attempt *roster.Attempt
 	points  partPoints
 }
 
@@ -69,7 +69,7 @@ type partPoints struct {
 }
 
 // partsOf returns the parts that an attempt counts for.
-func (g *Grade) partsOf(a *roll.Attempt) (names []string) {
+func (g *Grade) partsOf(a *roster.Attempt) (names []string) {
 	for _, p := range g.counted {
 		if p.attempt == a {
 			names = append(names, p.name)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -17,11 +17,11 @@ import (
 // A subject returns the files, attempts or parts that a guess about a grade concerns, or "" if it doesn't apply.
 type subject func(*Grade) string
 
-func marked(guess roll.Guess) subject {
+func marked(guess roster.Guess) subject {
 	return func(g *Grade) string { return g.student.Guesses[guess] }
 }
 
-func attemptsWhere(applies func(*Grade, *roll.Attempt) bool) subject {
+func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subject {
 	return func(g *Grade) string {
 		var labels []string
 		for _, a := range g.student.Attempts {
@@ -34,13 +34,13 @@ func attemptsWhere(applies func(*Grade, *roll.Attempt) bool) subject {
 }
 
 // countedWhere is attemptsWhere for the attempts that count.
-func countedWhere(applies func(*Grade, *roll.Attempt) bool) subject {
-	return attemptsWhere(func(g *Grade, a *roll.Attempt) bool { return g.partsOf(a) != nil && applies(g, a) })
+func countedWhere(applies func(*Grade, *roster.Attempt) bool) subject {
+	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool { return g.partsOf(a) != nil && applies(g, a) })
 }
 
 // lastWhere is attemptsWhere for the last attempt.
-func lastWhere(applies func(*Grade, *roll.Attempt) bool) subject {
-	return attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+func lastWhere(applies func(*Grade, *roster.Attempt) bool) subject {
+	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 		return a == g.student.Attempts[len(g.student.Attempts)-1] && applies(g, a)
 	})
 }
@@ -66,29 +66,29 @@ var (
 func (r *review) checkPeople() {
 	r.guess("stranger",
 		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student", "有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
-		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), marked(roll.Stranger))
+		i18n.New("Write the name as in grades.csv, and pass the list again", "请使用 grades.csv 里的名称，再给出一次名单"), marked(roster.Stranger))
 	r.guess("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas", "文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
-		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), marked(roll.SharedNumber))
+		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again", "如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"), marked(roster.SharedNumber))
 	gone := dropouts(r.folder.Roll)
 	r.guess("dropout",
 		i18n.New("Not in the newest grade book, so the upload has their rows from an older one", "不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
 		i18n.New("If they have left the course, use --remove", "如果他们已经退课，请使用 --remove"), func(g *Grade) string { return string(gone[g.student]) })
 	r.guess("other-assignment",
 		i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
-		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), marked(roll.OtherAssignment))
+		i18n.New("Take the wrong one and its download back with --withdraw", "请用 --withdraw 撤回给错的评分表和对应的下载文件"), marked(roster.OtherAssignment))
 	r.guess("twin-list",
 		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
-		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), marked(roll.TwinList))
+		i18n.New("To replace the earlier list, --withdraw it", "要取代较早的名单，请用 --withdraw 撤回它"), marked(roster.TwinList))
 	r.guess("group-kind",
 		i18n.New("A group counts as a team if one member submitted, and as a section if several did", "只有一人提交的分组算作小组，多人提交的算作班级"),
-		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roll.GroupKind))
+		i18n.New(`Set groups = "teams" or groups = "sections"`, `请设置 groups = "teams" 或 groups = "sections"`), marked(roster.GroupKind))
 	r.guess("two-teams",
 		i18n.New("A list puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
-		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), marked(roll.TwoTeams))
+		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), marked(roster.TwoTeams))
 	r.guess("unlisted-member",
 		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
-		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roll.Unlisted))
+		i18n.New("Add all members to the list, former ones with another team or none, and pass it again", "请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"), marked(roster.Unlisted))
 	r.guess("other-group",
 		i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
 		i18n.New("Pass that download together with a list of its teams, named as in Canvas", "请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"), r.ofOtherGroup())
@@ -96,7 +96,7 @@ func (r *review) checkPeople() {
 	r.guess("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
 		i18n.New("If the new team made it, pass the new list together with the first download that has it", "如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
-		lastWhere(func(g *Grade, a *roll.Attempt) bool {
+		lastWhere(func(g *Grade, a *roster.Attempt) bool {
 			since, alone := g.student.TeamSince()
 			samePart := func(p *script.Part) bool { return c.madeFor(a, p) && c.closest(since, p) }
 			return g.student.OfFormerTeam(a) && (alone || slices.ContainsFunc(g.lab.Parts, samePart))
@@ -121,7 +121,7 @@ func (r *review) checkUnreadable() {
 	}
 
 	closed := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
-	oneOfSeveral := func(g *Grade, a *roll.Attempt) bool {
+	oneOfSeveral := func(g *Grade, a *roster.Attempt) bool {
 		if len(g.student.Attempts) < 2 || g.Verdict == Ungraded || f.choosesAttempt(g) || !slices.Contains(f.candidates(g.student), a) {
 			return false
 		}
@@ -134,7 +134,7 @@ func (r *review) checkUnreadable() {
 	r.guess("unreadable-submission",
 		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code", "提交无法读取、太大或没有 Go 代码，所以没有得分"),
 		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it", "请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
-		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			if f.setsPoints(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
 				return false
 			}
@@ -160,19 +160,19 @@ func (r *review) checkAttempts() {
 	f := r.folder
 	r.guess("unknown-order",
 		i18n.New("The order of the last two attempts is unknown, and this one counts as the later", "无法确定最后两次提交的先后，暂以这一次为较晚的"), chooseAttempt,
-		attemptsWhere(func(g *Grade, a *roll.Attempt) bool {
+		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			all := f.withCode(g.student)
 			n := len(all)
-			return n > 1 && a == all[n-1] && roll.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
+			return n > 1 && a == all[n-1] && roster.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
 		}))
 	r.guess("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID", "如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
-		lastWhere(func(g *Grade, a *roll.Attempt) bool {
-			return a.Label == g.student.Guesses[roll.Draft] && g.partsOf(a) != nil
+		lastWhere(func(g *Grade, a *roster.Attempt) bool {
+			return a.Label == g.student.Guesses[roster.Draft] && g.partsOf(a) != nil
 		}))
 	r.guess("outdated-download",
-		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roll.Outdated))
+		i18n.New("The worksheet shows a newer attempt, so download the submissions again", "评分表里有更新的提交，请重新下载提交"), pairFiles, marked(roster.Outdated))
 	r.guess("redated",
 		i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
 		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download", "如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
@@ -185,7 +185,7 @@ func (r *review) checkTimes() {
 		r.guess("late-without-penalty",
 			i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),
 			i18n.New("Set due and late.per_day, which may be 0", "请设置 due 和 late.per_day，后者可以是 0"),
-			countedWhere(func(g *Grade, a *roll.Attempt) bool {
+			countedWhere(func(g *Grade, a *roster.Attempt) bool {
 				return g.LateDays > 0 || (a.Late && (g.Submitted.IsZero() || !c.hasDeadline()))
 			}))
 	}
@@ -195,19 +195,19 @@ func (r *review) checkTimes() {
 	r.missing(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
 		i18n.New("Pass the download together with a table that has the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
 			"请同时给出下载的文件和含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
-		countedWhere(func(g *Grade, a *roll.Attempt) bool {
+		countedWhere(func(g *Grade, a *roster.Attempt) bool {
 			// Canvas marks late files, which is enough if there is only one deadline.
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
 	r.guess("stray-time",
 		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
-		pairFiles.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), marked(roll.StrayTime))
+		pairFiles.Add(i18n.New(". If a team is named, it has no code: correct its list, and pass that again", "。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), marked(roster.StrayTime))
 	r.checkTimesApart()
 	r.guess("late-before-deadline",
 		i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
-		countedWhere(func(_ *Grade, a *roll.Attempt) bool {
+		countedWhere(func(_ *Grade, a *roster.Attempt) bool {
 			at, _ := c.place(a.When())
 			return a.Late && a.TimeSource() != byCourse && !at.IsZero() && !at.After(c.allDeadlines()[0])
 		}))
@@ -217,7 +217,7 @@ func (r *review) checkTimes() {
 			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
 	r.guess("clock-change",
 		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New("Set time_zone", "请设置 time_zone"),
-		countedWhere(func(g *Grade, _ *roll.Attempt) bool {
+		countedWhere(func(g *Grade, _ *roster.Attempt) bool {
 			return c.zone == nil && g.LateDays > 0 && slices.ContainsFunc(g.dues, func(due time.Time) bool {
 				shifted := g.Submitted.Add(time.Duration(offset(g.Submitted)-offset(due)) * time.Second)
 				return otherSeason(due, g.Submitted) && c.late().Days(due, shifted) != c.late().Days(due, g.Submitted)
@@ -228,8 +228,8 @@ func (r *review) checkTimes() {
 // checkTimesApart lists the attempts whose time came in another command, unless the instructor was asked for it.
 func (r *review) checkTimesApart() {
 	const noteID = "time-apart"
-	apart := countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart })
-	unasked := countedWhere(func(_ *Grade, a *roll.Attempt) bool { return a.Apart && !a.FollowedUp })
+	apart := countedWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart })
+	unasked := countedWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart && !a.FollowedUp })
 
 	r.keepConfirmations(noteID, apart)
 	r.guess(noteID, i18n.New("The code and its time come from separate commands", "代码和提交时间来自不同的命令"), pairFiles,
@@ -249,7 +249,7 @@ func (r *review) checkParts() {
 	}
 	r.guess("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
-		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), marked(roll.Backdated))
+		i18n.New("If they began later, --withdraw the list, and pass it together with their first download", "如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"), marked(roster.Backdated))
 	decide := i18n.New("To decide, set the part's deadline under [students.NAME] in the course file, such as deadlines.election", "要自己决定，请在课程文件的 [students.NAME] 下设置该部分的截止时间，例如 deadlines.election")
 	r.guess("lapsed-extension",
 		i18n.New("An extension is no longer in its table, but still counts for an earlier part", "表格里已经没有这次延期，但它对之前的部分仍然有效"), decide, partsWhere(f.lapsed))

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 )
@@ -32,7 +32,7 @@ func (s *Student) row() ledger.Row {
 }
 
 // studentOf returns a student with an attempt, which may be nil.
-func studentOf(s *roll.Student, a *roll.Attempt) Student {
+func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team, System: s.System, Number: s.Number, Names: s.Names}
 	if a != nil {
 		out.System, out.Number, out.Late = a.System, s.Numbers[a.System], a.Late
@@ -62,7 +62,7 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 			}
 		}
 		t.Rows = append(t.Rows, ledger.Row{
-			Person: ledger.Person{ID: roll.SafeID(p.ID), Name: p.Name, Email: p.Email, System: book.System, Number: p.Number, Names: names},
+			Person: ledger.Person{ID: roster.SafeID(p.ID), Name: p.Name, Email: p.Email, System: book.System, Number: p.Number, Names: names},
 			Group:  p.Group, Submitted: stamp(p.Submitted), Extension: stamp(p.Extension), EarlierDue: stamp(p.EarlierDue), Draft: p.Draft,
 		})
 		if p.Group != "" { // Moodle has the column only if students submit in groups
@@ -134,10 +134,10 @@ func (c *Class) unread() *ledger.Fact {
 }
 
 // setStudents lists the students of a roll with their last attempts.
-func (c *Class) setStudents(r *roll.Roll) {
+func (c *Class) setStudents(r *roster.Roll) {
 	c.Students = []Student{}
 	for _, s := range enrolled(r) {
-		var last *roll.Attempt
+		var last *roster.Attempt
 		if n := len(s.Attempts); n > 0 {
 			last = s.Attempts[n-1]
 		}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -125,7 +125,7 @@ func (e *Entry) wasNotRead() bool {
 
 // replacesOtherTables reports whether an extension ends those of other tables. In release 47a1d1d5, the last
 // table decided.
-func replacesOtherTables(e roll.Extension) bool { return e.Legacy }
+func replacesOtherTables(e roster.Extension) bool { return e.Legacy }
 
 // upgrade converts a record of format 1. It leaves the Spec alone, because the key is made from it.
 func (r *Record) upgrade() {
@@ -159,7 +159,7 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 		for _, a := range fact.Input.Attempts {
 			if a.System == lms.Canvas && a.Number != "" {
 				authors[a.FileName()] = &a
-				name := roll.Letters(a.FileName())
+				name := roster.Letters(a.FileName())
 				firstName[a.Number] = cmp.Or(firstName[a.Number], name)
 				shared[a.Number] = shared[a.Number] || firstName[a.Number] != name
 			}
@@ -175,7 +175,7 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 
 		// A class list may give the file to someone else.
 		now := lms.Single(a.FileName())
-		if now.System == lms.Plain && a.ID == roll.SafeID(now.ID) {
+		if now.System == lms.Plain && a.ID == roster.SafeID(now.ID) {
 			a.Person, a.Late = old.Person, old.Late
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 func TestCourseWithholdsLines(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 )
 
 // writeLists writes the files in which an instructor finds a mistake, and the IDs for correcting it.
@@ -28,7 +28,7 @@ func (s *Store) writeLists(b *GradeBook) error {
 }
 
 func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
-	grades := make(map[*roll.Student]*Grade)
+	grades := make(map[*roster.Student]*Grade)
 	for _, g := range b.Students {
 		grades[g.student] = g
 	}

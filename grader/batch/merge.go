@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -92,8 +92,8 @@ func Merge(s *Store, dirs []string) (int, error) {
 }
 
 // removedEverywhere returns the students of a merged class who are enrolled in none of the folders.
-func removedEverywhere(merged *roll.Roll, folders []*folder) (all []ledger.Person) {
-	stays := make(map[*roll.Student]bool)
+func removedEverywhere(merged *roster.Roll, folders []*folder) (all []ledger.Person) {
+	stays := make(map[*roster.Student]bool)
 	for _, f := range folders {
 		for _, s := range enrolled(f.Roll) {
 			stays[merged.Of(&s.Ref)] = true

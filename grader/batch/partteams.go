@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
@@ -12,7 +12,7 @@ import (
 // whose exceptions reach a student's part.
 
 // madeFor reports whether an attempt can be meant for a part: no other deadline is closer to its time.
-func (c *Course) madeFor(a *roll.Attempt, p *script.Part) bool {
+func (c *Course) madeFor(a *roster.Attempt, p *script.Part) bool {
 	at, _ := c.place(a.When())
 	return c.closest(at, p)
 }
@@ -25,7 +25,7 @@ func (c *Course) closest(at time.Time, p *script.Part) bool {
 
 // didTogether reports whether two students who share an attempt are teammates for a part. They are, unless one
 // of them has made attempts for that part, and they share none of these.
-func (c *Course) didTogether(s, mate *roll.Student, p *script.Part) bool {
+func (c *Course) didTogether(s, mate *roster.Student, p *script.Part) bool {
 	apart := false
 	for _, a := range slices.Concat(s.Attempts, mate.Attempts) {
 		if !c.madeFor(a, p) {
@@ -40,7 +40,7 @@ func (c *Course) didTogether(s, mate *roll.Student, p *script.Part) bool {
 }
 
 // dueOf returns a student's deadline for a part in one of their attempts, which may be nil.
-func (f *folder) dueOf(s *roll.Student, a *roll.Attempt, p *script.Part) time.Time {
+func (f *folder) dueOf(s *roster.Student, a *roster.Attempt, p *script.Part) time.Time {
 	if a == nil {
 		return f.dueFor(s.Mates, p)
 	}
@@ -48,7 +48,7 @@ func (f *folder) dueOf(s *roll.Student, a *roll.Attempt, p *script.Part) time.Ti
 	if due := f.dueFor(a.Team, p); !due.After(regular) {
 		return due
 	}
-	return f.dueFor(slices.DeleteFunc(slices.Clone(a.Team), func(m *roll.Student) bool {
+	return f.dueFor(slices.DeleteFunc(slices.Clone(a.Team), func(m *roster.Student) bool {
 		return m != s && !f.course.didTogether(s, m, p)
 	}), p)
 }
@@ -62,7 +62,7 @@ func (f *folder) notDue(g *Grade, now time.Time) (parts []string) {
 		if a == nil || !now.Before(f.dueOf(g.student, a, p)) {
 			continue
 		}
-		var earlier []*roll.Attempt // those that count for earlier deadlines
+		var earlier []*roster.Attempt // those that count for earlier deadlines
 		for _, q := range g.lab.Parts {
 			if x := g.countedFor(q).attempt; x != nil && c.deadline(q).Before(c.deadline(p)) {
 				earlier = append(earlier, x)

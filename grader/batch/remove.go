@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -48,8 +48,8 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 }
 
 // leaving returns the students with the names and, with others, those that the last input doesn't name.
-func leaving(r *roll.Roll, names []string, others bool) (gone []*roll.Student, err error) {
-	named := make(map[*roll.Student]bool)
+func leaving(r *roster.Roll, names []string, others bool) (gone []*roster.Student, err error) {
+	named := make(map[*roster.Student]bool)
 	for _, name := range names {
 		s, err := findStudent(r, name)
 		if err != nil {
@@ -72,7 +72,7 @@ func leaving(r *roll.Roll, names []string, others bool) (gone []*roll.Student, e
 	return gone, nil
 }
 
-func findStudent(r *roll.Roll, name string) (*roll.Student, error) {
+func findStudent(r *roster.Roll, name string) (*roster.Student, error) {
 	s, err := r.Find(name)
 	if s == nil && err == nil {
 		err = i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/report/export"
@@ -47,7 +47,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	var extended time.Time
 	for _, student := range enrolled(f.Roll) { // also those without a grade
 		for _, p := range lab.Parts {
-			extended = later(extended, f.dueFor([]*roll.Student{student}, p))
+			extended = later(extended, f.dueFor([]*roster.Student{student}, p))
 		}
 	}
 	v := c.viewOf(now, extended)

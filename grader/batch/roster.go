@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -90,11 +90,11 @@ func ReadRoster(r io.Reader, dir string) ([]Student, error) {
 	if err != nil {
 		return nil, err
 	}
-	return roster(t, dir)
+	return studentsInRoster(t, dir)
 }
 
 // roster returns the students of a class list.
-func roster(t *table.Table, dir string) ([]Student, error) {
+func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	if err := typo(t); err != nil {
 		return nil, err
 	}
@@ -208,11 +208,11 @@ func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 		s.System, s.Number = lms.Canvas, id
 	}
 	if id := get("student"); id != "" {
-		if s.ID = table.ID(id); s.ID != roll.SafeID(s.ID) {
+		if s.ID = table.ID(id); s.ID != roster.SafeID(s.ID) {
 			return s, i18n.Errorf("the student %q can't be used as a folder's name", "学生 %q 不能用作文件夹的名称", id)
 		}
 	} else {
-		s.ID = roll.SafeID(cmp.Or(table.ID(get("login")), s.Name, s.Email, table.ID(get("number")), s.Number))
+		s.ID = roster.SafeID(cmp.Or(table.ID(get("login")), s.Name, s.Email, table.ID(get("number")), s.Number))
 	}
 	if s.ID == "" && s.Path != "" {
 		return s, i18n.Errorf("the column %q is empty", "列 %q 是空的", "student")

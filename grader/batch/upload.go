@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/roll"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -58,7 +58,7 @@ func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text,
 }
 
 // checkUpload checks new grade books.
-func checkUpload(r *roll.Roll, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
+func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
@@ -98,14 +98,14 @@ func (c *Course) namesColumn(column, lab string) bool {
 // book is a grade book with the student of each of its People, or nil.
 type book struct {
 	*lms.GradeBook
-	students []*roll.Student
+	students []*roster.Student
 	recent   bool   // it came with the last input
 	export   string // see writtenGrade.Export
 }
 
 // only returns the rows of some students.
-func (b book) only(keep func(*roll.Student) bool) book {
-	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roll.Student) bool { return !keep(s) })
+func (b book) only(keep func(*roster.Student) bool) book {
+	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
 	if len(students) > 0 && len(students) < len(b.students) {
 		b.GradeBook = b.Only(func(i int) bool { return keep(b.students[i]) })
 	}
@@ -115,13 +115,13 @@ func (b book) only(keep func(*roll.Student) bool) book {
 
 // booksOf returns a system's grade books, the newest first. Older ones contribute only the students that
 // newer ones lack, such as those of another section.
-func booksOf(r *roll.Roll, system lms.System) (all []book) {
-	seen := make(map[*roll.Student]bool)
+func booksOf(r *roster.Roll, system lms.System) (all []book) {
+	seen := make(map[*roster.Student]bool)
 	for _, x := range r.Books {
 		if x.Book.System != system {
 			continue
 		}
-		b := book{x.Book, x.Students, x.InLast, x.Hash()[:12]}.only(func(s *roll.Student) bool {
+		b := book{x.Book, x.Students, x.InLast, x.Hash()[:12]}.only(func(s *roster.Student) bool {
 			isNewest := all == nil
 			missingSoFar := s != nil && !s.Removed && !seen[s]
 			return isNewest || missingSoFar
@@ -138,10 +138,10 @@ func booksOf(r *roll.Roll, system lms.System) (all []book) {
 
 // dropouts returns the students who are missing from a newer export of their section. An export says nothing
 // about a section of which it lacks most. Without sections, an assistant's export says nothing at all.
-func dropouts(r *roll.Roll) map[*roll.Student]lms.System {
-	gone, seen := make(map[*roll.Student]lms.System), make(map[*roll.Student]*roll.Book)
+func dropouts(r *roster.Roll) map[*roster.Student]lms.System {
+	gone, seen := make(map[*roster.Student]lms.System), make(map[*roster.Student]*roster.Book)
 	for _, b := range r.Books {
-		sections, of := sectionsOf(b.Book), make(map[*roll.Student]string)
+		sections, of := sectionsOf(b.Book), make(map[*roster.Student]string)
 		for k, s := range b.Students {
 			if s != nil && !s.Removed {
 				of[s] = sections[b.Rows[k].Number]
@@ -181,11 +181,11 @@ func sectionsOf(b *lms.GradeBook) map[string]string {
 
 // unmatched returns the students who submitted and are in none of the exported grade books. It returns
 // an error if one of them could be a person in a grade book without a submission, who would get 0.
-func unmatched(r *roll.Roll) (names []string, err error) {
-	found := make(map[*roll.Student]bool)
+func unmatched(r *roster.Roll) (names []string, err error) {
+	found := make(map[*roster.Student]bool)
 	exported := make(map[lms.System]bool)
 	type person struct {
-		*roll.Student
+		*roster.Student
 		system lms.System
 	}
 	var idle []person // without a submission
@@ -210,7 +210,7 @@ func unmatched(r *roll.Roll) (names []string, err error) {
 		names = append(names, s.ID)
 		i := slices.IndexFunc(idle, func(p person) bool {
 			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
-			sameName := func(name string) bool { return roll.SameName(name, p.Name) }
+			sameName := func(name string) bool { return roster.SameName(name, p.Name) }
 			// Numbers tell two people apart only if the grade book fits at least one submission.
 			toldApart := numbered && len(found) > 0
 			return !toldApart || sameName(s.Name) || sameName(s.ID)
@@ -231,13 +231,13 @@ type uploader struct {
 	*GradeBook
 	view       view
 	now        time.Time
-	grades     map[*roll.Student]*Grade
-	selected   map[*roll.Student]bool // by Course.ReplaceOnly
-	replaceAll bool                   // Course.ReplaceOnly names everyone
+	grades     map[*roster.Student]*Grade
+	selected   map[*roster.Student]bool // by Course.ReplaceOnly
+	replaceAll bool                     // Course.ReplaceOnly names everyone
 
 	histories map[string]uploadHistory // by ID
 	// edited and overwritten describe the cells that may have been entered by hand. Those in edited stay.
-	edited, overwritten map[*roll.Student]string
+	edited, overwritten map[*roster.Student]string
 	guessedColumns      []string
 }
 
@@ -250,8 +250,8 @@ func (s *Store) uploads(b *GradeBook, past *pastBook, v view, now time.Time) (*u
 	}
 	u := &uploader{
 		GradeBook: b, view: v, now: now, histories: histories,
-		grades: make(map[*roll.Student]*Grade), selected: make(map[*roll.Student]bool),
-		edited: make(map[*roll.Student]string), overwritten: make(map[*roll.Student]string),
+		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
+		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
 	}
 	for _, g := range b.Students {
 		u.grades[g.student] = g
@@ -333,7 +333,7 @@ func (u *uploader) system(system lms.System, wrong error) {
 			u.guessedColumns = append(u.guessedColumns, file.Assignment)
 		}
 		all = addUpload(all, file, stem)
-		if b = b.only(func(s *roll.Student) bool { return u.selected[s] }); len(b.students) > 0 {
+		if b = b.only(func(s *roster.Student) bool { return u.selected[s] }); len(b.students) > 0 {
 			if file, err := u.fill(b, groups); err == nil { // it has worked with all rows
 				selected = addUpload(selected, file, stem+"-selected")
 			}
@@ -414,7 +414,7 @@ func (u *uploader) fill(b book, groups bool) (*Upload, error) {
 
 // decideReplacement reports whether the upload replaces a grade that the instructor hasn't selected by name.
 // It notes those that may have been entered by hand.
-func (u *uploader) decideReplacement(b book, s *roll.Student, change lms.Change) bool {
+func (u *uploader) decideReplacement(b book, s *roster.Student, change lms.Change) bool {
 	replace := u.folder.course.ReplaceGrades
 	switch from := u.histories[s.ID].provenance(b, change.Old); {
 	case from == editedInLMS:
@@ -470,7 +470,7 @@ func (u *uploader) noteGroups(books []book) bool {
 // hasOtherFileName reports whether Canvas has named the student's file after someone else. g must have an attempt.
 func (g *Grade) hasOtherFileName() bool {
 	identified := g.System == lms.Canvas && g.attempt.Number != "" && g.Name != ""
-	return identified && !roll.Resembles(g.attempt.ID, g.Name)
+	return identified && !roster.Resembles(g.attempt.ID, g.Name)
 }
 
 // notePoints says how the grades fit the assignment.

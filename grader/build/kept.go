@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/raftlab/raftlab/grader/internal/cache"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/goruntime"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/goruntime"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 

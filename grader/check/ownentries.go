@@ -3,7 +3,7 @@ package check
 import (
 	"bytes"
 
-	"github.com/raftlab/raftlab/grader/internal/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

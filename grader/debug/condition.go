@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
 // A variable is a field of a server, such as S1.commitIndex or S1.nextIndex[2].

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
 func state() [][]host.Field {

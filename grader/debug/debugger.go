@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

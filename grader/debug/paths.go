@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/activity"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

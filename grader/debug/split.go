@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
 // beforeSemicolon matches a line up to its first semicolon outside of quotes.

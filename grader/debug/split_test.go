@@ -3,7 +3,7 @@ package debug
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
 func TestSemicolonInAValueDoesNotEndTheCommand(t *testing.T) {

@@ -63,7 +63,7 @@ func TestEachReaderKnowsEachRequest(t *testing.T) {
 		for n := range ast.Preorder(src.File) {
 			switch n := n.(type) {
 			case *ast.ValueSpec:
-				if path.Dir(src.name) == "grader/internal/request" {
+				if path.Dir(src.name) == "grader/internal/protocol/request" {
 					requests = append(requests, "request."+n.Names[0].Name)
 				}
 			case *ast.SwitchStmt:

@@ -16,8 +16,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/native"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/native"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )

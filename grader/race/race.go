@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/races"
+	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -75,7 +75,7 @@ func Run(
 		res.add(run)
 		all = append(all, run.Races...)
 	}
-	res.Variables = append([]grader.Race{}, races.ByVariable(all)...)
+	res.Variables = append([]grader.Race{}, racedetector.ByVariable(all)...)
 	return res, nil
 }
 

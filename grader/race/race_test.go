@@ -4,15 +4,15 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/races"
+	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
 func between(variable string, write, read int) grader.Race {
-	at := func(line int, write bool) races.Access {
-		p := races.Place{File: "a.go", Line: line, Func: "f"}
-		return races.Access{Write: write, At: p, Stack: []races.Place{p}}
+	at := func(line int, write bool) racedetector.Access {
+		p := racedetector.Place{File: "a.go", Line: line, Func: "f"}
+		return racedetector.Access{Write: write, At: p, Stack: []racedetector.Place{p}}
 	}
-	return grader.Race{Variable: variable, Accesses: [2]races.Access{at(write, true), at(read, false)}}
+	return grader.Race{Variable: variable, Accesses: [2]racedetector.Access{at(write, true), at(read, false)}}
 }
 
 func TestEachPairOfLinesCountsOncePerRun(t *testing.T) {

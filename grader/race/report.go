@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/races"
+	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
 // Place is a line in the student's code.
@@ -31,19 +31,19 @@ type Access struct {
 
 // What runs a goroutine.
 const (
-	EntryMake     = races.EntryMake
-	EntryRPC      = races.EntryRPC // the outermost frame is an RPC handler
-	EntryStart    = races.EntryStart
-	EntrySnapshot = races.EntrySnapshot
-	EntryGetState = races.EntryGetState
-	EntryMaker    = races.EntryMaker // the outermost frame creates a service, a clerk or a lock
-	EntryCall     = races.EntryCall  // the outermost frame is an operation of a client, or a method of a server
-	EntryTimer    = races.EntryTimer // time.AfterFunc
-	EntryGo       = races.EntryGo    // a go statement in the student's code
+	EntryMake     = racedetector.EntryMake
+	EntryRPC      = racedetector.EntryRPC // the outermost frame is an RPC handler
+	EntryStart    = racedetector.EntryStart
+	EntrySnapshot = racedetector.EntrySnapshot
+	EntryGetState = racedetector.EntryGetState
+	EntryMaker    = racedetector.EntryMaker // the outermost frame creates a service, a clerk or a lock
+	EntryCall     = racedetector.EntryCall  // the outermost frame is an operation of a client, or a method of a server
+	EntryTimer    = racedetector.EntryTimer // time.AfterFunc
+	EntryGo       = racedetector.EntryGo    // a go statement in the student's code
 )
 
 // accessesOf returns the accesses of a race in the order of their places.
-func accessesOf(r races.Race) (list [2]Access) {
+func accessesOf(r racedetector.Race) (list [2]Access) {
 	for i, a := range r.Accesses {
 		list[i] = Access{Write: a.Write, At: Place(a.At), In: a.In, Entry: a.Entry, Started: (*Place)(a.Started)}
 		for _, p := range a.Stack {
@@ -57,7 +57,7 @@ func accessesOf(r races.Race) (list [2]Access) {
 }
 
 func compareAccesses(a, b Access) int {
-	if byPlace := races.Place(a.At).Compare(races.Place(b.At)); byPlace != 0 {
+	if byPlace := racedetector.Place(a.At).Compare(racedetector.Place(b.At)); byPlace != 0 {
 		return byPlace
 	}
 	return strings.Compare(a.verb(), b.verb())

@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/activity"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // isStall reports whether a failure is a lack of progress that neither a wrong step nor a deadlock explains.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/activity"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 )
 

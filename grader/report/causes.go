@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // cause writes the wrong step, its lines with their functions, and what the server had printed.

@@ -3,7 +3,7 @@ package report
 import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // causesFirst moves groups of failures ahead of the faults that they may explain.

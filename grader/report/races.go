@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/races"
+	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
 // How much a report shows unless it is verbose.
@@ -59,7 +59,7 @@ func (r *Report) raceCommand(indent string, label i18n.Text, command string) {
 	r.printf("%s%s  %s\n", indent, r.p.dim(r.in(label)), r.p.command(clean(command)))
 }
 
-func (r *Report) places(list []races.Place) string {
+func (r *Report) places(list []racedetector.Place) string {
 	var texts []string
 	for _, p := range list {
 		texts = append(texts, p.String())

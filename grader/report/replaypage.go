@@ -12,9 +12,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/payload"
-	"github.com/raftlab/raftlab/grader/internal/request"
-	"github.com/raftlab/raftlab/grader/internal/shards"
+	"github.com/raftlab/raftlab/grader/internal/analysis/shards"
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )

@@ -13,10 +13,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/editor"
-	"github.com/raftlab/raftlab/grader/internal/activity"
-	"github.com/raftlab/raftlab/grader/internal/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/races"
-	"github.com/raftlab/raftlab/grader/internal/stage"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
+	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -36,21 +36,21 @@ export type Plain =
 func TestPageTypes(t *testing.T) {
 	w := typeWriter{
 		names: map[reflect.Type]string{
-			reflect.TypeFor[about]():            "RunInfo",
-			reflect.TypeFor[editor.Place]():     "CodePlace",
-			reflect.TypeFor[check.Operation]():  "ClientOperation",
-			reflect.TypeFor[diagnosis.Line]():   "CauseLine",
-			reflect.TypeFor[activity.Path]():    "CodePath",
-			reflect.TypeFor[races.Place]():      "RacePlace",
-			reflect.TypeFor[races.Lock]():       "HeldLock",
-			reflect.TypeFor[labList]():          "Lab",
-			reflect.TypeFor[grader.Variables](): "VariablesInfo",
-			reflect.TypeFor[[]any]():            "Plain[]",
-			reflect.TypeFor[grader.Status]():    union(grader.Passed, grader.Failed, grader.Skipped, grader.Absent, grader.NotGraded),
-			reflect.TypeFor[check.Kind]():       union(check.Safety, check.Liveness, check.Budget, check.Fault, check.Engine),
-			reflect.TypeFor[Cause]():            union(Usage, Build, Internal, Interrupt),
-			reflect.TypeFor[grader.Raft]():      "string",
-			reflect.TypeFor[submission.Kind]():  "string",
+			reflect.TypeFor[about]():              "RunInfo",
+			reflect.TypeFor[editor.Place]():       "CodePlace",
+			reflect.TypeFor[check.Operation]():    "ClientOperation",
+			reflect.TypeFor[diagnosis.Line]():     "CauseLine",
+			reflect.TypeFor[activity.Path]():      "CodePath",
+			reflect.TypeFor[racedetector.Place](): "RacePlace",
+			reflect.TypeFor[racedetector.Lock]():  "HeldLock",
+			reflect.TypeFor[labList]():            "Lab",
+			reflect.TypeFor[grader.Variables]():   "VariablesInfo",
+			reflect.TypeFor[[]any]():              "Plain[]",
+			reflect.TypeFor[grader.Status]():      union(grader.Passed, grader.Failed, grader.Skipped, grader.Absent, grader.NotGraded),
+			reflect.TypeFor[check.Kind]():         union(check.Safety, check.Liveness, check.Budget, check.Fault, check.Engine),
+			reflect.TypeFor[Cause]():              union(Usage, Build, Internal, Interrupt),
+			reflect.TypeFor[grader.Raft]():        "string",
+			reflect.TypeFor[submission.Kind]():    "string",
 		},
 		done: make(map[string]bool),
 	}
@@ -60,7 +60,7 @@ func TestPageTypes(t *testing.T) {
 		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](),
 		reflect.TypeFor[submission.Problem](), reflect.TypeFor[vet.Finding](), reflect.TypeFor[editor.Item](),
 		reflect.TypeFor[editor.Hover](), reflect.TypeFor[editor.Place](), reflect.TypeFor[editor.Fix](),
-		reflect.TypeFor[stage.Story](), reflect.TypeFor[stage.Footage](), reflect.TypeFor[stage.Meaning](),
+		reflect.TypeFor[livecluster.Story](), reflect.TypeFor[livecluster.Footage](), reflect.TypeFor[livecluster.Meaning](),
 	} {
 		w.typeOf(root)
 	}

@@ -8,7 +8,7 @@ import (
 	"go.starlark.net/starlark"
 	"go.starlark.net/starlarkstruct"
 
-	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

@@ -3,7 +3,7 @@ package script
 import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/history"
+	"github.com/raftlab/raftlab/grader/internal/protocol/history"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )

@@ -10,8 +10,8 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/history"
 	"github.com/raftlab/raftlab/grader/internal/newyear"
+	"github.com/raftlab/raftlab/grader/internal/protocol/history"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

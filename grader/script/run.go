@@ -14,10 +14,10 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/facts"
-	"github.com/raftlab/raftlab/grader/internal/history"
-	"github.com/raftlab/raftlab/grader/internal/observer"
-	"github.com/raftlab/raftlab/grader/internal/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/history"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -242,7 +242,7 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 
 // termOf returns o.LeaderTerm, extended to the terms of calls that it doesn't attribute to a leader.
 func (o RunConfig) termOf() func(string, []byte) (uint64, bool) {
-	vocabulary := facts.Among(o.Watch)
+	vocabulary := schema.Among(o.Watch)
 	return func(method string, body []byte) (uint64, bool) {
 		if o.LeaderTerm != nil {
 			if term, ok := o.LeaderTerm(method, body); ok {
@@ -260,7 +260,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
 		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
-		observer: observer.For(t.Servers, facts.Among(o.Watch)), requests: sentRequests{}, accepted: map[started]bool{}}
+		observer: observer.For(t.Servers, schema.Among(o.Watch)), requests: sentRequests{}, accepted: map[started]bool{}}
 	r.holds = holds{disabled: o.NoHolds, ownPanic: o.OwnPanic}
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termOf(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}

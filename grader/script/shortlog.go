@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/history"
+	"github.com/raftlab/raftlab/grader/internal/protocol/history"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 	"go.starlark.net/starlarkstruct"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 )
 
 // A Strike says where a run leaves its test, and how it goes on. Up to that step, it equals the run without a strike.

@@ -3,7 +3,7 @@ package sim
 import (
 	"fmt"
 
-	"github.com/raftlab/raftlab/grader/internal/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 )
 
 // Config describes a cluster. Zero values mean the default.

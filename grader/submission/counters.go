@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/globals"
+	"github.com/raftlab/raftlab/grader/internal/source/globals"
 )
 
 // shareCounters adds a call of sched.AddCounter for each counter to the compiled copy of the file that declares it.

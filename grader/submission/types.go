@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/outline"
+	"github.com/raftlab/raftlab/grader/internal/source/outline"
 )
 
 // TypeChecker finds type errors without a compiler, for an editor. It keeps the types

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/grader/internal/outline"
+	"github.com/raftlab/raftlab/grader/internal/source/outline"
 )
 
 // Library reads the types of the standard library from its source code, without the go command. It

@@ -59,15 +59,15 @@ var table = []rule{
 	{"grader/latent.go grader/batch/latent.go", "test-batch; test-grader RUN=Latent; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
-	{"grader/race grader/races.go grader/internal/races", "test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests},
+	{"grader/race grader/races.go grader/internal/analysis/racedetector", "test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests},
 	{
 		// These explain a failure, but change no run. A few tests show whether they accuse a correct server.
-		"grader/internal/activity grader/internal/diagnosis grader/internal/roles grader/internal/tape grader/internal/timeline internal/explain",
+		"grader/internal/analysis/activity grader/internal/analysis/diagnosis grader/internal/analysis/roles grader/internal/analysis/exectrace grader/internal/analysis/timeline internal/explain",
 		"test-verdicts BUGS=bugs,ruler/; test-verdicts BUGS=correct/,designs/ TESTS=walk|duels|old_leader|outdated; " +
 			"test-grader RUN=Reports|Sentences|Explanations|AdviceNames; " + ownTests,
 	},
 	{
-		"grader/build grader/internal/host grader/internal/goruntime",
+		"grader/build grader/internal/sandbox/host grader/internal/sandbox/goruntime",
 		engine + "; hostile; test-packages PACKAGES=./grader/internal/acceptance/compare",
 	},
 	{"grader raft", engine},

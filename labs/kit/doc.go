@@ -2,5 +2,5 @@
 // packages of the lab's framework, and the runtime that turns a Go program with goroutines into one
 // deterministic server of the simulation.
 //
-// It does not build or run modules: see grader/build and grader/internal/host.
+// It does not build or run modules: see grader/build and grader/internal/sandbox/host.
 package kit

@@ -71,7 +71,7 @@ runs:
         ACTION: ${{ github.action_path }}
       run: |
         cd "$ACTION/../../.."
-        go run ./grader/internal/host/fastwazero bin/wazero
+        go run ./grader/internal/sandbox/host/fastwazero bin/wazero
         GOWORK="$PWD/bin/wazero/go.work" go build -o "$RUNNER_TEMP/grade" ./cmd/grade
     # Inputs come in as variables: an input in the text of a script would be code.
     - name: Grade

@@ -13,9 +13,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/host/instrument"
-	"github.com/raftlab/raftlab/grader/internal/limits"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 	"golang.org/x/text/language"

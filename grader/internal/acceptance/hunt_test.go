@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
 	"github.com/raftlab/raftlab/labs"
 )
 

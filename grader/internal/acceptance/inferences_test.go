@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/hunt"
+	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/sched"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/payload"
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/rename"
-	"github.com/raftlab/raftlab/grader/internal/facts"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -20,12 +20,12 @@ import (
 type runWithVocabulary struct {
 	*grader.Outcome
 	records    []sim.Record
-	vocabulary *facts.Vocabulary
+	vocabulary *schema.Vocabulary
 }
 
 func observedRun(t *testing.T, files source) (w runWithVocabulary) {
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t).WithServers(func(f sim.Factory) sim.Factory {
-		w.vocabulary = facts.Learn(f)
+		w.vocabulary = schema.Learn(f)
 		return f
 	})
 	out, err := p.Run(t.Context(), grader.Run{Part: "compaction", Test: "install_unreliable", Seed: 1})
@@ -45,8 +45,8 @@ func observedRun(t *testing.T, files source) (w runWithVocabulary) {
 }
 
 // reading returns what a vocabulary says about each call, without the names.
-func (w runWithVocabulary) reading(v *facts.Vocabulary) (lines []string) {
-	calls := facts.NewCalls(v)
+func (w runWithVocabulary) reading(v *schema.Vocabulary) (lines []string) {
+	calls := schema.NewCalls(v)
 	for i := range w.records {
 		c := calls.Watch(&w.records[i], i+1)
 		if c == nil || c.Answered != i+1 {
@@ -62,7 +62,7 @@ func (w runWithVocabulary) reading(v *facts.Vocabulary) (lines []string) {
 // The names of the correct server are the paper's, so they are the independent truth.
 func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	want := observedRun(t, folder("correct")).reading(nil)
-	for _, kind := range []facts.Kind{facts.Vote, facts.Append, facts.Snapshot} {
+	for _, kind := range []schema.Kind{schema.Vote, schema.Append, schema.Snapshot} {
 		if !strings.Contains("\n"+strings.Join(want, "\n"), fmt.Sprintf("\n%d ", kind)) {
 			t.Fatalf("the run has no call of kind %d", kind)
 		}

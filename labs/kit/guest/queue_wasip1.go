@@ -21,7 +21,7 @@ var (
 )
 
 // raftlabTurn moves goroutines to the end of the run queue of p, if the seed decides so.
-// grader/internal/host/instrument adds a call of it before each runqget.
+// grader/internal/sandbox/host/instrument adds a call of it before each runqget.
 func raftlabTurn(p unsafe.Pointer) {
 	if turning {
 		return

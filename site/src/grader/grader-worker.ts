@@ -1,6 +1,6 @@
 // A Web Worker with one instance of wasm/grader. It answers calls in turn.
 
-import { engine } from '../../../grader/internal/host/engine_js.mjs';
+import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
 
 interface Api {
   [name: string]: (...args: unknown[]) => unknown;

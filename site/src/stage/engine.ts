@@ -1,4 +1,4 @@
-// The learner's program as the engine of a LiveSession. The Go side is grader/internal/stage.
+// The learner's program as the engine of a LiveSession. The Go side is grader/internal/explore/livecluster.
 
 import { ActionError, type Engine, type News } from '../cluster/api.ts';
 import { readScript } from '../cluster/live.ts';

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { runInThisContext } from 'node:vm';
-import { engine } from '../../../grader/internal/host/engine_js.mjs';
+import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
 import { Toolchain } from '../../../wasm/toolchain/toolchain.mjs';
 import type { Command, Failed, Manifest, Order, Outcome, Result, Run } from '../../src/grader/api.ts';
 import { GRADE, refuseIfShort } from '../tools.ts';

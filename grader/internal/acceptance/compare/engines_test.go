@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -65,7 +65,7 @@ func inNode(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 		if err := os.WriteFile(input, wasm, 0o666); err != nil {
 			return nil, err
 		}
-		cmd := exec.CommandContext(t.Context(), "node", "../../host/node_js.mjs", root, command, strconv.Itoa(n), input, output)
+		cmd := exec.CommandContext(t.Context(), "node", "../../sandbox/host/node_js.mjs", root, command, strconv.Itoa(n), input, output)
 		// Go's loader has little room for the environment.
 		cmd.Env, cmd.Stderr = []string{"PATH=" + os.Getenv("PATH")}, os.Stderr
 		if err := cmd.Run(); err != nil {

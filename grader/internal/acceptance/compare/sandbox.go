@@ -5,8 +5,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/host"
-	"github.com/raftlab/raftlab/grader/internal/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )

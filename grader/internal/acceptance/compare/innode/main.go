@@ -1,5 +1,5 @@
 // Command innode runs the first programs in a module, and writes their outcomes to a file. With GOOS=js
-// and grader/internal/host/node_js.mjs, it uses the browser's engine.
+// and grader/internal/sandbox/host/node_js.mjs, it uses the browser's engine.
 //
 //	innode PROGRAMS MODULE OUTCOMES
 package main

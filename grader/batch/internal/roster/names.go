@@ -1,0 +1,63 @@
+package roster
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/raftlab/raftlab/grader/batch/table"
+)
+
+// identifiers returns names as they are compared: in lowercase, and numbers without leading zeros.
+func identifiers(names []string) []string {
+	var all []string
+	for _, n := range names {
+		n = strings.ToLower(table.ID(n))
+		if strings.Trim(n, "0123456789") == "" {
+			n = strings.TrimLeft(n, "0")
+		}
+		if n != "" && !slices.Contains(all, n) {
+			all = append(all, n)
+		}
+	}
+	return all
+}
+
+// spellings returns a name in every order of its words that keeps neighbors together. Canvas writes
+// Ada Lovelace as "Lovelace, Ada" and lovelaceada.
+func spellings(name string) []string {
+	words := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == ',' })
+	var all []string
+	for i := range words {
+		s := table.Fold(strings.Join(words[i:], "") + strings.Join(words[:i], ""))
+		if s != "" && !slices.Contains(all, s) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// reserved are file names that Windows uses for devices.
+var reserved = []string{"con", "prn", "aux", "nul", "com1", "com2", "com3", "com4", "lpt1", "lpt2", "lpt3"}
+
+// SafeID returns a name that works as a folder on every system. It can't move the cursor or
+// point to another folder.
+func SafeID(s string) string {
+	var b strings.Builder
+	for _, r := range s {
+		if r == utf8.RuneError || !unicode.IsPrint(r) || strings.ContainsRune(`/\:*?"<>|`, r) {
+			r = '_'
+		}
+		b.WriteRune(r)
+		if b.Len() > 100 {
+			break
+		}
+	}
+	out := strings.TrimRight(b.String(), ". ")
+	stem, _, _ := strings.Cut(out, ".")
+	if strings.HasPrefix(out, ".") || strings.HasPrefix(out, "-") || slices.Contains(reserved, strings.ToLower(stem)) {
+		out = "_" + out
+	}
+	return out
+}

@@ -1,0 +1,240 @@
+package roster
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+)
+
+// Book is a grade book with the student of each of its People, or nil.
+type Book struct {
+	*ledger.Table
+	Students []*Student
+	InLast   bool // it is part of the last input
+	Merged   bool // it comes from another results folder
+}
+
+// An Extension is what a version of a table says about a student's extension.
+type Extension struct {
+	Until ledger.Stamp   // zero if it no longer has one
+	All   []ledger.Stamp // Until, and the further extensions that a class list gives the student
+	From  string         // the table's path, or its system
+	// Resubmitted means that the table may be about a later submission than its version before.
+	Resubmitted bool
+	Legacy      bool // see ledger.Fact.Legacy
+
+	submitted time.Time // the time in the same row, or zero; it tells an older export from a newer one
+}
+
+// sheet is a table in one fact.
+type sheet struct {
+	*ledger.Table
+	fact  int
+	rows  []*mention // one for each of Rows
+	fresh bool       // false if it only repeats an earlier one
+	since int        // the fact in which it was last fresh
+	gone  []*Student // whom the class list had in its version before
+}
+
+// displaced reports whether the newest grade book of a sheet's system belongs to another assignment. Only
+// then may an old export count again, because it lacks the grades that were entered since.
+func (b *builder) displaced(t *sheet) bool {
+	if t.Book == nil {
+		return false
+	}
+	for _, newest := range slices.Backward(b.sheets) {
+		if newest.fresh && newest.Book != nil && newest.Book.System == t.Book.System {
+			return newest != t && newest.fact != b.last && otherAssignment(t, newest)
+		}
+	}
+	return false
+}
+
+// otherAssignment reports whether a later grade book has other numbers for the same students, as Moodle does in each
+// assignment, or lacks a column, as that of another course in Canvas does.
+func otherAssignment(old, later *sheet) bool {
+	if old.Book.System == lms.Canvas {
+		return slices.ContainsFunc(old.Book.Rows[0], func(h string) bool { return !slices.Contains(later.Book.Rows[0], h) })
+	}
+	names, numbers := make(map[string]bool), make(map[string]bool)
+	for _, row := range old.Rows {
+		names[row.Name], numbers[row.Number] = true, true
+	}
+	return !slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return numbers[r.Number] }) &&
+		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
+}
+
+// applyTables gives the students what the tables say about them.
+func (b *builder) applyTables() {
+	versions := make(map[string]*sheet) // the last one of each class list
+	for i, t := range b.sheets {
+		if place := placeOf(b.log[t.fact], t.Source); t.fresh && t.Book == nil && t.KeyColumn != "" {
+			t.gone, versions[place] = t.lacks(versions[place]), t
+		}
+		b.apply(t)
+		overruled := !t.fresh && slices.ContainsFunc(b.sheets[:i], func(x *sheet) bool { return x.fresh && x.fact > t.since && x.overrules(t) })
+		if overruled && t.fact == b.last {
+			b.Overruled = append(b.Overruled, t.Source)
+		}
+		if t.Grouping != "" && !overruled {
+			b.commands[t.fact].hasTeams = true
+		}
+	}
+}
+
+func (t *sheet) students() map[*Student]bool {
+	all := make(map[*Student]bool)
+	for _, m := range t.rows {
+		if s := m.root().student; s != nil {
+			all[s] = true
+		}
+	}
+	return all
+}
+
+// lacks returns the students of an old version, which may be nil, who are not in t. Without a common
+// student, the old one is a list of another section.
+func (t *sheet) lacks(old *sheet) (gone []*Student) {
+	if old == nil {
+		return nil
+	}
+	here := t.students()
+	for _, m := range old.rows {
+		if s := m.root().student; !here[s] {
+			gone = append(gone, s)
+		}
+	}
+	if len(gone) == len(old.rows) {
+		return nil
+	}
+	return gone
+}
+
+// overrules reports whether t is the same kind of table as an older one, and about some of the same students.
+func (t *sheet) overrules(old *sheet) bool {
+	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
+	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
+	return (sameSystem || bothHaveGroups) && t.inBoth(old) != nil
+}
+
+// inBoth returns a student who is in t and in another table, or nil.
+func (t *sheet) inBoth(other *sheet) *Student {
+	here := t.students()
+	for _, m := range other.rows {
+		if s := m.root().student; here[s] {
+			return s
+		}
+	}
+	return nil
+}
+
+func (b *builder) apply(t *sheet) {
+	book, from := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.fact].From != nil}, t.Source
+	if t.Book != nil {
+		from = string(t.Book.System)
+	}
+	listed := t.listedExtensions()
+	for i, row := range withoutReopenings(t.Table) {
+		s := t.rows[i].root().student
+		if book.Students[i] = s; s == nil || t.UploadOnly {
+			continue
+		}
+		s.InLast = s.InLast || t.fact == b.last
+		st := b.statement(row.Submitted, t.Source, t.fact)
+		for _, commit := range row.Commits {
+			named := b.statement(commit.Submitted, t.Source, t.fact)
+			named.commit, named.fact = commit.Name, t.fact
+			named.listed, named.stale, named.since = true, !t.fresh, max(t.since, row.Corrected)
+			s.commits = append(s.commits, named)
+			if st.known() && st.at.Equal(named.at) {
+				st.commit = commit.Name
+			}
+		}
+		if st.known() {
+			st.number, st.listed, st.stale, st.since = row.Number, t.Book == nil, !t.fresh, max(t.since, row.Corrected)
+			s.times = append(s.times, st)
+		}
+		if c := &b.commands[t.fact]; st.at.After(c.latest) {
+			c.latest = st.at
+		}
+		if t.fresh && t.Book != nil {
+			s.draft = row.Draft
+		}
+		if t.fresh {
+			e := Extension{From: from, Legacy: b.log[t.fact].Legacy(), All: listed[s], submitted: st.at}
+			if e.All == nil || e.Legacy {
+				e.All = []ledger.Stamp{s.extensionIn(&row, from)}
+			}
+			e.Until = e.All[0]
+			s.extend(e)
+		}
+		if row.OtherTeam != "" && t.Grouping == ledger.Teams {
+			s.mark(TwoTeams, row.Group+", "+row.OtherTeam)
+		}
+	}
+	if t.gone != nil && !t.HasTimes() { // a list of times may have only those who submitted this week
+		for _, s := range t.gone {
+			s.extend(Extension{From: from, Resubmitted: keepsUnlisted(b.log[t.fact])})
+		}
+	}
+	if t.Book != nil && t.fresh {
+		b.Books = slices.Insert(b.Books, 0, book)
+	}
+	for _, x := range b.Books {
+		if !x.InLast && t.fact == b.last { // a repeated export adds no Book, but it was passed again
+			x.InLast = x.Hash() == t.Hash()
+		}
+	}
+}
+
+// listedExtensions returns the extensions in all rows of each student, or nil for a grade book.
+func (t *sheet) listedExtensions() map[*Student][]ledger.Stamp {
+	if t.Book != nil {
+		return nil
+	}
+
+	all := make(map[*Student][]ledger.Stamp)
+	for i, row := range t.Rows {
+		s := t.rows[i].root().student
+		for _, until := range row.Extensions() {
+			if !slices.ContainsFunc(all[s], until.Equal) {
+				all[s] = append(all[s], until)
+			}
+		}
+	}
+	return all
+}
+
+// lastExtension returns what a table has last said about the student's extension.
+func (s *Student) lastExtension(from string) (last Extension) {
+	for _, x := range s.Extensions {
+		if x.From == from {
+			last = x
+		}
+	}
+	return last
+}
+
+// extensionIn returns the extension in a student's row. An override in Moodle stays an extension when the
+// instructor moves the assignment's due date past it, to the deadline of the next part.
+func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
+	if row.Extension.IsZero() && row.EarlierDue.Equal(s.lastExtension(from).Until) {
+		return row.EarlierDue
+	}
+	return row.Extension
+}
+
+// extend records an extension, or that the table which granted one no longer has it.
+func (s *Student) extend(e Extension) {
+	before := s.lastExtension(e.From)
+	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)
+	// An older export may predate the extension, so its empty cell takes nothing back.
+	takesBack := !before.Until.IsZero() && !olderExport
+	if !e.Until.IsZero() || takesBack {
+		otherTime := !e.submitted.IsZero() && !e.submitted.Equal(before.submitted)
+		e.Resubmitted = e.Resubmitted || otherTime
+		s.Extensions = append(s.Extensions, e)
+	}
+}

@@ -1,0 +1,78 @@
+package activity
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+const source = `package raft
+func (rf *Raft) loop() {
+	rf.mu.Lock()
+	rf.ring()
+	go rf.ring()
+}
+func (rf *Raft) ring() {
+	rf.bell <- true
+	rf.role, rf.vote = leader, nobody
+	rf.mode = fast
+	if rf.mode == quick || rf.term > limit {
+	}
+}
+const (
+	follower = Role(iota + 1)
+	leader
+	nobody = -1
+	limit = 2
+	fast = 1
+	quick = 1
+)
+`
+
+func parse() *exectrace.Code {
+	return exectrace.Parse([]exectrace.File{{Path: "raft.go", Compiled: "lab/raft.go", Data: []byte(source)}})
+}
+
+func TestWaitsFoldStacks(t *testing.T) {
+	const rings = "ring()\n\tlab/raft.go:8 +0x1\nloop()\n\tlab/raft.go:4\n\n"
+	const dump = "goroutine 1 [chan send]:\n" + rings + "goroutine 2 [chan send, 2 minutes]:\n" + rings +
+		"goroutine 3 [sleep]:\ntime.Sleep()\n\ttime.go:3\nloop()\n\tlab/raft.go:3\n\n" + // paused by the simulation
+		"goroutine 4 [select]:\nserve()\n\tkit.go:3\ncreated by loop in goroutine 1\n\tlab/raft.go:5\n"
+
+	var got []string
+	for _, w := range Waits(parse(), dump) {
+		got = append(got, fmt.Sprintf("%d %s %s %s", w.Count, w.Function, w.At.Place(), w.State.En))
+	}
+	want := []string{"1 loop raft.go:3 is in this statement", "2 loop raft.go:8 waits to send on a channel"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestConstantsNameOnlyTheirFields(t *testing.T) {
+	known := findConstants(parse())
+	for _, c := range []struct{ field, value, want string }{
+		{"role", "2", "leader"},
+		{"role", "1", "follower"},
+		{"role", "-1", "-1"},
+		{"vote", "-1", "nobody"},
+		{"vote", "2", "2"},
+		{"term", "2", "2"},
+		{"mode", "1", "1"}, // two constants fit
+	} {
+		if got := known.name(c.field, c.value); got != c.want {
+			t.Errorf("%s=%s: got %s, want %s", c.field, c.value, got, c.want)
+		}
+	}
+}
+
+func TestDelayedCallWaitsForItsReturn(t *testing.T) {
+	const clerk = "package kv\nfunc get() {\n\tserver.Call()\n}"
+	code := exectrace.Parse([]exectrace.File{{Path: "client.go", Compiled: "lab/client.go", Data: []byte(clerk)}})
+	waits := Waits(code, "goroutine 1 [sleep]:\nget()\n\tlab/client.go:3\n")
+	if len(waits) != 1 || waits[0].State.En != "waits for Call to return" {
+		t.Errorf("got %+v", waits)
+	}
+}

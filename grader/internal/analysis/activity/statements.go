@@ -1,0 +1,137 @@
+package activity
+
+// This file classifies statements by their syntax.
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+func is[T ast.Stmt](s *exectrace.Statement) bool {
+	_, ok := s.Node.(T)
+	return ok
+}
+
+func within(s, outer *exectrace.Statement) bool {
+	return s.Parent != nil && (s.Parent == outer || within(s.Parent, outer))
+}
+
+func usesChannel(s *exectrace.Statement) bool {
+	found := is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)
+	s.Inspect(func(n ast.Node) {
+		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW {
+			found = true
+		}
+	})
+	return found
+}
+
+func writesField(s *exectrace.Statement) bool {
+	return slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
+}
+
+// isPlainWrite reports whether a statement assigns to a field, and neither calls nor waits.
+func isPlainWrite(s *exectrace.Statement) bool {
+	return is[*ast.AssignStmt](s) && writesField(s) && s.Calls == nil && !usesChannel(s)
+}
+
+// mayWait reports whether a statement can end a path. Waiting for a lock doesn't count: that would split equal
+// paths at random places.
+func mayWait(code *exectrace.Code, s *exectrace.Statement) bool {
+	if loop, ok := s.Node.(*ast.RangeStmt); ok {
+		_, isChannel := code.Channels[lastName(loop.X)]
+		return isChannel || lastName(loop.X) == "C" // of a time.Ticker
+	}
+	return usesChannel(s) || s.Call("Sleep", "Wait", "Call") != nil
+}
+
+// lastName returns "role" for role, rf.role and rf.role[i].
+func lastName(e ast.Expr) string {
+	name := exectrace.Name(e)
+	if name != "" && name[0] == '.' {
+		return name[1:]
+	}
+	return name
+}
+
+// A weight says where a statement is shown.
+type weight int
+
+const (
+	hidden weight = iota
+	minor         // only in detailed paths
+	major         // always; paths are equal if their major statements are
+)
+
+// A local is a name in a function.
+type local struct {
+	function *ast.FuncDecl
+	name     string
+}
+
+// weigh returns the weight of each statement.
+func weigh(code *exectrace.Code) map[*exectrace.Statement]weight {
+	declared := map[string]bool{}
+	tested := map[local]bool{}
+	for _, s := range code.Statements {
+		declared[s.Function.Name.Name] = true
+		for _, name := range s.Names {
+			if s.Tests {
+				tested[local{s.Function, name}] = true
+			}
+		}
+	}
+	weights := map[*exectrace.Statement]weight{}
+	for _, s := range code.Statements {
+		weights[s] = weightOf(code, s, declared)
+
+		// A condition such as !serves says nothing without the statement that reads serves from the server.
+		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool { return tested[local{s.Function, name}] && s.Assigns(name) != nil })
+		if weights[s] == minor && is[*ast.AssignStmt](s) && feedsCondition && slices.Contains(s.Names, firstName(s.Function.Recv)) {
+			weights[s] = major
+		}
+	}
+	return weights
+}
+
+func weightOf(code *exectrace.Code, s *exectrace.Statement, declared map[string]bool) weight {
+	switch {
+	case isRoutine(s):
+		return hidden
+	case s.Tests, writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
+		return major
+	}
+
+	switch n := s.Node.(type) {
+	case *ast.SwitchStmt:
+		if n.Tag != nil {
+			return major
+		}
+	case *ast.ExprStmt:
+		// One of the student's functions shows in its own statements.
+		if s.Calls == nil || declared[exectrace.Callee(s.Calls[0])] || s.Call("Encode") != nil {
+			return minor
+		}
+		return major
+	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ReturnStmt:
+		// The compiler may compute a small branch before its condition, as in if ok { n++ }. It also merges returns.
+		if conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent); !conditional || s.Calls != nil {
+			return minor
+		}
+	case *ast.RangeStmt:
+		return minor
+	}
+	return hidden
+}
+
+// isRoutine reports whether a statement only locks, prints, or checks whether the server was killed.
+func isRoutine(s *exectrace.Statement) bool {
+	const namesInCall = 2 // rf and killed
+	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
+	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() || s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil
+}
+
+func isBoolean(name string) bool { return name == "true" || name == "false" }

@@ -1,0 +1,170 @@
+package activity
+
+// This file finds the values in a statement. The tape has the fields of the server and of its messages, but no
+// local variables. A value that isn't certain is left out.
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// values returns the operands of the statement at a position, and the changes that it makes.
+func (r *reader) values(u *turn, at int) string {
+	var texts []string
+	r.Statement(at).Inspect(func(n ast.Node) {
+		e, ok := n.(*ast.SelectorExpr)
+		if !ok {
+			return
+		}
+		for _, text := range []string{r.serverField(e, at), r.requestField(u, e, at)} {
+			if text != "" && !slices.Contains(texts, text) {
+				texts = append(texts, text)
+			}
+		}
+	})
+	return strings.Join(texts, " ")
+}
+
+// requestField describes an expression such as args.Term in a handler, or returns "".
+func (r *reader) requestField(u *turn, e *ast.SelectorExpr, at int) string {
+	handler := r.Statement(at).Function
+	if u.request == nil || u.resumed || handler.Name.Name != method(u.request) || types.ExprString(e.X) != firstName(handler.Type.Params) {
+		return ""
+	}
+	for _, earlier := range u.positions {
+		if earlier <= at && overwrites(r.Statement(earlier), e, handler) {
+			return ""
+		}
+	}
+
+	const room = 24 // characters
+	for _, f := range r.decode(u.request).Fields {
+		if f.Name == e.Sel.Name && f.Value.Kind != "struct" {
+			return types.ExprString(e) + "=" + f.Value.Brief(room)
+		}
+	}
+	return ""
+}
+
+// overwrites reports whether a statement may change a field of a handler's request. Other functions can have any name
+// for the request.
+func overwrites(s *exectrace.Statement, field *ast.SelectorExpr, handler *ast.FuncDecl) bool {
+	if s.Assigns(exectrace.Name(field)) == nil {
+		return s.Assigns(exectrace.Name(field.X)) != nil
+	}
+	assign, ok := s.Node.(*ast.AssignStmt)
+	return !ok || s.Function != handler || slices.ContainsFunc(assign.Lhs, func(e ast.Expr) bool {
+		return strings.HasPrefix(types.ExprString(e), types.ExprString(field))
+	})
+}
+
+func firstName(fields *ast.FieldList) string {
+	if fields.NumFields() == 0 || len(fields.List[0].Names) == 0 {
+		return ""
+	}
+	return fields.List[0].Names[0].Name
+}
+
+// serverField describes an expression such as rf.role in a method of the server, or returns "".
+func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
+	s, name := r.Statement(at), types.ExprString(e)
+	receiver := s.Function.Recv
+	field, ok := strings.CutPrefix(name, firstName(receiver)+".")
+	if !ok || types.ExprString(receiver.List[0].Type) != "*"+r.ServerTypes[r.Node] {
+		return ""
+	}
+	i := slices.IndexFunc(r.Variables, func(v exectrace.Variable) bool { return r.selects(field, v) })
+	if i < 0 {
+		return ""
+	}
+
+	v := r.Variables[i]
+	before, after, certain := r.around(v, at)
+	if !certain {
+		return ""
+	}
+	old, now := r.constants.name(v.Field(), r.Format(v, before)), r.constants.name(v.Field(), r.Format(v, after))
+	if ofStructs := strings.Contains(string(v), "[]."); ofStructs && len(before.Value) > 0 { // a very long list reads as empty
+		name, old, now = "len("+name+")", strconv.Itoa(len(before.Value)), strconv.Itoa(len(after.Value))
+	} else if ofStructs {
+		return ""
+	}
+
+	switch {
+	case old == "" || now == "":
+		return ""
+	case old != now:
+		return name + ": " + old + "→" + now
+	case s.Sets(v) != nil: // the old value would look like the result, which may still be to come
+		return ""
+	}
+	return name + "=" + old
+}
+
+// selects reports whether a selector such as config.Num leads from the server to a variable, perhaps through an
+// embedded struct.
+func (r *reader) selects(selector string, v exectrace.Variable) bool {
+	declares := func(path string) bool {
+		first, _, _ := strings.Cut(path, ".")
+		return slices.ContainsFunc(r.Structs[r.ServerTypes[r.Node]], func(field *ast.Ident) bool { return field.Name == first })
+	}
+	name := string(v.List())
+	_, promoted, _ := strings.Cut(name, ".")
+	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
+}
+
+// around returns a variable before and after the statement at a position. The tape reads the variables only between
+// blocks of several statements, so a change must be attributed to one of them.
+func (r *reader) around(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
+	first, last := at, at
+	for r.Marks[first].InBlock {
+		first--
+	}
+	for last+1 < len(r.Marks) && (r.Marks[last+1].InBlock || r.Marks[last+1].Kind == exectrace.Wrote) {
+		last++
+	}
+	before, after = r.Version(r.Node, v, first), r.Version(r.Node, v, last)
+	if before.At <= r.lastBoot(at) { // Make has not returned yet
+		return before, after, false
+	}
+
+	var writers []int
+	for i := first; i <= last; i++ {
+		if s := r.Statement(i); s != nil && s.Sets(v) != nil {
+			writers = append(writers, i)
+		}
+	}
+	switch {
+	case len(writers) != 1:
+		return before, after, writers == nil && before.At == after.At
+	case writers[0] < at:
+		return after, after, before.At != after.At // else the compiler may have put the write into the next block
+	case writers[0] > at:
+		return before, before, true
+	}
+	return before, after, true
+}
+
+// lastBoot returns the position at which the node has last started before another position.
+func (r *reader) lastBoot(at int) int {
+	i, _ := slices.BinarySearch(r.boots, at)
+	if i == 0 {
+		return 0
+	}
+	return r.boots[i-1]
+}
+
+func bootsOf(t *exectrace.Tape, node int) (positions []int) {
+	for at := range t.Marks {
+		if rec := t.Record(at); rec != nil && rec.Kind == sim.RecBoot && rec.Node == node {
+			positions = append(positions, at)
+		}
+	}
+	return positions
+}

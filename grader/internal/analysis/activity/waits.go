@@ -1,0 +1,145 @@
+package activity
+
+import (
+	"cmp"
+	"go/ast"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+var (
+	goroutineHead = regexp.MustCompile(`(?m)^goroutine \d+ .*\[([^\],]+)[^\]]*\]:$`)
+	stackFrame    = regexp.MustCompile(`(?m)^\t(.+\.go):(\d+)`)
+)
+
+// maxWaits limits the places of one node. A usual Raft has fewer than ten.
+const maxWaits = 30
+
+// Waits returns the places at which the goroutines in a dump of stacks wait, in the order of the source. It leaves
+// out the goroutines that run none of the code.
+func Waits(code *exectrace.Code, dump string) []Wait {
+	counts := map[Wait]int{}
+	var waits []Wait
+	for stack := range strings.SplitSeq(dump, "\n\n") {
+		head, frames := goroutineHead.FindStringSubmatch(stack), framesOf(code, stack)
+		if head == nil || frames == nil {
+			continue
+		}
+
+		inner, outer := frames[0], frames[len(frames)-1]
+		w := Wait{Function: shorten(outer.Function.Name.Name), At: sourceLine(code, inner.Node.Pos()), State: stateOf(head[1], inner)}
+		if counts[w] == 0 {
+			waits = append(waits, w)
+		}
+		counts[w]++
+	}
+
+	for i, w := range waits {
+		waits[i].Count = counts[w]
+	}
+	slices.SortStableFunc(waits, func(a, b Wait) int {
+		return cmp.Or(cmp.Compare(a.At.File, b.At.File), cmp.Compare(a.At.Line, b.At.Line), cmp.Compare(a.Function, b.Function))
+	})
+	return waits[:min(len(waits), maxWaits)]
+}
+
+// framesOf returns the statements in a goroutine's stack, the innermost one first.
+func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement) {
+	stack, _, _ = strings.Cut(stack, "\ncreated by ")
+	for _, m := range stackFrame.FindAllStringSubmatch(stack, -1) {
+		line, _ := strconv.Atoi(m[2])
+		if s := code.At(m[1], line); s != nil {
+			frames = append(frames, s)
+		}
+	}
+	return frames
+}
+
+// stateOf translates the state that Go's runtime gives a goroutine. The kit also sleeps and uses channels, for
+// example to pause a goroutine, so those states count only if the statement agrees.
+func stateOf(state string, s *exectrace.Statement) i18n.Text {
+	onChannel := usesChannel(s) || is[*ast.RangeStmt](s)
+	switch {
+	case state == "chan send (nil chan)":
+		return i18n.New("sends on a nil channel", "向 nil channel 发送")
+	case state == "chan receive (nil chan)":
+		return i18n.New("receives from a nil channel", "从 nil channel 接收")
+	case strings.HasPrefix(state, "sync.Mutex"), strings.HasPrefix(state, "sync.RWMutex"):
+		return i18n.New("waits for a lock", "等待锁")
+	case state == "sync.Cond.Wait", state == "sync.WaitGroup.Wait":
+		return i18n.Sprintf("waits in %s", "在 %s 中等待", strings.TrimPrefix(state, "sync."))
+	case (state == "chan receive" || state == "sleep") && s.Call("Call") != nil: // the kit can delay a request
+		return i18n.New("waits for Call to return", "等待 Call 返回")
+	case state == "sleep" && s.Call("Sleep") != nil:
+		return i18n.New("sleeps", "休眠")
+	case strings.HasPrefix(state, "select") && is[*ast.SelectStmt](s):
+		return i18n.New("waits in select", "在 select 中等待")
+	case state == "chan send" && onChannel:
+		return i18n.New("waits to send on a channel", "等待向 channel 发送")
+	case state == "chan receive" && onChannel:
+		return i18n.New("waits to receive from a channel", "等待从 channel 接收")
+	}
+	return i18n.New("is in this statement", "正在执行这条语句")
+}
+
+// FinalWaits returns the Waits of a node at the end of a tape, after the background goroutines that have ended.
+// It returns nil if the tape has no stacks of that node.
+func FinalWaits(t *exectrace.Tape, node int) []Wait {
+	if t.Stacks[node] == "" {
+		return nil
+	}
+	waits := append(ended(t, node), Waits(t.Code, t.Stacks[node])...)
+	return waits[:min(len(waits), maxWaits)]
+}
+
+// ended returns the go statements of a server's constructor whose goroutines have all ended. Other goroutines end
+// all the time.
+func ended(t *exectrace.Tape, node int) (waits []Wait) {
+	boot := slices.Max(append(bootsOf(t, node), 0))
+	var constructor int32
+	var starts []*exectrace.Statement
+	// ran has the statements of the other goroutines, and alive those of the ones that still exist.
+	ran, alive := map[*exectrace.Statement]bool{}, map[*exectrace.Statement]bool{}
+	for at := boot; at < len(t.Marks); at++ {
+		m, s := t.Marks[at], t.Statement(at)
+		if s == nil || int(m.Server) != node {
+			continue
+		}
+		if constructor == 0 && is[*ast.GoStmt](s) {
+			constructor = m.Goroutine
+		}
+
+		if m.Goroutine != constructor {
+			ran[s] = true
+			alive[s] = alive[s] || !t.Exited[m.Goroutine]
+		} else if is[*ast.GoStmt](s) && !slices.Contains(starts, s) {
+			starts = append(starts, s)
+		}
+	}
+	if !t.Exited[constructor] { // then it was a handler or a client's operation, whose goroutine the kit keeps
+		return nil
+	}
+
+	for _, start := range starts {
+		callee := exectrace.Callee(start.Node.(*ast.GoStmt).Call)
+		hasRun, lives := false, false
+		for s := range ran {
+			if within(s, start) || s.Function.Name.Name == callee {
+				hasRun = true
+				lives = lives || alive[s]
+			}
+		}
+		if hasRun && !lives {
+			waits = append(waits, Wait{
+				Function: shorten(cmp.Or(callee, "go func")), At: sourceLine(t.Code, start.Node.Pos()),
+				State: i18n.New("was started here, and has ended", "在这里启动，已经结束"),
+			})
+		}
+	}
+	return waits
+}

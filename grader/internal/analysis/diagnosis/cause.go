@@ -1,0 +1,238 @@
+package diagnosis
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A Cause is the step at which a run went wrong.
+type Cause struct {
+	Rule string `json:"rule"`
+	// Kind is "wrong" for a step that Raft forbids, "unrelated" if nothing links such a step to the failure, "stall" if
+	// the run gets stuck there, "stop" if the program stops, and "answer" for the source of a service's wrong answer.
+	// It is "unwritten" for code that the run needs and the program lacks.
+	// In a run that has passed, it is "harmless" or "waste". Results of earlier releases have only the Title.
+	Kind string `json:"kind,omitempty"`
+	// Title is the heading for the Kind.
+	Title  i18n.Text `json:"title"`
+	Time   sim.Time  `json:"time"`
+	Server int       `json:"server"`
+	What   i18n.Text `json:"what,omitzero"`   // empty if the failure's message says it all
+	Lines  []Line    `json:"lines,omitempty"` // up to three, the most telling one first, and one where a restart has changed a value
+	// Stack is that of the goroutine that holds the lock in a deadlock, if it is known.
+	Stack string `json:"stack,omitempty"`
+	// Prints are the last lines that the server had printed at the end of the step.
+	Prints []string `json:"prints,omitempty"`
+	// Others are steps of the same kind in the same run that come from other functions.
+	Others []Cause `json:"others,omitempty"`
+	// Variable is the first field of Server that Lines set or read, such as matchIndex. It may be empty.
+	Variable string `json:"variable,omitempty"`
+
+	hint i18n.Text  // see finding
+	link *stuckLink // likewise
+}
+
+// VetChecks returns the checks of grade vet that look for this kind of mistake.
+func (c *Cause) VetChecks() []string { return slices.Clone(ruleNamed(c.Rule).vet) }
+
+// Values of Cause.Kind. Results store them, so they must not change.
+const (
+	kindWrong     = "wrong"
+	kindUnrelated = "unrelated"
+	kindStall     = "stall"
+	kindStop      = "stop"
+	kindAnswer    = "answer"
+	kindHarmless  = "harmless"
+	kindWaste     = "waste"
+	kindUnwritten = "unwritten"
+)
+
+var titles = map[string]i18n.Text{
+	kindWrong:     i18n.New("First wrong step", "第一个错误步骤"),
+	kindUnrelated: i18n.New("A wrong step that may not be the cause", "一个错误步骤（未必是原因）"),
+	kindStall:     i18n.New("Where progress stops", "停滞之处"),
+	kindStop:      i18n.New("Where it stops", "停止之处"),
+	kindAnswer:    i18n.New("Where the answer comes from", "回答的来源"),
+	kindHarmless:  i18n.New("A wrong step that did no harm", "一个没有造成后果的错误步骤"),
+	kindWaste:     i18n.New("A wasteful step", "一个造成浪费的步骤"),
+	kindUnwritten: i18n.New("The test needs code that is missing", "测试需要的代码还没有写"),
+}
+
+func newCause(r *rule, kind string, time sim.Time, server int) *Cause {
+	c := &Cause{Rule: r.name, Time: time, Server: server}
+	c.setKind(kind)
+	return c
+}
+
+func (c *Cause) setKind(kind string) {
+	c.Kind = kind
+	c.Title = titles[kind]
+}
+
+// IsWrongStep reports whether a cause is a forbidden step that is linked to its failure.
+func IsWrongStep(c *Cause) bool { return c.Kind == kindWrong || isWrongStepWithoutKind(c) }
+
+// IsStall reports whether a cause is a place where the run gets stuck.
+func IsStall(c *Cause) bool { return c.Kind == kindStall }
+
+// IsSilentRaft reports whether a service is stuck because Raft delivers nothing. c may be nil.
+func IsSilentRaft(c *Cause) bool { return c != nil && c.Rule == raftSilent.name }
+
+// Stuck returns the server to examine for a stall, and the peer with which it makes no progress.
+// peer is -1 if the stall involves only one server. c must come from Find.
+func Stuck(c *Cause) (server, peer int) {
+	if c.link == nil {
+		return c.Server, -1
+	}
+	return c.link.server, c.link.peer
+}
+
+// A Line is a line of the student's code, with its part in a Cause.
+type Line struct {
+	File     string    `json:"file"`
+	Line     int       `json:"line"`
+	Function string    `json:"function,omitempty"`
+	Text     string    `json:"text"`
+	Role     i18n.Text `json:"role"` // what the line does; may be empty
+	// Server ran the line at Time. A debugger can stop for it in line Breakpoint, unless that is 0.
+	Server     int      `json:"server"`
+	Time       sim.Time `json:"time"`
+	Breakpoint int      `json:"breakpoint,omitempty"`
+}
+
+// Place returns the file and the line, such as raft/raft.go:42.
+func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
+
+// maxLines is how many lines and prints of a cause fit on a screen with the rest of a report.
+const maxLines = 3
+
+func (c *Cause) addLines(lines []Line) {
+	for _, l := range lines {
+		if len(c.Lines) < maxLines && !c.has(l) {
+			c.Lines = append(c.Lines, l)
+		}
+	}
+}
+
+func (c *Cause) has(l Line) bool {
+	return slices.ContainsFunc(c.Lines, func(k Line) bool { return k.Place() == l.Place() })
+}
+
+func (c *Cause) addPrints(all []sim.Record) {
+	const maxBytes = 1000
+	var text []byte
+	for _, p := range all {
+		if p.Node == c.Server && p.T <= c.Time {
+			text = append(text[max(0, len(text)-maxBytes):], p.Data...)
+		}
+	}
+	lines := strings.FieldsFunc(string(text[max(0, len(text)-maxBytes):]), func(r rune) bool { return r == '\n' })
+	c.Prints = append(c.Prints, lines[max(0, len(lines)-maxLines):]...)
+}
+
+// A Symptom is how a run has failed.
+type Symptom struct {
+	Property check.Property
+	Server   int // or -1
+}
+
+// Find returns the cause of a failure that a tape shows, or nil.
+func Find(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, s Symptom) *Cause {
+	r := newReplay(t, known, v, tapeRules)
+	r.play()
+	f, sure := r.choose(s)
+	kind := kindUnrelated
+	switch {
+	case f == nil:
+		return nil
+	case f.rule.isStall():
+		kind = kindStall
+	case sure:
+		kind = kindWrong
+	}
+	c := r.causeOf(f, kind, f.lines())
+	for _, l := range r.changedByRestart(r.servers[f.server], f.at) {
+		if sure && c.Lines != nil && !c.has(l) {
+			c.Lines = append(c.Lines, l)
+		}
+	}
+	c.Others = r.others(c, f)
+	c.Variable = r.variableIn(c)
+	return c
+}
+
+// variableIn returns the first variable that the lines of a cause set on its server, or else the first that they read.
+// Variables that never change, such as me, don't count.
+func (r *replay) variableIn(c *Cause) (read string) {
+	for _, l := range c.Lines {
+		s := r.At(l.File, l.Line)
+		if s == nil || l.Server != c.Server {
+			continue
+		}
+		for _, v := range r.Variables {
+			name, versions := v.List(), r.Versions(c.Server, v, len(r.Marks))
+			if !s.Uses(name.Field()) {
+				continue
+			}
+			if s.Assigns("."+name.Field()) != nil {
+				return string(name)
+			}
+			changes := slices.ContainsFunc(versions, func(x exectrace.Version) bool { return !slices.Equal(x.Value, versions[0].Value) })
+			if changes && read == "" {
+				read = string(name)
+			}
+		}
+	}
+	return read
+}
+
+// FindLinked is like Find, but returns nil instead of a step that may be unrelated.
+func FindLinked(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, s Symptom) *Cause {
+	if c := Find(t, known, v, s); c != nil && c.Kind != kindUnrelated {
+		return c
+	}
+	return nil
+}
+
+func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
+	c := newCause(f.rule, kind, r.Time(f.at), f.server)
+	c.What, c.hint, c.link = f.what, f.hint, f.link
+	c.addLines(lines)
+	c.addPrints(r.Prints)
+	return c
+}
+
+// Explains reports whether Find has rules for a property. Below a service, it can't see commands, and knows only
+// about terms and votes.
+func Explains(broken check.Property, service bool) bool {
+	topics := topicsOf(broken, true)
+	needsCommands := slices.ContainsFunc(topics, func(t topic) bool { return t&^(terms|votes) != 0 })
+	return topics != nil && !(service && needsCommands)
+}
+
+// Observed returns the first of the observer's steps that can explain a broken safety property, or nil. It needs
+// no tape, so it has no lines, and can't tell whether the step has done the harm.
+func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {
+	topics := topicsOf(broken, true)
+	if topics == nil || check.KindOf(broken) != check.Safety {
+		return nil
+	}
+	for _, s := range steps {
+		rule := ruleNamed(string(s.Rule))
+		if topics[0]&rule.topics != 0 && (restarted || !rule.needsRestart) {
+			c := newCause(rule, kindUnrelated, s.Time, s.Server)
+			c.What = s.What
+			return c
+		}
+	}
+	return nil
+}

@@ -1,0 +1,181 @@
+package diagnosis
+
+import (
+	"go/ast"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
+)
+
+type (
+	decl      = callgraph.Decl
+	decls     = callgraph.Set
+	operation = timeline.Operation
+)
+
+// A Setting describes a failed run.
+type Setting struct {
+	Violation  *check.Violation
+	Timeline   *timeline.Timeline
+	Messages   *timeline.Messages
+	Vocabulary *schema.Vocabulary
+	Files      []callgraph.File
+
+	Servers, Clients int
+	Service          bool // the lab is about a service, and not about Raft
+	Snapshots        bool // the test gives the service a maxraftstate
+}
+
+// A FailedRun has what is known about a failure without a second run: its summary, and the student's code.
+type FailedRun struct {
+	Setting
+	*timeline.Summary
+	code *callgraph.Graph
+
+	// The packages by their jobs. Those that the program lacks are nil, and so is the reference Raft.
+	raft, rsm, lock, controller decls
+	clerk                       decls // has the clerk that the test or the lock calls
+	group                       decls // package shardgrp, which exists since 2025
+}
+
+// layers are the packages that the built-in labs prescribe.
+var layers = []string{
+	"raft", "rsm", "kv", "kvsrv", "kvraft", "raftkv", "lock", "shardkv", "shardgrp", "shardctrler", "shardmaster",
+}
+
+// NewFailedRun summarizes a run, and reads the code.
+func NewFailedRun(s Setting) *FailedRun {
+	code := callgraph.Parse(s.Files, layers)
+	r := &FailedRun{
+		Setting: s, Summary: s.Timeline.Summarize(s.Violation, s.Messages), code: code,
+		rsm: code.Package("rsm"), lock: code.Package("lock"), group: code.Package("shardgrp"),
+		controller: code.Package("shardctrler", "shardmaster"),
+		clerk:      code.Package("shardkv", "kvraft", "raftkv", "kv", "kvsrv"),
+	}
+	if !s.Timeline.OnReference {
+		r.raft = code.Package("raft")
+	}
+	return r
+}
+
+func (r *FailedRun) broke(properties ...check.Property) bool {
+	return slices.Contains(properties, r.Violation.Property)
+}
+
+func (r *FailedRun) is(kinds ...check.Kind) bool {
+	return slices.Contains(kinds, check.KindOf(r.Violation.Property))
+}
+
+// wrongAnswer reports whether a service has returned a wrong value, version or error.
+func (r *FailedRun) wrongAnswer() bool {
+	return r.broke(check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead)
+}
+
+// testsRSM reports whether the test calls Submit itself, so that there is no clerk and no handler.
+func (r *FailedRun) testsRSM() bool { return r.rsm != nil && r.Clients == 0 }
+
+// hasErrMaybe reports whether the clerk's Put may return ErrMaybe, as in the course since 2025.
+func (r *FailedRun) hasErrMaybe() bool { return r.code.Package("rsm", "kvsrv") != nil }
+
+// called returns the operations with one of these names.
+func (r *FailedRun) called(names ...string) (list []*operation) {
+	for _, o := range r.Operations {
+		if slices.Contains(names, o.Name) {
+			list = append(list, o)
+		}
+	}
+	return list
+}
+
+// decisive returns the operation at which the run has failed, or nil: the one that the violation names, or the last
+// one that has returned at that moment.
+func (r *FailedRun) decisive() *operation {
+	v := r.Violation
+	for _, o := range slices.Backward(r.Operations) {
+		if o.ID == v.OperationID || (v.OperationID == 0 && o.End == v.Time) {
+			return o
+		}
+	}
+	return nil
+}
+
+// changes returns the operations that change the configuration of a sharded service, after the one that creates it.
+func (r *FailedRun) changes() []*operation {
+	all := r.called("InitConfig", "ChangeConfigTo", "Join", "Leave", "Move")
+	if len(all) < 2 {
+		return nil
+	}
+	return all[1:]
+}
+
+// movesData reports whether the configuration has changed after the first write.
+func (r *FailedRun) movesData() bool {
+	writes := r.called("Put", "Append")
+	return writes != nil && slices.ContainsFunc(r.changes(), func(o *operation) bool { return o.Begin > writes[0].Begin })
+}
+
+func (r *FailedRun) sent(ok func(timeline.Route) bool) bool { return slices.ContainsFunc(r.Routes, ok) }
+
+// serversOf returns the package that runs on the servers of a group. In a sharded service, group 0 has the
+// configurations.
+func (r *FailedRun) serversOf(group int) decls {
+	switch {
+	case r.controller == nil:
+		return r.clerk
+	case group > 0:
+		return r.code.Package("shardgrp", "shardkv")
+	case r.group != nil:
+		return r.code.Package("kvraft", "kvsrv")
+	}
+	return r.controller
+}
+
+// services returns the packages whose servers the clients have called.
+func (r *FailedRun) services() (list []decls) {
+	for group := range 2 { // all further groups run the same code as group 1
+		isCalled := r.sent(func(to timeline.Route) bool { return to.From == timeline.Clients && min(to.To, 1) == group })
+		if servers := r.serversOf(group); isCalled && servers != nil {
+			list = append(list, servers)
+		}
+	}
+	return list
+}
+
+// handlers returns the handlers in a package to which the run has sent requests.
+func (r *FailedRun) handlers(pkg decls) decls {
+	requested := map[string]bool{}
+	for _, route := range r.Routes {
+		servers := r.raft
+		if !strings.HasPrefix(route.Method, "Raft.") {
+			servers = r.serversOf(route.To)
+		}
+		if servers != nil && pkg != nil && servers[0] == pkg[0] {
+			requested[route.Method] = true
+		}
+	}
+	return pkg.Where(func(d *decl) bool { return d.IsHandler() && requested[d.Receiver+"."+d.Name] })
+}
+
+// line shows a node of a function.
+func (r *FailedRun) line(d *decl, n ast.Node, role i18n.Text) Line {
+	file, line, text := r.code.Line(n)
+	return Line{
+		File: file, Line: line, Function: d.Name, Text: shortLine(text), Role: role,
+		Server: max(0, r.Violation.Server), Time: r.Violation.Time,
+	}
+}
+
+// heads shows the first lines of some functions.
+func (r *FailedRun) heads(functions decls, role i18n.Text) (lines []Line) {
+	for _, d := range functions {
+		if d.Func != nil && len(lines) < maxLines {
+			lines = append(lines, r.line(d, d.Func, role))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,127 @@
+package diagnosis
+
+// The lines for findings about Make, Start and applyCh.
+
+import (
+	"go/ast"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+// sendToService returns the part of a statement that sends on a channel of ApplyMsg, or nil.
+func (r *replay) sendToService(s *statement) (found ast.Node) {
+	s.Inspect(func(n ast.Node) {
+		if n, ok := n.(*ast.SendStmt); ok && r.Channels[strings.TrimPrefix(exectrace.Name(n.Chan), ".")] == "ApplyMsg" {
+			found = n
+		}
+	})
+	return found
+}
+
+func (r *replay) applies(s *statement) bool {
+	return (is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)) && r.sendToService(s) != nil
+}
+
+// applied shows statements that send to the service, outside of helpers.
+func (r *replay) applied(positions ...int) (lines []Line) {
+	for _, at := range positions {
+		if outer := r.outside(at); outer != at {
+			lines = append(lines, r.show(roleApplies, outer)...)
+		} else if at >= 0 {
+			lines = append(lines, r.showPart(roleApplies, at, r.sendToService(r.Statement(at)).Pos()))
+		}
+	}
+	return lines
+}
+
+// ordered shows what has decided the order of two messages to the service.
+func (r *replay) ordered(s *server, beforeAt, at int) []Line {
+	sends, v := r.before(at, r.applies), r.Named.Applied
+	// A second goroutine that was sending since the message before can overtake the first.
+	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.before(other, r.applies), n+1 {
+		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
+			(other >= r.before(beforeAt, r.applies) || r.latest(other, at) == other) {
+			return append(r.applied(sends, other), r.show(roleStarts, max(r.starter(sends), r.starter(other)))...)
+		}
+	}
+	// Otherwise, look for the last jump of the counter.
+	h := r.Versions(s.id, v, at)
+	for n := len(h); n > 1 && h[n-2].At > s.boot && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
+		h = h[:n-1]
+	}
+	var lines []Line
+	for _, jump := range slices.Backward(h[max(0, len(h)-2):]) {
+		if len(lines) == 0 || jump.At > max(beforeAt, s.boot) {
+			lines = append(lines, r.showWrite(v, r.writer(s.id, v, whole, jump.At))...)
+		}
+	}
+	if beforeAt < 0 && len(s.crashes) > 0 {
+		lines = append(lines, top(1, r.restored(s, r.Layout.Base, at))...)
+	}
+	return slices.Concat(lines, r.applied(sends), r.filled(at, "CommandIndex"))
+}
+
+// stuckIn shows how far a function has got that was called at a position and has not returned.
+func (r *replay) stuckIn(s *server, function string, called int) []Line {
+	last := r.Last(s.id, called, r.now, in(function))
+	// Another goroutine may be stuck with the lock, or be the loop that this one waits for.
+	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return is[*ast.SendStmt](st) || st.Call("Call") != nil })
+	for holder >= 0 && r.latest(holder, r.now) != holder {
+		holder = r.before(holder, is[*ast.SendStmt])
+	}
+	return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last),
+		r.showLast(holder, r.latest(last, r.now))...)
+}
+
+// startReturns blames the index that a call of Start has returned.
+func (r *replay) startReturns(c *start) blame {
+	return func() []Line {
+		w := r.own(c.Returned, func(st *statement) bool { return in("Start")(st) && is[*ast.ReturnStmt](st) })
+		if w < 0 || len(r.Statement(w).Node.(*ast.ReturnStmt).Results) == 0 {
+			return r.show(roleReturns, w)
+		}
+		return append(r.sources(w, r.Statement(w).Node.(*ast.ReturnStmt).Results[0]), r.show(roleReturns, w)...)
+	}
+}
+
+// appliedEarly blames the code that has committed an entry. If the server hasn't even committed it, it blames the
+// message to the service.
+func (r *replay) appliedEarly(s *server, index int64, committed blame) blame {
+	at, v := r.now, r.Named.Commit
+	return func() []Line {
+		sends := r.before(at, r.applies)
+		if v != "" && r.Number(s.id, v, at) < index {
+			return append(r.applied(sends), r.decided(r.guard(sends))...)
+		}
+		return append(committed(), r.applied(sends)...)
+	}
+}
+
+// leftUncommitted shows why a follower has not raised its commit index while it handled a call.
+func (r *replay) leftUncommitted(c *call) []Line {
+	sets := r.setting(r.Named.Commit)
+	w := r.Last(c.To, c.Arrived, c.Answered, sets)
+	decides := r.skipped(c, sets)
+	if decides == nil {
+		decides = r.decided(r.missed(c.To, c.Arrived, c.Answered, sets))
+	}
+	return append(r.assigned(r.Named.Commit, w), decides...)
+}
+
+// leftUnapplied shows why a server has not applied what it has learned from a call.
+func (r *replay) leftUnapplied(s *server, c *call) []Line {
+	index, commit, applied := committedBy(c), r.Named.Commit, r.Named.Applied
+	if c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < index {
+		return r.leftUncommitted(c)
+	}
+	if r.Number(s.id, applied, r.now) >= index {
+		return r.wrote(s, applied, whole)()
+	}
+	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
+	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.applies(st) })
+	last := r.latest(applier, r.now)
+	return slices.Concat(top(1, r.changed(s.id, commit, r.now)), r.showLast(last), r.show(roleUses(applied), r.before(last, reads)))
+}

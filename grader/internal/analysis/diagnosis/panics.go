@@ -1,0 +1,62 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+)
+
+// BadIndex explains a panic with an index that is out of range. stop is the result of Stopped. If the server has
+// damaged its log before and panics while it reads that, the step is the cause. Otherwise, the result is stop with a line that has led to the index.
+func BadIndex(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, stop *Cause) *Cause {
+	r := newReplay(t, known, v, wrongSteps)
+	r.play()
+	if t.Full {
+		return nil // the tape ends before the panic
+	}
+	damage := slices.DeleteFunc(r.findings, func(f *finding) bool {
+		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
+		return f.server != stop.Server || !damagesLog || r.harmless(f)
+	})
+	if len(damage) > 0 && r.firstUses(stop.Lines, nameOf(r.Named.Log)) {
+		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
+		panics := stop.Lines[0]
+		panics.Role = i18n.New("later panics here", "之后在这里 panic")
+		return r.causeOf(f, kindWrong, append(top(2, f.lines()), panics))
+	}
+	c := *stop
+	c.Lines = nil
+	c.addLines(slices.Concat(top(2, stop.Lines), r.lastJump(stop), stop.Lines))
+	return &c
+}
+
+// lastJump shows the latest change of a number that the lines of a panic read. Counting up doesn't count.
+func (r *replay) lastJump(stop *Cause) []Line {
+	var v variable
+	latest := version{At: -1}
+	for _, candidate := range r.Variables {
+		read := slices.ContainsFunc(top(2, stop.Lines), func(l Line) bool { return r.firstUses([]Line{l}, nameOf(candidate)) })
+		if !read || candidate.IsList() {
+			continue
+		}
+		h := r.Versions(stop.Server, candidate, r.now)
+		for n := len(h); n > 1 && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
+			h = h[:n-1]
+		}
+		if n := len(h); n > 0 && h[n-1].Element(0) != 0 && h[n-1].At > latest.At {
+			v, latest = candidate, h[n-1]
+		}
+	}
+	if latest.At < 0 {
+		return nil
+	}
+	w := r.writerAt(v, latest.At)
+	if s := r.Statement(w); s == nil || !r.setting(v)(s) {
+		return nil
+	}
+	return r.show(i18n.Sprintf("has set %s to %d", "把 %s 设为了 %d", nameOf(v), latest.Element(0)), w)
+}

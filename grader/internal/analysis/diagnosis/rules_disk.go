@@ -1,0 +1,220 @@
+package diagnosis
+
+// Rules about saves, restarts and snapshots.
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// noteLoss notes that a server has restarted without what it had in v. wasSaved says whether it had that at its
+// last save. If not, confirmed is a reply that has promised it, or nil.
+func (r judge) noteLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
+	at := s.at
+	if wasSaved {
+		return r.note(s, at, func() []Line { return append(top(2, r.restored(s, v, at)), r.encoded(v, c.saved.at)...) },
+			"Server %d restarts without %v, which it had when it last saved its state.",
+			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
+	}
+	return r.note(s, max(0, r.Version(s.id, v, c.old.at).At), func() []Line {
+		if confirmed != nil {
+			return append(top(2, r.unsaved(s, v, c.old.at)), r.replied(confirmed)...)
+		}
+		return r.unsaved(s, v, c.old.at)
+	}, "Server %d doesn't save %v, and loses it in a crash at %.3f s.",
+		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(at)))
+}
+
+var termLost = &rule{
+	name: "term-lost", topics: terms, hint: hintSave,
+	restarted: func(r judge, s *server, c crash) {
+		if s.term < s.told {
+			wasSaved := c.saved.term >= s.told
+			if f := r.noteLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.told), wasSaved, nil); !wasSaved {
+				f.latent = termUnsaved
+			}
+		}
+	},
+}
+
+// termUnsaved has no topics, because only a crash makes it do harm. It finds the other places of a termLost.
+var termUnsaved = &rule{
+	name: "term-unsaved", hint: hintSave,
+	told: func(r judge, s *server, term int64) {
+		at, saved := r.now, int64(0)
+		if n := len(s.saves); n > 0 {
+			saved = r.Number(s.id, r.Term, s.saves[n-1])
+		}
+		if saved < term {
+			r.note(s, at, func() []Line { return r.unsaved(s, r.Term, at) },
+				"Server %d sends a message in term %d, but it has not saved that term.",
+				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term)
+		}
+	},
+}
+
+var voteLost = &rule{
+	name: "vote-lost", topics: votes, hint: hintSave, needsRival: true,
+	restarted: func(r judge, s *server, c crash) {
+		term, vote := s.term, c.old.vote
+		if r.Vote == "" || term < s.told || term != c.old.term {
+			return
+		}
+		if given := s.votes[term]; len(given) > 0 && vote == int64(given[0].From) && s.vote != vote {
+			what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
+			wasSaved := c.saved.term == term && c.saved.vote == vote
+			r.noteLoss(s, c, r.Vote, what, wasSaved, nil).healed = func() bool { return !s.votedTwice(term) }
+		}
+	},
+}
+
+// A loss is the last entry that others rely on, and that a server lacks after a restart.
+type loss struct {
+	index, term int64
+	snapshot    bool // the server has lost it together with the index of its snapshot
+}
+
+// lossIn returns what a server has lost in a crash, or nil.
+func (r *replay) lossIn(s *server, c crash) *loss {
+	old, saved, p := c.old, c.saved, s.promised
+	savedKnown := saved.at < 0 || saved.log.Known
+	if !old.log.Known || !savedKnown {
+		return nil
+	}
+	i := old.commit
+	// After a save with a later term, that term's leader may have replaced the entries.
+	if p != nil && saved.term <= old.term && !p.Reply().Qualified {
+		i = max(i, s.promisedIn(old.term))
+	}
+	i = min(i, old.log.Last())
+	term := r.termAt(old.log, i)
+
+	// A follower may lose a committed entry that it has never confirmed, as long as a majority keeps it.
+	confirmed := i > old.commit || (p != nil && p.end() >= i)
+	keptElsewhere := r.majority(nil, func(peer *server) bool { return !peer.log.Lacks(i, term) })
+	if !s.log.Lacks(i, term) || (keptElsewhere && !confirmed) {
+		return nil
+	}
+	movedBack := s.log.Base < old.log.Base
+	return &loss{i, term, movedBack && (saved.log.Base > s.log.Base || i == old.log.Base)}
+}
+
+var entryLost = &rule{
+	name: "entry-lost", topics: logs, hint: hintSave,
+	restarted: func(r judge, s *server, c crash) {
+		l := r.lossIn(s, c)
+		if l == nil || l.snapshot {
+			return
+		}
+		var confirmed *call
+		if p := s.promised; p != nil && p.term() == c.old.term {
+			confirmed = p
+		}
+		wasSaved := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
+		f := r.noteLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
+		if f.healed = r.regains(s, l.index, l.term); !wasSaved {
+			f.latent = entryUnsaved
+		}
+	},
+}
+
+var entryUnsaved = &rule{
+	name: string(observer.EntryUnsaved), topics: logs, hint: hintSave, needsRestart: true,
+	observed: func(r judge, s *server, w wrongStep) {
+		at := r.now
+		r.noteText(s, at, func() []Line { return append(top(2, r.unsaved(s, r.Named.Log, at)), r.replied(w.call)...) }, w.What).
+			healed = func() bool { return !s.crashesUnsaved(at) }
+	},
+}
+
+var logGap = &rule{
+	name: string(observer.LogGap), topics: snapshots, hint: hintSaveSnapshot, needsRestart: true,
+	saved: func(r judge, s *server, now save) {
+		_, err := wire.ParseDigest(now.snapshot)
+		readable := err == nil || len(now.snapshot) == 0
+		// After a snapshot, the first element of a log may only stand for it.
+		gap := now.log.Base > s.snapshot+min(1, s.snapshot)
+		if at := r.now; r.SameIndexes && readable && gap {
+			r.note(s, at, func() []Line { return r.savedSnapshot(s, at) },
+				"Server %d saves a log that begins after index %d, with %v as its snapshot.",
+				"服务器 %d 保存的日志从索引 %d 之后开始，一起保存的快照却是%v。", now.log.Base, snapshotText(now.snapshot),
+			).healed = func() bool { return !s.crashesUnsaved(at) }
+		}
+	},
+	observed: func(r judge, s *server, w wrongStep) {
+		at := r.now
+		r.noteText(s, at, func() []Line { return r.savedSnapshot(s, at) }, w.What).
+			healed = func() bool { return !s.crashesUnsaved(at) }
+	},
+}
+
+var oldSnapshot = &rule{
+	name: "old-snapshot", topics: snapshots, hint: hintOldSnapshot,
+	changed: func(r judge, s *server, old state) {
+		if was := old.log.Base; r.logsKnown(s, old) && s.log.Base < was && was > 0 {
+			r.note(s, s.at, r.wrote(s, r.Layout.Base, whole), "Server %d moves the start of its log back from index %d to %d.",
+				"服务器 %d 把日志的起点从索引 %d 退回到了 %d。", was+1, s.log.Base+1,
+			).healed = func() bool { return s.log.Base > was }
+		}
+	},
+}
+
+var wrongSnapshot = &rule{
+	name: "wrong-snapshot", topics: snapshots, hint: hintSaveSnapshot,
+	restarted: func(r judge, s *server, c crash) {
+		if l := r.lossIn(s, c); l != nil && l.snapshot {
+			what := i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", c.old.log.Base)
+			r.noteLoss(s, c, r.Layout.Base, what, c.saved.log.Base > s.log.Base, nil).healed = r.regains(s, l.index, l.term)
+		}
+	},
+	sent: func(r judge, s *server, c *call) {
+		q := c.request
+		chunked := slices.ContainsFunc(q.Others, func(f schema.Field) bool { return f.Bool })
+		complete := q.Kind == schema.Snapshot && !chunked && c.index() > 0
+		if !complete || !r.SameIndexes || r.officeOf(s, c.term()) == nil {
+			return
+		}
+		data := slices.Concat(q.Blobs...)
+		digest, err := wire.ParseDigest(data)
+		// Data that we can't read may be compressed.
+		if len(data) > 0 && (err != nil || int64(digest.Index) == c.index()) {
+			return
+		}
+		var restarted i18n.Text
+		if len(s.crashes) > 0 {
+			restarted = i18n.Sprintf(" It has restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
+		}
+		r.note(s, r.now, func() []Line { return append(r.keptSnapshot(s, c.Sent), r.requested(c, "Data")...) },
+			"Server %d sends %v as the snapshot up to index %d.%v",
+			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
+	},
+	applied: func(r judge, s *server, m applyMsg) {
+		if at := r.now; m.isWrongSnapshot() {
+			r.note(s, at, func() []Line { return append(top(1, r.filled(at, "Snapshot")), r.keptSnapshot(s, at)...) },
+				"Server %d hands its service %v as the snapshot up to index %d.",
+				"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(m.Data), m.index)
+		}
+	},
+}
+
+// isWrongSnapshot reports whether the message has a snapshot that no service has made for its index.
+func (m applyMsg) isWrongSnapshot() bool {
+	digest, err := wire.ParseDigest(m.Data)
+	return m.Kind == sim.RecApplySnapshot && (err != nil || int64(digest.Index) != m.index)
+}
+
+// snapshotText describes the bytes of a snapshot.
+func snapshotText(data []byte) i18n.Text {
+	if len(data) == 0 {
+		return i18n.New("empty data", "空数据")
+	}
+	if d, err := wire.ParseDigest(data); err == nil {
+		return i18n.Sprintf("the data for index %d", "索引 %d 的数据", d.Index)
+	}
+	return i18n.New("data that no service has made", "并非由服务生成的数据")
+}

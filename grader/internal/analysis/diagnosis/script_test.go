@@ -1,0 +1,333 @@
+package diagnosis
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/labgob"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A script writes the tape of three servers by hand. Each record takes a millisecond. An entry is written as
+// its term, and its command is 1000 times that term plus its index.
+type script struct {
+	*exectrace.Recorder
+	now  sim.Time
+	ids  uint64
+	vars [3]variables
+	disk [3]variables
+
+	written [3]map[exectrace.Variable][]int64
+	frozen  bool // records take no time
+}
+
+// variables are those of Figure 2. The log has the terms of the entries after base.
+type variables struct {
+	term, vote, role, commit, base int64
+	log                            []int64
+	match                          [3]int64
+}
+
+const follower, candidate, leader = 0, 1, 2
+
+type (
+	entry struct {
+		Term    int64
+		Command any
+	}
+	voteArgs   struct{ Term, LastLogIndex, LastLogTerm int64 }
+	appendArgs struct {
+		Term, PrevLogIndex, PrevLogTerm, LeaderCommit int64
+		Entries                                       []entry
+	}
+	snapshotArgs struct {
+		Term, LastIncludedIndex, LastIncludedTerm int64
+		Data                                      []byte
+	}
+	answer struct {
+		Term    int64
+		Success bool
+	}
+)
+
+func commandAt(index, term int64) int { return int(1000*term + index) }
+
+// entries returns those with some terms, beginning at an index.
+func entries(index int64, terms ...int64) (list []entry) {
+	for i, term := range terms {
+		list = append(list, entry{term, commandAt(index+int64(i), term)})
+	}
+	return list
+}
+
+func snapshotOf(index int64) []byte { return wire.Digest{Index: uint64(index)}.Append(nil) }
+
+// newScript starts the servers. Its code has one statement, which never runs.
+func newScript() *script {
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte("package raft\nfunc Make() {}")}})
+	s := &script{Recorder: exectrace.NewRecorder(code, 3, sim.Never, 1_000_000)}
+	for n := range 3 {
+		s.disk[n].vote = -1
+		s.boot(n, nil)
+	}
+	return s
+}
+
+func (s *script) add(rec sim.Record) {
+	if !s.frozen {
+		s.now += sim.Millisecond
+	}
+	rec.T = s.now
+	s.Watch(&rec)
+}
+
+// wait lets some milliseconds pass.
+func (s *script) wait(ms int) {
+	s.now += sim.Time(ms) * sim.Millisecond
+	s.add(sim.Record{Kind: sim.RecTick})
+}
+
+// set changes a server's variables in one critical section.
+func (s *script) set(n int, change func(*variables)) {
+	v := &s.vars[n]
+	change(v)
+	terms, commands := []int64{0}, []int64{0}
+	for _, e := range entries(v.base+1, v.log...) {
+		terms, commands = append(terms, e.Term), append(commands, int64(e.Command.(int)))
+	}
+	match := v.match
+	values := map[exectrace.Variable][]int64{
+		"currentTerm": {v.term}, "votedFor": {v.vote}, "role": {v.role}, "commitIndex": {v.commit}, "baseIndex": {v.base},
+		"log[].Term": terms, "log[].Command": commands, "matchIndex[]": match[:],
+	}
+	changed := maps.Clone(values)
+	maps.DeleteFunc(changed, func(name exectrace.Variable, value []int64) bool { return slices.Equal(value, s.written[n][name]) })
+	s.written[n] = values
+	s.Write(n, changed)
+}
+
+// store is set, followed by a save.
+func (s *script) store(n int, change func(*variables)) {
+	s.set(n, change)
+	var snapshot []byte
+	if base := s.vars[n].base; base > 0 {
+		snapshot = snapshotOf(base)
+	}
+	s.save(n, snapshot)
+}
+
+func (s *script) save(n int, snapshot []byte) {
+	v := s.vars[n]
+	s.disk[n] = variables{term: v.term, vote: v.vote, base: v.base, commit: v.base, log: v.log}
+	var state []byte
+	for _, part := range []any{v.term, v.vote, entries(v.base+1, v.log...)} {
+		state = append(state, encode(part)...)
+	}
+	s.add(sim.Record{Kind: sim.RecSave, Node: n, Data: state, More: snapshot})
+}
+
+func encode(v any) []byte {
+	data, err := labgob.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return data
+}
+
+// boot starts a server with what it has saved. mistake may be nil.
+func (s *script) boot(n int, mistake func(*variables)) {
+	s.add(sim.Record{Kind: sim.RecBoot, Node: n})
+	s.written[n] = nil
+	s.set(n, func(v *variables) {
+		*v = s.disk[n]
+		if mistake != nil {
+			mistake(v)
+		}
+	})
+	s.status(n)
+}
+
+func (s *script) restart(n int, mistake func(*variables)) {
+	s.add(sim.Record{Kind: sim.RecCrash, Node: n})
+	s.boot(n, mistake)
+}
+
+// status answers GetState, without letting time pass.
+func (s *script) status(n int) {
+	role := sim.Follower
+	if s.vars[n].role == leader {
+		role = sim.Leader
+	}
+	s.Watch(&sim.Record{T: s.now, Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: uint64(s.vars[n].term), Role: role}})
+}
+
+// send sends a request, and returns it. Its method follows from its type.
+func (s *script) send(from, to int, args any) sim.Record {
+	method := "Raft.Unknown"
+	switch args.(type) {
+	case voteArgs:
+		method = "Raft.RequestVote"
+	case appendArgs:
+		method = "Raft.AppendEntries"
+	case snapshotArgs:
+		method = "Raft.InstallSnapshot"
+	}
+	s.ids++
+	rec := sim.Record{Kind: sim.RecSend, Node: from, Peer: to, ID: s.ids, Term: uint64(sim.MsgCall), Name: method, Data: encode(args)}
+	s.add(rec)
+	return rec
+}
+
+func (s *script) deliver(m sim.Record) {
+	s.add(sim.Record{Kind: sim.RecReceive, Node: m.Peer, Peer: m.Node, ID: m.ID})
+}
+
+// handle delivers a request. The receiver stores a change, unless that is nil, and sends the reply.
+func (s *script) handle(q sim.Record, change func(*variables), yes bool) sim.Record {
+	s.deliver(q)
+	if change != nil {
+		s.store(q.Peer, change)
+	}
+	return s.reply(q, answer{s.vars[q.Peer].term, yes})
+}
+
+func (s *script) reply(q sim.Record, a answer) sim.Record {
+	s.ids++
+	rec := sim.Record{
+		Kind: sim.RecSend, Node: q.Peer, Peer: q.Node, ID: s.ids, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name, Data: encode(a),
+	}
+	s.add(rec)
+	s.status(q.Peer)
+	return rec
+}
+
+// call is a whole round trip.
+func (s *script) call(from, to int, args any, change func(*variables), yes bool) {
+	s.deliver(s.handle(s.send(from, to, args), change, yes))
+}
+
+// stand makes a server a candidate, and returns its request.
+func (s *script) stand(n int, term int64) voteArgs {
+	s.store(n, func(v *variables) { v.term, v.vote, v.role = term, int64(n), candidate })
+	s.status(n)
+	args := voteArgs{Term: term, LastLogIndex: s.vars[n].base + int64(len(s.vars[n].log))}
+	if log := s.vars[n].log; len(log) > 0 {
+		args.LastLogTerm = log[len(log)-1]
+	}
+	return args
+}
+
+func votesFor(n int, term int64) func(*variables) {
+	return func(v *variables) { v.term, v.vote, v.role = term, int64(n), follower }
+}
+
+func (s *script) lead(n int) {
+	s.set(n, func(v *variables) { v.role, v.match = leader, [3]int64{} })
+	s.status(n)
+}
+
+func (s *script) elect(n, voter int, term int64) {
+	s.call(n, voter, s.stand(n, term), votesFor(n, term), true)
+	s.lead(n)
+}
+
+// campaignTwice lets servers 1 and 2 stand in the terms 2 and 3, some milliseconds apart. Server 0 hears nothing.
+func (s *script) campaignTwice(apart int, connected bool) {
+	for term := int64(2); term <= 3; term++ {
+		var toRival []sim.Record
+		for _, n := range []int{1, 2} {
+			args := s.stand(n, term)
+			s.send(n, 0, args)
+			toRival = append(toRival, s.send(n, 3-n, args))
+			s.wait(apart)
+		}
+		for _, q := range toRival {
+			if connected {
+				s.handle(q, nil, false)
+			}
+		}
+	}
+}
+
+// callStart calls Start with the command for the next index.
+func (s *script) callStart(n int) (id uint64, index int64) {
+	v := s.vars[n]
+	index = v.base + int64(len(v.log)) + 1
+	s.ids++
+	s.add(sim.Record{Kind: sim.RecRequest, Node: n, ID: s.ids, Name: "start", Data: wire.AppendCommand(nil, commandAt(index, v.term))})
+	return s.ids, index
+}
+
+// start makes a server accept a command. Start returns an index that is off by some amount.
+func (s *script) start(n int, off int64) {
+	id, index := s.callStart(n)
+	s.store(n, func(v *variables) { v.log = append(v.log[:len(v.log):len(v.log)], v.term) })
+	s.add(sim.Record{Kind: sim.RecRespond, Node: n, ID: id, Flag: true, Index: uint64(index + off), Term: uint64(s.vars[n].term)})
+}
+
+// replicate sends a follower the leader's whole log, and counts its confirmation.
+func (s *script) replicate(n, to int) {
+	l := s.vars[n]
+	args := appendArgs{Term: l.term, PrevLogIndex: l.base, LeaderCommit: l.commit, Entries: entries(l.base+1, l.log...)}
+	if l.base > 0 {
+		args.PrevLogTerm = 1
+	}
+	s.call(n, to, args, func(v *variables) {
+		if v.term < l.term {
+			v.term, v.vote = l.term, -1
+		}
+		v.role, v.base, v.log, v.commit = follower, l.base, l.log, l.commit
+	}, true)
+	s.set(n, func(v *variables) { v.match[to] = l.base + int64(len(l.log)) })
+}
+
+func (s *script) commit(n int, index int64) { s.set(n, func(v *variables) { v.commit = index }) }
+
+func (s *script) apply(n int, index int64, command int) {
+	s.add(sim.Record{Kind: sim.RecApply, Node: n, Index: uint64(index), Data: wire.AppendCommand(nil, command)})
+}
+
+// agree commits an entry on all servers, and applies it. Server 0 must lead term 1.
+func (s *script) agree() {
+	s.start(0, 0)
+	index := s.vars[0].base + int64(len(s.vars[0].log))
+	s.replicate(0, 1)
+	s.commit(0, index)
+	s.replicate(0, 1)
+	s.replicate(0, 2)
+	for n := range 3 {
+		s.apply(n, index, commandAt(index, 1))
+	}
+}
+
+func (s *script) compact(n int, index int64) {
+	s.store(n, func(v *variables) { v.base, v.log = index, v.log[index-v.base:] })
+}
+
+// violate ends the run right after its last record.
+func (s *script) violate() { s.Watch(&sim.Record{T: s.now, Kind: sim.RecViolation}) }
+
+// correctRun has an election, commands, snapshots and a restart.
+func correctRun() *exectrace.Tape {
+	s := newScript()
+	s.elect(0, 2, 1)
+	s.agree()
+	s.agree()
+	for n := range 3 {
+		s.compact(n, 1)
+	}
+	s.agree()
+	s.restart(2, nil)
+	s.store(0, votesFor(-1, 2))
+	s.wait(400)
+	s.elect(1, 2, 2)
+	s.replicate(1, 0)
+	return s.Tape()
+}
+
+func scriptRoles() *roles.Roles {
+	return roles.Infer([]*exectrace.Tape{correctRun(), correctRun()}, nil)
+}

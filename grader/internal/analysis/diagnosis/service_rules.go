@@ -1,0 +1,324 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// serviceSteps never happen in a correct service.
+var serviceSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
+
+// serviceRules are tried in this order. Those after serviceSteps only follow the operations that show the failure,
+// and a correct service may do what they describe.
+var serviceRules = slices.Concat([]*rule{raftSilent}, serviceSteps,
+	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
+
+// A serviceJudge is the run of a service as one rule sees it.
+type serviceJudge struct {
+	*serviceRun
+	rule *rule
+}
+
+// found returns a finding about a position.
+func (r serviceJudge) found(at int, what i18n.Text, lines ...[]Line) *finding {
+	return &finding{
+		rule: r.rule, server: int(r.Marks[at].Server), at: at, what: what, lines: func() []Line { return slices.Concat(lines...) },
+	}
+}
+
+// silence is how long Raft must deliver nothing to count as stuck. That is enough for several elections.
+const silence = 3 * sim.Second
+
+var raftSilent = &rule{
+	name: "raft-silent",
+	hint: i18n.New(
+		"A service can answer only after Raft has committed and applied its command. Grade the Raft lab, or run the "+
+			"service on the reference Raft with --raft reference.",
+		"只有 Raft 提交并应用了命令，服务才能回答。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
+	served: func(r serviceJudge) *finding {
+		o, from, end := r.stuck(), r.Since(r.End-silence), len(r.Marks)-1
+		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
+			return nil
+		}
+		start, waits, asked, reached := -1, -1, map[int]bool{}, map[int]bool{}
+		for _, c := range o.tries {
+			if c.sent < from {
+				continue
+			}
+			asked[c.Peer] = true
+			if c.arrived >= 0 {
+				reached[c.Peer] = true
+			}
+		}
+		for server := range r.symptom.Servers {
+			if !reached[server] {
+				continue
+			}
+			start, waits = r.Last(server, from, end, calling("Start")), r.idleApplier(server, from, end)
+			if start < 0 || waits < 0 {
+				return nil
+			}
+		}
+		if len(asked) < r.symptom.Servers || 2*len(reached) <= r.symptom.Servers {
+			return nil
+		}
+		return r.found(start, i18n.Sprintf(
+			"Server %d calls Start, but Raft delivers nothing to its service in the last %d s. The same holds for all %d servers that client %d reaches.",
+			"服务器 %d 调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。客户端 %[4]d 联系到的 %[3]d 台服务器都是如此。",
+			r.Marks[start].Server, int(silence/sim.Second), len(reached), o.client))
+	},
+}
+
+var noReply = &rule{
+	name: "no-reply",
+	hint: i18n.New(
+		"Without a reply, a clerk can't know whether its operation has happened. It keeps trying until a server answers.",
+		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回答。"),
+	served: func(r serviceJudge) *finding {
+		for _, o := range r.operations {
+			unanswered := o.tries != nil && !o.heard
+			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
+			if unanswered && claimsResult && !o.locks() {
+				return r.found(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
+					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.gaveUp(o))
+			}
+		}
+		return nil
+	},
+}
+
+var hintServiceSnapshot = i18n.New(
+	"A snapshot holds all that the entries up to its index have changed, including any table of duplicates. Restore "+
+		"all of it, at the start and whenever Raft delivers a snapshot.",
+	"快照要包含其索引之前的条目所改变的一切，包括去重表（如果有）。启动时以及每次 Raft 交付快照时，都要把它们全部恢复。")
+
+var notRestored = &rule{
+	name: "not-restored",
+	hint: i18n.New(
+		"After a restart, Raft delivers only the entries after its snapshot. When the service starts, it calls the persister's "+
+			"ReadSnapshot, and restores its state from the result unless that is empty.",
+		"重启后，Raft 只交付快照之后的条目。服务启动时要调用 persister 的 ReadSnapshot，结果不为空就用它恢复状态。"),
+	served: func(r serviceJudge) *finding {
+		hasSnapshot := map[int]bool{}
+		for at := range r.Marks {
+			switch rec := r.Record(at); {
+			case rec == nil:
+			case rec.Kind == sim.RecSave:
+				hasSnapshot[rec.Node] = len(rec.More) > 0
+			case rec.Kind == sim.RecBoot && hasSnapshot[rec.Node] && r.skipsSnapshot(rec.Node, at):
+				return r.found(at, i18n.Sprintf(
+					"Server %d restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
+					"服务器 %d 带着已保存的快照重启，但它的服务没有恢复快照就继续运行，因此丢失了其中的状态。", rec.Node), r.starts(rec.Node, at))
+			}
+		}
+		return nil
+	},
+}
+
+var wrongRestore = &rule{
+	name: "wrong-restore",
+	hint: hintServiceSnapshot,
+	served: func(r serviceJudge) *finding {
+		held := map[[2]string]bool{}
+		for _, c := range r.stored() {
+			value := [2]string{c.Key, c.New.Text} // a service need not save the other fields of an entry
+			if !held[value] && r.restores(c) >= 0 {
+				return r.found(c.At, i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
+					"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.restored(c, c.Field()))
+			}
+			held[value] = true
+		}
+		return nil
+	},
+}
+
+var appliedTwice = &rule{
+	name: "applied-twice",
+	hint: i18n.New(
+		"A retry can put an operation into the log twice. All tries carry the same client ID and number. Check them "+
+			"when you apply the entry. That table goes wherever the data goes.",
+		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
+	served: func(r serviceJudge) *finding {
+		appends := map[string][]*clientOp{}
+		for _, c := range r.stored() {
+			if _, ok := appends[c.Key]; !ok {
+				appends[c.Key] = r.appended(c.Key)
+			}
+			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
+			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
+			again := grows && i >= 0 && strings.Contains(c.Old.Text, added)
+			if !again || slices.ContainsFunc(r.operations, func(o *clientOp) bool {
+				return o != appends[c.Key][i] && o.key == c.Key && strings.Contains(o.value, added)
+			}) {
+				continue
+			}
+
+			// Several Appends may be doubled. A failure of Exactly Once is about one that a client has read.
+			// If the recording hit its size limit, it may lack that read, so accept any doubled Append.
+			o := appends[c.Key][i]
+			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
+				return read.key == c.Key && strings.Count(strings.Join(read.result, " "), added) > 1
+			})
+			if r.symptom.Property == check.ExactlyOnce && !readTwice && !r.Full {
+				continue
+			}
+
+			return r.found(c.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
+				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", c.Server, o.client, c.Field()), r.repeated(o, c))
+		}
+		return nil
+	},
+}
+
+var valuesDiffer = &rule{
+	name: "values-differ",
+	hint: i18n.New(
+		"All servers make the same changes in the same order. Change the state only when Raft delivers an entry or a "+
+			"snapshot, and compute the change from nothing but the entry and the state.",
+		"所有服务器都要按相同的顺序做相同的修改。只在 Raft 交付条目或快照时修改状态，而且修改只能由条目和状态决定。"),
+	served: func(r serviceJudge) *finding {
+		longest, appends := map[string]exectrace.Change{}, map[string][]*clientOp{}
+		for _, c := range r.stored() {
+			if _, ok := appends[c.Key]; !ok {
+				appends[c.Key] = r.appended(c.Key)
+			}
+			// The text may be something else than the value, such as the name of its writer.
+			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool { return strings.HasSuffix(c.New.Text, o.value) })
+			inPieces := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
+				return strings.Contains(c.New.All, o.value) && !strings.Contains(c.New.Text, o.value)
+			})
+			switch other := longest[c.Key]; {
+			case !isValue, inPieces, strings.HasPrefix(other.New.Text, c.New.Text):
+			case strings.HasPrefix(c.New.Text, other.New.Text):
+				longest[c.Key] = c
+			default:
+				return r.found(c.At, i18n.Sprintf(
+					"Server %d stores a value in %s that conflicts with an earlier one on server %d. Clients only append to this key, but neither value begins with the other.",
+					"服务器 %d 存入 %s 的值与服务器 %d 上更早的值冲突。客户端对这个键只做追加，但两个值都不是对方的前缀。",
+					c.Server, c.Field(), other.Server), r.diverged(c))
+			}
+		}
+		return nil
+	},
+}
+
+// numbers returns the integers in a request.
+func (c *try) numbers() (list []payload.Number) {
+	if flat := payload.Scan(c.Data); flat != nil {
+		list = slices.DeleteFunc(flat.Numbers, func(n payload.Number) bool { return n.Bool || n.Name == "" || n.Name == "Version" })
+	}
+	return list
+}
+
+var sameNumbers = &rule{
+	name: "same-numbers",
+	hint: i18n.New(
+		"A server takes two requests with the same client ID and number for the same operation. Each clerk needs its own "+
+			"ID, and each operation a new number.",
+		"客户端 ID 和序号都相同的两个请求，会被服务器当作同一个操作。每个客户端要有自己的 ID，每个操作要有新的序号。"),
+	served: func(r serviceJudge) *finding {
+		if r.symptom.Groups > 1 { // the numbers may be those of a shard and a configuration
+			return nil
+		}
+		for _, o := range r.suspects {
+			if o.tries == nil || o.locks() {
+				continue
+			}
+			c := o.tries[0]
+			numbers := c.numbers()
+			for _, other := range r.operations {
+				sentEarlier := other != o && other.begin < o.end && other.tries != nil
+				sameNumbers := sentEarlier && len(numbers) == 2 && slices.Equal(numbers, other.tries[0].numbers())
+				if sameNumbers && other.name+o.name != "GetGet" {
+					return r.found(c.sent, i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
+						"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
+						o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
+						top(1, r.origin(c.sent, numbers[0].Name)), top(1, r.origin(c.sent, numbers[1].Name)), r.filled(c.sent, numbers[1].Name))
+				}
+			}
+		}
+		return nil
+	},
+}
+
+var hintThroughLog = i18n.New(
+	"Each operation goes through the log, even a Get. Answer when Raft has delivered this very operation, with the "+
+		"result that it had then.",
+	"每个操作都要经过日志，Get 也不例外。等 Raft 交付了这个操作本身再回答，并使用它当时的结果。")
+
+var notStarted = &rule{
+	name: "not-started",
+	hint: hintThroughLog,
+	served: func(r serviceJudge) *finding {
+		for _, o := range r.suspects {
+			c := o.answer()
+			needsRaft := c != nil && !o.locks() && r.usesRaft()
+			if !needsRaft || r.started(c) >= 0 || r.remembered(o, c) {
+				continue
+			}
+			return r.found(c.answered, i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
+				"服务器 %d 没有调用 Start，就回答了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.replySource(c))
+		}
+		return nil
+	},
+}
+
+var notAwaited = &rule{
+	name: "not-awaited",
+	hint: hintThroughLog,
+	served: func(r serviceJudge) *finding {
+		for _, o := range r.suspects {
+			c := o.answer()
+			if inRaft := c != nil && !o.locks() && r.accepted(c); inRaft && r.idleApplier(c.Peer, c.arrived, c.answered) >= 0 {
+				return r.found(c.answered, i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
+					"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name), r.replySource(c))
+			}
+		}
+		return nil
+	},
+}
+
+// The remaining rules only name lines, because the failure's message says the rest. With several groups, they say
+// nothing: an answer then mostly goes wrong when a shard moves, far from the lines that handle the request.
+
+var lockTaken = &rule{
+	name: "lock-taken",
+	served: func(r serviceJudge) *finding {
+		if r.suspects == nil || r.suspects[0].name != "Acquire" {
+			return nil
+		}
+		return r.found(r.suspects[0].end, i18n.Text{}, r.acquired(r.suspects[0]))
+	},
+}
+
+var answerSource = &rule{
+	name: "answer-source",
+	served: func(r serviceJudge) *finding {
+		if r.suspects == nil || r.suspects[0].answer() == nil || r.symptom.Groups > 1 {
+			return nil
+		}
+		o := r.suspects[0]
+		return r.found(o.answer().answered, i18n.Text{}, r.computed(o, o.answer()))
+	},
+}
+
+var clientWaits = &rule{
+	name: "client-waits",
+	served: func(r serviceJudge) *finding {
+		o := r.stuck()
+		if o == nil || r.symptom.Groups > 1 {
+			return nil
+		}
+		at := r.lastIn(o, anything)
+		if at < 0 {
+			return nil
+		}
+		return r.found(at, i18n.Text{}, r.waiting(o))
+	},
+}

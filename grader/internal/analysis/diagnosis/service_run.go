@@ -1,0 +1,336 @@
+package diagnosis
+
+import (
+	"bytes"
+	"go/ast"
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A ServiceSymptom is how the run of a service has failed. The nodes from Servers on are clients.
+type ServiceSymptom struct {
+	Property        check.Property
+	History         []check.Operation
+	Servers, Groups int
+	OnReference     bool // the service runs on the reference Raft
+}
+
+// ExplainsService reports whether FindInService has rules for a property.
+func ExplainsService(broken check.Property) bool {
+	return slices.Contains([]check.Property{
+		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.MutualExclusion,
+		check.FencingToken, check.ClientProgress,
+	}, broken)
+}
+
+// FindInService returns the cause of a service's failure, or nil. The tape must have the clients and the maps, and
+// none of Raft's statements.
+func FindInService(t *exectrace.Tape, s ServiceSymptom) *Cause {
+	run := newServiceRun(t, s)
+	for _, rule := range serviceRules {
+		f := rule.served(serviceJudge{run, rule})
+		if f == nil {
+			continue
+		}
+		c := newCause(rule, kindAnswer, t.Time(f.at), f.server)
+		c.What = f.what
+		switch {
+		case !slices.Contains(serviceSteps, rule):
+			if s.Property == check.ClientProgress {
+				c.setKind(kindStall)
+			}
+		case s.Property == check.ClientProgress:
+			c.setKind(kindUnrelated)
+		default:
+			c.setKind(kindWrong)
+		}
+		c.addLines(f.lines())
+		c.addPrints(t.Prints)
+		if c.Lines != nil || !c.What.IsZero() {
+			return c
+		}
+	}
+	return nil
+}
+
+// A serviceRun is a tape, sorted by the operations of its clients.
+type serviceRun struct {
+	*replay
+	symptom    ServiceSymptom
+	operations []*clientOp
+	// suspects are the operations that show the failure, the one that has returned last first.
+	suspects []*clientOp
+	changes  []exectrace.Change
+	// firstSnapshot is the first position at which a server saves one, or -1.
+	firstSnapshot int
+}
+
+// A clientOp is a call of a clerk or a lock. Positions that the run hasn't reached are -1.
+type clientOp struct {
+	node, client int
+	name         string // as in Go
+	key, value   string
+	result       []string
+	begin, end   int
+	tries        []*try
+	heard        bool // a reply has arrived meanwhile, perhaps to an earlier request
+}
+
+// A try is one RPC of an operation.
+type try struct {
+	*sim.Record                       // the request
+	sent, arrived, answered, returned int
+}
+
+var operationNames = map[string]string{
+	"get": "Get", "put": "Put", "append": "Append", "testandset": "TestAndSet", "acquire": "Acquire", "release": "Release",
+}
+
+func newServiceRun(t *exectrace.Tape, s ServiceSymptom) *serviceRun {
+	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(), firstSnapshot: -1}
+	current, requests, tries := map[int]*clientOp{}, map[uint64]*clientOp{}, map[uint64]*try{}
+	for at := range t.Marks {
+		rec := t.Record(at)
+		if rec == nil {
+			continue
+		}
+		o, c := current[rec.Node], tries[rec.ID]
+		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
+		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
+			r.firstSnapshot = at
+		case rec.Kind == sim.RecCrash:
+			r.servers[rec.Node].crashes = append(r.servers[rec.Node].crashes, at)
+			delete(current, rec.Node)
+		case rec.Kind == sim.RecRequest && rec.Node >= s.Servers && operationNames[rec.Name] != "":
+			texts, _ := wire.ParseTexts(rec.Data)
+			texts = append(texts, "", "")
+			o = &clientOp{
+				node: rec.Node, client: rec.Node - s.Servers, name: operationNames[rec.Name], key: texts[0], value: texts[1], begin: at, end: -1,
+			}
+			r.operations, current[rec.Node], requests[rec.ID] = append(r.operations, o), o, o
+		case rec.Kind == sim.RecRespond && o != nil && requests[rec.ID] == o:
+			o.result, _ = wire.ParseTexts(rec.Data)
+			o.end = at
+			delete(current, rec.Node)
+		case rec.Kind == sim.RecSend && !reply && o != nil:
+			tries[rec.ID] = &try{rec, at, -1, -1, -1}
+			o.tries = append(o.tries, tries[rec.ID])
+		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
+			c = tries[rec.Call]
+			if c.answered < 0 {
+				c.answered, tries[rec.ID] = at, c
+			}
+		case rec.Kind == sim.RecReceive && c != nil && c.ID == rec.ID && c.arrived < 0:
+			c.arrived = at
+		case rec.Kind == sim.RecReceive && o != nil:
+			o.heard = true
+			if c != nil && c.returned < 0 {
+				c.returned = at
+			}
+		}
+	}
+	for _, o := range r.operations {
+		if r.shows(o) {
+			r.suspects = append(r.suspects, o)
+		}
+	}
+	slices.SortFunc(r.suspects, func(a, b *clientOp) int { return b.end - a.end })
+	return r
+}
+
+// shows reports whether an operation is in the failure's history. A test that rejects an answer itself gives no
+// history, and ends the run at once.
+func (r *serviceRun) shows(o *clientOp) bool {
+	if o.end < 0 || r.symptom.Property == check.ClientProgress {
+		return false
+	}
+	if r.symptom.History == nil {
+		return !r.Full && r.Time(o.end) == r.End
+	}
+	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
+		return h.Client == "C"+strconv.Itoa(o.client) && h.Return == r.Time(o.end)
+	})
+}
+
+func (o *clientOp) locks() bool { return o.name == "Acquire" || o.name == "Release" }
+
+// answer returns the try whose reply was the last to arrive before the operation returned, or nil.
+func (o *clientOp) answer() (last *try) {
+	for _, c := range o.tries {
+		if inTime := 0 <= c.returned && c.returned < o.end; inTime && (last == nil || c.returned > last.returned) {
+			last = c
+		}
+	}
+	return last
+}
+
+// carries reports whether a request has the operation's key and value.
+func (o *clientOp) carries(c *try) bool {
+	return bytes.Contains(c.Data, []byte(o.key)) && bytes.Contains(c.Data, []byte(o.value))
+}
+
+// stuck returns the operation that has waited longest when the run ends for lack of progress, or nil.
+func (r *serviceRun) stuck() *clientOp {
+	i := slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.end < 0 })
+	if i < 0 || r.Full || r.symptom.Property != check.ClientProgress {
+		return nil
+	}
+	return r.operations[i]
+}
+
+// appended returns the operations that append to a key, if they alone write it and their texts can be told apart.
+// A single Put may come before them.
+func (r *serviceRun) appended(key string) (list []*clientOp) {
+	var put *clientOp
+	for _, o := range r.operations {
+		switch {
+		case o.key != key || o.name == "Get":
+		case o.name == "Put" && put == nil && list == nil:
+			put = o
+		case o.name != "Append" || (put != nil && (put.end < 0 || put.end > o.begin)):
+			return nil
+		default:
+			list = append(list, o)
+		}
+	}
+	const shortest = 3 // as in <a>
+	texts := map[string]bool{}
+	for _, o := range list {
+		if len(o.value) < shortest || texts[o.value] {
+			return nil
+		}
+		texts[o.value] = true
+	}
+	return list
+}
+
+// stored returns the changes of the values of clients' keys. It returns none if several maps have such values,
+// because one of them may be a cache.
+func (r *serviceRun) stored() (list []exectrace.Change) {
+	keys := map[string]bool{}
+	for _, o := range r.operations {
+		keys[o.key] = !o.locks()
+	}
+	for _, c := range r.changes {
+		if !keys[c.Key] || c.New.Text == "" {
+			continue
+		}
+		if list != nil && list[0].Field() != c.Field() {
+			return nil
+		}
+		list = append(list, c)
+	}
+	return list
+}
+
+// writerOf returns the statement that has made a change, or -1.
+func (r *serviceRun) writerOf(c exectrace.Change) int {
+	sets := func(s *statement) bool { return s.Assigns("."+c.Field()) != nil }
+	if c.Boot {
+		return r.before(c.At, sets)
+	}
+	// The change shows one or two blocks after its statement.
+	const few = 8
+	if w := r.Last(c.Server, c.At-few, c.At, sets); w >= 0 {
+		return w
+	}
+	return r.before(c.At, (*statement).Stores)
+}
+
+// restores returns the statement that has decoded the whole map of a change, or -1. A write to a single key doesn't
+// count, because a service may also decode its commands.
+func (r *serviceRun) restores(c exectrace.Change) int {
+	w := r.writerOf(c)
+	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
+		return -1
+	}
+	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, indexes) {
+		return -1
+	}
+	if s := r.Statement(w); s.Assigns("."+c.Field()) == nil && s.Call("Decode") == nil {
+		return -1 // it changes one value through a pointer
+	}
+	const near = 1000 // marks: more than a function needs to restore a few fields
+	decode := r.Last(c.Server, max(w-near, r.bootOf(w)), w, calling("Decode"))
+	if decode < 0 || r.Last(c.Server, decode+1, w, r.receives) >= 0 {
+		return -1
+	}
+	return decode
+}
+
+func indexes(e ast.Expr) (found bool) {
+	ast.Inspect(e, func(n ast.Node) bool {
+		_, ok := n.(*ast.IndexExpr)
+		found = found || ok
+		return !found
+	})
+	return found
+}
+
+// receives selects the statements that wait for a message from Raft.
+func (r *serviceRun) receives(s *statement) (found bool) {
+	applies := func(e ast.Expr) bool { return r.Channels[strings.TrimPrefix(exectrace.Name(e), ".")] == "ApplyMsg" }
+	if loop, ok := s.Node.(*ast.RangeStmt); ok {
+		return applies(loop.X)
+	}
+	s.Inspect(func(n ast.Node) {
+		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW && applies(u.X) {
+			found = true
+		}
+	})
+	return found
+}
+
+// idleApplier returns the statement at which a server's service waits for Raft from one position to another, or -1.
+func (r *serviceRun) idleApplier(server, from, to int) int {
+	waits := r.Last(server, 0, to, r.receives)
+	waitsThroughout := 0 <= waits && waits <= from && r.latest(waits, to) == waits
+	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, func(at int) bool {
+		return waits < at && at <= to
+	}) {
+		return -1
+	}
+	return waits
+}
+
+// started returns the last call of Start on a try's server between its request and its reply, or -1.
+func (r *serviceRun) started(c *try) int {
+	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
+}
+
+// accepted reports whether a try's server calls Start and then saves, before it replies. A refusal saves nothing.
+func (r *serviceRun) accepted(c *try) bool {
+	for at := r.started(c); 0 <= at && at < c.answered; at++ {
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == c.Peer {
+			return true
+		}
+	}
+	return false
+}
+
+// usesRaft reports whether the service calls Start anywhere.
+func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }
+
+// skipsSnapshot reports whether a service that has started at a position is done with its first command before it has
+// touched any snapshot. Some Rafts deliver the saved one on applyCh, and up to 2020 even as a command.
+func (r *serviceRun) skipsSnapshot(server, boot int) bool {
+	command := r.next(server, boot, func(s *statement) bool { return s.Uses("Command") })
+	if command < 0 {
+		return false
+	}
+	done := r.next(server, command+1, func(s *statement) bool { return r.receives(s) || s.Call("DoOp") != nil })
+	if done < 0 || r.bootOf(done) > boot {
+		return false
+	}
+	return r.Last(server, boot, done, func(s *statement) bool {
+		return s.Call("ReadSnapshot", "Restore", "Decode", "Unmarshal") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil)
+	}) < 0
+}

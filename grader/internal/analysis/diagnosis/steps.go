@@ -1,0 +1,205 @@
+package diagnosis
+
+import (
+	"bytes"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// AddCode returns the steps of a timeline with their lines, and with what they have changed. Steps after the end of
+// the tape stay as they are.
+func AddCode(t *exectrace.Tape, steps []timeline.TimelineEvent) []timeline.TimelineEvent {
+	r := newReplay(t, new(roles.Roles), nil, nil)
+	steps = slices.Clone(steps)
+	for i, step := range steps {
+		if at := t.Numbered(step.Record); step.Record > 0 && at >= 0 && t.Time(at) == step.Time {
+			r.addCode(&steps[i], at)
+		}
+	}
+	return steps
+}
+
+func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
+	rec := r.Record(at)
+	code, changes := -1, []string(nil)
+	switch rec.Kind {
+	case sim.RecRespond:
+		changes = r.changesBy(at, r.find(sim.RecRequest, rec.ID), at)
+	case sim.RecSend:
+		if !isReply(rec) {
+			code = r.outside(r.own(at, calling("Call")))
+			if built := r.builder(at); built != code {
+				step.Built = r.placeOf(built)
+			}
+			break
+		}
+		began := r.find(sim.RecReceive, rec.Call)
+		code = r.lastWords(began, at)
+		changes = slices.Concat(r.changesBy(at, began, at), r.storedFor(rec, began, at), r.changesAfter(rec))
+	case sim.RecReceive:
+		switch message := r.Record(r.find(sim.RecSend, rec.ID)); {
+		case message == nil:
+		case isReply(message):
+			changes = r.changesAfter(message)
+		case r.replyTo(message) >= 0:
+			changes = r.changesBy(r.replyTo(message), at, r.replyTo(message))
+		case !r.Full:
+			code = r.latest(r.beginOfHandler(message, at), len(r.Marks)-1)
+		}
+	}
+	step.Code, step.Changes = r.placeOf(code), strings.Join(changes, ", ")
+}
+
+func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
+
+// handles selects the statements in the handler of a message's method.
+func handles(send *sim.Record) filter { return in(send.Name[strings.LastIndexByte(send.Name, '.')+1:]) }
+
+func (r *replay) find(kind sim.RecordKind, id uint64) int {
+	return r.First(0, func(rec *sim.Record, _ int) bool { return rec.Kind == kind && rec.ID == id })
+}
+
+func (r *replay) replyTo(call *sim.Record) int {
+	return r.First(0, func(rec *sim.Record, _ int) bool {
+		return rec.Kind == sim.RecSend && isReply(rec) && rec.Call == call.ID
+	})
+}
+
+// beginOfHandler returns the first statement of the handler of a call that arrives at a position. It returns -1 if
+// several such handlers begin in that step.
+func (r *replay) beginOfHandler(call *sim.Record, arrived int) int {
+	// The tape can lack a function's very first statements, so take those of its first call in the run.
+	first := r.Statement(r.next(call.Peer, 0, handles(call)))
+	found := -1
+	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
+		switch {
+		case first == nil || r.Statement(at) != first:
+		case found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine:
+			return -1
+		default:
+			found = at
+		}
+	}
+	return found
+}
+
+// builder returns the last literal of a call's arguments in its goroutine or in the one that has started it, or -1.
+func (r *replay) builder(sent int) int {
+	i := slices.IndexFunc(r.Statements, handles(r.Record(sent)))
+	if i < 0 || r.Statements[i].Function.Type.Params.NumFields() != 2 {
+		return -1
+	}
+	arguments := strings.TrimPrefix(types.ExprString(r.Statements[i].Function.Type.Params.List[0].Type), "*")
+	builds := func(s *statement) (found bool) {
+		s.Inspect(func(n ast.Node) {
+			literal, ok := n.(*ast.CompositeLit)
+			found = found || (ok && literal.Type != nil && types.ExprString(literal.Type) == arguments)
+		})
+		return found
+	}
+	if at := r.own(sent, builds); at >= 0 {
+		return at
+	}
+	return r.own(r.starter(sent), builds)
+}
+
+// changesAfter describes what the goroutine that gets a reply changes, up to its next call.
+func (r *replay) changesAfter(reply *sim.Record) []string {
+	sent, back := r.find(sim.RecSend, reply.Call), r.find(sim.RecReceive, reply.ID)
+	if sent < 0 || back < 0 {
+		return nil
+	}
+	end := r.afterPause(back)
+	if again := r.First(back, func(rec *sim.Record, at int) bool {
+		return rec.Kind == sim.RecSend && r.Marks[at].Goroutine == r.Marks[sent].Goroutine
+	}); again >= 0 {
+		end = min(end, again)
+	}
+	return r.changesBy(sent, back, end)
+}
+
+func (r *replay) placeOf(at int) string {
+	if lines := r.show(i18n.Text{}, at); lines != nil {
+		return lines[0].Place()
+	}
+	return ""
+}
+
+// lastWords returns the last statement of a handler that returns or stores something, or -1.
+func (r *replay) lastWords(began, replied int) int {
+	inHandler := handles(r.Record(replied))
+	at := r.own(replied, func(s *statement) bool { return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores()) })
+	if at < began {
+		return -1
+	}
+	return at
+}
+
+// changesBy describes what the goroutine of a position has changed between two others, such as S1.votedFor -1→2.
+func (r *replay) changesBy(of, from, to int) (texts []string) {
+	const most = 4
+	server, shown := int(r.Marks[of].Server), map[variable]bool{}
+	for _, v := range r.Variables {
+		h := r.Versions(server, v, to)
+		first, last := -1, -1
+		for i := len(h) - 1; i > 0 && h[i].At >= from; i-- {
+			if r.Marks[h[i].At].Goroutine == r.Marks[of].Goroutine {
+				first, last = i, max(last, i)
+			} else if last >= 0 {
+				break // the rest would include the work of others
+			}
+		}
+		if first < 0 || shown[v.List()] || len(texts) == most {
+			continue
+		}
+		name, before, after := r.Difference(v, h[first-1], h[last])
+		if name == "" {
+			continue
+		}
+		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
+		if w := r.writerAt(v, h[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
+			text += " (" + path.Base(r.placeOf(w)) + ")"
+		}
+		texts, shown[v.List()] = append(texts, text), true
+	}
+	return texts
+}
+
+// storedFor describes how a service has changed the value of a key in a request, between its arrival and its reply.
+// Other requests may have a share in that.
+func (r *replay) storedFor(reply *sim.Record, from, to int) []string {
+	end := func(s string) string {
+		const most = 20
+		if runes := []rune(s); len(runes) > most {
+			s = "…" + string(runes[len(runes)-most:])
+		}
+		return strconv.Quote(s)
+	}
+	call := r.Record(r.find(sim.RecSend, reply.Call))
+	var all *exectrace.Change
+	for _, c := range r.Changes() {
+		meanwhile := call != nil && c.Server == reply.Node && from < c.At && c.At < to
+		switch {
+		case !meanwhile || c.Old.Text == c.New.Text:
+		case all != nil && all.Slot == c.Slot:
+			all.New = c.New
+		case all == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)): // as gob encodes it
+			all = &c
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s", all.Server, all.Field(), end(all.Key), end(all.Old.Text), end(all.New.Text))}
+}

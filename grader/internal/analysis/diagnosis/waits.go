@@ -1,0 +1,82 @@
+package diagnosis
+
+// This file finds out who waits where, when nothing happens.
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+// leadingTo returns the functions from which a statement that target accepts can be reached, by their names.
+func (r *replay) leadingTo(target filter) map[string]bool {
+	callers := map[string][]string{}
+	var todo []string
+	for _, s := range r.Statements {
+		name := s.Function.Name.Name
+		for _, c := range s.Calls {
+			callers[exectrace.Callee(c)] = append(callers[exectrace.Callee(c)], name)
+		}
+		if target(s) {
+			todo = append(todo, name)
+		}
+	}
+	leads := map[string]bool{}
+	for i := 0; i < len(todo); i++ {
+		if name := todo[i]; !leads[name] {
+			leads[name], todo = true, append(todo, callers[name]...)
+		}
+	}
+	return leads
+}
+
+// waiter returns the statement at which a goroutine waits that should get to one which target accepts. Only the stacks
+// at the end of the run prove a wait. Of their places, it takes that of the newest goroutine which has got there
+// between two positions, and longer ago than a pause. It returns -1 if there is none.
+func (r *replay) waiter(server, from, to int, target filter) int {
+	functions, found := r.leadingTo(target), -1
+	for _, w := range activity.Waits(r.Code, r.Stacks[server]) {
+		waits := r.At(w.At.File, w.At.Line)
+		at := r.Last(server, from, to, func(s *statement) bool { return s == waits })
+		if at < 0 || r.afterPause(at) > to || !functions[waits.Function.Name.Name] || waits.Call("Call") != nil {
+			continue
+		}
+		if found < 0 || r.Marks[at].Goroutine > r.Marks[found].Goroutine {
+			found = at
+		}
+	}
+	return found
+}
+
+// waiting shows a statement at which a goroutine waits, and the last other one that has used what it waits for.
+func (r *replay) waiting(at int) []Line {
+	s := r.Statement(at)
+	if s == nil {
+		return nil
+	}
+	lines := r.show(roleWaits, at)
+	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
+	if i < 0 || s.Call("Sleep") != nil {
+		return append(lines, r.constants(lines)...)
+	}
+	field := s.Names[i][1:]
+	last := r.Last(int(r.Marks[at].Server), r.bootOf(at), r.now, func(other *statement) bool { return other != s && other.Uses(field) })
+	return append(lines, r.show(i18n.Sprintf("the last other use of %s", "%s 在别处的最后一次使用", field), last)...)
+}
+
+// isServerField reports whether a statement uses a name as a field of its function's receiver.
+func isServerField(s *statement, name string) (found bool) {
+	receiver := s.Function.Recv
+	if receiver == nil || len(receiver.List[0].Names) == 0 {
+		return false
+	}
+	s.Inspect(func(n ast.Node) {
+		if e, ok := n.(*ast.SelectorExpr); ok && exectrace.Name(e) == name {
+			found = found || exectrace.Name(e.X) == receiver.List[0].Names[0].Name
+		}
+	})
+	return found
+}

@@ -1,0 +1,22 @@
+package exectrace
+
+import (
+	"reflect"
+	"testing"
+)
+
+func TestFormatDoesNotShowNilAsZero(t *testing.T) {
+	taped := Tape{
+		kinds:    map[Variable]reflect.Kind{"term": reflect.Int, "vote": reflect.Int},
+		optional: map[Variable]bool{"vote": true},
+	}
+	for _, c := range []struct {
+		name  Variable
+		value int64
+		want  string
+	}{{"term", 0, "0"}, {"vote", 0, ""}, {"vote", 2, "2"}} {
+		if got := taped.Format(c.name, Version{Value: []int64{c.value}}); got != c.want {
+			t.Errorf("%s=%d: got %q, want %q", c.name, c.value, got, c.want)
+		}
+	}
+}

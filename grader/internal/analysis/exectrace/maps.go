@@ -1,0 +1,283 @@
+package exectrace
+
+import (
+	"go/ast"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+)
+
+// A Slot is a key in one of a service's maps.
+type Slot struct {
+	Path string // of the map, such as "shards.3.data"
+	Key  string // begins with # unless it is a string
+}
+
+// Field returns the name of the field that holds the map.
+func (s Slot) Field() string {
+	for _, name := range slices.Backward(strings.Split(s.Path, ".")) {
+		if name != "" && name[0] > '9' {
+			return name
+		}
+	}
+	return ""
+}
+
+// Content is the value in a Slot. The zero Content stands for a missing key.
+type Content struct {
+	Text string // its longest string
+	All  string // all of its strings and numbers
+}
+
+// A Change is a new value in a Slot. After a start, each Slot changes from the zero Content.
+type Change struct {
+	Slot
+	Server, At int
+	Old, New   Content
+	Boot       bool // the function that starts the server has written it
+}
+
+// changed is the Variable whose versions are indexes of Tape.changes.
+const changed Variable = "[]"
+
+// Changes returns the changes in the maps of all servers, in their order. See Recorder.Maps.
+func (t *Tape) Changes() (list []Change) {
+	for server := range t.Servers {
+		for _, v := range t.history[variableOf{server, changed}] {
+			c := t.changes[v.Element(0)]
+			c.At = v.At
+			list = append(list, c)
+		}
+	}
+	slices.SortFunc(list, func(a, b Change) int { return a.At - b.At })
+	return list
+}
+
+// Stores reports whether a statement assigns to more than local variables.
+func (s *Statement) Stores() bool {
+	var targets []ast.Expr
+	switch n := s.Node.(type) {
+	case *ast.AssignStmt:
+		targets = n.Lhs
+	case *ast.IncDecStmt:
+		targets = []ast.Expr{n.X}
+	}
+	return s.Call("Decode", "delete", "clear") != nil || slices.ContainsFunc(targets, func(e ast.Expr) bool {
+		_, local := e.(*ast.Ident)
+		return !local
+	})
+}
+
+// A mapWatcher follows the maps of one incarnation of a server.
+type mapWatcher struct {
+	roots   [][2]uint64 // the type and the address of each value with RPC handlers
+	slots   map[Slot]Content
+	skipped map[uint64]bool // by struct type: it belongs to Raft or to a library
+	due     int             // at how many more probes to read the maps
+}
+
+// watchMaps is called at each probe, before the probe's own marks.
+func (s *server) watchMaps(m memory, number int, sp uint32) {
+	w, boot := &s.maps, number == instrument.ProbeServer
+	if boot {
+		at := uint64(sp) + wordSize
+		w.roots = append(w.roots, [2]uint64{m.elem(m.word(at)), m.word(at + wordSize)})
+		w.skipped, w.due = map[uint64]bool{}, 1
+	}
+	if w.due > 0 && w.roots != nil {
+		w.due--
+		s.readMaps(m, boot)
+	}
+	blocks := s.r.tape.blocks
+	if b := number - instrument.ProbeBlock; 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
+		w.due = 2 // a call finds the slot, and the next block fills it
+	}
+}
+
+func (s *server) readMaps(m memory, boot bool) {
+	old, r := s.maps.slots, mapReader{memory: m, slots: map[Slot]Content{}, seen: map[uint64]bool{}, skipped: s.maps.skipped}
+	for _, root := range s.maps.roots {
+		r.seen[root[1]] = true
+		r.read(root[0], root[1], "", 0, new(value))
+	}
+	s.r.spend(r.work / 4)
+	if r.work > maxMapWork { // some keys would seem to be gone
+		s.r.tape.Full, s.r.ended = true, true
+		return
+	}
+	differ := map[Slot]bool{}
+	for _, side := range []map[Slot]Content{old, r.slots} {
+		for slot := range side {
+			if old[slot] != r.slots[slot] {
+				differ[slot] = true
+			}
+		}
+	}
+	t := &s.r.tape
+	for _, slot := range slices.SortedFunc(maps.Keys(differ), func(a, b Slot) int {
+		return strings.Compare(a.Path+" "+a.Key, b.Path+" "+b.Key)
+	}) {
+		s.wrote(&cell{name: changed, value: []int64{int64(len(t.changes))}})
+		t.changes = append(t.changes, Change{Slot: slot, Server: s.node, Old: old[slot], New: r.slots[slot], Boot: boot})
+		s.r.spend(1 + len(r.slots[slot].All)/bytesPerCost)
+	}
+	s.maps.slots = r.slots
+}
+
+// More offsets in Go's packages internal/abi and internal/runtime/maps.
+const (
+	arrayLength  = 64
+	mapGroupSpan = 80 // in a map's type, followed by a slot's size, the element's offset, and flags
+	indirectKey  = 4
+	indirectElem = 8
+	tableGroups  = 16 // followed by their number minus 1
+)
+
+// maxMapWork limits one reading of a server's maps. Each value counts as 1.
+const maxMapWork = 20_000
+
+// A mapReader reads the maps in a value, except for those of Raft.
+type mapReader struct {
+	memory
+	slots   map[Slot]Content
+	seen    map[uint64]bool // the pointers that lead to the current value
+	skipped map[uint64]bool // see mapWatcher
+	work    int
+}
+
+// A value collects the parts of a Content.
+type value struct {
+	text     string
+	all      []byte
+	unstable bool // it has a channel, a function or a map, so it is no data
+}
+
+func (v *value) add(part string) { v.all = append(append(v.all, part...), 0) }
+
+var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
+
+// read adds the value of type t at an address to v, and its maps to the slots.
+func (r *mapReader) read(t, at uint64, path string, depth int, v *value) {
+	r.work += 1 + len(path)>>6 // a key is part of the path of everything below it
+	if r.work > maxMapWork || depth > 2*maxDepth || at == 0 {
+		return
+	}
+	switch k := r.kind(t); {
+	case reflect.Bool <= k && k <= reflect.Uint64:
+		v.add(strconv.FormatInt(r.integer(at, r.word(t)), 10))
+	case k == reflect.String, k == reflect.Slice && r.kind(r.elem(t)) == reflect.Uint8:
+		text := string(r.at(r.word(at), r.word(at+wordSize)))
+		r.work += len(text) >> 7
+		v.add(text)
+		if len(text) > len(v.text) {
+			v.text = text
+		}
+	case k == reflect.Pointer:
+		r.readTarget(r.elem(t), r.word(at), path, depth, v)
+	case k == reflect.Interface:
+		dynamic := r.word(at)
+		if methods := r.word(t + typeList + wordSize); methods > 0 {
+			dynamic = r.word(dynamic + wordSize)
+		}
+		if r.kind(dynamic) == reflect.Pointer {
+			r.readTarget(r.elem(dynamic), r.word(at+wordSize), path, depth, v)
+		}
+	case k == reflect.Struct:
+		r.readFields(t, at, path, depth, v)
+	case k == reflect.Array:
+		r.readList(r.elem(t), at, r.word(t+arrayLength), path, depth, v)
+	case k == reflect.Slice:
+		r.readList(r.elem(t), r.word(at), r.word(at+wordSize), path, depth, v)
+	case k == reflect.Map:
+		v.unstable = true
+		r.readMap(t, r.word(at), path, depth)
+	case k == reflect.Chan, k == reflect.Func:
+		v.unstable = true
+	}
+}
+
+func (r *mapReader) readTarget(t, at uint64, path string, depth int, v *value) {
+	if !r.seen[at] {
+		r.seen[at] = true
+		r.read(t, at, path, depth+1, v)
+		delete(r.seen, at)
+	}
+}
+
+func (r *mapReader) readFields(t, at uint64, path string, depth int, v *value) {
+	skip, known := r.skipped[t]
+	if !known {
+		pkg := r.name(r.word(t + typeElem))
+		skip = foreign.MatchString(pkg) || raftPackage.MatchString(pkg)
+		r.skipped[t] = skip
+	}
+	for i := uint64(0); !skip && i < min(r.word(t+typeList+wordSize), maxCells); i++ {
+		field := r.word(t+typeList) + fieldSize*i
+		r.read(r.word(field+wordSize), at+r.word(field+2*wordSize), path+"."+r.name(r.word(field)), depth+1, v)
+	}
+}
+
+// readList reads n elements. It joins their texts, because a service may keep a value in pieces.
+func (r *mapReader) readList(t, at, n uint64, path string, depth int, v *value) {
+	var joined strings.Builder
+	for i := uint64(0); i < n && r.work <= maxMapWork; i++ {
+		var e value
+		r.read(t, at+i*r.word(t), path+"."+strconv.FormatUint(i, 10), depth+1, &e)
+		joined.WriteString(e.text)
+		v.all, v.unstable = append(v.all, e.all...), v.unstable || e.unstable
+	}
+	if joined.Len() > len(v.text) {
+		v.text = joined.String()
+	}
+}
+
+// readMap reads the groups of a map. A small map has one, and a large one has a directory of tables with several.
+func (r *mapReader) readMap(t, at uint64, path string, depth int) {
+	if r.word(at) == 0 {
+		return
+	}
+	directory, tables := r.word(at+mapGroup), r.word(at+mapGroup+wordSize)
+	if tables == 0 {
+		r.readGroup(t, directory, path, depth)
+	}
+	for i := uint64(0); i < tables && r.work <= maxMapWork; i++ {
+		table := r.word(directory + i*wordSize)
+		r.work++
+		for g := uint64(0); g <= r.word(table+tableGroups+wordSize) && r.work <= maxMapWork; g++ {
+			r.readGroup(t, r.word(table+tableGroups)+g*r.word(t+mapGroupSpan), path, depth)
+		}
+	}
+}
+
+func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
+	r.work++
+	size, offset, flags := r.word(t+mapGroupSpan+wordSize), r.word(t+mapGroupSpan+2*wordSize), r.integer(t+mapGroupSpan+3*wordSize, 4)
+	for i := range uint64(mapGroupSize) {
+		if empty := r.integer(group+i, 1) < 0; empty {
+			continue
+		}
+		keyAt := group + mapGroupSize + i*size
+		elemAt := keyAt + offset
+		if flags&indirectKey != 0 {
+			keyAt = r.word(keyAt)
+		}
+		if flags&indirectElem != 0 {
+			elemAt = r.word(elemAt)
+		}
+		var key, elem value
+		r.read(r.elem(t), keyAt, path, depth+1, &key)
+		name := strings.TrimSuffix(string(key.all), "\x00")
+		if r.kind(r.elem(t)) != reflect.String {
+			name = "#" + name
+		}
+		r.read(r.word(t+typeList), elemAt, path+".#"+strings.ReplaceAll(name, ".", ""), depth+1, &elem)
+		if !elem.unstable {
+			r.slots[Slot{path, name}] = Content{elem.text, string(elem.all) + "."}
+		}
+	}
+}

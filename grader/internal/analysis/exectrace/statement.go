@@ -1,0 +1,230 @@
+package exectrace
+
+import (
+	"go/ast"
+	"go/token"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A Statement is a simple statement, or the head of one that contains others.
+type Statement struct {
+	Node     ast.Stmt
+	Function *ast.FuncDecl
+	Parent   *Statement // contains it; nil at the top of Function
+	Tests    bool       // it has a condition or a comparison
+	Calls    []*ast.CallExpr
+	Names    []string // see Names
+
+	number        int32
+	parts         []ast.Node
+	assignments   []assignment
+	before, after *Statement // in the same list
+	branches      bool       // it contains other statements
+	noise         bool       // it only prints, or does nothing
+}
+
+type assignment struct {
+	name      string
+	to, value ast.Expr
+}
+
+var (
+	printing = regexp.MustCompile(`(?i)print|debug|^(info|trace|warn|log)f?$`)
+	exiting  = regexp.MustCompile(`(?i)^(fatal|panic)(f|ln)?$`)
+	storing  = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
+)
+
+// newStatement returns the Statement for n, and the statements in its body.
+func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
+	s = &Statement{Node: n, branches: true}
+	switch n := n.(type) {
+	case *ast.IfStmt:
+		s.parts, s.Tests, inner = []ast.Node{n.Init, n.Cond}, true, n.Body.List
+	case *ast.ForStmt:
+		s.parts, s.Tests, inner = []ast.Node{n.Init, n.Cond, n.Post}, n.Cond != nil, n.Body.List
+	case *ast.RangeStmt:
+		s.parts, inner = []ast.Node{n.X}, n.Body.List
+		s.assignments = []assignment{{Name(n.Key), n.Key, n.X}, {Name(n.Value), n.Value, n.X}}
+	case *ast.SwitchStmt:
+		s.parts, inner = []ast.Node{n.Init, n.Tag}, n.Body.List
+	case *ast.TypeSwitchStmt:
+		s.parts, inner = []ast.Node{n.Init, n.Assign}, n.Body.List
+	case *ast.CaseClause:
+		for _, e := range n.List {
+			s.parts = append(s.parts, e)
+		}
+		s.Tests, inner = n.List != nil, n.Body
+	case *ast.SelectStmt:
+		for _, c := range n.Body.List {
+			s.parts = append(s.parts, c.(*ast.CommClause).Comm)
+		}
+		inner = n.Body.List
+	case *ast.CommClause:
+		inner, s.noise = n.Body, true
+	case *ast.BlockStmt:
+		inner, s.noise = n.List, true
+	case *ast.EmptyStmt:
+		s.branches, s.noise = false, true
+	default:
+		s.parts, s.branches = []ast.Node{n}, false
+	}
+	s.Names = Names(s.parts...)
+	s.Inspect(s.note)
+	if s.Calls != nil && exiting.MatchString(Callee(s.Calls[0])) { // it has a format, but does more than print
+		s.noise = false
+	}
+	return s, inner
+}
+
+// note records what a part of the statement does.
+func (s *Statement) note(n ast.Node) {
+	assign := func(to, value ast.Expr) { s.assignments = append(s.assignments, assignment{Name(to), to, value}) }
+	_, onlyCalls := s.Node.(*ast.ExprStmt)
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		for i, to := range n.Lhs {
+			assign(to, n.Rhs[min(i, len(n.Rhs)-1)])
+		}
+	case *ast.ValueSpec:
+		for i, value := range n.Values {
+			assign(n.Names[min(i, len(n.Names)-1)], value)
+		}
+	case *ast.IncDecStmt:
+		assign(n.X, n.X)
+	case *ast.BinaryExpr:
+		s.Tests = s.Tests || n.Op.Precedence() <= token.EQL.Precedence()
+	case *ast.BasicLit:
+		s.noise = s.noise || (onlyCalls && n.Kind == token.STRING && strings.Contains(n.Value, "%"))
+	case *ast.CallExpr:
+		s.Calls = append(s.Calls, n)
+		s.noise = s.noise || (onlyCalls && printing.MatchString(Callee(n)))
+		if len(n.Args) == 0 || !storing.MatchString(Callee(n)) {
+			break
+		}
+		to := n.Args[0]
+		method, ok := n.Fun.(*ast.SelectorExpr)
+		setsReceiver := ok && Name(method.X) != "atomic" && Callee(n) != "Decode"
+		if onlyCalls && setsReceiver {
+			to = method.X
+		} else if Callee(n) == "Add" {
+			break // to a time
+		}
+		assign(to, n.Args[len(n.Args)-1])
+	}
+}
+
+// Next returns the following statement within the same braces or case, or nil.
+func (s *Statement) Next() *Statement { return s.after }
+
+// InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
+func (s *Statement) InPrinter() bool { return printing.MatchString(s.Function.Name.Name) }
+
+// Inspect calls f for each node of the statement, except for those within function literals.
+func (s *Statement) Inspect(f func(ast.Node)) { inspect(s.parts, f) }
+
+func inspect(parts []ast.Node, f func(ast.Node)) {
+	for _, p := range parts {
+		if p == nil {
+			continue
+		}
+		ast.Inspect(p, func(n ast.Node) bool {
+			if n != nil {
+				f(n)
+			}
+			_, literal := n.(*ast.FuncLit)
+			return !literal
+		})
+	}
+}
+
+// Names returns the names in some code. Those of fields and methods begin with a dot.
+func Names(code ...ast.Node) (names []string) {
+	selected := map[*ast.Ident]bool{}
+	inspect(code, func(n ast.Node) {
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			selected[n.Sel], names = true, append(names, Name(n))
+		case *ast.Ident:
+			if !selected[n] {
+				names = append(names, n.Name)
+			}
+		}
+	})
+	return names
+}
+
+// Name returns the variable that an expression stands for: "x" for x, ".next" for rf.next[i], or "".
+func Name(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return "." + e.Sel.Name
+	case *ast.IndexExpr:
+		return Name(e.X)
+	case *ast.SliceExpr:
+		return Name(e.X)
+	case *ast.StarExpr:
+		return Name(e.X)
+	case *ast.ParenExpr:
+		return Name(e.X)
+	case *ast.UnaryExpr:
+		return Name(e.X)
+	}
+	return ""
+}
+
+// Callee returns the name of the function or method that is called.
+func Callee(c *ast.CallExpr) string { return strings.TrimPrefix(Name(c.Fun), ".") }
+
+// Call returns the statement's first call of a function with one of these names, or nil.
+func (s *Statement) Call(names ...string) *ast.CallExpr {
+	for _, c := range s.Calls {
+		if slices.Contains(names, Callee(c)) {
+			return c
+		}
+	}
+	return nil
+}
+
+// Uses reports whether the statement mentions one of these fields.
+func (s *Statement) Uses(fields ...string) bool {
+	return slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && slices.Contains(fields, n[1:]) })
+}
+
+// Assigns returns the value that the statement gives to a variable, or nil. name is a result of Name.
+func (s *Statement) Assigns(name string) ast.Expr {
+	for _, a := range s.assignments {
+		if a.name == name && name != "" {
+			return a.value
+		}
+	}
+	return nil
+}
+
+// Sets returns the value that the statement gives to a Variable or to a field on its path, or nil.
+func (s *Statement) Sets(v Variable) ast.Expr {
+	for field := range strings.SplitSeq(string(v), ".") {
+		if value := s.Assigns("." + strings.TrimSuffix(field, "[]")); value != nil {
+			return value
+		}
+	}
+	return nil
+}
+
+// SetsOwn is stricter than Sets. It reports whether the statement assigns to the Variable's last field, and in a method
+// only through the receiver. So reply.Term = rf.Term doesn't count.
+func (s *Statement) SetsOwn(v Variable) bool {
+	return slices.ContainsFunc(s.assignments, func(a assignment) bool {
+		if a.name != "."+v.Field() {
+			return false
+		}
+		receiver := s.Function.Recv
+		if receiver.NumFields() == 0 || len(receiver.List[0].Names) == 0 {
+			return true
+		}
+		return slices.Contains(Names(a.to), receiver.List[0].Names[0].Name)
+	})
+}

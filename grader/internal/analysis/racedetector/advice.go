@@ -1,0 +1,154 @@
+package racedetector
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Title returns a heading for the race.
+func (r Race) Title() i18n.Text {
+	if r.Variable == "" {
+		return i18n.New("Data race", "数据竞争")
+	}
+	return i18n.Sprintf("Data race on %s", "%s 上的数据竞争", r.Variable)
+}
+
+// Command returns the command that repeats the race.
+func (r Race) Command() string { return fmt.Sprintf("grade race %s --seed %d", r.Test, r.Seed) }
+
+// FullAdvice returns the advice, and then the lines in r.Shared.
+func (r Race) FullAdvice() i18n.Text {
+	var places []string
+	for _, p := range r.Shared {
+		places = append(places, p.String())
+	}
+	if places == nil {
+		return r.Advice
+	}
+	return i18n.Sprintf("%v See %s.", "%v请看 %s。", r.Advice, strings.Join(places, ", "))
+}
+
+// Where returns the place of an access, and says so if its line is uncertain.
+func (a Access) Where() i18n.Text {
+	if a.Near {
+		return i18n.Sprintf("near %s", "%s 附近", a.At.String())
+	}
+	return i18n.Verbatim(a.At.String())
+}
+
+// function returns the name of the function that the goroutine began with.
+func (a Access) function() string {
+	name := a.Stack[len(a.Stack)-1].Func
+	return name[strings.LastIndex(name, ".")+1:]
+}
+
+// sentence returns the text for a.What.
+func (a Access) sentence() i18n.Text {
+	if a.encodesReply {
+		return i18n.Sprintf("The reply of %s is encoded after the handler has returned, without a lock.",
+			"%s 的回复在处理函数返回之后才编码，这时没有持有锁。", a.function())
+	}
+	who := i18n.Sprintf("A call to %s", "对 %s 的调用", a.function())
+	switch {
+	case a.Entry == EntryRPC:
+		who = i18n.Sprintf("The RPC handler %s", "RPC 处理函数 %s ", a.function())
+	case a.Started != nil && a.Entry == EntryTimer:
+		who = i18n.Sprintf("The timer set at %s", "在 %s 设置的定时器", a.Started.String())
+	case a.Started != nil:
+		who = i18n.Sprintf("The goroutine started at %s", "在 %s 启动的 goroutine ", a.Started.String())
+	}
+	does := i18n.New("reads it", "读取它")
+	switch {
+	case a.onChannel && a.Write:
+		does = i18n.New("closes it", "关闭它")
+	case a.onChannel:
+		does = i18n.New("sends on it", "向它发送")
+	case a.Write:
+		does = i18n.New("writes it", "写入它")
+	}
+	if a.In != "" {
+		does = i18n.Sprintf("%v in %s", "通过 %[2]s %[1]v", does, a.In)
+	}
+	if a.Locks == nil {
+		return i18n.Sprintf("%v %v without a lock.", "%v%v，没有持有锁。", who, does)
+	}
+	var names []string
+	for _, l := range a.Locks {
+		if l.Reading {
+			l.Name += " (RLock)"
+		}
+		names = append(names, l.Name)
+	}
+	return i18n.Sprintf("%v %v while holding %s.", "%v%v，持有 %s。", who, does, strings.Join(names, ", "))
+}
+
+func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
+
+// innocence is lowest for the access that most likely needs a change.
+func (a Access) innocence() int {
+	switch unlocked := a.Locks == nil; {
+	case unlocked && (a.InCall() || a.encodesReply || a.inMake()):
+		return 0
+	case unlocked && a.Write:
+		return 1
+	case unlocked:
+		return 2
+	case a.Write:
+		return 3
+	}
+	return 4
+}
+
+// advise orders the accesses, and sets the advice. element says that the memory is inside a slice or a map.
+func (r *Race) advise(element bool) {
+	slices.SortStableFunc(r.Accesses[:], func(a, b Access) int {
+		return cmp.Or(cmp.Compare(a.innocence(), b.innocence()), a.At.Compare(b.At))
+	})
+	r.Advice = adviceFor(r.Accesses[0], r.Accesses[1], element)
+}
+
+func adviceFor(a, other Access, element bool) i18n.Text {
+	sends := a.InCall() || a.encodesReply
+	switch {
+	case a.onChannel && a.Write && other.Write:
+		return i18n.New("Close the channel in only one place. Closing it a second time panics.",
+			"请只在一处关闭这个 channel。再次关闭会引发 panic。")
+	case a.onChannel: // leaving it open is no general remedy, because the labs of 2025 require closing applyCh
+		return i18n.New(
+			"Close the channel only after all sends have ended, for example in the only goroutine that sends. A send on a closed channel panics.",
+			"请等所有发送都结束之后再关闭 channel，例如由唯一负责发送的 goroutine 来关闭。向已关闭的 channel 发送会引发 panic。")
+	case a.InCall() && a.Write:
+		return i18n.New("Give each call a new reply, and read it only after that Call has returned.",
+			"请为每次调用使用新的 reply，并且等这次 Call 返回之后再读取它。")
+	case sends && element:
+		return i18n.New(
+			"Copy the entries while you hold the lock, and send the copy. A slice or a map in a message shares its memory with the original.",
+			"请在持有锁时复制这些条目，然后发送副本。消息里的切片或 map 与原来的变量共用内存。")
+	case sends:
+		return i18n.New("Give each message its own struct, and don't change it once it is being sent.",
+			"请为每条消息使用单独的结构体，开始发送之后就不要再修改它。")
+	case a.inMake() && a.Locks == nil:
+		return i18n.Sprintf("Start your goroutines at the end of %s, after everything is set up.",
+			"请在 %s 的末尾、一切都初始化之后再启动 goroutine。", a.function())
+	case other.Locks == nil:
+		return i18n.New("Hold the same lock in both places, or give each goroutine its own copy.",
+			"请在两处持有同一把锁，或者让每个 goroutine 使用自己的副本。")
+	case a.Locks == nil && a.Write:
+		return i18n.Sprintf("Take %s before you write it.", "请先锁住 %s，再写入它。", other.Locks[0].Name)
+	case a.Locks == nil && element:
+		return i18n.Sprintf("Take %s before you read it, or copy the elements while you hold the lock. Assigning a slice or a map copies none.",
+			"请先锁住 %s 再读取它，或者在持有锁时复制其中的元素。对切片或 map 赋值并不会复制元素。", other.Locks[0].Name)
+	case a.Locks == nil:
+		return i18n.Sprintf("Take %s before you read it, or use a copy that you made while holding the lock.",
+			"请先锁住 %s 再读取它，或者使用持有锁时复制的副本。", other.Locks[0].Name)
+	case slices.ContainsFunc(a.Locks, func(l Lock) bool { return l.Reading && slices.Contains(other.Locks, l) }):
+		return i18n.New("Use Lock where you write it. Several goroutines can hold RLock at the same time.",
+			"写入时请使用 Lock。多个 goroutine 可以同时持有 RLock。")
+	}
+	return i18n.New("Hold the same lock in both places. Different locks don't exclude each other.",
+		"请在两处持有同一把锁。不同的锁之间不会互斥。")
+}

@@ -1,0 +1,50 @@
+package racedetector
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
+	locked := Access{Write: true, Locks: []Lock{{Name: "rf.mu"}}}
+	reader := []Lock{{Name: "rf.mu", Reading: true}}
+	for want, c := range map[string]struct {
+		wrong, other Access
+		element      bool
+	}{
+		"Take rf.mu before you read it, or use a copy": {Access{}, locked, false},
+		"Take rf.mu before you read it, or copy the":   {Access{}, locked, true},
+		"Take rf.mu before you write it":               {Access{Write: true}, locked, false},
+		"Copy the entries":                             {Access{In: inCall}, locked, true},
+		"send the copy":                                {Access{encodesReply: true}, Access{Write: true}, true},
+		"Give each message its own struct":             {Access{In: inCall}, locked, false},
+		"Give each call a new reply":                   {Access{In: inCall, Write: true}, Access{}, false},
+		"at the end of Make":                           {Access{Entry: EntryMake, Stack: []Place{{Func: "Make"}}}, locked, false},
+		"give each goroutine its own copy":             {Access{Write: true}, Access{}, false},
+		"Use Lock where you write it":                  {Access{Write: true, Locks: reader}, Access{Locks: reader}, false},
+		"only after all sends have ended":              {Access{Write: true, onChannel: true}, Access{onChannel: true}, false},
+		"Close the channel in only one place":          {Access{Write: true, onChannel: true}, Access{Write: true, onChannel: true, Locks: locked.Locks}, false},
+		"Different locks":                              {locked, Access{Locks: []Lock{{Name: "kv.mu"}}}, false},
+	} {
+		c.wrong.At.Line = 1
+		r := Race{Accesses: [2]Access{c.other, c.wrong}}
+		if r.advise(c.element); r.Accesses[0].At.Line != 1 || !strings.Contains(r.Advice.En, want) {
+			t.Errorf("want %q, got %+v", want, r)
+		}
+	}
+}
+
+func TestEachVariableGetsOneEntry(t *testing.T) {
+	race := func(variable string, declared *Place, line int, near bool) Race {
+		return Race{Variable: variable, Declared: declared, Accesses: [2]Access{
+			{At: Place{Line: line}, Near: near}, {At: Place{Line: 100 + line}, Locks: []Lock{{Name: "mu"}}},
+		}}
+	}
+	got := ByVariable([]Race{
+		race("rf.log", nil, 1, true), race("rf.log", nil, 2, false), race("rf.log", nil, 3, false), race("rf.log", nil, 3, false),
+		race("reply", &Place{Line: 4}, 5, false), race("reply", &Place{Line: 4}, 5, false), race("reply", &Place{Line: 6}, 7, false),
+	})
+	if len(got) != 3 || got[0].Accesses[0].At.Line != 2 || len(got[0].Others) != 1 || got[0].Others[0].Line != 3 {
+		t.Errorf("got %+v", got)
+	}
+}

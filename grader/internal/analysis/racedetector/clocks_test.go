@@ -1,0 +1,53 @@
+package racedetector
+
+import (
+	"math/big"
+	"math/rand/v2"
+	"testing"
+)
+
+// Random tasks start, end, synchronize and use a few words. The model keeps the set of all accesses before each task.
+// The detector reuses slots and drops records, but each of its conflicts must be one in the model.
+func TestConflictsAreUnordered(t *testing.T) {
+	type modelled struct {
+		task
+		past big.Int
+	}
+	conflicts := 0
+	for seed := range uint64(200) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		d := newDetector(&pass{seen: map[[2]origin]bool{}}, nil, 0)
+		d.Memory, d.site = make(noise, noiseSize), &site{role: own}
+		tasks, released := make([]modelled, 6), make([]big.Int, 2)
+		for i := range tasks {
+			tasks[i].slot = noSlot
+		}
+		for d.serial = range uint32(3000) {
+			m, key := &tasks[r.IntN(len(tasks))], r.Uint32N(2)
+			switch r.IntN(8) {
+			case 0, 1:
+				d.release(&m.task, key)
+				released[key].Or(&released[key], &m.past)
+			case 2, 3, 4:
+				d.acquire(&m.task, key)
+				m.past.Or(&m.past, &released[key])
+			case 5:
+				d.freeSlot(&m.task)
+				*m = modelled{task: task{slot: noSlot}}
+			default:
+				d.access(&m.task, r.Uint32N(64), 1+r.Uint32N(9), origin{int32(d.serial), mode(r.IntN(2))})
+				m.past.SetBit(&m.past, int(d.serial), 1)
+			}
+			for _, c := range d.conflicts {
+				old, now := c.accesses[0], c.accesses[1]
+				if conflicts++; m.past.Bit(int(old.serial)) == 1 || (old.mode|now.mode)&write == 0 || old.mask&now.mask == 0 {
+					t.Fatalf("seed %d: %+v is no race", seed, c)
+				}
+			}
+			d.conflicts = nil
+		}
+	}
+	if conflicts == 0 {
+		t.Error("there was no conflict")
+	}
+}

@@ -1,0 +1,193 @@
+package racedetector
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+)
+
+// A side is one access of a conflict.
+type side struct {
+	*moment
+	mode    mode
+	anchors []anchor // nil unless the student's function itself loads or stores
+}
+
+func (s side) use() use {
+	if s.mode&write != 0 {
+		return writes
+	}
+	return reads
+}
+
+// describe turns conflicts into races. It leaves out those that are not in the student's code, or only repeat another.
+func (p *Program) describe(conflicts []conflict, w *witness) (list []Race) {
+	for _, c := range conflicts {
+		if r, ok := p.race(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
+	var sides [2]side
+	for i, access := range c.accesses {
+		m := w.moments[access.serial]
+		if m == nil { // the run was cancelled
+			return r, false
+		}
+		if sides[i] = (side{moment: m, mode: access.mode}); m.site.role == own && m.site.hook == nil {
+			sides[i].anchors = p.anchors(m.site)
+		}
+	}
+	o := sides[0].objects[c.address]
+	if !o.inServer {
+		o = sides[1].objects[c.address]
+	}
+	if slices.ContainsFunc(o.path, p.isHidden) {
+		return r, false
+	}
+
+	r = Race{Server: c.server, Client: c.client, Time: c.time}
+	t := p.name(&r, o, sides)
+	for i, s := range sides {
+		if r.Accesses[i], ok = p.access(s, t); !ok {
+			return r, false
+		}
+	}
+	r.advise(t.element)
+	return r, true
+}
+
+// isHidden reports whether a field is inside a map or a function value. Then that value has a race too.
+func (p *Program) isHidden(f field) bool {
+	isGos := strings.HasPrefix(f.shape, goruntime.MapGroup) || strings.HasPrefix(f.shape, goruntime.Closure)
+	return isGos && !p.source().declares(f.shape)
+}
+
+// access describes a side. It reports false if none of the student's lines has led to it.
+func (p *Program) access(s side, t *target) (a Access, ok bool) {
+	a = Access{Write: s.mode&write != 0, Entry: p.entry(s.moment), onChannel: s.mode&ofChannel != 0}
+	calls := p.stack(&a, s, t)
+	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
+	if a.encodesReply { // the handler has returned
+		calls, _ = p.ownCalls(s.first.Start())
+		a.In = inCodec
+	}
+	if calls == nil {
+		return a, false
+	}
+	for i, c := range calls {
+		if i == 0 || !wrapper.MatchString(c.Function) {
+			a.Stack = append(a.Stack, p.place(c))
+		}
+	}
+	if len(a.Stack) > maxStack {
+		a.Stack = slices.Delete(a.Stack, maxStack-1, len(a.Stack)-1)
+	}
+	a.At, a.Text = a.Stack[0], p.source().text(calls[0].Line)
+	if started, _ := p.ownCalls(s.started); started != nil {
+		a.Started = new(p.place(started[0]))
+	}
+	for _, l := range s.locks {
+		name := ""
+		if locked, _ := p.ownCalls(l.at); locked != nil {
+			name = p.source().lockAt(locked[0].Line)
+		}
+		a.Locks = append(a.Locks, Lock{cmp.Or(name, "sync.Locker"), l.reading})
+	}
+	a.What = a.sentence()
+	return a, true
+}
+
+// maxStack limits Access.Stack.
+const maxStack = 8
+
+// wrapper matches the functions that the compiler adds for go and defer.
+var wrapper = regexp.MustCompile(`\.(go|defer)wrap\d+$`)
+
+// stack returns the student's lines that have led to an access, the innermost first. It sets a.In and a.Near.
+func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) {
+	callee := p.nameAt(s.site.First)
+	if s.site.role == own {
+		callee = ""
+	}
+	if s.anchors != nil {
+		m := p.source().find(s.anchors, t, s.use())
+		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inside != "" })
+		switch {
+		case m.distance >= wrongSide && inlined >= 0:
+			calls, callee = s.anchors[inlined].calls, s.anchors[inlined].inside
+		case m.mention != nil:
+			calls = m.calls
+		default:
+			calls, a.Near = s.anchors[0].calls, true
+		}
+	}
+	isRPC := false
+	for _, pc := range s.callers {
+		more, inside := p.ownCalls(pc)
+		if calls == nil {
+			callee, isRPC = cmp.Or(inside, callee), isRPC || strings.HasPrefix(p.nameAt(pc), "labrpc.")
+		}
+		calls = append(calls, more...)
+	}
+	switch name := lastElement(callee); {
+	case isRPC:
+		a.In = inCall
+	case strings.HasPrefix(name, inCodec+"."):
+		a.In = inCodec
+	case !strings.HasPrefix(plainName(callee), "kit/"):
+		a.In = name
+	}
+	return calls
+}
+
+// entries has the Entry for the functions of the kit that call the student's code.
+var entries = map[string]string{
+	"kit/guest.(*server).serve":    EntryRPC,
+	"kit/guest.(*server).start":    EntryStart,
+	"kit/guest.(*server).snapshot": EntrySnapshot,
+	"kit/guest.(*service).apply":   EntrySnapshot,
+	"kit/guest.(*server).observe":  EntryGetState,
+	"kit/guest.(*server).makeNode": EntryMaker,
+}
+
+func (p *Program) entry(m *moment) string {
+	switch {
+	case p.nameAt(m.creator) == goruntime.TimerFunc:
+		return EntryTimer
+	case m.started != 0:
+		return EntryGo
+	}
+	outermost := p.nameAt(m.site.First)
+	for _, pc := range m.callers {
+		switch entry := entries[p.nameAt(pc)]; {
+		case p.roleAt(pc) == own:
+			outermost = p.nameAt(pc)
+		case entry == EntryMaker && strings.HasSuffix(outermost, ".Make"):
+			return EntryMake
+		case entry != "":
+			return entry
+		}
+	}
+	return EntryCall
+}
+
+func (p *Program) place(c instrument.Call) Place {
+	_, function, _ := strings.Cut(lastElement(c.Function), ".")
+	return Place{File: p.files[c.File].Path, Line: c.Line.Line, Func: function}
+}
+
+// lastElement returns a function's name without the path to its package, and without type arguments.
+func lastElement(name string) string {
+	if open, end := strings.Index(name, "["), strings.LastIndex(name, "]"); 0 <= open && open < end {
+		name = name[:open] + name[end+1:]
+	}
+	return clip(name[strings.LastIndex(name, "/")+1:], maxName)
+}

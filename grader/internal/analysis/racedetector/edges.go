@@ -1,0 +1,254 @@
+package racedetector
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+)
+
+// An edge orders what one task has done before what another will do. Once, WaitGroup, Map and context need no hooks.
+// They consist of atomics, semaphores and channels.
+
+// hooks run when a function begins and when it returns. Either may be nil. An entry may run twice.
+// An exit may read the arguments that the function never assigns to.
+type hooks struct{ entry, exit hook }
+
+// Functions of the kit, by their plain names.
+const (
+	kitEvent     = "kit/guest.(*server).do"
+	kitOperation = "kit/guest.(*server).invoke"
+	kitSnapshot  = "kit/guest.(*server).snapshot"
+	kitService   = "kit/guest.(*service)."
+	kitServer    = "kit/guest.remoteMethods"
+	kitLoop      = "kit/sched.(*Loop).look"
+	kitMutex     = "kit/sync.(*Mutex)."
+	kitRWMutex   = "kit/sync.(*RWMutex)."
+)
+
+// kitHooks is like goruntime.Hooks. The kit itself keeps Go from inlining the methods that lock.
+var kitHooks = []goruntime.Hook{
+	{Name: kitEvent, Words: 2},
+	{Name: kitOperation, Words: 8},
+	{Name: kitSnapshot, Words: 6},
+	{Name: kitService + "apply", Words: 2, NeededBy: kitService + "run"},
+	{Name: kitService + "restore", Words: 2, NeededBy: kitService + "run"},
+	{Name: kitLoop, Words: 1, NeededBy: kitLoop},
+	{Name: kitMutex + "Unlock", Words: 1, NeededBy: kitMutex + "Unlock"},
+	{Name: kitRWMutex + "Unlock", Words: 1, NeededBy: kitRWMutex + "Unlock"},
+	{Name: kitRWMutex + "RUnlock", Words: 1, NeededBy: kitRWMutex + "RUnlock"},
+}
+
+// Keys in detector.clocks that are not addresses. An empty pool returns nil, so they begin after its offset.
+const (
+	keyCoroutines = afterPut + 1 + iota
+	keyOperations
+	keyService
+)
+
+// An object has further clocks at these offsets, where no atomic can be.
+const (
+	afterWriters = 1
+	afterReaders = 2
+	afterPut     = 3
+)
+
+func hooksOf(name string) hooks {
+	if m := atomics.FindStringSubmatch(name); m != nil {
+		return hooks{entry: atomicOperation(m[1], m[2])}
+	}
+	if goruntime.IsMalloc(name) {
+		return hooks{exit: (*detector).allocated}
+	}
+	return hooksByName[name]
+}
+
+var hooksByName = map[string]hooks{
+	goruntime.Newproc:  {entry: (*detector).noteGo},
+	goruntime.Newproc1: {exit: (*detector).started},
+	goruntime.Goexit:   {entry: func(d *detector, t *task, _ uint32) { d.freeSlot(t) }},
+	// From now on, the memory of any variable may become that of another.
+	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.forget() }},
+
+	goruntime.Makechan:  {exit: (*detector).madeChannel},
+	goruntime.Chansend:  transfer(true, 4),
+	goruntime.Chanrecv:  transfer(false, 3),
+	goruntime.Closechan: {entry: (*detector).closeChannel},
+	goruntime.Select:    {(*detector).beginSelect, (*detector).endSelect},
+
+	goruntime.SetTimer: {entry: (*detector).setTimer},
+	goruntime.RunTimer: {entry: (*detector).runTimer},
+
+	goruntime.Semacquire: {exit: (*detector).woken},
+	goruntime.Semrelease: {entry: (*detector).wake},
+	goruntime.CondWait:   {exit: (*detector).woken},
+	goruntime.CondOne:    {entry: (*detector).wake},
+	goruntime.CondAll:    {entry: (*detector).wake},
+
+	goruntime.PoolPut: {entry: (*detector).put},
+	goruntime.PoolGet: {exit: func(d *detector, t *task, a uint32) { d.acquire(t, d.word(a, 2)+afterPut) }},
+
+	goruntime.CoroLeave:  {entry: func(d *detector, _ *task, a uint32) { d.release(d.taskOf(d.word(a, 0)), keyCoroutines) }},
+	goruntime.CoroStart:  {entry: (*detector).resume},
+	goruntime.CoroSwitch: {exit: (*detector).resume},
+
+	goruntime.MapLen:   {entry: readsMap(0, byCodec)}, // labgob reads maps with reflect
+	goruntime.MapClone: {entry: readsMap(1, byLibrary)},
+
+	kitMutex + "Lock":       lock(afterWriters, false),
+	kitMutex + "TryLock":    lock(afterWriters, true),
+	kitMutex + "Unlock":     unlock(afterWriters),
+	kitRWMutex + "Lock":     lock(afterWriters, false),
+	kitRWMutex + "TryLock":  lock(afterWriters, true),
+	kitRWMutex + "Unlock":   unlock(afterWriters),
+	kitRWMutex + "RLock":    lock(afterReaders, false),
+	kitRWMutex + "TryRLock": lock(afterReaders, true),
+	kitRWMutex + "RUnlock":  unlock(afterReaders),
+
+	// The kit uses a goroutine for many events. In the course, each has a new one.
+	kitEvent: {entry: func(d *detector, t *task, _ uint32) {
+		d.renew(t, t.creator)
+		d.join(&t.clock, d.made)
+	}},
+	// A client does one operation after the other.
+	kitOperation: {
+		func(d *detector, t *task, _ uint32) { d.acquire(t, keyOperations) },
+		func(d *detector, t *task, _ uint32) { d.release(t, keyOperations) },
+	},
+	kitLoop:   {entry: (*detector).addCounter},
+	kitServer: {entry: (*detector).addRoot},
+
+	kitService + "apply":   {(*detector).actAsService, (*detector).actAsService},
+	kitService + "restore": {(*detector).actAsService, (*detector).actAsService},
+	kitSnapshot:            {(*detector).actAsService, (*detector).actAsService},
+}
+
+// actAsService orders what a real service does on one goroutine: it receives messages, and calls Snapshot. In the kit,
+// a Snapshot that a test asks for is an event with its own task.
+func (d *detector) actAsService(t *task, _ uint32) {
+	d.acquire(t, keyService)
+	d.release(t, keyService)
+}
+
+// started orders a go statement before its goroutine. Go reuses the goroutines that have ended.
+func (d *detector) started(_ *task, args uint32) {
+	parent, child := d.taskOf(d.word(args, 1)), d.taskOf(d.word(args, 4))
+	d.renew(child, instrument.PC(d.word(args, 2)))
+	d.releaseTo(parent, &child.clock)
+	child.started = parent.starts
+	if d.roleAt(child.creator) == kit {
+		d.join(&child.clock, d.made)
+	}
+}
+
+func (d *detector) resume(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
+
+func (d *detector) setTimer(t *task, args uint32) {
+	if !t.silent { // the scheduler sets those of time.Sleep
+		d.release(t, d.word(args, 0))
+		d.notePlace(d.word(args, 0), d.ownCaller())
+	}
+}
+
+// runTimer gives the scheduler the timer's clock. It then sends on a channel, or starts a goroutine.
+func (d *detector) runTimer(t *task, args uint32) {
+	if t.silent {
+		t.clock, t.starts = t.clock[:0], d.setAt[d.word(args, 0)]
+	}
+	d.acquire(t, d.word(args, 0))
+}
+
+// woken and wake are for semaphores and conditions. The garbage collector's semaphores would order all tasks.
+func (d *detector) woken(t *task, args uint32) {
+	if !t.muted && d.caller(args) != goRuntime {
+		d.acquire(t, d.word(args, 0))
+	}
+}
+
+func (d *detector) wake(t *task, args uint32) {
+	if !t.muted {
+		d.release(t, d.word(args, 0))
+	}
+}
+
+func (d *detector) put(t *task, args uint32) {
+	if d.caller(args) != noEdges {
+		d.release(t, d.word(args, 2)+afterPut)
+	}
+}
+
+func readsMap(argument int, m mode) hook {
+	return func(d *detector, t *task, args uint32) {
+		if address := d.word(args, argument); address != 0 {
+			d.access(t, address, wordSize, origin{t.site, m})
+		}
+	}
+}
+
+// addCounter notes a variable that the kit has added to one of the student's loops.
+func (d *detector) addCounter(_ *task, args uint32) {
+	if address := d.word(args, 0); !d.counters[address] {
+		d.counters[address] = true
+		d.reserve(objectWords)
+	}
+}
+
+// lock returns the hooks of a method that locks for writers or for readers.
+func lock(side uint32, mayFail bool) hooks {
+	return hooks{
+		func(d *detector, t *task, args uint32) { t.lock, t.muted = d.word(args, 0), true },
+		func(d *detector, t *task, args uint32) {
+			if t.muted = false; mayFail && !d.flag(args, 1) {
+				return
+			}
+			if d.acquire(t, t.lock+afterWriters); side == afterWriters {
+				d.acquire(t, t.lock+afterReaders)
+			}
+			d.noteLock(t, heldLock{address: t.lock, reading: side == afterReaders}, d.returnAddress(args))
+		},
+	}
+}
+
+func unlock(side uint32) hooks {
+	return hooks{
+		func(d *detector, t *task, args uint32) {
+			t.lock, t.muted = d.word(args, 0), true
+			d.release(t, t.lock+side)
+			t.locks = slices.DeleteFunc(t.locks, func(l heldLock) bool { return l.address == t.lock })
+		},
+		func(_ *detector, t *task, _ uint32) { t.muted = false },
+	}
+}
+
+var atomics = regexp.MustCompile(`^sync/atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(?:Int|Uint|Pointer)(32|64|ptr)?$`)
+
+func atomicOperation(verb, bits string) hook {
+	loads, stores := verb != "Store", verb != "Load"
+	size, m := uint32(8), atomically
+	if bits == "32" {
+		size = 4
+	}
+	if stores {
+		m |= write
+	}
+	return func(d *detector, t *task, args uint32) {
+		if t.muted {
+			return
+		}
+		from, address := d.returnAddress(args), d.word(args, 0)
+		caller := d.roleAt(from)
+		if caller == noEdges {
+			return
+		}
+		if loads {
+			d.acquire(t, address)
+		}
+		if caller == own { // another access to it may be a plain one
+			d.access(t, address, size, origin{int32(from), m})
+		}
+		if stores {
+			d.release(t, address)
+		}
+	}
+}

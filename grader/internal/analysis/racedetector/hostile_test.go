@@ -1,0 +1,92 @@
+package racedetector
+
+import (
+	"encoding/binary"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// noise is a server's memory after unsafe code has overwritten it. Its words look like pointers into it, like
+// kinds of types, like return addresses, or like nothing.
+type noise []byte
+
+const noiseSize = 1 << 10
+
+func newNoise(r *rand.Rand, sites []site) (n noise) {
+	kinds := []reflect.Kind{reflect.Struct, reflect.Slice, reflect.Pointer, reflect.Array, reflect.Map}
+	for len(n) < noiseSize {
+		word := uint64(r.IntN(noiseSize) &^ (wordSize - 1))
+		switch choice := r.IntN(8); {
+		case choice == 0:
+			word = uint64(r.Uint32())
+		case choice < 3 && sites != nil:
+			word = uint64(sites[r.IntN(len(sites))].Last + 1)
+		}
+		n = binary.LittleEndian.AppendUint64(n, word|uint64(kinds[r.IntN(len(kinds))])<<56)
+	}
+	return n
+}
+
+func (n noise) Read(address, size uint32) []byte {
+	if uint64(address)+uint64(size) > uint64(len(n)) {
+		return nil
+	}
+	return n[address : address+size]
+}
+
+// A noisyServer lets a test call its probe.
+type noisyServer struct {
+	sim.Server
+	probe host.Probe
+}
+
+func (s *noisyServer) SetProbe(p host.Probe) { s.probe = p }
+func (s *noisyServer) StackPointer() uint32  { return noiseSize / 2 }
+
+func testHostileMemory(t *testing.T, s subject) {
+	var hooked []int
+	for i, site := range s.sites {
+		if site.hook != nil && site.Callee == nil {
+			hooked = append(hooked, i)
+		}
+	}
+	described := 0
+	for seed := range uint64(40) {
+		report := s.Check(func(wrap func(sim.Factory) sim.Factory, _ func() bool) {
+			r, server := rand.New(rand.NewPCG(seed, 0)), new(noisyServer)
+			memory := newNoise(r, s.sites)
+			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
+			for g := uint32(0); g < noiseSize; g += wordSize { // noise rarely looks like a go statement
+				d.taskOf(g).silent = false
+			}
+			for server.probe != nil {
+				number := r.IntN(len(s.sites))
+				if r.IntN(4) == 0 {
+					number = hooked[r.IntN(len(hooked))]
+				}
+				server.probe(memory, number, r.Uint32N(noiseSize)&^(wordSize-1), r.Uint32N(noiseSize+64)&^(wordSize-1))
+			}
+		}, 300_000)
+		if described += len(report.Races); !report.Cut || len(report.Races) > maxConflicts {
+			t.Errorf("seed %d: cut is %v, with %d races", seed, report.Cut, len(report.Races))
+		}
+	}
+	if described == 0 {
+		t.Error("the noise has never reached the code that describes a race")
+	}
+}
+
+func TestSearchInHostileMemoryIsLimited(t *testing.T) {
+	for seed := range uint64(300) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		s := search{memory: memory{newNoise(r, nil)}, target: r.Uint32N(4 * noiseSize)}
+		v, _ := s.from([]value{{address: wordSize, typ: 2 * wordSize}}, func(string) bool { return true })
+		if len(v.path) > 2*maxDepth+1 || s.visits > maxVisits+(maxDepth+1)*maxFields {
+			t.Errorf("seed %d: a path of %d fields after %d visits", seed, len(v.path), s.visits)
+		}
+	}
+}

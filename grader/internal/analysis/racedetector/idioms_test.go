@@ -1,0 +1,202 @@
+package racedetector
+
+import (
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// The numbers of servers that choose the idioms: see tryIdioms in testdata.
+const (
+	clean = iota + 3
+	racy
+	spinning
+	manyClocks
+	muchMemory
+)
+
+func exactly(name string) string { return "^" + regexp.QuoteMeta(name) + "$" }
+
+func TestIdioms(t *testing.T) {
+	files := read(fixtures + "correct")
+	for name, f := range read("testdata") {
+		files["raft/"+name] = f
+	}
+	// Only the end of Make orders these reads.
+	replace(t, files["raft/raft.go"], `\treturn rf\n`, "\ttryIdioms(len(peers), me)\n\tmade = true\n$0")
+	replace(t, files["raft/raft.go"], `func \(rf \*Raft\) (GetState|Start|Snapshot)\(.*\n`, "$0\tuse(made)\n")
+	replace(t, files["raft/raft.go"], `\z`, "var made bool\n")
+	s := compile(t, raftSource(files))
+	for _, test := range []struct {
+		name string
+		run  func(*testing.T, subject)
+	}{
+		{"clean ones have no race", testClean}, {"each edge is needed", testEdges}, {"racy ones have their race", testRacy},
+		{"the run stays the same", testSameRun}, {"greedy ones meet a limit", testLimits},
+		{"an unknown release turns the check off", testUnknownRelease}, {"hostile memory does no harm", testHostileMemory},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			s.t = t
+			test.run(t, s)
+		})
+	}
+}
+
+func testClean(t *testing.T, s subject) {
+	for seed := range uint64(9) {
+		if r := s.check(scenario{servers: clean, seed: seed}); r.Races != nil || r.Cut {
+			t.Errorf("seed %d: %+v", seed, r)
+		}
+	}
+}
+
+func testEdges(t *testing.T, s subject) {
+	accuses := func(s subject) bool {
+		return slices.ContainsFunc([]uint64{0, 1, 2}, func(seed uint64) bool {
+			return s.watch(scenario{servers: clean, seed: seed}, nil).conflicts != nil
+		})
+	}
+	for _, name := range []string{
+		goruntime.Sweep, goruntime.Makechan, goruntime.Chansend, goruntime.Chanrecv, goruntime.Closechan, goruntime.Select,
+		goruntime.SetTimer, goruntime.RunTimer, goruntime.CondWait, goruntime.CondOne, goruntime.CondAll,
+		goruntime.PoolGet, goruntime.PoolPut, goruntime.CoroStart, goruntime.CoroSwitch, goruntime.CoroLeave,
+		kitMutex + "Lock", kitMutex + "TryLock", kitMutex + "Unlock", kitRWMutex + "Lock", kitRWMutex + "TryLock",
+		kitRWMutex + "Unlock", kitRWMutex + "RLock", kitRWMutex + "TryRLock", kitRWMutex + "RUnlock", kitLoop,
+		"sync/atomic.LoadInt32", "sync/atomic.StoreInt32", "sync/atomic.AddInt64", "sync/atomic.CompareAndSwapInt32",
+		"sync/atomic.LoadPointer",
+	} {
+		if !accuses(s.without(exactly(name))) {
+			t.Errorf("no idiom needs the hook of %s", name)
+		}
+	}
+
+	// Libraries use Go's own locks, which consist of atomics and semaphores.
+	plain := s.without("^kit/sync")
+	if accuses(plain) {
+		t.Error("Go's own locks don't order the idioms")
+	}
+	for _, name := range []string{goruntime.Semacquire, goruntime.Semrelease} {
+		if !accuses(plain.without(exactly(name))) {
+			t.Errorf("no idiom needs the hook of %s", name)
+		}
+	}
+
+	// Without its hook, no goroutine would count at all. So this one only drops the edge.
+	orphans := s.without()
+	for i, site := range orphans.sites {
+		if s.nameAt(site.First) == goruntime.Newproc1 {
+			orphans.sites[i].hook = func(d *detector, t *task, args uint32) {
+				d.started(t, args)
+				clear(d.taskOf(d.word(args, 4)).clock)
+			}
+		}
+	}
+	if !accuses(orphans) {
+		t.Error("no idiom needs the edge of the go statement")
+	}
+}
+
+func testRacy(t *testing.T, s subject) {
+	found := s.check(scenario{servers: racy}).Races
+	for i, line := range strings.Split(string(read("testdata")["racy.go"].Data), "\n") {
+		_, variable, wanted := strings.Cut(line, "// want ")
+		here := slices.DeleteFunc(slices.Clone(found), func(r Race) bool { return !r.HasLine("raft/racy.go", i+1) })
+		isExact := func(r Race) bool {
+			a, b := r.Accesses[0], r.Accesses[1]
+			if channel, onlyClose := strings.CutPrefix(variable, "close "); onlyClose {
+				return r.Variable == channel && a.At.Line == i+1 && a.Write && a.onChannel && b.onChannel && !b.Write
+			}
+			return r.Variable == variable && a.At.Line == i+1 && b.At.Line == i+1 && !a.Near && !b.Near
+		}
+		if wanted && !slices.ContainsFunc(here, isExact) {
+			t.Errorf("racy.go:%d: want a race on %s, got %+v", i+1, variable, here)
+		}
+	}
+	if again := s.check(scenario{servers: racy}).Races; !reflect.DeepEqual(found, again) {
+		t.Error("the same run has other races")
+	}
+}
+
+func testSameRun(t *testing.T, s subject) {
+	plain, never := s.running(s.built.Wasm), func() bool { return false }
+	for _, sc := range []scenario{{servers: clean, seed: 1}, {servers: clean, seed: 2}, {servers: racy, seed: 2}} {
+		p := &pass{Program: s.Program, left: ample, seen: map[[2]origin]bool{}}
+		if s.run(sc, p.wrap, never) != plain.run(sc, func(f sim.Factory) sim.Factory { return f }, never) {
+			t.Errorf("%+v: the probes have changed the run", sc)
+		}
+	}
+}
+
+func testLimits(t *testing.T, s subject) {
+	for name, servers := range map[string]int{"probes in a step": spinning, "memory for clocks": manyClocks} {
+		if p := s.watch(scenario{servers: servers}, nil); !p.stopped || p.left <= 0 || p.conflicts != nil {
+			t.Errorf("%s: stopped is %v, with %d conflicts and work for %d probes left", name, p.stopped, len(p.conflicts), p.left)
+		}
+	}
+	r := s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) {
+		s.run(scenario{servers: racy}, wrap, enough)
+	}, 30_000)
+	if !r.Cut || r.Races == nil {
+		t.Errorf("with little work, want the first races of a run that is cut, got %+v", r)
+	}
+
+	p, most := &pass{Program: s.Program, left: ample}, 0
+	s.run(scenario{servers: muchMemory}, p.wrap, func() bool { most = max(most, p.pages); return false })
+	if most == 0 || most > maxPages+muchMemory || p.pages != 0 || p.words != 0 {
+		t.Errorf("%d pages at most, and %d pages and %d words at the end", most, p.pages, p.words)
+	}
+}
+
+func testUnknownRelease(t *testing.T, s subject) {
+	for want, change := range map[string]func(*instrument.Function){
+		"selectgo is missing":  func(f *instrument.Function) { f.Name += "2" },
+		"selectgo is inlined":  func(f *instrument.Function) { f.Inlined = []string{f.Name} },
+		"selectgo has 9 words": func(f *instrument.Function) { f.Args += wordSize },
+		"reuses memory early":  func(f *instrument.Function) { f.Inlined = []string{goruntime.EarlyFree} },
+	} {
+		functions := slices.Clone(s.symbols.Functions)
+		change(&functions[slices.IndexFunc(functions, func(f instrument.Function) bool { return f.Name == goruntime.Select })])
+		if err := checkHooks(functions); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q, got %v", want, err)
+		}
+	}
+}
+
+func TestOperationsOfAClientAreOrdered(t *testing.T) {
+	files := read(fixtures+"correct", fixtures+"correct-kv")
+	replace(t, files["kv/client.go"], `.*ck\.mu\.(Unl|L)ock\(\)`, "")
+	lab, _ := labs.Named("kv")
+	s := compile(t, submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"kv", "raft"}, Files: lab}})
+	sc := scenario{servers: 3, clients: 1}
+	if r := s.check(sc); r.Races != nil {
+		t.Errorf("a clerk needs no lock, but got %+v", r)
+	}
+	if r := s.without(exactly(kitOperation)).check(sc); r.Races == nil || r.Races[0].Client != 0 {
+		t.Errorf("without the edge, want a race in the client, got %+v", r)
+	}
+}
+
+func TestScriptedSnapshotsAreOrderedLikeAService(t *testing.T) {
+	files := read(fixtures + "correct")
+	replace(t, files["raft/apply.go"], `rf\.applyCh <- msg`, "marks[msg.CommandIndex+msg.SnapshotIndex] = 1\n$0")
+	replace(t, files["raft/snapshot.go"], `func \(rf \*Raft\) Snapshot\(.*\n`, "$0\tsum += marks[index]\n")
+	replace(t, files["raft/snapshot.go"], `\z`, "var marks [100]int\nvar sum int\n")
+	s := compile(t, raftSource(files))
+	sc := scenario{servers: 3, snapshots: true}
+	if r := s.check(sc); r.Races != nil || r.Cut {
+		t.Errorf("a service receives a message before its snapshot, but got %+v", r)
+	}
+	for _, name := range []string{kitService + "apply", kitService + "restore", kitSnapshot} {
+		if s.without(exactly(name)).watch(sc, nil).conflicts == nil {
+			t.Errorf("the server doesn't need the hook of %s", name)
+		}
+	}
+}

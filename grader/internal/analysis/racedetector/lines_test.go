@@ -1,0 +1,122 @@
+package racedetector
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
+)
+
+var programsFlag = flag.String("programs", fixtures+"variants/*", "compare the lines in the Rafts that match this `pattern`")
+
+// A listed is a load or a store in the compiler's listing, which has the line of every instruction.
+type listed struct {
+	function string
+	pc       instrument.PC // within the function
+	kind     instrument.SiteKind
+	offset   uint32
+}
+
+var listingLine = regexp.MustCompile(`^\t0x\w+ (\d+) \((.*:\d+)\)\t[IF]\d\d(Load|Store)\w*\t\$(\d+)$`)
+
+// listing returns the places of the student's loads and stores, with the base names of their files.
+func listing(t *testing.T, src submission.Source, s subject) map[listed][]string {
+	src.GoVersion = s.built.Go
+	tree, dir := must(submission.Prepare(src)), t.TempDir()
+	for name, data := range tree.Files {
+		must(0, os.MkdirAll(filepath.Join(dir, path.Dir(name)), 0o777))
+		must(0, os.WriteFile(filepath.Join(dir, name), data, 0o666))
+	}
+	cmd := exec.Command("go", "build", "-trimpath", "-gcflags=-S", path.Dir(s.built.Sources[0].Module))
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOWORK=off")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	kinds := map[string]instrument.SiteKind{"Load": instrument.SiteLoad, "Store": instrument.SiteStore}
+	places, function := map[listed][]string{}, ""
+	for line := range strings.SplitSeq(string(out), "\n") {
+		if name, _, ok := strings.Cut(line, " STEXT"); ok {
+			function = name
+		} else if m := listingLine.FindStringSubmatch(line); m != nil {
+			key := listed{function, instrument.PC(must(strconv.Atoi(m[1]))), kinds[m[3]], uint32(must(strconv.Atoi(m[4])))}
+			places[key] = append(places[key], path.Base(m[2]))
+		}
+	}
+	return places
+}
+
+// Without the edges of locks and channels, almost every access of a server is in a race. A few lines differ.
+// The compiler gives some loads the line that uses their value, and two lines in a row may read the same variable.
+func TestLinesAreThoseOfTheCompiler(t *testing.T) {
+	tier.Long(t)
+	all, differ := 0, 0
+	for _, dir := range must(filepath.Glob(*programsFlag)) {
+		t.Run(filepath.Base(dir), func(t *testing.T) {
+			src := raftSource(os.DirFS(dir))
+			s := compile(t, src).without(`^kit/sync|^sync|\.sem|\.chan|\.select`)
+			places, compared := listing(t, src, s), map[*site]bool{}
+			seen := map[[2]origin]bool{}
+			for seed := range uint64(6) {
+				sc, first := scenario{servers: 3, seed: seed}, &pass{Program: s.Program, left: ample, seen: seen}
+				s.run(sc, first.wrap, func() bool { return false })
+				w := s.watch(sc, newWitness(first.conflicts)).witness
+				for _, c := range first.conflicts {
+					r, ok := s.race(c, w)
+					for _, access := range c.accesses {
+						site := w.moments[access.serial].site
+						if want := s.listedAt(places, site); ok && want != nil && !compared[site] {
+							compared[site] = true
+							if !hasLine(t, r, site.Kind == instrument.SiteStore, want) {
+								differ++
+							}
+						}
+					}
+				}
+			}
+			all += len(compared)
+		})
+	}
+	if t.Logf("%d of %d lines differ", differ, all); 20*differ >= all {
+		t.Error("want fewer than one in twenty")
+	}
+}
+
+// listedAt returns the places in the student's files that the listing has for a site.
+func (s subject) listedAt(places map[listed][]string, at *site) (list []string) {
+	for pc := at.First; pc <= at.Last && at.Size > 0; pc++ {
+		list = append(list, places[listed{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
+	}
+	for _, place := range list {
+		if !slices.ContainsFunc(s.built.Sources, func(f submission.SourceFile) bool { return strings.HasPrefix(place, path.Base(f.Path)) }) {
+			return nil // a library's function was inlined
+		}
+	}
+	return list
+}
+
+// hasLine reports whether a race has one of the lines, for its write or for its read.
+func hasLine(t *testing.T, r Race, writes bool, want []string) bool {
+	var got []string
+	for _, a := range r.Accesses {
+		if a.Write != writes {
+			continue
+		}
+		if slices.ContainsFunc(a.Stack, func(p Place) bool { return slices.Contains(want, path.Base(p.String())) }) {
+			return true
+		}
+		got = append(got, a.Where().En)
+	}
+	t.Logf("%s, write %v: got %q, but the compiler says %q", r.Variable, writes, got, slices.Compact(want))
+	return false
+}

@@ -1,0 +1,151 @@
+package racedetector
+
+import (
+	"cmp"
+	"go/ast"
+	"go/types"
+	"slices"
+)
+
+// name sets the variable of a race, and returns what its mentions look like. The server's fields have their names from
+// the memory. Other variables have them from the line that has allocated them, or from the lines of the accesses.
+func (p *Program) name(r *Race, o object, sides [2]side) *target {
+	s := p.source()
+	t := s.targetOf(o)
+	if o.inServer {
+		r.Variable = s.pathName(o.path)
+		return t
+	}
+
+	made, _ := p.ownCalls(o.madeAt)
+	var candidates []ast.Expr
+	if !o.inHeap {
+		candidates = p.globalsAt(sides)
+	}
+	for _, call := range made { // an inlined function may return the memory
+		if candidates == nil {
+			candidates = s.assignedAt(call.Line)
+		}
+	}
+	chosen, t := p.choose(candidates, t, sides)
+	switch {
+	case len(o.path) > 0 && s.structs[o.path[0].shape] != "" && !o.path[0].inMessage(): // such as a clerk
+		r.Variable = s.pathName(o.path)
+	case chosen != nil:
+		r.Variable, r.Declared = p.variable(chosen)
+	default:
+		for _, side := range sides {
+			if m := s.find(side.anchors, t, side.use()); m.mention != nil && r.Variable == "" && nameIn(m.expr) != nil {
+				r.Variable, r.Declared = p.variable(baseOf(m.expr))
+			}
+		}
+	}
+	return t
+}
+
+// inMessage reports whether the struct looks like an RPC's. All fields of a request or a reply are one variable.
+func (f field) inMessage() bool { return ast.IsExported(f.shape) }
+
+func (s *source) targetOf(o object) *target {
+	t := new(target)
+	for i, f := range o.path {
+		switch {
+		case i >= o.direct && f.name == "":
+			t.element = true
+		case i >= o.direct:
+			t.fields = append(t.fields, f)
+		}
+		t.holders, t.owners = append(t.holders, f.name), append(t.owners, f.shape)
+	}
+	return t
+}
+
+// pathName returns a name such as rf.log. It ends before an element, and before the fields of a library's struct.
+func (s *source) pathName(path []field) (name string) {
+	for _, f := range path {
+		if f.name == "" || !s.declares(f.shape) {
+			break
+		}
+		if name = cmp.Or(name, s.structs[f.shape]); name != "" {
+			name += "."
+		}
+		name += f.name
+	}
+	return clip(name, maxName)
+}
+
+// maxCandidates limits the variables that choose compares.
+const maxCandidates = 16
+
+// globalsAt returns the variables of packages that the functions of the accesses mention, the closest first.
+func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
+	s, distances := p.source(), map[types.Object]int{}
+	for _, a := range slices.Concat(p.surroundings(sides[0]), p.surroundings(sides[1])) {
+		for _, m := range s.mentionsAround(a.calls[0].Line) {
+			name := baseOf(m.expr)
+			v, ok := s.info.Uses[name].(*types.Var)
+			if !ok || v.Kind() != types.PackageVar {
+				continue
+			}
+			if _, seen := distances[v]; !seen {
+				list, distances[v] = append(list, name), tooFar
+			}
+			distances[v] = min(distances[v], m.distance(a.calls[0].Line.Line, a.before))
+		}
+	}
+	slices.SortStableFunc(list, func(a, b ast.Expr) int {
+		return cmp.Compare(distances[s.info.Uses[nameIn(a)]], distances[s.info.Uses[nameIn(b)]])
+	})
+	return list
+}
+
+// surroundings returns a side's anchors or, if a library has the access, the student's call.
+func (p *Program) surroundings(s side) []anchor {
+	for _, pc := range s.callers {
+		if calls, _ := p.ownCalls(pc); calls != nil && s.anchors == nil {
+			return []anchor{{calls: calls}}
+		}
+	}
+	return s.anchors
+}
+
+// choose returns the candidate whose mentions are closest to both accesses, and the target with its name.
+// Without candidates, it returns nil and t.
+func (p *Program) choose(candidates []ast.Expr, t *target, sides [2]side) (chosen ast.Expr, best *target) {
+	s, least := p.source(), 0
+	best = t
+	for _, e := range candidates[:min(len(candidates), maxCandidates)] {
+		named := *t
+		named.holders = append(slices.Clip(t.holders), nameIn(e).Name)
+		if name, ok := e.(*ast.Ident); ok {
+			named.names = []types.Object{s.info.ObjectOf(name)}
+		}
+		switch s.typeOf(e).(type) {
+		case *types.Map, *types.Slice: // a map is a struct, and so is a slice with one struct
+			named.element = t.element || t.fields != nil
+		}
+		distance := 0
+		for _, side := range sides {
+			distance += s.find(p.surroundings(side), &named, side.use()).distance
+		}
+		if chosen == nil || distance < least {
+			chosen, best, least = e, &named, distance
+		}
+	}
+	return chosen, best
+}
+
+// variable returns the name for an expression. A plain name also gets its declaration, because it may not be unique.
+func (p *Program) variable(e ast.Expr) (name string, declared *Place) {
+	s := p.source()
+	last := nameIn(e)
+	v := s.info.ObjectOf(last)
+	if shape, isField := s.shapes[v]; isField && s.structs[shape] != "" {
+		return s.pathName([]field{{last.Name, shape}}), nil
+	}
+	if v == nil || baseOf(e) != last {
+		return clip(types.ExprString(e), maxName), nil
+	}
+	at := s.fset.PositionFor(v.Pos(), false)
+	return clip(last.Name, maxName), &Place{File: p.files[at.Filename].Path, Line: at.Line}
+}

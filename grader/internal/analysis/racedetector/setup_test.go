@@ -1,0 +1,180 @@
+package racedetector
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/labs"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+const fixtures = "../../../testdata/"
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// read returns the files of some folders, laid over each other.
+func read(dirs ...string) fstest.MapFS {
+	files := fstest.MapFS{}
+	for _, dir := range dirs {
+		must(0, fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
+			if err == nil && !e.IsDir() {
+				files[name] = &fstest.MapFile{Data: must(os.ReadFile(filepath.Join(dir, name)))}
+			}
+			return err
+		}))
+	}
+	return files
+}
+
+func replace(t *testing.T, f *fstest.MapFile, pattern, text string) {
+	old := regexp.MustCompile(pattern)
+	if !old.Match(f.Data) {
+		t.Fatalf("the file doesn't contain %s", pattern)
+	}
+	f.Data = old.ReplaceAll(f.Data, []byte(text))
+}
+
+func raftSource(files fs.FS) submission.Source {
+	return submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"raft"}, Files: labs.Raft()}}
+}
+
+// A subject is a compiled server with probes.
+type subject struct {
+	*Program
+	t      *testing.T
+	built  *build.Module
+	module *host.Module
+}
+
+func compile(t *testing.T, src submission.Source) subject {
+	tier.Long(t)
+	s := subject{t: t, built: must(build.Build(t.Context(), src, build.Options{}))}
+	var files []File
+	for _, f := range s.built.Sources {
+		files = append(files, File{f.Path, f.Module, f.Data})
+	}
+	s.Program = must(Prepare(s.built.Wasm, files))
+	return s.running(s.Wasm)
+}
+
+func (s subject) running(wasm []byte) subject {
+	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{}))
+	s.t.Cleanup(func() { s.module.Close() })
+	return s
+}
+
+// without returns the subject without the hooks of the functions whose names match one of the patterns.
+func (s subject) without(patterns ...string) subject {
+	p := *s.Program
+	s.Program, p.sites = &p, slices.Clone(p.sites)
+	for _, pattern := range patterns {
+		re, found := regexp.MustCompile(pattern), false
+		for i, site := range p.sites {
+			if site.hook != nil && site.Callee == nil && re.MatchString(p.nameAt(site.First)) {
+				p.sites[i].hook, found = func(*detector, *task, uint32) {}, true
+			}
+		}
+		if !found {
+			s.t.Fatalf("no hook matches %s", pattern)
+		}
+	}
+	return s
+}
+
+// A scenario runs a cluster for three seconds. Ten times a second, the servers get a command, or the client an operation.
+type scenario struct {
+	servers, clients int
+	seed             uint64
+	snapshots        bool // the servers are also asked for snapshots, and server 0 is down until it needs one
+}
+
+// applied has the last index that each server has applied.
+type applied map[int]uint64
+
+func (a applied) Watch(r *sim.Record) {
+	if r.Kind == sim.RecApply || r.Kind == sim.RecApplySnapshot {
+		a[r.Node] = r.Index
+	}
+}
+
+// faults collects why servers have stopped.
+type faults []string
+
+func (f *faults) Watch(r *sim.Record) {
+	if r.Kind == sim.RecFault {
+		*f = append(*f, r.Name+": "+string(r.Data))
+	}
+}
+
+// lateBoot is the round in which server 0 starts, in a scenario with snapshots.
+const lateBoot = 20
+
+// run returns the hash of the run.
+func (s subject) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
+	rec, stopped, last := sim.NewRecorder(false), new(faults), applied{}
+	c := sim.New(sim.Config{
+		Servers: sc.servers, Clients: sc.clients, Seed: sc.seed, New: wrap(s.module.Factory(s.t.Context())),
+		ServerConfig: wire.ServerConfig{Preempt: int(sc.seed % 3), SnapshotEvery: 10},
+	}, rec, stopped, last)
+	defer c.Close()
+	for node := range c.Nodes() {
+		if node > 0 || !sc.snapshots {
+			c.Boot(node)
+		}
+	}
+	waits := false
+	for i := 0; i < 30 && !enough(); i++ {
+		c.RunUntil(c.Now() + 100*sim.Millisecond)
+		if sc.snapshots {
+			for node := range sc.servers {
+				c.Request(node, "snapshot", last[node], nil, nil)
+			}
+			if i == lateBoot {
+				c.Boot(0)
+			}
+			if i >= lateBoot {
+				continue // so the last message that it applies is a snapshot
+			}
+		}
+		if sc.clients == 0 {
+			for node := range sc.servers {
+				c.Request(node, "start", 0, wire.AppendCommand(nil, i), nil)
+			}
+		} else if !waits {
+			waits = true
+			c.Request(sc.servers, "get", 0, wire.AppendTexts(nil, "key"), func(*sim.Effect) { waits = false })
+		}
+	}
+	if *stopped != nil && !enough() {
+		s.t.Fatalf("seed %d: %s", sc.seed, (*stopped)[0])
+	}
+	return rec.Hash().String()
+}
+
+const ample = 50_000_000
+
+func (s subject) check(sc scenario) Report {
+	return s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) { s.run(sc, wrap, enough) }, ample)
+}
+
+// watch runs one pass.
+func (s subject) watch(sc scenario, w *witness) *pass {
+	p := &pass{Program: s.Program, left: ample, seen: map[[2]origin]bool{}, witness: w}
+	s.run(sc, p.wrap, func() bool { return p.stopped })
+	return p
+}

@@ -1,0 +1,186 @@
+package racedetector
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+)
+
+// A witness watches the second pass. It knows the probes of the conflicts in advance, and notes what would be too
+// slow to note for every access.
+type witness struct {
+	wanted map[uint32][]uint32 // the addresses of the conflicts, by serial
+	last   uint32              // the highest serial
+
+	locations   []location // sorted
+	allocations map[location]allocation
+
+	moments map[uint32]*moment // by serial
+}
+
+// An allocation has made the memory at a location.
+type allocation struct {
+	address, size, typ uint32        // typ may be 0, or the type of each element
+	at                 instrument.PC // in the student's code, or 0
+}
+
+// A moment is what a witness has seen at an access.
+type moment struct {
+	site    *site
+	callers []instrument.PC
+	locks   []heldLock
+	objects map[uint32]object // by address
+
+	creator, first, started instrument.PC // see task
+}
+
+// An object says what is at an address.
+type object struct {
+	value
+	inServer bool          // the path begins at the server, and not at the allocation
+	inHeap   bool          // otherwise it is in a variable of a package
+	madeAt   instrument.PC // see allocation.at
+}
+
+type heldLock struct {
+	address uint32
+	reading bool
+	at      instrument.PC // a call that names it, or 0
+}
+
+// Limits for what a witness notes.
+const (
+	maxFrames = 64
+	maxLocks  = 4
+	maxRoots  = 8
+)
+
+func compareLocations(a, b location) int {
+	return cmp.Or(cmp.Compare(a.life, b.life), cmp.Compare(a.address, b.address))
+}
+
+func newWitness(conflicts []conflict) *witness {
+	w := &witness{wanted: map[uint32][]uint32{}, allocations: map[location]allocation{}, moments: map[uint32]*moment{}}
+	for _, c := range conflicts {
+		w.locations = append(w.locations, c.location)
+		for _, r := range c.accesses {
+			w.wanted[r.serial] = append(w.wanted[r.serial], c.address)
+			w.last = max(w.last, r.serial)
+		}
+	}
+	slices.SortFunc(w.locations, compareLocations)
+	w.locations = slices.Compact(w.locations)
+	return w
+}
+
+// look is called at each probe.
+func (w *witness) look(d *detector, t *task) {
+	addresses := w.wanted[d.serial]
+	if addresses == nil {
+		return
+	}
+	m := &moment{
+		site: d.site, callers: slices.Collect(d.callers), locks: slices.Clone(t.locks), objects: map[uint32]object{},
+		creator: t.creator, first: t.first, started: t.started,
+	}
+	for _, address := range addresses {
+		m.objects[address] = w.objectAt(d, address)
+	}
+	w.moments[d.serial] = m
+	d.stopped = d.serial == w.last
+}
+
+func (w *witness) objectAt(d *detector, address uint32) (o object) {
+	a, inHeap := w.allocations[location{d.life, address}]
+	o.inHeap, o.madeAt = inHeap, a.at
+	s := search{memory: d.memory, target: address}
+	if o.value, o.inServer = s.from(d.roots, d.source().declares); o.inServer || !inHeap {
+		return o
+	}
+	if o.value = (value{address: a.address, typ: a.typ}); a.size != d.size(a.typ) {
+		o.value = s.element(o.value, a.address, a.typ)
+	}
+	o.value = s.narrow(o.value)
+	return o
+}
+
+// callers yields the addresses of the calls that have led to the current probe, the innermost first.
+func (d *detector) callers(yield func(instrument.PC) bool) {
+	sp := d.server.StackPointer()
+	switch d.site.Kind {
+	case instrument.SiteLoad, instrument.SiteStore:
+		sp += d.symbols.At(d.site.First).FrameSize
+	case instrument.SiteExit:
+		sp -= wordSize
+	}
+	for i := 0; i < maxFrames && d.onStack(d.g, sp); i++ {
+		call := instrument.PC(d.word(sp, 0)) - 1
+		f := d.symbols.At(call)
+		if f == nil || !yield(call) {
+			return
+		}
+		sp += wordSize + f.FrameSize
+	}
+}
+
+// The following functions do nothing in the first pass.
+
+// ownCaller returns the innermost call in the student's code, or 0.
+func (d *detector) ownCaller() instrument.PC {
+	if d.witness != nil {
+		for pc := range d.callers {
+			if d.roleAt(pc) == own {
+				return pc
+			}
+		}
+	}
+	return 0
+}
+
+func (d *detector) allocated(_ *task, args uint32) {
+	w := d.witness
+	if w == nil {
+		return
+	}
+	a := allocation{address: d.word(args, 3), size: d.word(args, 0), typ: d.word(args, 1)}
+	from, _ := slices.BinarySearchFunc(w.locations, location{d.life, a.address}, compareLocations)
+	to, _ := slices.BinarySearchFunc(w.locations, location{d.life, a.address + a.size}, compareLocations)
+	if from < to {
+		a.at = d.ownCaller()
+		for _, l := range w.locations[from:to] {
+			w.allocations[l] = a
+		}
+	}
+}
+
+// addRoot takes an interface with a pointer to a server.
+func (d *detector) addRoot(_ *task, args uint32) {
+	if d.witness != nil && len(d.roots) < maxRoots {
+		d.roots = append(d.roots, value{address: d.word(args, 1), typ: d.elem(d.word(args, 0))})
+	}
+}
+
+func (d *detector) noteGo(t *task, _ uint32) {
+	if !t.silent { // the scheduler has the place of its timer
+		t.starts = d.ownCaller()
+	}
+}
+
+func (d *detector) notePlace(address uint32, pc instrument.PC) {
+	if d.witness != nil && len(d.setAt) < maxClockWords/objectWords {
+		d.setAt[address] = pc
+	}
+}
+
+// noteLock notes that t has taken a lock. If Cond.Wait has done that, an earlier call names the lock.
+func (d *detector) noteLock(t *task, l heldLock, returnAddress instrument.PC) {
+	if d.witness == nil || len(t.locks) == maxLocks {
+		return
+	}
+	if d.roleAt(returnAddress) == own {
+		d.notePlace(l.address, returnAddress-1)
+	}
+	l.at = d.setAt[l.address]
+	t.locks = append(t.locks, l)
+}

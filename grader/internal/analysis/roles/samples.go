@@ -1,0 +1,91 @@
+package roles
+
+import (
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A sample is a number that a server has shown to the outside. index is its place in a list.
+type sample struct {
+	*exectrace.Tape
+	server, at int
+	index      int
+	value      int64
+}
+
+// of returns what a variable held at that moment.
+func (s sample) of(v variable) int64 { return s.Version(s.server, v, s.at).Element(s.index) }
+
+// An entrySample is a command that a server has sent. The sample's value is its index.
+type entrySample struct {
+	sample
+	command int64
+}
+
+// samples are what some runs show about each role.
+type samples struct {
+	terms, roles, votes, announced, applied, matches []sample
+	entries                                          []entrySample
+	sameIndexes, otherIndexes                        int
+	commands                                         bool // Start has accepted one
+}
+
+// collect adds the samples of a run. Of those that repeat an earlier one, it takes only the first.
+func (all *samples) collect(t *exectrace.Tape, v *schema.Vocabulary) {
+	type news struct {
+		list          *[]sample
+		server, index int
+		value         int64
+	}
+	known := map[news]bool{}
+	add := func(list *[]sample, s sample) {
+		if n := (news{list, s.server, s.index, s.value}); s.value > 0 && !known[n] { // a new variable is 0 anyway
+			known[n], *list = true, append(*list, s)
+		}
+	}
+	calls, starts := schema.NewCalls(v), NewStarts()
+	for at := range t.Marks {
+		rec := t.Record(at)
+		if rec == nil {
+			continue
+		}
+		now := func(value int64) sample { return sample{t, rec.Node, at, 0, value} }
+		starts.Watch(rec, at)
+		switch c := calls.Watch(rec, at); {
+		case rec.Kind == sim.RecObserve:
+			add(&all.terms, now(int64(rec.Status.Term)))
+			all.roles = append(all.roles, now(int64(rec.Status.Role)))
+		case rec.Kind == sim.RecApply:
+			add(&all.applied, now(int64(rec.Index)))
+		case c == nil:
+		case at == c.Sent && c.Request().Kind == schema.Append:
+			add(&all.announced, now(c.Request().Commit.Or(0)))
+			all.addEntry(now(c.Request().End().Or(0)), c.Request(), starts)
+		case at == c.Answered && c.Request().Kind == schema.Vote && c.Accepted():
+			all.votes = append(all.votes, now(int64(c.From)))
+		case at == c.Returned && len(c.Request().Entries) > 0 && c.Accepted():
+			add(&all.matches, sample{t, c.From, t.StepEnd(at), c.To, c.Request().End().Or(0)})
+		}
+	}
+	all.commands = all.commands || starts.AnyAccepted()
+}
+
+// addEntry adds the last entry of a request.
+func (all *samples) addEntry(s sample, q *schema.Request, starts *Starts) {
+	if len(q.Entries) == 0 || !q.Index.Known() {
+		return
+	}
+	start := starts.accepted[q.Entries[len(q.Entries)-1].Command]
+	n := len(all.entries)
+	sentBefore := n > 0 && all.entries[n-1].Tape == s.Tape && all.entries[n-1].value == s.value
+	if start == nil || start.Repeated || sentBefore {
+		return
+	}
+	all.entries = append(all.entries, entrySample{s, start.Command})
+	if start.Index == s.value {
+		all.sameIndexes++
+	} else {
+		all.otherIndexes++
+	}
+}

@@ -1,0 +1,437 @@
+// Package shards reads from a trace which group serves each shard.
+package shards
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// ShardStep says where each shard of a sharded key/value service is after a record of a run, until the
+// next step.
+//
+// No record says this directly, and students name their RPCs and fields as they like. But the course
+// fixes what a configuration contains, and these messages show the rest:
+//
+//   - A server that gets a configuration from the controller stops serving the shards that its group has
+//     lost. The group has started to serve those that no group had before when it asks for the next one.
+//   - A message with a shard's data takes the shard from the sender's group to the receiver's.
+//   - A group that answers a client's operation serves the key's shard. A leader that turns the
+//     client away doesn't.
+type ShardStep struct {
+	At     int `json:"at"`     // number of the record
+	Config int `json:"config"` // number of the newest configuration that the controller has sent
+	// Groups has, for each shard, the number of the group to which that configuration gives it, or 0.
+	Groups []int `json:"groups"`
+	// Serving has the groups that serve each shard: none or two during a move or because of a bug.
+	Serving [][]int `json:"serving"`
+}
+
+// firstGroup is the number of the first group with shards, as in the messages of the lab's tests. The
+// controller is group 0.
+const firstGroup = 100
+
+// client stands for the group of a node that is no server.
+const client = -1
+
+// shardConfig is a configuration, with our numbers of the groups.
+type shardConfig struct {
+	num    int
+	groups []int // by shard
+	stored bool  // since 2025, the controller stores configurations, and groups don't read them
+}
+
+// shardTracker follows the shards through a run.
+type shardTracker struct {
+	servers, groupSize int
+	types              *payload.Types
+
+	contents map[string]*shardContent // of messages, by their bytes
+	sent     map[uint64]*shardMessage // messages between groups, by ID
+	configs  map[int]*shardConfig
+	newest   *shardConfig
+	fresh    map[int][]int         // by group: shards that no group had before, and that it doesn't serve yet
+	knows    map[int]int           // the number of the newest configuration that a group got
+	leads    map[int]bool          // by server
+	asks     map[int]*shardRequest // by client: the request for a key that it works on
+
+	serving [][]int        // by shard; also by groups that have no leader at the moment
+	changed map[[2]int]int // by group and shard: the last record at which the group started or stopped serving
+	news    bool           // something has changed since the last step
+	steps   []ShardStep
+}
+
+// shardMessage is a message from one group to another, or from or to a client.
+type shardMessage struct {
+	*shardContent
+	sent, arrived int           // numbers of the records
+	call          *shardMessage // that it answers, or nil
+}
+
+// shardRequest is what a client is asked to do with a key.
+type shardRequest struct {
+	key   string
+	reply *shardMessage // the last answer of a group, or nil
+	group int           // that gave this answer
+	led   bool          // the answer came from a leader
+}
+
+// Steps returns the steps of a run, or nil if no configuration was sent.
+func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
+	if t.Header.GroupSize == 0 && !bytes.Contains(t.Header.Types, []byte(`"Groups"`)) {
+		return nil // the run has no shards
+	}
+	s := &shardTracker{
+		servers: t.Header.Servers, groupSize: t.Header.GroupSize, types: types,
+		contents: make(map[string]*shardContent), sent: make(map[uint64]*shardMessage),
+		configs: make(map[int]*shardConfig), fresh: make(map[int][]int), knows: make(map[int]int), leads: make(map[int]bool),
+		asks: make(map[int]*shardRequest), changed: make(map[[2]int]int),
+	}
+	for at := range t.Records {
+		s.watch(at, &t.Records[at])
+		s.step(at)
+	}
+	return s.steps
+}
+
+// group returns the number of a node's group.
+func (s *shardTracker) group(node int) int {
+	switch {
+	case node < 0 || node >= s.servers:
+		return client
+	case s.groupSize == 0 || node < s.groupSize:
+		return 0
+	}
+	return firstGroup - 1 + node/s.groupSize
+}
+
+func (s *shardTracker) watch(at int, r *sim.Record) {
+	switch r.Kind {
+	case sim.RecObserve:
+		s.lead(r.Node, r.Status != nil && r.Status.Role == sim.Leader)
+	case sim.RecCrash, sim.RecFault:
+		s.lead(r.Node, false)
+	case sim.RecSend:
+		if s.group(r.Node) != s.group(r.Peer) {
+			s.send(at, r)
+		}
+	case sim.RecReceive:
+		if m := s.sent[r.ID]; m != nil && m.arrived == 0 {
+			m.arrived = at
+			s.receive(at, r, m)
+		}
+	case sim.RecInvoke:
+		delete(s.asks, r.Peer)
+		if _, args, ok := strings.Cut(string(r.Data), "("); ok && r.Name != "ask" {
+			if quoted, err := strconv.QuotedPrefix(args); err == nil {
+				key, _ := strconv.Unquote(quoted)
+				s.asks[r.Peer] = &shardRequest{key: key}
+			}
+		}
+	case sim.RecRespond:
+		if ask := s.asks[r.Node]; ask != nil && ask.reply != nil {
+			s.answered(at, ask, true)
+		}
+	}
+}
+
+// lead notes whether a server is the leader of its group.
+func (s *shardTracker) lead(server int, leads bool) {
+	s.news = s.news || s.leads[server] != leads
+	s.leads[server] = leads
+}
+
+// send follows a message that leaves a group or a client.
+func (s *shardTracker) send(at int, r *sim.Record) {
+	from := s.group(r.Node)
+	m := &shardMessage{shardContent: s.content(r.Data), sent: at, call: s.sent[r.Call]}
+	s.sent[r.ID] = m
+	if s.group(r.Peer) == 0 {
+		for _, shard := range s.fresh[from] {
+			s.set(at, from, shard, true)
+		}
+		delete(s.fresh, from)
+	}
+	switch {
+	case from == 0 && m.config != nil:
+		s.know(at, m.config)
+	case from >= firstGroup && s.group(r.Peer) != 0 && m.data && s.asks[r.Peer] == nil:
+		for _, shard := range m.named() {
+			s.set(at, from, shard, false)
+		}
+	case from == client:
+		if ask := s.asks[r.Node]; ask != nil && ask.reply != nil && ask.led {
+			s.answered(at, ask, false) // it asks again
+		}
+	}
+}
+
+// receive follows the first copy of a message that arrives.
+func (s *shardTracker) receive(at int, r *sim.Record, m *shardMessage) {
+	from, to := s.group(r.Peer), s.group(r.Node)
+	switch {
+	case to >= firstGroup && from == 0 && m.config != nil:
+		s.follow(at, to, s.configs[m.config.num])
+	case to >= firstGroup && from != 0 && m.data && s.asks[r.Peer] == nil:
+		for _, shard := range m.named() {
+			if m.sent >= s.changed[[2]int{to, shard}] {
+				s.set(at, to, shard, true)
+			}
+		}
+	case to == client && from >= firstGroup && m.call != nil:
+		if ask := s.asks[r.Node]; ask != nil {
+			ask.reply, ask.group, ask.led = m, from, s.leads[r.Peer]
+		}
+	}
+}
+
+// know adds a configuration that the controller has sent.
+func (s *shardTracker) know(at int, c *shardConfig) {
+	if s.configs[c.num] != nil || len(c.groups) == 0 || (s.newest != nil && len(c.groups) != len(s.newest.groups)) {
+		return
+	}
+	s.configs[c.num] = c
+	if s.newest == nil || c.num > s.newest.num {
+		s.newest, s.news = c, true
+	}
+	if s.serving == nil {
+		s.serving = make([][]int, len(c.groups))
+	}
+	if c.stored {
+		for shard, group := range c.groups {
+			if s.before(c, shard) == 0 {
+				s.set(at, group, shard, true)
+			}
+		}
+	}
+}
+
+// before returns the group that had a shard in the configuration before c, or 0.
+func (s *shardTracker) before(c *shardConfig, shard int) int {
+	last := &shardConfig{num: -1}
+	for num, b := range s.configs {
+		if num < c.num && num > last.num {
+			last = b
+		}
+	}
+	if last.num < 0 {
+		return 0
+	}
+	return last.groups[shard]
+}
+
+// follow notes that a group has got a configuration.
+func (s *shardTracker) follow(at, group int, c *shardConfig) {
+	if c == nil || c.num <= s.knows[group] {
+		return
+	}
+	s.knows[group] = c.num
+	delete(s.fresh, group)
+	for shard, owner := range c.groups {
+		if owner != group {
+			s.set(at, group, shard, false)
+		} else if s.before(c, shard) == 0 {
+			s.fresh[group] = append(s.fresh[group], shard)
+		}
+	}
+}
+
+// answered notes what the end of a request says about the group that answered last.
+func (s *shardTracker) answered(at int, ask *shardRequest, served bool) {
+	m, group := ask.reply, ask.group
+	ask.reply = nil
+	if s.newest == nil {
+		return
+	}
+	shard := s.newest.shardOf(ask.key)
+	if m.call.arrived >= s.changed[[2]int{group, shard}] { // else the answer is older than what is known
+		s.set(at, group, shard, served)
+	}
+}
+
+// shardOf returns a key's shard, by the course's rules.
+func (c *shardConfig) shardOf(key string) int {
+	if c.stored {
+		h := fnv.New32a()
+		h.Write([]byte(key))
+		return int(h.Sum32() % uint32(len(c.groups)))
+	}
+	if key == "" {
+		return 0
+	}
+	return int(key[0]) % len(c.groups)
+}
+
+// set notes that a group starts or stops serving a shard.
+func (s *shardTracker) set(at, group, shard int, serves bool) {
+	if group < firstGroup || shard < 0 || shard >= len(s.serving) || slices.Contains(s.serving[shard], group) == serves {
+		return
+	}
+	s.changed[[2]int{group, shard}] = at
+	now := slices.DeleteFunc(slices.Clone(s.serving[shard]), func(g int) bool { return g == group })
+	if serves {
+		now = append(now, group)
+		slices.Sort(now)
+	}
+	s.serving[shard], s.news = now, true
+}
+
+// step adds a step if something has changed.
+func (s *shardTracker) step(at int) {
+	if !s.news || s.newest == nil {
+		return
+	}
+	s.news = false
+	serving := make([][]int, len(s.serving))
+	for shard, groups := range s.serving {
+		serving[shard] = []int{} // JSON needs [] instead of null
+		for _, g := range groups {
+			if s.led(g) {
+				serving[shard] = append(serving[shard], g)
+			}
+		}
+	}
+	if n := len(s.steps); n > 0 && s.steps[n-1].Config == s.newest.num &&
+		slices.EqualFunc(s.steps[n-1].Serving, serving, slices.Equal[[]int]) {
+		return
+	}
+	s.steps = append(s.steps, ShardStep{At: at, Config: s.newest.num, Groups: s.newest.groups, Serving: serving})
+}
+
+// led reports whether a group has a leader. Without one, it serves nothing.
+func (s *shardTracker) led(group int) bool {
+	for server, leads := range s.leads {
+		if leads && s.group(server) == group {
+			return true
+		}
+	}
+	return false
+}
+
+// named returns the shards that a message is about. Those of a reply can be in the call.
+func (m *shardMessage) named() []int {
+	if m.call != nil && len(m.shards) == 0 {
+		return m.call.shards
+	}
+	return m.shards
+}
+
+// shardContent is what a message says about shards.
+type shardContent struct {
+	config *shardConfig
+	shards []int // numbers in fields that are named after shards
+	data   bool  // contains a map or bytes
+}
+
+// content decodes a message.
+func (s *shardTracker) content(data []byte) *shardContent {
+	if c := s.contents[string(data)]; c != nil {
+		return c
+	}
+	c := &shardContent{config: storedConfig(data)}
+	s.contents[string(data)] = c
+	values, _ := s.types.Values(data)
+	for _, v := range values {
+		c.add("", v)
+	}
+	return c
+}
+
+func (c *shardContent) add(name string, v payload.Value) {
+	named := strings.Contains(strings.ToLower(name), "shard")
+	switch v.Kind {
+	case "int", "uint":
+		if n, err := strconv.Atoi(v.Text); named && err == nil {
+			c.shards = append(c.shards, n)
+		}
+	case "bytes":
+		c.data = c.data || !v.Omitted
+	case "map":
+		c.data = c.data || !v.Omitted
+		for _, e := range v.Entries {
+			if named {
+				c.add(name, e.Key)
+			}
+		}
+	case "slice", "array":
+		for _, e := range v.Elems {
+			c.add(name, e)
+		}
+	case "struct":
+		if config := configIn(v); config != nil {
+			c.config = config
+			return
+		}
+		for _, f := range v.Fields {
+			c.add(f.Name, f.Value)
+		}
+	}
+}
+
+// configIn returns the configuration that v is, or nil.
+func configIn(v payload.Value) *shardConfig {
+	fields := make(map[string]payload.Value)
+	for _, f := range v.Fields {
+		fields[f.Name] = f.Value
+	}
+	num, shards, groups := fields["Num"], fields["Shards"], fields["Groups"]
+	if num.Kind != "int" || shards.Kind != "array" || groups.Kind != "map" {
+		return nil
+	}
+	c := &shardConfig{}
+	c.num, _ = strconv.Atoi(num.Text)
+	names := make(map[int]string)
+	for _, e := range groups.Entries {
+		if gid, err := strconv.Atoi(e.Key.Text); err == nil && len(e.Value.Elems) > 0 {
+			names[gid], _ = strconv.Unquote(e.Value.Elems[0].Text)
+		}
+	}
+	for _, e := range shards.Elems {
+		gid, _ := strconv.Atoi(e.Text)
+		c.groups = append(c.groups, groupNumber(gid, names[gid]))
+	}
+	return c
+}
+
+// storedConfig returns the configuration in a message to or from the controller since 2025, or nil. It is
+// JSON there.
+func storedConfig(data []byte) *shardConfig {
+	i := bytes.Index(data, []byte(`{"Num":`))
+	if i < 0 {
+		return nil
+	}
+	var v struct {
+		Num    int
+		Shards []int
+		Groups map[int][]string
+	}
+	if json.NewDecoder(bytes.NewReader(data[i:])).Decode(&v) != nil {
+		return nil
+	}
+	c := &shardConfig{num: v.Num, stored: true}
+	for _, gid := range v.Shards {
+		name := ""
+		if servers := v.Groups[gid]; len(servers) > 0 {
+			name = servers[0]
+		}
+		c.groups = append(c.groups, groupNumber(gid, name))
+	}
+	return c
+}
+
+// groupNumber returns our number of the group that a configuration calls gid. It takes it from the name
+// of the group's first server, as package tester writes it.
+func groupNumber(gid int, server string) int {
+	var group, i int
+	if n, _ := fmt.Sscanf(server, "server-%d-%d", &group, &i); n == 2 && group > 0 {
+		return firstGroup - 1 + group
+	}
+	return gid
+}

@@ -1,0 +1,235 @@
+package timeline
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// window is the period before the violation that an explanation considers if something did not
+// happen.
+const window = 5 * sim.Second
+
+// recent returns the position of the first event within d before the violation.
+func (x *explainer) recent(d sim.Time) int {
+	from, _ := slices.BinarySearchFunc(x.events, x.v.Time-d, func(e event, t sim.Time) int {
+		return cmp.Compare(e.t, t)
+	})
+	return from
+}
+
+// noProgress looks for a conclusion about a cluster that makes no progress.
+func (x *explainer) noProgress() {
+	if x.GroupSize > 0 { // each group has its own leader and log
+		return
+	}
+	if x.v.Property == check.ClientProgress {
+		x.ignoredReplies()
+		x.slowOperations()
+	}
+	x.singlePeer()
+}
+
+// singlePeer looks for a server that calls the same peer several times at once and never calls
+// the others. This happens if all its goroutines use the same loop variable.
+func (x *explainer) singlePeer() {
+	type of struct {
+		node   int
+		method string
+	}
+	type calls struct {
+		of
+		peer, n int
+		at      sim.Time // of the last call
+		repeats bool     // the peer got several at one moment
+		others  bool     // other peers got some
+	}
+	if x.servers <= 2 || x.dropped > 0 {
+		return
+	}
+	var all []*calls // a slice, so that the order doesn't depend on a map's
+	for i := range x.events {
+		e := &x.events[i]
+		if !e.isCall() {
+			continue
+		}
+		if kind := x.vocabulary.KindOf(e.name); kind != schema.Vote && kind != schema.Append {
+			continue // other calls may be for one peer only
+		}
+		k := slices.IndexFunc(all, func(c *calls) bool { return c.of == of{e.node, e.name} })
+		if k < 0 {
+			k = len(all)
+			all = append(all, &calls{of: of{e.node, e.name}, peer: e.peer, at: -1})
+		}
+		c := all[k]
+		c.repeats = c.repeats || (c.at == e.t && c.peer == e.peer)
+		c.others = c.others || c.peer != e.peer
+		c.at = e.t
+		c.n++
+	}
+	for _, c := range all {
+		if c.repeats && !c.others {
+			x.conclude(about{c.method, true, adviceOnePeer},
+				"So %v sent all its %d calls of %s to %v, and none to the others.",
+				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
+			return
+		}
+	}
+}
+
+// mayBlock reports whether an operation may wait for other clients, as operations on locks do.
+func (e *event) mayBlock() bool { return e.name == "acquire" || e.name == "release" }
+
+// ignoredReplies looks for a client that gets replies from the leader while its operation does
+// not return.
+func (x *explainer) ignoredReplies() {
+	for _, o := range x.operations() {
+		if e := &x.events[o.invoked]; o.returned >= 0 || e.node < x.servers || e.mayBlock() {
+			continue
+		}
+		client, n, reply := x.events[o.invoked].node, 0, (*event)(nil)
+		for i := o.invoked; i < len(x.events); i++ {
+			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
+				if m := x.sent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
+					n, reply = n+1, m
+				}
+			}
+		}
+		if n < 3 { // a leader may rightly refuse once or twice, while it loses its office
+			continue
+		}
+		x.conclude(about{reply.name, true, adviceIgnoredReply},
+			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
+			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
+			x.node(reply.node), n, x.node(client), reply.name, x.messageText(reply),
+			shorten(string(x.events[o.invoked].data), maxDetail))
+		return
+	}
+}
+
+// slowOperations finds out where the time goes if operations return, but take too long.
+func (x *explainer) slowOperations() {
+	ops := x.operations()
+	from := x.recent(window)
+	ops = slices.DeleteFunc(ops, func(o operation) bool { return o.invoked < from })
+	const enough = 5 // for an average
+	if len(ops) < enough || slices.ContainsFunc(ops[:len(ops)-1], func(o operation) bool { return o.returned < 0 }) {
+		return
+	}
+	if slices.ContainsFunc(ops, func(o operation) bool {
+		refused := o.returned >= 0 && x.events[o.invoked].node < x.servers && !bytes.HasPrefix(x.events[o.returned].data, []byte("OK"))
+		return refused || x.events[o.invoked].mayBlock()
+	}) {
+		return
+	}
+	if x.out.Conclusion.IsZero() {
+		x.out.Advice = adviceSlow
+	}
+	var total, idle sim.Time
+	n, timers, server, method := 0, 0, -1, ""
+	for _, o := range ops {
+		if o.returned < 0 {
+			continue
+		}
+		// The call whose reply let the operation return, and when the server got it.
+		k := stepStart(x.events, o.returned)
+		if k < 0 || x.events[k].kind != sim.RecReceive {
+			continue
+		}
+		reply := x.position(x.events[k].id)
+		if reply < 0 || x.events[reply].msg != sim.MsgReply {
+			continue
+		}
+		call := x.position(x.events[reply].call)
+		if call < o.invoked {
+			continue
+		}
+		got := -1
+		for i := call; i < reply; i++ {
+			e := &x.events[i]
+			switch {
+			case got < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
+				got = i
+			case got >= 0 && e.node == x.events[reply].node && e.isCall():
+				idle += e.t - x.events[got].t
+				server, method = e.node, e.name
+				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
+					timers++
+				}
+				i = reply
+			}
+		}
+		total += x.events[o.returned].t - x.events[o.invoked].t
+		n++
+	}
+	if x.OnReference || timers <= n/2 || idle < total/2 {
+		return
+	}
+	x.conclude(about{method, true, adviceLateSend},
+		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
+			"servers until a timer fired.",
+		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
+		ms(total/sim.Time(n)), ms(idle/sim.Time(n)), x.node(server))
+}
+
+// busiestCallers summarises who made the most calls, or sent the most bytes, while the test measured
+// them, or in the last second.
+func (x *explainer) busiestCallers() {
+	period := min(cmp.Or(x.v.Period, sim.Second), x.v.Time)
+	type kind struct {
+		node, peer int
+		method     string
+	}
+	type traffic struct {
+		kind
+		calls, bytes int
+	}
+	var all []traffic
+	calls := 0
+	for _, e := range x.events[x.recent(period):] {
+		if !e.isCall() {
+			continue
+		}
+		k := slices.IndexFunc(all, func(t traffic) bool { return t.kind == kind{e.node, e.peer, e.name} })
+		if k < 0 {
+			k = len(all)
+			all = append(all, traffic{kind: kind{e.node, e.peer, e.name}})
+		}
+		all[k].calls++
+		all[k].bytes += len(e.data)
+		calls++
+	}
+	slices.SortStableFunc(all, func(a, b traffic) int {
+		if x.v.Property == check.ByteBudget {
+			return b.bytes - a.bytes
+		}
+		return b.calls - a.calls
+	})
+	byMethod := map[string]int{}
+	for i, t := range all {
+		if i == 0 {
+			x.addSummary(t.node,
+				"in the last %s %v made %d calls of %s to %v, with %d bytes",
+				"最近 %s 内，%v 向%[5]v 发起 %[3]d 次 %[4]s 调用，共 %[6]d 字节",
+				durationText(period), x.node(t.node), t.calls, t.method, x.node(t.peer), t.bytes)
+			x.follow(x.exchanges(x.recent(period), len(x.events), func(e *event) bool { return t.kind == kind{e.node, e.peer, e.name} }))
+		}
+		byMethod[t.method] += t.calls
+		if byMethod[t.method] > calls/2 {
+			x.out.Method, x.out.Caller = t.method, true
+		}
+	}
+	failed := 0
+	for _, e := range x.events[x.recent(period):] {
+		if e.kind == sim.RecCallFailed && e.node == x.v.Server {
+			failed++
+		}
+	}
+	if x.v.Server < x.servers && 2*failed > calls {
+		x.out.Advice = adviceRetries
+	}
+}

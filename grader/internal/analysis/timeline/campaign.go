@@ -1,0 +1,101 @@
+package timeline
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// campaign is a server's successful election, as far as its messages show it.
+type campaign struct {
+	server       int
+	term         uint64
+	askedAt      int            // position of its first request for a vote in this term, or -1
+	wonAt        int            // position of the first event that shows it as leader
+	votes        []*schema.Call // replies that it got before it became leader, one for each voter
+	earlierVotes []*schema.Call // votes for earlier terms that it got during this election
+}
+
+// eachCall calls f for each of the four moments of each call.
+func eachCall(events []event, v *schema.Vocabulary, f func(at int, c *schema.Call)) {
+	calls := schema.NewCalls(v)
+	for at := 1; at < len(events); at++ {
+		e := &events[at]
+		rec := sim.Record{Kind: e.kind, Node: e.node, Peer: e.peer, ID: e.id, Call: e.call, Term: e.term, Name: e.name, Data: e.data}
+		if c := calls.Watch(&rec, at); c != nil {
+			f(at, c)
+		}
+	}
+}
+
+// campaign returns a server's election in a term, or nil if no event before position end
+// shows it as leader of that term.
+func (x *explainer) campaign(server int, term uint64, end int) *campaign {
+	c := &campaign{server: server, term: term, askedAt: -1}
+	c.wonAt = slices.IndexFunc(x.events[:end], func(e event) bool {
+		return e.node == server && e.term == term && e.showsLeader()
+	})
+	if c.wonAt < 0 {
+		return nil
+	}
+	add := func(list []*schema.Call, vote *schema.Call) []*schema.Call {
+		if slices.ContainsFunc(list, func(o *schema.Call) bool { return o.To == vote.To }) {
+			return list
+		}
+		return append(list, vote)
+	}
+	eachCall(x.events[:c.wonAt], x.vocabulary, func(at int, k *schema.Call) {
+		if k.From != server || k.Request().Kind != schema.Vote {
+			return
+		}
+		switch of := k.Request().Term; {
+		case at == k.Sent && of.Is(int64(term)) && c.askedAt < 0:
+			c.askedAt = at
+		case at != k.Returned:
+		case of.Is(int64(term)):
+			c.votes = add(c.votes, k)
+		case of.Below(int64(term)) && k.Accepted() && c.askedAt >= 0:
+			c.earlierVotes = add(c.earlierVotes, k)
+		}
+	})
+	return c
+}
+
+// addCampaign adds the steps of an election.
+func (x *explainer) addCampaign(c *campaign) {
+	if c.askedAt >= 0 {
+		x.addStep(c.askedAt, "%v asks for votes in term %d", "%v 在任期 %d 请求投票", x.node(c.server), c.term)
+	}
+	for _, v := range c.votes {
+		if v.Accepted() {
+			x.addStep(v.Answered, "%v votes for %v in term %d", "%v 在任期 %[3]d 投票给%[2]v", x.node(v.To), x.node(c.server), c.term)
+		} else {
+			x.addSend(v.Answered)
+		}
+	}
+	x.addStep(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
+}
+
+// twoLeaders adds the elections of a term's leaders, and the crashes of their voters.
+func (x *explainer) twoLeaders() {
+	i := x.lastOf(sim.RecObserve, sim.RecRespond)
+	if i < 0 {
+		return
+	}
+	term := x.events[i].term
+	for _, c := range []*campaign{x.campaign(x.v.Peer, term, i), x.campaign(x.v.Server, term, i+1)} {
+		if c == nil {
+			continue
+		}
+		x.addCampaign(c)
+		x.addCrashes(c.server, c.wonAt, i)
+		for _, v := range c.votes {
+			x.addCrashes(v.To, v.Answered, i)
+		}
+		for _, v := range c.earlierVotes {
+			old, _ := v.Request().Term.Get()
+			x.addStep(v.Returned, "%v gets %v's vote for term %d", "%v 收到%v 在任期 %d 的投票", x.node(c.server), x.node(v.To), old)
+		}
+	}
+}

@@ -1,0 +1,250 @@
+package timeline
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// TimelineEvent is a row of the event log or a step of an explanation.
+type TimelineEvent struct {
+	Time   sim.Time  `json:"time"`
+	Server int       `json:"server"` // -1: the test or the network
+	Peer   int       `json:"peer"`   // the other server, or -1
+	What   i18n.Text `json:"what"`
+	// Detail lists the fields of a message.
+	Detail string `json:"detail,omitempty"`
+	// Violation marks the event that violated the property.
+	Violation bool `json:"violation,omitempty"`
+
+	// Record is the number of a step's record in the trace, or 0. With it, the search for causes adds the rest.
+	Record int `json:"record,omitempty"`
+	// Code is the line that has made a call, or the last one of a handler that has returned or stored something.
+	// For a handler that never replies, it is the last one that it has reached.
+	Code string `json:"code,omitempty"`
+	// Built is the line that has made the arguments of a call.
+	Built string `json:"built,omitempty"`
+	// Changes lists variables with their old and new values. For a reply, it includes those of the caller.
+	Changes string `json:"changes,omitempty"`
+}
+
+// Size of the event log.
+const (
+	logRows     = 14
+	logMessages = 7
+)
+
+// row is a TimelineEvent with the position of its event.
+type row struct {
+	TimelineEvent
+	position int
+}
+
+// Log returns the last events before v, followed by the violation itself.
+func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
+	events := tl.events[:tl.endOf(v.Time)]
+	var at []int
+	for i := len(events) - 1; i >= 0 && len(at) < 8*logRows; i-- {
+		if events[i].logged() {
+			at = append(at, i)
+		}
+	}
+	slices.Reverse(at)
+	rows := tl.merge(events, at)
+	rows = rows[max(0, len(rows)-logRows):]
+
+	if len(rows) > 0 {
+		first := rows[0].position
+		for i, n := len(events)-1, 0; i > first && n < logMessages; i-- {
+			if e := &events[i]; e.kind == sim.RecSend {
+				r := row{tl.row(e), i}
+				r.Detail = m.fields(e)
+				rows = append(rows, r)
+				n++
+			}
+		}
+		// What a server's present state comes from: its restart, and a service that doesn't read.
+		if boot := lastBoot(events, v.Server); boot >= 0 && boot < first {
+			rows = append(rows, row{tl.row(&events[boot]), boot})
+		}
+		for server := range tl.servers {
+			if at := unreadSince(events, server); at >= 0 && at < first {
+				rows = append(rows, row{tl.row(&events[at]), at})
+			}
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b row) int { return a.position - b.position })
+
+	var out []TimelineEvent
+	for _, r := range rows {
+		out = append(out, r.TimelineEvent)
+	}
+	return append(out, TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
+		"%s violated",
+		"违反 %s", v.Property), Violation: true})
+}
+
+// Since returns a row for each event from position on that is worth showing, with all
+// messages and saves, and the position to continue from. The first position is 0.
+func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next int) {
+	for i := max(0, position-tl.dropped); i < len(tl.events); i++ {
+		e := &tl.events[i]
+		if !e.logged() && e.kind != sim.RecSend && e.kind != sim.RecSave {
+			continue
+		}
+		r := tl.row(e)
+		if e.kind == sim.RecSend {
+			r.Detail = m.Fields(e.data)
+		}
+		rows = append(rows, r)
+	}
+	return rows, tl.dropped + len(tl.events)
+}
+
+// lastBoot returns the position of a server's last restart, or -1.
+func lastBoot(events []event, server int) int {
+	return last(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
+}
+
+// unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it
+// reads.
+func unreadSince(events []event, server int) int {
+	at := last(events, func(e *event) bool {
+		return e.node == server && (e.kind == sim.RecBoot || (e.kind == sim.RecRequest && (request.Pause.Is(e.name) || request.Resume.Is(e.name))))
+	})
+	if at < 0 || !request.Pause.Is(events[at].name) {
+		return -1
+	}
+	return at
+}
+
+// logged reports whether the event gets a row in the log. Messages are chosen separately.
+func (e *event) logged() bool {
+	switch e.kind {
+	case sim.RecBoot:
+		return e.incarnation > 1
+	case sim.RecRequest:
+		return !request.Start.Is(e.name)
+	case sim.RecRespond:
+		return e.leads
+	case sim.RecObserve:
+		return e.term > 0 || e.incarnation > 1 // every server begins in term 0
+	case sim.RecApply, sim.RecApplySnapshot, sim.RecCrash, sim.RecFault, sim.RecCut, sim.RecHeal,
+		sim.RecInvoke, sim.RecReturn, sim.RecNote:
+		return true
+	}
+	return false
+}
+
+// merge creates the rows of the log. Links that were cut at the same time share a row. So do
+// consecutive commands that a server applied. The last event always has its own row, because it
+// may be the one that violated the property.
+func (tl *Timeline) merge(events []event, at []int) []row {
+	var rows []row
+	applied := 0 // commands in the last row
+	for k, i := range at {
+		e := &events[i]
+		if k > 0 {
+			prev, r := &events[at[k-1]], &rows[len(rows)-1]
+			same := prev.kind == e.kind && prev.t == e.t
+			appliesNext := e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1
+			switch {
+			case same && (e.kind == sim.RecCut || e.kind == sim.RecHeal):
+				r.What = r.What.Add(i18n.Verbatim(", " + tl.link(e)))
+				continue
+			case same && appliesNext && i != at[len(at)-1]:
+				applied++
+				r.What = i18n.Sprintf(
+					"applies %d commands up to index %d",
+					"应用 %d 条命令，直到索引 %d", applied, int64(e.index))
+				continue
+			}
+		}
+		applied = 1
+		rows = append(rows, row{tl.row(e), i})
+	}
+	return rows
+}
+
+// link returns the ends of a link, such as S1→C0.
+func (tl *Timeline) link(e *event) string {
+	return check.ShortName(e.node, tl.servers) + "→" + check.ShortName(e.peer, tl.servers)
+}
+
+// row returns the log row for an event. It does not name the server, which has its own column.
+func (tl *Timeline) row(e *event) TimelineEvent {
+	r := TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
+	switch e.kind {
+	case sim.RecCut, sim.RecHeal:
+		r.Server = -1
+	case sim.RecSend:
+		r.Peer = e.peer
+	}
+	r.What = tl.describe(e)
+	return r
+}
+
+func (tl *Timeline) describe(e *event) i18n.Text {
+	switch e.kind {
+	case sim.RecBoot:
+		return i18n.New("restarts", "重启")
+	case sim.RecRequest:
+		switch request.Op(e.name) {
+		case request.Pause:
+			return i18n.New("its service stops reading applyCh", "其服务停止读取 applyCh")
+		case request.Resume:
+			return i18n.New("its service reads applyCh again", "其服务恢复读取 applyCh")
+		case request.Snapshot:
+			return i18n.Sprintf("its service calls Snapshot(%d)", "其服务调用 Snapshot(%d)", int64(e.index))
+		case request.Start, request.Dump, request.Kill, request.BeginHolds, request.EndHolds: // these have no row
+		}
+	case sim.RecRespond:
+		return i18n.Sprintf(
+			"Start(%s) returns index %d, term %d",
+			"Start(%s) 返回索引 %d、任期 %d", command(e.data), int64(e.index), int64(e.term))
+	case sim.RecObserve:
+		switch {
+		case e.flag:
+			return i18n.Sprintf("becomes leader of term %d", "成为任期 %d 的领导者", e.term)
+		case e.index > 0:
+			return i18n.Sprintf("steps down in term %d", "在任期 %d 退位", e.term)
+		}
+		return i18n.Sprintf("enters term %d", "进入任期 %d", e.term)
+	case sim.RecApply:
+		return i18n.Sprintf("applies %s at index %d", "在索引 %[2]d 处应用 %[1]s", command(e.data), int64(e.index))
+	case sim.RecApplySnapshot:
+		return i18n.Sprintf("applies the snapshot up to index %d", "应用截至索引 %d 的快照", int64(e.index))
+	case sim.RecCrash:
+		if e.flag {
+			return i18n.New("crashes in the middle of a step", "在一步的中途崩溃")
+		}
+		return i18n.New("crashes", "崩溃")
+	case sim.RecFault:
+		return i18n.New("the program ends", "程序结束")
+	case sim.RecCut:
+		return i18n.Sprintf("link cut: %s", "链路断开：%s", tl.link(e))
+	case sim.RecHeal:
+		return i18n.Sprintf("link restored: %s", "链路恢复：%s", tl.link(e))
+	case sim.RecInvoke:
+		return i18n.Sprintf("calls %s", "调用 %s", shorten(string(e.data), maxDetail))
+	case sim.RecReturn:
+		return i18n.Sprintf("gets %s", "得到 %s", shorten(string(e.data), maxDetail))
+	case sim.RecNote:
+		return i18n.Sprintf("note: %s %s", "标注：%s %s", e.name, command(e.data))
+	case sim.RecSave:
+		return i18n.New("saves its state", "保存状态")
+	case sim.RecSend:
+		text := i18n.Verbatim(e.name)
+		if e.msg == sim.MsgReply {
+			text = i18n.Sprintf("%s reply", "%s 的回复", e.name)
+		}
+		if e.flag {
+			text = i18n.Sprintf("%v (lost)", "%v（丢失）", text)
+		}
+		return text
+	}
+	return i18n.Text{}
+}

@@ -1,0 +1,75 @@
+package timeline
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
+)
+
+// Messages decodes the messages of a module for display. Package facts says what they mean.
+// A nil *Messages decodes nothing: the reference Raft
+// uses another encoding.
+type Messages struct{ types *payload.Types }
+
+// NewMessages returns a decoder for the messages of a module with these types.
+func NewMessages(types *payload.Types) *Messages { return &Messages{types: types} }
+
+// Limits for the fields of a message, in characters.
+const (
+	maxDetail = 64  // in a row of the event log
+	maxFields = 120 // in a step
+)
+
+func (m *Messages) value(e *event) *payload.Value {
+	if m == nil || e == nil {
+		return nil
+	}
+	vs, err := m.types.Values(e.data)
+	if err != nil || len(vs) != 1 {
+		return nil
+	}
+	return &vs[0]
+}
+
+// fields returns a message's fields in a short form, or "".
+func (m *Messages) fields(e *event) string {
+	if v := m.value(e); v != nil {
+		return v.Brief(maxDetail)
+	}
+	return ""
+}
+
+// Values returns the values in a message or in saved state, as far as they can be read.
+func (m *Messages) Values(data []byte) []payload.Value {
+	if m == nil {
+		return nil
+	}
+	vs, _ := m.types.Values(data)
+	return vs
+}
+
+// Fields returns all fields of an encoded message, or "".
+func (m *Messages) Fields(body []byte) string {
+	if v := m.value(&event{data: body}); v != nil {
+		return v.WithLongStrings()
+	}
+	return ""
+}
+
+// omits reports whether a message has a field that was not sent because it is zero.
+func (m *Messages) omits(e *event, name string) bool {
+	v := m.value(e)
+	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return f.Name == name && f.Value.Omitted })
+}
+
+// hasKey reports whether a message contains a map with a key, which is in quotes.
+func (m *Messages) hasKey(e *event, key string) bool {
+	var has func(payload.Value) bool
+	has = func(v payload.Value) bool {
+		return slices.ContainsFunc(v.Elems, has) ||
+			slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return has(f.Value) }) ||
+			slices.ContainsFunc(v.Entries, func(e payload.Entry) bool { return e.Key.Text == key || has(e.Value) })
+	}
+	v := m.value(e)
+	return v != nil && has(*v)
+}

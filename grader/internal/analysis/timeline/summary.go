@@ -1,0 +1,220 @@
+package timeline
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A Summary says what the servers and clients have done up to a violation. Package diagnosis uses it to tell which
+// code the run has needed, and which hints fit.
+type Summary struct {
+	Seen       Parts
+	Routes     []Route // each one once
+	Operations []*Operation
+
+	Started bool // the test has called Start
+	Applied bool // a server has delivered a command to the test
+	Faults  bool // a node has crashed or was cut off
+	// Compacted means that a server has saved a snapshot, or that its saved state has shrunk as it does with one.
+	Compacted bool
+	// LeftBehind means that a server lacks an entry, and has heard nothing while the leader had it in its log.
+	LeftBehind bool
+	// Restart is the last restart of a server, or nil.
+	Restart *TimelineEvent
+}
+
+// A Route is a kind of request that the run has sent.
+type Route struct {
+	Method   string // such as "KVServer.Put"
+	From, To int    // groups, or Clients
+}
+
+// Clients stands for the group of a node that isn't a server.
+const Clients = -1
+
+// An Operation is a call of a clerk, a lock or a controller, or the test's own call of Submit.
+type Operation struct {
+	ID   uint64
+	Node int
+	Name string // such as "Put", "Join" or "Submit"
+	// Key, Value and Version are the arguments of a Put, or the key and the results of a Get.
+	Key, Value string
+	Version    uint64
+	Err        string
+	Begin, End sim.Time // End is sim.Never if it has not returned
+	// Interrupted means that its node has crashed or was cut off meanwhile, and Deposed that it has stopped leading.
+	Interrupted, Deposed bool
+	Tries                []*Try
+
+	positions operation
+}
+
+// Returned reports whether the operation has ended before the violation.
+func (o *Operation) Returned() bool { return o.End != sim.Never }
+
+// A Try is one request of a client's operation.
+type Try struct {
+	Method        string
+	Server, Group int
+	AtLeader      bool // the server was a leader when the request arrived
+	Heard         bool // the reply has reached the client
+
+	positions exchange
+	reply     *event
+	messages  *Messages
+}
+
+// Err returns the field Err of the reply, or "" if there is no such field or no reply.
+func (t *Try) Err() string {
+	if v := t.messages.value(t.reply); v != nil {
+		for _, f := range v.Fields {
+			if f.Name == "Err" {
+				return strings.Trim(f.Value.Text, `"`)
+			}
+		}
+	}
+	return ""
+}
+
+// Summarize returns the summary of a failed run. m may be nil.
+func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
+	events := tl.events[:tl.endOf(v.Time)]
+	s := &Summary{
+		Seen: tl.Seen(), Operations: tl.summarizeOperations(events, m),
+		Compacted: tl.savedSnapshot || tl.stateShrank, LeftBehind: tl.leftBehind(events),
+	}
+
+	known := map[Route]bool{}
+	for i := range events {
+		switch e := &events[i]; {
+		case e.isCall():
+			route := Route{e.name, tl.groupOf(e.node), tl.groupOf(e.peer)}
+			if !known[route] {
+				known[route] = true
+				s.Routes = append(s.Routes, route)
+			}
+		case e.kind == sim.RecRequest && request.Start.Is(e.name):
+			s.Started = true
+		case e.kind == sim.RecApply:
+			s.Applied = true
+		case e.kind == sim.RecCut, e.kind == sim.RecCrash:
+			s.Faults = true
+		case e.kind == sim.RecBoot && e.incarnation > 1 && e.node < tl.servers:
+			what := i18n.Sprintf("%v restarts", "%v 重启", check.NodeName(e.node, tl.servers))
+			s.Restart = &TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: what, Record: e.record}
+		}
+	}
+	return s
+}
+
+func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Operation) {
+	open := map[int][]*Operation{} // by node; only a server has several
+	requests, replies := map[uint64]*Try{}, map[uint64]*Try{}
+	for i := range events {
+		e := &events[i]
+		current := open[e.node]
+		switch {
+		case e.kind == sim.RecInvoke:
+			o := newOperation(e, i)
+			list = append(list, o)
+			open[e.node] = append(current, o)
+		case e.kind == sim.RecReturn:
+			if k := slices.IndexFunc(current, func(o *Operation) bool { return o.ID == e.id }); k >= 0 {
+				current[k].finish(e, i)
+				open[e.node] = slices.Delete(current, k, k+1)
+			}
+		case e.kind == sim.RecCut, e.kind == sim.RecCrash:
+			for _, o := range current {
+				o.Interrupted = true
+			}
+			if e.kind == sim.RecCrash {
+				delete(open, e.node)
+			}
+		case e.kind == sim.RecObserve && e.index != 0:
+			for _, o := range current {
+				o.Deposed = true
+			}
+
+		case e.isCall() && e.node >= tl.servers && len(current) > 0:
+			t := &Try{Method: e.name, Server: e.peer, Group: tl.groupOf(e.peer), positions: exchange{i, -1, -1}, messages: m}
+			requests[e.id] = t
+			current[0].Tries = append(current[0].Tries, t)
+		case e.kind == sim.RecReceive && requests[e.id] != nil && requests[e.id].positions.arrived < 0:
+			requests[e.id].positions.arrived = i
+			requests[e.id].AtLeader = e.leads
+		case e.kind == sim.RecSend && e.msg == sim.MsgReply && requests[e.call] != nil:
+			t := requests[e.call]
+			replies[e.id] = t
+			if t.reply == nil {
+				t.reply, t.positions.replied = e, i
+			}
+		case e.kind == sim.RecReceive && replies[e.id] != nil:
+			replies[e.id].Heard = true
+		}
+	}
+	return list
+}
+
+// newOperation reads a call as the trace has it, such as Put("k", "v", 3). Arguments that it lacks stay zero.
+func newOperation(e *event, at int) *Operation {
+	name, args, _ := strings.Cut(string(e.data), "(")
+	o := &Operation{ID: e.id, Node: e.node, Name: name, Begin: e.t, End: sim.Never, positions: operation{at, -1}}
+	_, _ = fmt.Sscanf(args, "%q, %q, %d", &o.Key, &o.Value, &o.Version)
+	return o
+}
+
+func (o *Operation) finish(e *event, at int) {
+	o.End, o.positions.returned = e.t, at
+	if o.Name == "Get" {
+		_, _ = fmt.Sscanf(string(e.data), "%q, %d, %s", &o.Value, &o.Version, &o.Err)
+		return
+	}
+	o.Err, _, _ = strings.Cut(string(e.data), ",")
+}
+
+// leftBehind computes Summary.LeftBehind.
+func (tl *Timeline) leftBehind(events []event) bool {
+	accepted := map[uint64]int{}            // by index: the position at which Start has last returned it
+	heard := make([]int, len(tl.nodes))     // the position of the last message
+	isolated := make([]bool, len(tl.nodes)) // at some time; otherwise the entry may just be in flight
+	applied, missed := make([]uint64, len(tl.nodes)), make([]uint64, len(tl.nodes))
+
+	for i := range events {
+		switch e := &events[i]; {
+		case e.kind == sim.RecRespond && e.leads:
+			accepted[e.index] = i
+		case e.kind == sim.RecReceive:
+			heard[e.node] = i
+		case e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot:
+			applied[e.node] = e.index
+			if e.index >= missed[e.node] {
+				missed[e.node] = 0
+			}
+		case e.kind == sim.RecSave && e.flag && e.leads: // a new snapshot ends at the last applied entry
+			for server := range tl.servers {
+				if server != e.node && heard[server] < accepted[applied[e.node]] && isolated[server] {
+					missed[server] = applied[e.node]
+				}
+			}
+		case e.kind == sim.RecCut || e.kind == sim.RecCrash:
+			isolated[e.node] = true
+		}
+	}
+	return slices.Max(missed) > 0
+}
+
+// Follow returns the steps of an operation from a Summary, with some of its tries.
+func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []TimelineEvent {
+	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], v: v, m: m}
+	x.addInvoke(o.positions)
+	for _, t := range tries {
+		x.addExchange(t.positions)
+	}
+	return x.sortedSteps()
+}

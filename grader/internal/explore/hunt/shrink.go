@@ -1,0 +1,706 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/protocol/history"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Shrinker simplifies a failing scenario as long as it violates the same property.
+type Shrinker struct {
+	// Servers returns a factory for the servers of one run, and a function that returns the fuel
+	// they have used.
+	Servers  func() (factory sim.Factory, burnt func() uint64)
+	Property check.Property
+	Workers  int // number of parallel runs, at least 1
+	Runs     int // maximum number of runs; default 600
+	// Deadline ends the shrinking early, with what it has reached. The zero time means never.
+	Deadline time.Time
+	// Correct, if not nil, returns a factory for correct servers. A scenario in which they fail
+	// is invalid and therefore rejected.
+	Correct func() sim.Factory
+	// OwnPanic is that of script.RunConfig. With it, a real panic doesn't shrink to that of a watchdog.
+	OwnPanic func(stack string) bool
+	// Progress, if not nil, is called when the scenario has become smaller.
+	Progress func(actions, runs int)
+
+	ctx  context.Context
+	best *Scenario
+	runs int
+	work work
+	err  error
+}
+
+// work is the cost of runs.
+type work struct{ steps, fuel uint64 }
+
+func (sc *work) add(o work) { sc.steps, sc.fuel = sc.steps+o.steps, sc.fuel+o.fuel }
+
+// ErrOtherViolation means that the scenario does not violate the expected property.
+var ErrOtherViolation = errors.New("the scenario does not violate this property")
+
+// Shrink returns the smallest scenario it has found, and the number of runs it took. Neither
+// depends on Workers. If ctx ends or the scenario does not violate the property, it returns sc
+// and an error.
+func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, error) {
+	s.ctx, s.best, s.runs, s.err = ctx, sc, 1, nil
+	if s.Runs == 0 {
+		s.Runs = 600
+	}
+	factory, _ := s.Servers()
+	out := sc.run(ctx, script.RunConfig{Factory: factory, OwnPanic: s.OwnPanic})
+	switch {
+	case out.Err != nil:
+		return sc, s.runs, out.Err
+	case out.Violation == nil || out.Violation.Property != s.Property:
+		return sc, s.runs, ErrOtherViolation
+	}
+	s.truncate(out)
+	for s.hasBudget() {
+		before := s.best
+		s.simplifySettings()
+		s.simplifyCommands()
+		s.mergeAll() // removing hundreds of commands one by one would take too many runs
+		s.remove()
+		s.merge()
+		if sc := s.best.WithPauses(); sc.hasTimes() != s.best.hasTimes() {
+			s.try(withOtherSeeds(sc))
+		}
+		s.shortenPauses()
+		s.simplify()
+		if s.best == before {
+			break
+		}
+	}
+	if s.err != nil {
+		return sc, s.runs, s.err
+	}
+	return s.best, s.runs, ctx.Err()
+}
+
+// maxSteps and maxFuel limit the work of all runs to one or two minutes of CPU time. Services that
+// keep sending requests without success reach these limits.
+const (
+	maxSteps = 1_000_000
+	maxFuel  = 5_000_000_000
+)
+
+func (s *Shrinker) hasBudget() bool {
+	return s.err == nil && s.runs < s.Runs && !s.work.enough() && s.ctx.Err() == nil && !s.late()
+}
+
+func (s *Shrinker) late() bool { return !s.Deadline.IsZero() && time.Now().After(s.Deadline) }
+
+func (sc *work) enough() bool { return sc.steps >= maxSteps || sc.fuel >= maxFuel }
+
+// try runs candidates in parallel and keeps the first one in order that still violates the
+// property. The result is its index, or -1. The number of workers does not affect the result.
+func (s *Shrinker) try(candidates []*Scenario) int {
+	candidates = candidates[:max(min(len(candidates), s.Runs-s.runs), 0)]
+	var (
+		mu    sync.Mutex
+		g     errgroup.Group
+		next  int
+		found = -1
+		took  = make([]work, len(candidates))
+		known = s.work // including finished runs of this round
+	)
+	g.SetLimit(max(s.Workers, 1))
+	for range candidates {
+		g.Go(func() error {
+			mu.Lock()
+			if found >= 0 || s.err != nil || known.enough() || s.late() {
+				mu.Unlock()
+				return nil
+			}
+			i := next // taken under the lock, so that all candidates before the one found run
+			next++
+			mu.Unlock()
+			fails, n, err := s.fails(candidates[i])
+			mu.Lock()
+			defer mu.Unlock()
+			took[i] = n
+			known.add(n)
+			switch {
+			case err != nil:
+				s.err = err
+			case fails && (found < 0 || i < found):
+				found = i
+			}
+			return nil
+		})
+	}
+	g.Wait()
+	// Count only the runs that a single worker would have needed.
+	for i := range candidates {
+		if s.work.enough() {
+			return -1
+		}
+		s.runs++
+		s.work.add(took[i])
+		if i == found {
+			break
+		}
+	}
+	if found < 0 {
+		return -1
+	}
+	s.best = candidates[found]
+	if s.Progress != nil {
+		s.Progress(len(s.best.Actions), s.runs)
+	}
+	return found
+}
+
+// fails reports whether sc violates the property although correct servers do not, and returns the
+// cost of the runs.
+func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
+	var took work
+	run := func(servers sim.Factory) (check.Property, error) {
+		out := sc.run(s.ctx, script.RunConfig{Factory: servers, OwnPanic: s.OwnPanic})
+		took.steps += out.Steps
+		var invalid *script.Error // for example, the test waits for something that cannot happen
+		switch {
+		case errors.As(out.Err, &invalid) || (out.Err == nil && out.Violation == nil):
+			return "", nil
+		case out.Err != nil:
+			return "", out.Err
+		}
+		return out.Violation.Property, nil
+	}
+	factory, burnt := s.Servers()
+	p, err := run(factory)
+	took.fuel = burnt()
+	if err != nil || p != s.Property {
+		return false, took, err
+	}
+	if s.Correct != nil {
+		if p, err := run(s.Correct()); err != nil || p != "" {
+			return false, took, err
+		}
+	}
+	return true, took, nil
+}
+
+// seedsPerCandidate is the number of seeds with which a smaller scenario is tried. Removing an
+// action changes the random numbers for the others.
+const seedsPerCandidate = 3
+
+// withOtherSeeds returns sc with its own seed and with others, or nothing if sc is invalid.
+func withOtherSeeds(sc *Scenario) []*Scenario {
+	if !sc.valid() {
+		return nil
+	}
+	candidates := []*Scenario{sc}
+	for k := 1; k < seedsPerCandidate; k++ {
+		o := sc.clone()
+		o.Seed = sim.NewRNG(sc.Seed, uint64(k)).Uint64() >> 1
+		candidates = append(candidates, o)
+	}
+	return candidates
+}
+
+// truncate removes the actions after the violation.
+func (s *Shrinker) truncate(out *script.Outcome) {
+	at, paused := s.best.actionAt(out.Line)
+	if at < 0 {
+		return
+	}
+	sc := s.best.clone()
+	switch a := sc.Actions[at]; {
+	case paused:
+		sc.Actions = append(sc.Actions[:at], Action{Op: Wait, Pause: a.Pause, At: a.At})
+	case a.isClaim():
+		sc.Actions = sc.Actions[:at+1]
+	default:
+		sc.Actions = append(sc.Actions[:at+1], Action{Op: Wait, Pause: 3 * sim.Second})
+	}
+	if sc.valid() {
+		s.try([]*Scenario{sc})
+	}
+}
+
+// remove removes actions: first half of them at once, at the end single ones.
+func (s *Shrinker) remove() {
+	for size := max(len(s.best.Actions)/2, 1); ; size /= 2 {
+		at := 0
+		for s.hasBudget() {
+			var candidates []*Scenario
+			var places []int
+			end := s.best.closingStart()
+			for k := at; k < end; k += size {
+				for _, sc := range withOtherSeeds(s.best.without(k, min(k+size, end))) {
+					candidates, places = append(candidates, sc), append(places, k)
+				}
+			}
+			k := s.try(candidates)
+			if k < 0 {
+				break
+			}
+			at = places[k]
+		}
+		if size == 1 || !s.hasBudget() {
+			break
+		}
+	}
+	// Client operations at the end are not needed for the claims there.
+	for i := len(s.best.Actions) - 1; i >= s.best.closingStart() && s.hasBudget(); i-- {
+		if op := s.best.Actions[i].Op; op == ClientCall || op == ClientResult {
+			s.try(withOtherSeeds(s.best.without(i, i+1)))
+		}
+	}
+}
+
+// simplifySettings tries fewer servers and a better network.
+func (s *Shrinker) simplifySettings() {
+	for _, change := range []func(*Scenario) bool{
+		func(sc *Scenario) bool { return sc.limitServers(3) },
+		func(sc *Scenario) bool { return sc.limitServers(5) },
+		func(sc *Scenario) bool { return sc.limitClients(1) },
+		func(sc *Scenario) bool { return sc.limitClients(2) },
+		func(sc *Scenario) bool { return sc.limitClients(3) },
+		func(sc *Scenario) bool { sc.Net = sim.Reliable; return s.best.Net != sim.Reliable },
+		func(sc *Scenario) bool { sc.Net.Loss = 0; return s.best.Net.Loss > 0 },
+		func(sc *Scenario) bool { sc.Net.Dup = 0; return s.best.Net.Dup > 0 },
+		func(sc *Scenario) bool {
+			sc.Net.Late, sc.Net.LateMin, sc.Net.LateMax, sc.Net.LateReplies = 0, 0, 0, false
+			return s.best.Net.Late > 0
+		},
+		func(sc *Scenario) bool {
+			sc.SnapshotEvery, sc.MaxRaftState = 0, 0
+			return s.best.SnapshotEvery+s.best.MaxRaftState > 0
+		},
+		func(sc *Scenario) bool { sc.Preempt = 0; return s.best.Preempt > 0 },
+	} {
+		if sc := s.best.clone(); s.hasBudget() && change(sc) {
+			s.try(withOtherSeeds(sc))
+		}
+	}
+	for s.hasBudget() {
+		if sc := s.best.clone(); !s.snapshotSooner(sc) || s.try(withOtherSeeds(sc)) < 0 {
+			break
+		}
+	}
+}
+
+// leastState is the lowest value of maxraftstate that the shrinker tries, in bytes.
+const leastState = 100
+
+// snapshotSooner halves the number of commands between snapshots, so that the scenario needs
+// fewer commands. It returns false if that is not allowed: a service that takes many snapshots
+// may be slow for a good reason.
+func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
+	every, least := &sc.SnapshotEvery, 1
+	if sc.Service.Model != "" {
+		every, least = &sc.MaxRaftState, leastState
+		if kind := check.KindOf(s.Property); kind != check.Safety && kind != check.Fault {
+			return false
+		}
+	}
+	if *every/2 < least {
+		return false
+	}
+	*every /= 2
+	return true
+}
+
+// shortenPauses tries shorter pauses.
+func (s *Shrinker) shortenPauses() {
+	for i := 0; i < s.best.closingStart() && s.hasBudget(); i++ {
+		for s.hasBudget() {
+			a := s.best.Actions[i]
+			if a.Pause == 0 || a.At > 0 {
+				break
+			}
+			var candidates []*Scenario
+			round := 10 * sim.Millisecond
+			if a.Pause < 2*round {
+				round = sim.Millisecond
+			}
+			for _, p := range []sim.Time{0, a.Pause / 2 / round * round, a.Pause / round * round} {
+				if sc := s.best.clone(); p < a.Pause {
+					sc.Actions[i].Pause = p
+					candidates = append(candidates, sc)
+				}
+			}
+			if s.try(candidates) < 0 || s.best.Actions[i].Pause == 0 {
+				break
+			}
+		}
+	}
+}
+
+// simplifyCommands replaces all commands by numbers.
+func (s *Shrinker) simplifyCommands() {
+	sc := s.best.clone()
+	texts := false
+	for i := range sc.Actions {
+		if a := &sc.Actions[i]; a.Op == Start && len(a.Text)+a.Size > 0 {
+			a.Text, a.Size, texts = "", 0, true
+		}
+	}
+	if texts {
+		s.try(withOtherSeeds(sc))
+	}
+}
+
+// mergeAll merges consecutive commands to the same server or client into one action, everywhere
+// at once. It reports whether that worked.
+func (s *Shrinker) mergeAll() bool {
+	all := func(spaced bool) []*Scenario {
+		sc := s.best
+		for i := 0; i < sc.closingStart(); i++ {
+			sc = sc.merged(i, sc.endOfSeries(i), spaced)
+		}
+		if sc.Size() == s.best.Size() {
+			return nil
+		}
+		return withOtherSeeds(sc)
+	}
+	return s.try(append(all(true), all(false)...)) >= 0
+}
+
+// merge does the same, but if that fails, it tries one place after the other.
+func (s *Shrinker) merge() {
+	if s.mergeAll() {
+		return
+	}
+	for i := 0; i < s.best.closingStart() && s.hasBudget(); i++ {
+		end := s.best.endOfSeries(i)
+		if end == i+1 {
+			continue
+		}
+		candidates := append(withOtherSeeds(s.best.merged(i, end, true)), s.best.merged(i, end, false))
+		if half := i + (end-i)/2; half > i+1 {
+			candidates = append(candidates, s.best.merged(i, half, true))
+		}
+		if s.try(candidates) < 0 {
+			i = end - 1
+		}
+	}
+}
+
+// endOfSeries returns the index after the last of the consecutive commands that start at action
+// i.
+func (sc *Scenario) endOfSeries(i int) int {
+	end := i + 1
+	for end < sc.closingStart() && sc.Actions[end].continues(sc.Actions[i]) {
+		end++
+	}
+	return end
+}
+
+// merged returns a copy in which one action replaces the actions from i up to j. It sends all
+// their commands at once or, if spaced is true, over the same time.
+func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
+	if j == i+1 {
+		return sc
+	}
+	o := sc.without(i+1, j)
+	a := &o.Actions[i]
+	gaps, time := 0, sim.Time(0)
+	for _, b := range sc.Actions[i+1 : j] {
+		gaps += max(b.Count, 1)
+		time += b.Pause + b.By*sim.Time(max(b.Count, 1))
+	}
+	if a.At > 0 {
+		time = sc.Actions[j-1].At - a.At
+	}
+	a.Count = max(a.Count, 1) + gaps
+	if a.Op == ClientCall { // the client executes them in order; each needs a unique text
+		a.Text = numbered.ReplaceAllString(a.Text, `${1}.%d>" % i`)
+		return o
+	}
+	a.Size, a.Text = max(a.Size, len(a.Text)), ""
+	if a.By = 0; spaced {
+		a.By = time / sim.Time(gaps) / sim.Millisecond * sim.Millisecond
+		if i+1 < len(o.Actions) && a.At == 0 {
+			next := &o.Actions[i+1]
+			next.Pause = max(next.Pause-a.By*sim.Time(a.Count), 0)
+		}
+	}
+	return o
+}
+
+// numbered matches the arguments of an append with one or several unique texts. The group is
+// their common part.
+var numbered = regexp.MustCompile(`^("[^"]*", "<[^>%]*?)(?:\.%d>" % i|>")$`)
+
+// continues reports whether a can be merged with the earlier action of.
+func (a *Action) continues(of Action) bool {
+	if a.Op == ClientCall && of.Op == ClientCall {
+		return a.A == of.A && a.What == "append" && of.What == "append" && numbered.MatchString(a.Text) &&
+			numbered.MatchString(of.Text)
+	}
+	return a.Op == Start && of.Op == Start && a.A == of.A && a.NoWait && of.NoWait &&
+		(a.Size+len(a.Text) > 0) == (of.Size+len(of.Text) > 0)
+}
+
+// simplify simplifies single actions. For example, it tries one command instead of five, and a
+// crash instead of a crash point.
+func (s *Shrinker) simplify() {
+	for i := 0; i < s.best.closingStart() && s.hasBudget(); i++ {
+		var candidates []*Scenario
+		change := func(f func(*Action)) {
+			sc := s.best.clone()
+			if f(&sc.Actions[i]); sc.valid() {
+				candidates = append(candidates, sc)
+			}
+		}
+		switch a := s.best.Actions[i]; a.Op {
+		case FindLeader:
+			for v := range s.best.Servers {
+				if sc := s.best.withFixedLeader(i, v); sc.valid() {
+					candidates = append(candidates, sc)
+				}
+			}
+		case Start, ClientCall:
+			if a.Count > 1 {
+				change(func(a *Action) { a.Count = 1 })
+				change(func(a *Action) { a.Count = (a.Count + 1) / 2 })
+				change(func(a *Action) { a.Count-- })
+			}
+			if a.By > 0 {
+				change(func(a *Action) { a.By = 0 })
+			}
+			if key, _, _ := strings.Cut(a.Text, ","); a.Op == ClientCall && a.What != "append" &&
+				!history.HasLocks(s.best.Service.Model) {
+				change(func(a *Action) {
+					a.What, a.Text = "append",
+						fmt.Sprintf(`%s, "<%d>"`, key, s.best.unusedNumber())
+				})
+			}
+		case CrashOn:
+			change(func(a *Action) { *a = Action{Pause: a.Pause, At: a.At, Op: Crash, A: a.A} })
+			if a.Skip > 0 {
+				change(func(a *Action) { a.Skip = 0 })
+			}
+		case AwaitElection, KeepRunning:
+			change(func(a *Action) { *a = Action{Pause: a.Pause + a.By, At: a.At, Op: Wait} })
+			change(func(a *Action) { a.By = a.By / 2 / (10 * sim.Millisecond) * (10 * sim.Millisecond) })
+		case DelayNext:
+			if a.Skip > 0 {
+				change(func(a *Action) { a.Skip = 0 })
+			}
+			if a.Count > 1 {
+				change(func(a *Action) { a.Count = 1 })
+			}
+		case Revive, ReplaceLeader:
+			change(func(a *Action) { a.Op = Restart })
+		case Restart:
+			change(func(a *Action) { a.Op = Crash })
+		case Partition:
+			if len(a.Group) == 1 {
+				change(func(a *Action) { *a = Action{Pause: a.Pause, At: a.At, Op: Isolate, A: a.Group[0]} })
+			}
+		}
+		if len(candidates) > 0 {
+			s.try(candidates)
+		}
+	}
+}
+
+// unusedNumber returns a number that is not part of any client's text.
+func (sc *Scenario) unusedNumber() int {
+	most := 0
+	for i := range sc.Actions {
+		for _, m := range textNumber.FindAllStringSubmatch(sc.Actions[i].Text, -1) {
+			if n, err := strconv.Atoi(m[1]); err == nil {
+				most = max(most, n)
+			}
+		}
+	}
+	return most + 1
+}
+
+var textNumber = regexp.MustCompile(`"<(?:end )?(\d+)`)
+
+// hasTimes reports whether actions have absolute times instead of pauses.
+func (sc *Scenario) hasTimes() bool {
+	return slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.At > 0 })
+}
+
+func (sc *Scenario) clone() *Scenario {
+	o := *sc
+	o.Actions = slices.Clone(sc.Actions)
+	return &o
+}
+
+// without returns a copy without the actions from i up to j. The later actions keep their times.
+func (sc *Scenario) without(i, j int) *Scenario {
+	o := sc.clone()
+	pause := sim.Time(0)
+	for _, a := range sc.Actions[i:j] {
+		pause += a.Pause
+	}
+	o.Actions = slices.Delete(o.Actions, i, j)
+	if i < len(o.Actions) && o.Actions[i].At == 0 {
+		o.Actions[i].Pause += pause
+	}
+	return o
+}
+
+// withFixedLeader returns a copy without the FindLeader at action i. It replaces references to
+// that leader as if server v had been found.
+func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
+	o := sc.without(i, i+1)
+	name := func(x NodeRef) NodeRef {
+		if x.FromLeader {
+			return NodeRef{N: (v + x.N) % sc.Servers}
+		}
+		return x
+	}
+	for k := i; k < len(o.Actions) && o.Actions[k].Op != FindLeader; k++ {
+		a := &o.Actions[k]
+		a.A, a.B = name(a.A), name(a.B)
+		a.Group = slices.Clone(a.Group)
+		for g := range a.Group {
+			a.Group[g] = name(a.Group[g])
+		}
+	}
+	return o
+}
+
+// limitClients reduces the number of clients to n. The remaining ones take over the operations.
+// It reports whether that changes anything.
+func (sc *Scenario) limitClients(n int) bool {
+	if sc.Clients <= n {
+		return false
+	}
+	sc.Clients = n
+	for i := range sc.Actions {
+		switch a := &sc.Actions[i]; a.Op {
+		case ClientCall, ClientResult:
+			a.A.N %= n
+		case CutReplies, HealReplies:
+			a.B.N %= n
+		}
+	}
+	return true
+}
+
+// limitServers reduces the number of servers to n. It reports whether that changes anything.
+func (sc *Scenario) limitServers(n int) bool {
+	if sc.Servers <= n || slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.Op == Line }) {
+		return false
+	}
+	sc.Servers = n
+	for i := range sc.Actions {
+		a := &sc.Actions[i]
+		ends := []*NodeRef{&a.A, &a.B}
+		switch a.Op {
+		case ClientCall, ClientResult:
+			ends = nil
+		case CutReplies, HealReplies:
+			ends = ends[:1]
+		}
+		for _, x := range ends {
+			if x.N >= n {
+				x.N %= n
+			}
+		}
+		var g []NodeRef
+		for _, x := range a.Group {
+			if x.N %= n; !slices.Contains(g, x) {
+				g = append(g, x)
+			}
+		}
+		a.Group = g
+	}
+	return true
+}
+
+// closingStart returns the index of the actions at the end that must stay together: claims about
+// costs and about a stable leader are valid only some time after the last fault.
+func (sc *Scenario) closingStart() int {
+	calm := len(sc.Actions)
+	for i := len(sc.Actions) - 1; i >= 0; i-- {
+		switch sc.Actions[i].Op {
+		case Stable, IdleTraffic, ShortLog:
+			calm = 0
+		case EndFaults:
+			if calm == 0 {
+				return i
+			}
+		}
+	}
+	return len(sc.Actions)
+}
+
+// valid reports whether a correct server must pass the scenario: claims refer only to servers
+// without faults. It also checks that every reference to a leader follows a FindLeader.
+func (sc *Scenario) valid() bool {
+	var calm *Action
+	seen := false
+	for i := range sc.Actions {
+		a := &sc.Actions[i]
+		rel := a.Op != FindLeader && (a.A.FromLeader || a.B.FromLeader ||
+			slices.ContainsFunc(a.Group, func(x NodeRef) bool { return x.FromLeader }))
+		if rel && !seen {
+			return false
+		}
+		switch {
+		case a.Op == FindLeader:
+			seen = true
+		case a.Op == EndFaults:
+			if calm = a; a.Group != nil && len(a.Group) <= sc.Servers/2 {
+				return false
+			}
+		case a.isClaim():
+			if calm == nil || !slices.Equal(calm.Group, a.Group) {
+				return false
+			}
+		case a.Op != Start && a.Op != ClientCall && a.Op != Wait && a.Op != Line:
+			calm = nil
+		}
+	}
+	return true
+}
+
+// firstBodyLine is the line of a scenario file without comments on which the body of its function
+// starts.
+const firstBodyLine = 3
+
+// actionAt returns the action at a position of the scenario file, or -1. paused is true if the
+// line is the pause before the action.
+func (sc *Scenario) actionAt(line string) (at int, paused bool) {
+	_, number, _ := strings.Cut(line, ":")
+	n, err := strconv.Atoi(number)
+	if err != nil || n < firstBodyLine {
+		return -1, false
+	}
+	here := firstBodyLine
+	for i := range sc.Actions {
+		a := &sc.Actions[i]
+		if sc.pauseLine(i) != "" {
+			if n == here {
+				return i, true
+			}
+			here++
+		}
+		if here += len(a.lines(sc.Servers)); n < here {
+			return i, false
+		}
+	}
+	return -1, false
+}
+
+// ShortScenario is the number of actions that a reader can grasp easily. If a scenario stays
+// longer, the shrinker should try another representation.
+const ShortScenario = 15
+
+// Size returns the number of actions.
+func (sc *Scenario) Size() int { return len(sc.Actions) }

@@ -1,0 +1,67 @@
+package livecluster
+
+import (
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A Span is a range of lines in the student's code.
+type Span struct {
+	File string `json:"file"`
+	From int    `json:"from"`
+	To   int    `json:"to"`
+}
+
+// spanAt returns the span of "file:line", or nil for "".
+func spanAt(place string) *Span {
+	i := strings.LastIndexByte(place, ':')
+	line, err := strconv.Atoi(place[i+1:])
+	if i < 0 || err != nil {
+		return nil
+	}
+	return &Span{place[:i], line, line}
+}
+
+func (s *Stage) span(from, to token.Pos) *Span {
+	file, first := s.host.Code.Position(from)
+	_, last := s.host.Code.Position(to)
+	return &Span{file, first, last}
+}
+
+// lineOf returns the first line of a statement, or nil for nil.
+func (s *Stage) lineOf(at *exectrace.Statement) *Span {
+	if at == nil {
+		return nil
+	}
+	return s.span(at.Node.Pos(), at.Node.Pos())
+}
+
+// stepOf returns a step without changes, in which some statements ran after an event.
+func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
+	step := &ServerStep{Ran: map[string][]int{}}
+	if ev.Kind == sim.Receive {
+		step.Message = ev.Msg.ID
+	}
+	for _, at := range ran {
+		file, line := s.host.Code.Position(at.Node.Pos())
+		step.Ran[file] = append(step.Ran[file], line)
+	}
+	// A reply first passes through functions such as sendRequestVote, which only return it.
+	isReply := ev.Kind == sim.CallFailed || (ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply)
+	i := slices.IndexFunc(ran, func(at *exectrace.Statement) bool {
+		return !isReply || at.Parent != nil || len(at.Function.Body.List) > 2
+	})
+	switch {
+	case i < 0 || ev.Kind == sim.Tick:
+	case isReply:
+		step.Handler = s.span(ran[i].Node.Pos(), ran[i].Function.End())
+	default:
+		step.Handler = s.span(ran[i].Function.Pos(), ran[i].Function.End())
+	}
+	return step
+}

@@ -1,0 +1,209 @@
+package livecluster
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// A picture is a server as the stage draws it.
+type picture struct {
+	status sim.Status
+	base   uint64 // log[0] has the index base+1
+	// log has the term 0 for entries that can't be read.
+	log []sim.LogEntry
+}
+
+// commands are those that a run has seen.
+type commands struct {
+	applied map[uint64]string // by index, as variables show them
+	started map[int64][]byte  // by their number in a exectrace.Variable, as a picture shows them
+}
+
+func (c commands) start(command []byte) {
+	switch v, _ := wire.ParseCommand(command); v := v.(type) {
+	case int:
+		c.started[int64(v)] = []byte(strconv.Itoa(v))
+	case string:
+		// Long texts can differ behind the part that the checksum covers.
+		if sum := exectrace.Checksum([]byte(v)); sum != exectrace.Checksum([]byte(v+".")) {
+			c.started[sum] = []byte(v)
+		}
+	}
+}
+
+// maxEntries is the length of the longest log that is drawn.
+const maxEntries = 100_000
+
+func valueOf(fields []host.Field, name string) string {
+	for _, f := range fields {
+		if f.Name == name {
+			return f.Value
+		}
+	}
+	return ""
+}
+
+// draw reads a server's variables. A leader and its term are always those of GetState.
+func (l *legend) draw(s *seen, known commands) picture {
+	p := picture{status: s.status}
+	if s.fields == nil {
+		return p
+	}
+	st := &p.status
+	st.Full, st.Vote, st.Lead, st.Commit, st.Deadline = true, -1, -1, st.Applied, sim.Never
+	if st.Role != sim.Leader && l.role != "" {
+		st.Role = sim.Follower
+		if valueOf(s.fields, l.role) == l.candidate {
+			st.Role = sim.Candidate
+		}
+
+		// GetState can't answer while another goroutine keeps the lock, so its term may be older than the role.
+		if n, err := strconv.ParseUint(valueOf(s.fields, l.currentTerm), 10, 64); err == nil {
+			st.Term = max(st.Term, n)
+		}
+	}
+	if n, err := strconv.Atoi(valueOf(s.fields, l.vote)); err == nil {
+		st.Vote = max(n, -1)
+	}
+	if n, err := strconv.ParseUint(valueOf(s.fields, l.commit), 10, 64); err == nil {
+		st.Commit = n
+	}
+	if t, err := strconv.ParseFloat(strings.TrimSuffix(valueOf(s.fields, l.timer), " s"), 64); err == nil {
+		st.Deadline = sim.Time(t * float64(sim.Second))
+	}
+	if l.log != "" && l.term >= 0 {
+		p.base, p.log = l.drawLog(s, known)
+	}
+	return p
+}
+
+// drawLog returns no entries unless it knows their indexes.
+func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEntry) {
+	entries := elements(valueOf(s.fields, l.log))
+	base, err := strconv.ParseUint(valueOf(s.fields, l.snapshot), 10, 64)
+	if len(entries) == 0 {
+		return base, nil
+	}
+
+	first, applied := l.member(entries[0], l.command), known.applied
+	// Some programs drop the placeholder with their first snapshot.
+	placeholder := s.placeholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
+	if index, bad := strconv.ParseUint(l.member(entries[0], l.index), 10, 64); err != nil && s.snapshot {
+		if bad != nil || index == 0 {
+			return 0, nil
+		}
+		base = index
+		if !placeholder {
+			base--
+		}
+	}
+
+	// The text leaves out the middle of a long log. The probes have read it.
+	terms, numbers := s.live.Elements(l.termField), s.live.Elements(l.commandField)
+	log = make([]sim.LogEntry, len(entries))
+	for i, e := range entries {
+		if e == "" {
+			if len(terms) == len(log) {
+				log[i].Term = uint64(max(0, terms[i]))
+			}
+			if len(numbers) == len(log) {
+				log[i].Data = known.started[numbers[i]]
+			}
+			continue
+		}
+		log[i].Term, _ = strconv.ParseUint(l.member(e, l.term), 10, 64)
+		command := l.member(e, l.command)
+		if text, err := strconv.Unquote(command); err == nil {
+			log[i].Data = []byte(text)
+		} else if command != "nil" {
+			log[i].Data = []byte(command)
+		}
+	}
+	if placeholder {
+		log = log[1:]
+	}
+	return base, log
+}
+
+func (l *legend) hasEntries(fields []host.Field) bool {
+	return len(elements(valueOf(fields, l.log))) > 0
+}
+
+// member returns a field of an entry such as {3 "x"}, or "".
+func (l *legend) member(entry string, i int) string {
+	if members, whole := split(entry); whole && len(members) == l.fields && i >= 0 {
+		return members[i]
+	}
+	return ""
+}
+
+// shownLast is how many elements the kit shows at the end of a long list.
+const shownLast = 6
+
+// elements returns the elements of a list as the kit shows it, with "" for those that it leaves
+// out. The result is nil if the text is cut off before it tells the length.
+func elements(list string) []string {
+	items, whole := split(list)
+	for i, item := range items {
+		count, ok := strings.CutSuffix(strings.TrimPrefix(item, "..."), " more...")
+		if n, err := strconv.Atoi(count); ok && err == nil {
+			if n < 0 || n > maxEntries {
+				return nil
+			}
+			all := make([]string, i+n+shownLast)
+			copy(all, items[:i])
+			copy(all[i+n:], items[i+1:])
+			return all
+		}
+	}
+	if !whole {
+		return nil
+	}
+	return items
+}
+
+// units are the words that the kit writes after a number, as in "13 bytes".
+var units = []string{"s", "bytes", "more..."}
+
+// split returns the complete values between a pair of brackets, and whether the pair is closed.
+func split(text string) (items []string, whole bool) {
+	depth, begin := 0, 1
+	add := func(end int) {
+		switch item := text[begin:end]; {
+		case len(items) > 0 && slices.Contains(units, item):
+			items[len(items)-1] += " " + item
+		case item != "":
+			items = append(items, item)
+		}
+		begin = end + 1
+	}
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '[' || c == '{':
+			depth++
+		case depth == 0:
+			return nil, false
+		case c == '"':
+			quoted, err := strconv.QuotedPrefix(text[i:])
+			if err != nil {
+				return items, false
+			}
+			i += len(quoted) - 1
+		case c == ' ' && depth == 1:
+			add(i)
+		case c == ']' || c == '}':
+			depth--
+			if depth == 0 {
+				add(i)
+				return items, true
+			}
+		}
+	}
+	return items, false
+}

@@ -1,0 +1,148 @@
+package livecluster
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// source is what the student's files say about the variables of the Raft server.
+type source struct {
+	info      *types.Info
+	variables []variable            // in the order of their declaration
+	fields    map[string]*types.Var // the same, by name
+	times     map[*types.Var]bool   // fields of type time.Time
+	assigned  map[types.Object][]namedValue
+}
+
+type variable struct {
+	name  string
+	field *types.Var
+}
+
+// A namedValue is a constant as the code spells it, and as the kit shows it.
+type namedValue struct{ name, value string }
+
+// readSource checks each package without its imports. That leaves the types of other packages
+// unknown, but the stage needs none of them.
+func readSource(files []submission.SourceFile) *source {
+	s := &source{
+		fields: map[string]*types.Var{}, times: map[*types.Var]bool{}, assigned: map[types.Object][]namedValue{},
+		info: &types.Info{
+			Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+		},
+	}
+	fset, packages := token.NewFileSet(), map[string][]*ast.File{}
+	for _, f := range files {
+		if strings.HasPrefix(f.Path, "vendor/") {
+			continue
+		}
+		if file, err := parser.ParseFile(fset, f.Path, f.Data, parser.SkipObjectResolution); err == nil {
+			packages[path.Dir(f.Path)] = append(packages[path.Dir(f.Path)], file)
+		}
+	}
+	for _, dir := range slices.Sorted(maps.Keys(packages)) {
+		pkg, _ := (&types.Config{Error: func(error) {}}).Check(dir, fset, packages[dir], s.info)
+		s.readTypes(pkg)
+		for _, file := range packages[dir] {
+			ast.Inspect(file, s.note)
+		}
+	}
+	for _, v := range s.variables {
+		s.fields[v.name] = v.field
+	}
+	return s
+}
+
+func (s *source) readTypes(pkg *types.Package) {
+	for _, name := range pkg.Scope().Names() {
+		t, ok := pkg.Scope().Lookup(name).(*types.TypeName)
+		if !ok || structOf(t.Type()) == nil {
+			continue
+		}
+		method, _, _ := types.LookupFieldOrMethod(t.Type(), true, pkg, "GetState")
+		if method != nil && (s.variables == nil || name == "Raft") {
+			s.variables = flatten(structOf(t.Type()), "", 0)
+		}
+	}
+}
+
+// flatten names the fields of a struct as the kit does.
+func flatten(t *types.Struct, prefix string, depth int) (all []variable) {
+	for f := range t.Fields() {
+		switch inner := structOf(f.Type()); {
+		case inner == nil || depth == 2:
+			all = append(all, variable{prefix + f.Name(), f})
+		case f.Embedded():
+			all = append(all, flatten(inner, prefix, depth+1)...)
+		default:
+			all = append(all, flatten(inner, prefix+f.Name()+".", depth+1)...)
+		}
+	}
+	return all
+}
+
+func (s *source) note(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.Field:
+		for _, name := range n.Names {
+			if v, ok := s.info.Defs[name].(*types.Var); ok {
+				s.times[v] = types.ExprString(n.Type) == "time.Time"
+			}
+		}
+	case *ast.AssignStmt:
+		for i, target := range n.Lhs {
+			if field, ok := target.(*ast.SelectorExpr); ok && n.Tok == token.ASSIGN && len(n.Lhs) == len(n.Rhs) {
+				s.assign(field.Sel, n.Rhs[i])
+			}
+		}
+	case *ast.KeyValueExpr:
+		if field, ok := n.Key.(*ast.Ident); ok {
+			s.assign(field, n.Value)
+		}
+	}
+	return true
+}
+
+// assign notes the value of a field, if it is a string or a named number.
+func (s *source) assign(field *ast.Ident, value ast.Expr) {
+	c, v := s.info.Types[value].Value, s.info.Uses[field]
+	if c == nil {
+		return
+	}
+	if _, named := value.(*ast.Ident); (named && c.Kind() == constant.Int) || c.Kind() == constant.String {
+		s.assigned[v] = append(s.assigned[v], namedValue{types.ExprString(value), c.ExactString()})
+	}
+}
+
+// constants returns the named values that a variable can have: the constants of its type, and those
+// that are assigned to it.
+func (s *source) constants(variable string) (list []namedValue) {
+	field := s.fields[variable]
+	if field == nil {
+		return nil
+	}
+	all := slices.Clone(s.assigned[field])
+	if _, named := field.Type().(*types.Named); named {
+		scope := field.Pkg().Scope()
+		for _, name := range scope.Names() {
+			if c, ok := scope.Lookup(name).(*types.Const); ok && c.Type() == field.Type() {
+				all = append(all, namedValue{name, c.Val().ExactString()})
+			}
+		}
+	}
+	for _, c := range all {
+		if !slices.ContainsFunc(list, func(o namedValue) bool { return o.value == c.value }) {
+			list = append(list, c)
+		}
+	}
+	return list
+}

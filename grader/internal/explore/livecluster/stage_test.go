@@ -1,0 +1,367 @@
+package livecluster_test
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+const testdata = "../../../testdata/"
+
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func always() bool { return true }
+
+// open builds a folder of the fixtures, or the correct server with the edits of a design. replace has pairs of
+// old and new text.
+func open(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Stage, fstest.MapFS) {
+	tier.Long(t)
+	var edits []txtar.File
+	if strings.HasPrefix(name, "designs/") {
+		edits, name = must(txtar.ParseFile(testdata+name+".txtar")).Files, "correct"
+	}
+	files, dir := fstest.MapFS{}, os.DirFS(testdata+name)
+	for _, f := range append(must(fs.Glob(dir, "raft/*.go")), "go.mod") {
+		files[f] = &fstest.MapFile{Data: must(fs.ReadFile(dir, f))}
+	}
+	for e := range slices.Chunk(edits, 3) {
+		if len(e) == 1 { // a new file
+			files[e[0].Name] = &fstest.MapFile{Data: e[0].Data}
+			continue
+		}
+		f := files[strings.TrimSpace(string(e[0].Data))]
+		f.Data = []byte(strings.Replace(string(f.Data), string(e[1].Data), string(e[2].Data), 1))
+	}
+	for edit := range slices.Chunk(replace, 2) {
+		for _, f := range files {
+			f.Data = []byte(strings.Replace(string(f.Data), edit[0], edit[1], 1))
+		}
+	}
+	lab := must(grader.OpenLab("raft"))
+	m := must(build.Build(t.Context(), submission.Source{Dir: ".", Files: files, Lab: lab.Submission()}, build.Options{}))
+	p, s, err := grader.LoadStage(t.Context(), lab, m)
+	check(err)
+	t.Cleanup(func() {
+		s.Close()
+		p.Close()
+	})
+	return p, s, files
+}
+
+const end = 9 * sim.Second
+
+// eventful returns a story with elections, repeated commands, conflicts, snapshots and restarts.
+func eventful(s *livecluster.Stage) livecluster.Story {
+	story := s.NewStory(3, 1)
+	story.Setup = strings.TrimSuffix(story.Setup, ")") + ", snapshot_every = 14)"
+	for i, fault := range []string{"healAll", "partition S0/S1,S2", "partition S1/S0,S2", "crash S2", "restart S2", "healAll", "healAll"} {
+		for _, line := range []string{fault, "propose S0 5 a", "propose S1 5 b", "propose S2 5 c"} {
+			story.Gestures = append(story.Gestures, livecluster.Gesture{At: sim.Time(i+2) * sim.Second, Line: line})
+		}
+	}
+	return story
+}
+
+func play(s *livecluster.Stage, story livecluster.Story, from, until sim.Time) livecluster.Footage {
+	check(s.Play(story, from))
+	check(s.Advance(until, always))
+	return s.Take()
+}
+
+// drawn is a server as the page draws it from the records.
+type drawn struct {
+	sim.Status
+	base uint64
+	log  []sim.LogEntry
+}
+
+func (d *drawn) apply(r sim.Record) {
+	switch r.Kind {
+	case sim.RecBoot:
+		*d = drawn{}
+	case sim.RecObserve:
+		d.Status = *r.Status
+	case sim.RecLogCompact:
+		d.base, d.log = r.Index, nil
+	case sim.RecLogWrite:
+		d.log = append(slices.Clip(d.log[:r.Index-d.base-1]), r.Entries...)
+	}
+}
+
+// logText returns the log as the kit shows it after the placeholder.
+func (d *drawn) logText() string {
+	var text string
+	for i, e := range d.log {
+		switch n := len(d.log); {
+		case n > 8 && i == 1:
+			text += fmt.Sprintf(" ...%d more...", n-7)
+		case n <= 8 || i == 0 || i >= n-6:
+			text += fmt.Sprintf(" {%d %q}", e.Term, e.Data)
+		}
+	}
+	return text + "]"
+}
+
+// The expected values come from grade debug's recording of the saved story.
+func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
+	t.Parallel()
+	for _, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
+		t.Run(design, func(t *testing.T) {
+			t.Parallel()
+			p, s, _ := open(t, "designs/"+design)
+			term, vote, commit := "currentTerm", "votedFor", "commitIndex"
+			if design == "odd-names" {
+				term, vote, commit = "amt", "stimme", "fest"
+				for _, m := range s.Interpret(nil) {
+					if unclear := m.Name == "vote" || m.Name == "commit"; m.Open != unclear || (m.Chosen == "") != unclear {
+						t.Errorf("before any answer: %+v", m)
+					}
+				}
+				s.Interpret(map[string]string{"vote": vote, "commit": commit})
+			}
+			story := eventful(s)
+			records := play(s, story, 0, end).Trace.Records
+			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(story.Scenario(end)))))))
+			if f := rec.Outcome.Failure; f != nil {
+				t.Fatal(f.Message)
+			}
+
+			var servers [3]drawn
+			state := rec.State(0)
+			for i, step := range rec.Steps {
+				// A step's records are its cause and all that follows before the next one.
+				for causes := 0; !step.Down && len(records) > 0; records = records[1:] {
+					if r := records[0]; r.Kind <= sim.RecRequest {
+						if causes++; causes == 2 {
+							break
+						}
+					}
+					servers[records[0].Node].apply(records[0])
+				}
+				if state = rec.Apply(state, i); step.Down {
+					continue
+				}
+				v, d := map[string]string{}, servers[step.Server]
+				for _, f := range state[step.Server] {
+					v[f.Name] = f.Value
+				}
+				_, log, _ := strings.Cut(v["log"], "}")
+				role := slices.Index([]sim.Role{sim.Follower, sim.Candidate, sim.Leader}, d.Role)
+				got := fmt.Sprintln(role, d.Term, d.Vote, d.Commit, d.base, d.logText())
+				if want := fmt.Sprintln(v["role"], v[term], v[vote], v[commit], v["baseIndex"], log); got != want {
+					t.Fatalf("step %d: the stage has %sthe variables are %s", i, got, want)
+				}
+			}
+			if servers[0].base == 0 || servers[0].Term < 2 {
+				t.Errorf("the story had no snapshot or no second election: %+v", servers[0])
+			}
+		})
+	}
+}
+
+func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"actor", "beginner", "polling", "seeded"} {
+		_, s, _ := open(t, "variants/"+name)
+		t.Log(name, s.Interpret(nil))
+		checkEntries(t, play(s, eventful(s), 0, end))
+	}
+}
+
+// checkEntries checks that each entry on the stage has a term, and the command that is applied at its index.
+func checkEntries(t *testing.T, f livecluster.Footage) {
+	var servers [3]drawn
+	longest := 0
+	for _, r := range f.Trace.Records {
+		d := &servers[r.Node]
+		d.apply(r)
+		if slices.ContainsFunc(d.log, func(e sim.LogEntry) bool { return e.Term == 0 }) {
+			t.Fatalf("an entry has no term: %v", d.log)
+		}
+		if i := r.Index - d.base - 1; r.Kind == sim.RecApply && i < uint64(len(d.log)) {
+			if longest = max(longest, len(d.log)); strconv.Quote(string(d.log[i].Data)) != wire.CommandText(r.Data) {
+				t.Fatalf("%s is applied at %d, but the stage has %s", r.Data, r.Index, d.log[i].Data)
+			}
+		}
+	}
+	if longest < 10 {
+		t.Errorf("the longest log had only %d entries", longest)
+	}
+}
+
+func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
+	t.Parallel()
+	const vote = "rf.votedFor = args.CandidateID"
+	loops := []string{"for {}", "for i := 0; i >= 0; i++ {}", "for rf.me == 2 { rf.mu.Unlock(); rf.mu.Lock() }"}
+	var code string
+	for n, loop := range loops {
+		code += fmt.Sprintf("if rf.me == %d { %s }\n", n, loop)
+	}
+	_, s, files := open(t, "correct", vote, code+vote)
+	story := s.NewStory(7, 1)
+	story.ReadFrom = sim.Never
+	f := play(s, story, 0, 5*sim.Second)
+	var stopped []int
+	for i, r := range f.Trace.Records {
+		if r.Kind == sim.RecFault || r.Kind == sim.RecBusy {
+			at := f.Steps[i].Handler
+			if line := strings.Split(string(files[at.File].Data), "\n")[at.From-1]; !strings.Contains(line, loops[r.Node]) {
+				t.Errorf("server %d stops at %s", r.Node, line)
+			}
+			stopped = append(stopped, r.Node)
+		}
+	}
+	if slices.Sort(stopped); !slices.Equal(stopped, []int{0, 1, 2}) || len(sends(events(f.Trace.Records, 4*sim.Second))) == 0 {
+		t.Errorf("servers %v have stopped; want 0 to 2, and the others to go on", stopped)
+	}
+}
+
+// events returns what servers did from a time on.
+func events(records []sim.Record, from sim.Time) []sim.Record {
+	return slices.DeleteFunc(slices.Clone(records), func(r sim.Record) bool {
+		return r.T < from || r.Kind >= sim.RecLine || r.Node < 0
+	})
+}
+
+func TestStories(t *testing.T) {
+	t.Parallel()
+	p, s, files := open(t, "correct")
+	story := eventful(s)
+	whole := play(s, story, 0, end)
+
+	t.Run("going back changes nothing", func(t *testing.T) {
+		const from = 7*sim.Second + 5*sim.Millisecond
+		for _, followed := range []sim.Time{3 * sim.Second, 8 * sim.Second} {
+			s.Follow(followed, always)
+			if !reflect.DeepEqual(play(s, story, from, end).Trace.Records, events(whole.Trace.Records, from)) {
+				t.Errorf("the run differs after following up to %d", followed)
+			}
+		}
+	})
+
+	t.Run("a vote leads to its line", func(t *testing.T) {
+		line := func(at *livecluster.Span) string { return strings.Split(string(files[at.File].Data), "\n")[at.From-1] }
+		step := whole.Steps[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool {
+			return r.Status != nil && r.Status.Vote >= 0 && r.Status.Vote != r.Node
+		})]
+		vote := step.Changes[slices.IndexFunc(step.Changes, func(a livecluster.Assignment) bool { return a.Field == "votedFor" })]
+		if !strings.Contains(line(step.Handler), ") RequestVote(") || vote.Before != "-1" ||
+			!strings.Contains(line(vote.Line), "rf.votedFor = args.CandidateID") {
+			t.Errorf("got %+v", step)
+		}
+		for file, lines := range step.Ran {
+			for _, n := range lines {
+				if text := line(&livecluster.Span{File: file, From: n}); (strings.TrimSpace(text) == "return" && file == step.Handler.File) ||
+					strings.Contains(text, "return rf.currentTerm") {
+					t.Errorf("%s:%d is no part of a vote: %s", file, n, text)
+				}
+			}
+		}
+	})
+
+	t.Run("each change has its line", func(t *testing.T) {
+		for _, step := range whole.Steps {
+			for _, c := range step.Changes {
+				if c.Before != "" && !strings.HasPrefix(c.Before, "holds") && c.Line == nil {
+					t.Errorf("no line for %+v among %v", c, step.Ran)
+				}
+			}
+		}
+	})
+
+	t.Run("long logs have every entry", func(t *testing.T) { checkEntries(t, whole) })
+
+	t.Run("a lost message stays lost, and bad gestures change nothing", func(t *testing.T) {
+		sent := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecSend })]
+		play(s, s.NewStory(3, 1), 0, sent.T)
+		for _, bad := range []string{"", "crash S3", "crash S0 never", "dropMessage 999", "propose S0 0 x", "client S0 get - x"} {
+			if _, err := s.Act(bad); err == nil {
+				t.Errorf("%q was accepted", bad)
+			}
+		}
+		must(s.Act(fmt.Sprint("dropMessage ", sent.ID)))
+		if got := play(s, s.Story(end), sent.T, sent.T).Trace.Records; got[len(got)-1].Kind != sim.RecDrop || got[len(got)-1].ID != sent.ID {
+			t.Errorf("the story ends with %+v", got[len(got)-1])
+		}
+	})
+
+	t.Run("a gesture can come before the events of its time", func(t *testing.T) {
+		isReceive := func(r sim.Record) bool { return r.Kind == sim.RecReceive }
+		first := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, isReceive)]
+		story := s.NewStory(3, 1)
+		story.Gestures = []livecluster.Gesture{
+			{At: first.T, Line: fmt.Sprintf("c.until(%s, steps = 0)", script.DurationText(first.T))},
+			{At: first.T, Line: fmt.Sprintf("c.crash(%d)", first.Node)},
+		}
+		// Its message is already in flight when the story begins to wait.
+		got := play(s, story, first.T, first.T).Trace.Records
+		if len(got) == 0 || got[0].Kind != sim.RecCrash || got[0].T != first.T || slices.ContainsFunc(got, isReceive) {
+			t.Errorf("want a crash at %d before the message arrives, got %+v", first.T, got)
+		}
+	})
+
+	t.Run("a test continues as a story", func(t *testing.T) {
+		for _, r := range must(p.Runs(grader.Spec{Seeds: 1})) {
+			check(s.Watch(r.Part, r.Test, r.Seed, sim.Never, 500*sim.Second))
+			check(s.Advance(500*sim.Second, always))
+			want := s.Take().Trace.Records
+			until := want[len(want)-1].T - 1
+			want = slices.DeleteFunc(want, func(r sim.Record) bool { return r.T > until })
+			taken := s.Story(until)
+			taken.ReadFrom = sim.Never
+			got := sends(play(s, taken, 0, until).Trace.Records)
+			if want = sends(want); !reflect.DeepEqual(got, want) {
+				for len(got) > 1 && len(want) > 1 && reflect.DeepEqual(got[0], want[0]) {
+					got, want = got[1:], want[1:]
+				}
+				before := s.Story(min(got[0].T, want[0].T)).Gestures
+				t.Errorf("%v goes another way at %d, after %v", r, want[0].T, before[max(0, len(before)-6):])
+			}
+		}
+	})
+}
+
+func sends(records []sim.Record) []sim.Record {
+	return slices.DeleteFunc(records, func(r sim.Record) bool { return r.Kind != sim.RecSend })
+}
+
+// A run that fails by a strike goes the same way on the stage.
+func TestWatchFollowsAStrike(t *testing.T) {
+	p, s, _ := open(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
+	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))
+	if out.Run.Strike == nil {
+		t.Fatalf("want a strike, got %+v", out.Failure)
+	}
+	check(s.Watch("persistence", "confirmed", 1, 0, out.Failure.Time))
+	check(s.Advance(out.Failure.Time, always))
+	records := s.Take().Trace.Records
+	if !slices.ContainsFunc(records, func(r sim.Record) bool { return r.Kind == sim.RecViolation && r.T == out.Failure.Time }) {
+		t.Errorf("the stage shows no violation at %d", out.Failure.Time)
+	}
+}

@@ -1,0 +1,285 @@
+package livecluster
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/action"
+)
+
+// A Story is a cluster and what is done to it.
+type Story struct {
+	// Setup is the last line of a scenario file: scenario(run, seed = 1, servers = 3).
+	Setup    string    `json:"setup"`
+	Gestures []Gesture `json:"gestures"`
+	// ReadFrom is when the stage begins to read variables, which is what makes a long run slow.
+	ReadFrom sim.Time `json:"readFrom,omitempty"`
+}
+
+// A Gesture happens after all events up to its time. Its line is an action of package action, or a line of
+// a test that doesn't wait: c.METHOD(...). Nodes are called S0, S1, C0 and so on, and the group "all" is
+// every server. A story selects a message only as #K, and has no timeOut, work, set or wait.
+//
+// A test can also act between two events of the same time. A gesture c.until(...) then names that moment, and
+// the test's lines follow it without waiting.
+type Gesture struct {
+	At   sim.Time `json:"at"`
+	Line string   `json:"line"`
+}
+
+func (g Gesture) waits() bool { return strings.HasPrefix(g.Line, "c.until(") }
+
+// setupOf returns the Setup of a story with the settings of a scenario.
+func setupOf(sc hunt.Scenario) string {
+	file := strings.TrimSpace(sc.Script("", ""))
+	return file[strings.LastIndexByte(file, '\n')+1:]
+}
+
+// test returns a test with the story's cluster.
+func (s Story) test() (*script.Test, error) {
+	_, t, err := script.LoadScenario("story", []byte("def run(c):\n    pass\n"+s.Setup))
+	return t, err
+}
+
+// Scenario returns the story up to a time as a scenario file.
+func (s Story) Scenario(until sim.Time) (string, error) {
+	t, err := s.test()
+	if err != nil {
+		return "", err
+	}
+	var b strings.Builder
+	b.WriteString("# A story from the page. Run it with: grade replay story.star FOLDER\n\ndef run(c):\n")
+	for i, g := range s.Gestures {
+		if g.At > until {
+			break
+		}
+		lines, err := nextLines(s.Gestures[:i], g, t)
+		if err != nil {
+			return "", err
+		}
+		for _, line := range lines {
+			fmt.Fprintf(&b, "    %s\n", line)
+		}
+	}
+	fmt.Fprintf(&b, "    %s\n    c.no_busy_loop()\n\n%s\n", untilLine(until), s.Setup)
+	return b.String(), nil
+}
+
+func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) + ")" }
+
+// nextLines returns the lines of a test that wait for a gesture's time and make it, after earlier gestures.
+func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
+	lines, err := translate(g.Line, t)
+	if g.waits() {
+		return lines, err
+	}
+	for _, e := range slices.Backward(earlier) {
+		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
+			break
+		}
+		if e.waits() || strings.HasPrefix(e.Line, "c.gather(") { // waiting would miss that moment, or end the gathering
+			return lines, err
+		}
+	}
+	return append([]string{untilLine(g.At)}, lines...), err
+}
+
+// translate returns the lines of a test that make a gesture.
+func translate(gesture string, t *script.Test) ([]string, error) {
+	if strings.HasPrefix(gesture, "c.") {
+		return []string{gesture}, nil
+	}
+	a, err := action.Parse(gesture)
+	tr := &translation{test: t, err: err}
+	if err == nil {
+		tr.action(a)
+	}
+	if tr.err != nil {
+		return nil, fmt.Errorf("%q: %w", gesture, tr.err)
+	}
+	return tr.lines, nil
+}
+
+// A translation collects the lines of a test, and keeps the first error.
+type translation struct {
+	test  *script.Test
+	lines []string
+	err   error
+}
+
+func (tr *translation) emit(format string, a ...any) {
+	tr.lines = append(tr.lines, fmt.Sprintf(format, a...))
+}
+
+func (tr *translation) fail(why string) {
+	if tr.err == nil {
+		tr.err = errors.New(why)
+	}
+}
+
+func (tr *translation) action(a action.Action) {
+	switch a.Verb {
+	case "crash":
+		tr.crash(a)
+	case "restart":
+		tr.emit("c.restart(%d)", tr.server(a.Nodes[0]))
+	case "healAll":
+		tr.emit("c.heal()")
+	case "cut", "heal":
+		tr.links(a.Verb, a.Groups[0], a.Groups[1])
+	case "partition":
+		for i, from := range a.Groups {
+			for k, to := range a.Groups {
+				if i == k {
+					tr.links("heal", from, to)
+				} else {
+					tr.links("cut", from, to)
+				}
+			}
+		}
+	case "drop", "delay", "duplicate":
+		tr.intercept(a)
+	case "propose":
+		a.Value = strings.Join(strings.Fields(a.Value), " ")
+		for _, value := range a.Values() {
+			tr.emit("c.start(%d, %q, wait = False)", tr.server(a.Nodes[0]), value)
+		}
+	case "client":
+		tr.operate(a)
+	default:
+		tr.fail("a story can't have this action")
+	}
+}
+
+func nodeName(n int, t *script.Test) string {
+	if n < t.Servers {
+		return "S" + strconv.Itoa(n)
+	}
+	return "C" + strconv.Itoa(n-t.Servers)
+}
+
+func (tr *translation) node(name string) int {
+	for n := range tr.test.Servers + tr.test.Clients {
+		if nodeName(n, tr.test) == name {
+			return n
+		}
+	}
+	tr.fail("no such server or client")
+	return 0
+}
+
+func (tr *translation) server(name string) int {
+	n := tr.node(name)
+	if n >= tr.test.Servers {
+		tr.fail("expected a server")
+	}
+	return n
+}
+
+func (tr *translation) group(names []string) (nodes []int) {
+	if slices.Equal(names, []string{"all"}) {
+		for n := range tr.test.Servers {
+			nodes = append(nodes, n)
+		}
+		return nodes
+	}
+	for _, name := range names {
+		nodes = append(nodes, tr.node(name))
+	}
+	return nodes
+}
+
+func (tr *translation) links(verb string, from, to []string) {
+	for _, a := range tr.group(from) {
+		for _, b := range tr.group(to) {
+			if a != b {
+				tr.emit("c.%s(%d, %d)", verb, a, b)
+			}
+		}
+	}
+}
+
+func (tr *translation) crash(a action.Action) {
+	switch n := tr.server(a.Nodes[0]); {
+	case a.Effect == "":
+		tr.emit("c.crash(%d)", n)
+	case a.Before:
+		tr.emit(`c.crash_on(%d, %q, "before")`, n, a.Effect)
+	default:
+		tr.emit(`c.crash_on(%d, %q, "after")`, n, a.Effect)
+	}
+}
+
+func (tr *translation) intercept(a action.Action) {
+	from, to, ms := tr.node(a.Nodes[0]), tr.node(a.Nodes[1]), int(a.Millis)
+	switch {
+	case a.Nth == 0:
+		tr.fail("expected the number of a message, such as #1")
+	case float64(ms) != a.Millis:
+		tr.fail("expected whole milliseconds")
+	case a.Verb == "drop":
+		tr.emit(`c.intercept(%d, %d, "drop", skip = %d)`, from, to, a.Nth-1)
+	default:
+		tr.emit("c.intercept(%d, %d, %q, skip = %d, by = %d * ms)", from, to, a.Verb, a.Nth-1, ms)
+	}
+}
+
+// operate ignores the action's server, because the program's own client chooses one.
+func (tr *translation) operate(a action.Action) {
+	switch client := tr.node(a.Nodes[0]) - tr.test.Servers; {
+	case a.Name == "acquire" || a.Name == "release":
+		tr.emit(`c.%s(%d, "lock", wait = False)`, a.Name, client)
+	case !slices.Contains([]string{"get", "put", "append"}, a.Name):
+		tr.fail("unknown operation")
+	case len(a.Args) == 0:
+		tr.fail("expected a key")
+	case a.Name == "get":
+		tr.emit("c.get(%d, %q, wait = False)", client, a.Args[0])
+	default:
+		tr.emit("c.%s(%d, %q, %q, wait = False)", a.Name, client, a.Args[0], strings.Join(a.Args[1:], " "))
+	}
+}
+
+// callLog turns what a test does to the cluster into gestures. It is a script.CallRecorder.
+type callLog struct {
+	gestures []Gesture
+	moment   Gesture // waits for the moment at which the test acts; empty if a gesture's time is enough
+	named    Gesture // the last c.until among the gestures
+}
+
+// faults are the methods of a cluster that change it without waiting.
+var faults = []string{"crash", "restart", "crash_on", "disarm", "hold", "intercept", "calm", "cut", "heal", "isolate",
+	"rejoin", "partition", "network", "reach", "pause_apply", "resume_apply", "snapshot", "goroutines",
+	"block", "unblock", "deliver", "repeat", "gather", "hold_goroutines"}
+
+func (l *callLog) Begin(sim.Time, string) {}
+func (l *callLog) End(sim.Time)           {}
+
+// Resume notes the moment at which a thread of the test continues.
+func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
+	switch {
+	case midway:
+		l.moment = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
+	case l.named.waits() && l.named.At == at:
+		l.moment = Gesture{at, untilLine(at)}
+	default:
+		l.moment = Gesture{}
+	}
+}
+
+func (l *callLog) Line(at sim.Time, line string) {
+	method, _, _ := strings.Cut(strings.TrimPrefix(line, "c."), "(")
+	if !slices.Contains(faults, method) && !strings.HasSuffix(line, "wait = False)") {
+		return
+	}
+	if l.moment.waits() && l.moment.At == at && l.moment != l.named {
+		l.gestures, l.named = append(l.gestures, l.moment), l.moment
+	}
+	l.gestures = append(l.gestures, Gesture{at, line})
+}

@@ -1,0 +1,269 @@
+package observer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// This file measures the lab's tests, not a program. It expects a correct server without hidden entries.
+
+var (
+	rpcNames   = map[schema.Kind]string{schema.Vote: "RequestVote", schema.Append: "AppendEntries", schema.Snapshot: "InstallSnapshot"}
+	termOrder  = []string{"an older term", "the same term", "a newer term"}
+	indexOrder = []string{"a shorter log", "an equally long log", "a longer log"}
+	roles      = []string{"a follower", "a candidate", "a leader"}
+	callers    = []string{"Snapshot", "Start", "a handler", "a reply", "the applier"} // sorted
+)
+
+const (
+	late      = ", late" // after a later message, or for the second time
+	restarted = ", then a restart"
+)
+
+// Situations lists the cases that Figures 2 and 13 distinguish, as far as they show from outside, and the
+// pairs of calls that can meet in a server.
+func Situations() (list []string) {
+	add := func(factors ...[]string) {
+		product := []string{""}
+		for _, factor := range factors {
+			var longer []string
+			for _, head := range product {
+				for _, tail := range factor {
+					longer = append(longer, head+tail)
+				}
+			}
+			product = longer
+		}
+		list = append(list, product...)
+	}
+	type of = []string
+	rpcs := of{"RequestVote", "AppendEntries", "InstallSnapshot"}
+	add(rpcs, of{" of "}, termOrder, of{" to "}, roles)
+	add(of{"RequestVote with "}, indexOrder, of{" that ends in "}, termOrder)
+	add(of{"RequestVote with the vote "}, of{"free", "given to the sender", "given to another"}, of{"", late})
+	add(of{"heartbeat ", "entries "}, of{
+		"from inside the snapshot", "from the end of the snapshot", "after a gap", "after a conflict",
+		"up to the end of the log", "up to the middle of the log",
+	}, of{"", late})
+	add(of{"entries "}, of{"that extend the log", "that replace others"}, of{"", late, restarted})
+	add(of{"snapshot "}, of{"older than the receiver's", "equal to the receiver's"}, of{"", late})
+	add(of{"snapshot "}, of{"after a gap", "after a conflict", "up to the end of the log", "up to the middle of the log"}, of{"", late, restarted})
+	add(of{"RequestVote with the vote free" + restarted})
+	add(of{"reply to "}, rpcs, of{" with a newer term", " from an earlier term", " from an earlier time in the same role", " in its term"})
+	add(of{"reply to AppendEntries that "}, of{"confirms", "refuses"}, of{"", late})
+	for i, a := range callers {
+		add(of{a + " meets "}, callers[i:])
+	}
+	impossible := of{
+		"AppendEntries of the same term to a leader", "InstallSnapshot of the same term to a leader",
+		"Snapshot meets Snapshot", "the applier meets the applier",
+	}
+	return slices.DeleteFunc(list, func(s string) bool { return slices.Contains(impossible, s) })
+}
+
+// A census finds the situations of a run.
+type census struct {
+	*Observer
+	counts map[string]int
+	latest map[[3]int]uint64 // by sender, receiver and kind: the highest ID that has arrived
+	stands map[int]int64     // by server: the term in which it is a candidate
+	last   map[int][]string  // by server: the situations of its last request
+}
+
+// CountSituations adds the situations in a trace to counts. Calls that meet count only if the servers
+// switch goroutines at each lock.
+func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
+	c := census{For(t.Header.Servers, nil), counts, map[[3]int]uint64{}, map[int]int64{}, map[int][]string{}}
+	for i := range t.Records {
+		r := &t.Records[i]
+		if r.Kind == sim.RecReceive {
+			c.arrives(r)
+		}
+		c.Watch(r)
+		switch {
+		case r.Kind == sim.RecSend && !c.isReply(r.ID):
+			if q := c.calls.Of(r.ID).Request(); q.Kind == schema.Vote {
+				c.stands[r.Node] = q.Term.Or(0)
+			}
+		case r.Kind == sim.RecCrash:
+			for _, s := range c.last[r.Node] {
+				counts[s+restarted]++
+			}
+			c.last[r.Node], c.stands[r.Node] = nil, 0
+		}
+	}
+	if switches {
+		c.countMeetings(t.Records)
+	}
+}
+
+func (c *census) isReply(id uint64) bool {
+	call := c.calls.Of(id)
+	return call == nil || call.Answered > 0
+}
+
+func (c *census) role(n int) string {
+	switch s := &c.servers[n]; {
+	case s.leads:
+		return roles[2]
+	case s.term > 0 && c.stands[n] == s.term:
+		return roles[1]
+	}
+	return roles[0]
+}
+
+func (c *census) arrives(r *sim.Record) {
+	var found []string
+	link := [3]int{r.Peer, r.Node}
+	switch call := c.calls.Of(r.ID); {
+	case call == nil:
+	case call.Answered > 0:
+		found, link[2] = c.reply(call), 1
+	default:
+		found = c.request(r.Node, r.Peer, call.Request())
+		c.last[r.Node] = found
+	}
+	for _, s := range found {
+		c.counts[s]++
+		if r.ID <= c.latest[link] {
+			c.counts[s+late]++
+		}
+	}
+	c.latest[link] = max(c.latest[link], r.ID)
+}
+
+func (c *census) reply(call *schema.Call) []string {
+	n, q := call.From, call.Request()
+	name, term := "reply to "+rpcNames[q.Kind], c.servers[n].term
+	sender := roles[2]
+	if q.Kind == schema.Vote {
+		sender = roles[1]
+	}
+	switch {
+	case call.Reply().Term.Above(term):
+		return []string{name + " with a newer term"}
+	case q.Term.Below(term) && c.role(n) == sender:
+		return []string{name + " from an earlier time in the same role"}
+	case q.Term.Below(term):
+		return []string{name + " from an earlier term"}
+	case call.Accepted() && call.Reply().AnswerName != "":
+		return []string{name + " in its term", name + " that confirms"}
+	}
+	return []string{name + " in its term", name + " that refuses"}
+}
+
+func (c *census) request(n, from int, q *schema.Request) []string {
+	s, term := &c.servers[n], q.Term.Or(0)
+	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(n)}
+	if q.Kind == schema.Unknown || q.Term.Below(s.term) {
+		return found
+	}
+	if q.Kind != schema.Vote {
+		c.stands[n] = 0
+		return append(found, c.logs(&s.disk, q)...)
+	}
+	switch v, voted := s.votes[term]; {
+	case voted && v.candidate == from:
+		return append(found, "RequestVote with the vote given to the sender")
+	case voted || c.stands[n] == term:
+		return append(found, "RequestVote with the vote given to another")
+	}
+	end := s.disk.end()
+	return append(found, "RequestVote with the vote free", "RequestVote with "+indexOrder[1+cmp.Compare(q.Index.Or(0), end)]+
+		" that ends in "+termOrder[1+cmp.Compare(q.LogTerm.Or(0), c.termAt(&s.disk, end))])
+}
+
+// end returns the index of the last entry.
+func (d *disk) end() int64 { return d.snapshot + int64(len(d.entries)) }
+
+func (c *census) termAt(d *disk, index int64) int64 {
+	if index > d.snapshot {
+		return d.Entries[len(d.Entries)-1-int(d.end()-index)].Term
+	}
+	if e := c.applied[index]; e != nil {
+		return e.term
+	}
+	return 0
+}
+
+// logs says how entries or a snapshot relate to what their receiver has.
+func (c *census) logs(d *disk, q *schema.Request) (found []string) {
+	what, prev := "heartbeat ", q.Index.Or(0)
+	if len(q.Entries) > 0 {
+		what = "entries "
+	}
+	switch {
+	case q.Kind == schema.Snapshot && prev < d.snapshot:
+		return []string{"snapshot older than the receiver's"}
+	case q.Kind == schema.Snapshot && prev == d.snapshot:
+		return []string{"snapshot equal to the receiver's"}
+	case q.Kind == schema.Snapshot:
+		what = "snapshot "
+	case prev < d.snapshot:
+		found = []string{what + "from inside the snapshot"}
+	case prev == d.snapshot && prev > 0:
+		found = []string{what + "from the end of the snapshot"}
+	}
+	differs := func(index, term int64) bool {
+		return index > d.snapshot && index <= d.end() && c.termAt(d, index) != term
+	}
+	switch {
+	case prev > d.end():
+		return append(found, what+"after a gap")
+	case differs(prev, q.LogTerm.Or(0)):
+		return append(found, what+"after a conflict")
+	}
+	for i, e := range q.Entries {
+		if differs(prev+1+int64(i), e.Term) {
+			return append(found, what+"that replace others")
+		}
+	}
+	ends := []string{"up to the middle of the log", "up to the end of the log", "that extend the log"}
+	return append(found, what+ends[1+cmp.Compare(q.End().Or(0), d.end())])
+}
+
+// countMeetings counts the calls that reach a server at one time, before any of them has had an effect.
+// The applier meets them if it delivers something in that step.
+func (c *census) countMeetings(records []sim.Record) {
+	var first sim.Record
+	var calls []string
+	running, applied := false, uint64(0)
+	for _, r := range records {
+		if r.Node < 0 {
+			continue
+		}
+		call := ""
+		switch {
+		case r.Kind == sim.RecReceive && c.isReply(r.ID):
+			call = "a reply"
+		case r.Kind == sim.RecReceive:
+			call = "a handler"
+		case request.Start.Is(r.Name):
+			call = "Start"
+		case request.Snapshot.Is(r.Name):
+			call = "Snapshot"
+		}
+		sameMoment := r.T == first.T && r.Node == first.Node
+		if !sameMoment || (running && call != "") {
+			first, calls, running = r, nil, false
+		}
+		running = running || (r.Kind >= sim.RecSend && r.Kind <= sim.RecBusy)
+		if r.Kind == sim.RecApply && len(calls) > 0 {
+			call, applied = "the applier", r.Index
+		}
+		if d, err := wire.ParseDigest(r.More); err == nil && d.Index == applied && slices.Contains(calls, "the applier") {
+			call = "Snapshot" // from the service itself
+		}
+		if call != "" {
+			for _, other := range calls {
+				c.counts[min(call, other)+" meets "+max(call, other)]++
+			}
+			calls = append(calls, call)
+		}
+	}
+}

@@ -1,0 +1,78 @@
+package schema
+
+import (
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/labgob"
+)
+
+type (
+	logEntry struct {
+		Term    int
+		Command any
+	}
+	voteArgs  struct{ Term, CandidateID, LastLogIndex, LastLogTerm int }
+	voteReply struct {
+		Term        int
+		VoteGranted bool
+	}
+	appendArgs struct {
+		Term, LeaderID, PrevLogIndex, PrevLogTerm int
+		Entries                                   []logEntry
+		LeaderCommit                              int
+	}
+)
+
+func encoded(v any) []byte {
+	b, err := labgob.Marshal(v)
+	if err != nil {
+		panic(err)
+	}
+	return b
+}
+
+func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
+	const method = "Raft.RequestVote"
+	reply := func(id uint64, granted bool) sim.Record {
+		return sim.Record{Kind: sim.RecSend, Node: 2, Peer: 1, ID: id, Call: 7, Term: uint64(sim.MsgReply), Name: method,
+			Data: encoded(voteReply{4, granted})}
+	}
+	type summary struct {
+		positions        [4]int
+		granted, refused bool
+	}
+	calls := NewCalls(nil)
+	for i, step := range []struct {
+		record sim.Record
+		want   summary
+	}{
+		{sim.Record{Kind: sim.RecSend, Node: 1, Peer: 2, ID: 7, Term: uint64(sim.MsgCall), Name: method, Data: encoded(voteArgs{Term: 4})},
+			summary{positions: [4]int{1}}},
+		{sim.Record{Kind: sim.RecReceive, ID: 7}, summary{positions: [4]int{1, 2}}},
+		{reply(8, true), summary{positions: [4]int{1, 2, 3}, granted: true}},
+		{sim.Record{Kind: sim.RecReceive, ID: 7}, summary{positions: [4]int{1, 4}}},
+		{reply(9, false), summary{positions: [4]int{1, 4, 5}, refused: true}},
+		{sim.Record{Kind: sim.RecReceive, ID: 9}, summary{positions: [4]int{1, 4, 5, 6}, refused: true}},
+		{sim.Record{Kind: sim.RecReceive, ID: 8}, summary{positions: [4]int{1, 2, 3, 7}, granted: true}},
+	} {
+		c := calls.Watch(&step.record, i+1)
+		if got := (summary{[4]int{c.Sent, c.Arrived, c.Answered, c.Returned}, c.Granted(), c.Refused()}); got != step.want {
+			t.Errorf("record %d: got %+v, want %+v", i+1, got, step.want)
+		}
+		if c.From != 1 || c.To != 2 || c.Method != "RequestVote" {
+			t.Errorf("record %d: got %+v", i+1, c)
+		}
+	}
+	for _, stray := range []sim.Record{{Kind: sim.RecReceive, ID: 99}, reply(10, true), {Kind: sim.RecSave, ID: 7}} {
+		if c := calls.Watch(&stray, 8); c != nil {
+			t.Errorf("%+v belongs to %+v", stray, c)
+		}
+	}
+}
+
+func TestUnknownNumberProvesNothing(t *testing.T) {
+	if n := (Number{}); n.Is(0) || n.Below(1) || n.Above(-1) {
+		t.Error("an unknown number is compared as 0")
+	}
+}

@@ -1,0 +1,204 @@
+package schema
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// Without experiments, names suffice only while nothing casts doubt on them.
+func TestRequestsByTheirNames(t *testing.T) {
+	type poll struct {
+		Args    voteArgs
+		PreVote bool
+	}
+	type chunk struct {
+		Term, LastIncludedIndex, Offset int
+		Done                            bool
+	}
+	for _, x := range []struct {
+		method string
+		args   any
+		kind   Kind
+		end    int64 // -1 if it is unknown
+		chunk  bool
+	}{
+		{"RequestVote", voteArgs{4, 1, 9, 3}, Vote, 9, false},
+		{"RequestVote", poll{voteArgs{4, 1, 9, 3}, false}, Vote, 9, false},
+		{"RequestVote", poll{voteArgs{4, 1, 9, 3}, true}, Poll, 9, false},
+		{"RequestVote", struct{ Term, Stage int }{4, 0}, Poll, -1, false},
+		{"RequestVote", struct{ Epoch int }{4}, Unknown, -1, false},
+		{"RequestPreVote", voteArgs{4, 1, 9, 3}, Unknown, -1, false},
+		{"AppendEntries", appendArgs{4, 1, 9, 3, []logEntry{{4, 1}, {4, 2}}, 8}, Append, 11, false},
+		{"AppendEntries", struct{ Term, PrevLogIndex, Mode int }{4, 9, 1}, Unknown, -1, false},
+		{"AppendEntries", struct {
+			Term, PrevLogIndex int
+			Entries            []byte
+		}{4, 9, []byte("zipped")}, Unknown, -1, false},
+		{"InstallSnapshot", chunk{4, 9, 0, false}, Snapshot, 9, true},
+		{"InstallSnapshot", chunk{4, 9, 6, true}, Snapshot, 9, false},
+		{"InstallSnapshot", struct{ Term, Offset, Size int }{4, 0, 12}, Snapshot, -1, true},
+	} {
+		q := (*Vocabulary)(nil).Request("Raft."+x.method, encoded(x.args))
+		if q.Kind != x.kind || q.End().Or(-1) != x.end || q.Chunk != x.chunk {
+			t.Errorf("%s %+v: got %+v", x.method, x.args, q)
+		}
+	}
+}
+
+func TestRepliesByTheirNames(t *testing.T) {
+	type (
+		twice struct {
+			Term            int
+			VoteGranted, OK bool
+		}
+		vagueAlone struct {
+			Term  int
+			Voted bool
+		}
+		vagueTogether struct {
+			Term               int
+			Voted, VoteGranted bool
+		}
+		hinted struct {
+			Term, XTerm, XIndex, XLen, ConflictIndex int
+			Success                                  bool
+		}
+		limited struct {
+			Term, Saved int
+			Success     bool
+		}
+	)
+	for _, x := range []struct {
+		method    string
+		reply     any
+		answer    Answer
+		qualified bool
+	}{
+		{"RequestVote", voteReply{4, true}, Yes, false},
+		{"RequestVote", voteReply{4, false}, No, false},
+		{"RequestVote", twice{4, false, true}, Unclear, true},
+		{"RequestVote", vagueAlone{4, true}, Yes, false},
+		{"RequestVote", vagueTogether{4, true, false}, No, true},
+		{"AppendEntries", hinted{4, 1, 2, 3, 4, true}, Yes, false},
+		{"AppendEntries", limited{4, 0, true}, Yes, true},
+		{"InstallSnapshot", struct{ Term int }{4}, Yes, false},
+		{"InstallSnapshot", struct{ Term int }{5}, No, false},
+		{"InstallSnapshot", struct{ Term, Have int }{4, 6}, Yes, true},
+		{"InstallSnapshot", struct {
+			Term      int
+			Installed bool
+		}{4, false}, Yes, true},
+		{"Other", voteReply{4, true}, Unclear, false},
+	} {
+		var v *Vocabulary
+		r := v.Reply(v.Request("Raft."+x.method, encoded(struct{ Term int }{4})), encoded(x.reply))
+		if r.Answer != x.answer || r.Qualified != x.qualified {
+			t.Errorf("%s %+v: got %+v", x.method, x.reply, r)
+		}
+	}
+}
+
+func TestLearnedAnswers(t *testing.T) {
+	flag := func(name string, value int64) Field { return Field{Name: name, Value: value, Bool: true} }
+	a0, a1, b0, b1 := flag("A", 0), flag("A", 1), flag("B", 0), flag("B", 1)
+	for _, x := range []struct {
+		yes, reply []Field
+		want       Answer
+	}{
+		{[]Field{a0}, []Field{a0, b0}, Yes},
+		{[]Field{a0}, []Field{a1, b0}, No},
+		{[]Field{a1, b0}, []Field{a0, b0}, No},
+		{[]Field{a1, b0}, []Field{a1, b1}, Unclear},
+		{[]Field{a1, b1}, []Field{a1, b0}, Unclear},
+		{[]Field{a1, b1}, []Field{a0, b0}, No},
+		{[]Field{{Name: "Status", Value: 2}}, []Field{{Name: "Status", Value: 2}}, Yes},
+		{[]Field{{Name: "Status", Value: 2}}, []Field{{Name: "Status", Value: 3}}, Unclear},
+		{nil, []Field{a1}, Unclear},
+	} {
+		if got, _ := answer(x.reply, x.yes); got != x.want {
+			t.Errorf("%v, if %v says yes: got %v, want %v", x.reply, x.yes, got, x.want)
+		}
+	}
+}
+
+func TestLeaderTerm(t *testing.T) {
+	swapped := &Vocabulary{misleading: true, rpcs: map[string]*rpc{
+		"Raft.AppendEntries": {kind: Vote},
+		"Raft.RequestVote":   {kind: Append, leadersOnly: true, request: meanings{theTerm: "PrevLogTerm"}},
+	}}
+	for _, x := range []struct {
+		v      *Vocabulary
+		method string
+		want   string
+	}{
+		{nil, "Raft.AppendEntries", "4 true"},
+		{nil, "Raft.AppendEntryHandler", "4 true"},
+		{nil, "Raft.AppendLog", "0 false"},
+		{swapped, "Raft.AppendEntries", "0 false"},
+		{swapped, "Raft.AppendEntriesToo", "0 false"},
+		{swapped, "Raft.RequestVote", "3 true"},
+	} {
+		if got := fmt.Sprint(x.v.LeaderTerm(x.method, encoded(appendArgs{Term: 4, PrevLogTerm: 3}))); got != x.want {
+			t.Errorf("%s with %+v: got %s, want %s", x.method, x.v, got, x.want)
+		}
+	}
+}
+
+func TestValuesOverruleNames(t *testing.T) {
+	terms := []int64{3, 5, 8, 9}
+	for _, x := range []struct {
+		name       string
+		fields     func(term int64) []Field
+		want       string
+		misleading bool
+	}{
+		{"a new name", func(t int64) []Field { return numbered("A", t-1, "B", t) }, "B", false},
+		{"swapped names", func(t int64) []Field { return numbered("Term", t-1, "LastLogTerm", t) }, "LastLogTerm", true},
+		{"a tie", func(t int64) []Field { return numbered("A", t, "B", t) }, "", false},
+		{"a tie with a usual name", func(t int64) []Field { return numbered("A", t, "Term", t) }, "Term", false},
+		{"one wrong value", func(t int64) []Field { return numbered("A", 0, "B", min(t, 8)) }, "B", false},
+		{"two right values", func(t int64) []Field { return numbered("A", 0, "B", min(t, 5)) }, "", false},
+	} {
+		var ev evidence
+		for _, term := range terms {
+			ev.addServer(x.fields(term), &life{node: 1})
+			ev.add(theTerm, x.fields(term), term)
+		}
+		l := &learner{Vocabulary: new(Vocabulary)}
+		if got := l.conclude(&ev, meaningInRequest)[theTerm]; got != x.want || l.misleading != x.misleading {
+			t.Errorf("%s: the term is %q, and misleading is %v", x.name, got, l.misleading)
+		}
+	}
+}
+
+func numbered(a string, x int64, b string, y int64) []Field {
+	return []Field{{Name: a, Value: x}, {Name: b, Value: y}}
+}
+
+func TestLayoutsOfTheSavedVote(t *testing.T) {
+	for _, x := range []struct {
+		name     string
+		save     func(term, candidate int64) []Field
+		readable bool
+	}{
+		{"plain", func(t, c int64) []Field { return numbered("", t, "", c) }, true},
+		{"counted from 1", func(t, c int64) []Field { return numbered("", c+1, "", t) }, true},
+		{"no vote", func(t, _ int64) []Field { return numbered("", t, "", 0) }, true},
+		{"a bit mask", func(t, c int64) []Field { return numbered("", t, "", 1<<c) }, false},
+		{"one ballot", func(t, c int64) []Field { return numbered("", t<<8|c, "", 0) }, false},
+	} {
+		var states []savedVote
+		for term := int64(1); term <= rounds; term++ {
+			states = append(states, savedVote{State{numbers: x.save(term, term%servers)}, term, term % servers})
+		}
+		if got := showVote(states); got != x.readable {
+			t.Errorf("%s: got %v", x.name, got)
+		}
+	}
+	hidden := (&Vocabulary{voteHidden: true}).State(slices.Concat(encoded(3), encoded(4)))
+	plain := (*Vocabulary)(nil).State(slices.Concat(encoded(3), encoded(4)))
+	if hidden.LacksVote(7, 1) || !plain.LacksVote(7, 1) {
+		t.Error("only a plain state can lack a vote")
+	}
+}

@@ -1,0 +1,178 @@
+// Package gocheck checks that the sandbox can judge what a Go release compiles.
+package gocheck
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// Run returns an error if the grader can't judge what a Go release compiles. It
+// runs the server in build/selftest twice and checks that a step ends when every
+// goroutine waits, that sleeping takes as long as it should, that endless loops and
+// endless recursion are stopped, and that both runs are the same.
+func Run(ctx context.Context, wasm []byte) error {
+	m, err := host.Compile(ctx, wasm, host.Options{})
+	if err != nil {
+		return err
+	}
+	defer m.Close()
+	first, err := selfTestRun(m.Factory(ctx))
+	if err != nil {
+		return err
+	}
+	second, err := selfTestRun(m.Factory(ctx))
+	if err != nil {
+		return err
+	}
+	if first != second {
+		return fmt.Errorf("expected the same effects from the same seed, found\n%s\nand\n%s", first, second)
+	}
+	return nil
+}
+
+// selfTestRun runs each of the server's requests and returns everything it did.
+func selfTestRun(factory sim.Factory) (string, error) {
+	var log strings.Builder
+	for _, check := range []func(*testServer) error{checkIdle, checkClock, checkBusy, checkSpin, checkStack} {
+		s := &testServer{server: factory(0, 1, 1), log: &log}
+		err := check(s)
+		s.server.Close()
+		if err != nil {
+			return "", err
+		}
+	}
+	return log.String(), nil
+}
+
+// testServer is the server in build/selftest, driven by hand.
+type testServer struct {
+	server   sim.Server
+	now      sim.Time
+	deadline sim.Time
+	log      *strings.Builder
+}
+
+func (s *testServer) step(ev sim.Event) []sim.Effect {
+	var fx []sim.Effect
+	fx, s.deadline = s.server.Step(s.now, &ev, nil)
+	fmt.Fprintf(s.log, "%d: next %d\n", s.now, s.deadline)
+	for _, e := range fx {
+		fmt.Fprintf(s.log, "\t%+v\n", e)
+	}
+	return fx
+}
+
+func (s *testServer) boot() error {
+	s.now = 5 * sim.Millisecond
+	fx := s.step(sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 1}})
+	return s.expectDeadline(fx, 10*sim.Millisecond)
+}
+
+func (s *testServer) start(command string) []sim.Effect {
+	return s.step(sim.Event{Kind: sim.RequestOp, Req: &sim.Request{ID: 1, Op: string(request.Start), Data: wire.AppendCommand(nil, command)}})
+}
+
+func (s *testServer) tick() []sim.Effect {
+	s.now = s.deadline
+	return s.step(sim.Event{Kind: sim.Tick})
+}
+
+// clockSlack is how far the clock may move within a step, each time that it is read.
+const clockSlack = sim.Microsecond
+
+func (s *testServer) expectDeadline(fx []sim.Effect, after sim.Time) error {
+	if e := findEffect(fx, sim.Fault); e != nil {
+		return fmt.Errorf("expected the server to wait, found a fault: %s: %s", e.Text, e.Data)
+	}
+	if d := s.deadline - s.now; d < after || d > after+clockSlack {
+		return fmt.Errorf("expected a step to end with a deadline %d ns later, found %d", after, d)
+	}
+	return nil
+}
+
+func findEffect(fx []sim.Effect, kind sim.EffectKind) *sim.Effect {
+	for i := range fx {
+		if fx[i].Kind == kind {
+			return &fx[i]
+		}
+	}
+	return nil
+}
+
+// startResult describes the index that Start returned.
+func startResult(e *sim.Effect) string {
+	if e == nil {
+		return "no answer"
+	}
+	return fmt.Sprintf("the answer %d", e.Index)
+}
+
+// checkIdle checks that each step ends, and tells the timer's next deadline.
+func checkIdle(s *testServer) error {
+	if err := s.boot(); err != nil {
+		return err
+	}
+	const ticks = 50
+	for range ticks {
+		if err := s.expectDeadline(s.tick(), 10*sim.Millisecond); err != nil {
+			return err
+		}
+	}
+	e := findEffect(s.start("ticks"), sim.Respond)
+	if e == nil || e.Index != ticks {
+		return fmt.Errorf("expected the answer that a timer fired %d times, found %s", ticks, startResult(e))
+	}
+	return nil
+}
+
+// checkClock checks that a sleep of 25 ms takes 25 ms, also by the server's own clock.
+func checkClock(s *testServer) error { return s.takes("clock", clockSlack) }
+
+// checkBusy checks that time passes in a loop that never waits.
+func checkBusy(s *testServer) error { return s.takes("busy", 2*sim.Millisecond) }
+
+func (s *testServer) takes(command string, slack sim.Time) error {
+	if err := s.boot(); err != nil {
+		return err
+	}
+	begin := s.now
+	e := findEffect(s.start(command), sim.Respond)
+	for range 50 {
+		if e != nil || s.deadline == sim.Never {
+			break
+		}
+		e = findEffect(s.tick(), sim.Respond)
+	}
+	const want = 25 * sim.Millisecond
+	if e == nil || s.now < begin+want || s.now > begin+want+slack || sim.Time(e.Index) < want-clockSlack || sim.Time(e.Index) > want+slack {
+		return fmt.Errorf("expected the command %q to take %d ns, found %s after %d ns", command, want, startResult(e), s.now-begin)
+	}
+	return nil
+}
+
+// checkSpin checks that an endless loop is stopped, and that its function is named.
+func checkSpin(s *testServer) error { return s.ends("spin", sim.FaultSpin, "(*Raft).Start") }
+
+// checkStack checks that endless recursion is stopped.
+func checkStack(s *testServer) error { return s.ends("stack", sim.FaultStack, "") }
+
+func (s *testServer) ends(command, fault, where string) error {
+	if err := s.boot(); err != nil {
+		return err
+	}
+	fx := s.start(command)
+	e := findEffect(fx, sim.Fault)
+	if e == nil {
+		return fmt.Errorf("expected the command %q to end the server, found that it goes on", command)
+	}
+	if e.Text != fault || !strings.Contains(string(e.Data), where) {
+		return fmt.Errorf("expected the command %q to end the server with the fault %q in %s, found %q:\n%s", command, fault, where, e.Text, e.Data)
+	}
+	return nil
+}

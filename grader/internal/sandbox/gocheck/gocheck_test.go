@@ -1,0 +1,50 @@
+package gocheck
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/tier"
+)
+
+// A release that fails is not used; one that passes is not asked again.
+func TestSelfTest(t *testing.T) {
+	tier.Long(t)
+	cache, err := exec.Command("go", "env", "GOCACHE").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir() // no marks here, but a cache that may be warm
+	if err := os.Symlink(strings.TrimSpace(string(cache)), filepath.Join(dir, "go-build")); err != nil {
+		t.Skip("no symbolic links here:", err)
+	}
+	var did []string
+	ask := func(test func(context.Context, []byte) error) error {
+		return build.Warm(context.Background(), build.Options{
+			CacheDir: dir,
+			Progress: func(s build.Stage) { did = append(did, string(s)) },
+			SelfTest: test,
+		})
+	}
+	err = ask(func(context.Context, []byte) error { return errors.New("the clock runs backwards") })
+	var e *submission.Error
+	if !errors.As(err, &e) || e.Kind != submission.Toolchain || !strings.Contains(e.Error(), "the clock runs backwards") {
+		t.Errorf("a failing release: %v", err)
+	}
+	for range 2 {
+		if err := ask(Run); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := fmt.Sprint(did); got != "[standard library self-test standard library self-test]" {
+		t.Errorf("stages %s", got)
+	}
+}

@@ -1,0 +1,222 @@
+// Fastwazero writes a faster version of wazero to a folder. It takes the version that go.mod names
+// from Go's module cache, and changes only how modules are compiled to machine code:
+//
+//	go run ./grader/internal/sandbox/host/fastwazero bin/wazero
+//	GOWORK=$PWD/bin/wazero/go.work go build ./cmd/grade
+//
+// Programs behave the same with both versions. The folder _new contains the files that are added.
+package main
+
+import (
+	"crypto/sha256"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+const module = "github.com/tetratelabs/wazero"
+
+// checked is the version of wazero that the edits were checked for. Edits that still apply to another
+// version can be wrong. Before you change it:
+//
+//   - Check that environment in functions.go covers every field of a module that the compiler reads.
+//   - Check that moveTraps in traps.go still fits the code that the backend emits for a trap.
+//   - Check that no caller of ConstantVal can use the value of a placeholder of holes.go.
+//   - Run .ci/wazero.
+const checked = "v1.12.0"
+
+// ownFiles identify our output, because neither wazero nor _new has both. They are written early, so
+// an interrupted run leaves them too.
+var ownFiles = []string{"internal/engine/wazevo/functions.go", "LICENSE"}
+
+//go:embed all:_new
+var added embed.FS
+
+// An edit replaces a text that occurs once in a file.
+type edit struct{ file, old, new string }
+
+const amd64 = "internal/engine/wazevo/backend/isa/amd64/"
+
+var edits = []edit{{
+	amd64 + "machine.go",
+	"func (m *machine) Encode(ctx context.Context) (err error) {\n",
+	"func (m *machine) Encode(ctx context.Context) (err error) {\n\tm.moveTraps()\n",
+}, {
+	// Without its group, a branch is not merged with the comparison before it.
+	"internal/engine/wazevo/ssa/pass_blk_layouts.go",
+	"\tnewBranch.opcode = originalBranch.opcode\n",
+	"\tnewBranch.opcode, newBranch.gid = originalBranch.opcode, originalBranch.gid\n",
+}, {
+	// Otherwise the comparison is emitted twice.
+	amd64 + "machine.go",
+	"\t\ticmp.Lowered()\n",
+	"\t\ticmp.MarkLowered()\n",
+}, {
+	"internal/engine/wazevo/engine.go",
+	"\tcm, err := e.compileModule(ctx, module, listeners, ensureTermination)\n",
+	"\tctx, keep := e.withFunctions(ctx, module, len(listeners) > 0, ensureTermination)\n" +
+		"\tcm, err := e.compileModule(ctx, module, listeners, ensureTermination)\n" +
+		"\tkeep()\n",
+}, {
+	// The next two edits wrap the compilation of a function.
+	"internal/engine/wazevo/engine.go",
+	"\tfe.Init(localFunctionIndex, typIndex, typ, codeSeg.LocalTypes, codeSeg.Body,",
+	"\treturn functionsIn(ctx).get(module, localFunctionIndex, func(body []byte) ([]byte, []backend.RelocationInfo, error) {\n" +
+		"\tfe.Init(localFunctionIndex, typIndex, typ, codeSeg.LocalTypes, body,",
+}, {
+	"internal/engine/wazevo/engine.go",
+	"\treturn slices.Clone(original), rels, nil\n",
+	"\treturn slices.Clone(original), rels, nil\n\t})\n",
+}, {
+	amd64 + "instr_encoding.go",
+	"\t\tcon := i.u1\n\t\tif i.b1 {",
+	"\t\tcon := i.u1\n\t\tif hole, ok := backend.Hole(con); ok {\n\t\t\tencodeHole(c, dst, hole)\n\t\t} else if i.b1 {",
+}}
+
+func main() {
+	log.SetFlags(0)
+	log.SetPrefix("fastwazero: ")
+	if len(os.Args) != 2 {
+		log.Fatal("usage: go run ./grader/internal/sandbox/host/fastwazero DIR")
+	}
+	if err := write(os.Args[1]); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// write writes the module to dir, and a go.work that uses it.
+func write(dir string) error {
+	var wazero, main struct{ Dir, Version, GoVersion string }
+	if err := ask(&wazero, "mod", "download", "-json", module); err != nil {
+		return err
+	}
+	if err := checkVersion(wazero.Version); err != nil {
+		return err
+	}
+	if err := ask(&main, "list", "-m", "-json"); err != nil {
+		return err
+	}
+	if err := removeOutput(dir); err != nil {
+		return err
+	}
+	files, err := fs.Sub(added, "_new")
+	if err != nil {
+		return err
+	}
+	if err := os.CopyFS(dir, files); err != nil {
+		return err
+	}
+	if err := copySources(dir, os.DirFS(wazero.Dir)); err != nil {
+		return err
+	}
+	// The caches of both versions are separate, because this text is part of their keys.
+	version := edit{
+		"internal/engine/wazevo/engine_cache.go",
+		"var magic = []byte{'W', 'A', 'Z', 'E', 'V', 'O'}",
+		fmt.Sprintf("var magic = []byte(%q)", hash(files)),
+	}
+	for _, e := range append(edits, version) {
+		file := filepath.Join(dir, filepath.FromSlash(e.file))
+		b, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		if n := strings.Count(string(b), e.old); n != 1 {
+			return fmt.Errorf("%s contains this text %d times, expected once; adapt the edits to this version:\n%s", e.file, n, e.old)
+		}
+		if err := os.WriteFile(file, []byte(strings.Replace(string(b), e.old, e.new, 1)), 0o666); err != nil {
+			return err
+		}
+	}
+
+	at, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	root, err := filepath.Rel(at, main.Dir)
+	if err != nil {
+		return err
+	}
+	work := fmt.Sprintf("go %s\n\nuse %q\n\nreplace %s => ./\n", main.GoVersion, filepath.ToSlash(root), module)
+	return os.WriteFile(filepath.Join(dir, "go.work"), []byte(work), 0o666)
+}
+
+// checkVersion returns an error unless the edits were checked for this version of wazero.
+func checkVersion(version string) error {
+	if version != checked {
+		return fmt.Errorf("go.mod requires wazero %s, but the edits were checked only for %s. "+
+			"Follow the steps at the constant checked in grader/internal/sandbox/host/fastwazero/main.go", version, checked)
+	}
+	return nil
+}
+
+// removeOutput deletes the output of an earlier run. It fails if dir is any other folder with files.
+func removeOutput(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(entries) == 0 {
+		return nil
+	}
+	for _, name := range ownFiles {
+		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(name))); err != nil {
+			return fmt.Errorf("%s is not empty, and fastwazero did not write it. Choose another folder, or delete this one", dir)
+		}
+	}
+	return os.RemoveAll(dir)
+}
+
+// hash returns a short hash of all changes.
+func hash(files fs.FS) string {
+	h := sha256.New()
+	fmt.Fprint(h, edits)
+	fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			b, _ := fs.ReadFile(files, name)
+			h.Write(b)
+		}
+		return nil
+	})
+	return fmt.Sprintf("%x", h.Sum(nil)[:8])
+}
+
+// ask runs the go command and decodes its answer.
+func ask(answer any, args ...string) error {
+	c := exec.Command("go", args...)
+	c.Env = append(os.Environ(), "GOWORK=off")
+	c.Stderr = os.Stderr
+	b, err := c.Output()
+	if err != nil {
+		return fmt.Errorf("%s: %w\n%s", c, err, b)
+	}
+	return json.Unmarshal(b, answer)
+}
+
+// copySources copies what a build needs: most of the module's 80 MB are test data.
+func copySources(dir string, src fs.FS) error {
+	return fs.WalkDir(src, ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		if ext := filepath.Ext(name); ext != ".go" && ext != ".s" && name != "go.mod" && name != "LICENSE" && name != "NOTICE" {
+			return nil
+		}
+		b, err := fs.ReadFile(src, name)
+		if err != nil {
+			return err
+		}
+		to := filepath.Join(dir, filepath.FromSlash(name))
+		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
+			return err
+		}
+		return os.WriteFile(to, b, 0o666)
+	})
+}

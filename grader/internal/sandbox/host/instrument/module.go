@@ -1,0 +1,360 @@
+package instrument
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
+)
+
+// Exports that are added to a module.
+const (
+	FuelGlobal = "raftlab_fuel" // i64: remaining fuel
+	ExitGlobal = "raftlab_exit" // i64: the argument of os.Exit
+	// OwnGlobal is the prefix of the names under which the module's own globals are exported,
+	// numbered from 0. The last one holds the number of memory pages. Together with the two
+	// globals above and the memory, they are the complete state of a program.
+	OwnGlobal = "raftlab_global"
+)
+
+// Overdraft is the amount of fuel that Go's runtime may use below zero.
+const Overdraft = 10_000_000
+
+// StartFuel is the fuel of a new instance.
+const StartFuel = 25_000_000
+
+// Functions of the kit that the inserted code calls, identified by the end of their names.
+const (
+	kitGuest = "kit_guest."
+	spinHook = kitGuest + "raftlabSpin"
+	exitHook = kitGuest + "raftlabExit"
+	turnHook = kitGuest + "raftlabTurn"
+)
+
+const (
+	secCustom = 0
+	secType   = 1
+	secImport = 2
+	secFunc   = 3
+	secTable  = 4
+	secMemory = 5
+	secGlobal = 6
+	secExport = 7
+	secStart  = 8
+	secElem   = 9
+	secCode   = 10
+	secData   = 11
+	secCount  = 12
+)
+
+type section struct {
+	id   byte
+	body []byte
+	at   int // offset of body in the module, for error messages
+}
+
+// module describes the module to be instrumented.
+type module struct {
+	sections     []section
+	goType       []bool         // whether each type is (i32) -> i32
+	imports      int            // number of imported functions, which have the lowest indexes
+	types        []uint64       // the types of the other functions
+	names        map[int]string // function index -> name
+	globals      uint64         // number of the module's own globals; ours follow them
+	minPages     uint64         // initial size of the memory in pages
+	hasDataCount bool           // another section repeats the number of data segments
+
+	// Function indexes, or -1 if a function is missing.
+	spin, exit, turn, osExit, runqget, malg, sigpanic int
+	// unwinds has the functions that Go calls for a nil pointer and for a full stack.
+	unwinds map[int64]bool
+}
+
+// Module returns an instrumented version of wasm whose memory is limited to maxPages of 64 KiB.
+// It returns an error for code that Go does not generate, or if the kit is missing.
+func Module(wasm []byte, maxPages uint32) ([]byte, error) {
+	out, _, err := ModuleLike(wasm, maxPages, nil)
+	return out, err
+}
+
+// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common
+// with like, which may be nil. It also returns a model of wasm for later calls.
+func ModuleLike(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
+	out, model, err := instrumentModule(wasm, maxPages, like)
+	if err != nil {
+		return nil, nil, fmt.Errorf("instrumenting the module: %w", err)
+	}
+	return out, model, nil
+}
+
+func instrumentModule(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
+	m, err := parse(wasm)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !like.fits(m) {
+		like = nil
+	}
+
+	model := &Model{original: m.sections}
+	out := append(make([]byte, 0, len(wasm)+len(wasm)/16), wasm[:8]...)
+	for _, s := range m.sections {
+		body := s.body
+		switch s.id {
+		case secMemory:
+			body, err = limitMemory(s, maxPages)
+		case secGlobal:
+			body, err = m.addGlobals(s)
+		case secExport:
+			body, err = m.addExports(s)
+		case secCode:
+			body, err = m.rewriteCode(s, like)
+			model.code = body
+		case secData:
+			if like != nil {
+				body = like.data
+			} else if !m.hasDataCount {
+				body, err = joinData(s)
+			}
+			model.data = body
+		}
+		if err != nil {
+			return nil, nil, fmt.Errorf("section %d at %#x: %w", s.id, s.at, err)
+		}
+		out = append(out, s.id)
+		out = appendU(out, uint64(len(body)))
+		out = append(out, body...)
+	}
+	return out, model, nil
+}
+
+const header = "\x00asm\x01\x00\x00\x00"
+
+func parse(wasm []byte) (*module, error) {
+	if len(wasm) < 8 || string(wasm[:8]) != header {
+		return nil, errors.New("this is not a WebAssembly module of version 1")
+	}
+	m := &module{names: map[int]string{}, spin: -1, exit: -1, turn: -1, osExit: -1, runqget: -1, malg: -1, sigpanic: -1}
+	r := reader{b: wasm, pos: 8}
+	seen := map[byte]bool{}
+	for r.left() > 0 && r.err == nil {
+		id := r.byte()
+		body := r.bytes(r.u32())
+		if r.err != nil {
+			break
+		}
+		if id > secCount {
+			return nil, fmt.Errorf("unknown section %d", id)
+		}
+		if id != secCustom && seen[id] {
+			return nil, fmt.Errorf("duplicate section %d", id)
+		}
+
+		seen[id] = true
+		m.hasDataCount = m.hasDataCount || id == secCount
+		s := section{id, body, r.pos - len(body)}
+		m.sections = append(m.sections, s)
+		if err := m.parseSection(s); err != nil {
+			return nil, fmt.Errorf("section %d at %#x: %w", id, s.at, err)
+		}
+	}
+
+	if r.err != nil {
+		return nil, r.err
+	}
+	for _, id := range []byte{secType, secFunc, secMemory, secGlobal, secExport, secCode} {
+		if !seen[id] {
+			return nil, fmt.Errorf("section %d is missing: this is not a Go program", id)
+		}
+	}
+	if seen[secStart] {
+		return nil, errors.New("the module has a start function, which would run without fuel")
+	}
+	return m, m.findHooks()
+}
+
+// parseSection records what the other functions need to know about a section.
+func (m *module) parseSection(s section) error {
+	r := reader{b: s.body}
+	switch s.id {
+	case secCustom:
+		if r.name() == "name" {
+			m.parseNames(&r)
+		}
+	case secType:
+		for n := r.u32(); n > 0 && r.err == nil; n-- {
+			if form := r.byte(); form != 0x60 {
+				r.fail("unknown type form %#x", form)
+			}
+			params := r.bytes(r.u32())
+			results := r.bytes(r.u32())
+			m.goType = append(m.goType, string(params) == "\x7f" && string(results) == "\x7f")
+		}
+	case secImport:
+		for n := r.u32(); n > 0 && r.err == nil; n-- {
+			mod := r.name()
+			field := r.name()
+			if kind := r.byte(); kind != 0 {
+				r.fail("the import %s.%s is not a function", mod, field)
+			}
+			r.u32()
+			if mod != "raftlab" && mod != "wasi_snapshot_preview1" {
+				r.fail("the import %s.%s is neither from raftlab nor from wasi_snapshot_preview1", mod, field)
+			}
+			m.imports++
+		}
+	case secFunc:
+		for n := r.u32(); n > 0 && r.err == nil; n-- {
+			m.types = append(m.types, r.u32())
+		}
+	case secMemory: // limitMemory checks the rest
+		r.u32()
+		r.byte()
+		m.minPages = r.u32()
+	case secGlobal:
+		m.globals = r.u32()
+		// The inserted code uses SP, so check that global 0 is SP.
+		if t, mut := r.byte(), r.byte(); t != 0x7f || mut != 1 {
+			r.fail("global 0 has type %#x, mutable %d; want a mutable i32, Go's SP", t, mut)
+		}
+	}
+	return r.err
+}
+
+func (m *module) parseNames(r *reader) {
+	for r.left() > 0 && r.err == nil {
+		id := r.byte()
+		sub := reader{b: r.bytes(r.u32())}
+		if id != 1 { // function names
+			continue
+		}
+		for n := sub.u32(); n > 0 && sub.err == nil; n-- {
+			i := sub.u32()
+			m.names[int(i)] = sub.name()
+		}
+		if sub.err != nil {
+			r.fail("function names: %v", sub.err)
+		}
+	}
+}
+
+// findHooks finds the functions that the inserted code uses.
+func (m *module) findHooks() error {
+	m.unwinds = make(map[int64]bool)
+	for i, name := range m.names {
+		if name == goruntime.Sigpanic || name == goruntime.Morestack || name == goruntime.Morestack+"_noctxt" {
+			m.unwinds[int64(i)] = true
+		}
+		var hook *int
+		switch {
+		case strings.HasSuffix(name, spinHook):
+			hook = &m.spin
+		case strings.HasSuffix(name, exitHook):
+			hook = &m.exit
+		case strings.HasSuffix(name, turnHook):
+			hook = &m.turn
+		case name == "os.Exit":
+			hook = &m.osExit
+		case name == goruntime.Runqget:
+			hook = &m.runqget
+		case name == goruntime.Malg:
+			hook = &m.malg
+		case name == goruntime.Sigpanic:
+			hook = &m.sigpanic
+		default:
+			continue
+		}
+		if *hook >= 0 {
+			return fmt.Errorf("two functions are called %s", name)
+		}
+		if !m.isGo(i) {
+			return fmt.Errorf("%s is not a Go function", name)
+		}
+		*hook = i
+	}
+	if m.spin < 0 || m.exit < 0 || m.turn < 0 {
+		return fmt.Errorf("the functions ...%s, ...%s and ...%s are missing: "+
+			"link the module with the kit and keep its function names", spinHook, exitHook, turnHook)
+	}
+	const unsupported = "the function %s is missing: raftlab does not support this Go release"
+	if m.runqget < 0 {
+		return fmt.Errorf(unsupported, goruntime.Runqget)
+	}
+	if m.sigpanic < 0 {
+		return fmt.Errorf(unsupported, goruntime.Sigpanic)
+	}
+	return nil
+}
+
+// isGo reports whether function i has the type that all Go functions have.
+func (m *module) isGo(i int) bool {
+	f := i - m.imports
+	hasCode := f >= 0 && f < len(m.types)
+	return hasCode && m.types[f] < uint64(len(m.goType)) && m.goType[m.types[f]]
+}
+
+// MemoryError reports that a program's variables do not fit into the memory.
+type MemoryError struct{ Needs, Allowed uint64 } // KiB
+
+func (e *MemoryError) Error() string {
+	return fmt.Sprintf("the program's data alone needs %d KiB of memory; %d KiB are allowed", e.Needs, e.Allowed)
+}
+
+// limitMemory sets the maximum size in the memory section.
+func limitMemory(s section, maxPages uint32) ([]byte, error) {
+	r := reader{b: s.body}
+	n, flags, low := r.u32(), r.byte(), r.u32()
+	if flags == 1 {
+		r.u32()
+	}
+	switch {
+	case r.err != nil:
+		return nil, r.err
+	case n != 1 || flags > 1 || r.left() > 0:
+		return nil, errors.New("the module must have exactly one 32-bit memory that is not shared")
+	case low > uint64(maxPages):
+		return nil, &MemoryError{Needs: low * 64, Allowed: uint64(maxPages) * 64}
+	}
+	return appendU(appendU([]byte{1, 1}, low), uint64(maxPages)), nil
+}
+
+// Indexes of the globals that are added after the module's own.
+func (m *module) fuelGlobal() uint64    { return m.globals }
+func (m *module) exitGlobal() uint64    { return m.globals + 1 }
+func (m *module) scratchGlobal() uint64 { return m.globals + 2 } // i32, for temporary values
+func (m *module) pagesGlobal() uint64   { return m.globals + 3 } // i32, the program's count of memory pages
+
+func (m *module) addGlobals(s section) ([]byte, error) {
+	r := reader{b: s.body}
+	b := appendU(nil, r.u32()+4)
+	b = append(b, s.body[r.pos:]...)
+	b = append(appendS(append(b, 0x7e, 1, 0x42), StartFuel), 0x0b)
+	b = append(b, 0x7e, 1, 0x42, 0, 0x0b)
+	b = append(b, 0x7f, 1, 0x41, 0, 0x0b)
+	return append(appendS(append(b, 0x7f, 1, 0x41), int64(m.minPages)), 0x0b), nil
+}
+
+func (m *module) addExports(s section) ([]byte, error) {
+	r := reader{b: s.body}
+	b := appendU(nil, r.u32()+3+m.globals)
+	b = append(b, s.body[r.pos:]...)
+	for _, name := range []string{FuelGlobal, ExitGlobal, OwnGlobal} {
+		if strings.Contains(string(s.body), name) {
+			return nil, fmt.Errorf("the module already exports %s: it is already instrumented", name)
+		}
+	}
+	global := func(name string, i uint64) {
+		b = appendU(b, uint64(len(name)))
+		b = append(b, name...)
+		b = appendU(append(b, 3), i)
+	}
+	global(FuelGlobal, m.fuelGlobal())
+	global(ExitGlobal, m.exitGlobal())
+	for i := range m.globals {
+		global(OwnGlobal+strconv.FormatUint(i, 10), i)
+	}
+	global(OwnGlobal+strconv.FormatUint(m.globals, 10), m.pagesGlobal())
+	return b, nil
+}

@@ -1,0 +1,184 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// Options limit what a server may use. Zero values mean the default.
+type Options struct {
+	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
+	CacheDir string
+	// Races marks a module with the probes for data races. They change much of Go's runtime, so such modules share
+	// a separate file of functions in CacheDir. The module itself is needed only once, and is not kept.
+	Races bool
+	// Like is the same module without probes, or nil. It only saves time: see instrument.Model.
+	Like *Module
+	// Functions is for modules without a CacheDir. It names a file with the machine code of another module, whose
+	// equal functions then need no compiling. Only a Trusted module writes that file.
+	Functions string
+	Trusted   bool
+	// Workers is the number of goroutines that compile; default 2.
+	Workers int
+	// MemoryPages limits a server's memory, in pages of 64 KiB; default 512, about twice what the
+	// largest solution needs that we know.
+	MemoryPages uint32
+	// StepFuel limits the work of a single step, and of starting the program. One unit of
+	// fuel is about one iteration of a loop. Default: 25 million, about a third of a second.
+	StepFuel int64
+	// RunFuel limits the work of all servers in a simulation, including restarts; default
+	// RunFuel.
+	RunFuel int64
+	// Probed lets a module with probes run without a Probe.
+	Probed bool
+}
+
+// RunFuel is the default of Options.RunFuel. The most wasteful solution that we know needs 40 million.
+const RunFuel = 160_000_000
+
+// Limits for the output of a server, in bytes.
+const (
+	PrintKept = 256 << 10 // more output is counted but not recorded
+	PrintMax  = 64 << 20  // more output is a fault
+)
+
+// Module is a compiled server. Several simulations can use it at the same time.
+type Module struct {
+	options Options
+	engine  engine
+	hash    string
+	types   func() (json.RawMessage, error)
+	model   *instrument.Model // nil after Close, and if the engine knew the module already
+}
+
+// Compile prepares a module that the go command has compiled. It returns an error if wasm
+// is not a Go program linked with the kit, or if its data does not fit into the memory.
+func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
+	def := func(v *int64, d int64) {
+		if *v == 0 {
+			*v = d
+		}
+	}
+	def(&opt.StepFuel, instrument.StartFuel)
+	def(&opt.RunFuel, RunFuel)
+	if opt.MemoryPages == 0 {
+		opt.MemoryPages = limits.Memory >> 16
+	}
+	if opt.Workers == 0 {
+		opt.Workers = 2
+	}
+
+	var like, model *instrument.Model
+	if opt.Like != nil {
+		like = opt.Like.model
+	}
+	instrumented := func() (code []byte, err error) {
+		code, model, err = instrument.ModuleLike(wasm, opt.MemoryPages, like)
+		return code, err
+	}
+	sum := sha256.Sum256(wasm)
+	eng, err := newEngine(ctx, sum, instrumented, &opt)
+	if err != nil {
+		return nil, fmt.Errorf("host: compiling the module: %w", err)
+	}
+
+	m := &Module{options: opt, engine: eng, hash: hex.EncodeToString(sum[:]), model: model}
+	m.types = sync.OnceValues(m.queryTypes)
+	return m, nil
+}
+
+// Hash returns the SHA-256 of the original module in hexadecimal.
+func (m *Module) Hash() string { return m.hash }
+
+// Close frees the module. Close all of its servers first.
+func (m *Module) Close() error {
+	m.model = nil
+	return m.engine.close()
+}
+
+// GiveMemory hands the memory that the module keeps for later servers to another module.
+func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }
+
+// Types returns the server's RPC methods and their types as JSON:
+//
+//	{"methods": {"Raft.X": [type of arguments, type of reply]}, "types": ...}
+//
+// The format of types is described in package labgob. Types runs a separate server to get
+// this information.
+func (m *Module) Types() (json.RawMessage, error) { return m.types() }
+
+func (m *Module) queryTypes() (json.RawMessage, error) {
+	s := newServer(context.Background(), m, 0, new(m.options.RunFuel), new(Counters))
+	defer s.Close()
+	boot := sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}
+	fx, _ := s.Step(0, &boot, nil)
+	fx, at := s.deliver(1, typesRequest, fx)
+	// Make may not return immediately.
+	for i := 0; i < 1000 && s.process.types == nil && at != sim.Never && at < sim.Second; i++ {
+		fx, at = s.Step(at, &sim.Event{Kind: sim.Tick}, fx)
+	}
+	for _, e := range fx {
+		if e.Kind == sim.Fault {
+			return nil, fmt.Errorf("host: the server stopped before it reported its types: %s: %s", e.Text, e.Data)
+		}
+	}
+	if !json.Valid(s.process.types) {
+		return nil, errors.New("host: the server did not report its types: Make has not returned within a second")
+	}
+	return json.RawMessage(s.process.types), nil
+}
+
+// Factory returns a factory for servers of one simulation. Once ctx is done, each server
+// stops at its next step with sim.FaultEngine, which is no verdict on the student's code.
+func (m *Module) Factory(ctx context.Context) sim.Factory {
+	factory, _ := m.FactoryWithFuel(ctx, 0)
+	return factory
+}
+
+// FactoryWithFuel is like Factory, but also returns a function that reports how much fuel
+// the servers have used together. Call it only between steps. limit bounds that fuel; 0 is
+// Options.RunFuel.
+func (m *Module) FactoryWithFuel(ctx context.Context, limit int64) (factory sim.Factory, used func() int64) {
+	limit = cmp.Or(limit, m.options.RunFuel)
+	left := limit
+	counters := new(Counters)
+	factory = func(node, life int, seed uint64) sim.Server {
+		return newServer(ctx, m, seed, &left, counters)
+	}
+	return factory, func() int64 { return limit - left }
+}
+
+// engine is a WebAssembly runtime that has loaded one module.
+type engine interface {
+	// instantiate creates an instance whose host functions use p. It does not run any of
+	// the module's code.
+	instantiate(p *process) (instance, error)
+	giveMemory(to engine)
+	close() error
+}
+
+// instance is a running program.
+type instance interface {
+	// initialize and step run the program. They return an error if it did not return
+	// normally, because of a trap or because a host function stopped it.
+	initialize() error
+	step(n int32, now int64) error
+	fuel() int64
+	setFuel(int64)
+	exitCode() int64
+	stackPointer() uint32
+	// checkpoint saves the state of the program between two steps. undo restores it. It is
+	// nil if the engine can't do this.
+	checkpoint() (undo func())
+	close()
+}

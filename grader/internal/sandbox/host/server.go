@@ -1,0 +1,183 @@
+package host
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// server runs one incarnation of a student's server. It implements sim.Server.
+type server struct {
+	ctx      context.Context
+	module   *Module
+	process  process
+	instance instance // nil before boot and after the end
+	runFuel  *int64   // remaining fuel of all servers in the simulation
+	counters CounterCopy
+	dead     bool
+	answer   []byte // of the last inspect
+	buf      []byte
+}
+
+func newServer(ctx context.Context, m *Module, seed uint64, all *int64, shared *Counters) *server {
+	s := &server{
+		ctx: ctx, module: m, runFuel: all, counters: CounterCopy{Shared: shared},
+		process: process{seed: seed, random: newRandom(seed)},
+	}
+	if m.options.Probed {
+		s.SetProbe(func(Memory, int, uint32, uint32) {})
+	}
+	return s
+}
+
+// Close implements sim.Server.
+func (s *server) Close() {
+	s.dead = true
+	if s.instance != nil {
+		s.instance.close()
+		s.instance = nil
+	}
+}
+
+// Step implements sim.Server.
+func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	switch ev.Kind {
+	case sim.Tick:
+		return s.run(now, nil, fx)
+	case sim.Boot:
+		return s.boot(now, ev.Boot, fx)
+	}
+	f := Frame(ev, s.process.seed)
+	if f.Kind == 0 {
+		return s.end(fx, sim.FaultEngine, "unknown event", 0)
+	}
+	return s.deliver(now, f, fx)
+}
+
+// Frame encodes an event for the kit. seed is the server's seed. The result's Kind is 0 if
+// the kit does not see this event, as for ticks.
+func Frame(ev *sim.Event, seed uint64) wire.Frame {
+	switch ev.Kind {
+	case sim.Boot:
+		b := ev.Boot
+		config, _ := b.Config.(wire.ServerConfig)
+		flag := byte(config.Preempt)
+		if config.SlowPolls {
+			flag |= wire.BootSlowPolls
+		}
+		return wire.Frame{
+			Kind: wire.EvBoot, Flag: flag, A: uint64(b.Me), B: uint64(b.Servers) | uint64(config.GroupSize)<<32,
+			C: uint64(max(config.SnapshotEvery, config.MaxRaftState)), Name: config.Component,
+			D: sim.NewRNG(seed, streamPreempt).Uint64(), X: b.Disk.State, Y: b.Disk.Snapshot,
+		}
+	case sim.Receive:
+		f := wire.Frame{Kind: wire.EvCall, A: ev.Msg.Call, B: uint64(ev.From), Name: ev.Msg.Method, X: ev.Msg.Body}
+		if ev.Msg.Kind == sim.MsgReply {
+			f.Kind = wire.EvReply
+		}
+		if ev.More {
+			f.Flag = 1
+		}
+		return f
+	case sim.CallFailed:
+		return wire.Frame{Kind: wire.EvFailed, A: ev.Msg.Call}
+	case sim.RequestOp:
+		f := wire.Frame{Kind: requests[request.Op(ev.Req.Op)], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
+		if f.Kind == 0 { // a client's operation
+			f.Kind, f.Name = wire.EvInvoke, ev.Req.Op
+		}
+		if ev.More {
+			f.Flag = 1
+		}
+		return f
+	}
+	return wire.Frame{}
+}
+
+var requests = map[request.Op]byte{
+	request.Start: wire.EvStart, request.Snapshot: wire.EvSnapshot,
+	request.Pause: wire.EvPause, request.Resume: wire.EvResume, request.Dump: wire.EvDump, request.Kill: wire.EvKill,
+	request.BeginHolds: wire.EvBeginHolds, request.EndHolds: wire.EvEndHolds,
+}
+
+var typesRequest = wire.Frame{Kind: wire.EvTypes}
+
+func (s *server) deliver(now sim.Time, f wire.Frame, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	s.buf = f.Append(s.buf[:0])
+	return s.run(now, s.buf, fx)
+}
+
+func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	if s.instance != nil || s.dead {
+		return s.end(fx, sim.FaultEngine, "the server has booted before", 0)
+	}
+	s.process.begin(now, nil, fx)
+	s.process.clockOffset, s.process.servers = int64(b.ClockOffset), b.Servers
+	s.counters.Client = b.Me >= b.Servers
+	var err error
+	if s.instance, err = s.module.engine.instantiate(&s.process); err != nil {
+		return s.end(fx, sim.FaultEngine, "could not create an instance: "+err.Error(), 0)
+	}
+	s.process.instance = s.instance
+	if fx, ok := s.runCode(s.instance.initialize); !ok {
+		return fx, sim.Never
+	}
+	return s.deliver(now, Frame(&sim.Event{Kind: sim.Boot, Boot: b}, s.process.seed), s.process.fx)
+}
+
+func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	if s.dead {
+		return fx, sim.Never
+	}
+	if s.instance == nil {
+		return s.end(fx, sim.FaultEngine, "got an event before the boot", 0)
+	}
+	if err := s.ctx.Err(); err != nil {
+		return s.end(fx, sim.FaultEngine, "the run was cancelled: "+err.Error(), 0)
+	}
+	frame = s.counters.Before(frame)
+	s.process.begin(now, frame, fx)
+	fx, ok := s.runCode(func() error { return s.instance.step(int32(len(frame)), int64(now)) })
+	s.process.fx = nil
+	if !ok {
+		return fx, sim.Never
+	}
+	return s.counters.After(fx), s.process.deadline
+}
+
+// runCode runs the program within its fuel limits. It returns the effects and reports
+// whether the program is still running.
+func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
+	fuel := min(s.module.options.StepFuel, *s.runFuel)
+	s.instance.setFuel(fuel)
+	s.process.hostWork = 0
+	err := code()
+
+	left := s.instance.fuel()
+	*s.runFuel -= fuel - left
+
+	if err == nil && left >= 0 {
+		return s.process.fx, true
+	}
+
+	kind, text, code2 := s.process.diagnose(err, left, s.instance.exitCode())
+	if kind == sim.FaultSpin {
+		switch {
+		case fuel < s.module.options.StepFuel && *s.runFuel <= 0:
+			kind = sim.FaultWork
+		case s.process.hostWork > fuel/2:
+			text = wire.Cause("handed-over", fmt.Sprint(s.process.hostWork>>20)) + "\n" + text
+		}
+	}
+	fx, _ := s.end(s.process.fx, kind, text, code2)
+	return fx, false
+}
+
+// end stops the server with a fault.
+func (s *server) end(fx []sim.Effect, kind, text string, code int64) ([]sim.Effect, sim.Time) {
+	s.Close()
+	return append(fx, sim.Effect{Kind: sim.Fault, Text: kind, Data: []byte(text), Index: uint64(code)}), sim.Never
+}
