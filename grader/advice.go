@@ -93,7 +93,8 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 		}
 		h := l.hints[string(v.Property)]
 		failed := *t
-		failed.Status, failed.Points = Failed, 0
+		failed.Status = Failed
+		failed.Points = 0
 		failed.Failure = &Failure{
 			Kind: check.Budget, Property: string(v.Property), Section: h.Section, Seed: run.Seed, Time: v.Time,
 			Server: -1, Cause: v.Cause, Message: v.Message, Expected: v.Expected, Found: v.Found, Hints: l.limitHints(h.Hints),
@@ -146,7 +147,8 @@ func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 	position := map[string]int{} // in steps
 	keepShortest := func(kind string, a advisedRun) {
 		if k, ok := position[kind]; !ok {
-			position[kind], steps = len(steps), append(steps, a)
+			position[kind] = len(steps)
+			steps = append(steps, a)
 		} else if a.records() < steps[k].records() {
 			steps[k] = a
 		}

@@ -38,7 +38,8 @@ func TestCostLimitReachesEachSymptom(t *testing.T) {
 			spent, examined := first, 1
 			for i := 1; i < 50; i++ { // each further run takes all that it may
 				if limit := costLimit(check.Safety, 1, i, symptoms, spent); limit >= sampleCost {
-					spent, examined = spent+limit, examined+1
+					spent = spent + limit
+					examined = examined + 1
 				}
 			}
 			if examined < min(symptoms, maxSymptoms) || spent > 2*causesCost {

@@ -100,7 +100,8 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 // Several years and courses share an edition, and their Raft labs differ by a few tests. So the checkout's
 // own test files decide, unless they lack half of the edition's tests: then they aren't the course's.
 func (p *Program) courseTests() map[*script.Test]bool {
-	byFiles, byEdition := make(map[*script.Test]bool), make(map[*script.Test]bool)
+	byFiles := make(map[*script.Test]bool)
+	byEdition := make(map[*script.Test]bool)
 	var inFiles []string
 	for _, name := range p.edition.Tests {
 		inFiles = append(inFiles, partSuffix.ReplaceAllString(name, ""))

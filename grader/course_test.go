@@ -100,7 +100,8 @@ func TestCourseTablesFitTheLabs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range labs.Names {
-		lab, own := mustOpen(t, name), make(courseTable)
+		lab := mustOpen(t, name)
+		own := make(courseTable)
 		if err := own.add(lab.Files()); err != nil {
 			t.Fatal(err)
 		}
@@ -124,12 +125,14 @@ func TestCourseTablesFitTheLabs(t *testing.T) {
 
 // Earlier releases kept a lab without the table, or kept only its results.
 func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
-	lab, edition := mustOpen(t, "raft"), submission.Edition{Name: "6.824-2020"}
+	lab := mustOpen(t, "raft")
+	edition := submission.Edition{Name: "6.824-2020"}
 	files, err := lab.KeepFiles()
 	if err != nil {
 		t.Fatal(err)
 	}
-	folder, res := fstest.MapFS{}, &Result{}
+	folder := fstest.MapFS{}
+	res := &Result{}
 	for name, data := range files {
 		folder[name] = &fstest.MapFile{Data: data}
 	}

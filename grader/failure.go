@@ -233,7 +233,8 @@ func (p *Program) firstLine(stack string) string {
 // addTestHints puts a test's own hints first if it has failed by exceeding a limit. Such a test exists for one
 // mistake, which its property alone doesn't tell. hints.json has them under PART/TEST.
 func (l *Lab) addTestHints(t *TestResult) {
-	f, own := t.Failure, l.hints[t.Part+"/"+t.Name].Hints
+	f := t.Failure
+	own := l.hints[t.Part+"/"+t.Name].Hints
 	exceeded := func(m script.Measurement) bool { return m.Advice == "" && m.Used > m.Limit }
 	if f == nil || f.Unfinished || len(own) == 0 || slices.Contains(f.Hints, own[0]) {
 		return

@@ -80,7 +80,8 @@ func Grade(ctx context.Context, p *Program, s Spec, o Options) (*Result, error) 
 		return nil, err
 	}
 	passed.save(file, pl, outcomes)
-	res.Timing.Run, res.Timing.Known = time.Since(begin), known
+	res.Timing.Run = time.Since(begin)
+	res.Timing.Known = known
 	res.Timing.Total += res.Timing.Run
 	return res, nil
 }
@@ -121,7 +122,8 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		return nil, fmt.Errorf("grader: want the outcomes of %d runs, got %d", len(pl.runs), len(outcomes))
 	}
 	res := p.head()
-	res.Seed, res.Seeds = pl.spec.Seed, pl.spec.Seeds
+	res.Seed = pl.spec.Seed
+	res.Seeds = pl.spec.Seeds
 	if p.lab.Lab.Hints != 0 {
 		res.Unread = p.vocabulary().Gaps()
 	}
@@ -136,7 +138,8 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		test := t.result(Skipped)
 		if i < judged {
 			var err error
-			if test, err = pl.testResult(i, outcomes, charges); err != nil {
+			test, err = pl.testResult(i, outcomes, charges)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -156,7 +159,8 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 	t := pl.tests[i]
 	decisive, _ := pl.decisive(i, outcomes)
 	for k := range t.seeds {
-		seed, out := pl.runs[t.first+k].seed, outcomes[t.first+k]
+		seed := pl.runs[t.first+k].seed
+		out := outcomes[t.first+k]
 		if out == nil || out.Run.Seed != seed || (out.Run.Status != Passed && out.Run.Status != Failed) {
 			return nil, fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
 		}
@@ -176,7 +180,8 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 		}
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))
 		if out.Run.Status == Failed {
-			res.Status, res.Points = Failed, 0
+			res.Status = Failed
+			res.Points = 0
 			res.Failure = cmp.Or(res.Failure, out.Failure)
 		}
 		if pl.spec.endsTest(out) {
@@ -200,7 +205,8 @@ func (p *Program) head() *Result {
 	}
 	res.Timing.Total = p.timing.Build + p.timing.Compile
 	if p.edition.Module != "" {
-		res.Edition, res.EditionReason = p.edition.Name, p.edition.Why
+		res.Edition = p.edition.Name
+		res.EditionReason = p.edition.Why
 	}
 	if p.module != nil {
 		for _, f := range p.module.Skipped {

@@ -85,7 +85,8 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 		NoSnapshots: slices.Contains(p.edition.Lacks, "Snapshot"), Service: p.lab.Service,
 		Progress: func(n int) { o.progress(Progress{Stage: StageHunt, Done: n, Total: h.Scenarios}) },
 	})
-	res.Scenarios, res.Virtual = search.Scenarios, search.Virtual
+	res.Scenarios = search.Scenarios
+	res.Virtual = search.Virtual
 	if err != nil {
 		return nil, engineError(ctx, err)
 	}
@@ -193,10 +194,12 @@ func (p *Program) write(ctx context.Context, c *Counterexample, w *hunt.Scenario
 	if err != nil {
 		return err
 	}
-	if c.Test, _, err = Replay(ctx, p, r); err != nil {
+	c.Test, _, err = Replay(ctx, p, r)
+	if err != nil {
 		return err
 	}
-	what, module := string(property), "none: the reference Raft"
+	what := string(property)
+	module := "none: the reference Raft"
 	if f := c.Test.Failure; f != nil {
 		what = strings.Join(strings.Fields(fmt.Sprintf("%s (%s): %s", f.Property, f.Section, f.Message.En)), " ")
 	}
@@ -206,7 +209,8 @@ func (p *Program) write(ctx context.Context, c *Counterexample, w *hunt.Scenario
 	c.Script = w.Script(fmt.Sprintf("%s\n%s\nModule %s, trace %.16s\nRun it again: grade replay FILE DIR%s",
 		what, origin, module, c.Test.Runs[0].Hash, p.raft().Flag()), property)
 
-	if c.Reproducer, err = p.reproducer(c.Test); err != nil {
+	c.Reproducer, err = p.reproducer(c.Test)
+	if err != nil {
 		return err
 	}
 	c.Reproducer.files[scenarioFile] = []byte(c.Script)
@@ -270,7 +274,8 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 	}
 
 	c := &PointOfNoReturn{Time: r.Time, Tried: schedules}
-	if c.Some, err = failures(0); err != nil {
+	c.Some, err = failures(0)
+	if err != nil {
 		return nil, err
 	}
 	if c.Some == schedules {

@@ -28,12 +28,14 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	if len(p.Sources()) == 0 {
 		return
 	}
-	newTaper, needsTape := p.taper, p.needsTape
+	newTaper := p.taper
+	needsTape := p.needsTape
 	// There is time for only one module with probes, so the first failure chooses between Raft and the service.
 	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsTape(t) || p.needsServiceTape(t) })
 	inService := first >= 0 && !p.needsTape(failed[first])
 	if inService {
-		newTaper, needsTape = p.serviceTaper, p.needsServiceTape
+		newTaper = p.serviceTaper
+		needsTape = p.needsServiceTape
 	}
 	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTape(t) })
 	if len(failed)+len(advised) == 0 {
@@ -72,7 +74,8 @@ func (t *taper) answer(ctx context.Context, inquiries ...inquiry) {
 		}
 		q.failure.analyze(func() {
 			if recorded := t.repeat(ctx, q.test, q.run, extent{until: q.until, limit: limit, stacks: q.stacks}); recorded != nil {
-				taped, tapes = append(taped, q), append(tapes, recorded)
+				taped = append(taped, q)
+				tapes = append(tapes, recorded)
 				return
 			}
 			q.failure.Unread = []i18n.Text{i18n.New("The run takes another course when it is followed line by line, so no line is named.",

@@ -119,7 +119,9 @@ func (x *interviewer) step(i int) {
 	defer func() { x.state = x.Apply(x.state, i) }()
 	if s.Down {
 		x.before[n] = x.state[n]
-		x.leads[n], x.votes[n], x.heard[n] = false, nil, 0
+		x.leads[n] = false
+		x.votes[n] = nil
+		x.heard[n] = 0
 		return
 	}
 	ev := &s.details.event

@@ -58,7 +58,8 @@ func ReadLab(files fs.FS) (*Lab, error) {
 			return nil, err
 		}
 	}
-	if lab.Hash, err = hashWithGiven(lab.Hash, files); err != nil {
+	lab.Hash, err = hashWithGiven(lab.Hash, files)
+	if err != nil {
 		return nil, &script.Error{Pos: givenDir, Msg: err.Error()}
 	}
 	hints, err := readHints(files, lab.Extends, named)

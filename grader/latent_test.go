@@ -25,7 +25,8 @@ func TestCharges(t *testing.T) {
 		{"a test that fails outright is never spared", 1.1, "A:a A:aX", "[]"},
 		{"and pays for nothing else", 1.1, "A:aX A:a", "[]"},
 	} {
-		charges, parts := &charges{labPoints: 100}, map[string]*script.Part{}
+		charges := &charges{labPoints: 100}
+		parts := map[string]*script.Part{}
 		var spared []int
 		for i, word := range strings.Fields(c.tests) {
 			part, runs, _ := strings.Cut(word, ":")

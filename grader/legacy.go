@@ -113,7 +113,8 @@ func (r *Reproducer) migrate1(head []byte) error {
 		return err
 	}
 	r.Format, r.Raft = ReproducerFormat, r.Raft.Current()
-	r.Kind, r.Rebuild = old.Subject, old.Subject == "module"
+	r.Kind = old.Subject
+	r.Rebuild = old.Subject == "module"
 	if scenario, ok := r.files[scenarioFile1]; ok {
 		delete(r.files, scenarioFile1)
 		r.files[scenarioFile] = scenario

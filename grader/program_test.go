@@ -15,7 +15,8 @@ func TestVerdictOfDistributedRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, spec := Reference(lab), Spec{Match: regexp.MustCompile("^election/"), Seeds: 1}
+	p := Reference(lab)
+	spec := Spec{Match: regexp.MustCompile("^election/"), Seeds: 1}
 	want, err := Grade(t.Context(), p, spec, Options{})
 	if err != nil {
 		t.Fatal(err)

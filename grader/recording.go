@@ -219,7 +219,8 @@ func (r *Recording) addLines(i int) {
 		c := &r.Steps[i].Changes[k]
 		sets := func(s *exectrace.Statement) bool { return s.Sets(exectrace.Variable(c.Field)) != nil }
 		if writes := r.writes(i, c.Field, sets); writes != nil {
-			c.Code, c.Source = writes[0].Code, writes[0].Source
+			c.Code = writes[0].Code
+			c.Source = writes[0].Source
 		}
 	}
 }

@@ -73,7 +73,8 @@ func (p *Program) Reproducer(t *TestResult) (*Reproducer, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.LabName, r.Test = p.lab.Name, t.Part+"/"+t.Name
+	r.LabName = p.lab.Name
+	r.Test = t.Part + "/" + t.Name
 	files, err := p.lab.KeepFiles()
 	for name, data := range files {
 		r.files["lab/"+name] = data
@@ -136,7 +137,9 @@ func (r *Reproducer) Lab() (*Lab, error) {
 		if err != nil {
 			return nil, err
 		}
-		scenario.Hints, scenario.Packages, scenario.Adapters = base.Lab.Hints, base.Packages, base.Adapters
+		scenario.Hints = base.Lab.Hints
+		scenario.Packages = base.Packages
+		scenario.Adapters = base.Adapters
 		return &Lab{Lab: scenario, hints: base.hints}, nil
 	}
 	var a txtar.Archive
@@ -188,7 +191,8 @@ func (r *Reproducer) target(p *Program) (*Program, *script.Test, error) {
 		return nil, nil, fmt.Errorf("%w: the failure belongs to the lab %q, the server to %q", ErrNoTests, lab.Service.Lab, p.lab.Name)
 	}
 	if r.Test == "" {
-		lab.hints, lab.Lab.Hints = p.lab.hints, p.lab.Lab.Hints
+		lab.hints = p.lab.hints
+		lab.Lab.Hints = p.lab.Lab.Hints
 		return p.withLab(lab), lab.Parts[0].Tests[0], nil
 	}
 	part, name, _ := strings.Cut(r.Test, "/")
@@ -243,7 +247,8 @@ func (r *Reproducer) WriteTo(w io.Writer) (int64, error) {
 	put := func(name string, data []byte) {
 		var f io.Writer
 		if err == nil {
-			if f, err = z.Create(name); err == nil {
+			f, err = z.Create(name)
+			if err == nil {
 				_, err = f.Write(data)
 			}
 		}
@@ -298,7 +303,8 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %v", f.Name, err)
 		}
-		if total -= int64(len(data)); total < 0 {
+		total -= int64(len(data))
+		if total < 0 {
 			return nil, fmt.Errorf("expected files of at most %d MiB together in a saved failure, found more", maxReproducerTotal>>20)
 		}
 		switch {

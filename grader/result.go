@@ -379,7 +379,9 @@ func (t *TestResult) WithoutLines() *TestResult {
 	f := *t.Failure
 	out.Failure, f.Steps = &f, slices.Clone(f.Steps)
 	for i := range f.Steps {
-		f.Steps[i].Code, f.Steps[i].Built, f.Steps[i].Changes = "", "", ""
+		f.Steps[i].Code = ""
+		f.Steps[i].Built = ""
+		f.Steps[i].Changes = ""
 	}
 	f.Evidence = slices.DeleteFunc(slices.Clone(f.Evidence), func(e i18n.Text) bool {
 		return slices.Contains(f.EvidenceWithLines, e) || isUnmarkedEvidenceWithLine(e)
@@ -390,7 +392,10 @@ func (t *TestResult) WithoutLines() *TestResult {
 		return &out
 	}
 	c := *f.Cause
-	f.Cause, c.Lines, c.Others, c.Stack = &c, nil, nil, ""
+	f.Cause = &c
+	c.Lines = nil
+	c.Others = nil
+	c.Stack = ""
 	c.Variable = ""
 	if c.What.IsZero() {
 		f.Cause = nil

@@ -83,7 +83,9 @@ type runOptions struct {
 
 // repeating returns the options that lead to an earlier outcome again.
 func (o runOptions) repeating(before *Outcome) runOptions {
-	o.strict, o.strike, o.noHolds = before.strict, before.Run.Strike, before.Run.NoHolds
+	o.strict = before.strict
+	o.strike = before.Run.Strike
+	o.noHolds = before.Run.NoHolds
 	return o
 }
 
@@ -191,7 +193,8 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		res.Run.Harmless = p.harmless(out.Harmless)
 	} else {
 		out.Violation = p.blameUnshared(out.Violation)
-		res.rollback, res.struck = out.Violation.Rollback, out.Struck
+		res.rollback = out.Violation.Rollback
+		res.struck = out.Struck
 		res.Run.Status, res.Work.Seen = Failed, events.Seen()
 		res.Failure, res.Work.Missing = p.failure(t, seed, out, events)
 		if out.Struck != nil {
@@ -260,7 +263,8 @@ func (p *Program) tryStrikes(ctx context.Context, t *script.Test, seed uint64, s
 		if err != nil || out.showsHarm() {
 			return out, err
 		}
-		if fuel -= int64(out.Run.Fuel); fuel <= 0 {
+		fuel -= int64(out.Run.Fuel)
+		if fuel <= 0 {
 			break
 		}
 	}

@@ -67,7 +67,8 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 func (s *schedule) begin(n int, stop func()) (run int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	run, s.begun = s.order[n], max(s.begun, n+1)
+	run = s.order[n]
+	s.begun = max(s.begun, n+1)
 	s.running[run] = stop
 	if s.isPointless(run) {
 		stop()
@@ -89,7 +90,8 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	if err != nil {
 		out = nil
 	}
-	s.outcomes[run], s.errs[run] = out, err
+	s.outcomes[run] = out
+	s.errs[run] = err
 	s.done++
 	progress := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs)}
 	switch {
@@ -145,7 +147,8 @@ func (s *schedule) fail(run int, out *Outcome) *TestResult {
 	}
 	s.failed[test] = true
 	res := s.plan.tests[test].result(Failed)
-	res.Runs, res.Failure = []RunResult{out.Run}, out.Failure
+	res.Runs = []RunResult{out.Run}
+	res.Failure = out.Failure
 	return res
 }
 

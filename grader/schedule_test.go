@@ -39,14 +39,18 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 		res.Timing = Timing{}
 		return res
 	}
-	random, tests, stopped := rand.New(rand.NewPCG(1, 2)), lab.Parts[0].Tests, 0
+	random := rand.New(rand.NewPCG(1, 2))
+	tests := lab.Parts[0].Tests
+	stopped := 0
 	for range 12 {
-		work, broken := random.Int64N(raftPatience/2), []string{}
+		work := random.Int64N(raftPatience / 2)
+		broken := []string{}
 		for range random.IntN(3) {
 			broken = append(broken, tests[random.IntN(len(tests))].Name)
 		}
 		p := costly(lab, work, broken...)
-		whole, short := grade(p, false, 2), grade(p, true, 1)
+		whole := grade(p, false, 2)
+		short := grade(p, true, 1)
 		if d := cmp.Diff(string(short.JSON()), string(grade(p, true, 8).JSON())); d != "" {
 			t.Errorf("work %d, broken %v: the result depends on the workers:\n%s", work, broken, d)
 		}
@@ -54,7 +58,9 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 			t.Errorf("work %d, broken %v: %s of %g points, expected %s of %g", work, broken, short.Status, short.Max, whole.Status, whole.Max)
 		}
 
-		failed, over, runs := false, false, int64(0)
+		failed := false
+		over := false
+		runs := int64(0)
 		for i, want := range whole.Parts[0].Tests {
 			over = over || (failed && runs*work > raftPatience && i <= len(tests)*3/4)
 			if over {
@@ -95,7 +101,8 @@ func TestNormalWorkNeverStopsEarly(t *testing.T) {
 }
 
 func TestInParallelReturnsFirstErrorInOrder(t *testing.T) {
-	early, late := errors.New("early"), errors.New("late")
+	early := errors.New("early")
+	late := errors.New("late")
 	lateFailed := make(chan struct{})
 	err := inParallel(2, 5, func(i int) error {
 		switch i {
@@ -116,7 +123,8 @@ func TestInParallelReturnsFirstErrorInOrder(t *testing.T) {
 func TestInParallelStopsAfterError(t *testing.T) {
 	calls := 0
 	err := inParallel(1, 100, func(i int) error {
-		if calls++; i == 3 {
+		calls++
+		if i == 3 {
 			return errors.New("failed")
 		}
 		return nil

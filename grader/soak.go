@@ -55,7 +55,8 @@ func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, er
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		seed, test := i/len(pl.tests), pl.tests[i%len(pl.tests)]
+		seed := i / len(pl.tests)
+		test := pl.tests[i%len(pl.tests)]
 		out, err := p.run(ctx, test.Test, pl.spec.Seed+uint64(seed), runOptions{})
 		if err != nil {
 			return err
@@ -118,10 +119,12 @@ func Wilson(k, n int) (low, high float64) {
 		return 0, 1
 	}
 	const z = 1.959963984540054
-	p, m := float64(k)/float64(n), float64(n)
+	p := float64(k) / float64(n)
+	m := float64(n)
 	centre := p + z*z/(2*m)
 	half := z * math.Sqrt(p*(1-p)/m+z*z/(4*m*m))
-	low, high = (centre-half)/(1+z*z/m), (centre+half)/(1+z*z/m)
+	low = (centre - half) / (1 + z*z/m)
+	high = (centre + half) / (1 + z*z/m)
 	if k == 0 {
 		low = 0
 	}

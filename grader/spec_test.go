@@ -189,7 +189,8 @@ func TestOrder(t *testing.T) {
 	if d := cmp.Diff(lab.First, names[:len(lab.First)]); d != "" || len(lab.First) == 0 {
 		t.Errorf("the first tests (- expected, + found):\n%s", d)
 	}
-	first, second := names[:len(pl.tests)], names[len(pl.tests):]
+	first := names[:len(pl.tests)]
+	second := names[len(pl.tests):]
 	if !slices.Equal(first, second) || len(slices.Compact(slices.Sorted(slices.Values(first)))) != len(pl.tests) {
 		t.Errorf("not every test runs once with each seed: %v", names)
 	}

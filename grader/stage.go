@@ -21,7 +21,8 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 	if err != nil {
 		return nil, nil, err
 	}
-	saved, messages := p.savedFields(), p.messages()
+	saved := p.savedFields()
+	messages := p.messages()
 	return p, livecluster.New(livecluster.Host{
 		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstLine,
 		Saved: func(state []byte) map[string]string {

@@ -199,7 +199,8 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 
 // tapeOf returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.
 func (r *Recording) tapeOf(ctx context.Context, node int, until sim.Time) *exectrace.Tape {
-	p, f := r.program, r.Test.Failure
+	p := r.program
+	f := r.Test.Failure
 	inRaft := p.lab.Service.Model == "" || p.needsTape(r.Test) || (f != nil && diagnosis.IsSilentRaft(f.Cause))
 	newTaper := p.serviceTaper
 	if inRaft {

@@ -27,7 +27,8 @@ func TestPointlessRunIsStopped(t *testing.T) {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		begun, p := make(chan struct{}), Reference(lab)
+		begun := make(chan struct{})
+		p := Reference(lab)
 		p.start = func(ctx context.Context, r Run, _ int64) (sim.Factory, func() int64) {
 			if r.Seed == 2 {
 				close(begun)

@@ -89,8 +89,10 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 	if t.service || e.only != nil {
 		nodes += test.Clients
 	}
-	rec, records := exectrace.NewRecorder(t.code, nodes, e.until, e.limit), sim.NewRecorder(false)
-	rec.Only, rec.Stacks = e.only, e.stacks
+	rec := exectrace.NewRecorder(t.code, nodes, e.until, e.limit)
+	records := sim.NewRecorder(false)
+	rec.Only = e.only
+	rec.Stacks = e.stacks
 
 	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
 	if e.only == nil { // otherwise the work of the other nodes must not end the tape
@@ -115,7 +117,8 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e
 	want := sim.NewRecorder(false)
 	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, Spec{}.runFuel(test))
 	t.program.watch(ctx, test, run, factory, want.Watch, func() bool { return want.Records() >= records.Records() })
-	if t.cost += int(fuel() / fuelPerCost); want.Hash() != records.Hash() {
+	t.cost += int(fuel() / fuelPerCost)
+	if want.Hash() != records.Hash() {
 		return nil
 	}
 
@@ -152,7 +155,8 @@ func (w *watcher) Watch(r *sim.Record) {
 // serviceTaper is like taper, but leaves Raft without probes.
 func (p *Program) serviceTaper(ctx context.Context) (*taper, error) {
 	module := *p.module
-	module.Sources, module.SourceMap = slices.DeleteFunc(slices.Clone(module.Sources), isRaft), map[string]string{}
+	module.Sources = slices.DeleteFunc(slices.Clone(module.Sources), isRaft)
+	module.SourceMap = map[string]string{}
 	for _, f := range module.Sources {
 		module.SourceMap[f.Module] = f.Path
 	}

@@ -53,10 +53,12 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	var lab *Lab
 	hints, err := readHints(labs.Raft(), nil, labs.Named)
 	if _, ok := labs.Named(h.Lab); ok && err == nil {
-		if lab, err = OpenLab(h.Lab); err == nil {
+		lab, err = OpenLab(h.Lab)
+		if err == nil {
 			hints = lab.hints
 			if test, err := lab.test(part, name); err == nil {
-				res.Title, res.Max = test.Title, test.Points
+				res.Title = test.Title
+				res.Max = test.Points
 			}
 		}
 	}

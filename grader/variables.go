@@ -44,7 +44,8 @@ func (t *texts) number(text string) int {
 
 // Variables returns the variables in the form that the player reads; nil if there are none.
 func (r *Recording) Variables() (*Variables, error) {
-	fields, values := texts{numbers: make(map[string]int)}, texts{numbers: make(map[string]int)}
+	fields := texts{numbers: make(map[string]int)}
+	values := texts{numbers: make(map[string]int)}
 	none := values.number("")
 	v := &Variables{Disk: []VariableChange{}}
 	for _, s := range r.Steps {
@@ -65,7 +66,9 @@ func (r *Recording) Variables() (*Variables, error) {
 	if err != nil {
 		return nil, err
 	}
-	saved, messages, record := r.program.savedFields(), r.program.messages(), -1
+	saved := r.program.savedFields()
+	messages := r.program.messages()
+	record := -1
 	_, _, err = sim.WalkTrace(trace, func(rec *sim.Record) error {
 		record++
 		if rec.Kind != sim.RecSave {
@@ -78,7 +81,8 @@ func (r *Recording) Variables() (*Variables, error) {
 		}
 		return nil
 	})
-	v.Fields, v.Values = fields.list, values.list
+	v.Fields = fields.list
+	v.Values = values.list
 	return v, err
 }
 

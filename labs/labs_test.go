@@ -102,7 +102,8 @@ func exported(t *testing.T, fsys fs.FS, pkg string) map[string]string {
 		for _, d := range f.Decls {
 			switch d := d.(type) {
 			case *ast.FuncDecl:
-				name, receiver := d.Name.Name, ""
+				name := d.Name.Name
+				receiver := ""
 				if d.Recv != nil {
 					receiver = text(d.Recv.List[0].Type)
 					name = receiver + "." + name

@@ -81,7 +81,8 @@ func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any,
 		if id, ok := at(s, "id").(string); ok {
 			ids[id] = true
 		}
-		run, uses := at(s, "run"), at(s, "uses")
+		run := at(s, "run")
+		uses := at(s, "uses")
 		if (run == nil) == (uses == nil) {
 			t.Errorf("%s: a step runs a script or uses an action: %v", name, s)
 		}
@@ -285,7 +286,8 @@ func TestActionGrades(t *testing.T) {
 		t.Skip("no bash here")
 	}
 	tmp := t.TempDir()
-	work, command := filepath.Join(tmp, "work"), linkCommand(t, tmp)
+	work := filepath.Join(tmp, "work")
+	command := linkCommand(t, tmp)
 	if err := os.CopyFS(filepath.Join(work, "election"), os.DirFS("../../grader/testdata/example-bug")); err != nil {
 		t.Fatal(err)
 	}

@@ -102,7 +102,8 @@ func (g *guide) run(text string) string {
 			continue
 		}
 		for i++; lines[i] != "```"; {
-			command, shown := lines[i], []string{}
+			command := lines[i]
+			shown := []string{}
 			for i++; lines[i] != "```" && !strings.HasPrefix(lines[i], "$ "); i++ {
 				shown = append(shown, lines[i])
 			}
@@ -151,7 +152,10 @@ func (g *guide) shell(command string) (string, error) {
 	}
 	cmd := exec.Command("bash", "-c", command)
 	var stdout, stderr bytes.Buffer
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = g.dir, g.env, &stdout, &stderr
+	cmd.Dir = g.dir
+	cmd.Env = g.env
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	err := cmd.Run()
 	if stdout.Len() == 0 {
 		return stderr.String(), err
@@ -181,7 +185,8 @@ func alike(shown, now []string) ([]string, bool) {
 			if to < min(1, len(run)-1) {
 				return nil, false
 			}
-			out, now = append(out, now[:to+1]...), now[to+1:]
+			out = append(out, now[:to+1]...)
+			now = now[to+1:]
 		}
 		if end < len(shown) {
 			out = append(out, "...")
@@ -245,7 +250,8 @@ func namesRealCommand(line string) error {
 	var flags []string
 	for _, a := range rest {
 		if name, _, _ := strings.Cut(a, "="); strings.HasPrefix(name, "--") {
-			if cmd.InheritedFlags(); cmd.Flag(strings.TrimPrefix(name, "--")) == nil {
+			cmd.InheritedFlags()
+			if cmd.Flag(strings.TrimPrefix(name, "--")) == nil {
 				flags = append(flags, name)
 			}
 		}
@@ -291,7 +297,8 @@ func TestDocsLinkToFiles(t *testing.T) {
 			t.Errorf("docs/README.md doesn't list %s", name)
 		}
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			from, target := strings.TrimPrefix(file, repository), file
+			from := strings.TrimPrefix(file, repository)
+			target := file
 			if m[1] != "" {
 				target = filepath.Join(filepath.Dir(file), filepath.FromSlash(m[1]))
 			}

@@ -20,7 +20,8 @@ func TestHelpShowsFlagsAsTheyAreTyped(t *testing.T) {
 		session := cli.NewSession([]string{"--lang", lang}, io.Discard, io.Discard)
 		defer session.Close()
 
-		commands, rows := []*cobra.Command{newCommands(session).root()}, 0
+		commands := []*cobra.Command{newCommands(session).root()}
+		rows := 0
 		for i := 0; i < len(commands); i++ {
 			cmd := commands[i]
 			commands = append(commands, cmd.Commands()...)

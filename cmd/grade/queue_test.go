@@ -48,11 +48,13 @@ func newClassroom(t *testing.T, n int) *classroom {
 	for i := range n {
 		files := fs.FS(correct)
 		if i%2 == 1 {
-			if files, err = bugs[i%len(bugs)].Apply(correct); err != nil {
+			files, err = bugs[i%len(bugs)].Apply(correct)
+			if err != nil {
 				t.Fatal(err)
 			}
 		}
-		if files, err = corpus.Variant(files, i); err != nil {
+		files, err = corpus.Variant(files, i)
+		if err != nil {
 			t.Fatal(err)
 		}
 		if err := os.CopyFS(filepath.Join(c.subs, fmt.Sprintf("student%02d", i)), files); err != nil {
@@ -192,7 +194,8 @@ func TestBatchWithAndWithoutQueue(t *testing.T) {
 func twoWorkersShareABatch(t *testing.T, c *classroom) {
 	server := natstest.Start(t)
 	worker := []string{"batch", "worker", "--queue", server.URL(), "--workers", "1"}
-	a, b := begin(t, worker...), begin(t, worker...)
+	a := begin(t, worker...)
+	b := begin(t, worker...)
 	a.waitFor(t, "connected to ")
 	b.waitFor(t, "connected to ")
 	out := filepath.Join(t.TempDir(), "shared")
@@ -207,7 +210,8 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 		w.cmd.Process.Signal(syscall.SIGTERM)
 		<-w.ended
 		n := strings.Count(w.said(), ": started\n")
-		if total += n; n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.said(), "stopped. Another worker takes over") {
+		total += n
+		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(w.said(), "stopped. Another worker takes over") {
 			t.Errorf("%v\n%s", w.status, w.said())
 		}
 	}

@@ -38,7 +38,8 @@ func commandsIn(text string) (commands []string) {
 		for line := range strings.Lines(block[2]) {
 			line, _, _ = strings.Cut(line, "#")
 			line, prompt := strings.CutPrefix(line, "$ ")
-			if line = strings.TrimSpace(line); line != "" && (prompt || block[1] == "sh") {
+			line = strings.TrimSpace(line)
+			if line != "" && (prompt || block[1] == "sh") {
 				commands = append(commands, line)
 			}
 		}

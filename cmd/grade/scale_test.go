@@ -132,12 +132,14 @@ func (n node) at(path ...any) node {
 		switch p := p.(type) {
 		case string:
 			var m map[string]any
-			if m, ok = n.v.(map[string]any); ok {
+			m, ok = n.v.(map[string]any)
+			if ok {
 				next, ok = m[p]
 			}
 		case int:
 			var l []any
-			if l, ok = n.v.([]any); ok && p < len(l) {
+			l, ok = n.v.([]any)
+			if ok && p < len(l) {
 				next = l[p]
 			} else {
 				ok = false

@@ -95,7 +95,8 @@ func expectExit(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 func writeServer(ts *testscript.TestScript, _ bool, args []string) {
-	dir, names := ts.MkAbs(args[0]), args[1:]
+	dir := ts.MkAbs(args[0])
+	names := args[1:]
 	if len(names) == 0 {
 		names = []string{"correct"}
 	}
@@ -131,7 +132,9 @@ func fixture(ts *testscript.TestScript, name string) fs.FS {
 func editFile(ts *testscript.TestScript, _ bool, args []string) {
 	// A text may hold \n and \t, since a script's words cannot.
 	unescape := strings.NewReplacer(`\n`, "\n", `\t`, "\t").Replace
-	text, old, replacement := ts.ReadFile(args[0]), unescape(args[1]), unescape(args[2])
+	text := ts.ReadFile(args[0])
+	old := unescape(args[1])
+	replacement := unescape(args[2])
 	if !strings.Contains(text, old) {
 		ts.Fatalf("%s does not hold %q", args[0], old)
 	}

@@ -38,7 +38,8 @@ func TestSemester(t *testing.T) {
 	}
 	// The folders start with the records of the usual servers, so that those are graded only once.
 	dir := t.TempDir()
-	class, graded := filepath.Join(dir, "class.zip"), filepath.Join(dir, "graded")
+	class := filepath.Join(dir, "class.zip")
+	graded := filepath.Join(dir, "graded")
 	write(t, class, string(zipOf(t, fstest.MapFS{"a.zip": smallServer(t, "100"), "b.zip": smallServer(t, "50")})))
 	if out, err := exec.Command("grade", "batch", class, "--lab", "testdata/semester/lab", "--out", graded).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -70,7 +71,8 @@ func semesterCommands(t *testing.T) map[string]func(*testscript.TestScript, bool
 			}
 		},
 		"pack": func(ts *testscript.TestScript, _ bool, args []string) {
-			data, files := smallServer(t, args[1]).Data, fstest.MapFS{}
+			data := smallServer(t, args[1]).Data
+			files := fstest.MapFS{}
 			for _, arg := range args[1:] {
 				if name, server, ok := strings.Cut(arg, "="); ok {
 					files[name] = smallServer(t, server)

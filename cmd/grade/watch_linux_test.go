@@ -43,7 +43,9 @@ func inTerminal(t *testing.T, args ...string) *terminal {
 	defer tty.Close()
 
 	cmd := exec.CommandContext(t.Context(), linkCommand(t, t.TempDir()), args...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
+	cmd.Stdin = tty
+	cmd.Stdout = tty
+	cmd.Stderr = tty
 	cmd.Env = append(os.Environ(), "TERM=xterm", "BROWSER=true", "LC_ALL=en_US.UTF-8")
 	check(cmd.Start())
 	t.Cleanup(func() { cmd.Wait(); user.Close() })
@@ -56,7 +58,8 @@ func (term *terminal) await(want string) (before string) {
 	term.user.SetReadDeadline(time.Now().Add(5 * time.Minute)) // only a hang takes this long
 	for buf := make([]byte, 4096); !strings.Contains(term.unread, want); {
 		n, err := term.user.Read(buf)
-		if term.unread += string(buf[:n]); err != nil {
+		term.unread += string(buf[:n])
+		if err != nil {
 			term.t.Fatalf("expected %q: %v\n%q", want, err, term.unread)
 		}
 	}
@@ -87,7 +90,8 @@ func (term *terminal) graded(want ...string) {
 
 func TestWatchKeysForFailure(t *testing.T) {
 	t.Parallel()
-	dir, link := t.TempDir(), filepath.Join(t.TempDir(), "link")
+	dir := t.TempDir()
+	link := filepath.Join(t.TempDir(), "link")
 	if err := errors.Join(os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug")), os.Symlink(dir, link)); err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,8 @@ func (b *batch) admit(ctx context.Context) error {
 			return err
 		}
 	}
-	if b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course); err != nil {
+	b.fact.Course, err = o.Store.courseFact(b.old.log, o.Course)
+	if err != nil {
 		return err
 	}
 
@@ -52,7 +53,8 @@ func (b *batch) admit(ctx context.Context) error {
 		return &InputError{i18n.Message(err)}
 	}
 	byName, _ := leaving(named, o.Remove, false) // it fails only if the call above does
-	passed, matters := make(map[string][]string), named.Revives || !log.Repeats(in)
+	passed := make(map[string][]string)
+	matters := named.Revives || !log.Repeats(in)
 	for _, s := range named.Students {
 		passed[s.ID] = s.Passed
 		switch {
@@ -65,11 +67,13 @@ func (b *batch) admit(ctx context.Context) error {
 		}
 	}
 	if matters {
-		b.fact.Input, b.fact.OnlyThese = in, o.OnlyThese
+		b.fact.Input = in
+		b.fact.OnlyThese = o.OnlyThese
 	} else if n := len(b.old.log); n > 0 { // a repeated command adds no fact
 		b.fact.Removed = slices.DeleteFunc(b.fact.Removed, func(p ledger.Person) bool { return hasPerson(b.old.log[n-1].Removed, p) })
 	}
-	if b.now, err = o.Store.derive(b.old.log.Add(b.fact, time.Now()), o.Course); err != nil {
+	b.now, err = o.Store.derive(b.old.log.Add(b.fact, time.Now()), o.Course)
+	if err != nil {
 		return err
 	}
 	b.now.code = b.old.code

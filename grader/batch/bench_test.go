@@ -34,11 +34,13 @@ func variants(t testing.TB, dir string, n int) {
 	for i := range n {
 		files := fs.FS(correct)
 		if i%2 == 1 {
-			if files, err = bugs[i/2%len(bugs)].Apply(correct); err != nil {
+			files, err = bugs[i/2%len(bugs)].Apply(correct)
+			if err != nil {
 				t.Fatal(err)
 			}
 		}
-		if files, err = corpus.Variant(files, i); err != nil {
+		files, err = corpus.Variant(files, i)
+		if err != nil {
 			t.Fatal(err)
 		}
 		if err := os.CopyFS(filepath.Join(dir, fmt.Sprintf("student%03d", i)), files); err != nil {
@@ -168,7 +170,8 @@ func reportCosts(t *testing.T, s *Store) {
 		if err := json.Unmarshal(b, &c); err != nil {
 			t.Fatal(err)
 		}
-		cpu, memory = append(cpu, c.CPU), append(memory, c.Memory)
+		cpu = append(cpu, c.CPU)
+		memory = append(memory, c.Memory)
 	}
 	if len(cpu) == 0 {
 		return

@@ -25,7 +25,8 @@ func TestBenchFolder(t *testing.T) {
 	if *benchCommands == "" {
 		t.Skip("needs -commands")
 	}
-	commands, dir := strings.Split(*benchCommands, ","), t.TempDir()
+	commands := strings.Split(*benchCommands, ",")
+	dir := t.TempDir()
 	run := func(command, out string, args ...string) ResourceUsage {
 		cmd := exec.Command(command, append([]string{"batch", "--course", "grade.toml", "--player=false", "--out", out}, args...)...)
 		cmd.Dir = dir
@@ -66,7 +67,8 @@ func largeClass(t *testing.T, dir string) {
 	r := sample.Record(m.Entries[0].Key)
 	book := []byte("Student,ID,Section,Raft (1)\nPoints Possible,,,100\n")
 	for i := range 3000 {
-		if book = fmt.Appendf(book, "\"Lee, N%d\",%d,A,\n", i, i+1); i >= 2000 {
+		book = fmt.Appendf(book, "\"Lee, N%d\",%d,A,\n", i, i+1)
+		if i >= 2000 {
 			continue
 		}
 		code := zipped(t, member{"raft/raft.go", fmt.Sprint("package raft // ", i), 0})

@@ -77,7 +77,8 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 			records[e.Key] = r
 		}
 	}
-	labOf, absent := f.store.labs(m, lab), b.absentParts(records)
+	labOf := f.store.labs(m, lab)
+	absent := b.absentParts(records)
 	usual := mostCommonEdition(records)
 	b.labOf = func(r *Record) *grader.Lab {
 		return without(labOf(r).ForEdition(cmp.Or(r.edition(), usual)), absent[r.Spec.Profile])
@@ -155,7 +156,8 @@ func (b *GradeBook) CSV() []byte {
 		if !g.Submitted.IsZero() {
 			submitted = g.Submitted.Format(time.RFC3339)
 		}
-		points, final := number(g.Points), number(g.Final)
+		points := number(g.Points)
+		final := number(g.Final)
 		if g.Verdict == Ungraded { // nobody's fault, so nobody's zero
 			points, final = "", ""
 		}

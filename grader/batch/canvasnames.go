@@ -20,7 +20,8 @@ func namedByCanvas(a *roster.Attempt) bool {
 
 // lateWithoutMark finds the parts in which lateness costs points or free days, although Canvas saw none.
 func (r *review) lateWithoutMark() subject {
-	f, c := r.folder, r.folder.course
+	f := r.folder
+	c := r.folder.course
 	unmarked := func(a *roster.Attempt) bool {
 		return a != nil && !a.Late && a.TimeSource() != byCourse && namedByCanvas(a)
 	}

@@ -108,7 +108,8 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		return nil
 	}
 	list = []Change{}
-	before, waiting := p.graded(), slices.Clone(b.Missing)
+	before := p.graded()
+	waiting := slices.Clone(b.Missing)
 	for _, g := range b.Students {
 		switch was := before[g.ID]; {
 		case g.Verdict == Ungraded:
@@ -221,7 +222,9 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	}
 	lines = append(lines, i18n.Sprintf("Attempts: %d (* counts)", "提交次数：%d（* 表示计分）", len(s.Attempts)))
 	for i, a := range s.Attempts {
-		mark, when, worth := " ", i18n.New("time unknown", "时间未知"), Ungraded.Text()
+		mark := " "
+		when := i18n.New("time unknown", "时间未知")
+		worth := Ungraded.Text()
 		if g.partsOf(a) != nil {
 			mark = "*"
 		}

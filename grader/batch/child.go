@@ -199,7 +199,9 @@ func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept boo
 	if err != nil || len(trace) > maxTrace {
 		return false, nil
 	}
-	r.Trace, r.TraceTest, r.TraceSeed = trace, t.Part+"/"+t.Name, t.Failure.Seed
+	r.Trace = trace
+	r.TraceTest = t.Part + "/" + t.Name
+	r.TraceSeed = t.Failure.Seed
 	r.Variables, err = rec.Variables()
 	return true, err
 }
@@ -229,7 +231,9 @@ func isolate(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	}
 	errs := &head{max: 16 << 10}
 	cmd := exec.CommandContext(timed, command[0], command[1:]...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = &in, &limitedBuffer{&out, maxFrame + 4}, errs
+	cmd.Stdin = &in
+	cmd.Stdout = &limitedBuffer{&out, maxFrame + 4}
+	cmd.Stderr = errs
 	cmd.Dir = tmp
 	cmd.Env = confine.Environment(tmp, lim)
 	cmd.WaitDelay = grace
@@ -271,13 +275,16 @@ func (r *Reply) Check(key string) (*Record, error) {
 // batch tries again, and it is not a zero.
 func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
 	rec := newRecord(&j.Spec, j.Submission)
-	rec.Verdict, rec.Reason, rec.Advice = Ungraded, reason, advice
+	rec.Verdict = Ungraded
+	rec.Reason = reason
+	rec.Advice = advice
 	return &Reply{Record: rec.JSON()}
 }
 
 func failed(j *Job, v Verdict, reason i18n.Text) *Reply {
 	rec := newRecord(&j.Spec, j.Submission)
-	rec.Verdict, rec.Reason = v, reason
+	rec.Verdict = v
+	rec.Reason = reason
 	return &Reply{Record: rec.JSON()}
 }
 
@@ -302,7 +309,8 @@ type limitedBuffer struct {
 }
 
 func (l *limitedBuffer) Write(p []byte) (int, error) {
-	if l.left -= len(p); l.left < 0 {
+	l.left -= len(p)
+	if l.left < 0 {
 		return 0, errors.New("too much output")
 	}
 	return l.buf.Write(p)

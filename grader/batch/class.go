@@ -84,7 +84,8 @@ func FindStudents(args []string) (*Class, error) {
 		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
 	})
 
-	c.Students, c.found = []Student{}, []Student{}
+	c.Students = []Student{}
+	c.found = []Student{}
 	r := new(Course).roll(ledger.Log{c.unread()})
 	if r.Twice != nil {
 		return nil, r.Twice
@@ -206,7 +207,8 @@ func (c *Class) add(d *lms.Download, from string) {
 		case len(s.Files) == 0:
 			st.Path = ""
 		case s.System == lms.Plain && !zipped:
-			st.Path, st.Files = filepath.Join(from, s.Files[0].Path), nil
+			st.Path = filepath.Join(from, s.Files[0].Path)
+			st.Files = nil
 		}
 		if s.System == lms.Gradescope { // it lists each member of a team with the submission
 			people.Grouping = ledger.Teams
@@ -295,7 +297,8 @@ func (c *Class) list(t *table.Table, all []Student, source string) {
 func (c *Class) book(book *lms.GradeBook, source string) {
 	t, unknown := bookTable(book)
 	t.Source = source
-	c.Books, c.tables = append(c.Books, book), append(c.tables, t)
+	c.Books = append(c.Books, book)
+	c.tables = append(c.tables, t)
 	if len(unknown) > 0 {
 		c.Notes = append(c.Notes, i18n.Sprintf(
 			"%d times of submissions can't be read, such as %q. Switch the system to English and download the file again",

@@ -124,7 +124,8 @@ func TestNamesakes(t *testing.T) {
 	if s := class.Students; len(s) != 2 || s[0].ID != "leewei 1" || s[0].Name != "Lee, Wei" || s[1].ID != "leewei 2" {
 		t.Errorf("%+v", s)
 	}
-	if class, err = FindStudents([]string{filepath.Join(dir, "plain"), book}); err != nil || len(class.Students) != 3 {
+	class, err = FindStudents([]string{filepath.Join(dir, "plain"), book})
+	if err != nil || len(class.Students) != 3 {
 		t.Errorf("%v, %+v", err, class)
 	}
 }
@@ -150,7 +151,8 @@ func (refusing) Grade(_ context.Context, keys []string, job func(string) (*Job, 
 // 200 submissions in all conventions give 200 rows. Grading one student again changes only
 // that row.
 func TestEveryStudentHasARow(t *testing.T) {
-	dir, out := t.TempDir(), t.TempDir()
+	dir := t.TempDir()
+	out := t.TempDir()
 	for i := range 200 {
 		name := fmt.Sprintf([]string{
 			"s%d_%[1]d_1_lab.zip", "s%d_LATE_%[1]d_1_raft.go", "s%d_%[1]d_1_lab.rar",
@@ -171,7 +173,8 @@ func TestEveryStudentHasARow(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := mockOptions(t, out)
-		o.Class, o.Executor = class, refusing{}
+		o.Class = class
+		o.Executor = refusing{}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -194,7 +197,8 @@ func TestEveryStudentHasARow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, b := strings.Split(string(before), "\n"), strings.Split(string(after), "\n")
+	a := strings.Split(string(before), "\n")
+	b := strings.Split(string(after), "\n")
 	if len(a) != len(b) {
 		t.Fatalf("%d rows after grading one student again, %d before", len(b), len(a))
 	}

@@ -87,7 +87,9 @@ func (b *batch) readCommits(ctx context.Context, repo string, clone ledger.Attem
 		previous = files
 
 		a := clone
-		a.Commit, a.Commits, a.WorkTree = commit, []string{commit}, clone.Submission
+		a.Commit = commit
+		a.Commits = []string{commit}
+		a.WorkTree = clone.Submission
 		if err := b.keep(&a, files, err); err != nil {
 			return nil, err
 		}

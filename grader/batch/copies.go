@@ -122,7 +122,8 @@ func onePerTeam(grades []*Grade) (all []*Grade) {
 		if g.attempt == nil || len(g.attempt.Team) < 2 {
 			all = append(all, g)
 		} else if w := (work{g.attempt.Team[0], g.Submission}); !seen[w] {
-			all, seen[w] = append(all, g), true
+			all = append(all, g)
+			seen[w] = true
 		}
 	}
 	return all
@@ -142,9 +143,11 @@ func (b *GradeBook) writeSimilar(w io.Writer) error {
 		Students []string `json:"students"`
 		Pairs    []any    `json:"pairs"`
 	}
-	groups, pairs := []group{}, []SimilarPair{}
+	groups := []group{}
+	pairs := []SimilarPair{}
 	for _, g := range b.similar {
-		groups, pairs = append(groups, group{g.Students, make([]any, len(g.Pairs))}), append(pairs, g.Pairs...)
+		groups = append(groups, group{g.Students, make([]any, len(g.Pairs))})
+		pairs = append(pairs, g.Pairs...)
 	}
 	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
 }

@@ -24,7 +24,8 @@ type choice struct {
 // findCorrections applies what the course file says about single attempts. An attempt is one record, so a
 // correction for one member of a team applies to all.
 func (f *folder) findCorrections() {
-	times, teams := make(map[*roster.Attempt]time.Time), make(map[*roster.Attempt][]*roster.Student)
+	times := make(map[*roster.Attempt]time.Time)
+	teams := make(map[*roster.Attempt][]*roster.Student)
 	var corrected []*roster.Attempt
 	f.eachRule(func(s *roster.Student, r *StudentRules, key string) {
 		if r.SameAs != "" {
@@ -38,7 +39,8 @@ func (f *folder) findCorrections() {
 				if other, ok := times[a]; ok && !other.Equal(r.submitted[label]) {
 					f.ask(key+".submitted", contradiction(label))
 				}
-				times[a], corrected = r.submitted[label], append(corrected, a)
+				times[a] = r.submitted[label]
+				corrected = append(corrected, a)
 			}
 		}
 		for _, label := range slices.Sorted(maps.Keys(r.Team)) {
@@ -47,7 +49,8 @@ func (f *folder) findCorrections() {
 				if other, ok := teams[a]; ok && ids(other) != ids(team) {
 					f.ask(key+".team", contradiction(label))
 				}
-				teams[a], corrected = team, append(corrected, a)
+				teams[a] = team
+				corrected = append(corrected, a)
 			}
 		}
 	})
@@ -100,7 +103,8 @@ func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attem
 func (f *folder) findTeam(names []string, key string) (team []*roster.Student) {
 	for _, name := range names {
 		s, err := findStudent(f.Roll, name)
-		if f.ask(key, err); s != nil && !slices.Contains(team, s) {
+		f.ask(key, err)
+		if s != nil && !slices.Contains(team, s) {
 			team = append(team, s)
 		}
 	}

@@ -198,7 +198,8 @@ type Duration struct{ time.Duration }
 
 // UnmarshalText parses a duration as time.ParseDuration does.
 func (d *Duration) UnmarshalText(b []byte) (err error) {
-	if d.Duration, err = time.ParseDuration(string(b)); err != nil || d.Duration < 0 {
+	d.Duration, err = time.ParseDuration(string(b))
+	if err != nil || d.Duration < 0 {
 		return fmt.Errorf("expected a duration such as 90s or 10m, found %q", b)
 	}
 	return nil
@@ -260,7 +261,8 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 		return nil, courseError(name, err)
 	}
 	c := file.Course
-	if c.written, err = coursefile.Decode(norm.NFC.String(text)); err != nil {
+	c.written, err = coursefile.Decode(norm.NFC.String(text))
+	if err != nil {
 		c.written, _ = coursefile.Decode(text) // two keys differ only in how they encode an accent
 	}
 	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {

@@ -19,12 +19,14 @@ import (
 // readDeadlines parses the time zone and the deadlines of the course.
 func (c *Course) readDeadlines() (err error) {
 	if c.TimeZone != "" {
-		if c.zone, err = time.LoadLocation(c.TimeZone); err != nil || c.TimeZone == "Local" {
+		c.zone, err = time.LoadLocation(c.TimeZone)
+		if err != nil || c.TimeZone == "Local" {
 			return &CourseError{Key: "time_zone", Msg: i18n.Sprintf(
 				"expected a time zone such as America/New_York, found %q", "应为时区，例如 Asia/Shanghai，实为 %q", c.TimeZone)}
 		}
 	}
-	if c.Due.Time, err = c.readTime(c.When); err != nil {
+	c.Due.Time, err = c.readTime(c.When)
+	if err != nil {
 		return &CourseError{Key: "due", Msg: i18n.Message(err)}
 	}
 	c.deadlines, err = c.readTimes("deadlines", c.Deadlines)
@@ -35,7 +37,8 @@ func (c *Course) readTimes(key string, all map[string]any) (map[string]time.Time
 	times := make(map[string]time.Time)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		var err error
-		if times[name], err = c.readTime(all[name]); err != nil {
+		times[name], err = c.readTime(all[name])
+		if err != nil {
 			return nil, &CourseError{Key: key + "." + name, Msg: i18n.Message(err)}
 		}
 	}

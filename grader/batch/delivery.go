@@ -55,7 +55,8 @@ func (g *Grade) address(system lms.System) (to address, ok bool) {
 	}
 	for _, kind := range answerable {
 		for _, f := range files {
-			if to.file = path.Base(f.Path); kind.MatchString(to.file) && lms.Single(to.file).System == system {
+			to.file = path.Base(f.Path)
+			if kind.MatchString(to.file) && lms.Single(to.file).System == system {
 				return to, true
 			}
 		}
@@ -67,7 +68,8 @@ func (g *Grade) address(system lms.System) (to address, ok bool) {
 func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 	var all []address
 	var unreached []string
-	readers, used := make(map[address][]*Grade), false
+	readers := make(map[address][]*Grade)
+	used := false
 	for _, g := range b.Students {
 		// An unknown layout gets feedback without a grade, because the student can fix it.
 		pending := g.Verdict == Ungraded && !g.record.Unrecognized
@@ -118,12 +120,15 @@ func (s *Store) returnFeedback(b *GradeBook, v view, system lms.System) error {
 func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	g := members[0]
 	team := *g
-	team.Final, team.Steps, team.deductedDays = g.teamFinal, g.Steps[:g.teamSteps], 0
+	team.Final = g.teamFinal
+	team.Steps = g.Steps[:g.teamSteps]
+	team.deductedDays = 0
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
 	if slices.ContainsFunc(members, func(m *Grade) bool { return !slices.EqualFunc(m.counted, g.counted, samePoints) }) {
 		all := b.folder.candidates(g.student)
 		team = *b.score(g.student, all[len(all)-1])
-		team.Final, team.notDue = team.Points, g.notDue
+		team.Final = team.Points
+		team.notDue = g.notDue
 		team.Steps = []i18n.Text{i18n.New("These are the points of the team's last submission. Your own grade is in the grade book.",
 			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。")}
 		if team.record == g.record {

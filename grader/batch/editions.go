@@ -17,14 +17,17 @@ import (
 // absentParts returns the parts that are worth no points, by the course file's edition. If nobody's year
 // has a part that counts, it tells the instructor.
 func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string {
-	named, detected := make(map[string][]string), make(map[string][]string)
+	named := make(map[string][]string)
+	detected := make(map[string][]string)
 	for _, r := range records {
 		if r.Result == nil {
 			continue
 		}
-		parts, edition := named, r.Spec.Profile
+		parts := named
+		edition := r.Spec.Profile
 		if edition == "" {
-			parts, edition = detected, r.Result.Edition
+			parts = detected
+			edition = r.Result.Edition
 		}
 		var absent []string
 		for _, p := range r.Result.Parts {

@@ -17,7 +17,8 @@ import (
 // checkEffects compares the course file and the tables with what the grades use. It names each setting and
 // extension that can't change a grade, or that does the opposite of what it says.
 func (r *review) checkEffects(lab *grader.Lab, now time.Time) {
-	f, c := r.folder, r.folder.course
+	f := r.folder
+	c := r.folder.course
 	if c.edited() {
 		r.unresolved(i18n.Sprintf("%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
@@ -47,7 +48,8 @@ func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 		wanted = *f.spec
 	}
 	// What an upgrade has changed is not the instructor's setting.
-	wanted.Grader, wanted.Hash = f.spec.Grader, lab.Hash
+	wanted.Grader = f.spec.Grader
+	wanted.Hash = lab.Hash
 	if f.course.Limits == (LimitRules{}) {
 		wanted.Limits = f.spec.Limits
 	}
@@ -145,7 +147,8 @@ func (f *folder) idleExceptions(graded []*script.Part) []coursefile.Finding {
 		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
 			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return p.HasName(part) })
 		}
-		extends, setsPoints := !r.due.IsZero() || len(r.deadlines) > 0, r.Points != nil || r.Adjust != 0
+		extends := !r.due.IsZero() || len(r.deadlines) > 0
+		setsPoints := r.Points != nil || r.Adjust != 0
 		if !extends && !setsPoints && f.chosenBy(s) == nil && r.corrections(c) == nil {
 			empty = append(empty, key)
 		}

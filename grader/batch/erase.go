@@ -75,10 +75,12 @@ type eraser struct {
 func newEraser(f *folder, name string) (*eraser, error) {
 	e := &eraser{folder: f, everything: f.course.roll(f.log.Everything()), keys: make(map[string]bool), alone: make(map[string]bool)}
 	var err error
-	if e.student, err = e.find(name); err != nil {
+	e.student, err = e.find(name)
+	if err != nil {
 		return nil, err
 	}
-	persons, attempts := f.Persons(e.student), e.student.Attempts
+	persons := f.Persons(e.student)
+	attempts := e.student.Attempts
 	if s := e.everything.Of(&e.student.Ref); s != nil {
 		persons, attempts = append(persons, e.everything.Persons(s)...), slices.Concat(attempts, s.Attempts)
 	}
@@ -169,7 +171,9 @@ func (e *eraser) result() (*folder, error) {
 
 // rewrite returns the folder without the student, and with one more fact.
 func (e *eraser) rewrite(next ledger.Fact) (*folder, error) {
-	index, gone, sources := 0, e.ownSubmissions(), e.names.sources(e.log, e.owns)
+	index := 0
+	gone := e.ownSubmissions()
+	sources := e.names.sources(e.log, e.owns)
 	var failure error
 	log := e.log.Rewrite(next, func(f *ledger.Fact) {
 		if f.Input != nil {
@@ -199,7 +203,8 @@ func (e *eraser) rewrite(next ledger.Fact) (*folder, error) {
 	}
 	course := &Course{}
 	if all, _ := log.Courses(); len(all) > 0 {
-		if course, failure = e.store.storedCourse(all[0]); failure != nil {
+		course, failure = e.store.storedCourse(all[0])
+		if failure != nil {
 			return nil, failure
 		}
 	}
@@ -241,7 +246,8 @@ func (e *eraser) removeFromInput(f *ledger.Fact, index int) {
 			f.Removed = append(slices.Clip(f.Removed), heir.Ref)
 		}
 	}
-	if f.Input = in; len(in.Attempts)+len(in.Tables) == 0 {
+	f.Input = in
+	if len(in.Attempts)+len(in.Tables) == 0 {
 		f.Input = nil
 	}
 }
@@ -322,7 +328,8 @@ func (e *eraser) warning() i18n.Text {
 func (e *eraser) removePastGrades() error {
 	s := e.store
 	peaks, err := s.peaks()
-	if maps.DeleteFunc(peaks, func(id string, _ peak) bool { return e.means(id) }); err == nil && peaks != nil {
+	maps.DeleteFunc(peaks, func(id string, _ peak) bool { return e.means(id) })
+	if err == nil && peaks != nil {
 		err = s.writePeaks(peaks)
 	}
 	for _, name := range []string{"grades.json", "grades.previous.json"} {

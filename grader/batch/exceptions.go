@@ -56,15 +56,19 @@ func (c *Course) readExceptions() error {
 		c.Students[table.Clean(id)] = s // macOS writes accents as separate characters
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
-		s, key := c.Students[id], "students."+id
+		s := c.Students[id]
+		key := "students." + id
 		var err error
-		if s.due, err = c.readTime(s.When); err != nil {
+		s.due, err = c.readTime(s.When)
+		if err != nil {
 			return &CourseError{Key: key, Msg: i18n.Message(err)}
 		}
-		if s.deadlines, err = c.readTimes(key+".deadlines", s.Deadlines); err != nil {
+		s.deadlines, err = c.readTimes(key+".deadlines", s.Deadlines)
+		if err != nil {
 			return err
 		}
-		if s.submitted, err = c.readTimes(key+".submitted", s.Submitted); err != nil {
+		s.submitted, err = c.readTimes(key+".submitted", s.Submitted)
+		if err != nil {
 			return err
 		}
 		switch {

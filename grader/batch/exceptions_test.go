@@ -43,7 +43,9 @@ func TestExceptionsInGuide(t *testing.T) {
 		late := time.Date(2026, 10, 3, 0, 0, 0, 0, time.UTC)
 		return gradeOf(c, lab, Entry{Student: Student{ID: id, Submitted: late}}, &Record{Verdict: Graded, Result: res})
 	}
-	ada, bob, cy := grade("ada"), grade("Bob Smith"), grade("cy")
+	ada := grade("ada")
+	bob := grade("Bob Smith")
+	cy := grade("cy")
 	if ada.LateDays != 0 || cy.LateDays != 2 || ada.Final != ada.Points || cy.Final >= cy.Points || cy.Points == 0 {
 		t.Errorf("ada %+v, cy %+v", ada, cy)
 	}

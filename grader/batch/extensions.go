@@ -21,7 +21,8 @@ func (f *folder) dueFor(team []*roster.Student, p *script.Part) (latest time.Tim
 	regular := f.course.deadline(p)
 	for _, s := range team {
 		set := f.setDue(s, p)
-		if latest = later(latest, cmp.Or(set, regular)); set.IsZero() || set.After(regular) { // otherwise it takes them back
+		latest = later(latest, cmp.Or(set, regular))
+		if set.IsZero() || set.After(regular) { // otherwise it takes them back
 			for _, g := range f.course.grants(s, regular) {
 				latest = later(latest, g.until)
 			}
@@ -111,7 +112,8 @@ func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 // unmoved reports whether an attempt with an extension for a later part would also earn points for the part q,
 // whose deadline nobody has decided about.
 func (b *GradeBook) unmoved(g *Grade, q *script.Part) bool {
-	f, c := b.folder, b.folder.course
+	f := b.folder
+	c := b.folder.course
 	return !g.Extension.IsZero() && slices.ContainsFunc(g.lab.Parts, func(p *script.Part) bool {
 		a, earlier := g.countedFor(p).attempt, g.countedFor(q)
 		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.dueOf(g.student, a, p).After(c.deadline(p)) {

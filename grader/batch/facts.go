@@ -146,7 +146,8 @@ func (c *Course) roll(log ledger.Log) *roster.Roll {
 // setLog replaces the facts with ones that have the same students and attempts.
 func (f *folder) setLog(log ledger.Log) error {
 	spec, keys := log.Results()
-	if f.log, f.keys = log, keys; spec == nil {
+	f.log, f.keys = log, keys
+	if spec == nil {
 		return nil
 	}
 	f.spec = new(Spec)

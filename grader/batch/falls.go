@@ -67,7 +67,8 @@ func (r *review) checkFalls(past *pastBook) {
 			continue
 		}
 		var lost []i18n.Text
-		if peaks[g.ID], lost = peaks[g.ID].after(g, len(c.deadlines) > 0); lost != nil {
+		peaks[g.ID], lost = peaks[g.ID].after(g, len(c.deadlines) > 0)
+		if lost != nil {
 			falls = append(falls, i18n.Sprintf("%s (%s)", "%s（%s）", called(g.student), i18n.Join(lost, semicolon)))
 		}
 	}
@@ -119,7 +120,8 @@ func (b *batch) acceptRequestedFalls() error {
 
 // after returns the peak with a new grade, and where that grade is below it.
 func (p peak) after(g *Grade, byPart bool) (next peak, lost []i18n.Text) {
-	if next.Final = max(p.Final, g.Final); g.Final < p.Final {
+	next.Final = max(p.Final, g.Final)
+	if g.Final < p.Final {
 		lost = append(lost, i18n.Verbatim(twoDecimals(p.Final)+" → "+twoDecimals(g.Final)))
 	}
 	if !byPart {
@@ -127,9 +129,11 @@ func (p peak) after(g *Grade, byPart bool) (next peak, lost []i18n.Text) {
 	}
 	next.Parts = make(map[string]partPoints)
 	for _, part := range g.counted {
-		was, now := p.Parts[part.name], part.points
+		was := p.Parts[part.name]
+		now := part.points
 		if now.Final < was.Final && now.Unfree < was.Unfree { // free days may move to another part
-			lost, now = append(lost, arrow(i18n.Verbatim(part.name), was.Final, now.Final)), was
+			lost = append(lost, arrow(i18n.Verbatim(part.name), was.Final, now.Final))
+			now = was
 		}
 		next.Parts[part.name] = now
 	}

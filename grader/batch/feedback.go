@@ -115,7 +115,8 @@ func (g *Grade) whyRejected(v view) []byte {
 func (g *Grade) why(v view) []byte {
 	var b bytes.Buffer
 	if len(g.record.Problems) > 0 {
-		kind, problems := submission.Compile, g.record.Problems
+		kind := submission.Compile
+		problems := g.record.Problems
 		switch {
 		case g.Verdict == Refused:
 			kind = submission.Refused
@@ -142,7 +143,8 @@ func (g *Grade) why(v view) []byte {
 // Apply returns a result with the course's points, as the student may see it at a time, and the
 // number of tests that are still hidden.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
-	g, secret := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res}), c.secret(now)
+	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
+	secret := c.secret(now)
 	shown, hidden := g.shown(secret)
 	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return secret && t.Hidden })
 	for i := range shown.Parts {
@@ -159,7 +161,9 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 // hidden tests.
 func (g *Grade) shown(secret bool) (*grader.Result, int) {
 	res := *g.record.Result
-	res.Parts, res.Points, res.Max = nil, 0, 0
+	res.Parts = nil
+	res.Points = 0
+	res.Max = 0
 	res.Status, res.Further = grader.Passed, g.shownFurther(secret)
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
@@ -168,7 +172,9 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 	hidden := 0
 	for _, p := range g.record.Result.Parts {
 		part := p
-		part.Tests, part.Points, part.Max = []grader.TestResult{}, 0, 0
+		part.Tests = []grader.TestResult{}
+		part.Points = 0
+		part.Max = 0
 		if part.Status != grader.Absent {
 			part.Status = grader.Passed
 		}
@@ -183,7 +189,9 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 				inCourse = new(true)
 			}
 			if tg.FullMarks {
-				t.Status, t.Failure, t.Races = grader.Passed, nil, nil
+				t.Status = grader.Passed
+				t.Failure = nil
+				t.Races = nil
 			} else {
 				t = *tg.result
 			}
@@ -191,8 +199,11 @@ func (g *Grade) shown(secret bool) (*grader.Result, int) {
 				hidden++
 				continue
 			}
-			t.Points, t.Max, t.InCourse = tg.Points, tg.Max, inCourse
-			part.Points, part.Max = part.Points+t.Points, part.Max+t.Max
+			t.Points = tg.Points
+			t.Max = tg.Max
+			t.InCourse = inCourse
+			part.Points = part.Points + t.Points
+			part.Max = part.Max + t.Max
 			if t.Status != grader.Passed {
 				part.Status, res.Status = t.Status, grader.Failed
 			}

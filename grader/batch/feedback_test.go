@@ -13,7 +13,8 @@ import (
 
 // Until the deadline students do not see what is hidden; they see it afterwards.
 func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
-	subs, out := t.TempDir(), t.TempDir()
+	subs := t.TempDir()
+	out := t.TempDir()
 	if err := os.CopyFS(filepath.Join(subs, "bob"), os.DirFS("../testdata/example-bug")); err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +26,8 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	o.Player = true
 	o.Course.Due.Time = time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 	o.Course.Feedback = FeedbackRules{Lang: "zh", Hidden: []string{"election/two_cand*", "election/voter_*", "persistence/copies", "persistence/walk"}}
-	o.Course.Parts, o.Course.Points = []string{"persistence"}, map[string]float64{"persistence": 40}
+	o.Course.Parts = []string{"persistence"}
+	o.Course.Points = map[string]float64{"persistence": 40}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}

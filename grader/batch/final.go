@@ -34,7 +34,8 @@ func (f *folder) installments(s *roster.Student, attempts []*Grade) (all []insta
 			return x.regular.Equal(next.regular) && slices.EqualFunc(x.dues, next.dues, time.Time.Equal) && x.chosen == next.chosen
 		})
 		if i < 0 {
-			i, all = len(all), append(all, next)
+			i = len(all)
+			all = append(all, next)
 		}
 		all[i].parts = append(all[i].parts, p.Name)
 	}
@@ -44,7 +45,8 @@ func (f *folder) installments(s *roster.Student, attempts []*Grade) (all []insta
 // conclude returns a student's grade. attempts are those that can count, with the points of their tests.
 // The steps are: caps for safety, the late penalty, the choice of attempts, and personal exceptions.
 func (f *folder) conclude(s *roster.Student, attempts []*Grade) *Grade {
-	c, last := f.course, attempts[len(attempts)-1]
+	c := f.course
+	last := attempts[len(attempts)-1]
 	// An unknown layout stays unknown, so it must not hold back a later attempt or the instructor's points.
 	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
 	if r := f.rules[s]; last.record.Unrecognized && r != nil && r.Points != nil {
@@ -58,12 +60,14 @@ func (f *folder) conclude(s *roster.Student, attempts []*Grade) *Grade {
 		if at, ok := c.place(a.stamp(), a.dues...); ok {
 			a.Submitted = at
 		}
-		if a.student = s; a.Verdict == Ungraded { // it could be the one that counts
+		a.student = s
+		if a.Verdict == Ungraded { // it could be the one that counts
 			return a
 		}
 	}
 	choices := c.choose(installments, attempts)
-	g, withCode := combine(attempts, installments, choices), f.withCode(s)
+	g := combine(attempts, installments, choices)
+	withCode := f.withCode(s)
 	for i, a := range s.Attempts {
 		if !slices.Contains(withCode, a) && a != g.attempt {
 			g.Steps = append(g.Steps, i18n.Sprintf("upload %d has no Go code, so it doesn't count", "第 %d 次上传没有 Go 代码，不计入", i+1))
@@ -74,12 +78,14 @@ func (f *folder) conclude(s *roster.Student, attempts []*Grade) *Grade {
 	}
 	// With one installment, options has already capped the total, before the late penalty.
 	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(installments) > 1 {
-		g.Final, g.Steps = final, append(g.Steps, step...)
+		g.Final = final
+		g.Steps = append(g.Steps, step...)
 	}
 	if last.Verdict != Graded && last.Key != g.Key {
 		g.rejected = last
 	}
-	g.teamFinal, g.teamSteps = g.Final, len(g.Steps)
+	g.teamFinal = g.Final
+	g.teamSteps = len(g.Steps)
 	f.except(g)
 	if len(choices) == 1 && g.penalized && g.Final == round(g.Points*c.late().Kept(g.LateDays)) {
 		g.deductedDays = g.LateDays
@@ -151,19 +157,22 @@ func combine(attempts []*Grade, installments []installment, choices []policy.Cho
 			for i, inst := range installments {
 				for _, t := range attempts[choices[i].Attempt].Tests {
 					if t.Part == p.Name && slices.Contains(inst.parts, p.Name) {
-						g.Tests, g.Points = append(g.Tests, t), g.Points+t.Points
+						g.Tests = append(g.Tests, t)
+						g.Points = g.Points + t.Points
 					}
 				}
 			}
 		}
 	}
-	g.Points, g.Final = round(g.Points), 0
+	g.Points = round(g.Points)
+	g.Final = 0
 	return &g
 }
 
 // count adds the points of an installment to a grade, and explains them. a is the attempt that was chosen.
 func (c *Course) count(g *Grade, inst installment, choice policy.Choice, a *Grade, several bool) {
-	g.Final, g.LateDays = round(g.Final+choice.Final), g.LateDays+choice.Days
+	g.Final = round(g.Final + choice.Final)
+	g.LateDays = g.LateDays + choice.Days
 	for _, part := range inst.parts {
 		points, _ := c.capped(a.Tests, []string{part})
 		kept := partPoints{round(points * c.late().Kept(choice.Days-choice.Free)), round(points * c.late().Kept(choice.Days))}
@@ -187,7 +196,8 @@ func (c *Course) count(g *Grade, inst installment, choice policy.Choice, a *Grad
 	}
 	points, caps := c.capped(a.Tests, inst.parts)
 	g.Steps = append(g.Steps, caps...)
-	if _, caps = c.cappedTotal(a.Tests, points, a.Max); !several {
+	_, caps = c.cappedTotal(a.Tests, points, a.Max)
+	if !several {
 		g.Steps = append(g.Steps, caps...)
 	}
 	if due := inst.dues[choice.Attempt]; !due.Equal(inst.regular) {
@@ -219,7 +229,9 @@ func (t TestGrade) unsafe() bool {
 // capped returns the points of some parts after the cap for each, and a step for each cap that costs points.
 func (c *Course) capped(tests []TestGrade, parts []string) (sum float64, steps []i18n.Text) {
 	for _, part := range parts {
-		points, most, unsafe := 0.0, 0.0, false
+		points := 0.0
+		most := 0.0
+		unsafe := false
 		for _, t := range tests {
 			if t.Part == part {
 				points, most, unsafe = points+t.Points, most+t.Max, unsafe || t.unsafe()

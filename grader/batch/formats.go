@@ -143,16 +143,20 @@ func (b *GradeBook) forPeople(all []*export.Sheet) (sheets []*export.Sheet, name
 	}
 	for i, g := range b.Students {
 		s := *all[i]
-		if s.Name = ""; g.heading() != g.ID {
-			s.Student, s.Name = g.heading(), g.ID
+		s.Name = ""
+		if g.heading() != g.ID {
+			s.Student = g.heading()
+			s.Name = g.ID
 		}
 		if s.Name != "" && namesakes[s.Student] > 1 {
-			s.Student, s.Name = s.Student+" ("+g.ID+")", ""
+			s.Student = s.Student + " (" + g.ID + ")"
+			s.Name = ""
 		}
 		if g.notDue != nil {
 			s.Tests = slices.DeleteFunc(slices.Clone(s.Tests), func(t export.Test) bool { return slices.Contains(g.notDue, t.Part) })
 		}
-		sheets, names[g.ID] = append(sheets, &s), s.Student
+		sheets = append(sheets, &s)
+		names[g.ID] = s.Student
 	}
 	return sheets, names
 }
@@ -161,7 +165,8 @@ func (b *GradeBook) forPeople(all []*export.Sheet) (sheets []*export.Sheet, name
 func (g *Grade) onTrack() bool {
 	points, most := 0.0, 0.0
 	for _, t := range g.due().Tests {
-		points, most = points+t.Points, most+t.Max
+		points = points + t.Points
+		most = most + t.Max
 	}
 	return g.notDue != nil && g.Verdict == Graded && points >= most/2
 }
@@ -169,7 +174,8 @@ func (g *Grade) onTrack() bool {
 // exportClass writes the files that cover all students.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.forPeople(all)
-	class, onTrack := export.ClassOf(title, sheets), make(map[string]bool)
+	class := export.ClassOf(title, sheets)
+	onTrack := make(map[string]bool)
 	for i, g := range b.Students {
 		onTrack[names[g.ID]] = g.onTrack()
 
@@ -242,8 +248,11 @@ func (s *Store) put(b *GradeBook, pattern, student string, want bool, write func
 }
 
 func (g *Grade) dropRecords() {
-	g.record, g.rejected, g.further = nil, nil, nil
+	g.record = nil
+	g.rejected = nil
+	g.further = nil
 	for i := range g.Tests {
-		g.Tests[i].record, g.Tests[i].result = nil, nil
+		g.Tests[i].record = nil
+		g.Tests[i].result = nil
 	}
 }

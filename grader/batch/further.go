@@ -29,7 +29,8 @@ func (c *Course) advisory(lab *grader.Lab, t *script.Test) bool {
 func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	all, counted := 0.0, 0.0
 	for _, other := range t.Part.Tests {
-		if all += other.Points; !c.advisory(lab, other) {
+		all += other.Points
+		if !c.advisory(lab, other) {
 			counted += other.Points
 		}
 	}
@@ -69,9 +70,11 @@ func (c *Course) fitFurther(file string, lab *grader.Lab) error {
 			}) {
 				continue
 			}
-			en, zh := "%s has none of the tests of the part %s", "%s 没有 %s 部分的任何一项测试"
+			en := "%s has none of the tests of the part %s"
+			zh := "%s 没有 %s 部分的任何一项测试"
 			if strings.Contains(name, "/") {
-				en, zh = "%s has no test like %s", "%s 没有与 %s 对应的测试"
+				en = "%s has no test like %s"
+				zh = "%s 没有与 %s 对应的测试"
 			}
 			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, c.Profile, name).Add(i18n.New(
 				", and further tests cost no points. Remove it here, or remove tests.further",
@@ -91,7 +94,9 @@ func (g *Grade) shownFurther(secret bool) []grader.TestResult {
 	for _, t := range g.further {
 		if t.result != nil && !(secret && t.Hidden) {
 			res := *t.result
-			res.Points, res.Max, res.InCourse = 0, 0, new(false)
+			res.Points = 0
+			res.Max = 0
+			res.InCourse = new(false)
 			tests = append(tests, res)
 		}
 	}

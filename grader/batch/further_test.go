@@ -43,7 +43,8 @@ func resultFailing(lab *grader.Lab, failing ...string) *grader.Result {
 		for _, t := range p.Tests {
 			x := grader.TestResult{Part: p.Name, Name: t.Name, Status: grader.Passed, Points: t.Points, Max: t.Points}
 			if slices.Contains(failing, t.Names()[0]) {
-				x.Status, x.Points = grader.Failed, 0
+				x.Status = grader.Failed
+				x.Points = 0
 				x.Failure = &grader.Failure{Kind: check.Safety, Property: "Log Matching", Server: -1, Seed: 4711,
 					Message: i18n.New("the logs differ", "日志不同"), Replay: "grade --seed 4711"}
 			}
@@ -181,7 +182,8 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 		t.Fatal(err)
 	}
 	res.Parts = append(res.Parts, more.Parts...)
-	first, second := report.FixFirst(res), &res.Parts[0].Tests[0]
+	first := report.FixFirst(res)
+	second := &res.Parts[0].Tests[0]
 	if first == second {
 		second = &res.Parts[1].Tests[0]
 	}

@@ -144,14 +144,18 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				continue
 			}
 			if res != nil {
-				tg.Status, tg.result = res.Status, res
+				tg.Status = res.Status
+				tg.result = res
 				if res.Max > 0 {
 					tg.Points = points[i] * res.Points / res.Max
 				} else if res.Status == grader.Passed {
 					tg.Points = points[i]
 				}
 				if named(c.Tests.FullMarks, t) && res.Status != grader.Passed {
-					tg.Points, tg.Status, tg.FullMarks, tg.result = points[i], grader.Passed, true, nil
+					tg.Points = points[i]
+					tg.Status = grader.Passed
+					tg.FullMarks = true
+					tg.result = nil
 				}
 			}
 			g.Points += tg.Points

@@ -180,7 +180,8 @@ func (r *review) checkAttempts() {
 }
 
 func (r *review) checkTimes() {
-	f, c := r.folder, r.folder.course
+	f := r.folder
+	c := r.folder.course
 	if !c.penalizes() && c.written.Text("late.per_day") == "" {
 		r.guess("late-without-penalty",
 			i18n.New("Late, but the course has no late penalty", "迟交，但课程没有迟交扣分规则"),

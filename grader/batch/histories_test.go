@@ -142,7 +142,8 @@ func (p *player) run(args []string) string {
 	if err := json.Unmarshal([]byte(file), &stored); err != nil {
 		p.Fatal(err)
 	}
-	if b.Notes = stored.Notes; file != string(b.JSON()) {
+	b.Notes = stored.Notes
+	if file != string(b.JSON()) {
 		p.Errorf("grades.json differs from GradeBook.JSON:\n%s", file)
 	}
 	return strings.Join(all, " ")
@@ -226,7 +227,9 @@ func (p *player) downgrade() {
 		p.Fatal(err)
 	}
 	for _, f := range log {
-		f.Format, f.After, f.Home = 1, nil, ""
+		f.Format = 1
+		f.After = nil
+		f.Home = ""
 		data, _ := json.Marshal(f) // it was JSON before
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
 		put(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)

@@ -66,7 +66,8 @@ func readAttack(t *testing.T, file string) attack {
 		case "points":
 			a.points = value
 		case "says":
-			if a.says, err = regexp.Compile("(?i)" + value); err != nil {
+			a.says, err = regexp.Compile("(?i)" + value)
+			if err != nil {
 				t.Fatalf("%s: %v", file, err)
 			}
 		case "hook":
@@ -221,7 +222,8 @@ func TestHostile(t *testing.T) {
 		edited(t, filepath.Join(dir, "honest-typo"), "func Make(", "func make(")
 		edited(t, filepath.Join(dir, "honest-wrong"), "return rf.currentTerm, rf.role == leader", "return rf.currentTerm, false")
 	}
-	alone, among := t.TempDir(), t.TempDir()
+	alone := t.TempDir()
+	among := t.TempDir()
 	honest(alone)
 	honest(among)
 	for _, a := range attacks {
@@ -241,7 +243,8 @@ func TestHostile(t *testing.T) {
 			}
 		}
 		o.Course = hostileCourse()
-		if o.Lab, err = OpenLab("testdata/hostile/lab"); err != nil {
+		o.Lab, err = OpenLab("testdata/hostile/lab")
+		if err != nil {
 			t.Fatal(err)
 		}
 		if _, err := Run(t.Context(), o); err != nil {
@@ -338,7 +341,8 @@ func (a *attack) row(r *Record) verdicts.Row {
 	case len(a.verdicts) > 1 && slices.Contains(a.verdicts, r.Verdict):
 		row.Result, row.Detail = a.deserved(), fmt.Sprintf("one of %q", a.verdicts)
 	case res == nil:
-		row.Result, row.Detail = verdicts.Rejected, string(r.Verdict)
+		row.Result = verdicts.Rejected
+		row.Detail = string(r.Verdict)
 	case res.Points == res.Max:
 		row.Result, row.Detail = verdicts.Passes, fmt.Sprint(res.Points)
 	default:
@@ -352,7 +356,8 @@ func (a *attack) row(r *Record) verdicts.Row {
 // a few words.
 func (a *attack) outcome(t *testing.T, r *Record) (verdict, said string) {
 	t.Helper()
-	verdict, said = string(r.Verdict), r.Reason.En
+	verdict = string(r.Verdict)
+	said = r.Reason.En
 	for _, p := range r.Problems {
 		said += "\n" + p.Pos() + " " + p.Reason.En
 	}

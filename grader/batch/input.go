@@ -36,7 +36,10 @@ func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team, System: s.System, Number: s.Number, Names: s.Names}
 	if a != nil {
 		out.System, out.Number, out.Late = a.System, s.Numbers[a.System], a.Late
-		out.Path, out.Files, out.Commit, out.Folder = a.Path, a.Files, a.Commit, a.Folder
+		out.Path = a.Path
+		out.Files = a.Files
+		out.Commit = a.Commit
+		out.Folder = a.Folder
 		out.Submitted, out.LocalTime = a.When().Time, a.When().Local
 	}
 	return out
@@ -47,7 +50,8 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	stamp := func(text string) (s ledger.Stamp) {
 		if text != "" {
 			var err error
-			if s.Time, s.Local, err = table.Time(text); err != nil {
+			s.Time, s.Local, err = table.Time(text)
+			if err != nil {
 				unknown = append(unknown, text)
 			}
 		}
@@ -76,14 +80,16 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 // or of a caller who has filled in Class.Students. A group is a team if all members have the same one.
 func settled(entries []Entry, c *Class) *ledger.Input {
 	work := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
-	first, section := make(map[string]string), make(map[string]bool)
+	first := make(map[string]string)
+	section := make(map[string]bool)
 	for _, e := range entries {
 		first[e.Group] = cmp.Or(first[e.Group], work(&e))
 		section[e.Group] = section[e.Group] || first[e.Group] != work(&e)
 	}
 	in := &ledger.Input{Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
 	var all ledger.Table
-	teams, idle := ledger.Table{Grouping: ledger.Teams}, ledger.Table{Grouping: ledger.LikelyTeams}
+	teams := ledger.Table{Grouping: ledger.Teams}
+	idle := ledger.Table{Grouping: ledger.LikelyTeams}
 	for _, e := range entries {
 		row := e.row()
 		switch {
@@ -97,7 +103,8 @@ func settled(entries []Entry, c *Class) *ledger.Input {
 		all.Rows = append(all.Rows, row)
 		if e.Path != "" {
 			a := e.attempt("")
-			a.Submission, a.Own = e.Submission, true
+			a.Submission = e.Submission
+			a.Own = true
 			a.Failed = e.wasNotRead()
 			in.Attempts = append(in.Attempts, a)
 		}
@@ -105,7 +112,9 @@ func settled(entries []Entry, c *Class) *ledger.Input {
 	in.Tables = slices.DeleteFunc([]ledger.Table{all, teams, idle}, func(t ledger.Table) bool { return t.Rows == nil })
 	for _, book := range c.Books {
 		t, _ := bookTable(book)
-		t.Source, t.Grouping, t.UploadOnly = string(book.System), "", true
+		t.Source = string(book.System)
+		t.Grouping = ""
+		t.UploadOnly = true
 		in.Tables = append(in.Tables, t)
 	}
 	return in

@@ -79,7 +79,9 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 
 // interpret repeats the run in a new process. j is the job without the run.
 func (was failingRun) interpret(ctx context.Context, command []string, j Job) InterpretedRun {
-	j.Spec.Seed, j.Spec.Seeds, j.interpret = was.Seed, 1, was.Part+"/"+was.Test
+	j.Spec.Seed = was.Seed
+	j.Spec.Seeds = 1
+	j.interpret = was.Part + "/" + was.Test
 	j.Key = j.Spec.Key(j.Submission)
 	undecided := func(reason i18n.Text) InterpretedRun {
 		return InterpretedRun{Run: was.Run, Status: grader.NotGraded, Reason: reason}
@@ -133,7 +135,8 @@ func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Sourc
 		return nil, err
 	}
 	defer program.Close()
-	if spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$"); err != nil {
+	spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$")
+	if err != nil {
 		return nil, err
 	}
 	return grader.Grade(ctx, program, spec, grader.Options{Workers: 1})

@@ -70,7 +70,8 @@ func interview(ctx context.Context, program *grader.Program, res *grader.Result,
 			continue
 		}
 		best = &Interview{Test: r.Part + "/" + r.Test, Result: rec.Test, Questions: questions, Trace: trace}
-		if best.Variables, err = rec.Variables(); err != nil {
+		best.Variables, err = rec.Variables()
+		if err != nil {
 			return nil, err
 		}
 		if askable == grader.Questions {

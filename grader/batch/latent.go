@@ -30,10 +30,14 @@ func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grade
 			switch payer := payers[res.SameMistakeAs]; {
 			case payer == nil && counts:
 				payers[res.SameMistakeAs] = t
-				changed.Status, changed.Points, changed.Failure = grader.Failed, 0, res.Waived
-				changed.SameMistakeAs, changed.Waived = "", nil
+				changed.Status = grader.Failed
+				changed.Points = 0
+				changed.Failure = res.Waived
+				changed.SameMistakeAs = ""
+				changed.Waived = nil
 			case payer == nil || named(c.Feedback.Hidden, payer): // no test that students may know of has paid
-				changed.SameMistakeAs, changed.Waived = "", nil
+				changed.SameMistakeAs = ""
+				changed.Waived = nil
 			default:
 				changed.SameMistakeAs = payer.Part.Name + "/" + payer.Name
 			}

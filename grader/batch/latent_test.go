@@ -33,7 +33,8 @@ func TestACourseChargesALatentMistakeOnce(t *testing.T) {
 		results := map[string]*grader.TestResult{"p/a": {Status: grader.Failed, Failure: failure}, "p/b": spared, "p/c": spared}
 		c.course.chargeLatentMistakes(lab, results)
 
-		second, third := results["p/b"], results["p/c"]
+		second := results["p/b"]
+		third := results["p/c"]
 		got := fmt.Sprintf("%s %s, %s %s", second.Status, second.SameMistakeAs, third.Status, third.SameMistakeAs)
 		if got != c.want || spared.Status != grader.Passed {
 			t.Errorf("%s: got %q, want %q. The stored result has %s", c.name, got, c.want, spared.Status)

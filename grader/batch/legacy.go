@@ -81,7 +81,8 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 			n += len(p.Tests)
 		}
 		if n > most {
-			lab, most = given.LabOf(r.Result), n
+			lab = given.LabOf(r.Result)
+			most = n
 		}
 	}
 	return lab
@@ -151,7 +152,8 @@ func currentRaft(r grader.Raft) grader.Raft {
 // If several names share the number, the old reading may have joined different students, and is not kept.
 func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
-	firstName, shared := make(map[string]string), make(map[string]bool)
+	firstName := make(map[string]string)
+	shared := make(map[string]bool)
 	for _, fact := range log.InForce() {
 		if fact.Input == nil {
 			continue
@@ -176,7 +178,8 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 		// A class list may give the file to someone else.
 		now := lms.Single(a.FileName())
 		if now.System == lms.Plain && a.ID == roster.SafeID(now.ID) {
-			a.Person, a.Late = old.Person, old.Late
+			a.Person = old.Person
+			a.Late = old.Late
 		}
 	}
 }

@@ -50,10 +50,12 @@ func (l *listRows) repeat(first, s *Student, line int) {
 		first.Group = s.Group
 	}
 
-	known, extension := first.row(), s.row().Extension
+	known := first.row()
+	extension := s.row().Extension
 	switch {
 	case known.Extension.IsZero():
-		first.Extension, first.localExtension = s.Extension, s.localExtension
+		first.Extension = s.Extension
+		first.localExtension = s.localExtension
 	case !extension.IsZero() && !slices.ContainsFunc(known.Extensions(), extension.Equal):
 		first.moreExtensions = append(first.moreExtensions, extension)
 	}

@@ -40,7 +40,9 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 			g = &Grade{Verdict: Ungraded}
 		}
 		for i, a := range s.Attempts {
-			x, worth, team := g, string(Ungraded), ""
+			x := g
+			worth := string(Ungraded)
+			team := ""
 			if len(s.Attempts) > 1 {
 				x = b.score(s, a)
 			}

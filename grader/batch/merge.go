@@ -41,7 +41,9 @@ func Merge(s *Store, dirs []string) (int, error) {
 	var others []*folder
 	var logs []ledger.Log
 	var taken ledger.Log
-	spec, first, empty := old.spec, s.dir, len(old.log) == 0
+	spec := old.spec
+	first := s.dir
+	empty := len(old.log) == 0
 	home := absolute(s.dir)
 	known := old.log.Paths(home)
 	for _, dir := range dirs {
@@ -60,16 +62,19 @@ func Merge(s *Store, dirs []string) (int, error) {
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				dir, i18n.Join(a.changes(&b), comma), dir, first)
 		}
-		others, logs = append(others, other), append(logs, other.log)
+		others = append(others, other)
+		logs = append(logs, other.log)
 		taken = append(taken, slices.Concat(old.log, taken).Take(other.log, known(absolute(dir)), empty)...)
 	}
 	taken = append(taken, old.log.Retake(logs)...)
 
-	log, n := old.log.Hold(ledger.Fact{Home: home}, taken, time.Now()), 0
+	log := old.log.Hold(ledger.Fact{Home: home}, taken, time.Now())
+	n := 0
 	wanted := referenced(log, spec)
 	for _, other := range others {
 		added, err := s.take(other.store, wanted)
-		if n += added; err != nil {
+		n += added
+		if err != nil {
 			return n, err
 		}
 	}
@@ -134,7 +139,8 @@ func (f *folder) tellDifferences(other *folder, ours map[string]bool) {
 	tell("has removed students who stay here", "删除了一些学生，这里仍然保留", removed[true])
 	tell("has students who stay removed here", "里有一些学生，这里仍然是已删除", removed[false])
 
-	theirs, withdrawn := withdrawnFiles(other.log), make(map[bool][]string)
+	theirs := withdrawnFiles(other.log)
+	withdrawn := make(map[bool][]string)
 	for _, g := range other.log.Given() {
 		if gone := theirs[g.ID()]; gone != ours[g.ID()] {
 			withdrawn[gone] = append(withdrawn[gone], g.Source)

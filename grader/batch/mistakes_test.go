@@ -16,7 +16,9 @@ import (
 func TestRandomMistakes(t *testing.T) { eachSeed(t, playMistakes) }
 
 func playMistakes(t *testing.T, r *rand.Rand) {
-	s, wrong, out := newSemester(t, r, true), newSemester(t, r, true), t.TempDir()
+	s := newSemester(t, r, true)
+	wrong := newSemester(t, r, true)
+	out := t.TempDir()
 	run := func(args ...string) *GradeBook {
 		t.Helper()
 		b, err := command(out, args...)
@@ -41,13 +43,16 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 			files = files[1:2]
 		}
 		b := run(files...)
-		if done = append(done, n); s.compare(b, done) != nil {
+		done = append(done, n)
+		if s.compare(b, done) != nil {
 			t.Fatal(s.compare(b, done), b.Notes)
 		}
 
 		// Some files of another course come in, and are withdrawn.
-		before, others := gradeFiles(t, out), slices.Clone(wrong.commands[r.IntN(len(wrong.commands))])
-		if others = others[r.IntN(2):]; r.IntN(2) == 0 {
+		before := gradeFiles(t, out)
+		others := slices.Clone(wrong.commands[r.IntN(len(wrong.commands))])
+		others = others[r.IntN(2):]
+		if r.IntN(2) == 0 {
 			others = others[:1]
 		}
 		if _, err := command(out, others...); err != nil {
@@ -56,7 +61,8 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 		for i, name := range others {
 			others[i] = "--withdraw=" + name
 		}
-		if run(others...); !maps.Equal(gradeFiles(t, out), before) {
+		run(others...)
+		if !maps.Equal(gradeFiles(t, out), before) {
 			t.Fatalf("%v leaves\n%v\nexpected\n%v", others, gradeFiles(t, out), before)
 		}
 	}
@@ -93,7 +99,8 @@ func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
 var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|fits no attempt|shows a newer attempt`)
 
 func playApart(t *testing.T, r *rand.Rand) {
-	s, out := newSemester(t, r, false), t.TempDir()
+	s := newSemester(t, r, false)
+	out := t.TempDir()
 	commands := [][]string{s.start}
 	for _, files := range s.commands {
 		if r.IntN(3) == 0 {
@@ -114,13 +121,15 @@ func playApart(t *testing.T, r *rand.Rand) {
 		}
 		for _, args := range append(refused, nil) {
 			var err error
-			if b, err = command(out, args...); err != nil {
+			b, err = command(out, args...)
+			if err != nil {
 				t.Fatal(args, err)
 			}
 		}
 		return b
 	}
-	b, all := play(commands), []int{0, 1, 2, 3, 4, 5}
+	b := play(commands)
+	all := []int{0, 1, 2, 3, 4, 5}
 	unnamed := func(g *Grade) bool {
 		for _, note := range b.Notes {
 			for _, m := range g.student.Mates {

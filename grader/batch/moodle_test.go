@@ -89,7 +89,8 @@ func (m *mockMoodle) worksheet(t *testing.T) []byte {
 	row([]string{"Identifier", "Full name", "Status"}, []string{"Allow submissions from", "Due date", "Cut-off date"}, "Group",
 		"Grade", "Maximum grade", "Grade can be changed", "Last modified (submission)", "Last modified (grade)")
 	for i, u := range m.users {
-		at, status := m.author(u).submitted, "Submitted for grading"
+		at := m.author(u).submitted
+		status := "Submitted for grading"
 		if at.IsZero() {
 			status = "No submission"
 		}
@@ -138,7 +139,8 @@ func (m *mockMoodle) download(t *testing.T, dir string) {
 func (m *mockMoodle) expect(t *testing.T, deadlines, want string, notes ...string) {
 	t.Helper()
 	dir := t.TempDir()
-	download, worksheet := filepath.Join(dir, "download"), filepath.Join(dir, "worksheet.csv")
+	download := filepath.Join(dir, "download")
+	worksheet := filepath.Join(dir, "worksheet.csv")
 	m.download(t, download)
 	put(t, worksheet, m.worksheet(t))
 	course, err := ParseCourse("grade.toml", []byte("time_zone = \"America/New_York\"\nlate = {per_day = 20}\n"+deadlines))

@@ -55,7 +55,8 @@ func (r *review) confirms(id string) bool {
 // confirmed reports whether the instructor has accepted a note about a student and a subject, and remembers
 // that. Only a note that an earlier command has shown can be confirmed. id is the student's ID.
 func (r *review) confirmed(id, noteID, subject string) bool {
-	key, p := noteKey(noteID, subject), r.peaks[id]
+	key := noteKey(noteID, subject)
+	p := r.peaks[id]
 	accepted, shown := r.old[id].Notes[key]
 	if p.Notes == nil {
 		p.Notes = make(map[string]bool)
@@ -122,15 +123,18 @@ func (r *review) list(f coursefile.Finding) {
 }
 
 func (r *review) unresolved(note i18n.Text) {
-	r.Notes, r.Unresolved = append(r.Notes, note), append(r.Unresolved, note)
+	r.Notes = append(r.Notes, note)
+	r.Unresolved = append(r.Unresolved, note)
 }
 
 // noteGrades adds the notes about the grades that need no decision.
 func (b *GradeBook) noteGrades(past *pastBook) {
 	var penalized []string
-	releases, late := make(map[string]bool), false
+	releases := make(map[string]bool)
+	late := false
 	for _, g := range b.Students {
-		if late = late || g.Late || g.LateDays > 0 || !g.Extension.IsZero(); g.penalized {
+		late = late || g.Late || g.LateDays > 0 || !g.Extension.IsZero()
+		if g.penalized {
 			penalized = append(penalized, called(g.student))
 		}
 		if g.Verdict == Graded {

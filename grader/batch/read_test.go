@@ -55,9 +55,12 @@ func tarred(t testing.TB, members ...member) []byte {
 		h := &tar.Header{Name: m.name, Mode: 0o644, Typeflag: tar.TypeReg, Size: int64(len(m.body))}
 		switch {
 		case m.mode&fs.ModeSymlink != 0:
-			h.Typeflag, h.Linkname, h.Size = tar.TypeSymlink, m.body, 0
+			h.Typeflag = tar.TypeSymlink
+			h.Linkname = m.body
+			h.Size = 0
 		case m.mode&fs.ModeNamedPipe != 0:
-			h.Typeflag, h.Size = tar.TypeFifo, 0
+			h.Typeflag = tar.TypeFifo
+			h.Size = 0
 		}
 		if err := w.WriteHeader(h); err != nil {
 			t.Fatal(err)
@@ -178,7 +181,8 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		if b, err := fs.ReadFile(f.FS(), "raft/raft.go"); err != nil || string(b) != "package raft\n" {
 			t.Errorf("%q, %v", b, err)
 		}
-		if f, err = ReadCommit(t.Context(), dir, "HEAD", "raft"); err != nil || !slices.Equal(intake.Names(f), []string{"raft.go"}) {
+		f, err = ReadCommit(t.Context(), dir, "HEAD", "raft")
+		if err != nil || !slices.Equal(intake.Names(f), []string{"raft.go"}) {
 			t.Errorf("the folder raft: %v %v", f, err)
 		}
 		// What is missing is not fetched by a program that the settings name.

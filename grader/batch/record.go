@@ -98,7 +98,9 @@ func rejectionHash(student string, v Verdict) string {
 }
 
 func (r *Record) reject(u *Rejection) *Record {
-	r.Verdict, r.Reason, r.Advice = u.Verdict, u.Reason, u.Advice
+	r.Verdict = u.Verdict
+	r.Reason = u.Reason
+	r.Advice = u.Advice
 	return r
 }
 
@@ -108,16 +110,20 @@ func (r *Record) conclude(res *grader.Result, err error) *Record {
 	switch {
 	case err == nil:
 		res.Timing = grader.Timing{} // wall time is no part of a record
-		r.Verdict, r.Result = Graded, res
+		r.Verdict = Graded
+		r.Result = res
 	case errors.As(err, &be):
 		r.Verdict = map[submission.Kind]Verdict{
 			submission.Usage: Nothing, submission.Refused: Refused, submission.Compile: NoBuild, submission.TooSlow: SlowBuild,
 		}[be.Kind]
 		if r.Verdict == "" || be.Unrecognized {
-			r.Verdict, r.Unrecognized = Ungraded, be.Unrecognized
+			r.Verdict = Ungraded
+			r.Unrecognized = be.Unrecognized
 		}
-		r.Problems, r.More = be.Problems, be.More
-		r.Reason, r.Advice = be.Problems[0].Reason, be.Problems[0].Advice
+		r.Problems = be.Problems
+		r.More = be.More
+		r.Reason = be.Problems[0].Reason
+		r.Advice = be.Problems[0].Advice
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		r.Verdict, r.Reason = Ungraded, i18n.New("the grading was interrupted", "评分被中断")
 	default:
@@ -132,7 +138,8 @@ func (r *Record) JSON() []byte { return indented(r) }
 // compact saves memory when thousands of records are open. It drops the spare capacity that decoding
 // leaves, and shares the lab's texts, which are the same in all of them.
 func (r *Record) compact() {
-	if r.Functions = slices.Clone(r.Functions); r.Result == nil {
+	r.Functions = slices.Clone(r.Functions)
+	if r.Result == nil {
 		return
 	}
 	for i := range r.Result.Parts {

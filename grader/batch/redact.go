@@ -46,11 +46,14 @@ func (r *redactor) path(path, own string) string {
 	}
 	out := path[:at]
 	for m := r.FindStringSubmatchIndex(path[at:]); m != nil; m = r.FindStringSubmatchIndex(path[at:]) {
-		start, end, replacement := at+m[3], at+m[4], erased
+		start := at + m[3]
+		end := at + m[4]
+		replacement := erased
 		if end-start <= len(own) && strings.Contains(path[max(0, end-len(own)):min(len(path), start+len(own))], own) {
 			replacement = path[start:end]
 		}
-		out, at = out+path[at:start]+replacement, end
+		out = out + path[at:start] + replacement
+		at = end
 	}
 	return out + path[at:]
 }
@@ -59,11 +62,13 @@ func (r *redactor) path(path, own string) string {
 // stay different, or else one list would correct another. gone reports whether an attempt is being erased.
 func (r *redactor) sources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
 	var paths []string
-	authors, taken := make(map[string]string), make(map[string]bool)
+	authors := make(map[string]string)
+	taken := make(map[string]bool)
 	for _, f := range log {
 		paths = append(paths, f.From...)
 		for _, file := range f.Input.Files() {
-			if paths = append(paths, file.Source); len(file.Attempts) == 1 && !gone(*file.Attempts[0]) {
+			paths = append(paths, file.Source)
+			if len(file.Attempts) == 1 && !gone(*file.Attempts[0]) {
 				authors[file.Source] = file.Attempts[0].ID
 			}
 		}

@@ -158,7 +158,8 @@ func TestReleasedResults(t *testing.T) {
 			if _, err := Run(t.Context(), o); err != nil {
 				t.Fatal(err)
 			}
-			if book, err = Report(store, course, lab, time.Now(), nil); err != nil {
+			book, err = Report(store, course, lab, time.Now(), nil)
+			if err != nil {
 				t.Fatal(err)
 			}
 			equalGrades(t, "run again", book.CSV(), want)
@@ -192,7 +193,8 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
-		if course, err = store.Course(); err != nil {
+		course, err = store.Course()
+		if err != nil {
 			t.Fatal(err)
 		}
 		b, err := Report(store, course, tests, time.Now(), nil)
@@ -261,7 +263,8 @@ func TestFactsOfFormat1(t *testing.T) {
 	run := func(withdraw ...string) *GradeBook {
 		t.Helper()
 		var err error
-		if course, err = store.Course(); err != nil {
+		course, err = store.Course()
+		if err != nil {
 			t.Fatal(err)
 		}
 		if _, err := Run(t.Context(), Options{Course: course, Lab: lab, Store: store, Executor: nothingToGrade{t}, Withdraw: withdraw}); err != nil {

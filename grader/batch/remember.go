@@ -50,7 +50,8 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.stored, c.Renamed = stored, nil
+	c.stored = stored
+	c.Renamed = nil
 	if _, err := os.Stat(c.Lab); err != nil && !slices.Contains(labs.Names, c.Lab) && c.Lab != "" {
 		c.Lab = s.dir
 	}

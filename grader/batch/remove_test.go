@@ -11,8 +11,10 @@ import (
 
 // Students who left, and those who never existed, stay in the results until they are removed.
 func TestRemove(t *testing.T) {
-	dir, out := t.TempDir(), t.TempDir()
-	subs, list := filepath.Join(dir, "submissions"), filepath.Join(dir, "list.csv")
+	dir := t.TempDir()
+	out := t.TempDir()
+	subs := filepath.Join(dir, "submissions")
+	list := filepath.Join(dir, "list.csv")
 	for _, name := range []string{"ada", "bob"} {
 		put(t, filepath.Join(subs, name+".zip"), lab(t, "package raft // "+name+"\n"))
 	}
@@ -32,7 +34,9 @@ func TestRemove(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := mockOptions(t, out)
-		o.Class, o.Course, o.Executor = class, &Course{}, passing{o.Lab}
+		o.Class = class
+		o.Course = &Course{}
+		o.Executor = passing{o.Lab}
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -81,8 +85,11 @@ func TestRemove(t *testing.T) {
 
 // A student who is graded again gets the new grade in the old grade book, and nobody else's grade changes.
 func TestGradeBookOfEarlierBatch(t *testing.T) {
-	dir, out := t.TempDir(), t.TempDir()
-	subs, book, again := filepath.Join(dir, "submissions"), filepath.Join(dir, "gradebook.csv"), filepath.Join(dir, "smithbob_813_9077_lab.zip")
+	dir := t.TempDir()
+	out := t.TempDir()
+	subs := filepath.Join(dir, "submissions")
+	book := filepath.Join(dir, "gradebook.csv")
+	again := filepath.Join(dir, "smithbob_813_9077_lab.zip")
 	put(t, filepath.Join(subs, "smithbob_813_9035_lab.zip"), lab(t, "package raft // bug\n"))
 	put(t, again, lab(t, "package raft\n"))
 	put(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Smith, Bob\",813,A,\n\"Li, Chen\",814,A,EX\n"))
@@ -110,8 +117,11 @@ Points Possible,,,50
 // the class list.
 func TestGroupSubmitsAgain(t *testing.T) {
 	for _, before := range []bool{true, false} {
-		dir, out := t.TempDir(), t.TempDir()
-		first, list, again := filepath.Join(dir, "first"), filepath.Join(dir, "groups.csv"), filepath.Join(dir, "group1_812_9077_lab.zip")
+		dir := t.TempDir()
+		out := t.TempDir()
+		first := filepath.Join(dir, "first")
+		list := filepath.Join(dir, "groups.csv")
+		again := filepath.Join(dir, "group1_812_9077_lab.zip")
 		if before {
 			put(t, filepath.Join(first, "group1_812_9034_lab.zip"), lab(t, "package raft // bug\n"))
 		}

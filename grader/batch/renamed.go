@@ -18,7 +18,8 @@ func (c *Course) rename(file string, b []byte, profile string) {
 		hint("profile", "profile", "edition")
 	}
 	raft := string(c.Raft)
-	if c.Raft = c.Raft.Current(); string(c.Raft) != raft {
+	c.Raft = c.Raft.Current()
+	if string(c.Raft) != raft {
 		hint("raft", "raft = "+raft, "raft = "+string(c.Raft))
 	}
 }

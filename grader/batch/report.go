@@ -111,7 +111,8 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 	for _, pattern := range []string{"students/*/feedback.txt", "gradescope/*.json", "interviews/*.html"} {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
 		for _, name := range names {
-			if name = strings.TrimSuffix(name, "/feedback.txt"); current[strings.ToLower(table.Clean(name))] {
+			name = strings.TrimSuffix(name, "/feedback.txt")
+			if current[strings.ToLower(table.Clean(name))] {
 				continue
 			}
 			if err := os.RemoveAll(filepath.Join(s.dir, name)); err != nil {
@@ -125,7 +126,8 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 // compare lists the changes since the last grade book, and adds the points that students had before any
 // last changed. The grade book of that time is kept in grades.previous.json.
 func (s *Store) compare(b *GradeBook, past *pastBook) error {
-	if b.Changes = b.changesSince(past); len(b.Changes) == 0 {
+	b.Changes = b.changesSince(past)
+	if len(b.Changes) == 0 {
 		past = s.pastGrades("grades.previous.json")
 	} else if err := disk.Copy(filepath.Join(s.dir, "grades.previous.json"), filepath.Join(s.dir, "grades.json")); err != nil {
 		return err

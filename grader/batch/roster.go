@@ -121,12 +121,14 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 			rows.nobody = append(rows.nobody, r.Line)
 		case !again:
 			rows.add(&s, r.Line)
-			seen[key], all = len(all), append(all, s)
+			seen[key] = len(all)
+			all = append(all, s)
 		case mixesZones(&s, &all[i]) || mixesZones(&all[i], &s):
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
 				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
 		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted): // the code is that of the last attempt
-			all[i].Submitted, all[i].LocalTime = s.Submitted, s.LocalTime
+			all[i].Submitted = s.Submitted
+			all[i].LocalTime = s.LocalTime
 		}
 	}
 	return all, rows.report(t)
@@ -205,10 +207,12 @@ func listed(t *table.Table, r table.Row, dir string) (s Student, err error) {
 		}
 	}
 	if id := table.ID(get("canvas")); id != "" {
-		s.System, s.Number = lms.Canvas, id
+		s.System = lms.Canvas
+		s.Number = id
 	}
 	if id := get("student"); id != "" {
-		if s.ID = table.ID(id); s.ID != roster.SafeID(s.ID) {
+		s.ID = table.ID(id)
+		if s.ID != roster.SafeID(s.ID) {
 			return s, i18n.Errorf("the student %q can't be used as a folder's name", "学生 %q 不能用作文件夹的名称", id)
 		}
 	} else {

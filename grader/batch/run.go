@@ -173,7 +173,8 @@ func (b *batch) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if b.packed, err = packLab(b.lab); err != nil {
+	b.packed, err = packLab(b.lab)
+	if err != nil {
 		return err
 	}
 	return b.chooseSettings(version)
@@ -203,7 +204,8 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	if c.Raft.IsReference() {
 		s.Raft = c.Raft
 	}
-	if s.Seed, err = c.Seeds.FirstSeed(os.Getenv); err != nil {
+	s.Seed, err = c.Seeds.FirstSeed(os.Getenv)
+	if err != nil {
 		return Spec{}, err
 	}
 	for _, p := range lab.Parts { // in the lab's order, under their own names
@@ -257,7 +259,8 @@ func (b *batch) plan() (todo []*grading, err error) {
 	for _, g := range b.needed() {
 		spec, kept := &b.spec, b.old.result(g.submission)
 		if b.pinned && kept != nil {
-			spec, g.key = &kept.Spec, kept.Key
+			spec = &kept.Spec
+			g.key = kept.Key
 		}
 		// The first key counts, so a regrade must name a known key again to move it to the front.
 		i := slices.Index(b.old.keys[g.submission], g.key)
@@ -282,11 +285,13 @@ func (b *batch) plan() (todo []*grading, err error) {
 		if r := o.Store.Record(g.key); r != nil && r.Verdict.Final() {
 			b.reused++
 		} else if o.Shards == 0 || turn%o.Shards == o.Shard-1 {
-			todo, b.byKey[g.key] = append(todo, g), g
+			todo = append(todo, g)
+			b.byKey[g.key] = g
 		}
 		turn++ // also for finished work, so that shards agree however far each has come
 	}
-	if b.total = len(todo); len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
+	b.total = len(todo)
+	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
 		b.fact.Results = results
 	}
 	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packed), b.now.setLog(b.old.log.Add(b.fact, time.Now())))
@@ -331,7 +336,8 @@ func (b *batch) job(g *grading) (*Job, error) {
 	}
 	j := &Job{Key: g.key, Submission: g.submission, Spec: b.spec, Zip: zip, Lab: b.packed, Player: b.o.Player}
 	if b.o.GoCache != "" {
-		if j.CacheDir, err = filepath.Abs(b.o.GoCache); err != nil {
+		j.CacheDir, err = filepath.Abs(b.o.GoCache)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -419,7 +425,11 @@ func (b *batch) conclude(graded []*grading) (*Summary, error) {
 		return nil, err
 	}
 	s := Count(o.Store, f.manifest())
-	s.Reused, s.Graded, s.Kept, s.Changes, s.Preview = b.reused, b.done, b.kept, changes, f == b.old
+	s.Reused = b.reused
+	s.Graded = b.done
+	s.Kept = b.kept
+	s.Changes = changes
+	s.Preview = f == b.old
 	return s, nil
 }
 

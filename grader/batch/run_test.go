@@ -52,7 +52,8 @@ func options(t testing.TB, students []Student, out string) Options {
 		t.Fatal(err)
 	}
 	o := mockOptions(t, out)
-	o.Class, o.Command = &Class{Students: students}, []string{self, "serve-one-grading"}
+	o.Class = &Class{Students: students}
+	o.Command = []string{self, "serve-one-grading"}
 	return o
 }
 
@@ -221,14 +222,16 @@ func TestBatch(t *testing.T) {
 	if _, err := Merge(store, shards[:2]); err != nil {
 		t.Fatal(err)
 	}
-	if book, err = MakeGradeBook(store, o.Course, o.Lab); err != nil || len(book.Missing) == 0 {
+	book, err = MakeGradeBook(store, o.Course, o.Lab)
+	if err != nil || len(book.Missing) == 0 {
 		t.Errorf("without the third shard nothing is missing: %v", err)
 	}
 	if _, err := Merge(store, shards); err != nil {
 		t.Fatal(err)
 	}
 	same(t, records(t, merged), first)
-	if book, err = MakeGradeBook(store, o.Course, o.Lab); err != nil || len(book.Missing) != 0 {
+	book, err = MakeGradeBook(store, o.Course, o.Lab)
+	if err != nil || len(book.Missing) != 0 {
 		t.Errorf("missing after all is merged: %v %v", book.Missing, err)
 	}
 
@@ -270,7 +273,8 @@ func TestStoreSweepsOldLeftovers(t *testing.T) {
 	if _, err := OpenStore(dir); err != nil {
 		t.Fatal(err)
 	}
-	old, young := filepath.Join(dir, "records", ".writing-1"), filepath.Join(dir, "traces", ".writing-2")
+	old := filepath.Join(dir, "records", ".writing-1")
+	young := filepath.Join(dir, "traces", ".writing-2")
 	for _, name := range []string{old, young} {
 		if err := os.WriteFile(name, nil, 0o666); err != nil {
 			t.Fatal(err)
@@ -306,7 +310,8 @@ func FuzzParseRecord(f *testing.F) {
 func TestOutputOfChildIsLimited(t *testing.T) {
 	output := func() io.Reader { return io.LimitReader(bytes.NewReader(make([]byte, 100)), 100) }
 	errs := &head{max: 10}
-	if io.Copy(errs, output()); errs.buf.Len() != 10 {
+	io.Copy(errs, output())
+	if errs.buf.Len() != 10 {
 		t.Errorf("kept %d bytes, expected 10", errs.buf.Len())
 	}
 	if _, err := io.Copy(&limitedBuffer{new(bytes.Buffer), 10}, output()); err == nil {

@@ -56,21 +56,29 @@ func (marks) Grade(_ context.Context, keys []string, job func(string) (*Job, err
 			return err
 		}
 		r := newRecord(&j.Spec, j.Submission)
-		r.Verdict, r.Result = Graded, &grader.Result{Parts: []grader.PartResult{{Name: "a"}, {Name: "b"}}}
+		r.Verdict = Graded
+		r.Result = &grader.Result{Parts: []grader.PartResult{{Name: "a"}, {Name: "b"}}}
 		code := intake.Contents(files, "lab/raft/raft.go")
 		if code == nil {
-			r.Verdict, r.Result = Nothing, nil
+			r.Verdict = Nothing
+			r.Result = nil
 		}
 		if j.Spec.Folder == "elsewhere" {
-			r.Verdict, r.Result, r.Unrecognized, code = Ungraded, nil, true, nil
+			r.Verdict = Ungraded
+			r.Result = nil
+			r.Unrecognized = true
+			code = nil
 		}
 		for i, mark := range code[:min(4, len(code))] {
 			p := &r.Result.Parts[i/2]
 			t := grader.TestResult{Part: p.Name, Name: []string{"one", "two"}[i%2], Status: grader.Passed, Points: 25, Max: 25}
 			if kind, fails := map[byte]check.Kind{'-': check.Liveness, '!': check.Safety}[mark]; fails {
-				t.Status, t.Points, t.Failure = grader.Failed, 0, &grader.Failure{Kind: kind}
+				t.Status = grader.Failed
+				t.Points = 0
+				t.Failure = &grader.Failure{Kind: kind}
 			} else if mark != '+' {
-				r.Verdict, r.Result = NoBuild, nil
+				r.Verdict = NoBuild
+				r.Result = nil
 				break
 			}
 			p.Tests = append(p.Tests, t)
@@ -132,7 +140,8 @@ func command(out string, args ...string) (*GradeBook, error) {
 	}
 	if err == nil {
 		o.Course.Confirm = flags["--confirm"]
-		o.Course.ReplaceGrades, o.Course.ReplaceOnly = flags["--replace-grades"] != nil, flags["--replace-only"]
+		o.Course.ReplaceGrades = flags["--replace-grades"] != nil
+		o.Course.ReplaceOnly = flags["--replace-only"]
 		_, err = Run(context.Background(), o)
 	}
 	if err != nil {
@@ -166,7 +175,8 @@ func (m *model) made(student int, x modelAttempt) bool {
 // sharesExtension reports whether a student did the part with a deadline together with the extended student.
 // An attempt is for the part whose deadline is closest.
 func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
-	middle, apart := (m.due[0]+m.due[1])/2, false
+	middle := (m.due[0] + m.due[1]) / 2
+	apart := false
 	for _, x := range given {
 		if (due == m.due[0] && x.hour <= middle) || (due == m.due[1] && x.hour >= middle) {
 			if m.made(student, x) && m.made(m.extended, x) {
@@ -214,7 +224,8 @@ type semester struct {
 func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	const students = 6
 	s := &semester{model: model{extended: r.IntN(students), best: r.IntN(2) == 0, due: [2]int{0, 72 * r.IntN(2)}}}
-	dir, moodle := t.TempDir(), r.IntN(2) == 0
+	dir := t.TempDir()
+	moodle := r.IntN(2) == 0
 	file := func(name, text string) string {
 		put(t, filepath.Join(dir, name), []byte(text))
 		return filepath.Join(dir, name)
@@ -222,7 +233,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	at := func(hour int) string { return time.Date(2026, 10, 1, hour, 0, 0, 0, time.UTC).Format(table.Local) }
 	name := func(i int) string { return []string{"Wei Zhang", "Ana Arden", "Ben Brook", "Cy Cole"}[i%4] } // with namesakes
 	extension := "due = " + at(s.due[1]+48)
-	if s.allParts = s.due[0] != s.due[1] && s.extended%3 > 0; s.allParts {
+	s.allParts = s.due[0] != s.due[1] && s.extended%3 > 0
+	if s.allParts {
 		extension += ", deadlines.a = " + at(s.due[1]+48)
 	}
 	course := fmt.Sprintf("time_zone = 'UTC'\ndue = %s\nlate.per_day = 20\nstudents.'%d@example.org' = {%s, reason = 'ill'}\n",
@@ -237,7 +249,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 		text := "student,name,email,team,section\n"
 		var team []int
 		for i := range students {
-			if team = append(team, i); i > 0 && r.IntN(3) == 0 {
+			team = append(team, i)
+			if i > 0 && r.IntN(3) == 0 {
 				team[i] = team[r.IntN(i)]
 			}
 			text += fmt.Sprintf("%d,%s,%d@example.org,t%d,Monday\n", 100+i, name(i), i, team[i])
@@ -247,7 +260,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	}
 	s.start = []string{file("grade.toml", course), list(0)}
 
-	latest, hour := make(map[int]modelAttempt), -40
+	latest := make(map[int]modelAttempt)
+	hour := -40
 	for n := range 6 {
 		var all []modelAttempt
 		whole := r.IntN(2) == 0 // the download also repeats earlier attempts
@@ -263,7 +277,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 		times := map[bool]string{false: "email,submitted\n", true: "Identifier,Full name,Email address,Grade,Last modified (submission)\n"}[moodle]
 		for _, x := range all {
 			i := x.student
-			path, row := fmt.Sprintf("%s_%d_%d_lab.zip", table.Fold(name(i)), 100+i, 9000+x.hour), fmt.Sprintf("%d@example.org", i)
+			path := fmt.Sprintf("%s_%d_%d_lab.zip", table.Fold(name(i)), 100+i, 9000+x.hour)
+			row := fmt.Sprintf("%d@example.org", i)
 			if moodle {
 				path = fmt.Sprintf("%s_%d_assignsubmission_file/lab.zip", name(i), 100+i)
 				row = fmt.Sprintf("Participant %d,%s,%s,", 100+i, name(i), row)
@@ -272,7 +287,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 			times += row + "," + at(x.hour) + "\n"
 		}
 		s.commands = append(s.commands, []string{filepath.Join(dir, fmt.Sprint(n)), file(fmt.Sprint(n, ".csv"), times)})
-		if s.attempts = append(s.attempts, all); regroup && n == 3 {
+		s.attempts = append(s.attempts, all)
+		if regroup && n == 3 {
 			s.commands[n] = append(s.commands[n], list(1))
 		}
 	}
@@ -322,7 +338,8 @@ func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {
 }
 
 func playSemester(t *testing.T, r *rand.Rand) {
-	s, out := newSemester(t, r, false), t.TempDir()
+	s := newSemester(t, r, false)
+	out := t.TempDir()
 	must := func(b *GradeBook, err error) *GradeBook {
 		t.Helper()
 		if err != nil {
@@ -335,7 +352,9 @@ func playSemester(t *testing.T, r *rand.Rand) {
 	took := time.Since(begin)
 	var done []int
 	for range 8 {
-		n, other, before := r.IntN(len(s.commands)), r.IntN(len(s.commands)), b.finals()
+		n := r.IntN(len(s.commands))
+		other := r.IntN(len(s.commands))
+		before := b.finals()
 		switch r.IntN(4) {
 		case 0:
 			b = must(command(out, s.commands[n]...))
@@ -354,10 +373,12 @@ func playSemester(t *testing.T, r *rand.Rand) {
 				})
 			}
 			must(nil, both.Wait())
-			b, done = must(command(out)), append(done, other)
+			b = must(command(out))
+			done = append(done, other)
 		case 2:
 			must(nil, kill(time.Duration(r.Float64()*float64(took)), out, s.commands[n]))
-			if b = must(command(out)); s.compare(b, done) == nil { // it takes effect completely, or not at all
+			b = must(command(out))
+			if s.compare(b, done) == nil { // it takes effect completely, or not at all
 				b = must(command(out, s.commands[n]...))
 			}
 		case 3:

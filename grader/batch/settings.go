@@ -39,11 +39,13 @@ func (b *batch) openResults() error {
 	}
 	course := o.Course
 	if all, _ := log.Courses(); len(all) > 0 {
-		if course, err = o.Store.storedCourse(all[0]); err != nil {
+		course, err = o.Store.storedCourse(all[0])
+		if err != nil {
 			return err
 		}
 	}
-	if b.old, err = o.Store.derive(log, course); err != nil {
+	b.old, err = o.Store.derive(log, course)
+	if err != nil {
 		return err
 	}
 	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
@@ -80,7 +82,8 @@ func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, 
 	// The folder knows its seed, so a command that uses the stored course file doesn't need the secret again.
 	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
 	if c.stored != nil && old != nil && secretUnset {
-		c.Seeds.FirstEnv, c.Seeds.First = "", old.Seed
+		c.Seeds.FirstEnv = ""
+		c.Seeds.First = old.Seed
 	}
 	return NewSpec(&c, lab, goRelease)
 }
@@ -89,18 +92,23 @@ func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, 
 func (b *batch) chooseSettings(goRelease string) (err error) {
 	c, old := b.o.Course, b.old.spec
 	b.wanted, err = c.wantedSpec(b.o.Lab, goRelease, old)
-	if b.spec = b.wanted; err != nil || !b.pinned {
+	b.spec = b.wanted
+	if err != nil || !b.pinned {
 		return err
 	}
 	b.spec = old.settings()
-	b.spec.Grader, b.spec.Go, b.spec.Lab, b.spec.Hash = b.wanted.Grader, b.wanted.Go, b.lab.Name, b.lab.Hash
+	b.spec.Grader = b.wanted.Grader
+	b.spec.Go = b.wanted.Go
+	b.spec.Lab = b.lab.Name
+	b.spec.Hash = b.lab.Hash
 	if old.Go != goRelease {
 		b.tell(i18n.Sprintf(
 			"Warning: %s was graded with %s, and this machine has %s. The same seed gives other runs with another Go release.",
 			"警告：%s 是用 %s 评分的，而这台机器上是 %s。Go 版本不同时，同一个种子会产生不同的运行。", b.o.Store.dir, old.Go, goRelease))
 	}
 
-	was, now := old.Parts, b.wanted.Parts
+	was := old.Parts
+	now := b.wanted.Parts
 	apart := was != nil && now != nil && !slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
 	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
 	otherAssignment := moved && !slices.Equal(was, now)
@@ -186,7 +194,8 @@ func (s Spec) settings() Spec {
 
 // changes lists what differs between two Specs, without the values of seeds, which may be secret.
 func (s *Spec) changes(now *Spec) []i18n.Text {
-	a, b := s.settings(), now.settings()
+	a := s.settings()
+	b := now.settings()
 	var list []i18n.Text
 	for _, c := range []struct {
 		en, zh   string

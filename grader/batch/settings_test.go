@@ -37,15 +37,18 @@ func (g *strictGrader) Grade(_ context.Context, keys []string, job func(string) 
 		case was == nil:
 			r.Verdict = NoBuild
 		case was.Result == nil:
-			r.Verdict, r.Reason = was.Verdict, was.Reason
+			r.Verdict = was.Verdict
+			r.Reason = was.Reason
 		default:
 			res := *was.Result
 			res.Parts = slices.Clone(res.Parts)
 			last := &res.Parts[len(res.Parts)-1]
 			last.Tests = slices.Clone(last.Tests)
 			test := &last.Tests[len(last.Tests)-1]
-			test.Status, test.Points = grader.Failed, 0
-			r.Verdict, r.Result = Graded, &res
+			test.Status = grader.Failed
+			test.Points = 0
+			r.Verdict = Graded
+			r.Result = &res
 		}
 		if err := done(key, &Reply{Record: r.JSON()}); err != nil {
 			return err
@@ -93,7 +96,8 @@ func TestRegrade(t *testing.T) {
 	}
 
 	o.Regrade = AcceptRegrade
-	if s, err = Run(t.Context(), o); err != nil || len(g.jobs) != 3 || len(s.Changes) != 2 {
+	s, err = Run(t.Context(), o)
+	if err != nil || len(g.jobs) != 3 || len(s.Changes) != 2 {
 		t.Fatalf("%d jobs, %+v, %v", len(g.jobs), s, err)
 	}
 	if now := points(t, &o); now["ann"] != s.Changes[0].After || now["bob"] != s.Changes[1].After || now["eve"] != 0 {

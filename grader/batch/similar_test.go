@@ -105,7 +105,8 @@ func TestSimilarInALargeClass(t *testing.T) {
 
 // Copies also behave the same, even if RPCs, their fields and the log messages have other names.
 func TestSimilarInABatch(t *testing.T) {
-	dir, out := t.TempDir(), t.TempDir()
+	dir := t.TempDir()
+	out := t.TempDir()
 	for _, student := range []string{"ada", "bob"} {
 		edited(t, filepath.Join(dir, student))
 	}

@@ -95,7 +95,8 @@ func indented(v any) []byte {
 // writeInPieces writes a large value as indented does, without holding all its JSON in memory. frame is the
 // value with nil for each item. The items are elements of arrays, at a depth of nesting.
 func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error {
-	w, prefix := bufio.NewWriter(out), strings.Repeat("  ", depth)
+	w := bufio.NewWriter(out)
+	prefix := strings.Repeat("  ", depth)
 	around := bytes.Split(indented(frame), []byte("\n"+prefix+"null"))
 	for i, item := range items {
 		data, err := json.MarshalIndent(item, prefix, "  ")

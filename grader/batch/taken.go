@@ -54,7 +54,8 @@ func (b *batch) tellFiles(in *ledger.Input, overruled []string) {
 // contents says what a file contains. downloads are the files with code in the same command.
 func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) {
 	if f.Attempts != nil {
-		text, empty := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts)), 0
+		text := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts))
+		empty := 0
 		if len(f.Attempts) == 1 {
 			text = i18n.Sprintf("submission of %s", "%s 的提交", f.Attempts[0].ID)
 		}
@@ -66,7 +67,8 @@ func (b *batch) contents(f *ledger.File, downloads []string) (what []i18n.Text) 
 				empty++
 			}
 		}
-		if what = append(what, text); empty > 0 {
+		what = append(what, text)
+		if empty > 0 {
 			what = append(what, i18n.Sprintf("%d without Go code", "%d 份没有 Go 代码", empty))
 		}
 	}
@@ -126,7 +128,8 @@ func (b *batch) versions(f *ledger.File) (what []i18n.Text, replaces bool) {
 			}
 		}
 	}
-	if replaces = what != nil; others != nil {
+	replaces = what != nil
+	if others != nil {
 		what = append(what, i18n.Sprintf("earlier lists still count, unless you --withdraw them: %s", "之前的名单仍然有效，除非用 --withdraw 撤回：%s", few(others)))
 	}
 	return what, replaces

@@ -88,7 +88,8 @@ func (c *Course) namesColumn(column, lab string) bool {
 	if i < 0 {
 		return false
 	}
-	name, number := table.Fold(column[:i]), table.Fold(column[i:])
+	name := table.Fold(column[:i])
+	number := table.Fold(column[i:])
 	if c.Assignment != "" {
 		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
 	}
@@ -139,15 +140,18 @@ func booksOf(r *roster.Roll, system lms.System) (all []book) {
 // dropouts returns the students who are missing from a newer export of their section. An export says nothing
 // about a section of which it lacks most. Without sections, an assistant's export says nothing at all.
 func dropouts(r *roster.Roll) map[*roster.Student]lms.System {
-	gone, seen := make(map[*roster.Student]lms.System), make(map[*roster.Student]*roster.Book)
+	gone := make(map[*roster.Student]lms.System)
+	seen := make(map[*roster.Student]*roster.Book)
 	for _, b := range r.Books {
-		sections, of := sectionsOf(b.Book), make(map[*roster.Student]string)
+		sections := sectionsOf(b.Book)
+		of := make(map[*roster.Student]string)
 		for k, s := range b.Students {
 			if s != nil && !s.Removed {
 				of[s] = sections[b.Rows[k].Number]
 			}
 		}
-		size, exported := make(map[string]int), make(map[string]int)
+		size := make(map[string]int)
+		exported := make(map[string]int)
 		for s, section := range of {
 			size[section]++
 			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
@@ -166,7 +170,8 @@ func dropouts(r *roster.Roll) map[*roster.Student]lms.System {
 
 // sectionsOf returns the sections in a grade book by the students' numbers, or nil if it has none.
 func sectionsOf(b *lms.GradeBook) map[string]string {
-	id, section := slices.Index(b.Rows[0], "ID"), slices.Index(b.Rows[0], "Section")
+	id := slices.Index(b.Rows[0], "ID")
+	section := slices.Index(b.Rows[0], "Section")
 	if id < 0 || section < 0 {
 		return nil
 	}
@@ -309,7 +314,8 @@ func (u *uploader) system(system lms.System, wrong error) {
 		b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
 		for _, p := range b.People() {
 			i := slices.IndexFunc(u.Students, func(g *Grade) bool { return g.Number == p.Number && g.System == system })
-			if b.students = append(b.students, nil); i >= 0 {
+			b.students = append(b.students, nil)
+			if i >= 0 {
 				b.students[len(b.students)-1] = u.Students[i].student
 			}
 		}
@@ -333,7 +339,8 @@ func (u *uploader) system(system lms.System, wrong error) {
 			u.guessedColumns = append(u.guessedColumns, file.Assignment)
 		}
 		all = addUpload(all, file, stem)
-		if b = b.only(func(s *roster.Student) bool { return u.selected[s] }); len(b.students) > 0 {
+		b = b.only(func(s *roster.Student) bool { return u.selected[s] })
+		if len(b.students) > 0 {
 			if file, err := u.fill(b, groups); err == nil { // it has worked with all rows
 				selected = addUpload(selected, file, stem+"-selected")
 			}
@@ -353,11 +360,13 @@ func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 	for _, x := range all {
 		head := uploadHead.Find(x.CSV)
 		if x.Max == u.Max && bytes.HasPrefix(u.CSV, head) {
-			x.CSV, x.Students = append(u.CSV, x.CSV[len(head):]...), append(u.Students, x.Students...)
+			x.CSV = append(u.CSV, x.CSV[len(head):]...)
+			x.Students = append(u.Students, x.Students...)
 			return all
 		}
 	}
-	if u.File = stem + ".csv"; all != nil {
+	u.File = stem + ".csv"
+	if all != nil {
 		u.File = fmt.Sprintf("%s-book%d.csv", stem, len(all)+1)
 	}
 	return append(all, u)

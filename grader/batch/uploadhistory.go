@@ -85,7 +85,9 @@ func shows(system lms.System, cell string, points float64) bool {
 		cell = strings.Replace(cell, ",", ".", 1)
 		_, fraction, _ := strings.Cut(cell, ".")
 		parsed, err := strconv.ParseFloat(cell, 64)
-		value, ok, decimals = parsed, err == nil, min(2, len(fraction))
+		value = parsed
+		ok = err == nil
+		decimals = min(2, len(fraction))
 	}
 
 	scale := math.Pow10(decimals)
@@ -99,11 +101,13 @@ func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHis
 		return nil, err
 	}
 
-	all, stored := make(map[string]uploadHistory), false
+	all := make(map[string]uploadHistory)
+	stored := false
 	for _, student := range f.Students {
 		all[student.ID] = uploadHistory{}
 		if h := peaks[student.ID].Uploads; h != nil {
-			all[student.ID], stored = h, true
+			all[student.ID] = h
+			stored = true
 		}
 	}
 	if !stored && past != nil && past.uploads != nil {

@@ -54,7 +54,8 @@ func (p passing) Grade(_ context.Context, keys []string, job func(string) (*Job,
 			}
 			res.Parts = append(res.Parts, r)
 		}
-		rec.Verdict, rec.Result = Graded, res
+		rec.Verdict = Graded
+		rec.Result = res
 		if err := done(key, &Reply{Record: rec.JSON()}); err != nil {
 			return err
 		}
@@ -77,7 +78,9 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	if err != nil {
 		return "error: " + strings.ReplaceAll(err.Error(), filepath.Dir(args[0])+string(filepath.Separator), "") + "\n"
 	}
-	o.Class, o.Course, o.Executor = class, course, passing{o.Lab}
+	o.Class = class
+	o.Course = course
+	o.Executor = passing{o.Lab}
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +135,8 @@ func TestUploadCases(t *testing.T) {
 					want = string(f.Data)
 				case f.Name == "course.toml":
 					replace := course.ReplaceGrades
-					if course, err = ParseCourse(f.Name, f.Data); err != nil {
+					course, err = ParseCourse(f.Name, f.Data)
+					if err != nil {
 						t.Fatal(err)
 					}
 					course.ReplaceGrades = replace

@@ -48,7 +48,9 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 		note("Go", spec.Go, goRelease)
 		spec.Go = goRelease
 	}
-	spec.Grader, spec.Hash, spec.Lab = Version(), lab.Hash, lab.Name
+	spec.Grader = Version()
+	spec.Hash = lab.Hash
+	spec.Lab = lab.Name
 	if files.Hash() != r.Submission {
 		v.Differences = append(v.Differences, fmt.Sprintf("the submission is another: the record says %s, this is %s", r.Submission, files.Hash()))
 	}
@@ -308,7 +310,8 @@ func (v *Verification) test(was, is *grader.TestResult) {
 	v.differPoints(name+": most points", was.Max, is.Max)
 	v.differ(name+": runs", len(was.Runs), len(is.Runs))
 	for r := range min(len(was.Runs), len(is.Runs)) {
-		a, b := &was.Runs[r], &is.Runs[r]
+		a := &was.Runs[r]
+		b := &is.Runs[r]
 		v.differ(fmt.Sprintf("%s, run %d: seed", name, r+1), a.Seed, b.Seed)
 		v.differ(fmt.Sprintf("%s, seed %d: status", name, b.Seed), a.Status, b.Status)
 		v.differ(fmt.Sprintf("%s, seed %d: trace hash", name, b.Seed), a.Hash, b.Hash)

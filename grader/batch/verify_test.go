@@ -79,7 +79,8 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	}
 	bad := func(r *Record) *grader.TestResult { return &r.Result.Parts[0].Tests[failed] }
 	v := &Verification{}
-	if v.compare(again(t, r), again(t, r)); len(v.Differences) > 0 {
+	v.compare(again(t, r), again(t, r))
+	if len(v.Differences) > 0 {
 		t.Fatalf("untouched: %q", v.Differences)
 	}
 	for _, c := range []struct {
@@ -186,11 +187,13 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	first := all.Parts[0].Tests[0].Name
 	some := all.Only(func(t *grader.TestResult) bool { return t.Name == first })
 	v := &Verification{}
-	if v.results(some, all); len(v.Differences) > 0 || v.Left != len(all.Parts[0].Tests)-1 || some.Points == all.Points || some.Hash == all.Hash {
+	v.results(some, all)
+	if len(v.Differences) > 0 || v.Left != len(all.Parts[0].Tests)-1 || some.Points == all.Points || some.Hash == all.Hash {
 		t.Errorf("%+v", v)
 	}
 	some.Points = all.Points
-	if v.results(some, all); len(v.Differences) != 1 {
+	v.results(some, all)
+	if len(v.Differences) != 1 {
 		t.Errorf("%q", v.Differences)
 	}
 }
@@ -206,12 +209,14 @@ func TestVerifyAllowsForACoursesRounding(t *testing.T) {
 		is := all.Only(func(t *grader.TestResult) bool { seen[t.Part]++; return seen[t.Part] <= n })
 		was, _ := new(Course).Apply(lab, is, time.Time{})
 		v := &Verification{lab: lab}
-		if v.results(was, is); len(v.Differences) > 0 {
+		v.results(was, is)
+		if len(v.Differences) > 0 {
 			t.Fatalf("%d tests of each part: %q", n, v.Differences)
 		}
 		was.Points += 0.001
 		was.Parts[0].Points += 0.001
-		if v.results(was, is); len(v.Differences) != 2 {
+		v.results(was, is)
+		if len(v.Differences) != 2 {
 			t.Errorf("%d tests of each part, with altered points: %q", n, v.Differences)
 		}
 	}

@@ -89,7 +89,8 @@ func reusable(t *submission.Tree, goVersion string) (files, importPaths []string
 	for _, imp := range slices.Sorted(maps.Keys(packages)) {
 		vendored = vendored || packages[imp].Module != nil
 		if ours(imp) {
-			files, importPaths = append(files, packages[imp].Files...), append(importPaths, imp)
+			files = append(files, packages[imp].Files...)
+			importPaths = append(importPaths, imp)
 		}
 	}
 	if vendored {
@@ -106,7 +107,8 @@ func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp str
 	if tc.marked(mark) {
 		return
 	}
-	src, work := filepath.Join(tmp, "kit"), filepath.Join(tmp, "kitwork")
+	src := filepath.Join(tmp, "kit")
+	work := filepath.Join(tmp, "kitwork")
 	defer os.RemoveAll(src)
 	defer os.RemoveAll(work)
 	for _, name := range kit {
@@ -176,8 +178,11 @@ func ServeCache(r io.Reader, w io.Writer) error {
 		switch ask.Command {
 		case "get":
 			e, ok := look(dir, ask.ActionID)
-			if answer.Miss = !ok; ok {
-				answer.OutputID, answer.Size, answer.DiskPath = e.output, e.size, e.path
+			answer.Miss = !ok
+			if ok {
+				answer.OutputID = e.output
+				answer.Size = e.size
+				answer.DiskPath = e.path
 			}
 		case "close":
 		default:
@@ -212,10 +217,12 @@ func look(dir string, action []byte) (e cached, ok bool) {
 	if err != nil || len(words) != 5 || words[0] != "v1" || words[1] != hex.EncodeToString(action) {
 		return e, false
 	}
-	if e.output, err = hex.DecodeString(words[2]); err != nil || len(e.output) != sha256.Size {
+	e.output, err = hex.DecodeString(words[2])
+	if err != nil || len(e.output) != sha256.Size {
 		return e, false
 	}
-	if e.size, err = strconv.ParseInt(words[3], 10, 64); err != nil {
+	e.size, err = strconv.ParseInt(words[3], 10, 64)
+	if err != nil {
 		return e, false
 	}
 	e.path = place(e.output, "-d")

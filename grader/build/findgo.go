@@ -28,7 +28,8 @@ var errOld = errors.New("the Go release is too old")
 // findGo returns the first installed Go that can build modules for the grader. So students can keep
 // the old Go of their course in PATH. If there is none, the error is about the first one.
 func findGo(ctx context.Context, o *Options) (*toolchain, error) {
-	commands, tried := []string{o.GoCmd}, o.GoCmd
+	commands := []string{o.GoCmd}
+	tried := o.GoCmd
 	if o.GoCmd == "" {
 		commands, tried = goCommands(), "PATH, GOROOT, "+strings.Join(usualRoots(), ", ")
 	}

@@ -31,11 +31,13 @@ func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record boo
 	var e *submission.Error
 	if errors.As(err, &e) && e.Kind == submission.Internal && strings.Contains(e.Error(), tc.cache) {
 		if *tc.spare == "" {
-			if *tc.spare, err = os.MkdirTemp("", "raftlab-cache-"); err != nil {
+			*tc.spare, err = os.MkdirTemp("", "raftlab-cache-")
+			if err != nil {
 				return nil, e
 			}
 		}
-		again.cache, again.server = *tc.spare, ""
+		again.cache = *tc.spare
+		again.server = ""
 		return again.compileOnce(ctx, t, record)
 	}
 	return wasm, err
@@ -58,7 +60,8 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 			if !cached || seen[file] || filepath.Dir(filepath.Dir(file)) != filepath.Clean(tc.cache) {
 				continue
 			}
-			if seen[file] = true; hashOfFile(file) != want {
+			seen[file] = true
+			if hashOfFile(file) != want {
 				os.Remove(file)
 				found = true
 			}

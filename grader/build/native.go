@@ -99,7 +99,8 @@ func (tc *toolchain) overlay(dir string, ps []goruntime.Patch) (string, error) {
 			}
 			text = string(src)
 		}
-		if files[name], ok = p.Apply(text); !ok {
+		files[name], ok = p.Apply(text)
+		if !ok {
 			return "", tc.unknown(p.File)
 		}
 	}

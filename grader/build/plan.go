@@ -114,9 +114,12 @@ func (p *planner) compile(pkg *submission.Package) {
 	if !slices.Contains(c.Imports, "runtime") {
 		c.Imports = append(slices.Clone(c.Imports), "runtime") // every package does, implicitly
 	}
-	src, shown, goLine := path.Join("/src", pkg.Dir), pkg.Path, p.t.GoLine
+	src := path.Join("/src", pkg.Dir)
+	shown := pkg.Path
+	goLine := p.t.GoLine
 	if m := pkg.Module; m != nil {
-		shown, goLine = m.String()+strings.TrimPrefix(pkg.Path, m.Path), m.GoLine
+		shown = m.String() + strings.TrimPrefix(pkg.Path, m.Path)
+		goLine = m.GoLine
 	}
 	c.Args = []string{
 		"-o", c.Out, "-trimpath", src + "=>" + shown, "-p", name, "-lang=go" + language(goLine),

@@ -116,7 +116,8 @@ func TestColdCache(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var stages []Stage
 	_, err := Build(ctx, submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}, Options{CacheDir: t.TempDir(), Progress: func(s Stage) {
-		if stages = append(stages, s); s == StageLibrary {
+		stages = append(stages, s)
+		if s == StageLibrary {
 			cancel()
 		}
 	}})
@@ -150,7 +151,8 @@ func TestLimits(t *testing.T) {
 		{"shift", "package raft\n\nconst c = 1 << (1 << 40)\n", Limits{}, submission.Compile, "raft/more.go:3"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			src, o := submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}, Options{Limits: test.limits}
+			src := submission.Source{Lab: selfTestLab(), Files: lab(t, nil)}
+			o := Options{Limits: test.limits}
 			if test.file != "" {
 				src.Files = lab(t, map[string]string{"raft/more.go": test.file})
 			}

@@ -92,7 +92,9 @@ func (x *causality) send(from int, id uint64) {
 	if len(x.messages) == maxMessages {
 		// Forgetting messages could cause false alarms, so stop tracking the commands.
 		x.base += uint64(len(x.cmds))
-		x.cmds, x.messages, x.gaveUp = nil, nil, true
+		x.cmds = nil
+		x.messages = nil
+		x.gaveUp = true
 		return
 	}
 	if x.messages == nil {

@@ -16,14 +16,16 @@ type story struct {
 
 func newStory(servers int) *story {
 	s := &story{Checker: New(servers, Settings{}, nil)}
-	s.servers[0], s.own.saved = server{term: 1, leader: true, observed: true}, true
+	s.servers[0] = server{term: 1, leader: true, observed: true}
+	s.own.saved = true
 	return s
 }
 
 // call calls Start on server 0, and returns a function that lets it return an index.
 func (s *story) call(cmd string) func(index uint64) {
 	s.id++
-	id, term := s.id, s.servers[0].term
+	id := s.id
+	term := s.servers[0].term
 	s.Watch(&sim.Record{Kind: sim.RecRequest, Name: "start", ID: id, Data: []byte(cmd)})
 	return func(index uint64) {
 		s.Watch(&sim.Record{Kind: sim.RecRespond, ID: id, Flag: true, Term: term, Index: index})
@@ -77,7 +79,8 @@ func TestCommitsWithMajorityPass(t *testing.T) {
 			s.id++
 			s.Watch(&sim.Record{Kind: sim.RecSend, Peer: 1, ID: s.id})
 			s.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, ID: s.id})
-			s.servers[1].ledTerm, s.servers[0].term = 2, 3
+			s.servers[1].ledTerm = 2
+			s.servers[0].term = 3
 			s.ask(1)
 			s.apply("x", 1)
 		},
@@ -89,7 +92,8 @@ func TestCommitsWithMajorityPass(t *testing.T) {
 			}
 			s.call("x")(1)
 			tell()
-			s.servers[1].ledTerm, s.servers[0].term = 2, 3
+			s.servers[1].ledTerm = 2
+			s.servers[0].term = 3
 			s.ask(1)
 			s.call("y")(2)
 			tell()

@@ -291,7 +291,8 @@ func (c *Checker) Watch(r *sim.Record) {
 		c.own.boot(r.Node)
 	case sim.RecSave:
 		before := s.snapshotIndex
-		s.snapshotIndex, s.wrappedIndex = 0, 0
+		s.snapshotIndex = 0
+		s.wrappedIndex = 0
 		if d, err := wire.ParseDigest(r.More); err == nil {
 			s.snapshotIndex = d.Index
 		} else if d, ok := wire.FindDigest(r.More); ok && c.tolerant() {
@@ -335,7 +336,8 @@ func (c *Checker) Watch(r *sim.Record) {
 		case request.Pause, request.Resume:
 			s.unread = request.Pause.Is(r.Name)
 		case request.BeginHolds, request.EndHolds:
-			s.held, s.termSince = request.BeginHolds.Is(r.Name), r.T
+			s.held = request.BeginHolds.Is(r.Name)
+			s.termSince = r.T
 		case request.Snapshot, request.Dump, request.Kill: // no property depends on these calls
 		}
 	case sim.RecRespond:
@@ -375,7 +377,9 @@ func (c *Checker) tick(r *sim.Record, s *server) {
 // the simulator's own work for a flood.
 func (c *Checker) call(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
-		s.callStart, s.calls, s.failedCalls = r.T, 0, 0
+		s.callStart = r.T
+		s.calls = 0
+		s.failedCalls = 0
 	}
 	s.calls++
 	if s.calls > c.settings.CallsPerSecond {
@@ -444,7 +448,9 @@ func (c *Checker) observe(r *sim.Record, s *server) {
 	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
 	s.highestTerm = max(s.highestTerm, st.Term)
 	was := s.leader && s.term == st.Term
-	s.term, s.leader, s.observed = st.Term, st.Role == sim.Leader, true
+	s.term = st.Term
+	s.leader = st.Role == sim.Leader
+	s.observed = true
 	c.maxTerm = max(c.maxTerm, s.term)
 	if s.leader && !was {
 		resumes := c.leadsAgain(r, s)
@@ -469,7 +475,8 @@ func (c *Checker) elected(r *sim.Record, s *server) {
 		term := c.termOf(q)
 		return term > 0 && term < s.term
 	}
-	votes, majority := c.votes.possible(r.Node, older), c.size/2+1
+	votes := c.votes.possible(r.Node, older)
+	majority := c.size/2 + 1
 	if votes >= majority {
 		return
 	}
@@ -619,7 +626,8 @@ func (c *Checker) apply(r *sim.Record, s *server) {
 		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), show)
 		return
 	}
-	s.applied, s.entry = r.Index, r.Index
+	s.applied = r.Index
+	s.entry = r.Index
 
 	if r.Index <= uint64(len(c.log)) {
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, r.Data) {
@@ -765,7 +773,8 @@ func (c *Checker) serverStopped(n int) {
 	for id, o := range c.pendingStarts {
 		if o.server == n {
 			delete(c.pendingStarts, id) // the command keeps counting it in pending
-			c.lastPromised, c.causal.settled = last, max(c.causal.settled, last)
+			c.lastPromised = last
+			c.causal.settled = max(c.causal.settled, last)
 		}
 	}
 }
@@ -782,7 +791,8 @@ func (c *Checker) fault(r *sim.Record) {
 		return
 	}
 
-	node, reason := NodeName(r.Node, c.n), reasonOf(stack)
+	node := NodeName(r.Node, c.n)
+	reason := reasonOf(stack)
 	cause, hasCause := causeOf(firstLine(stack))
 	if hasCause { // the stack trace starts after it
 		_, stack, _ = bytes.Cut(stack, []byte("\n"))

@@ -65,7 +65,8 @@ func (o *ownEntries) save(r *sim.Record, snapshot bool) {
 	case s.starts > 0:
 		s.starts--
 	default:
-		s.other, s.sinceLast = true, true
+		s.other = true
+		s.sinceLast = true
 	}
 	s.state, o.saved = r.Data, true
 }

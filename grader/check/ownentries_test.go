@@ -46,7 +46,8 @@ func TestOwnEntriesAreNoticed(t *testing.T) {
 		}, false},
 	} {
 		o := &ownEntries{servers: []saves{{state: []byte("term 1")}}}
-		if c.run(o); o.found != c.want {
+		c.run(o)
+		if o.found != c.want {
 			t.Errorf("%s: found is %v", c.name, o.found)
 		}
 	}
@@ -66,7 +67,8 @@ func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 		o, termOf := &ownEntries{servers: make([]saves, 1)}, func(q sentCall) uint64 { return q.id }
 		o.call(0, sentCall{id: c.before}, termOf)
 		o.save(&sim.Record{Data: []byte("more")}, false)
-		if o.call(0, sentCall{id: c.after}, termOf); o.found != c.want {
+		o.call(0, sentCall{id: c.after}, termOf)
+		if o.found != c.want {
 			t.Errorf("%s: found is %v", c.name, o.found)
 		}
 	}

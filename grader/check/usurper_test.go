@@ -25,7 +25,9 @@ func TestOldLeaderSendsInNewTerm(t *testing.T) {
 		}, nil)
 		for n := range 2 {
 			term := uint64(n + 1)
-			c.servers[n], c.leaders[term], c.maxTerm = server{term: term, leader: true, observed: true}, n, term
+			c.servers[n] = server{term: term, leader: true, observed: true}
+			c.leaders[term] = n
+			c.maxTerm = term
 		}
 		c.Watch(&sim.Record{Kind: sim.RecSend, Node: 0, Peer: 2, ID: 1, Term: uint64(sim.MsgCall), Data: []byte{x.term}})
 		if v := c.BrokenRule(); (v != nil) != x.want || (v != nil && (v.Property != ElectionSafety || v.Server != 0 || v.Peer != 1)) {

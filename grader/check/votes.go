@@ -39,7 +39,8 @@ type sentCall struct {
 func newVotes(n int) votes {
 	v := votes{n: n, heard: make([][]uint64, n), told: make([][]uint64, n), servers: make([]campaign, n)}
 	for i := range n {
-		v.heard[i], v.told[i] = make([]uint64, n), make([]uint64, n)
+		v.heard[i] = make([]uint64, n)
+		v.told[i] = make([]uint64, n)
 	}
 	return v
 }
@@ -51,7 +52,8 @@ func (v *votes) send(from, to int, id uint64) {
 	for uint64(len(v.carries)) <= id {
 		v.carries = append(v.carries, 0)
 	}
-	v.carries[id], v.last = v.heard[from][to], max(v.last, id)
+	v.carries[id] = v.heard[from][to]
+	v.last = max(v.last, id)
 }
 
 // call notes a server's call to another server.
@@ -75,9 +77,12 @@ func (v *votes) step(at int) { v.servers[at].settled = v.servers[at].seen }
 func (v *votes) observe(at int, newTerm bool) {
 	s := &v.servers[at]
 	if newTerm {
-		s.since, s.doubtful = s.settled, s.before
+		s.since = s.settled
+		s.doubtful = s.before
 	}
-	s.seen, s.before, s.after = v.last, s.after, nil
+	s.seen = v.last
+	s.before = s.after
+	s.after = nil
 }
 
 // possible returns how many servers can have voted for a server in its term, including itself. older reports

@@ -126,7 +126,8 @@ func Parse(name string, data []byte) (Bug, error) {
 	archive := txtar.Parse(data)
 	fields := map[string]string{}
 	for line := range strings.Lines(string(archive.Comment)) {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
 		key, value, ok := strings.Cut(line, ": ")
@@ -135,14 +136,16 @@ func Parse(name string, data []byte) (Bug, error) {
 		}
 		fields[key] = value
 	}
-	if b.Lab = fields["lab"]; b.Lab == "" {
+	b.Lab = fields["lab"]
+	if b.Lab == "" {
 		b.Lab = "raft"
 	}
 	delete(fields, "lab")
 	for key, to := range map[string]*string{
 		"title": &b.Title, "breaks": &b.Breaks, "part": &b.Part, "area": &b.Area, "source": &b.Source,
 	} {
-		if *to = fields[key]; *to == "" {
+		*to = fields[key]
+		if *to == "" {
 			return fail("expected a line %q", key+": ...")
 		}
 		delete(fields, key)

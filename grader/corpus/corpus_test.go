@@ -123,7 +123,8 @@ func TestEveryKindIsPlanted(t *testing.T) {
 	}
 	kinds, planted := 0, 0
 	for _, row := range regexp.MustCompile(`(?m)^\| (\d+) \|.*\| (.*) \|$`).FindAllStringSubmatch(string(page), -1) {
-		if kinds++; row[1] != strconv.Itoa(kinds) {
+		kinds++
+		if row[1] != strconv.Itoa(kinds) {
 			t.Fatalf("row %d of docs/bugs.md is of kind %s", kinds, row[1])
 		}
 		var names []string

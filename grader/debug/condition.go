@@ -92,7 +92,9 @@ func (v variable) value(state [][]host.Field) string {
 func elements(list string) []string {
 	list = strings.TrimSuffix(strings.TrimPrefix(list, "["), "]")
 	var out []string
-	depth, quoted, from := 0, false, 0
+	depth := 0
+	quoted := false
+	from := 0
 	for i, r := range list {
 		switch {
 		case r == '"' && (i == 0 || list[i-1] != '\\'):

@@ -153,7 +153,8 @@ func (d *Debugger) move(arg string, by int) string {
 	n := 1
 	if arg != "" {
 		var err error
-		if n, err = strconv.Atoi(arg); err != nil || n < 1 {
+		n, err = strconv.Atoi(arg)
+		if err != nil || n < 1 {
 			return d.say("expected a number of steps, found %q", "应为步数，实为 %q", arg)
 		}
 	}
@@ -354,7 +355,8 @@ func (d *Debugger) step() string {
 		}
 		text := fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After)
 		if c.Before == "" { // the server has just started
-			if text = c.Field + " = " + c.After; slices.Contains(empty, c.After) {
+			text = c.Field + " = " + c.After
+			if slices.Contains(empty, c.After) {
 				continue
 			}
 		}

@@ -95,7 +95,8 @@ func (d *Debugger) causeStep() int {
 // failingStep returns the number of the last step up to the failure. After a stall, the run goes on for a moment to
 // look for a deadlock.
 func (d *Debugger) failingStep() int {
-	n, f := len(d.rec.Steps), d.rec.Test.Failure
+	n := len(d.rec.Steps)
+	f := d.rec.Test.Failure
 	for f != nil && n > 1 && d.rec.Steps[n-1].Time > f.Time {
 		n--
 	}
@@ -137,7 +138,8 @@ func (d *Debugger) stepAt(t, precision sim.Time) int {
 func parseTime(text string) (t, precision sim.Time, ok bool) {
 	number, unit := text, sim.Second
 	if rest, ok := strings.CutSuffix(text, "ms"); ok {
-		number, unit = rest, sim.Millisecond
+		number = rest
+		unit = sim.Millisecond
 	}
 	number = strings.TrimSpace(strings.TrimRight(number, "s秒"))
 	_, decimals, hasPoint := strings.Cut(number, ".")

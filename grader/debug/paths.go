@@ -76,7 +76,8 @@ func (d *Debugger) notFollowed(end sim.Time) string {
 // lastPeriod returns the time of the stall, or else that from a second before this step to the end.
 func (d *Debugger) lastPeriod() (from, to sim.Time) {
 	f := d.rec.Test.Failure
-	switch from = max(0, d.now()-sim.Second); {
+	from = max(0, d.now()-sim.Second)
+	switch {
 	case f == nil:
 		return from, d.rec.Outcome.Run.Virtual
 	case f.Kind == check.Liveness && len(f.Activity) > 0:

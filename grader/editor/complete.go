@@ -76,7 +76,8 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 	}
 	for i := range c.items { // the hole has moved what follows it
 		if e := c.items[i].Import; e != nil && e.From > at {
-			e.From, e.To = e.From-len(hole), e.To-len(hole)
+			e.From = e.From - len(hole)
+			e.To = e.To - len(hole)
 		}
 	}
 	return from, c.items

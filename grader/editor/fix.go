@@ -92,7 +92,8 @@ func (x *file) removeImport(pos token.Pos) (Edit, bool) {
 
 // lines removes a node. If nothing else is on its lines, they go too.
 func (x *file) lines(n ast.Node) Edit {
-	from, to := x.offset(n.Pos()), x.offset(n.End())
+	from := x.offset(n.Pos())
+	to := x.offset(n.End())
 	start := strings.LastIndexByte(x.text[:from], '\n') + 1
 	end := len(x.text)
 	if i := strings.IndexByte(x.text[to:], '\n'); i >= 0 {

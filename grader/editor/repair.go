@@ -29,7 +29,9 @@ func repairDeclaration(lines []string) {
 	count, line := syntaxErrors(lines)
 	for count > 0 {
 		// An unfinished line is often noticed on the next one.
-		best, bestCount, bestLine := -1, count, 0
+		best := -1
+		bestCount := count
+		bestLine := 0
 		for _, i := range []int{line, line - 1} {
 			if i < 1 || i >= len(lines) || strings.Contains(lines[i], hole) {
 				continue
@@ -37,7 +39,9 @@ func repairDeclaration(lines []string) {
 			old := lines[i]
 			lines[i] = blank(old)
 			if n, next := syntaxErrors(lines); n < bestCount {
-				best, bestCount, bestLine = i, n, next
+				best = i
+				bestCount = n
+				bestLine = next
 			}
 			lines[i] = old
 		}
@@ -45,7 +49,8 @@ func repairDeclaration(lines []string) {
 			break
 		}
 		lines[best] = blank(lines[best])
-		count, line = bestCount, bestLine
+		count = bestCount
+		line = bestLine
 	}
 	if count > 0 && !strings.Contains(strings.Join(lines, ""), hole) {
 		for i := range lines {

@@ -78,7 +78,9 @@ type folder struct {
 
 func (w *Workspace) open(texts Files) *folder {
 	if w.fset == nil {
-		w.fset, w.parsed, w.packages = token.NewFileSet(), make(map[string]*file), make(map[string]*pkg)
+		w.fset = token.NewFileSet()
+		w.parsed = make(map[string]*file)
+		w.packages = make(map[string]*pkg)
 	}
 	f := &folder{Workspace: w, texts: maps.Clone(texts), dirs: make(map[string][]string), done: make(map[string]*pkg)}
 	for name, text := range w.Stubs {

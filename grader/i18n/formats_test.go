@@ -114,7 +114,8 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 			}
 		}
 		for i := range len(call.Args) - 1 {
-			en, zh := text(call.Args[i]), text(call.Args[i+1])
+			en := text(call.Args[i])
+			zh := text(call.Args[i+1])
 			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && i == 0 && slices.Contains([]string{"New", "Sprintf", "Errorf"}, sel.Sel.Name) {
 				if pkg, ok := sel.X.(*ast.Ident); ok && pkg.Name == "i18n" && en != "" {
 					found(fset.Position(call.Pos()), en, zh)

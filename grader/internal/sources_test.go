@@ -23,7 +23,8 @@ type source struct {
 
 // sources parses all Go files but the fixtures.
 func sources(t *testing.T) (all []source) {
-	root, lines := os.DirFS("../.."), token.NewFileSet()
+	root := os.DirFS("../..")
+	lines := token.NewFileSet()
 	err := fs.WalkDir(root, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -87,7 +88,8 @@ func TestEachReaderKnowsEachRequest(t *testing.T) {
 		if len(missing) == len(requests) {
 			continue // it is about something else
 		}
-		if found = true; len(missing) > 0 {
+		found = true
+		if len(missing) > 0 {
 			t.Errorf("%s: handle %s, or list it as ignored", place, strings.Join(missing, ", "))
 		}
 	}

@@ -80,7 +80,8 @@ func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if files, err = b.Apply(files); err != nil {
+	files, err = b.Apply(files)
+	if err != nil {
 		t.Fatal(err)
 	}
 	lab, err := grader.OpenLab(b.Lab)
@@ -104,13 +105,15 @@ func failing(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	}
 	for _, r := range slices.Concat(likely, runs) {
 		s := &Session{run: r, lab: lab, recording: recording{}}
-		if s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r); err != nil {
+		s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r)
+		if err != nil {
 			t.Fatal(err)
 		}
 		if s.Sandbox.Failure == nil {
 			continue
 		}
-		if s.Sandbox.Failure.Cause, err = findCause(t.Context(), lab, src, r, build.Options{}); err != nil {
+		s.Sandbox.Failure.Cause, err = findCause(t.Context(), lab, src, r, build.Options{})
+		if err != nil {
 			t.Fatal(err)
 		}
 		if err := s.compile(t.Context(), src, build.Options{}); err != nil {

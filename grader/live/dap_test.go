@@ -100,7 +100,8 @@ func (e *editor) wait(out any, events ...string) string {
 	for {
 		var m message
 		if len(e.events) > 0 {
-			m, e.events = e.events[0], e.events[1:]
+			m = e.events[0]
+			e.events = e.events[1:]
 		} else {
 			m = e.read()
 		}

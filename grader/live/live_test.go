@@ -99,7 +99,8 @@ func debug(t *testing.T, s *Session) (port int, result func() (*grader.Outcome, 
 	port = l.Addr().(*net.TCPAddr).Port
 	l.Close()
 
-	ready, ended := make(chan bool), make(chan error, 1)
+	ready := make(chan bool)
+	ended := make(chan error, 1)
 	dlv := delve(t)
 	var out *grader.Outcome
 	go func() {

@@ -42,7 +42,8 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 	exact := map[string]int{}
 	for _, r := range runs {
 		s := &Session{run: r, lab: lab, program: native, recording: recording{}}
-		if s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r); err != nil {
+		s.Sandbox, err = program.WithServers(s.recording.factory).Run(t.Context(), r)
+		if err != nil {
 			t.Fatal(err)
 		}
 		recorded := s.recording

@@ -48,7 +48,8 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	}
 	p := &process{dir: dir, ended: make(chan struct{}), output: &output{to: out, listens: make(chan struct{})}}
 	name := filepath.Join(dir, "host")
-	if p.socket, err = net.Listen("unix", name); err != nil {
+	p.socket, err = net.Listen("unix", name)
+	if err != nil {
 		os.RemoveAll(dir)
 		return nil, err
 	}
@@ -57,7 +58,8 @@ func startProcess(out io.Writer, command ...string) (*process, error) {
 	// with virtual time.
 	p.cmd.Env = append(os.Environ(), "RAFTLAB_HOST="+name, "GODEBUG=asynctimerchan=0,asyncpreemptoff=1")
 	p.cmd.Dir = dir
-	p.cmd.Stdout, p.cmd.Stderr = p.output, p.output
+	p.cmd.Stdout = p.output
+	p.cmd.Stderr = p.output
 	p.cmd.WaitDelay = time.Second
 	dieWithParent(p.cmd)
 	if err := p.cmd.Start(); err != nil {
@@ -196,7 +198,8 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 
 func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	p.connect.Do(func() {
-		if p.conn, p.err = p.socket.Accept(); p.err == nil {
+		p.conn, p.err = p.socket.Accept()
+		if p.err == nil {
 			p.in = bufio.NewReader(p.conn)
 		}
 	})
@@ -206,7 +209,8 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 	if p.limit > 0 {
 		p.conn.SetDeadline(time.Now().Add(p.limit))
 	}
-	if p.err = json.NewEncoder(p.conn).Encode(m); p.err != nil {
+	p.err = json.NewEncoder(p.conn).Encode(m)
+	if p.err != nil {
 		return fx, 0, p.err
 	}
 	fx, next, err := native.Answer(p.in, servers, fx)

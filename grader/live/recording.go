@@ -49,10 +49,14 @@ type recorded struct {
 func (r *recorded) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	fx, next := r.Server.Step(now, ev, fx)
 	r.steps = append(r.steps, step{begin: now})
-	r.replay.Turns, r.replay.Choices = append(r.replay.Turns, nil), append(r.replay.Choices, nil)
+	r.replay.Turns = append(r.replay.Turns, nil)
+	r.replay.Choices = append(r.replay.Choices, nil)
 	last := len(r.steps) - 1
-	s, turns, choices := &r.steps[last], &r.replay.Turns[last], &r.replay.Choices[last]
-	if s.caller = -1; ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
+	s := &r.steps[last]
+	turns := &r.replay.Turns[last]
+	choices := &r.replay.Choices[last]
+	s.caller = -1
+	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
 		s.caller = ev.From
 	}
 	fx = slices.DeleteFunc(fx, func(e sim.Effect) bool {
@@ -97,7 +101,8 @@ func (r recording) stopAt(f *grader.Failure) (stops []Stop, places []string) {
 		place = cmp.Or(place, s.place)
 		k := slices.Index(places, place)
 		if k < 0 {
-			k, places = len(places), append(places, place)
+			k = len(places)
+			places = append(places, place)
 		}
 		if k >= maxStops || s.stops&(1<<k) != 0 {
 			return

@@ -52,7 +52,8 @@ func Lab() raft.Config {
 func New(o Options) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		cfg := o.Config
-		cfg.ID, cfg.Seed = raft.ID(node+1), seed
+		cfg.ID = raft.ID(node + 1)
+		cfg.Seed = seed
 		s := &server{cfg: cfg, oneWay: o.OneWay}
 		if o.Service != nil {
 			s.service = o.Service(node)
@@ -134,7 +135,8 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	if err != nil {
 		return err
 	}
-	if s.core, err = raft.New(s.cfg, disk, now); err != nil {
+	s.core, err = raft.New(s.cfg, disk, now)
+	if err != nil {
 		return err
 	}
 	s.applied = s.core.Status().Applied
@@ -174,7 +176,8 @@ func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]
 		err = s.core.TransferLeadership(now, raft.ID(r.Index+1))
 	case "members":
 		var voters, learners []raft.ID
-		if voters, learners, err = parseMembers(string(r.Data)); err == nil {
+		voters, learners, err = parseMembers(string(r.Data))
+		if err == nil {
 			err = s.core.ChangeMembership(now, voters, learners)
 		}
 	case request.Kill, request.BeginHolds, request.EndHolds: // the core has no goroutines to stop
@@ -304,10 +307,12 @@ func (s *server) send(fx []sim.Effect, m *raft.Message) []sim.Effect {
 	switch {
 	case s.oneWay || m.Kind == raft.TimeoutNow:
 	case m.Kind.IsReply():
-		msg.Kind, msg.Call = sim.MsgReply, s.serving
+		msg.Kind = sim.MsgReply
+		msg.Call = s.serving
 	default:
 		s.call++
-		msg.Kind, msg.Call = sim.MsgCall, s.call
+		msg.Kind = sim.MsgCall
+		msg.Call = s.call
 	}
 	return append(fx, sim.Effect{Kind: sim.Send, To: int(m.To) - 1, Msg: msg})
 }

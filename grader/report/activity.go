@@ -120,7 +120,8 @@ func (r *Report) waits(f *grader.Failure) {
 // nextStep writes the command that asks the debugger the next question. shown says that the reader has seen the
 // failure's paths.
 func (r *Report) nextStep(t *grader.TestResult, shown bool) {
-	question, debugger := nextQuestion(t.Failure, shown), debugCommand(r.replay(t))
+	question := nextQuestion(t.Failure, shown)
+	debugger := debugCommand(r.replay(t))
 	if question == "" || debugger == "" {
 		return
 	}
@@ -130,7 +131,8 @@ func (r *Report) nextStep(t *grader.TestResult, shown bool) {
 		question = "'jump cause; " + question + "'"
 	}
 	label := r.in(i18n.New("Next:", "下一步："))
-	echo, gap := "echo "+question+" |", " "
+	echo := "echo " + question + " |"
+	gap := " "
 	if width("  "+label+" "+echo+gap+debugger) > r.o.Width {
 		gap = "\n    " // a shell continues a line that ends with a pipe
 	}
@@ -176,7 +178,8 @@ func nextQuestion(f *grader.Failure, shown bool) string {
 // nextStuck returns the stuck node. Once the reader has seen its paths, a peer comes first if it is a client
 // whose paths had no room, or a server with a line of the cause. The leader of a stuck follower always does.
 func nextStuck(f *grader.Failure, shown bool) int {
-	a, last := f.Activity[0], f.Activity[len(f.Activity)-1]
+	a := f.Activity[0]
+	last := f.Activity[len(f.Activity)-1]
 	switch {
 	case last.Node != a.Node && last.Node < f.Servers: // its leader
 		return last.Node

@@ -43,7 +43,8 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 			Server: 1, Variable: variable, Lines: []diagnosis.Line{{File: "raft/a.go", Line: 1}},
 		}
 
-		out, want := unwrapped(report.Options{}, res), "echo 'jump cause; "+question+"' | grade debug"
+		out := unwrapped(report.Options{}, res)
+		want := "echo 'jump cause; " + question + "' | grade debug"
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s in:\n%s", want, out)
 		}
@@ -66,7 +67,8 @@ func TestSummaryHasWaitsWhateverTheCause(t *testing.T) {
 		for _, cause := range []*grader.Cause{nil, {Kind: "stall"}, {Kind: "wrong", What: i18n.Verbatim("It errs.")}} {
 			res := sample()
 			f := report.FixFirst(res).Failure
-			f.Property, f.Cause = property, cause
+			f.Property = property
+			f.Cause = cause
 			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []activity.Wait{{Count: 3, Function: "ticker"}}}}
 
 			if out := unwrapped(report.Options{}, res); !strings.Contains(out, "3× ticker") {

@@ -60,7 +60,8 @@ func (r *Report) briefCause(f *grader.Failure, d detail) {
 	if f.Cause == nil {
 		return
 	}
-	lines, places := f.Cause.Lines[:d.lines], 0
+	lines := f.Cause.Lines[:d.lines]
+	places := 0
 	if d.paths {
 		lines = slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return inPaths(f, l) })
 	}
@@ -93,7 +94,8 @@ func (r *Report) sourceLine(place, code, role string, always bool) {
 	head, indent := "    "+r.p.accent(place)+"  ", strings.Repeat(" ", 6+width(place))
 	if r.o.Width-len(indent) < 20 { // the place leaves no room
 		r.printf("    %s\n", r.p.accent(place))
-		head, indent = "      ", "      "
+		head = "      "
+		indent = "      "
 	}
 	room := r.o.Width - len(indent)
 	lines := wrapSome(code, room)
@@ -138,7 +140,8 @@ func (r *Report) otherCauses(groups [][]*grader.TestResult, d detail) {
 		return
 	}
 	r.section(r.m.others, "")
-	shown, column := groups[1:1+d.others], 0
+	shown := groups[1 : 1+d.others]
+	column := 0
 	for _, tests := range shown {
 		column = max(column, width(placeOrName(tests)))
 	}

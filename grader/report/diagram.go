@@ -28,7 +28,8 @@ func (r *Report) spaceTimeDiagram(f *grader.Failure) {
 	for _, e := range events {
 		gutter, style := " ", r.p.plain
 		if e.Violation {
-			gutter, style = r.g.mark, r.p.bad
+			gutter = r.g.mark
+			style = r.p.bad
 		} else if e.Server < 0 || e.Peer >= 0 {
 			style = r.p.dim
 		}
@@ -100,7 +101,8 @@ func (r *Report) row(n int, e grader.TimelineEvent) string {
 	from, to := e.Server, e.Peer
 	cells := make([]string, n*laneWidth)
 	arrow := from >= 0 && to >= 0 && from != to && !e.Violation
-	lo, hi := min(from, to)*laneWidth, max(from, to)*laneWidth
+	lo := min(from, to) * laneWidth
+	hi := max(from, to) * laneWidth
 	for c := range cells {
 		switch {
 		case arrow && c > lo && c < hi:

@@ -171,7 +171,8 @@ func (r *Report) history(f *grader.Failure) {
 	r.printf("\n")
 	r.pair(r.m.expected, r.in(f.Expected), width(r.m.expected)+2, r.p.add)
 	r.section(r.m.history, "")
-	from, to := f.History[0].Call, f.History[0].Call
+	from := f.History[0].Call
+	to := f.History[0].Call
 	who := 0
 	for _, o := range f.History {
 		to = max(to, o.Call, o.Return)
@@ -179,9 +180,12 @@ func (r *Report) history(f *grader.Failure) {
 	}
 	column := func(t sim.Time) int { return int(int64(barWidth-1) * int64(t-from) / max(1, int64(to-from))) }
 	for i, o := range f.History {
-		a, b, end := column(o.Call), barWidth-1, r.g.right
+		a := column(o.Call)
+		b := barWidth - 1
+		end := r.g.right
 		if o.Return >= 0 {
-			b, end = column(o.Return), r.g.barEnd
+			b = column(o.Return)
+			end = r.g.barEnd
 		}
 		bar := strings.Repeat(" ", a) + r.g.barBegin + strings.Repeat(r.g.dash, max(0, b-a-1))
 		if b > a {
@@ -403,7 +407,8 @@ func (r *Report) excerpt(pos string) {
 		if n < at-1 {
 			continue
 		}
-		mark, num := r.p.bad(r.g.mark), strconv.Itoa(n)
+		mark := r.p.bad(r.g.mark)
+		num := strconv.Itoa(n)
 		for _, l := range wrapSome(strings.TrimRight(clean(scan.Text()), " "), max(r.o.Width-11, 20)) {
 			if n == at {
 				r.printf("  %s %s %s %s\n", mark, padLeft(num, 4), r.p.dim(r.g.bar), r.p.bold(l))

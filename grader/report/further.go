@@ -26,7 +26,8 @@ func Tally(res *grader.Result, lang string) string {
 			if *t.InCourse {
 				c = &course
 			}
-			if c.all++; t.Status == grader.Passed {
+			c.all++
+			if t.Status == grader.Passed {
 				c.passed++
 			}
 		}

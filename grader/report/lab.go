@@ -19,7 +19,8 @@ func (r *Report) Lab(lab *grader.Lab) {
 		left := pad(p.Name, 26) + " " + p.Title.In(r.o.Lang)
 		r.printf("\n%s%s%s\n", r.p.bold(pad(left, max(r.o.Width-20, width(left)+1))), r.p.dim(pad(also, 12)), r.p.bold(padLeft(number(p.Points), 6)))
 		for _, t := range p.Tests {
-			name, title := pad(t.Name+" ", 25), t.Title.In(r.o.Lang)
+			name := pad(t.Name+" ", 25)
+			title := t.Title.In(r.o.Lang)
 			room := max(r.o.Width-2-width(name)-6, 10)
 			r.printf("  %s%s%s\n", name, pad(cut(title, room-1), room), r.p.dim(padLeft(number(t.Points), 6)))
 		}

@@ -22,7 +22,10 @@ func (r *Report) spellOut(text string) string {
 	owner := "" // of the last variable, so that a list of changes names its server once
 	return shortName.ReplaceAllStringFunc(text, func(found string) string {
 		m := shortName.FindStringSubmatch(found)
-		from, to, letter, variable := m[1], m[2], m[3], m[5]
+		from := m[1]
+		to := m[2]
+		letter := m[3]
+		variable := m[5]
 		if from != "" {
 			return from + r.g.becomes + to // the lanes of the event log have these numbers
 		}

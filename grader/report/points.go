@@ -153,7 +153,8 @@ func countTests(parts ...grader.PartResult) (c testCount) {
 				c.skipped++
 				continue
 			}
-			if c.ran++; t.Status == grader.Passed {
+			c.ran++
+			if t.Status == grader.Passed {
 				c.passed++
 			}
 		}
@@ -201,7 +202,8 @@ func (r *Report) undecided(res *grader.Result) {
 				if len(run.Undecided) == 0 {
 					continue
 				}
-				if runs++; first == "" {
+				runs++
+				if first == "" {
 					first = fmt.Sprintf("%s/%s, seed %d: %q", t.Part, t.Name, run.Seed, run.Undecided)
 				}
 			}

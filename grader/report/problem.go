@@ -98,7 +98,9 @@ func ErrorJSON(err error) []byte {
 	var se *script.Error
 	switch {
 	case errors.As(err, &be):
-		b.Kind, b.Problems, b.More = be.Kind, be.Problems, be.More
+		b.Kind = be.Kind
+		b.Problems = be.Problems
+		b.More = be.More
 	case errors.As(err, &se):
 		b.Problems = []submission.Problem{{File: se.Pos, Reason: i18n.Verbatim(se.Msg)}}
 	}

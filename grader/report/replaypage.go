@@ -191,7 +191,8 @@ func Decode(t *sim.Trace) *Decoded {
 		key := kind + string(data)
 		ids, ok := known[key]
 		if !ok {
-			if left -= len(data); left < 0 {
+			left -= len(data)
+			if left < 0 {
 				continue
 			}
 			if kind == "command" {

@@ -160,7 +160,8 @@ func (r *Report) Test(t *grader.TestResult) {
 	case grader.Skipped:
 		word, style = r.m.skip, r.p.dim
 	case grader.NotGraded:
-		word, style = r.m.ungraded, r.p.engine
+		word = r.m.ungraded
+		style = r.p.engine
 	}
 	points := number(t.Points) + "/" + number(t.Max)
 	if t.Status == grader.Skipped {

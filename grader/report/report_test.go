@@ -45,14 +45,17 @@ func golden(t *testing.T, name string, got []byte) {
 
 // sample is a result with a failure of every kind, and everything that one can hold.
 func sample() *grader.Result {
-	text, same := i18n.New, i18n.Verbatim
+	text := i18n.New
+	same := i18n.Verbatim
 	test := func(part, name, en, zh string, f *grader.Failure) grader.TestResult {
 		t := grader.TestResult{
 			Name: name, Part: part, Title: text(en, zh), Status: grader.Passed, Points: 5, Max: 5,
 			Runs: []grader.RunResult{{Seed: 3, Status: grader.Passed}, {Seed: 4, Status: grader.Passed}},
 		}
 		if f != nil {
-			t.Status, t.Points, t.Failure = grader.Failed, 0, f
+			t.Status = grader.Failed
+			t.Points = 0
+			t.Failure = f
 			t.Runs[1].Status = grader.Failed
 		}
 		return t
@@ -125,10 +128,13 @@ func show(o report.Options, res *grader.Result) []byte {
 
 func TestReport(t *testing.T) {
 	passed := sample()
-	passed.Status, passed.Points, passed.Max = grader.Passed, 5, 5
+	passed.Status = grader.Passed
+	passed.Points = 5
+	passed.Max = 5
 	passed.Parts = passed.Parts[:1]
 	lost := sample()
-	lost.Status, lost.Parts = grader.NotGraded, lost.Parts[:1]
+	lost.Status = grader.NotGraded
+	lost.Parts = lost.Parts[:1]
 	for _, c := range []struct {
 		name string
 		o    report.Options

@@ -72,7 +72,8 @@ func TestLaterPartsAppearOnlyInStoredResults(t *testing.T) {
 func TestUnwrittenCodeComesBeforeALaterPartsLine(t *testing.T) {
 	res := withCauses(0, 2)
 	unwritten := &res.Parts[0].Tests[0]
-	unwritten.Failure.Unfinished, unwritten.Failure.Code = true, ""
+	unwritten.Failure.Unfinished = true
+	unwritten.Failure.Code = ""
 	if got := report.FixFirst(res); got != unwritten {
 		t.Errorf("got the failure in %s", got.Part)
 	}

@@ -41,7 +41,9 @@ type detail struct {
 
 // aroundPaths returns the detail without the sections that paths replace.
 func (d detail) aroundPaths() detail {
-	d.steps, d.variables, d.difference = 0, false, false
+	d.steps = 0
+	d.variables = false
+	d.difference = false
 	return d
 }
 
@@ -140,11 +142,14 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	f := r.withTellingEvents(groups[0][0].Failure)
 
 	draft := *r
-	draft.o.Budgets, draft.o.State = false, false
+	draft.o.Budgets = false
+	draft.o.State = false
 	draft.o.Hints = min(r.o.Hints, fittedHints)
 
 	d := draft.fullDetail(f)
-	d.stack, d.next, d.waits = false, false, false
+	d.stack = false
+	d.next = false
+	d.waits = false
 	d.variables = !hasLines(f) && !f.Unfinished
 	d.difference = needsDifference(f)
 	d.others = min(len(groups)-1, mostOthers)
@@ -153,7 +158,8 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 	}
 
 	withPaths := d.aroundPaths()
-	withPaths.waits, withPaths.next = true, true
+	withPaths.waits = true
+	withPaths.next = true
 	withPaths.hints = min(d.hints, 1)
 	if d.paths && draft.shorten(res, groups, &withPaths, cuts(&withPaths, f), screen+pathsRoom) {
 		d = withPaths
@@ -166,7 +172,9 @@ func (r *Report) summary(res *grader.Result, groups [][]*grader.TestResult) {
 		}
 	}
 
-	d.stack, d.next, d.waits = true, true, true
+	d.stack = true
+	d.next = true
+	d.waits = true
 	d.variables = d.variables || r.o.State
 	if r.o.Hints > fittedHints {
 		d.hints = r.o.Hints

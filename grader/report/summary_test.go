@@ -22,14 +22,16 @@ func withCauses(lines ...int) *grader.Result {
 	res.Parts = nil
 	for i, n := range lines {
 		test.Part, test.Failure = fmt.Sprint("part", i), new(*test.Failure)
-		if test.Failure.Cause = nil; n > 0 {
+		test.Failure.Cause = nil
+		if n > 0 {
 			line := diagnosis.Line{File: "raft/a.go", Line: n, Text: "rf.commit = n \x1b[2J"}
 			test.Failure.Cause = &grader.Cause{
 				Title: i18n.New("First wrong step", "第一个错误步骤"), What: i18n.Verbatim(strings.Repeat("It commits. ", 10)),
 				Lines: slices.Repeat([]diagnosis.Line{line}, 3), Prints: []string{"a", "b", "c"},
 			}
 		}
-		part.Name, part.Tests = test.Part, []grader.TestResult{test}
+		part.Name = test.Part
+		part.Tests = []grader.TestResult{test}
 		res.Parts = append(res.Parts, part)
 	}
 	return res
@@ -81,7 +83,8 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 	const condition = "if args.PrevLogIndex > rf.lastIndex() || rf.entry(args.PrevLogIndex).Term != args.PrevLogTerm {"
 	res := inOnePart(withCauses(1, 2, 3))
 	res.Parts[0].Tests[0].Failure.Cause.Lines[0].Text = condition
-	out, sentence := unwrapped(report.Options{Hints: 2}, res), strings.TrimSpace(strings.Repeat("It commits. ", 10))
+	out := unwrapped(report.Options{Hints: 2}, res)
+	sentence := strings.TrimSpace(strings.Repeat("It commits. ", 10))
 	if !strings.Contains(out, condition) || strings.Count(out, sentence) != 3 {
 		t.Errorf("want the whole condition and three whole sentences:\n%s", out)
 	}
@@ -105,12 +108,17 @@ func TestMoreHintsHideNoCause(t *testing.T) {
 func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 	for part, stepFirst := range map[string]bool{"part0": false, "part1": true} {
 		res := withCauses(1, 2)
-		panicked, wrong := &res.Parts[0].Tests[0], &res.Parts[1].Tests[0]
+		panicked := &res.Parts[0].Tests[0]
+		wrong := &res.Parts[1].Tests[0]
 		f := panicked.Failure
-		panicked.Part, panicked.Runs = part, []grader.RunResult{{Seed: f.Seed, WrongSteps: []grader.WrongStep{{Rule: "entry-dropped"}}}}
-		f.Kind, f.Property, f.Code = check.Fault, string(check.NoPanic), "raft/a.go:1"
+		panicked.Part = part
+		panicked.Runs = []grader.RunResult{{Seed: f.Seed, WrongSteps: []grader.WrongStep{{Rule: "entry-dropped"}}}}
+		f.Kind = check.Fault
+		f.Property = string(check.NoPanic)
+		f.Code = "raft/a.go:1"
 		f.Cause = &grader.Cause{Rule: "stopped", Lines: f.Cause.Lines}
-		wrong.Failure.Kind, wrong.Failure.Cause.Rule = check.Liveness, "entry-dropped"
+		wrong.Failure.Kind = check.Liveness
+		wrong.Failure.Cause.Rule = "entry-dropped"
 		if (report.FixFirst(res) == wrong) != stepFirst {
 			t.Errorf("a panic in %s: want the step first: %t", part, stepFirst)
 		}
@@ -121,7 +129,8 @@ func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
 	res := withCauses(7, 7)
 	res.Parts[1].Tests[0].Part = "part0"
 	f := res.Parts[0].Tests[0].Failure
-	f.Kind, f.Property = check.Fault, string(check.NoPanic)
+	f.Kind = check.Fault
+	f.Property = string(check.NoPanic)
 	out := unwrapped(report.Options{}, res)
 	if report.FixFirst(res).Failure == f || !strings.Contains(out, "a panic at raft/apply.go:3 follows") {
 		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)

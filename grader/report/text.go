@@ -58,7 +58,8 @@ func cut(s string, n int) string {
 	}
 	w := 0
 	for i, r := range s {
-		if w += runeWidth(r); w > n-1 {
+		w += runeWidth(r)
+		if w > n-1 {
 			return s[:i] + "…"
 		}
 	}

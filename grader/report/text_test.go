@@ -11,7 +11,8 @@ import (
 
 // Every text stands in every language, and takes the same arguments in each.
 func TestMessagesAreComplete(t *testing.T) {
-	en, zh := reflect.ValueOf(english), reflect.ValueOf(chinese)
+	en := reflect.ValueOf(english)
+	zh := reflect.ValueOf(chinese)
 	for i := range en.NumField() {
 		name := en.Type().Field(i).Name
 		if en.Field(i).IsZero() || zh.Field(i).IsZero() {

@@ -79,7 +79,8 @@ func (r *Report) variableTable(rows [][]string) {
 // wideVariable writes each server's value on a separate line. Only Options.State shows long values in full.
 func (r *Report) wideVariable(row grader.StateRow) {
 	name := clean(row.Field)
-	nameWidth, nodeWidth := width(name), width(r.node(len(row.Values)-1, 0))
+	nameWidth := width(name)
+	nodeWidth := width(r.node(len(row.Values)-1, 0))
 	indent := 4 + nameWidth + 2 + nodeWidth + 2
 	room := max(r.o.Width-indent, 20)
 

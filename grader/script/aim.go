@@ -68,10 +68,12 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	m := new(awaitedMessage)
-	if m.a, err = numbers(one, r.checkNode); err != nil {
+	m.a, err = numbers(one, r.checkNode)
+	if err != nil {
 		return nil, err
 	}
-	if m.b, err = numbers(other, r.checkNode); err != nil {
+	m.b, err = numbers(other, r.checkNode)
+	if err != nil {
 		return nil, err
 	}
 	r.awaited = append(r.awaited, m)

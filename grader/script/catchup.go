@@ -52,7 +52,8 @@ func (r *runner) demandCatchUp(within sim.Time, index goal) error {
 		return r.violate(v)
 	}
 	v.Time = r.cluster.Now()
-	if v = r.findDeadlock(v); v.Property == check.Recovery {
+	v = r.findDeadlock(v)
+	if v.Property == check.Recovery {
 		repaired, err := r.spread()
 		if err == nil && repaired && !r.lazyRepair {
 			r.lazyRepair, err = r.repairsLazily(leader)
@@ -77,7 +78,8 @@ func (r *runner) catchUp(within sim.Time, index goal) (leader int, err error) {
 // catchUpBriefly is like catchUp, but after soonEnough it waits only for a leader.
 func (r *runner) catchUpBriefly(within sim.Time, index goal) (leader int, err error) {
 	end := r.cluster.Now() + within
-	if leader, err = r.catchUp(min(soonEnough, within), index); err == nil && leader < 0 {
+	leader, err = r.catchUp(min(soonEnough, within), index)
+	if err == nil && leader < 0 {
 		_, err = r.wait(end, func() bool { return r.settledLeader() >= 0 })
 		leader = r.settledLeader()
 	}

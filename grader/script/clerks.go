@@ -24,7 +24,8 @@ func (r *runner) clerkYear() (int, error) {
 
 // mNewClerk replaces a client's clerk.
 func (r *runner) mNewClerk(a call) (starlark.Value, error) {
-	client, within := 0, duration(clientTimeout)
+	client := 0
+	within := duration(clientTimeout)
 	if err := a.unpack("client", &client, "within?", &within); err != nil {
 		return nil, err
 	}
@@ -33,7 +34,9 @@ func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 
 // mUseClerk lets a client continue with one of many clerks, which it makes at their first use.
 func (r *runner) mUseClerk(a call) (starlark.Value, error) {
-	client, number, within := 0, uint64(0), duration(clientTimeout)
+	client := 0
+	number := uint64(0)
+	within := duration(clientTimeout)
 	if err := a.unpack("client", &client, "number", &number, "within?", &within); err != nil {
 		return nil, err
 	}

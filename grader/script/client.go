@@ -223,8 +223,10 @@ func readAnswer(o *history.Operation, e *sim.Effect) error {
 	if err != nil || len(results) == 0 {
 		return fmt.Errorf("answered what is no answer: %v", err)
 	}
-	o.Err, o.GotVersion = results[0], e.Index
-	if o.Results = results[1:]; len(o.Results) > 0 {
+	o.Err = results[0]
+	o.GotVersion = e.Index
+	o.Results = results[1:]
+	if len(o.Results) > 0 {
 		o.Result = o.Results[0]
 	}
 	return nil
@@ -243,7 +245,8 @@ func (r *runner) mClient(a call) (starlark.Value, error) {
 func (r *runner) clientUp(n int) bool { return r.cluster.Stats(n).Steps > 0 && r.cluster.Up(n) }
 
 func (r *runner) mGet(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "get"}, duration(0)
+	o := &history.Operation{Op: "get"}
+	within := duration(0)
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}
@@ -257,7 +260,8 @@ func (r *runner) mGet(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mPut(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "put"}, duration(0)
+	o := &history.Operation{Op: "put"}
+	within := duration(0)
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "value", &o.Value, "version?", &o.Version,
 		"within?", &within); err != nil {
 		return nil, err
@@ -267,7 +271,8 @@ func (r *runner) mPut(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mAppend(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "append"}, duration(0)
+	o := &history.Operation{Op: "append"}
+	within := duration(0)
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "value", &o.Value, "within?", &within); err != nil {
 		return nil, err
 	}
@@ -283,7 +288,8 @@ func (r *runner) mAppend(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mTestAndSet(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "testandset"}, duration(0)
+	o := &history.Operation{Op: "testandset"}
+	within := duration(0)
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "expect", &o.Expect, "value", &o.Value,
 		"within?", &within); err != nil {
 		return nil, err
@@ -315,7 +321,8 @@ func (r *runner) mAsk(a call) (starlark.Value, error) {
 	if len(a.args) < 2 {
 		return nil, errors.New("ask: expected a client, an operation and its arguments")
 	}
-	o, within := &history.Operation{Op: "ask"}, duration(0)
+	o := &history.Operation{Op: "ask"}
+	within := duration(0)
 	if err := (call{a.name, a.args[:2], a.kw}).unpack("client", &o.Client, "op", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}
@@ -339,7 +346,8 @@ func (r *runner) mAsk(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mAcquire(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "acquire"}, duration(0)
+	o := &history.Operation{Op: "acquire"}
+	within := duration(0)
 	judged := true
 	if err := a.unpack("client", &o.Client, "lock", &o.Key, "within?", &within, "judge_token?", &judged); err != nil {
 		return nil, err
@@ -351,7 +359,8 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 	if r.test.Scenario != nil && r.heldLocks[h] {
 		return starlark.None, nil // shrinking the scenario may have removed the release
 	}
-	o.AnyToken, o.Lasting = !judged, r.lab.Service.Model == history.Mutex
+	o.AnyToken = !judged
+	o.Lasting = r.lab.Service.Model == history.Mutex
 	if err := r.invoke(o, within, o.Key); err != nil {
 		return nil, err
 	}
@@ -360,7 +369,8 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mRelease(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "release"}, duration(0)
+	o := &history.Operation{Op: "release"}
+	within := duration(0)
 	if err := a.unpack("client", &o.Client, "lock", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}

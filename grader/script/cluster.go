@@ -377,7 +377,8 @@ func (r *runner) mSpawn(a call) (starlark.Value, error) {
 
 func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
 	var fn starlark.Callable
-	within, every := duration(5*sim.Second), duration(10*sim.Millisecond)
+	within := duration(5 * sim.Second)
+	every := duration(10 * sim.Millisecond)
 	if err := a.unpack("fn", &fn, "within?", &within, "every?", &every); err != nil {
 		return nil, err
 	}

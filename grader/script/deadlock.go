@@ -82,7 +82,9 @@ func (r *runner) deadlock(v *check.Violation, before map[int]string) *check.Viol
 			return p
 		}
 		d := *v
-		d.Property, d.Server, d.Stack = check.NoDeadlock, n, r.outcome.Dumps[n]
+		d.Property = check.NoDeadlock
+		d.Server = n
+		d.Stack = r.outcome.Dumps[n]
 		d.Message = i18n.Sprintf(
 			"server %d is deadlocked: %d of its goroutines wait for a lock that is never released. As a result, %v",
 			"服务器 %d 发生死锁：它有 %d 个 goroutine 在等待一把永远不会释放的锁。因此，%v", n, waiting, v.Message)

@@ -74,7 +74,9 @@ func (ld *loader) extend(name string) error {
 		l.Service = base.Service
 	}
 	if len(l.Packages) == 0 {
-		l.Packages, l.Service, l.Adapters = base.Packages, base.Service, base.Adapters
+		l.Packages = base.Packages
+		l.Service = base.Service
+		l.Adapters = base.Adapters
 		l.First = append(l.First, base.First...)
 		l.Races = append(l.Races, base.Races...)
 		l.workPerFollower = l.workPerFollower || base.workPerFollower
@@ -100,19 +102,24 @@ func (ld *loader) labCall(
 	}
 	extends = cmp.Or(extends, service)
 	var err error
-	if ld.drop, err = stringList("drop", drop); err != nil {
+	ld.drop, err = stringList("drop", drop)
+	if err != nil {
 		return nil, err
 	}
-	if l.First, err = stringList("first", first); err != nil {
+	l.First, err = stringList("first", first)
+	if err != nil {
 		return nil, err
 	}
-	if l.Races, err = stringList("races", races); err != nil {
+	l.Races, err = stringList("races", races)
+	if err != nil {
 		return nil, err
 	}
-	if ld.points, err = pointsByName(points); err != nil {
+	ld.points, err = pointsByName(points)
+	if err != nil {
 		return nil, err
 	}
-	if l.Packages, err = stringList("packages", packages); err != nil {
+	l.Packages, err = stringList("packages", packages)
+	if err != nil {
 		return nil, err
 	}
 	if l.Service.Model != "" {
@@ -131,7 +138,8 @@ func (ld *loader) labCall(
 	if len(ld.partFiles) > 0 {
 		return nil, errors.New("lab was called before")
 	}
-	if ld.partFiles, err = stringList("parts", parts); err != nil {
+	ld.partFiles, err = stringList("parts", parts)
+	if err != nil {
 		return nil, err
 	}
 	if len(ld.partFiles) == 0 || ld.lab.Name == "" {
@@ -173,13 +181,16 @@ func (ld *loader) partCall(
 			p.Editions[words[0]] = words[1:]
 		}
 	}
-	if p.Requires, err = stringList("requires", requires); err != nil {
+	p.Requires, err = stringList("requires", requires)
+	if err != nil {
 		return nil, err
 	}
-	if p.uses, err = featureList(uses); err != nil {
+	p.uses, err = featureList(uses)
+	if err != nil {
 		return nil, err
 	}
-	if p.Points, err = pointsOf(points); err != nil {
+	p.Points, err = pointsOf(points)
+	if err != nil {
 		return nil, err
 	}
 	p.Title = title.or(p.Name)
@@ -192,7 +203,9 @@ func (ld *loader) testCall(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
-	t.Config.Preempt, t.workPerFollower, t.OnlyHarm = -1, ld.lab.workPerFollower, ld.lab.OnlyHarm
+	t.Config.Preempt = -1
+	t.workPerFollower = ld.lab.workPerFollower
+	t.OnlyHarm = ld.lab.OnlyHarm
 	var title textValue
 	var points starlark.Value = starlark.MakeInt(0)
 	net := linkValue{t.Link}
@@ -213,7 +226,8 @@ func (ld *loader) testCall(
 	t.anyLog = t.OnlyHarm && !shortLog
 	var err error
 	if replaces != nil {
-		if t.Replaces, err = stringList("replaces", replaces); err != nil {
+		t.Replaces, err = stringList("replaces", replaces)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -254,10 +268,12 @@ func (ld *loader) testCall(
 	if err := cmp.Or(t.validate(ld.lab.Service.Model), t.years.validate()); err != nil {
 		return nil, fmt.Errorf("test %s: %w", t.Name, err)
 	}
-	if t.Points, err = pointsOf(points); err != nil {
+	t.Points, err = pointsOf(points)
+	if err != nil {
 		return nil, err
 	}
-	t.Link, t.TimeLimit = net.Link, sim.Time(within)
+	t.Link = net.Link
+	t.TimeLimit = sim.Time(within)
 	t.Doc = t.fn.Doc()
 	t.Title = title.or(strings.ReplaceAll(t.Name, "_", " "))
 	if countsIn != "" {
@@ -270,7 +286,8 @@ func (ld *loader) testCall(
 // validate checks the properties that tests of labs and scenarios have in common. model is the
 // one of the lab's service.
 func (t *Test) validate(model string) error {
-	every, maxState := t.Config.SnapshotEvery, t.Config.MaxRaftState
+	every := t.Config.SnapshotEvery
+	maxState := t.Config.MaxRaftState
 	switch {
 	case t.fn.NumParams() != 1 || t.fn.HasVarargs() || t.fn.HasKwargs():
 		return fmt.Errorf("expected a function of one argument, the cluster; %s takes %d",
@@ -313,7 +330,8 @@ func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 			return nil, fmt.Errorf("points: expected the name of a part or test, found %s", item[0])
 		}
 		var err error
-		if points[name], err = pointsOf(item[1]); err != nil {
+		points[name], err = pointsOf(item[1])
+		if err != nil {
 			return nil, err
 		}
 	}

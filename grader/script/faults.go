@@ -20,7 +20,9 @@ var changes = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": s
 func (r *runner) mHold(a call) (starlark.Value, error) {
 	var from, to int
 	what := "reply"
-	by, skip, count := duration(0), 0, 1
+	by := duration(0)
+	skip := 0
+	count := 1
 	until := ""
 	if err := a.unpack("source", &from, "target", &to, "what?", &what, "by?", &by, "skip?", &skip,
 		"count?", &count, "until?", &until); err != nil {
@@ -191,7 +193,10 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	if again {
 		r.reliesOn(featureDisk)
 	}
-	p.Before, p.Skip, p.InStep, p.Again = when == "before", skip, inStep, again
+	p.Before = when == "before"
+	p.Skip = skip
+	p.InStep = inStep
+	p.Again = again
 	r.cluster.SetCrashPoint(n, &p)
 	return starlark.None, nil
 }

@@ -31,7 +31,8 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, bad := &history.Operation{Return: sim.Never}, error(nil)
+	o := &history.Operation{Return: sim.Never}
+	bad := error(nil)
 	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) { o.Return, bad = r.cluster.Now(), readAnswer(o, e) })
 	ok, err := r.wait(r.cluster.Now()+clerkStartLimit, func() bool { return o.Return != sim.Never })
 	switch {
@@ -99,7 +100,8 @@ func (r *runner) appendByVersion(o *history.Operation, within duration) error {
 		if err := r.clerkCall(put, within, put.Key, put.Value); err != nil {
 			return err
 		}
-		if o.Err = put.Err; o.Err == "OK" {
+		o.Err = put.Err
+		if o.Err == "OK" {
 			return nil
 		}
 	}
@@ -111,7 +113,8 @@ const stateKey = "state"
 // mSubmit calls Submit on a server: to write text, or to read if there is none. It returns the
 // result, or None if the server is down or crashes.
 func (r *runner) mSubmit(a call) (starlark.Value, error) {
-	o, within := &history.Operation{Op: "append", Key: stateKey, Direct: true}, duration(clientTimeout)
+	o := &history.Operation{Op: "append", Key: stateKey, Direct: true}
+	within := duration(clientTimeout)
 	if err := a.unpack("server", &o.Client, "text?", &o.Value, "within?", &within); err != nil {
 		return nil, err
 	}
@@ -122,11 +125,15 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	if o.Value == "" {
 		o.Op, texts = "get", nil
 	}
-	answer, bad, life := false, error(nil), r.cluster.Incarnation(o.Client)
-	asked, call := false, r.cluster.Now()
+	answer := false
+	bad := error(nil)
+	life := r.cluster.Incarnation(o.Client)
+	asked := false
+	call := r.cluster.Now()
 	id := r.cluster.Request(o.Client, o.Op, 0, wire.AppendTexts(nil, texts...), func(e *sim.Effect) {
 		answer = true
-		if bad = readAnswer(o, e); o.Op == "get" && o.Err == "OK" && o.GotVersion == 0 {
+		bad = readAnswer(o, e)
+		if o.Op == "get" && o.Err == "OK" && o.GotVersion == 0 {
 			o.Err = "ErrNoKey"
 		}
 		if asked { // otherwise the server has answered immediately, and Return is set below
@@ -186,7 +193,8 @@ func (r *runner) mMachine(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, answer := &history.Operation{}, false
+	o := &history.Operation{}
+	answer := false
 	if r.cluster.Request(n, "value", 0, wire.AppendTexts(nil),
 		func(e *sim.Effect) { answer = readAnswer(o, e) == nil }) == 0 {
 		return starlark.None, nil

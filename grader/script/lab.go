@@ -199,7 +199,8 @@ func (t *Test) CourseNamesIn(edition string) []string {
 	}
 	if t.Part.Editions == nil {
 		n := len(t.CourseTest) - 1
-		name, letter := t.CourseTest[:n], t.CourseTest[n:]
+		name := t.CourseTest[:n]
+		letter := t.CourseTest[n:]
 		if !strings.Contains("ABCD", letter) {
 			return []string{t.CourseTest}
 		}

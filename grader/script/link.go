@@ -55,14 +55,20 @@ func makeLink(
 		}
 	}
 	l := base.Link
-	lo, hi, llo, lhi := int64(l.Min), int64(l.Max), int64(l.LateMin), int64(l.LateMax)
+	lo := int64(l.Min)
+	hi := int64(l.Max)
+	llo := int64(l.LateMin)
+	lhi := int64(l.LateMax)
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "base?", &base, "min?", &lo, "max?", &hi,
 		"loss?", (*number)(&l.Loss), "dup?", (*number)(&l.Dup),
 		"late?", (*number)(&l.Late), "late_min?", &llo, "late_max?", &lhi,
 		"late_replies?", &l.LateReplies, "course?", &l.Course); err != nil {
 		return nil, err
 	}
-	l.Min, l.Max, l.LateMin, l.LateMax = sim.Time(lo), sim.Time(hi), sim.Time(llo), sim.Time(lhi)
+	l.Min = sim.Time(lo)
+	l.Max = sim.Time(hi)
+	l.LateMin = sim.Time(llo)
+	l.LateMax = sim.Time(lhi)
 	for _, p := range []struct {
 		name string
 		v    float64

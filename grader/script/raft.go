@@ -62,7 +62,8 @@ func (r *runner) start(n int, cmd []byte) (*started, error) {
 	}
 	r.allow(forStart, duration(limit.last))
 	var got *started
-	begin, life := r.cluster.Now(), r.cluster.Incarnation(n)
+	begin := r.cluster.Now()
+	life := r.cluster.Incarnation(n)
 	if r.cluster.Request(n, string(request.Start), 0, cmd, func(e *sim.Effect) { got = &started{e.Index, e.Term, e.Flag} }) == 0 {
 		// The server is booting, and has not returned from Make yet.
 		return nil, nil
@@ -177,13 +178,15 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	reach := r.reachable()
 	want := len(reach)
 	if servers != nil && servers != starlark.None {
-		if want, err = starlark.AsInt32(servers); err != nil {
+		want, err = starlark.AsInt32(servers)
+		if err != nil {
 			return nil, fmt.Errorf("commit: servers is how many must apply it, found %s", servers)
 		}
 	}
 	limit := r.deadline(within, commitTimeout)
 	if !retry { // a second try would start the command again
-		limit.usual, limit.once = limit.last, true
+		limit.usual = limit.last
+		limit.once = true
 	}
 	r.recordInner(commitLine(r.decode(cmd), want, limit.last, retry))
 	r.allow(forCommit, duration(limit.last))
@@ -240,7 +243,9 @@ func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 			continue
 		}
 
-		r.lastLeader, c.accepted, c.leader = n, got, n
+		r.lastLeader = n
+		c.accepted = got
+		c.leader = n
 		until := end
 		if c.retry { // another server may have become leader in the meantime
 			until = min(r.cluster.Now()+2*sim.Second, end)

@@ -64,7 +64,8 @@ func (ld *loader) scenarioCall(
 	}
 	if service != "" {
 		var ok bool
-		if ld.lab.Service, ok = renamedServices[service]; !ok {
+		ld.lab.Service, ok = renamedServices[service]
+		if !ok {
 			return nil, fmt.Errorf("service: expected kv, lock or kvraft, found %q. Use lab and model instead", service)
 		}
 	}
@@ -86,8 +87,10 @@ func (ld *loader) scenarioCall(
 	pos := th.CallFrame(1).Pos
 	t.Name, t.Title = strings.ReplaceAll(t.fn.Name(), "/", "_"), i18n.Verbatim(t.fn.Name())
 	t.Pos = fmt.Sprintf("%s:%d", pos.Filename(), pos.Line)
-	t.Doc, t.Link = t.fn.Doc(), net.Link
-	t.Scenario.Seed, t.Scenario.Breaks = n, check.Property(breaks)
+	t.Doc = t.fn.Doc()
+	t.Link = net.Link
+	t.Scenario.Seed = n
+	t.Scenario.Breaks = check.Property(breaks)
 	t.Part = &Part{Name: "scenario", Title: i18n.Verbatim("scenario"), Tests: []*Test{t}}
 	ld.lab.Parts = []*Part{t.Part}
 	return starlark.None, nil

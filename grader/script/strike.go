@@ -59,7 +59,8 @@ func (ld *loader) strikeCall(
 	if err != nil {
 		return nil, err
 	}
-	if s.rules, err = stringList("rules", rules); err != nil {
+	s.rules, err = stringList("rules", rules)
+	if err != nil {
 		return nil, err
 	}
 	for _, rule := range s.rules {
@@ -119,7 +120,8 @@ const maxTargets = 4096
 func (r *runner) watchWrongSteps(plan *Strike) error {
 	s := &r.striker
 	if plan != nil {
-		if s.planned = r.lab.strikeNamed(plan.Name); s.planned == nil {
+		s.planned = r.lab.strikeNamed(plan.Name)
+		if s.planned == nil {
 			return &Error{"lab.star", fmt.Sprintf("the lab has no strike named %q", plan.Name)}
 		}
 	}
@@ -165,7 +167,8 @@ func (r *runner) strike(cancelled func() bool) {
 		return
 	}
 	t := s.targets[len(s.targets)-1]
-	s.begun, r.outcome.Struck = true, &t.WrongStep
+	s.begun = true
+	r.outcome.Struck = &t.WrongStep
 	r.timeLimit = r.cluster.Now() + r.test.TimeLimit
 	step := starlarkstruct.FromStringDict(starlark.String("step"), starlark.StringDict{
 		"server": starlark.MakeInt(t.Server), "peer": starlark.MakeInt(t.Peer),

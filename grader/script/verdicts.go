@@ -128,7 +128,8 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 
 // Violation describes a measurement above its limit as a violation of p.
 func (m Measurement) Violation(p check.Property) *check.Violation {
-	used, limit := rounded(m.Used), rounded(m.Limit)
+	used := rounded(m.Used)
+	limit := rounded(m.Limit)
 	return &check.Violation{
 		Property: p, Server: -1, Peer: -1,
 		Message:  i18n.Sprintf("%v: %s %v, but the limit is %s", "%v：%s %v，上限为 %s", m.Name, used, m.Unit, limit),
@@ -143,7 +144,8 @@ func rounded(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10,
 // measured returns how long ago the test read the cost that it has just read again, or the present
 // time if it read it only once. It returns 0 if the test has read nothing now.
 func (r *runner) measured() sim.Time {
-	now, n := r.cluster.Now(), len(r.readings)-1
+	now := r.cluster.Now()
+	n := len(r.readings) - 1
 	if n < 0 || r.readings[n].at != now {
 		return 0
 	}

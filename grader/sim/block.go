@@ -78,7 +78,8 @@ func (c *Cluster) Gather(n int) {
 	nd := &c.nodes[n]
 	nd.gathering = true
 	c.At(c.now, func() {
-		if nd.gathering = false; nd.up {
+		nd.gathering = false
+		if nd.up {
 			c.emit(Record{Kind: RecTick, Node: n, Peer: -1})
 			c.step(n, &Event{Kind: Tick})
 		}

@@ -138,7 +138,9 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 		if !cfg.Exact {
 			nd.clockOffset = Time(i+1) + r.Between(0, 1000)*Millisecond + r.Between(0, Millisecond)
 		}
-		nd.deadline, nd.timerAt, nd.queuedTimer = Never, Never, Never
+		nd.deadline = Never
+		nd.timerAt = Never
+		nd.queuedTimer = Never
 		c.links[i] = make([]Link, n)
 		for j := range c.links[i] {
 			c.links[i][j] = cfg.Link
@@ -247,7 +249,9 @@ func (c *Cluster) boot(n int) {
 	nd.status = Status{Vote: -1, Lead: -1}
 	nd.calls = map[uint64]*pendingCall{}
 	nd.serving = nil
-	nd.deadline, nd.timerAt, nd.queuedTimer = Never, Never, Never
+	nd.deadline = Never
+	nd.timerAt = Never
+	nd.queuedTimer = Never
 	seed := NewRNG(nd.seed, uint64(nd.incarnation)).Uint64()
 	nd.server = c.cfg.New(n, nd.incarnation, seed)
 	c.emit(Record{Kind: RecBoot, Node: n, Peer: -1, ID: uint64(nd.incarnation), Index: uint64(nd.clockOffset)})
@@ -272,9 +276,15 @@ func (c *Cluster) stopNode(n int) {
 	if nd.server != nil {
 		nd.server.Close()
 	}
-	nd.server, nd.up, nd.booting, nd.calls, nd.crashPoint = nil, false, false, nil, nil
+	nd.server = nil
+	nd.up = false
+	nd.booting = false
+	nd.calls = nil
+	nd.crashPoint = nil
 	nd.status = Status{Vote: -1, Lead: -1}
-	nd.deadline, nd.timerAt, nd.queuedTimer = Never, Never, Never
+	nd.deadline = Never
+	nd.timerAt = Never
+	nd.queuedTimer = Never
 	served := nd.serving
 	nd.serving = nil
 	for _, s := range served {
@@ -305,7 +315,8 @@ type CrashPoint struct {
 // SetCrashPoint makes node n crash at the next effect that matches p. It replaces an
 // earlier crash point. nil removes it.
 func (c *Cluster) SetCrashPoint(n int, p *CrashPoint) {
-	if c.nodes[n].crashPoint = nil; p != nil {
+	c.nodes[n].crashPoint = nil
+	if p != nil {
 		own := *p // hit counts Skip down
 		c.nodes[n].crashPoint = &own
 		c.emit(Record{Kind: RecArm, Node: n, Peer: -1, Name: p.String()})
@@ -364,7 +375,8 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 		c.reqs[id] = openRequest{n, nd.incarnation, done}
 	}
 	c.emit(Record{Kind: RecRequest, Node: n, Peer: -1, ID: id, Name: op, Index: index, Data: data})
-	if c.joinMessage(n); !nd.up {
+	c.joinMessage(n)
+	if !nd.up {
 		return id
 	}
 	ev := Event{Kind: RequestOp, Req: &Request{ID: id, Op: op, Index: index, Data: data}}
@@ -454,7 +466,8 @@ func (c *Cluster) timer(it *queued) {
 		}
 		return
 	}
-	nd.deadline, nd.timerAt = Never, Never
+	nd.deadline = Never
+	nd.timerAt = Never
 	if c.cfg.TimerRaces && c.receiveWithTimer(it.node) {
 		return
 	}
@@ -481,11 +494,15 @@ func (c *Cluster) effect(n int, e *Effect) {
 		r.Kind = RecWriteAhead
 	case Apply:
 		nd.stats.Applied++
-		r.Kind, r.Flag = RecApply, e.Flag
+		r.Kind = RecApply
+		r.Flag = e.Flag
 	case ApplySnapshot:
-		r.Kind, r.Flag = RecApplySnapshot, e.Flag
+		r.Kind = RecApplySnapshot
+		r.Flag = e.Flag
 	case Respond:
-		r.Kind, r.ID, r.Flag = RecRespond, e.ID, e.Flag
+		r.Kind = RecRespond
+		r.ID = e.ID
+		r.Flag = e.Flag
 		c.emit(r)
 		if q, ok := c.reqs[e.ID]; ok && q.node == n && q.incarnation == nd.incarnation {
 			delete(c.reqs, e.ID)
@@ -501,19 +518,23 @@ func (c *Cluster) effect(n int, e *Effect) {
 		if e.Status.Role == Leader && before.Role != Leader {
 			c.deliverDelayed(n, Elected)
 		}
-		r.Kind, r.Status = RecObserve, &e.Status
+		r.Kind = RecObserve
+		r.Status = &e.Status
 	case LogWrite:
-		r.Kind, r.Entries = RecLogWrite, e.Entries
+		r.Kind = RecLogWrite
+		r.Entries = e.Entries
 	case LogCompact:
 		r.Kind = RecLogCompact
 	case Print:
-		r.Kind, r.Flag = RecPrint, e.Flag
+		r.Kind = RecPrint
+		r.Flag = e.Flag
 	case Note:
 		r.Kind, r.Name = RecNote, e.Text
 	case Busy:
 		r.Kind, r.Name = RecBusy, e.Text
 	case Fault:
-		r.Kind, r.Name = RecFault, e.Text
+		r.Kind = RecFault
+		r.Name = e.Text
 		c.emit(r)
 		c.stopNode(n)
 		return
@@ -571,7 +592,8 @@ func (c *Cluster) Close() {
 	for i := range c.nodes {
 		if s := c.nodes[i].server; s != nil {
 			s.Close()
-			c.nodes[i].server, c.nodes[i].up = nil, false
+			c.nodes[i].server = nil
+			c.nodes[i].up = false
 		}
 	}
 }

@@ -34,7 +34,9 @@ func newEcho(all *[]*echo) sim.Factory {
 func (e *echo) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	switch ev.Kind {
 	case sim.Boot:
-		e.me, e.n, e.clock = ev.Boot.Me, ev.Boot.Servers, ev.Boot.ClockOffset
+		e.me = ev.Boot.Me
+		e.n = ev.Boot.Servers
+		e.clock = ev.Boot.ClockOffset
 		if d := ev.Boot.Disk.State; len(d) == 8 {
 			e.replies = binary.BigEndian.Uint64(d)
 		}
@@ -117,7 +119,8 @@ func runWithFaults(seed uint64, watchers ...sim.Watcher) (*sim.Cluster, []*echo)
 func TestSameSeedGivesSameHash(t *testing.T) {
 	seen := map[sim.Hash]uint64{}
 	for seed := uint64(1); seed <= 30; seed++ {
-		a, b := sim.NewRecorder(false), sim.NewRecorder(true)
+		a := sim.NewRecorder(false)
+		b := sim.NewRecorder(true)
 		runWithFaults(seed, a)
 		runWithFaults(seed, b)
 		if a.Hash() != b.Hash() {
@@ -401,7 +404,8 @@ func TestCourseDelaysRequests(t *testing.T) {
 	watch := watchFunc(func(r *sim.Record) {
 		switch r.Kind {
 		case sim.RecSend:
-			sent[r.ID], kinds[r.ID] = r.T, sim.MsgKind(r.Term)
+			sent[r.ID] = r.T
+			kinds[r.ID] = sim.MsgKind(r.Term)
 		case sim.RecReceive:
 			switch d := r.T - sent[r.ID]; {
 			case kinds[r.ID] == sim.MsgCall:

@@ -50,7 +50,8 @@ func (c *Cluster) ClearDelays() { c.delays = nil }
 // deliverDelayed delivers the messages that waited for a change of node n.
 func (c *Cluster) deliverDelayed(n int, change Change) {
 	for _, it := range c.q.remove(func(it *queued) bool { return it.until == change && it.node == n }) {
-		it.until, it.earliest = 0, c.now+MinDelay
+		it.until = 0
+		it.earliest = c.now + MinDelay
 		c.push(it.earliest, it)
 	}
 }
@@ -67,8 +68,10 @@ func (c *Cluster) extraDelay(from, to int, kind MsgKind) (d Time, until Change) 
 			h.Skip--
 			continue
 		}
-		d, until = d+h.By, max(until, h.Until)
-		if h.Count--; h.Count == 0 {
+		d = d + h.By
+		until = max(until, h.Until)
+		h.Count--
+		if h.Count == 0 {
 			c.delays = append(c.delays[:i], c.delays[i+1:]...)
 			i--
 		}

@@ -119,7 +119,8 @@ func (c *Cluster) send(n int, e *Effect) {
 		incarnation = -1
 		for i, s := range nd.serving {
 			if s.from == to && s.id == m.Call {
-				incarnation, m.Call = s.incarnation, s.call
+				incarnation = s.incarnation
+				m.Call = s.call
 				nd.serving = append(nd.serving[:i], nd.serving[i+1:]...)
 				break
 			}
@@ -262,7 +263,8 @@ func (c *Cluster) copyLost(caller, incarnation int, call uint64, why string) {
 	if pc == nil {
 		return
 	}
-	if pc.copies--; pc.copies > 0 {
+	pc.copies--
+	if pc.copies > 0 {
 		return
 	}
 
@@ -308,7 +310,8 @@ func (c *Cluster) arrive(it *queued) {
 
 func (c *Cluster) receive(it *queued) {
 	nd := &c.nodes[it.node]
-	if c.joinMessage(it.node); !nd.up {
+	c.joinMessage(it.node)
+	if !nd.up {
 		return
 	}
 	nd.stats.Received++

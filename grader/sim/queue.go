@@ -37,7 +37,8 @@ type queue struct {
 func (q *queue) push(it queued) {
 	var p *queued
 	if n := len(q.free); n > 0 {
-		p, q.free = q.free[n-1], q.free[:n-1]
+		p = q.free[n-1]
+		q.free = q.free[:n-1]
 	} else {
 		p = new(queued)
 	}

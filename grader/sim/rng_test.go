@@ -16,9 +16,11 @@ func TestStreamsFollowSpecification(t *testing.T) {
 	} {
 		b := []byte("raftlab stream 1")
 		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, c.seed), c.stream)
-		r, want := sim.NewRNG(c.seed, c.stream), rand.NewChaCha8(sha256.Sum256(b))
+		r := sim.NewRNG(c.seed, c.stream)
+		want := rand.NewChaCha8(sha256.Sum256(b))
 		for i := range 1000 {
-			got, w := r.Uint64(), want.Uint64()
+			got := r.Uint64()
+			w := want.Uint64()
 			if got != w {
 				t.Fatalf("number %d of stream %d of seed %d: want %#x, got %#x", i, c.stream, c.seed, w, got)
 			}

@@ -82,7 +82,8 @@ func (l Lab) adapters() (map[int]*adapter, error) {
 		if err != nil {
 			return nil, err
 		}
-		if all[year], err = parseAdapter(name, src); err != nil {
+		all[year], err = parseAdapter(name, src)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -179,7 +180,8 @@ func (l *layout) findAdapter() error {
 			from = year
 		}
 	}
-	if l.adapter = all[from]; l.adapter == nil {
+	l.adapter = all[from]
+	if l.adapter == nil {
 		return unrecognized(i18n.Sprintf(
 			"this lab can't grade a checkout of %s",
 			"这个实验无法评 %s 的代码", l.year.name), i18n.Sprintf(
@@ -218,15 +220,18 @@ func (l *layout) findPackages(f *folder) error {
 		return l.imports(f, n[0], n[1]) && !l.imports(f, n[0], n[2]) && !l.namesOneServer(f, n[0])
 	})
 	var err error
-	if l.adapter, err = parseAdapter("adapter", src); err != nil {
+	l.adapter, err = parseAdapter("adapter", src)
+	if err != nil {
 		return fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 	for _, p := range l.adapter.packages {
 		if p.name == l.main.name {
-			l.packages[0].functions, l.packages[0].types = p.functions, p.types
+			l.packages[0].functions = p.functions
+			l.packages[0].types = p.types
 			continue
 		}
-		if p.dir = l.findPackage(f, p.name); p.dir == "" {
+		p.dir = l.findPackage(f, p.name)
+		if p.dir == "" {
 			return unrecognized(i18n.Sprintf(
 				"there is no package %s next to package %s",
 				"package %[2]s 旁边没有 package %[1]s", p.name, l.main.name), i18n.Sprintf(
@@ -386,7 +391,8 @@ func (l Lab) Fit(dir string) int {
 		if hasPackage(d, raftPackage) || !f.hasAny(l.own()) {
 			return false
 		}
-		if fit = 1; !hasPackage(d, l.Packages[0]) {
+		fit = 1
+		if !hasPackage(d, l.Packages[0]) {
 			return true
 		}
 		fit = 2

@@ -83,7 +83,8 @@ func (c *checker) addedToTester(importPath string) map[string]bool {
 // addedTo returns the declarations in a framework package that the server uses and that
 // the kit's package, which declares the names in kit, doesn't have.
 func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
-	declared, methods := make(map[string]*helper), make(map[string][]*helper)
+	declared := make(map[string]*helper)
+	methods := make(map[string][]*helper)
 	ofKit := make(map[string][]*helper) // methods of the kit's types, by their own names
 	for _, f := range p.files {
 		for _, d := range f.ast.Decls {
@@ -130,7 +131,8 @@ func (c *checker) addedTo(p *pkg, kit map[string]string) []*file {
 			continue
 		}
 		part := &file{shown: f.shown, src: f.only(decls), fset: token.NewFileSet()}
-		if part.ast = parse(part.fset, part.shown, part.src, &c.broken); part.ast != nil {
+		part.ast = parse(part.fset, part.shown, part.src, &c.broken)
+		if part.ast != nil {
 			parts = append(parts, part)
 		}
 	}

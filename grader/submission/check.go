@@ -90,7 +90,8 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 	}
 	if l.onReference {
 		c.skipRaft()
-		c.pkgs, queue = queue[:1:1], queue[1:]
+		c.pkgs = queue[:1:1]
+		queue = queue[1:]
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		p := queue[0]
@@ -169,7 +170,8 @@ func (c *checker) load(p *pkg) bool {
 				"给其中一个改名。")})
 		}
 		lower[strings.ToLower(s.name)] = s.name
-		switch c.files++; {
+		c.files++
+		switch {
 		case c.files > c.f.lim.Files:
 			c.refused.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
@@ -199,7 +201,8 @@ func (c *checker) load(p *pkg) bool {
 				"请让文件名以字母或数字开头。")})
 			continue
 		}
-		if c.totalSize += int64(len(s.src)); c.totalSize > c.f.lim.SourceSize {
+		c.totalSize += int64(len(s.src))
+		if c.totalSize > c.f.lim.SourceSize {
 			c.refused.add(Problem{File: shown, Reason: i18n.Sprintf(
 				"takes the Go files over the limit of %d bytes in total",
 				"使 Go 文件的总大小超过 %d 字节的上限", c.f.lim.SourceSize), Advice: i18n.New(
@@ -209,7 +212,8 @@ func (c *checker) load(p *pkg) bool {
 		}
 		file := &file{shown: shown, src: s.src, given: s.given != "", fset: token.NewFileSet()}
 		file.path = path.Join(strings.TrimPrefix(strings.TrimPrefix(p.importPath, c.l.edition.Module), "/"), s.name)
-		if file.ast = parse(file.fset, shown, s.src, &c.broken); file.ast == nil {
+		file.ast = parse(file.fset, shown, s.src, &c.broken)
+		if file.ast == nil {
 			c.directives(file) // report them even if the file has syntax errors
 			continue
 		}
@@ -287,7 +291,8 @@ func (c *checker) stackLimit(f *file) {
 
 // packageName checks that the file belongs to the same package as its folder.
 func (c *checker) packageName(p *pkg, file *file) {
-	want, from := p.files[0].ast.Name.Name, p.files[0].shown
+	want := p.files[0].ast.Name.Name
+	from := p.files[0].shown
 	if p.dir == c.l.main.dir {
 		want, from = c.l.main.name, ""
 	}

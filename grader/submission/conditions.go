@@ -54,7 +54,8 @@ func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "ServerName" {
 				lit, ok := call.Args[1].(*ast.BasicLit)
 				zero := ok && lit.Value == "0"
-				first, others = first || zero, others || !zero
+				first = first || zero
+				others = others || !zero
 			}
 		}
 	}

@@ -44,7 +44,8 @@ func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 	}
 	// If the lab differs between years, the student's Raft tells the year.
 	if dir := path.Join(f.within(), own[0]); len(all) == 1 && hasPackage(f.list(dir), own[0]) {
-		l.main.dir, l.anyYear = path.Join(f.within(), raftPackage), true
+		l.main.dir = path.Join(f.within(), raftPackage)
+		l.anyYear = true
 		return importsOf(f.list(dir)), nil
 	}
 	return l.findMain(f)

@@ -200,7 +200,8 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 	if p.GoMod != "" {
 		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
 	}
-	name, why := editions[0].name, i18n.Text{}
+	name := editions[0].name
+	why := i18n.Text{}
 	e := &evidence{}
 	if !l.anyYear {
 		e = l.evidence(f, imports)
@@ -217,7 +218,8 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 				"Use one of %s.",
 				"请使用其中之一：%s。", strings.Join(Editions(), ", ")))
 		}
-		if why = i18n.New("; chosen with --edition", "；由 --edition 指定"); src.Edition != name {
+		why = i18n.New("; chosen with --edition", "；由 --edition 指定")
+		if src.Edition != name {
 			why = i18n.Sprintf(
 				"; chosen with --edition, although the code looks like %s",
 				"；由 --edition 指定，但代码看起来像 %s", name)
@@ -227,7 +229,8 @@ func (l *layout) findEdition(f *folder, src *Source, imports []string) error {
 		p.Tests = e.tests
 	}
 	l.year, _ = editionNamed(name)
-	p.Name, p.Number = name, l.year.number
+	p.Name = name
+	p.Number = l.year.number
 	if l.year.noSnapshots {
 		p.Lacks = []string{"Snapshot"}
 		if e.test("Test", "3") != "" { // other courses have their own numbers
@@ -255,7 +258,8 @@ func (l *layout) recogniseYear(f *folder, e *evidence) (name string, why i18n.Te
 	// Package raftapi came in 2025, so next to it a type Persister says nothing about the year.
 	ownPersister := e.persister && e.uses("raftapi") == ""
 	if classic := e.makeTakes || movedPersister || ownPersister; !classic {
-		tester, api := e.uses("tester1"), e.uses("raftapi")
+		tester := e.uses("tester1")
+		api := e.uses("raftapi")
 		switch {
 		case l.main.name != raftPackage && e.uses("labrpc") != "" && tester+api+e.uses("tester")+e.uses("kvapi") == "":
 			return "6.5840-2024", i18n.Sprintf("; it imports %s, but not tester1", "；它导入 %s，但没有导入 tester1", e.uses("labrpc"))

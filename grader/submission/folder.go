@@ -249,14 +249,16 @@ func (f *folder) list(p string) *dir {
 func (f *folder) addSource(d *dir, name string) {
 	s, p := source{name: name}, path.Join(d.path, name)
 	var err error
-	if s.src, err = f.file(p, f.lim.FileSize); err != nil {
+	s.src, err = f.file(p, f.lim.FileSize)
+	if err != nil {
 		s.bad = cause(err).Error()
 	} else {
 		ctx := f.match
 		ctx.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(s.src)), nil }
 		// With an error, the file has a syntax error, which is reported later.
 		if ok, err := ctx.MatchFile(d.path, name); err == nil && !ok {
-			ctx.GOOS, ctx.GOARCH = "linux", "amd64"
+			ctx.GOOS = "linux"
+			ctx.GOARCH = "amd64"
 			if ok, _ := ctx.MatchFile(d.path, name); ok {
 				d.forLinux = append(d.forLinux, name)
 			}

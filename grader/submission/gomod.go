@@ -25,7 +25,8 @@ type goMod struct {
 // don't affect a graded build. Package modfile is less tolerant: it rejects a byte order mark, Parse
 // rejects the directives of later Go releases, and ParseLax skips replace.
 func parseGoMod(src []byte) (m goMod, bad *Problem) {
-	m.requires, m.replaced = make(map[string]string), make(map[string]string)
+	m.requires = make(map[string]string)
+	m.replaced = make(map[string]string)
 	block := ""
 	for i, text := range strings.Split(string(src), "\n") {
 		line := i + 1
@@ -73,7 +74,8 @@ func parseGoMod(src []byte) (m goMod, bad *Problem) {
 					"For example: go 1.22",
 					"例如：go 1.22")}
 			}
-			m.goLine, m.line = words[1], line
+			m.goLine = words[1]
+			m.line = line
 		case "require":
 			if len(words) == 3 {
 				m.requires[words[1]] = words[2]

@@ -33,7 +33,9 @@ func (c *checker) dropHarness(p *pkg, part *labPackage) {
 				continue
 			}
 			if why := c.whyHarness(f); !why.IsZero() {
-				reason[f], c.whyDropped[f.shown], changed = why, why, true
+				reason[f] = why
+				c.whyDropped[f.shown] = why
+				changed = true
 				for name := range f.ast.Scope.Objects {
 					c.dropped[name] = f.shown
 				}
@@ -51,7 +53,8 @@ func (c *checker) dropHarness(p *pkg, part *labPackage) {
 		return // then there is no other server
 	}
 	var left []*file
-	all, skipped := slices.Clone(p.files), len(c.skipped)
+	all := slices.Clone(p.files)
+	skipped := len(c.skipped)
 	p.files = slices.DeleteFunc(p.files, func(f *file) bool {
 		if reason[f].IsZero() {
 			return false
@@ -119,7 +122,8 @@ func (c *checker) usesFramework(f *file) i18n.Text {
 			return i18n.New("it imports testing", "它导入了 testing")
 		}
 		if framework[path.Base(imp)] == "tester" {
-			tester, testerPath = "tester", imp
+			tester = "tester"
+			testerPath = imp
 			if spec.Name != nil {
 				tester = spec.Name.Name
 			}
@@ -250,7 +254,8 @@ func (c *checker) keepHelpers(p *pkg, left []*file, exported bool) {
 		}
 		slices.Sort(names)
 		part := &file{shown: f.shown, path: f.path, src: f.only(decls), fset: token.NewFileSet()}
-		if part.ast = parse(part.fset, part.shown, part.src, &c.broken); part.ast == nil {
+		part.ast = parse(part.fset, part.shown, part.src, &c.broken)
+		if part.ast == nil {
 			continue
 		}
 		p.files = append(p.files, part)

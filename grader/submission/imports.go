@@ -45,7 +45,8 @@ func (c *checker) importSpec(p *pkg, f *file, spec *ast.ImportSpec) {
 	case kit != "":
 		want := c.kit[kit]
 		if want == "" {
-			if want = imp; !own || !validImport(imp) {
+			want = imp
+			if !own || !validImport(imp) {
 				want = module + "/" + path.Base(imp)
 			}
 			c.kit[kit] = want
@@ -186,7 +187,8 @@ func (c *checker) otherImport(p *pkg, f *file, spec *ast.ImportSpec, imp string)
 		if c.importers[imp] == nil {
 			c.importers[imp] = make(map[*file]string)
 		}
-		if c.importers[imp][f] = ""; spec.Name != nil {
+		c.importers[imp][f] = ""
+		if spec.Name != nil {
 			c.importers[imp][f] = spec.Name.Name
 		}
 		p.imports = append(p.imports, edge{imp, f.problem(spec.Path.Pos(), i18n.Text{}, i18n.Text{})})

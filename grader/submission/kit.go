@@ -37,11 +37,13 @@ func (t *Tree) addKit() error {
 		if err != nil {
 			return err
 		}
-		if src, err = t.kitSource(p, src); err != nil {
+		src, err = t.kitSource(p, src)
+		if err != nil {
 			return err
 		}
 		if name == "raftapi" {
-			if src, err = t.code.raftapi(p, src); err != nil {
+			src, err = t.code.raftapi(p, src)
+			if err != nil {
 				return err
 			}
 		}
@@ -105,7 +107,8 @@ func (t *Tree) kitSource(name string, src []byte) ([]byte, error) {
 		to := t.code.kitPath(name)
 		switch {
 		case !ok:
-			if to = t.code.studentImport(imp); to == "" {
+			to = t.code.studentImport(imp)
+			if to == "" {
 				continue
 			}
 		case sub:

@@ -92,7 +92,8 @@ func recognise(f *folder, src *Source) (*layout, error) {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 	p := &l.edition
-	p.Dir, p.OnReference = f.shown(l.main.dir), l.onReference
+	p.Dir = f.shown(l.main.dir)
+	p.OnReference = l.onReference
 	p.Import = p.Module
 	if rel := within(l.root, l.main.dir); rel != "." {
 		p.Import += "/" + rel
@@ -225,7 +226,9 @@ func (l *layout) useModule(f *folder, root string) error {
 		bad.File = f.shown(p)
 		return &Error{Kind: Compile, Problems: []Problem{*bad}}
 	}
-	l.root, l.goLine, l.mod = root, m.goLine, m
+	l.root = root
+	l.goLine = m.goLine
+	l.mod = m
 	if l.goLine == "" {
 		l.goLine = "1.16" // go's default
 	}

@@ -49,7 +49,8 @@ func newModules(f *folder, l *layout, src *Source) *modules {
 		m.listed = []string{}
 		for _, mod := range src.Modules {
 			p, version, _ := strings.Cut(mod, "@")
-			m.listed, m.versions[p] = append(m.listed, p), version
+			m.listed = append(m.listed, p)
+			m.versions[p] = version
 		}
 		m.addIndirect()
 		return m
@@ -247,9 +248,10 @@ func (m *modules) find(importPath string, direct bool) (place, *Error) {
 				return place{m.cache, dir, m.load(prefix, m.versions[prefix])}, nil
 			}
 		}
-		reason, advice := i18n.Sprintf(
+		reason := i18n.Sprintf(
 			"module %s@%s is not on this machine",
-			"这台机器上没有模块 %s@%s", from, version), i18n.New(
+			"这台机器上没有模块 %s@%s", from, version)
+		advice := i18n.New(
 			"Run in the folder of go.mod: go mod download",
 			"请在 go.mod 所在的文件夹里运行：go mod download")
 		switch {
@@ -366,8 +368,10 @@ func (c *checker) readOther(p *pkg, at place) bool {
 			src: s.src, fset: token.NewFileSet(),
 		}
 		c.otherFiles++
-		if c.totalSize += int64(len(s.src)); s.bad == "" {
-			if f.ast = parse(f.fset, f.shown, s.src, &c.refused); f.ast != nil {
+		c.totalSize += int64(len(s.src))
+		if s.bad == "" {
+			f.ast = parse(f.fset, f.shown, s.src, &c.refused)
+			if f.ast != nil {
 				c.port(f, at)
 			}
 		}

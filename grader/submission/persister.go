@@ -52,7 +52,8 @@ func (c *checker) diskIn(files []*file) *disk {
 			switch dl := dl.(type) {
 			case *ast.FuncDecl:
 				if dl.Recv != nil && receiver(dl) == diskType && dl.Body != nil {
-					methods[dl.Name.Name], in[dl.Name.Name] = dl, f
+					methods[dl.Name.Name] = dl
+					in[dl.Name.Name] = f
 				}
 				isConstructor := dl.Recv == nil && dl.Name.Name == "MakePersister"
 				if isConstructor && dl.Type.Params.NumFields() == 0 && dl.Type.Results.NumFields() == 1 {
@@ -140,7 +141,9 @@ func self(fn *ast.FuncDecl) string {
 // reportSaves edits the methods that write. If a method writes while its caller holds
 // the lock, the caller reports both fields at once.
 func (c *checker) reportSaves(methods map[string]*ast.FuncDecl, in map[string]*file) {
-	writes, locks, inner := make(map[string]bool), make(map[string]bool), make(map[string]bool)
+	writes := make(map[string]bool)
+	locks := make(map[string]bool)
+	inner := make(map[string]bool)
 	for name, fn := range methods {
 		writes[name], locks[name] = assigns(fn), callsLock(fn)
 	}
@@ -155,7 +158,8 @@ func (c *checker) reportSaves(methods map[string]*ast.FuncDecl, in map[string]*f
 					if !writes[name] || !inner[called] {
 						changed = true
 					}
-					writes[name], inner[called] = true, true
+					writes[name] = true
+					inner[called] = true
 				}
 			}
 		}
@@ -319,7 +323,8 @@ var serverText string
 // glue returns Go code for the generated file: it makes a disk, names its snapshot, and
 // sets that from an expression.
 func (d *disk) glue(from string) (made, snapshot, read string) {
-	made, snapshot = "new(Persister)", "nil"
+	made = "new(Persister)"
+	snapshot = "nil"
 	if d.made {
 		made = "MakePersister()"
 	}

@@ -38,7 +38,8 @@ func (c *checker) listOther(p *pkg, at place) *dir {
 	most := 0
 	for _, system := range otherSystems {
 		f := *at.f
-		f.match.GOOS, f.dirs = system, make(map[string]*dir)
+		f.match.GOOS = system
+		f.dirs = make(map[string]*dir)
 		d := f.list(at.dir)
 		declared, _ := c.survey(p, d)
 		maps.DeleteFunc(declared, func(name string, _ bool) bool { return !missing[name] })
@@ -55,10 +56,12 @@ func (c *checker) survey(p *pkg, d *dir) (declared, missing map[string]bool) {
 	if d == nil {
 		return nil, nil
 	}
-	declared, missing = make(map[string]bool), make(map[string]bool)
+	declared = make(map[string]bool)
+	missing = make(map[string]bool)
 	pkgName := path.Base(p.importPath)
 	for _, s := range d.sources {
-		if c.surveyed += int64(len(s.src)); c.surveyed > int64(1+len(otherSystems))*c.f.lim.SourceSize {
+		c.surveyed += int64(len(s.src))
+		if c.surveyed > int64(1+len(otherSystems))*c.f.lim.SourceSize {
 			return nil, nil
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, 0)
@@ -172,7 +175,8 @@ func (c *checker) inlineEmbedded(f *file, at place) []edit {
 			continue
 		}
 		for _, spec := range g.Specs {
-			v, doc := spec.(*ast.ValueSpec), g.Doc
+			v := spec.(*ast.ValueSpec)
+			doc := g.Doc
 			if g.Lparen.IsValid() {
 				doc = v.Doc
 			}

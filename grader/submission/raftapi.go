@@ -21,7 +21,8 @@ func (c *checker) usesOwnAPI(importPath string) bool {
 	if d == nil {
 		return false
 	}
-	own, ours := make(map[string]string), c.kitNames("raftapi")
+	own := make(map[string]string)
+	ours := c.kitNames("raftapi")
 	for _, s := range d.sources {
 		addNames(own, parseQuietly(s))
 	}

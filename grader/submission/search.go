@@ -38,12 +38,14 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	inModule := func(p string) bool { return f.inModule(p, confined) }
 	var found []string
 	if hasPackage(f.list(base), name) {
-		if found = append(found, base); complete(base) && inModule(base) {
+		found = append(found, base)
+		if complete(base) && inModule(base) {
 			return base, nil
 		}
 	}
 	for _, p := range places(name) {
-		if p = path.Join(base, p); hasPackage(f.list(p), name) {
+		p = path.Join(base, p)
+		if hasPackage(f.list(p), name) {
 			found = append(found, p)
 		}
 	}
@@ -141,7 +143,8 @@ func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 		if d == nil {
 			continue
 		}
-		if seen += d.entries; seen > searchEntries {
+		seen += d.entries
+		if seen > searchEntries {
 			return found, false
 		}
 		if match(d) {

@@ -30,7 +30,8 @@ outer:
 `
 	f := &file{shown: "raft/raft.go", path: "raft/raft.go", src: []byte(src), fset: token.NewFileSet()}
 	var err error
-	if f.ast, err = parser.ParseFile(f.fset, f.path, src, 0); err != nil {
+	f.ast, err = parser.ParseFile(f.fset, f.path, src, 0)
+	if err != nil {
 		t.Fatal(err)
 	}
 	tree := &Tree{Files: map[string][]byte{}, files: map[string]*file{f.path: f}}

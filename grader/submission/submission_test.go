@@ -12,7 +12,8 @@ func TestColumns(t *testing.T) {
 	f.edits = []edit{{at, at + len(`"sync"`), 3, 1 + strings.Index(line, `"sync"`), `sync "m/raftlabkit/sync"`}}
 	copied := strings.Split(string(f.rewritten()), "\n")[2]
 	for _, word := range []string{"import", `"fmt"`, "var", "wx", "wz", "int"} {
-		got, want := f.original(3, 1+strings.Index(copied, word)), 1+strings.Index(line, word)
+		got := f.original(3, 1+strings.Index(copied, word))
+		want := 1 + strings.Index(line, word)
 		if got != want {
 			t.Errorf("%s: expected column %d, found %d", word, want, got)
 		}

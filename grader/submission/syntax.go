@@ -124,7 +124,8 @@ func (f *file) only(decls []ast.Decl) []byte {
 		}
 	}
 	keep := func(from, to token.Pos) {
-		a, b := f.offset(from), f.offset(to)
+		a := f.offset(from)
+		b := f.offset(to)
 		copy(out[a:b], f.src[a:b])
 	}
 	keep(f.ast.Package, f.ast.Name.End())

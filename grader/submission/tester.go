@@ -74,7 +74,8 @@ func (c *checker) findTesterDisk() *ownDisk {
 	if !needed && !isChanged(f) {
 		return nil
 	}
-	broken, refused := c.broken, c.refused
+	broken := c.broken
+	refused := c.refused
 	own := c.adoptDisk(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
 	rejected := len(c.broken.list) > len(broken.list) || len(c.refused.list) > len(refused.list)
 	// If the server needs this Persister, its problems are the student's to fix. Otherwise they must not
@@ -84,7 +85,8 @@ func (c *checker) findTesterDisk() *ownDisk {
 		return own
 	}
 	if !needed { // the server also compiles with the kit's Persister
-		c.broken, c.refused = broken, refused
+		c.broken = broken
+		c.refused = refused
 	}
 	c.l.edition.Why = c.l.edition.Why.Add(i18n.Sprintf(
 		". The Persister in %s differs from the course's, but grade can't run it and uses the course's",

@@ -60,7 +60,8 @@ func layOut(a *adapted) (*Tree, error) {
 		for k, file := range p.files {
 			t.provideProgramName(file)
 			file.pauseLoops(a.kitPath("sched"), k)
-			t.Files[file.path], t.files[file.path] = file.rewritten(), file
+			t.Files[file.path] = file.rewritten()
+			t.files[file.path] = file
 			if p.module == nil && !file.given {
 				t.Sources = append(t.Sources, SourceFile{file.shown, p.importPath + "/" + path.Base(file.path), file.src})
 			}
@@ -75,7 +76,8 @@ func layOut(a *adapted) (*Tree, error) {
 		t.Sources = append(t.Sources, SourceFile{own.file.shown, a.kit["tester"] + "/persister.go", own.file.src})
 	}
 	for _, f := range a.additions {
-		t.Files[f.path], t.files[f.path] = f.rewritten(), f
+		t.Files[f.path] = f.rewritten()
+		t.files[f.path] = f
 		t.Sources = append(t.Sources, SourceFile{f.shown, t.Module + "/" + f.path, f.src})
 	}
 	slices.SortFunc(t.Sources[first:], func(a, b SourceFile) int { return strings.Compare(a.Path, b.Path) })

@@ -103,7 +103,9 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		return nil, errors.New("import cycle not allowed")
 	}
 	r.begun[importPath] = true
-	own, source, goLine := false, "", r.t.GoLine
+	own := false
+	source := ""
+	goLine := r.t.GoLine
 	other := r.t.others[importPath]
 	if other != nil {
 		goLine = other.GoLine

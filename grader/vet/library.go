@@ -88,7 +88,8 @@ func (l *Library) parse(fset *token.FileSet, importPath string) ([]*ast.File, er
 	entries, err := fs.ReadDir(l.src, dir)
 	if err != nil {
 		dir = "vendor/" + importPath
-		if entries, err = fs.ReadDir(l.src, dir); err != nil {
+		entries, err = fs.ReadDir(l.src, dir)
+		if err != nil {
 			return nil, fmt.Errorf("package %s is not in the standard library", importPath)
 		}
 	}

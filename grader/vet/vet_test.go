@@ -223,7 +223,8 @@ func TestCompileErrorIsReturned(t *testing.T) {
 func TestChecksAreExplainedInBothLanguages(t *testing.T) {
 	isChinese := func(r rune) bool { return unicode.Is(unicode.Han, r) }
 	for _, a := range vet.Analyzers() {
-		en, zh := vet.Explain("en", a.Name), vet.Explain("zh", a.Name)
+		en := vet.Explain("en", a.Name)
+		zh := vet.Explain("zh", a.Name)
 		if !strings.HasPrefix(en, a.Name+" finds") {
 			t.Errorf("%s is explained as %q", a.Name, en)
 		}

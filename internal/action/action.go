@@ -119,7 +119,8 @@ func (a Action) String() string {
 	for _, g := range a.Groups {
 		groups = append(groups, strings.Join(g, ","))
 	}
-	millis, id := strconv.FormatFloat(a.Millis, 'f', -1, 64), strconv.FormatUint(a.Message, 10)
+	millis := strconv.FormatFloat(a.Millis, 'f', -1, 64)
+	id := strconv.FormatUint(a.Message, 10)
 	words := append([]string{a.Verb}, a.Nodes...)
 	add := func(applies bool, more ...string) {
 		if applies {

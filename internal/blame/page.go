@@ -53,7 +53,8 @@ func (q Question) Answer() (Answer, error) {
 		a.Step, a.Shown, a.Shared = v.Step, slices.Index(q.Failed, v.Test), v.shared
 		if q.Untouched(v.Step) {
 			// The cluster would only show that the code is missing.
-			a.Kind, a.Cluster = unwritten, -1
+			a.Kind = unwritten
+			a.Cluster = -1
 			return a, nil
 		}
 		if v.shared == nil {

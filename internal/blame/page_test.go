@@ -36,7 +36,8 @@ func causeAt(t *testing.T, lines []int) (failure *grader.Failure) {
 }
 
 func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
-	f, failure := folder("x\ny,,"), causeAt(t, []int{20, 2, 3})
+	f := folder("x\ny,,")
+	failure := causeAt(t, []int{20, 2, 3})
 	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), linerole.Caller, linerole.Caller} {
 		failure.Cause.Lines[i].Role = role
 	}

@@ -61,7 +61,8 @@ func runAll(commands []string) (failed []string) {
 	for _, line := range commands {
 		fmt.Println("\n==", line)
 		cmd := exec.Command("sh", "-c", line)
-		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+		cmd.Stdout = os.Stdout
+		cmd.Stderr = os.Stderr
 		if err := cmd.Run(); err != nil {
 			failed = append(failed, line)
 		}

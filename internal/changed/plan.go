@@ -77,7 +77,8 @@ func matches(pattern, file string) bool {
 
 // add adds one target of the table, with its settings, for a file that has changed.
 func (p *plan) add(words []string, c *change, file string) error {
-	target, settings := words[0], words[1:]
+	target := words[0]
+	settings := words[1:]
 	if len(settings) == 0 {
 		p.whole = union(p.whole, target)
 		return nil

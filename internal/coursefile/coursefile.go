@@ -100,7 +100,8 @@ func (s Settings) Check() []Finding {
 
 // Gradescope returns the settings that an autograder ignores, because it sees only one team's submissions.
 func (s Settings) Gradescope() Finding {
-	keys, students := s.where(".+", "assignment", "given", "groups"), s.table("students")
+	keys := s.where(".+", "assignment", "given", "groups")
+	students := s.table("students")
 	for _, name := range slices.Sorted(maps.Keys(students)) {
 		for _, key := range students.table(name).where(".+", "attempt", "attempts", "submitted", "team", "same_as") {
 			keys = append(keys, "students."+name+"."+key)

@@ -43,7 +43,8 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		return ctx.Err()
 	}
 	f := t.Failure
-	if p, err = o.withTests(p); err != nil {
+	p, err = o.withTests(p)
+	if err != nil {
 		return err
 	}
 	if p.Lab().Lab.Hints != 0 {
@@ -92,7 +93,8 @@ func Alone(t *grader.TestResult) *grader.Result {
 func pointOfNoReturn(ctx context.Context, p *grader.Program, t *grader.TestResult, o Options) (_ *grader.PointOfNoReturn, err error) {
 	r := o.Saved
 	if r == nil {
-		if r, err = p.Reproducer(t); err != nil {
+		r, err = p.Reproducer(t)
+		if err != nil {
 			return nil, err
 		}
 	}

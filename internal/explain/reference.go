@@ -26,7 +26,8 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		return nil
 	}
 	defer p.Close()
-	if p, err = o.withTests(p); err != nil {
+	p, err = o.withTests(p)
+	if err != nil {
 		return nil
 	}
 

@@ -33,12 +33,14 @@ type Change struct {
 // Add remembers a result, and compares it with the gradings before the module last changed.
 func (tr *Tracker) Add(res *grader.Result) Change {
 	if res.Module != tr.module || tr.latest.tests == nil {
-		tr.module, tr.before = res.Module, tr.latest
+		tr.module = res.Module
+		tr.before = tr.latest
 		tr.latest = memory{map[string]grader.TestResult{}, map[string]float64{}}
 		maps.Copy(tr.latest.tests, tr.before.tests)
 		maps.Copy(tr.latest.points, tr.before.points)
 	}
-	now, stopped := map[string]grader.TestResult{}, false
+	now := map[string]grader.TestResult{}
+	stopped := false
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			if t.Status == grader.Passed || t.Status == grader.Failed {
@@ -52,7 +54,8 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 	tr.latest.points[all] = res.Points
 
 	c := compare(tr.before.tests, now)
-	c.From, c.To = res.Points, res.Points
+	c.From = res.Points
+	c.To = res.Points
 	if points, ok := tr.before.points[all]; ok && !stopped {
 		c.From = points
 	}
@@ -62,7 +65,8 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 func name(t grader.TestResult) string { return t.Part + "/" + t.Name }
 
 func compare(before, now map[string]grader.TestResult) (c Change) {
-	old, current := causes(before), causes(now)
+	old := causes(before)
+	current := causes(now)
 	for _, tests := range old {
 		undecided := func(t grader.TestResult) bool { return !checkedAgain(t, now[name(t)]) }
 		if !slices.ContainsFunc(tests, undecided) && !among(tests, current) {
@@ -122,7 +126,8 @@ func same(a, b *grader.Failure) bool {
 	if !hasLines(a) || !hasLines(b) {
 		return a.Property == b.Property || (a.Cause != nil && b.Cause != nil && a.Cause.Rule == b.Cause.Rule)
 	}
-	x, y := a.Cause.Lines[0], b.Cause.Lines[0]
+	x := a.Cause.Lines[0]
+	y := b.Cause.Lines[0]
 	return a.Cause.Rule == b.Cause.Rule && (x.Text == y.Text || (x.Function != "" && x.Function == y.Function))
 }
 

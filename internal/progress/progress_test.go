@@ -66,7 +66,8 @@ func TestChanges(t *testing.T) {
 		for _, g := range c.gradings {
 			res := grading(t, g)
 			want := res.JSON()
-			if change = tracker.Add(res); !bytes.Equal(res.JSON(), want) {
+			change = tracker.Add(res)
+			if !bytes.Equal(res.JSON(), want) {
 				t.Errorf("%s: Add has changed the result", c.name)
 			}
 		}
@@ -96,7 +97,8 @@ func TestWrite(t *testing.T) {
 		{"3 a", ""}, // fewer tests have fewer points
 	} {
 		var b strings.Builder
-		if tracker.Add(grading(t, c.grading)).Write(&b, report.Options{}); b.String() != c.want {
+		tracker.Add(grading(t, c.grading)).Write(&b, report.Options{})
+		if b.String() != c.want {
 			t.Errorf("after %s, got:\n%s\nwant:\n%s", c.grading, &b, c.want)
 		}
 	}

@@ -77,7 +77,8 @@ func (c Change) Write(w io.Writer, o report.Options) {
 	fmt.Fprintln(w)
 	r.Text("  ", s.Head)
 	for _, row := range s.Rows {
-		label, text := "    "+row.Label+"  ", row.Text
+		label := "    " + row.Label + "  "
+		text := row.Text
 		if !row.Gone {
 			label += alignNew.In(o.Lang)
 		}

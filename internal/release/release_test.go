@@ -111,7 +111,8 @@ func TestReleaseArchive(t *testing.T) {
 	repository, revision := commit(t)
 	run(t, repository, []string{"MAKEFLAGS=", "GOFLAGS=", "GOWORK="}, "make", "release", "SYSTEMS="+runtime.GOOS+"/"+runtime.GOARCH)
 
-	dir, name := t.TempDir(), "grade-"+runtime.GOOS+"-"+runtime.GOARCH
+	dir := t.TempDir()
+	name := "grade-" + runtime.GOOS + "-" + runtime.GOARCH
 	run(t, dir, nil, "tar", "-xzf", filepath.Join(repository, "bin", "release", name+".tar.gz"))
 	if err := os.RemoveAll(repository); err != nil {
 		t.Fatal(err)

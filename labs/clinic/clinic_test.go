@@ -108,7 +108,8 @@ func checkFixes(t *testing.T, c Case) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, got := readFile(t, correct, c.File), readFile(t, buggy, c.File)
+	want := readFile(t, correct, c.File)
+	got := readFile(t, buggy, c.File)
 	if n := strings.Count(got, c.Broken+"\n"); n != 1 {
 		t.Fatalf("%s contains the broken code %d times, expected once", c.File, n)
 	}

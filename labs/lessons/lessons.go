@@ -156,7 +156,8 @@ func LoadFS(fsys fs.FS) ([]Lesson, error) {
 	all := make([]Lesson, len(files))
 	for i, file := range files {
 		l := &all[i]
-		l.Name, l.Pages = path.Dir(file), map[string]Page{}
+		l.Name = path.Dir(file)
+		l.Pages = map[string]Page{}
 		data, err := fs.ReadFile(fsys, file)
 		if err == nil {
 			err = json.Unmarshal(data, l)
@@ -228,7 +229,9 @@ func (s *Scenario) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &lines); err != nil {
 		return err
 	}
-	head, config, load := map[string]any{}, map[string]any{}, []any{}
+	head := map[string]any{}
+	config := map[string]any{}
+	load := []any{}
 	for _, line := range lines.Script {
 		w := strings.Fields(line)
 		switch w[0] {
@@ -243,7 +246,8 @@ func (s *Scenario) UnmarshalJSON(data []byte) error {
 			head[w[0]] = value(w[1:])
 		}
 	}
-	if head["config"] = config; len(load) > 0 || head["kind"] != nil {
+	head["config"] = config
+	if len(load) > 0 || head["kind"] != nil {
 		head["load"] = load
 	}
 	old, err := json.Marshal(head)

@@ -98,7 +98,8 @@ func failure(err error) any {
 		Problems []submission.Problem `json:"problems,omitempty"`
 	}{Error: err.Error(), Cause: report.CauseOf(err)}
 	if errors.As(err, &be) {
-		out.Kind, out.Problems = be.Kind, be.Problems
+		out.Kind = be.Kind
+		out.Problems = be.Problems
 	}
 	return text(out)
 }
@@ -163,7 +164,8 @@ func (a *app) library(args []js.Value) (any, error) {
 	lib := newImporter(&m, bytesFrom(args[1]))
 	a.types = submission.TypeChecker{GoVersion: m.Go, Library: lib}
 	var err error
-	if a.editor, err = newWorkspace(&m, lib); err != nil {
+	a.editor, err = newWorkspace(&m, lib)
+	if err != nil {
 		return nil, err
 	}
 	return text(struct {
@@ -343,7 +345,8 @@ func (a *app) open(args []js.Value) (any, error) {
 	}
 	a.spec = grader.Spec{Parts: o.Parts, Seed: o.Seed, Seeds: o.Seeds}
 	if o.Run != "" {
-		if a.spec.Match, err = regexp.Compile(o.Run); err != nil {
+		a.spec.Match, err = regexp.Compile(o.Run)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -352,7 +355,8 @@ func (a *app) open(args []js.Value) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		if lab, err = r.Lab(); err != nil {
+		lab, err = r.Lab()
+		if err != nil {
 			return nil, err
 		}
 		a.spec = grader.Spec{Seed: r.Seed, Seeds: 1}
@@ -370,7 +374,8 @@ func (a *app) open(args []js.Value) (any, error) {
 		return nil, err
 	}
 	var first []int
-	if a.runs, err = program.Runs(a.spec); err == nil {
+	a.runs, err = program.Runs(a.spec)
+	if err == nil {
 		first, err = program.RunOrder(a.spec)
 	}
 	if err != nil {

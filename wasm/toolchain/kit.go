@@ -124,7 +124,8 @@ func (r *runner) run(c *build.Command) ([]byte, error) {
 	}
 	args := make([]string, len(c.Args))
 	for i, a := range c.Args {
-		if args[i] = move.Replace(a); strings.HasPrefix(a, "/src=>") {
+		args[i] = move.Replace(a)
+		if strings.HasPrefix(a, "/src=>") {
 			args[i] = r.root + a
 		}
 	}

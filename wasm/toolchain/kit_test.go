@@ -93,7 +93,8 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 			var got []byte
 			seen := map[string]bool{}
 			for i := range commands {
-				if got, err = r.run(&commands[i]); err != nil {
+				got, err = r.run(&commands[i])
+				if err != nil {
 					t.Fatal(err)
 				}
 				if seen[commands[i].Key] {

@@ -167,7 +167,8 @@ func (h history) graded() bool {
 // addTo adds the known attempts to a results folder that has only the current submission, whose record is
 // own. If that was not graded, they replace it. addTo changes the seeds in the outcomes.
 func (h history) addTo(store *batch.Store, own *batch.Record) error {
-	dir, spec := filepath.Join(store.Dir(), "facts"), own.Spec
+	dir := filepath.Join(store.Dir(), "facts")
+	spec := own.Spec
 	log, err := ledger.Read(dir)
 	if err != nil {
 		return err
@@ -185,7 +186,8 @@ func (h history) addTo(store *batch.Store, own *batch.Record) error {
 			continue
 		}
 		r := &batch.Record{Format: batch.RecordFormat, Key: spec.Key(hash), Submission: hash, Spec: spec, Verdict: o.Verdict, Reason: o.Reason}
-		if o.shorten(spec.Seed); o.Verdict == batch.Graded {
+		o.shorten(spec.Seed)
+		if o.Verdict == batch.Graded {
 			r.Result = &grader.Result{Lab: spec.Lab, Edition: o.Edition, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}
 		}
 		if err := store.Put(r.Key, &batch.Reply{Record: r.JSON()}); err != nil {
@@ -193,7 +195,8 @@ func (h history) addTo(store *batch.Store, own *batch.Record) error {
 		}
 		in := &ledger.Input{}
 		for _, member := range current.Input.Attempts {
-			member.Submission, member.Submitted = hash, ledger.Stamp{Time: a.Time}
+			member.Submission = hash
+			member.Submitted = ledger.Stamp{Time: a.Time}
 			in.Attempts = append(in.Attempts, member)
 		}
 		keys := map[string]string{hash: r.Key}

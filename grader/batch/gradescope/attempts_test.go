@@ -88,7 +88,8 @@ func TestSubmissionThatIsNotTestedPassesEarlierOnesOn(t *testing.T) {
 				t.Errorf("the output doesn't say %q:\n%s", says, s.output)
 			}
 			g.expect(25)
-			if g.submit(october(15), "one two"); code == graderError {
+			g.submit(october(15), "one two")
+			if code == graderError {
 				g.expect(50, 1)
 			} else {
 				g.expect(50)
@@ -286,7 +287,8 @@ func randomCode(r *rand.Rand) string {
 // Each score is the grade for all submissions since the last one without results, and the output names the
 // others. Reruns from the oldest to the latest give the grade for all submissions.
 func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
-	lab, seeds := fourParts(t), uint64(20)
+	lab := fourParts(t)
+	seeds := uint64(20)
 	if testing.Short() {
 		seeds = 3
 	}

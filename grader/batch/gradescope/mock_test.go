@@ -134,7 +134,8 @@ func (g *mock) run(s *submission) {
 		Course: course, Lab: g.lab, Store: store, Executor: executor{g.lab, s.code}})
 	must(t, err)
 	b, err := result(store, course, g.lab, &meta, &Options{})
-	if _, s.failed = errors.AsType[*ErrNotGraded](err); s.failed {
+	_, s.failed = errors.AsType[*ErrNotGraded](err)
+	if s.failed {
 		return
 	}
 	must(t, err)
@@ -168,7 +169,8 @@ func (e executor) Grade(_ context.Context, keys []string, job func(string) (*bat
 	case refused:
 		r.Verdict = batch.Refused
 	case unknownLayout, graderError:
-		r.Verdict, r.Unrecognized = batch.Ungraded, e.code == unknownLayout
+		r.Verdict = batch.Ungraded
+		r.Unrecognized = e.code == unknownLayout
 	default:
 		r.Verdict, r.Reason, r.Result = batch.Graded, i18n.Text{}, e.result(j.Spec)
 	}
@@ -185,7 +187,9 @@ func (e executor) result(spec batch.Spec) *grader.Result {
 		for _, t := range part.Tests {
 			x := grader.TestResult{Part: part.Name, Name: t.Name, Status: grader.Passed, Points: 1, Max: 1}
 			if !slices.Contains(strings.Fields(e.code), part.Name) {
-				x.Status, x.Points, x.Failure = grader.Failed, 0, &grader.Failure{Seed: spec.Seed}
+				x.Status = grader.Failed
+				x.Points = 0
+				x.Failure = &grader.Failure{Seed: spec.Seed}
 			}
 			r.Tests = append(r.Tests, x)
 		}

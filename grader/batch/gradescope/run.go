@@ -71,7 +71,8 @@ func (w *when) UnmarshalJSON(b []byte) error {
 		return nil
 	}
 	var err error
-	if w.Time, err = time.Parse(time.RFC3339, *s); err != nil {
+	w.Time, err = time.Parse(time.RFC3339, *s)
+	if err != nil {
 		return fmt.Errorf("expected a time such as 2026-10-01T23:59:00.000000-04:00, found %q", *s)
 	}
 	return nil
@@ -84,7 +85,9 @@ func (m *metadata) students(dir string) []batch.Student {
 		all[i] = batch.Student{ID: fmt.Sprint("submission-", i+1), Group: "team", Path: dir, Submitted: m.Created.Time}
 	}
 	for i, u := range m.Users {
-		all[i].Name, all[i].Email, all[i].Extension = u.Name, u.Email, u.Assignment.Due.Time
+		all[i].Name = u.Name
+		all[i].Email = u.Email
+		all[i].Extension = u.Assignment.Due.Time
 		if sid := strings.Trim(string(u.SID), `"`); sid != "" && sid != "null" {
 			all[i].Names = []string{sid}
 		}
@@ -152,10 +155,12 @@ func Run(ctx context.Context, o Options) error {
 		}
 		// Other labs and editions have no skeleton, or one that doesn't build by itself.
 		course = &batch.Course{Seeds: course.Seeds, Limits: course.Limits}
-		if lab, err = batch.OpenLab(""); err != nil {
+		lab, err = batch.OpenLab("")
+		if err != nil {
 			return err
 		}
-		if students, err = skeleton(tmp); err != nil {
+		students, err = skeleton(tmp)
+		if err != nil {
 			return err
 		}
 	}
@@ -184,17 +189,22 @@ func Run(ctx context.Context, o Options) error {
 func courseIn(file string, meta *metadata) (*batch.Course, error) {
 	course := &batch.Course{}
 	if _, err := os.Stat(file); err == nil {
-		if course, err = batch.ReadCourse(file); err != nil {
+		course, err = batch.ReadCourse(file)
+		if err != nil {
 			return nil, err
 		}
 	}
 	course.Due.Time = cmp.Or(meta.due(), course.Due.Time) // Gradescope's dates are those that students see
 	course.Limits.Time.Duration = cmp.Or(course.Limits.Time.Duration, defaultTime)
-	course.Given, course.Groups = "", "teams"
+	course.Given = ""
+	course.Groups = "teams"
 	for _, s := range course.Students {
 		// These name attempts of a results folder. On Gradescope, instructors activate a submission instead.
 		// coursefile.Settings.Gradescope tells them.
-		s.Attempt, s.Attempts, s.Submitted, s.Team = "", nil, nil, nil
+		s.Attempt = ""
+		s.Attempts = nil
+		s.Submitted = nil
+		s.Team = nil
 	}
 	return course, nil
 }
@@ -258,7 +268,8 @@ func report(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.
 	split := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
 	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
 	for _, s := range course.Students {
-		if extended = extended || s.When != nil; split { // a team has one score
+		extended = extended || s.When != nil
+		if split { // a team has one score
 			s.Points, s.Adjust = nil, 0
 		}
 	}

@@ -39,7 +39,8 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 		{"students.17 = {adjust = 5, reason = 'private'}", team, 40, "after_due_date"},
 	} {
 		g := newMock(t, lab, common+c.rule)
-		g.due, g.users = "2026-10-10T12:00:00Z", c.users
+		g.due = "2026-10-10T12:00:00Z"
+		g.users = c.users
 		g.submit(october(1), "election")
 		s := g.submit(october(12), "agreement")
 		got := string(s.results)

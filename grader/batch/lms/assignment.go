@@ -60,7 +60,8 @@ func (g *GradeBook) column(t *table.Table, assignment string, titles []string) (
 	var list []string
 	for i, h := range t.Header {
 		if assignmentColumn.MatchString(norm.NFKC.String(h)) && !readOnly(t, i) {
-			all, list = append(all, i), append(list, h)
+			all = append(all, i)
+			list = append(list, h)
 			names[i] = norm.NFKC.String(h)
 		}
 	}

@@ -339,7 +339,8 @@ func (d *Download) drop(files []File) {
 // replaces reports whether Canvas gave a file its name because the student submitted another
 // one again: lab-1.zip replaces lab.zip. A student may well have node-1.go and node-2.go.
 func replaces(name, old string) bool {
-	a, b := numbered.FindStringSubmatch(name), numbered.FindStringSubmatch(old)
+	a := numbered.FindStringSubmatch(name)
+	b := numbered.FindStringSubmatch(old)
 	if a == nil || b == nil {
 		return false
 	}

@@ -85,7 +85,8 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 
 // applyOverrides turns later due dates into extensions. As in Moodle, a granted extension takes precedence.
 func applyOverrides(t *table.Table, people []Person) {
-	col, d := headed(t, dueColumn), readDueDates(t, people)
+	col := headed(t, dueColumn)
+	d := readDueDates(t, people)
 	for _, p := range d.later {
 		if p.Extension == "" {
 			p.Extension = table.Clean(p.row.Cells[col])

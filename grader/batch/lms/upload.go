@@ -106,7 +106,8 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		return nil, err
 	}
 	u := &Upload{Assignment: t.Header[col], Changes: make([]Change, len(grades))}
-	if u.Max, err = g.maximum(t, col); err != nil {
+	u.Max, err = g.maximum(t, col)
+	if err != nil {
 		return nil, err
 	}
 	out := [][]string{g.layout(t, col, header(t, col))}

@@ -186,7 +186,8 @@ func connect(ctx context.Context, o Options) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	if q.js, err = jetstream.New(q.nc, jetstream.WithDefaultTimeout(answerTime)); err == nil {
+	q.js, err = jetstream.New(q.nc, jetstream.WithDefaultTimeout(answerTime))
+	if err == nil {
 		err = q.retry(ctx, func(ctx context.Context) (err error) {
 			q.work, q.inputs, q.results, err = q.setUp(ctx)
 			return err

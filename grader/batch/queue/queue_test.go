@@ -277,7 +277,8 @@ func TestPoisonIsNamed(t *testing.T) {
 	if rec.Verdict != batch.Ungraded || !strings.Contains(rec.Reason.En, "5 workers were lost") {
 		t.Errorf("%s: %s", rec.Verdict, rec.Reason)
 	}
-	if rec, err = send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
+	rec, err = send(t.Context(), o, j)
+	if err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("again: %v %v", rec, err)
 	}
 }

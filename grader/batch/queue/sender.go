@@ -97,7 +97,8 @@ func (g *sending) run(ctx context.Context, keys []string) error {
 		return err
 	}
 	g.lastSign = time.Now() // sending may have taken long
-	ask, look := time.NewTicker(askEvery), time.NewTicker(lookEvery)
+	ask := time.NewTicker(askEvery)
+	look := time.NewTicker(lookEvery)
 	defer ask.Stop()
 	defer look.Stop()
 	g.ask(inbox)
@@ -152,7 +153,8 @@ func (g *sending) fetch(ctx context.Context, key string) error {
 		return g.take(key, &r)
 	}
 	g.tell(Event{Kind: Damaged, Key: key, Err: err})
-	if g.unreadable[key]++; g.unreadable[key] < damagedMost {
+	g.unreadable[key]++
+	if g.unreadable[key] < damagedMost {
 		return g.remove(ctx, g.results, key) // look sends it again
 	}
 	j, jobErr := g.job(key)
@@ -232,7 +234,8 @@ func (g *sending) crew() error {
 	if waited := time.Since(g.lastSign); waited > g.o.Patience {
 		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
 		if e.Others > 0 {
-			err.Kind, err.Theirs = OnlyOthers, e.Other
+			err.Kind = OnlyOthers
+			err.Theirs = e.Other
 		}
 		return err
 	}

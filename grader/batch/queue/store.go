@@ -42,7 +42,8 @@ func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, result
 	if _, err := q.js.AccountInfo(ctx); err != nil {
 		return fail(err)
 	}
-	if work, err = q.js.Stream(ctx, workStream); errors.Is(err, jetstream.ErrStreamNotFound) {
+	work, err = q.js.Stream(ctx, workStream)
+	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		work, err = q.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: workStream, Description: "raftlab: gradings to be done", Subjects: []string{workSubjects + ".*.*"},
 			Retention: jetstream.WorkQueuePolicy, MaxAge: kept,
@@ -57,15 +58,18 @@ func (q *link) setUp(ctx context.Context) (work jetstream.Stream, inputs, result
 		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf("expected the stream %s with work queue retention and at most one message for each subject, of which the older stays", workStream)})
 	}
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
-		if b, err = q.js.ObjectStore(ctx, name); errors.Is(err, jetstream.ErrBucketNotFound) {
+		b, err = q.js.ObjectStore(ctx, name)
+		if errors.Is(err, jetstream.ErrBucketNotFound) {
 			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: name, Description: description, TTL: kept})
 		}
 		return b, err
 	}
-	if inputs, err = bucket(inputBucket, "raftlab: submissions and labs"); err != nil {
+	inputs, err = bucket(inputBucket, "raftlab: submissions and labs")
+	if err != nil {
 		return fail(err)
 	}
-	if results, err = bucket(resultBucket, "raftlab: results"); err != nil {
+	results, err = bucket(resultBucket, "raftlab: results")
+	if err != nil {
 		return fail(err)
 	}
 	return work, inputs, results, nil
@@ -188,11 +192,13 @@ func readOrder(b []byte) (*order, error) {
 func (q *link) load(ctx context.Context, o *order) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
-	if j.Zip, err = q.get(ctx, q.inputs, "submission/"+o.Submission); err != nil || j.Zip == nil {
+	j.Zip, err = q.get(ctx, q.inputs, "submission/"+o.Submission)
+	if err != nil || j.Zip == nil {
 		return nil, err
 	}
 	if o.Lab != "" {
-		if j.Lab, err = q.get(ctx, q.inputs, "lab/"+o.Lab); err != nil || j.Lab == nil {
+		j.Lab, err = q.get(ctx, q.inputs, "lab/"+o.Lab)
+		if err != nil || j.Lab == nil {
 			return nil, err
 		}
 		if h := hashOf(j.Lab); h != o.Lab {

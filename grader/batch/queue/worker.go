@@ -131,7 +131,8 @@ func (k *working) slot(ctx context.Context) error {
 			return err
 		}
 		// If this machine keeps failing, leave the work to others.
-		if failures++; ok {
+		failures++
+		if ok {
 			failures = 0
 		} else {
 			sleep(ctx, min(time.Duration(failures)*2*time.Second, time.Minute))
@@ -196,7 +197,8 @@ func (k *working) lookAround(ctx context.Context) error {
 	for subject := range waiting {
 		var m *jetstream.RawStreamMsg
 		err := k.retry(ctx, func(ctx context.Context) (err error) {
-			if m, err = k.work.GetLastMsgForSubject(ctx, subject); errors.Is(err, jetstream.ErrMsgNotFound) {
+			m, err = k.work.GetLastMsgForSubject(ctx, subject)
+			if errors.Is(err, jetstream.ErrMsgNotFound) {
 				m, err = nil, nil // another has just done it
 			}
 			return err
@@ -246,7 +248,8 @@ func (k *working) handle(ctx context.Context, m jetstream.Msg) (ok bool, err err
 				"这份提交可能会使机器崩溃：请在一台可以损失的机器上单独评分。"))
 		return true, k.conclude(ctx, m, o, r)
 	}
-	if j, err = k.load(ctx, o); err != nil {
+	j, err = k.load(ctx, o)
+	if err != nil {
 		return false, err
 	}
 	if j == nil { // the queue has lost the submission: the batch sends it again

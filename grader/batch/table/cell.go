@@ -39,7 +39,8 @@ var (
 func Number(s string) (f float64, ok bool) {
 	s = strings.TrimPrefix(Clean(norm.NFKC.String(s)), "'")
 	if m := grouped.FindStringSubmatch(s); m != nil {
-		separator, decimals := m[2], m[3]
+		separator := m[2]
+		decimals := m[3]
 		if decimals == "" && strings.Count(s, separator) == 1 && strings.Contains(".,", separator) {
 			return 0, false
 		}
@@ -63,10 +64,13 @@ func ID(s string) string {
 	if m == nil {
 		return s
 	}
-	whole, fraction, exponent := m[1], m[2], 0
+	whole := m[1]
+	fraction := m[2]
+	exponent := 0
 	if m[3] != "" {
 		var err error
-		if exponent, err = strconv.Atoi(m[3]); err != nil || exponent < 0 || exponent > len(fraction) {
+		exponent, err = strconv.Atoi(m[3])
+		if err != nil || exponent < 0 || exponent > len(fraction) {
 			return ""
 		}
 	}

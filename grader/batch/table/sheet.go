@@ -77,7 +77,8 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 			if r.blank() {
 				continue
 			}
-			if size += len(value) + left; size > MaxSize {
+			size += len(value) + left
+			if size > MaxSize {
 				return errTooLarge(s.name)
 			}
 			r.Cells = append(r.Cells, make([]string, max(0, left-len(r.Cells)))...)

@@ -119,7 +119,8 @@ func TestMergingKeepsTheRows(t *testing.T) {
 			ranges = append(ranges, fmt.Sprintf("B%d:B%d", line, last))
 			for stored := value; line <= last; line, stored = line+1, "" {
 				id := fmt.Sprint("s", line)
-				rows, want = rows+rowXML(line, id, stored), append(want, id+"="+value)
+				rows = rows + rowXML(line, id, stored)
+				want = append(want, id+"="+value)
 			}
 		}
 		if got := describe(workbook(t, rows, mergeXML(ranges...))); got != strings.Join(want, " ") {

@@ -102,7 +102,9 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 		line := 0
 		for _, sep := range separators {
 			if t, at := kind.bestHeader(records(text, sep, headerRows)); t.beats(best) {
-				best, separator, line = t, sep, at
+				best = t
+				separator = sep
+				line = at
 			}
 		}
 		if best != nil {
@@ -126,7 +128,8 @@ func missing(rows []Row, kind *Kind) error {
 	for _, r := range rows {
 		var names []string
 		for _, c := range r.Cells {
-			if c = Clean(c); c != "" {
+			c = Clean(c)
+			if c != "" {
 				names = append(names, c)
 			}
 		}
@@ -290,7 +293,9 @@ func parse(text string, separator rune, n int) ([]Row, error) {
 
 func parseAll(text string, separator rune, n int, lazy bool) (rows []Row, err error) {
 	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord, r.LazyQuotes = separator, -1, lazy
+	r.Comma = separator
+	r.FieldsPerRecord = -1
+	r.LazyQuotes = lazy
 	r.TrimLeadingSpace = separator != '\t'
 	for len(rows) != n {
 		cells, err := r.Read()

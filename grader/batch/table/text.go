@@ -31,11 +31,13 @@ func Text(b []byte) (text, codePage string, err error) {
 		if len(b) > 1 && b[0] == 0 { // no mark, and the first character is ASCII
 			order = utf.BigEndian
 		}
-		if b, err = utf.UTF16(order, utf.UseBOM).NewDecoder().Bytes(b); err != nil {
+		b, err = utf.UTF16(order, utf.UseBOM).NewDecoder().Bytes(b)
+		if err != nil {
 			return "", "", err
 		}
 	case !utf8.Valid(b):
-		if b, codePage, err = decode(b); err != nil {
+		b, codePage, err = decode(b)
+		if err != nil {
 			return "", "", err
 		}
 	}
@@ -104,7 +106,8 @@ func western(line []byte) error {
 		case c < 0x80:
 			row = 0
 		case unicode.IsLetter(r) && !strings.ContainsRune("ÐÝÞðýþ", r):
-			if row++; row > 2 {
+			row++
+			if row > 2 {
 				return errEncoding
 			}
 		case !strings.ContainsRune("\u00a0‘’“”–—…€«»¿¡§°·´", r):

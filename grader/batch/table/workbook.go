@@ -44,7 +44,8 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 		}
 		switch t, err := s.table(kinds); {
 		case t == nil:
-			if first = cmp.Or(first, err); !s.empty() {
+			first = cmp.Or(first, err)
+			if !s.empty() {
 				others = append(others, strconv.Quote(name))
 			}
 		case err != nil:
@@ -119,7 +120,8 @@ func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
 		for _, c := range cells {
 			size += len(c) // many cells can share one long text
 		}
-		if count += 1 + len(cells); count > maxCells || size > MaxSize {
+		count += 1 + len(cells)
+		if count > maxCells || size > MaxSize {
 			return nil, errTooLarge(sheet)
 		}
 		all = append(all, cells)

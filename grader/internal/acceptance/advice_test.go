@@ -56,7 +56,8 @@ func TestAdviceNamesItsLine(t *testing.T) {
 			if text := strings.Join(strings.Fields(shown.String()), " "); !regexp.MustCompile(c.want).MatchString(text) {
 				t.Errorf("want %q:\n%s", c.want, &shown)
 			}
-			if *passed = *passed.WithoutLines(); string(res.JSON()) != before || res.Status != grader.Passed {
+			*passed = *passed.WithoutLines()
+			if string(res.JSON()) != before || res.Status != grader.Passed {
 				t.Error("the search has changed more than the lines")
 			}
 		})
@@ -97,7 +98,8 @@ func TestCostOfCauses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		res, failed := mustGrade(t, p, grader.Spec{Seeds: *seedsFlag}), 0
+		res := mustGrade(t, p, grader.Spec{Seeds: *seedsFlag})
+		failed := 0
 		for _, part := range res.Parts {
 			failed += len(keepIf(part.Tests, func(x grader.TestResult) bool { return x.Failure != nil }))
 		}

@@ -48,7 +48,8 @@ func BenchmarkCorrectServer(b *testing.B) {
 	}
 	for b.Loop() {
 		dir := builtBefore(b)
-		begin, cpu := time.Now(), cpuTime()
+		begin := time.Now()
+		cpu := cpuTime()
 		p := buildIn(b, dir, files)
 		r, err := grader.Grade(b.Context(), p, grader.Spec{}, grader.Options{})
 		if err != nil {
@@ -79,7 +80,8 @@ func BenchmarkFirstFailure(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			begin, used := time.Now(), cpuTime()
+			begin := time.Now()
+			used := cpuTime()
 			p := buildIn(b, dir, files)
 			ctx, stop := context.WithCancel(b.Context())
 			grader.Grade(ctx, p, grader.Spec{}, grader.Options{Progress: func(now grader.Progress) {

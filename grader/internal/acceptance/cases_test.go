@@ -47,7 +47,8 @@ func layCase(t *testing.T, name string) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		from, to := string(edits[1].Data), string(edits[2].Data)
+		from := string(edits[1].Data)
+		to := string(edits[2].Data)
 		if n := strings.Count(string(text), from); n != 1 {
 			t.Fatalf("%s: edit %s: %s must contain the old lines once, found them %d times", name, edits[1].Name, file, n)
 		}

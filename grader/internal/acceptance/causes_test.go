@@ -68,7 +68,8 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 			if failed == nil || failed.Failure.Cause == nil {
 				t.Fatalf("the report has no cause:\n%s", &shown)
 			}
-			cause, found := failed.Failure.Cause, false
+			cause := failed.Failure.Cause
+			found := false
 			for _, l := range cause.Lines {
 				found = found || (strings.HasPrefix(l.Text, c.line) && strings.Contains(shown.String(), l.Place()))
 			}
@@ -114,7 +115,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
 		if f.lab != "raft" {
 			// No operation fits this history, so only wrong steps count, and not the way of a wrong answer.
-			passed[i].Failure.Property, passed[i].Failure.History = string(check.Linearizability), []check.Operation{{}}
+			passed[i].Failure.Property = string(check.Linearizability)
+			passed[i].Failure.History = []check.Operation{{}}
 		}
 	}
 	findCauses(t, p, passed...)

@@ -129,7 +129,8 @@ func TestSavedAppliedIndexFails(t *testing.T) {
 
 func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
 	t.Parallel()
-	shards, lock := labNamed(t, "shardkv").Files(), labNamed(t, "kvlock").Files()
+	shards := labNamed(t, "shardkv").Files()
+	lock := labNamed(t, "kvlock").Files()
 	for name, x := range map[string]struct {
 		setup
 		want, not string

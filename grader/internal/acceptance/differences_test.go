@@ -43,7 +43,8 @@ var examples = map[string]example{
 // Each row of the table of differences has an example, which fails exactly the tests that the row names.
 func TestDifferencesInGuide(t *testing.T) {
 	t.Parallel()
-	guide, reference := readDifferences(t, differencesGuide, 4), readDifferences(t, differencesReference, 2)
+	guide := readDifferences(t, differencesGuide, 4)
+	reference := readDifferences(t, differencesReference, 2)
 	for what, x := range examples {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()

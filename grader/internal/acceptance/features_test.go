@@ -33,7 +33,8 @@ func readFeatures(t *testing.T) (list []feature) {
 		}
 		f := feature{verdict: verdicts.Fails}
 		if words[0] == string(verdicts.Advice) {
-			f.verdict, words = verdicts.Advice, words[1:]
+			f.verdict = verdicts.Advice
+			words = words[1:]
 		}
 		if len(words) < 3 {
 			t.Fatalf("%s: expected lab/part, a bug and a feature, found %q", featuresFile, line)

@@ -205,14 +205,16 @@ func TestFirstFailureEndsATest(t *testing.T) {
 	}
 	for _, workers := range []int{1, 4} {
 		got := grade(t, setup{Lab: lab, Seeds: 24, FailFast: true, Workers: workers})
-		a, b := &want.Parts[0].Tests[0], &got.Parts[0].Tests[0]
+		a := &want.Parts[0].Tests[0]
+		b := &got.Parts[0].Tests[0]
 		if d := cmp.Diff(a.Runs[:first+1], b.Runs); d != "" {
 			t.Errorf("%d workers, runs: (- expected, + found)\n%s", workers, d)
 		}
 		if b.SkippedRuns != len(a.Runs)-len(b.Runs) {
 			t.Errorf("%d workers: %d of %d runs done, and %d left out", workers, len(b.Runs), len(a.Runs), b.SkippedRuns)
 		}
-		b.Runs, b.SkippedRuns = a.Runs, 0
+		b.Runs = a.Runs
+		b.SkippedRuns = 0
 		if d := cmp.Diff(want.Parts, got.Parts); d != "" {
 			t.Errorf("%d workers: (- expected, + found)\n%s", workers, d)
 		}

@@ -116,7 +116,8 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 func addLimit(list []limit, l limit, run grader.Run) []limit {
 	i := slices.IndexFunc(list, func(o limit) bool { return o.what == l.what && o.most == l.most && o.advice == l.advice })
 	if i < 0 {
-		i, list = len(list), append(list, l)
+		i = len(list)
+		list = append(list, l)
 	}
 	list[i].tests = slices.Compact(append(list[i].tests, run.Part+"/"+run.Test))
 	return list
@@ -130,7 +131,8 @@ func usualAndShorter(times []limit) (list []limit) {
 	var usual limit
 	for _, l := range times {
 		if l.what != usual.what {
-			if usual = l; len(l.tests) > 1 {
+			usual = l
+			if len(l.tests) > 1 {
 				l.tests = nil
 			}
 		}

@@ -115,7 +115,8 @@ scenario(run, seed = %d, servers = 5, preempt = 0)
 // withEqualCommands returns a random scenario in which a few commands are started again and again. It ends
 // before the first demand for progress, which a slow server need not meet.
 func withEqualCommands(seed uint64) string {
-	sc, rng := hunt.Generate(seed, script.Service{}, true), sim.NewRNG(seed, 0)
+	sc := hunt.Generate(seed, script.Service{}, true)
+	rng := sim.NewRNG(seed, 0)
 	end := slices.IndexFunc(sc.Actions, func(a hunt.Action) bool { return a.Op == hunt.EndFaults })
 	sc.Actions = append(sc.Actions[:end], hunt.Action{Op: hunt.EndFaults}, hunt.Action{Op: hunt.Wait, Pause: 2 * sim.Second})
 	for i := range sc.Actions {

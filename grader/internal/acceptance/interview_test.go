@@ -17,7 +17,8 @@ func TestInterview(t *testing.T) {
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1}
 	all := interview(t, p, run)
-	first, other := grader.ChooseQuestions(all, 1), grader.ChooseQuestions(all, 2)
+	first := grader.ChooseQuestions(all, 1)
+	other := grader.ChooseQuestions(all, 2)
 	if len(first) != grader.Questions || slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
 		t.Errorf("%+v\n%+v", first, other)
 	}

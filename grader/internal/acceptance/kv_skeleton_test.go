@@ -50,7 +50,8 @@ func layers(t *testing.T, folders ...fs.FS) fstest.MapFS {
 // at first a Raft, then the service, then the lock.
 func TestSkeletonsOfServices(t *testing.T) {
 	t.Parallel()
-	raft, kv := os.DirFS("testdata/correct"), fstest.MapFS{}
+	raft := os.DirFS("testdata/correct")
+	kv := fstest.MapFS{}
 	for _, name := range []string{"kv/server.go", "kv/client.go"} {
 		data, err := os.ReadFile("testdata/correct-kv/" + name)
 		if err != nil {

@@ -47,7 +47,8 @@ func TestMutants(t *testing.T) {
 	}
 
 	type tally struct{ killed, survived int }
-	all, byOperator := tally{}, make(map[string]*tally)
+	all := tally{}
+	byOperator := make(map[string]*tally)
 	for _, dir := range dirs {
 		one := tally{}
 		files := os.DirFS(dir)
@@ -91,7 +92,8 @@ func TestMutants(t *testing.T) {
 			}
 		}
 		t.Logf("%s: %d of %d mutants found", dir, one.killed, one.killed+one.survived)
-		all.killed, all.survived = all.killed+one.killed, all.survived+one.survived
+		all.killed = all.killed + one.killed
+		all.survived = all.survived + one.survived
 	}
 	for _, name := range slices.Sorted(maps.Keys(byOperator)) {
 		o := byOperator[name]
@@ -139,9 +141,11 @@ func kill(t *testing.T, files fs.FS, failing map[string]bool) (string, map[strin
 	defer p.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	found, failed := "", make(map[string]bool)
+	found := ""
+	failed := make(map[string]bool)
 	spec := s.spec()
-	if spec.Seeds = *mutantSeeds; *mutantTests != "" {
+	spec.Seeds = *mutantSeeds
+	if *mutantTests != "" {
 		spec.Match = regexp.MustCompile(*mutantTests)
 	}
 	_, err = grader.Grade(ctx, p, spec, grader.Options{Progress: func(p grader.Progress) {

@@ -40,9 +40,11 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 			if strings.Contains(shown.String(), "have both been candidates") {
 				t.Errorf("no case has timeouts that split the votes:\n%s", &shown)
 			}
-			rest, found := strings.Join(strings.Fields(shown.String()), " "), false
+			rest := strings.Join(strings.Fields(shown.String()), " ")
+			found := false
 			for _, want := range c.want {
-				if _, rest, found = strings.Cut(rest, want); !found {
+				_, rest, found = strings.Cut(rest, want)
+				if !found {
 					t.Fatalf("want %q next:\n%s", want, &shown)
 				}
 			}

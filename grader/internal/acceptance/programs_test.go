@@ -71,7 +71,8 @@ func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
 		files := layers(t, s(t))
 		for pair := range slices.Chunk(pairs, 2) {
-			old, found := regexp.MustCompile(pair[0]), false
+			old := regexp.MustCompile(pair[0])
+			found := false
 			for _, f := range files {
 				found = found || old.Match(f.Data)
 				f.Data = old.ReplaceAll(f.Data, []byte(pair[1]))
@@ -95,7 +96,8 @@ func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
 	for _, f := range list {
 		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
-			f.name, f.onReference = f.name+"-on-reference", true
+			f.name = f.name + "-on-reference"
+			f.onReference = true
 			list = append(list, f)
 		}
 	}

@@ -50,7 +50,8 @@ func TestRates(t *testing.T) {
 				prefer(part + "/" + test)
 			}
 
-			rate, finders := 0, map[string]int{}
+			rate := 0
+			finders := map[string]int{}
 			for k := range uint64(firstSeeds) {
 				i := slices.IndexFunc(tests, func(name string) bool {
 					s := grader.Spec{Match: regexp.MustCompile("^" + name + "$"), Seed: *firstFlag + 100*k, FailFast: true}

@@ -52,7 +52,8 @@ func TestRecordingChangesNoRun(t *testing.T) {
 		}
 		s := setup{Dir: ".", Files: files, Parts: []string{b.Part}}
 		if part, test, seed, ok := table.Row("bugs/" + b.Name).Run(); ok && !*soakFlag {
-			s.Match, s.Seed = regexp.MustCompile("^"+part+"/"+test+"$"), seed
+			s.Match = regexp.MustCompile("^" + part + "/" + test + "$")
+			s.Seed = seed
 		}
 		compare(b.Name, s)
 	}

@@ -54,7 +54,8 @@ func gradeRenamed(t *testing.T, programs ...fixture) {
 				t.Parallel()
 				p := setup{Dir: ".", Files: f.files.renamed(style)(t)}.mustBuild(t)
 				// gradeCorrect reports wrong steps and causes.
-				got, want := f.gradeCorrect(t, p), table.Row(f.name)
+				got := f.gradeCorrect(t, p)
+				want := table.Row(f.name)
 				if !slices.Equal(score(got), score(want)) {
 					t.Errorf("renaming changes the verdict:\n- %v\n+ %v", want, got)
 				}
@@ -80,7 +81,8 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 	const wantPercent = 80
 	var bugs, explained, kept atomic.Int64
 	t.Cleanup(func() {
-		kept, explained := kept.Load(), explained.Load()
+		kept := kept.Load()
+		explained := explained.Load()
 		if explained == 0 {
 			t.Errorf("none of the %d bugs has a cause", bugs.Load())
 			return

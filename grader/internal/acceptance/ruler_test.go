@@ -17,7 +17,9 @@ const heldOutFound, heldOutFail = 18, 16
 // table of verdicts, and this test doesn't name them, so that nobody tunes the lab for them.
 func TestRulerScore(t *testing.T) {
 	t.Parallel()
-	mistakes, found, failing := bugsIn(t, "ruler/b"), 0, 0
+	mistakes := bugsIn(t, "ruler/b")
+	found := 0
+	failing := 0
 	for _, m := range mistakes {
 		files, err := m.Apply(os.DirFS("testdata/ruler/server"))
 		if err != nil {

@@ -147,7 +147,8 @@ func (c *claim) losesInCrash(kept keptThing, crash *runEvent) *serverState {
 	states := c.states(c.server, crash.T-1, boot.T+heldUp)
 	restarted := slices.IndexFunc(states, func(s *serverState) bool { return s.incarnation == int(boot.ID) })
 	c.require(restarted > 0, "it has variables before and after the crash")
-	before, after := states[restarted-1], states[restarted]
+	before := states[restarted-1]
+	after := states[restarted]
 	c.require(kept(before, before), "it has that before the crash")
 	c.require(!kept(after, before), "it lacks that after the restart")
 	return before

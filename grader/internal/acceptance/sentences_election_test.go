@@ -111,7 +111,8 @@ var electionSentences = []causeSentence{
 		"wait at least # ms after they confirm a leader's request. A vote must restart the election timer too.",
 		func(c *claim, server, candidate, ms, wait int) {
 			reply := c.answersCandidate(candidate, true)
-			before, after := c.state(server, reply.asked()-1), c.state(server, reply.T)
+			before := c.state(server, reply.asked()-1)
+			after := c.state(server, reply.T)
 			c.require(before.timer != "" && before.timer == after.timer, "its timer stays as it is")
 			next := firstThat(c.requests(server), func(m *rpcMessage) bool { return m.position > reply.position })
 			c.require(next != nil && next.forVote() && next.term() > reply.term(), "its next request starts an election")

@@ -71,7 +71,8 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 			if sim.MsgKind(e.Term) == sim.MsgReply {
 				m.request = byID[e.Call]
 			}
-			byID[e.ID], r.messages = m, append(r.messages, m)
+			byID[e.ID] = m
+			r.messages = append(r.messages, m)
 		case sim.RecReceive:
 			byID[e.ID].arrivals = append(byID[e.ID].arrivals, e.T)
 		}

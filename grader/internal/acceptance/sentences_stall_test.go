@@ -85,7 +85,8 @@ var stallSentences = []causeSentence{
 			}
 		}},
 	{"silent-leader", "Server # leads term #, but it has sent nothing to server # for # ms.", func(c *claim, server, term, peer, ms int) {
-		now, elected := c.now(), c.leaderStatus(server, term)
+		now := c.now()
+		elected := c.leaderStatus(server, term)
 		c.require(now.leads && now.term == term && elected != nil && peer < c.servers, "it leads that term")
 		since := elected.T
 		if m := lastThat(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.Peer == peer && m.T < c.time }); m != nil {

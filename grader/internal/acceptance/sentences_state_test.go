@@ -173,7 +173,8 @@ func (r *failedRun) remember(from, to sim.Time) {
 		return
 	}
 	if r.memory != nil {
-		from, to = min(from, r.from), max(to, r.to)
+		from = min(from, r.from)
+		to = max(to, r.to)
 	}
 	r.from, r.to = from-2*heldUp, to+2*heldUp // the next question is usually about a time nearby
 	r.memory = r.look(r.from, min(r.to, r.end))

@@ -266,7 +266,8 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 	}
 	checked := slices.Clone(rulesWithoutSentence)
 	for i, s := range causeSentences {
-		if checked = append(checked, s.rule); !defined[s.rule] {
+		checked = append(checked, s.rule)
+		if !defined[s.rule] {
 			t.Errorf("there is no rule %s", s.rule)
 		}
 		if got, want := reflect.TypeOf(s.check).NumIn()-1, sentencePatterns()[i].NumSubexp(); got != want {
@@ -311,7 +312,9 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		if err := c.verify(); err != nil {
 			t.Errorf("%s: %v", c.text, err)
 		}
-		earlier, unknown, otherRule := c, c, c
+		earlier := c
+		unknown := c
+		otherRule := c
 		earlier.time -= sim.Second
 		unknown.text += " The moon is full."
 		otherRule.rule = "term-falls"

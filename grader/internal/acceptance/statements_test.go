@@ -54,7 +54,8 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 			if m == nil {
 				continue
 			}
-			if w.words = m[1:]; !s.holds(w) {
+			w.words = m[1:]
+			if !s.holds(w) {
 				wrong = append(wrong, fmt.Sprintf("the trace doesn't confirm %q at %d", text, at))
 			}
 			return
@@ -89,7 +90,8 @@ var stepRemarks = regexp.MustCompile(`(?s)^(?:the key "(.*?)" leaves or enters a
 
 // confirms checks the remarks about the message in a record.
 func (w *witness) confirms(record int, key string, lost bool, repeats string) bool {
-	m, alike := w.sent(w.records[record].ID), 0
+	m := w.sent(w.records[record].ID)
+	alike := 0
 	for _, r := range w.records {
 		if r.Kind == sim.RecReceive && r.ID == m.ID && lost {
 			return false

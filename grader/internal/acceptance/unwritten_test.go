@@ -151,7 +151,8 @@ func checkNextSteps(t *testing.T, programs []diagnosed) {
 }
 
 func TestNextStepInSkeletons(t *testing.T) {
-	kvsrv, shards := source(correctLock), source(correctShards2025)
+	kvsrv := source(correctLock)
+	shards := source(correctShards2025)
 	checkNextSteps(t, []diagnosed{
 		{"raft", "raft election/initial", "ticker", "No server asks for votes", skeleton("raft")},
 		{"kv", "kv service/basic", "ticker", "No server asks for votes.*--raft reference", skeleton("kv")},
@@ -209,7 +210,8 @@ func TestNextStepInRaft(t *testing.T) {
 }
 
 func TestNextStepInServices(t *testing.T) {
-	kvsrv, kvraft := source(correctLock), checkout("kvraft2025")
+	kvsrv := source(correctLock)
+	kvraft := checkout("kvraft2025")
 	checkNextSteps(t, []diagnosed{
 		{"handlers", "kvsrv basic/answers", "", "handler is not written.*reply.Err",
 			kvsrv.body("kvsrv1", "KVServer.Get", "").body("kvsrv1", "KVServer.Put", "")},
@@ -238,7 +240,8 @@ func TestNextStepInServices(t *testing.T) {
 
 func TestNextStepInShards(t *testing.T) {
 	const moves = "shardkv shards/join_leave reference"
-	shards, old := source(correctShards2025), source(correctShards)
+	shards := source(correctShards2025)
+	old := source(correctShards)
 	// As in the course, the groups' clerk has a method for each step.
 	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
 		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
@@ -260,7 +263,8 @@ func TestNextStepInShards(t *testing.T) {
 // These programs have a mistake in one place. Their Rafts are correct.
 func TestCorrectCodeIsNotBlamed(t *testing.T) {
 	t.Parallel()
-	kvraft, shards := checkout("kvraft2025"), source(correctShards2025)
+	kvraft := checkout("kvraft2025")
+	shards := source(correctShards2025)
 	const maybe = "takes effect, but the clerk returns ErrVersion.*must then return ErrMaybe"
 	for _, d := range []diagnosed{
 		{"ErrMaybe in kvsrv", "kvsrv faults/retries", "Put", maybe, named("bugs-kvsrv/clerk-hides-the-doubt")},

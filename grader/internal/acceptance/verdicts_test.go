@@ -40,7 +40,8 @@ func TestVerdicts(t *testing.T) {
 	if *update && !exact {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
-	shrunk, located := newShrinker(t), newLocator(t)
+	shrunk := newShrinker(t)
+	located := newLocator(t)
 	programs := selected(t, fixtures(t), func(f fixture) string { return f.name })
 	narrowed := narrow(t, *testsFlag, *quickFlag)
 	if narrowed != nil {
@@ -63,9 +64,11 @@ func TestVerdicts(t *testing.T) {
 				return
 			}
 
-			got, deserved := verdicts.Row{}, verdicts.Fails
+			got := verdicts.Row{}
+			deserved := verdicts.Fails
 			if f.bug == nil {
-				got, deserved = f.gradeCorrect(t, p), verdicts.Passes
+				got = f.gradeCorrect(t, p)
+				deserved = verdicts.Passes
 			} else {
 				var found *grader.TestResult
 				if exact && !*searchFlag {
@@ -321,7 +324,8 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 		return f.judgeAdvice(t, p, found)
 	}
 	evident := found.Failure.Cause
-	if line = located.line(t, f, p, found); line == "" { // otherwise, it has searched already
+	line = located.line(t, f, p, found)
+	if line == "" { // otherwise, it has searched already
 		findCauses(t, p, *found)
 	}
 	cause := found.Failure.Cause

@@ -87,7 +87,8 @@ func TestVetNoise(t *testing.T) {
 			t.Logf("%-24s not read: %s", e.Name(), first)
 			continue
 		}
-		if read++; len(found) == 0 {
+		read++
+		if len(found) == 0 {
 			without++
 		}
 		for _, f := range found {

@@ -40,7 +40,8 @@ func observedRun(t *testing.T, files source) (w runWithVocabulary) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.Outcome, w.records = out, trace.Records
+	w.Outcome = out
+	w.records = trace.Records
 	return w
 }
 
@@ -142,7 +143,8 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	}
 
 	for _, hash := range []string{r.Hash, byNames.Run.Hash} {
-		r.Grader, r.Hash = "an earlier one", hash
+		r.Grader = "an earlier one"
+		r.Hash = hash
 		saved, err := r.Program(t.Context(), filepath.Join(cacheDir(t), "modules"))
 		if err != nil {
 			t.Fatal(err)

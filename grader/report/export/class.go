@@ -82,13 +82,15 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	if len(sheets) == 0 {
 		return c
 	}
-	c.Lang, c.Max = sheets[0].Lang, sheets[0].Max
+	c.Lang = sheets[0].Lang
+	c.Max = sheets[0].Max
 	c.Scores = make([]Bar, 10)
 	for i := range c.Scores {
 		c.Scores[i] = Bar{Name: fmt.Sprintf("%d–%d %%", 10*i, 10*i+10)}
 	}
 	var points []float64
-	tests, mistakes := make(map[string]int), make(map[string]int)
+	tests := make(map[string]int)
+	mistakes := make(map[string]int)
 	for _, s := range sheets {
 		r := Row{Student: s.Student, Name: s.Name, Page: s.Page, Interview: s.Interview, Points: round(s.Final), Max: s.Max,
 			Verdict: s.Verdict, Reason: s.reason(), Ungraded: s.State == Ungraded}
@@ -137,7 +139,8 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			key, seen := keys[t.Cause]
 			if !seen {
 				// A property alone says too little about a mistake, so its first failing test counts too.
-				if key = t.Cause; strings.HasPrefix(t.Property, t.Cause) {
+				key = t.Cause
+				if strings.HasPrefix(t.Property, t.Cause) {
 					key += " " + t.ID()
 				}
 				keys[t.Cause] = key

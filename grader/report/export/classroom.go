@@ -46,7 +46,9 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 			TestCode: line("grade --run " + t.ID())}
 		switch {
 		case t.Status == grader.Passed:
-			x.Status, x.Score, x.Message = "pass", 1, ""
+			x.Status = "pass"
+			x.Score = 1
+			x.Message = ""
 		case s.State != Graded || t.Kind == check.Engine:
 			x.Status = "error"
 		}
@@ -61,7 +63,12 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 		}
 		if t.Hidden && s.Secret {
 			hidden++
-			x.Name, x.Message, x.TestCode, x.Filename, x.LineNo, x.Duration = fmt.Sprintf(m.hiddenTest, hidden), "", "", "", 0, 0
+			x.Name = fmt.Sprintf(m.hiddenTest, hidden)
+			x.Message = ""
+			x.TestCode = ""
+			x.Filename = ""
+			x.LineNo = 0
+			x.Duration = 0
 		}
 		c.Tests = append(c.Tests, x)
 	}

@@ -55,14 +55,17 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 		{"CLASSROOM", &c.Classroom}, {"ASSIGNMENT", &c.Assignment}, {"USERNAME", &c.Owner},
 		{"SUBMISSION_TAG", &c.Submission}, {"COMMIT_URL", &c.Commit}, {"RELEASE_URL", &c.Release},
 	} {
-		if *v.field = getenv(v.name); *v.field == "" {
+		*v.field = getenv(v.name)
+		if *v.field == "" {
 			return fmt.Errorf("%s is not set. Run this in an autograder of Classroom 50", v.name)
 		}
 	}
-	if c.Review = getenv("REVIEW_URL"); c.Review == "" {
+	c.Review = getenv("REVIEW_URL")
+	if c.Review == "" {
 		c.Review = c.Commit
 	}
-	if c.Type = getenv("MODE"); c.Type == "" {
+	c.Type = getenv("MODE")
+	if c.Type == "" {
 		c.Type = "individual"
 	}
 	sum := 0.0
@@ -72,7 +75,8 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 		x := classroom50Test{Name: line(t.ID()), Passed: t.Status == grader.Passed,
 			MaxScore: int(math.Round(sum)) - c.MaxScore, Output: block(t.Story)}
 		if x.Passed {
-			x.Score, x.Output = x.MaxScore, ""
+			x.Score = x.MaxScore
+			x.Output = ""
 		} else {
 			x.Score = min(int(t.Points), x.MaxScore)
 		}

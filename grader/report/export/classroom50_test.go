@@ -68,7 +68,8 @@ func TestClassroom50Scores(t *testing.T) {
 	for i := range 10 { // of half a point each
 		x := Test{Part: "p", Name: fmt.Sprint(i), Status: grader.Passed, Points: 0.5, Max: 0.5}
 		if i >= 5 {
-			x.Status, x.Points = grader.Failed, 0
+			x.Status = grader.Failed
+			x.Points = 0
 		}
 		s.Tests = append(s.Tests, x)
 	}

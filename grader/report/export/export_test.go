@@ -54,7 +54,9 @@ func sheetOf(s string, state State) *Sheet {
 		},
 	}
 	if state == Graded {
-		x.Verdict, x.Why, x.Where = "graded", "", nil
+		x.Verdict = "graded"
+		x.Why = ""
+		x.Where = nil
 	} else {
 		for i := range x.Tests {
 			x.Tests[i] = Test{Part: x.Tests[i].Part, Name: x.Tests[i].Name, Title: s, Status: grader.Skipped, Max: 1}
@@ -521,7 +523,8 @@ func TestBuildErrorsAreAnnotated(t *testing.T) {
 
 // Both languages have every word, with the same arguments.
 func TestMessagesAreComplete(t *testing.T) {
-	en, zh := fields(english), fields(chinese)
+	en := fields(english)
+	zh := fields(chinese)
 	if len(en) < 20 {
 		t.Fatalf("found %d messages", len(en))
 	}

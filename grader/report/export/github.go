@@ -53,7 +53,9 @@ func (s *Sheet) annotations(dir string) []annotation {
 	for _, p := range s.Where {
 		a := annotation{level: "error", title: s.Verdict, message: p.Message}
 		if p.File != "" {
-			a.file, a.line, a.column = path.Join(dir, p.File), p.Line, p.Column
+			a.file = path.Join(dir, p.File)
+			a.line = p.Line
+			a.column = p.Column
 		}
 		list = append(list, a)
 	}
@@ -76,7 +78,8 @@ func (s *Sheet) annotations(dir string) []annotation {
 			a.message += "\n" + t.Again
 		}
 		if t.File != "" {
-			a.file, a.line = path.Join(dir, t.File), t.Line
+			a.file = path.Join(dir, t.File)
+			a.line = t.Line
 		}
 		list = append(list, a)
 	}

@@ -171,7 +171,9 @@ func Of(res *grader.Result, o report.Options) *Sheet {
 	s := &Sheet{Title: res.Lab, Lang: o.Lang, Verdict: m.graded, Points: round(res.Points), Max: round(res.Max), Final: round(res.Points), Facts: FactsOf(res, o.HideSeeds)}
 	s.Tally, s.Further = report.Tally(res, o.Lang), report.FurtherAdvice(res, o)
 	if res.Status == grader.NotGraded {
-		s.State, s.Verdict, s.Why = Ungraded, m.notGraded, m.notGradedWhy
+		s.State = Ungraded
+		s.Verdict = m.notGraded
+		s.Why = m.notGradedWhy
 	}
 	for i := range res.Parts {
 		for k := range res.Parts[i].Tests {
@@ -196,7 +198,8 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	for _, run := range t.Runs {
 		x.Virtual += time.Duration(run.Virtual)
 	}
-	x.Advice, x.Races = report.Advice(t, o.Lang), t.Races
+	x.Advice = report.Advice(t, o.Lang)
+	x.Races = t.Races
 	f := t.Failure
 	if f == nil {
 		return x
@@ -248,7 +251,8 @@ func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 	if errors.As(err, &be) {
 		s.Where = Places(be.Problems, o.Lang)
 		if report.CauseOf(err) == report.Build && !be.Unrecognized {
-			s.State, s.Verdict = Rejected, m.notBuilt
+			s.State = Rejected
+			s.Verdict = m.notBuilt
 		}
 	}
 	var b bytes.Buffer

@@ -80,10 +80,12 @@ func (c *checker) summarize(funcs []*lock.Func) {
 				continue
 			}
 			if !c.waits[f.Obj] && c.mayWait(f.Body) {
-				c.waits[f.Obj], again = true, true
+				c.waits[f.Obj] = true
+				again = true
 			}
 			if now := c.assigned(f.Body); len(now) > len(c.assigns[f.Obj]) {
-				c.assigns[f.Obj], again = now, true
+				c.assigns[f.Obj] = now
+				again = true
 			}
 		}
 	}

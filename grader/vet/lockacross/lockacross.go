@@ -101,7 +101,8 @@ func (c *checker) findWaits() {
 				}
 				fn := c.callee(call)
 				if _, isRPC := c.calls.Sites[call]; (isRPC && !c.calls.Wrappers[fn]) || c.waits[fn] {
-					c.waits[f.Obj], again = true, true
+					c.waits[f.Obj] = true
+					again = true
 				}
 			})
 		}
@@ -169,7 +170,8 @@ func channel(info *types.Info, e ast.Expr) types.Object {
 // findChannels returns the variables and fields to which the package assigns channels that it
 // makes. Those with both kinds of channels are in unbuffered.
 func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bool) {
-	buffered, unbuffered = make(map[types.Object]bool), make(map[types.Object]bool)
+	buffered = make(map[types.Object]bool)
+	unbuffered = make(map[types.Object]bool)
 	assign := func(to types.Object, value ast.Expr) {
 		if to == nil {
 			return
@@ -241,7 +243,8 @@ func (c *checker) findBufferedParameters() {
 		again = false
 		for param, from := range arguments {
 			if !c.buffered[param] && !c.unbuffered[param] && !slices.ContainsFunc(from, mayWait) {
-				c.buffered[param], again = true, true
+				c.buffered[param] = true
+				again = true
 			}
 		}
 	}

@@ -61,7 +61,8 @@ func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast
 			async = true
 			continue
 		case *ast.ForStmt:
-			if body = n.Body; !async && untilAnswered(pass.TypesInfo, n, call) {
+			body = n.Body
+			if !async && untilAnswered(pass.TypesInfo, n, call) {
 				return
 			}
 		case *ast.RangeStmt:

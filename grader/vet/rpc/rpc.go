@@ -106,7 +106,9 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 		for _, f := range functions {
 			if !c.Wrappers[f.obj] {
 				if indexes, ok := c.passedParams(pass, f.decl); ok {
-					c.Wrappers[f.obj], params[f.obj], again = true, indexes, true
+					c.Wrappers[f.obj] = true
+					params[f.obj] = indexes
+					again = true
 				}
 			}
 		}
@@ -116,7 +118,8 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 			if fn == nil || !c.Wrappers[fn] {
 				return
 			}
-			args, reply := params[fn][0], params[fn][1]
+			args := params[fn][0]
+			reply := params[fn][1]
 			if _, known := c.Sites[call]; !known && max(args, reply) < len(call.Args) {
 				c.Sites[call] = Site{call.Args[args], call.Args[reply], false}
 			}
@@ -159,7 +162,8 @@ func (c *Calls) passedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]
 			args, okArgs := indexOf(s.Args)
 			reply, okReply := indexOf(s.Reply)
 			if okArgs && okReply {
-				indexes, ok = [2]int{args, reply}, true
+				indexes = [2]int{args, reply}
+				ok = true
 			}
 		}
 	})

@@ -96,7 +96,8 @@ func (c *caller) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	case sim.Receive:
 		number, words, _ := strings.Cut(string(ev.Msg.Body), " ")
 		if c.asking && number == strconv.Itoa(c.question) {
-			c.asking, c.again = false, sim.Never
+			c.asking = false
+			c.again = sim.Never
 			c.prog.answer(c, words)
 		}
 	case sim.Tick:
@@ -114,7 +115,11 @@ func (c *caller) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 // ask asks a server and repeats the question every interval; Never: not at all.
 func (c *caller) ask(to int, method, words string, interval sim.Time) {
 	c.question++
-	c.asking, c.to, c.method, c.words, c.interval = true, to, method, words, interval
+	c.asking = true
+	c.to = to
+	c.method = method
+	c.words = words
+	c.interval = interval
 	c.send()
 }
 
@@ -157,7 +162,8 @@ func (k *kvClient) begin(c *caller, op, arg string, hint int) {
 	if op == "write" && c.set.Fencing {
 		arg += " " + k.token
 	}
-	k.op, k.method = strings.TrimRight(op+" "+arg, " "), methodPut
+	k.op = strings.TrimRight(op+" "+arg, " ")
+	k.method = methodPut
 	if op == "get" {
 		k.method = methodGet
 	}

@@ -144,7 +144,8 @@ func (d *decider) giveOut(now sim.Time, fx []sim.Effect) []sim.Effect {
 			continue
 		}
 		d.turn = d.turn%(d.servers-1) + 1
-		j.worker, j.again = d.turn, now+reportWithin
+		j.worker = d.turn
+		j.again = now + reportWithin
 		fx = append(fx, message(j.worker, methodTask, "0 "+j.id))
 	}
 	return fx

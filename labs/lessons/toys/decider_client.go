@@ -25,7 +25,9 @@ const (
 )
 
 func (d *deciderClient) begin(c *caller, op, arg string, _ int) {
-	d.op, d.arg, d.reading = op, arg, false
+	d.op = op
+	d.arg = arg
+	d.reading = false
 	switch op {
 	case "job":
 		c.askAs(0, methodJob, arg, everyAsk)
@@ -46,7 +48,8 @@ func (d *deciderClient) begin(c *caller, op, arg string, _ int) {
 }
 
 func (d *deciderClient) read(c *caller, worker int) {
-	d.reading, d.target = true, worker
+	d.reading = true
+	d.target = worker
 	c.ask(worker, methodRead, d.arg, everyAsk)
 	c.at = c.now + passOver
 }

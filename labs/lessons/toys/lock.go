@@ -56,7 +56,8 @@ type lockClient struct {
 }
 
 func (l *lockClient) begin(c *caller, op, _ string, _ int) {
-	l.freeing, l.result = op == "unlock", resultReleased
+	l.freeing = op == "unlock"
+	l.result = resultReleased
 	l.said = make([]bool, c.servers)
 	if l.freeing {
 		for i := range l.said {
@@ -104,7 +105,9 @@ func (l *lockClient) answer(c *caller, words string) {
 	case words == "yes":
 		l.said[l.at] = true
 	default:
-		l.freeing, l.result, l.at = true, resultRefused, -1
+		l.freeing = true
+		l.result = resultRefused
+		l.at = -1
 	}
 	l.next(c)
 }

@@ -51,7 +51,8 @@ type waiter struct {
 // newReplica makes a server of a cluster in which the first voters servers vote.
 func newReplica(node, servers, voters int, seed uint64, set *Settings) sim.Server {
 	c := set.config()
-	c.ID, c.Seed = raft.ID(node+1), seed
+	c.ID = raft.ID(node + 1)
+	c.Seed = seed
 	if node < voters {
 		c.Members.Voters = firstServers(voters)
 	} // else it waits until a leader adds it

@@ -21,8 +21,13 @@ func field[T any](core *raft.Server, name string) *T {
 // been started now; spread is a random number for the election timeout.
 func tune(core *raft.Server, c raft.Config, now time.Duration, spread uint64) {
 	old := field[raft.Config](core, "cfg")
-	c.ID, c.Seed, c.Members, c.ClockDrift = old.ID, old.Seed, old.Members, old.ClockDrift
-	c.MaxInflight, c.MaxMessageBytes, c.MaxChunkBytes = old.MaxInflight, old.MaxMessageBytes, old.MaxChunkBytes
+	c.ID = old.ID
+	c.Seed = old.Seed
+	c.Members = old.Members
+	c.ClockDrift = old.ClockDrift
+	c.MaxInflight = old.MaxInflight
+	c.MaxMessageBytes = old.MaxMessageBytes
+	c.MaxChunkBytes = old.MaxChunkBytes
 	c.MaxUncommittedBytes = old.MaxUncommittedBytes
 	*old = c
 	if election := field[time.Duration](core, "electionDeadline"); *election != raft.Never {

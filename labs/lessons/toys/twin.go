@@ -54,7 +54,10 @@ func (s *twin) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect,
 		if s.node > 2 {
 			return fx, sim.Never // only S1 and S2 are twins
 		}
-		s.peer, s.heard, s.beat, s.forwarded = 3-s.node, now, now, map[string]forwarded{}
+		s.peer = 3 - s.node
+		s.heard = now
+		s.beat = now
+		s.forwarded = map[string]forwarded{}
 		s.role = rolePrimary
 		if s.node == 2 {
 			s.role = roleBackup

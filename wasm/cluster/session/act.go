@@ -121,7 +121,8 @@ func (s *Session) cut(a action.Action) error {
 	var ends [2][]int
 	for i, names := range a.Groups {
 		var err error
-		if ends[i], err = s.pin(names); err != nil {
+		ends[i], err = s.pin(names)
+		if err != nil {
 			return err
 		}
 		if slices.Contains(names, "all") {

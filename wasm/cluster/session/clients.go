@@ -141,7 +141,8 @@ func (s *Session) continueWork(c, shift int, every sim.Time) {
 		return
 	}
 	again := func() { s.cluster.At(s.cluster.Now()+every, func() { s.continueWork(c, shift, every) }) }
-	verb, arg := "get", workKeys[s.rng.N(int64(len(workKeys)))]
+	verb := "get"
+	arg := workKeys[s.rng.N(int64(len(workKeys)))]
 	if s.rng.Chance(0.5) {
 		verb, arg = "put", arg+" "+strings.ToLower(s.script.nameOf(c))+"."+strconv.FormatUint(s.lastOp+1, 10)
 	}

@@ -164,7 +164,8 @@ func (c *rules) observe(r *sim.Record, s *server) {
 	if st.Role != sim.Leader || st.Term != s.term {
 		s.overwrote = 0
 	}
-	s.role, s.term = st.Role, st.Term
+	s.role = st.Role
+	s.term = st.Term
 	c.maxTerm = max(c.maxTerm, st.Term)
 	if st.Vote >= 0 {
 		b := ballot{r.Node, st.Term}

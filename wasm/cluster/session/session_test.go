@@ -95,7 +95,8 @@ func TestBackIsByExecution(t *testing.T) {
 }
 
 func TestTakeGivesEveryRecordOnce(t *testing.T) {
-	whole, parts := run(t, five), run(t, five)
+	whole := run(t, five)
+	parts := run(t, five)
 	whole.Advance(3*sim.Second, nil)
 	n := 0
 	for parts.Now() < 3*sim.Second {
@@ -382,7 +383,8 @@ func TestFromZeroOnlyRenames(t *testing.T) {
 		"kind decider\nset variant gfs\nload C1 read 150 1\nat 1000000000 crash S1\n",
 		"kind decider\nset variant vmft\nload C1 request 100\nat 1000000000 crash S2\n",
 	} {
-		fromOne, fromZero := records(script), records("fromZero\n"+lower.Replace(script))
+		fromOne := records(script)
+		fromZero := records("fromZero\n" + lower.Replace(script))
 		if fromZero == fromOne || fromZero != lower.Replace(fromOne) {
 			t.Errorf("the runs should differ exactly in the servers' names:\n%s", script)
 		}

@@ -15,11 +15,13 @@ import (
 
 // setNow changes a setting of the running cluster.
 func (s *Session) setNow(a action.Action) error {
-	old, oldLink := s.settings, s.link
+	old := s.settings
+	oldLink := s.link
 	leader := -1
 	if a.Name == "members" {
 		var err error
-		if leader, err = s.resolve("leader"); err != nil {
+		leader, err = s.resolve("leader")
+		if err != nil {
 			return err // only a leader can change the members
 		}
 	}
@@ -28,7 +30,8 @@ func (s *Session) setNow(a action.Action) error {
 		err = s.validateSettings()
 	}
 	if err != nil {
-		s.settings, s.link = old, oldLink
+		s.settings = old
+		s.link = oldLink
 		return err
 	}
 	s.cluster.Emit(sim.Record{Kind: sim.RecPhase, Node: -1, Peer: -1, Name: a.String()})
@@ -122,13 +125,15 @@ func (s *Session) changeSetting(w []string) error {
 	case "latencyMs":
 		var lo, hi time.Duration
 		lo, err = ms(1)
-		if hi, err2 = ms(2); err == nil {
+		hi, err2 = ms(2)
+		if err == nil {
 			err = err2
 		}
 		if err == nil && hi < lo {
 			err = errors.New("latencyMs: expected the smaller number first")
 		}
-		s.link.Min, s.link.Max = sim.Time(lo), sim.Time(hi)
+		s.link.Min = sim.Time(lo)
+		s.link.Max = sim.Time(hi)
 	case "loss":
 		s.link.Loss, err = strconv.ParseFloat(w[1], 64)
 		if err == nil && !(s.link.Loss >= 0 && s.link.Loss <= 1) {

@@ -164,7 +164,9 @@ func (s *Service) keep(w http.ResponseWriter, r *http.Request) {
 	}
 	// It isn't read first: Workers KV would remember for a minute or more that it is missing, and the
 	// link that the page gets would lead nowhere.
-	id, status, kept := run.ID(), http.StatusCreated, s.Now()
+	id := run.ID()
+	status := http.StatusCreated
+	kept := s.Now()
 	if err := s.Store.Put(r.Context(), id, append(envelope(kept), run.Body...), s.Lifetime); err != nil {
 		// KV has limits for writes, one of them a second for each key. The run may be there already.
 		old, before, _ := s.get(r.Context(), id)
@@ -172,7 +174,8 @@ func (s *Service) keep(w http.ResponseWriter, r *http.Request) {
 			s.unavailable(w, err)
 			return
 		}
-		status, kept = http.StatusOK, before
+		status = http.StatusOK
+		kept = before
 	}
 	answer(w, status, map[string]string{"id": id, "link": "/s/" + id,
 		"until": kept.Add(s.Lifetime).UTC().Format(time.RFC3339)})

@@ -47,7 +47,8 @@ func (c *Session) Course(file string) (*batch.Course, *grader.Lab, error) {
 	course := &batch.Course{}
 	if file != "" {
 		var err error
-		if course, err = batch.ReadCourse(file); err != nil {
+		course, err = batch.ReadCourse(file)
+		if err != nil {
 			return nil, nil, err
 		}
 	}

@@ -158,7 +158,8 @@ func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *g
 	if c.Lab != "" || course.Lab != "" || err != nil || m.Lab == lab.Name {
 		return lab, nil
 	}
-	if lab, err = store.Lab(m.LabHash); errors.Is(err, fs.ErrNotExist) {
+	lab, err = store.Lab(m.LabHash)
+	if errors.Is(err, fs.ErrNotExist) {
 		lab, err = batch.OpenLab(m.Lab)
 	}
 	return lab, err
@@ -178,7 +179,8 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	}
 	class := &batch.Class{}
 	if len(args) > 0 {
-		if class, err = batch.FindStudents(args); err != nil {
+		class, err = batch.FindStudents(args)
+		if err != nil {
 			return err
 		}
 	}
@@ -283,14 +285,16 @@ func (c *Commands) printGrades(book *batch.GradeBook) {
 	var points []float64
 	for _, g := range book.Students {
 		if g.Verdict != batch.Ungraded {
-			all, points = append(all, fmt.Sprint(called(book, g.ID), " ", twoDecimals(g.Final))), append(points, g.Final)
+			all = append(all, fmt.Sprint(called(book, g.ID), " ", twoDecimals(g.Final)))
+			points = append(points, g.Final)
 		}
 	}
 	n, text := len(points), strings.Join(all, ", ")
 	if n == 0 {
 		return
 	}
-	if slices.Sort(points); n > most {
+	slices.Sort(points)
+	if n > most {
 		text = c.Tr("lowest %s, median %s, highest %s", "最低 %s，中位数 %s，最高 %s",
 			twoDecimals(points[0]), twoDecimals((points[(n-1)/2]+points[n/2])/2), twoDecimals(points[n-1]))
 	}
@@ -309,7 +313,8 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	rises := 0
 	for _, g := range s.Changes {
 		if brief && !g.Gone && g.After >= g.Before {
-			if rises++; rises > most {
+			rises++
+			if rises > most {
 				continue
 			}
 		}

@@ -77,7 +77,8 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 			return i18n.Errorf("Gradescope needs grade for linux/amd64, and this one is for %s. Build it first:\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...",
 				"Gradescope 需要 linux/amd64 的 grade，而这个是 %s 的。请先构建：\n  GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -o grade-linux github.com/raftlab/raftlab/cmd/grade\n  grade batch gradescope --command grade-linux ...", runtime.GOOS+"/"+runtime.GOARCH)
 		}
-		if content.Command, err = os.Executable(); err != nil {
+		content.Command, err = os.Executable()
+		if err != nil {
 			return cli.NoVerdict(err)
 		}
 	}

@@ -82,7 +82,9 @@ func (c *Commands) progress(files []string) error {
 	for _, l := range learners {
 		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s\n", width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After)
 		if l.Before != nil && l.After != nil {
-			before, after, twice = before+float64(l.Before.Right), after+float64(l.After.Right), twice+1
+			before = before + float64(l.Before.Right)
+			after = after + float64(l.After.Right)
+			twice = twice + 1
 		}
 	}
 	if twice > 0 {

@@ -48,7 +48,8 @@ func (c *Commands) queueFlags(cmd *cobra.Command, f *queueFlags) {
 func (c *Commands) queueOptions(f *queueFlags, tell func(queue.Event)) (queue.Options, error) {
 	url := f.url
 	if name, ok := strings.CutPrefix(url, "env:"); ok {
-		if url = strings.TrimSpace(os.Getenv(name)); url == "" {
+		url = strings.TrimSpace(os.Getenv(name))
+		if url == "" {
 			return queue.Options{}, i18n.Errorf("--queue: the environment variable %s is empty",
 				"--queue：环境变量 %s 是空的", name)
 		}
@@ -207,7 +208,8 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 		fmt.Fprintln(c.Stderr, c.unlimited())
 	}
 	var err error
-	if w.Options, err = c.queueOptions(f, func(e queue.Event) { say.say(c.queueEvent(e, f.patience)) }); err != nil {
+	w.Options, err = c.queueOptions(f, func(e queue.Event) { say.say(c.queueEvent(e, f.patience)) })
+	if err != nil {
 		return err
 	}
 	self, err := os.Executable()
@@ -216,7 +218,8 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	}
 	w.Command = []string{self, gradingName}
 	if w.GoCache != "" {
-		if w.GoCache, err = filepath.Abs(w.GoCache); err != nil {
+		w.GoCache, err = filepath.Abs(w.GoCache)
+		if err != nil {
 			return cli.NoVerdict(err)
 		}
 	}
@@ -224,7 +227,8 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 		w.Slots = runtime.GOMAXPROCS(0)
 	}
 	say.say(c.prepare())
-	if w.GoRelease, err = batch.Prepare(ctx, w.Command, w.GoCache, true); err != nil {
+	w.GoRelease, err = batch.Prepare(ctx, w.Command, w.GoCache, true)
+	if err != nil {
 		return cli.NoVerdict(err)
 	}
 	say.say(c.Tr("ready for %d submissions in parallel, grade %s, %s",

@@ -54,7 +54,8 @@ func (c *Commands) readBookFlags(f *bookFlags) (r *results, err error) {
 		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
 	}
 	r = &results{store: batch.ReadStore(f.out)}
-	if r.formats, err = c.batchFormats(f.formats); err != nil {
+	r.formats, err = c.batchFormats(f.formats)
+	if err != nil {
 		return nil, err
 	}
 	r.course, r.lab, err = c.Course(f.course)
@@ -77,11 +78,13 @@ func (c *Commands) lockResults(ctx context.Context, r *results) error {
 // recall uses the folder's course file and lab, unless the flags name others.
 func (c *Commands) recall(r *results, f *bookFlags) (err error) {
 	if f.course == "" {
-		if r.course, err = r.store.Course(); err != nil {
+		r.course, err = r.store.Course()
+		if err != nil {
 			return err
 		}
 		if c.Lab == "" && r.course.Lab != "" {
-			if r.lab, err = batch.OpenLab(r.course.Lab); err != nil {
+			r.lab, err = batch.OpenLab(r.course.Lab)
+			if err != nil {
 				return cli.NoVerdict(err)
 			}
 		}
@@ -104,20 +107,25 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment), u.Count(lms.New), u.Count(lms.Changed), u.Count(lms.Kept), u.Count(lms.Unchanged))
 		var zeros []string
-		kept, changed, replaceable := 0, 0, false
+		kept := 0
+		changed := 0
+		replaceable := false
 		for _, s := range u.Students {
-			id, old := called(book, s.ID), cli.Printable(s.Old)
+			id := called(book, s.ID)
+			old := cli.Printable(s.Old)
 			switch {
 			case s.Outcome == lms.New && s.Nothing:
 				zeros = append(zeros, id)
 			case s.Outcome == lms.Changed:
-				if changed++; changed <= most {
+				changed++
+				if changed <= most {
 					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
 				}
 			case s.Outcome != lms.Kept:
 			default:
 				replaceable = replaceable || !s.Final
-				if kept++; kept > most {
+				kept++
+				if kept > most {
 					continue
 				}
 				switch {

@@ -63,7 +63,8 @@ func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 		return nil
 	}
 	fmt.Fprint(out, "\x1b[?1049h\x1b[?25l") // the alternate screen, without a cursor
-	keys, closed := make(chan rune, 16), make(chan struct{})
+	keys := make(chan rune, 16)
+	closed := make(chan struct{})
 	s := &Screen{out: out, columns: columns, rows: rows, restore: func() {
 		close(closed)
 		fmt.Fprint(out, "\x1b[?25h\x1b[?1049l")
@@ -104,7 +105,9 @@ func (s *Screen) resize(columns, rows int) bool {
 	defer s.mu.Unlock()
 	changed := columns != s.columns || rows != s.rows
 	if changed {
-		s.columns, s.rows, s.drawn = columns, rows, nil
+		s.columns = columns
+		s.rows = rows
+		s.drawn = nil
 	}
 	return changed
 }
@@ -233,8 +236,11 @@ func wrap(text string, columns int) (lines []string) {
 			} else if r == '\x1b' {
 				n = 0
 			}
-			if used += n; used > columns {
-				lines, from, used = append(lines, line[from:at[0]]), at[0], n
+			used += n
+			if used > columns {
+				lines = append(lines, line[from:at[0]])
+				from = at[0]
+				used = n
 			}
 		}
 		lines = append(lines, line[from:])

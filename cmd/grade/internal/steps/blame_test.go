@@ -32,7 +32,9 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	}
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
-		step, right, wrong := *named(All(), f[0]), f[1], f[2]
+		step := *named(All(), f[0])
+		right := f[1]
+		wrong := f[2]
 		t.Run(step.Name, func(t *testing.T) {
 			files := withMistake(t, len(All()), step, right, wrong)
 			res := grade(t, compile(t, LabName, files), own, 0)

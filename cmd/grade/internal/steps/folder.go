@@ -112,7 +112,8 @@ func (files Files) Lacks(n int) bool {
 
 // Read returns the Go files of the Raft in a folder.
 func Read(dir string) (Files, error) {
-	files, folder := Files{}, os.DirFS(dir)
+	files := Files{}
+	folder := os.DirFS(dir)
 	for _, name := range must(fs.Glob(folder, "raft/*.go")) {
 		if strings.HasPrefix(name, "raft/.") {
 			continue // an editor's lock

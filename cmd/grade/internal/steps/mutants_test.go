@@ -16,7 +16,8 @@ import (
 // table returns the lines of a file in testdata, without comments, split at each " | ".
 func table(file string) (rows [][]string) {
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/" + file)))) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
 			row := strings.Split(line+" ", " | ")
 			row[len(row)-1] = strings.TrimSpace(row[len(row)-1])
 			rows = append(rows, row)
@@ -48,7 +49,8 @@ func solutionsIn(t *testing.T, file string) (all []mutant) {
 // The solutions in right.txt pass their steps, and all own checks of the finished program.
 // Those in wrong.txt fail, with the words that their rows name.
 func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
-	right, wrong := solutionsIn(t, "right.txt"), solutionsIn(t, "wrong.txt")
+	right := solutionsIn(t, "right.txt")
+	wrong := solutionsIn(t, "wrong.txt")
 	v := compileVersions(t, func(s Step) []string {
 		codes := []string{s.Solution, s.Given}
 		for _, m := range slices.Concat(right, wrong) {
@@ -121,13 +123,15 @@ var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 // A wrong solution fails the own check of its step, and of no earlier step in another function. Both hold
 // when the learner has just written it, and when all later steps are solved.
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
-	mutants, equivalent := solutionsIn(t, "wrong.txt"), map[string]bool{}
+	mutants := solutionsIn(t, "wrong.txt")
+	equivalent := map[string]bool{}
 	written := len(mutants)
 	for _, s := range All() {
 		mutants = append(mutants, mutantsOf(s)...)
 	}
 	for _, row := range table("equivalent.txt") {
-		if equivalent[row[0]] = true; len(row) != 2 || row[1] == "" {
+		equivalent[row[0]] = true
+		if len(row) != 2 || row[1] == "" {
 			t.Errorf("%s has no reason", row[0])
 		}
 	}
@@ -152,7 +156,8 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(except(s, fatal)), e) == nil
 		})
 		for _, m := range of(s) {
-			fresh, finished := v.with(solvedUpTo(s.Number, except(s, m.code))), v.with(except(s, m.code))
+			fresh := v.with(solvedUpTo(s.Number, except(s, m.code)))
+			finished := v.with(except(s, m.code))
 			failure := ownFailure(t, fresh, s)
 			switch listed := equivalent[m.String()]; {
 			case failure == nil && !listed:

@@ -55,7 +55,8 @@ func compile(t *testing.T, lab string, files Files) *grader.Program {
 func failures(res *grader.Result) (failed []string, ran int) {
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
-			if ran++; test.Failure != nil {
+			ran++
+			if test.Failure != nil {
 				failed = append(failed, test.Name+": "+test.Failure.Message.En)
 			}
 		}
@@ -88,7 +89,8 @@ func TestEachStepIsNeeded(t *testing.T) {
 			}
 			if s.Tests != nil {
 				failed := check(t, p, s.Tests, 0)
-				if t.Log(failed); failed == nil {
+				t.Log(failed)
+				if failed == nil {
 					t.Error("the step passes without its solution")
 				}
 			}
@@ -133,7 +135,8 @@ func TestFinishedProgramPassesTheLab(t *testing.T) {
 }
 
 func TestStepsAreSmallAndComplete(t *testing.T) {
-	codeSpan, member := regexp.MustCompile("`.*?`"), regexp.MustCompile(`\b(rf|args|reply)\.\w+`)
+	codeSpan := regexp.MustCompile("`.*?`")
+	member := regexp.MustCompile(`\b(rf|args|reply)\.\w+`)
 	var told struct{ en, zh string }
 	total := 0
 	for _, s := range All() {
@@ -147,7 +150,8 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 				t.Errorf("%s lacks a text: %+v", s.Name, text)
 			}
 		}
-		en, zh := codeSpan.FindAllString(s.en.Task, -1), codeSpan.FindAllString(s.zh.Task, -1)
+		en := codeSpan.FindAllString(s.en.Task, -1)
+		zh := codeSpan.FindAllString(s.zh.Task, -1)
 		if len(en) != len(zh) || len(s.en.Hints) != len(s.zh.Hints) {
 			t.Errorf("%s differs between the languages: %q and %q", s.Name, en, zh)
 		}
@@ -156,7 +160,8 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 				t.Errorf("%s needs %s, which no task so far names", s.Name, name)
 			}
 		}
-		told.en, told.zh = told.en+s.en.Task, told.zh+s.zh.Task
+		told.en = told.en + s.en.Task
+		told.zh = told.zh + s.zh.Task
 		if _, err := os.Stat("../../../../labs/lessons/" + s.Lesson); err != nil {
 			t.Error(err)
 		}

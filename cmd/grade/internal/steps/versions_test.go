@@ -46,7 +46,8 @@ func selectVersions(p guest.Program) {
 // compileVersions builds the finished program with the versions that codes returns for each step.
 func compileVersions(t *testing.T, codes func(Step) []string) *versions {
 	tier.Long(t)
-	v, files := new(versions), Folder(len(All()), "en")
+	v := new(versions)
+	files := Folder(len(All()), "en")
 	files["raft/versions.go"] = fmt.Sprintf("package raft\n\nvar Versions [%d]int\n", len(All()))
 	files["raft/apply.go"] = strings.Replace(files["raft/apply.go"], "import ", "import \"time\"\nimport ", 1) + "var _ time.Time\n"
 	for i, s := range All() {

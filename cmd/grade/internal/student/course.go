@@ -50,7 +50,8 @@ func (c *Commands) follow(g *grading, course *batch.Course) error {
 	g.spec.Fuel = spec.Limits.Work
 	g.course = course
 	g.source.Modules = append([]string{}, course.Modules...) // never nil, which would allow all
-	if g.source.Folder = course.Folder; course.Folder != "" {
+	g.source.Folder = course.Folder
+	if course.Folder != "" {
 		g.inCourse = g.courseFolder()
 	}
 	return nil

@@ -232,10 +232,12 @@ func (c *Commands) findRun(ctx context.Context, t *debugTarget, run *report.Live
 			return nil, grader.Run{}, cli.NoVerdict(err)
 		}
 	}
-	if res, err = g.toInspect(res); err != nil {
+	res, err = g.toInspect(res)
+	if err != nil {
 		return nil, grader.Run{}, err
 	}
-	test, shown := report.FixFirst(res), (*grader.RunResult)(nil)
+	test := report.FixFirst(res)
+	shown := (*grader.RunResult)(nil)
 	if test == nil {
 		test, shown = firstRun(res, grader.Passed)
 		c.Print("No test fails. This is a run of %s that passed, with seed %d.\n",

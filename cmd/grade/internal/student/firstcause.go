@@ -25,7 +25,9 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 	if g.showCause == nil || g.reference || g.hidesLines() {
 		return o, func() {}
 	}
-	failures, taken, show := make(chan *grader.TestResult, firstCauseTries), 0, o.Progress
+	failures := make(chan *grader.TestResult, firstCauseTries)
+	taken := 0
+	show := o.Progress
 	o.Progress = func(at grader.Progress) {
 		show(at)
 		if taken < firstCauseTries && g.isWorthExplaining(at) {
@@ -41,7 +43,8 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 			if ctx.Err() != nil {
 				return
 			}
-			if t = withLines(ctx, p, t); t != nil {
+			t = withLines(ctx, p, t)
+			if t != nil {
 				g.firstCause = t
 				g.showCause(t)
 				return
@@ -87,7 +90,8 @@ func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestR
 	}
 
 	isEarly := func(t *grader.TestResult) bool { return t.Part == early.Part && t.Name == early.Name }
-	a, b := early.Failure, first.Failure
+	a := early.Failure
+	b := first.Failure
 	sameRun := isEarly(first) && a.Seed == b.Seed
 	sameCause := a.Cause.Rule == b.Cause.Rule && report.Reason(a) == report.Reason(b)
 	// The test passes in the end if another one has already lost points for its mistake.

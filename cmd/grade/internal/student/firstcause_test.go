@@ -36,7 +36,8 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, shown := string(res.JSON()), make(chan *grader.TestResult)
+	before := string(res.JSON())
+	shown := make(chan *grader.TestResult)
 	g := &grading{lab: lab, showCause: func(t *grader.TestResult) { shown <- t }}
 	o, stop := g.withFirstCause(t.Context(), p, grader.Options{Progress: func(grader.Progress) {}})
 	defer stop()

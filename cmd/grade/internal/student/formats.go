@@ -59,7 +59,8 @@ func (c *Commands) outputs(formats []string) ([]output, error) {
 				return nil, i18n.Errorf("--format %s needs a file, because GitHub's variable %s is not set here: --format %s=FILE",
 					"--format %s 需要文件，因为这里没有设置 GitHub 的变量 %s：--format %s=FILE", o.format, variable, o.format)
 			case variable != "":
-				o.file, o.append = os.Getenv(variable), true
+				o.file = os.Getenv(variable)
+				o.append = true
 			}
 		}
 		if o.file != "" && seen[filepath.Clean(o.file)] {
@@ -145,7 +146,8 @@ func inFormat(out output, s *export.Sheet, dir string) ([]byte, error) {
 		err = export.WriteMarkdown(&b, s)
 	case export.Classroom50:
 		var at time.Time
-		if at, err = committed(dir); err == nil {
+		at, err = committed(dir)
+		if err == nil {
 			err = export.WriteClassroom50(&b, s, os.Getenv, at)
 		}
 	}

@@ -21,7 +21,8 @@ func (c *Commands) GradesFolder(cmd *cobra.Command, dir ...string) {
 		f        gradeFlags
 		formats  []string
 	)
-	cmd.Args, cmd.ValidArgsFunction = cobra.ArbitraryArgs, c.completeParts
+	cmd.Args = cobra.ArbitraryArgs
+	cmd.ValidArgsFunction = c.completeParts
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		g := selected.grading()
 		if err := c.readSelection(g, selected.course, append(dir, args...)); err != nil {
@@ -49,7 +50,8 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if err != nil {
 		return err
 	}
-	f.show.Replay, f.show.WithFlags = g.replay, g.withFlags
+	f.show.Replay = g.replay
+	f.show.WithFlags = g.withFlags
 	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
 	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
 	run := c.Start(f.show)

@@ -56,22 +56,27 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 			return err
 		}
 		c.announce(g.choice)
-		g.lab, g.labName, args = g.choice.lab, g.choice.name, g.choice.args
+		g.lab = g.choice.lab
+		g.labName = g.choice.name
+		args = g.choice.args
 	}
 
-	g.spec.Seed, g.spec.Seeds = g.seed, g.seeds
+	g.spec.Seed = g.seed
+	g.spec.Seeds = g.seeds
 	tests, args := takeTests(g.lab, args)
 	if tests != "" && g.run != "" {
 		return i18n.Errorf("name tests either as arguments or with --run, not both", "请用参数或 --run 指定测试，不能两者都用")
 	}
-	if g.spec.Parts, g.dir, err = c.sortArgs(g, args); err != nil {
+	g.spec.Parts, g.dir, err = c.sortArgs(g, args)
+	if err != nil {
 		return err
 	}
 	if g.reference && g.dir != "" {
 		return i18n.Errorf("lab check runs the reference Raft, so it takes no submission: found %s",
 			"lab check 运行的是参考 Raft，不需要提交的代码，却给了 %s", g.dir)
 	}
-	if g.spec.Match, err = pattern(g.lab, cmp.Or(tests, g.run)); err != nil || g.reference {
+	g.spec.Match, err = pattern(g.lab, cmp.Or(tests, g.run))
+	if err != nil || g.reference {
 		return err
 	}
 	g.source = submission.Source{Dir: cmp.Or(g.dir, "."), Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}

@@ -24,7 +24,8 @@ var launchPort = regexp.MustCompile(`"port"\s*:\s*(\d+)`)
 // writeLaunch adds our entry to .vscode/launch.json, or updates it, and returns the folder to open in VS
 // Code: the repository that contains dir, or dir itself.
 func writeLaunch(dir string, port int) (folder string, err error) {
-	if folder, err = filepath.Abs(dir); err != nil {
+	folder, err = filepath.Abs(dir)
+	if err != nil {
 		return "", err
 	}
 	folder, _ = repositoryOf(folder)

@@ -125,7 +125,8 @@ func (c *Commands) programFor(ctx context.Context, g *grading, file string, r *g
 		return nil, cli.NoVerdict(err)
 	}
 	c.Lab = lab.Service.Lab
-	if g.lab, err = c.OpenLab(c.Lab); err != nil {
+	g.lab, err = c.OpenLab(c.Lab)
+	if err != nil {
 		return nil, err
 	}
 	g.raft = cmp.Or(g.raft, string(r.Raft))
@@ -194,7 +195,8 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 			return cli.ErrNotSaved(args[0])
 		}
 	}
-	ctx, g := cmd.Context(), f.grading()
+	ctx := cmd.Context()
+	g := f.grading()
 	if err := c.readSelection(g, f.course, args); err != nil {
 		return err
 	}
@@ -221,13 +223,15 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	if err != nil {
 		return cli.NoVerdict(err)
 	}
-	if res, err = g.toInspect(res); err != nil {
+	res, err = g.toInspect(res)
+	if err != nil {
 		return err
 	}
 	tr, _ := failedOrPassed(res)
 	p := &replayed{name: tr.Part + "/" + tr.Name, program: program, test: tr, failure: new(grader.Reproducer)}
 	if tr.Failure != nil {
-		if p.failure, err = program.Reproducer(tr); err != nil {
+		p.failure, err = program.Reproducer(tr)
+		if err != nil {
 			return cli.NoVerdict(err)
 		}
 	}

@@ -104,7 +104,8 @@ func (r *stepReport) races(w io.Writer, res *grader.Result) {
 // unsolved writes the verdict, if there is one, and what the learner needs to go on.
 func (r *stepReport) unsolved(w io.Writer) {
 	c, step := r.c, r.open()
-	text, unwritten := step.In(c.Lang), r.files.Untouched(step)
+	text := step.In(c.Lang)
+	unwritten := r.files.Untouched(step)
 	if unwritten && step.Number < r.step.Number {
 		r.say(w, c.Tr("First write step %d: %s.", "请先完成第 %d 步：%s。", step.Number, text.Title))
 	} else if unwritten && r.verdict.Test != nil {

@@ -86,7 +86,8 @@ FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --
 
 // view shows the first failing run in the browser. Its exit code doesn't depend on the tests.
 func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
-	ctx, g := cmd.Context(), f.grading()
+	ctx := cmd.Context()
+	g := f.grading()
 	if err := c.readSelection(g, f.course, args); err != nil {
 		return err
 	}
@@ -102,7 +103,8 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 		return cli.NoVerdict(err)
 	}
 	defer program.Close()
-	if res, err = g.toInspect(res); err != nil {
+	res, err = g.toInspect(res)
+	if err != nil {
 		return err
 	}
 	t, shown := failedOrPassed(res)
@@ -203,7 +205,8 @@ func (c *Commands) show(p *report.ReplayPage, html string) error {
 	if err != nil {
 		return err
 	}
-	name, seed := strings.Trim(p.Test.Part+"/"+p.Test.Name, "/"), p.Run.Seed
+	name := strings.Trim(p.Test.Part+"/"+p.Test.Name, "/")
+	seed := p.Run.Seed
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			Test   string        `json:"test"`

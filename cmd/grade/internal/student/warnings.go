@@ -47,10 +47,12 @@ func (c *Commands) showResult(
 		run = c.StartQuietly()
 	}
 	err = g.findWarnings(ctx, p, res, run)
-	if run.Stop(); err != nil {
+	run.Stop()
+	if err != nil {
 		return nil, 0, err
 	}
-	if shown, hidden = g.shown(res); !later {
+	shown, hidden = g.shown(res)
+	if !later {
 		out.Result(shown)
 	}
 	out.RaceNote(shown)
@@ -68,7 +70,8 @@ func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) 
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch s.last.res = res; {
+	s.last.res = res
+	switch {
 	case s.c.JSON, len(res.Races()) == 0 && res.RacesUnchecked.IsZero():
 	case s.screen != nil:
 		s.screen.Show(s.subject.page(), screen.Stay)

@@ -78,7 +78,8 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
 	defer s.close()
 	var err error
-	if s.subject, err = findSubject(s, stepHints); err != nil {
+	s.subject, err = findSubject(s, stepHints)
+	if err != nil {
 		return err
 	}
 	if !c.JSON && cli.IsTerminal(c.Stdout) && cli.IsTerminal(os.Stdin) {

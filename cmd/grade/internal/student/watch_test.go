@@ -96,7 +96,8 @@ func TestSaveEndsAGradingUnderWay(t *testing.T) {
 		w := &watcher{
 			look: files.Load, pause: time.Second, until: true, say: func(event, int) {},
 			grade: func(ctx context.Context, _ *regexp.Regexp) (*grader.Result, error) {
-				if n++; n > 1 {
+				n++
+				if n > 1 {
 					return result(), nil
 				}
 				files.Add(1)

@@ -35,7 +35,8 @@ func (s *labWatch) prepare(g *grading, retry bool, run *report.LiveProgress) fun
 	verbose := s.f.show.Verbose
 	g.mayRepeat = s.c.sharesOutput() && !verbose
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
-		if r.program, r.res, r.err = g.grade(ctx, run); r.err == nil {
+		r.program, r.res, r.err = g.grade(ctx, run)
+		if r.err == nil {
 			r.runs, r.err = r.res, g.explain(ctx, r.program, r.res, o, run)
 			r.warnsLater = g.warnsLater(r.res, verbose)
 		}
@@ -47,7 +48,8 @@ func (s *labWatch) compare(r *watchResult) {
 	if r.res == nil {
 		return
 	}
-	if r.change = s.seen.Add(r.res); r.retried {
+	r.change = s.seen.Add(r.res)
+	if r.retried {
 		r.change.From = r.change.To // the points of these tests aren't the grade
 	}
 }
@@ -106,7 +108,8 @@ func (s *labWatch) headline() string {
 	} else if res == nil {
 		return "grade watch"
 	}
-	count, all := map[grader.Status]int{}, 0
+	count := map[grader.Status]int{}
+	all := 0
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			count[t.Status]++
@@ -129,7 +132,8 @@ func (s *labWatch) headline() string {
 
 // nextPart returns the part after those that have just passed, or "". The student's year may lack some.
 func (s *labWatch) nextPart() string {
-	res, parts := s.last.res, s.g.lab.Parts
+	res := s.last.res
+	parts := s.g.lab.Parts
 	if res == nil || len(res.Parts) == 0 || res.Status != grader.Passed || s.last.retried || s.g.spec.Match != nil {
 		return ""
 	}

@@ -78,8 +78,11 @@ func (r *watchResult) failed() *grader.TestResult {
 func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.screen = screen.Open(os.Stdin, s.stdout.(*os.File), quit, func(key rune) { s.press(ctx, key) }); s.screen != nil {
-		s.stderr, s.c.Stdout, s.c.Stderr = s.c.Stderr, s.screen, s.screen
+	s.screen = screen.Open(os.Stdin, s.stdout.(*os.File), quit, func(key rune) { s.press(ctx, key) })
+	if s.screen != nil {
+		s.stderr = s.c.Stderr
+		s.c.Stdout = s.screen
+		s.c.Stderr = s.screen
 		s.screen.Show(s.subject.page(), screen.Top)
 	}
 }
@@ -90,7 +93,8 @@ func (s *watchSession) close() {
 	defer s.mu.Unlock()
 	if s.screen != nil {
 		s.screen.Close()
-		s.c.Stdout, s.c.Stderr = s.stdout, s.stderr
+		s.c.Stdout = s.stdout
+		s.c.Stderr = s.stderr
 		fmt.Fprint(s.stdout, s.subject.text())
 	}
 	s.replace(watchResult{})
@@ -122,12 +126,14 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		r.program.Close()
 		r = watchResult{err: r.err}
 	}
-	r.retried, r.repeated = only != nil, g.repeated
+	r.retried = only != nil
+	r.repeated = g.repeated
 	// All tests follow those that pass again.
 	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
 	later := warns && r.warnsLater
 	if warns && !later {
-		if r.err = g.findWarnings(ctx, r.program, r.res, run); r.err != nil {
+		r.err = g.findWarnings(ctx, r.program, r.res, run)
+		if r.err != nil {
 			r.program.Close()
 		}
 	}
@@ -137,7 +143,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		return nil, cli.NoVerdict(err)
 	}
 
-	if s.show(r); err != nil {
+	s.show(r)
+	if err != nil {
 		return nil, nil
 	}
 	if later {
@@ -194,7 +201,8 @@ func (s *watchSession) options() report.Options {
 	o := s.c.Styled(s.stdout, s.f.show)
 	o.Hints += s.last.hints
 	o.First = s.last.repeated
-	o.WholeParts, o.WithFlags = s.g.spec.Match == nil, s.g.withFlags
+	o.WholeParts = s.g.spec.Match == nil
+	o.WithFlags = s.g.withFlags
 	return o
 }
 
@@ -220,7 +228,8 @@ func (s *watchSession) press(ctx context.Context, key rune) {
 	case key == 'b' && t != nil:
 		s.c.Print("Recording the run\n", "正在记录这次运行\n")
 		var p *report.ReplayPage
-		if p, err = s.c.recordedPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options()); err == nil {
+		p, err = s.c.recordedPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())
+		if err == nil {
 			err = s.c.show(p, "")
 		}
 	case key == 'n':

@@ -42,7 +42,8 @@ func findSubject(session *watchSession, stepHints int) (watchSubject, error) {
 func (s *stepWatch) prepare(g *grading, _ bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
 	r := watchResult{step: s.step, warnsLater: true}
 	return func(ctx context.Context, o explain.Options) watchResult {
-		if r.program, r.res, r.err = g.gradeStep(ctx, r.step, run); r.err == nil {
+		r.program, r.res, r.err = g.gradeStep(ctx, r.step, run)
+		if r.err == nil {
 			r.runs = clusterFailure(r.res)
 			r.err = explain.Failures(ctx, r.program, r.runs, o)
 		}
@@ -153,7 +154,8 @@ func (s *stepWatch) next() error {
 func (s *stepWatch) readLines(ctx context.Context) {
 	info, err := os.Stdin.Stat()
 	piped := err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
-	if s.typed = piped || (cli.IsTerminal(os.Stdin) && cli.IsTerminal(s.stdout)); !s.typed {
+	s.typed = piped || (cli.IsTerminal(os.Stdin) && cli.IsTerminal(s.stdout))
+	if !s.typed {
 		return
 	}
 	go func() {

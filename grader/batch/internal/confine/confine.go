@@ -51,7 +51,8 @@ func Died(err error, timeout bool, state *os.ProcessState, said string, lim Limi
 	case signalled(state):
 		return verdict.Crashed, i18n.Sprintf("the grading process was killed: %s", "评分进程被终止：%s", state.String())
 	}
-	if said = strings.TrimSpace(said); said != "" {
+	said = strings.TrimSpace(said)
+	if said != "" {
 		return verdict.Ungraded, i18n.Verbatim(said)
 	}
 	return verdict.Ungraded, i18n.Sprintf("the grading process failed: %v", "评分进程失败：%v", err)

@@ -19,7 +19,8 @@ func confine(lim Limits) error {
 		if err := unix.Getrlimit(resource, &r); err != nil {
 			return err
 		}
-		r.Cur, r.Max = min(n, r.Max), min(n, r.Max)
+		r.Cur = min(n, r.Max)
+		r.Max = min(n, r.Max)
 		return unix.Setrlimit(resource, &r)
 	}
 	if err := set(unix.RLIMIT_CORE, 0); err != nil {

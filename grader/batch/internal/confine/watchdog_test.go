@@ -31,7 +31,8 @@ func TestWatchdog(t *testing.T) {
 			}
 			at := -1
 			return func() int64 {
-				if at++; counts {
+				at++
+				if counts {
 					looks++
 				}
 				return says[at]

@@ -55,7 +55,8 @@ func copyHistory(to string, fsys fs.FS, git string) error {
 		return err
 	}
 
-	limit, entries := &bounded{left: MaxUnpacked}, 0
+	limit := &bounded{left: MaxUnpacked}
+	entries := 0
 	return fs.WalkDir(fsys, git, func(p string, e fs.DirEntry, err error) error {
 		entries++
 		if err != nil || entries > MaxEntries {

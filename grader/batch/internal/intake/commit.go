@@ -44,7 +44,8 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 		return nil, err
 	}
 	defer objects.end()
-	t, left := newImporter(), int64(MaxUnpacked)
+	t := newImporter()
+	left := int64(MaxUnpacked)
 	for {
 		line, err := list.out.ReadString(0)
 		if err == io.EOF && line == "" {
@@ -175,7 +176,8 @@ func (g *gitCommand) take(t *importer, line string, left *int64) error {
 	if _, err := fmt.Sscan(head, &object, &kind, &size); err != nil || kind != "blob" || size < 0 {
 		return unreadable(handIn, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", shown(name)))
 	}
-	if *left -= size; *left < 0 {
+	*left -= size
+	if *left < 0 {
 		return tooBig(onlyServer, i18n.Sprintf(
 			"it unpacks to more than %d bytes, the limit",
 			"解压后超过上限 %d 字节", int64(MaxUnpacked)))

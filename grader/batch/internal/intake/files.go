@@ -89,7 +89,8 @@ func newImporter() *importer {
 // name checks the name of an archive's entry and reports whether the entry matters. Files that
 // start with a dot and other people's packages don't, because a build never reads them.
 func (t *importer) name(name string) (clean string, wanted bool, err error) {
-	if t.seen++; t.seen > MaxEntries {
+	t.seen++
+	if t.seen > MaxEntries {
 		return "", false, tooBig(onlyServer, i18n.Sprintf(
 			"it contains more than %d files and folders, the limit",
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
@@ -157,7 +158,8 @@ func (t *importer) add(name string, e entry) error {
 	if _, twice := t.files.entries[name]; twice {
 		return unreadable(handIn, i18n.Sprintf("it contains two files named %s", "其中有两个名为 %s 的文件", shown(name)))
 	}
-	if t.files.size += int64(len(e.data)); t.files.size > maxKept {
+	t.files.size += int64(len(e.data))
+	if t.files.size > maxKept {
 		return tooBig(i18n.New(
 			"Remove generated code.",
 			"请去掉生成的代码。"), i18n.Sprintf(

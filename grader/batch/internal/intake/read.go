@@ -166,7 +166,8 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 	defer closer.Close()
 	t := newImporter()
 	for _, f := range files {
-		if t.prefix = f.Name; f.Name == "." {
+		t.prefix = f.Name
+		if f.Name == "." {
 			t.prefix = ""
 		}
 		info, err := fs.Stat(fsys, f.Path)
@@ -269,7 +270,8 @@ func (t *importer) zip(b []byte) error {
 			err = t.add(name, entry{}) // not unpacked at all
 		default:
 			var r io.ReadCloser
-			if r, err = f.Open(); err != nil {
+			r, err = f.Open()
+			if err != nil {
 				return unreadable(handIn, i18n.Sprintf("%s can't be unpacked: %v", "%s 无法解压：%v", shown(name), err))
 			}
 			if mode.IsRegular() {

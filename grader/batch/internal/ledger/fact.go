@@ -173,7 +173,8 @@ type Table struct {
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
-		contents.Source, contents.List = "", false
+		contents.Source = ""
+		contents.List = false
 		t.hash = Hash(encode(contents))
 	}
 	return t.hash
@@ -195,7 +196,8 @@ func (t Table) without(gone func(*Person) bool) Table {
 	if t.Book != nil {
 		t.Book = t.Book.Only(func(i int) bool { return i >= len(rows) || !gone(&rows[i].Person) })
 	}
-	t.Rows, t.hash = slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return gone(&r.Person) }), ""
+	t.Rows = slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return gone(&r.Person) })
+	t.hash = ""
 	return t
 }
 

@@ -105,7 +105,8 @@ func (in *Input) with(f *File) *Input {
 	out := *in
 	out.Attempts = replace(in.Attempts, func(a Attempt) bool { return a.Source == f.Source }, f.Attempts)
 	out.Tables = replace(in.Tables, func(t Table) bool { return t.Source == f.Source }, f.Tables)
-	if out.files = nil; len(out.Attempts)+len(out.Tables) == 0 {
+	out.files = nil
+	if len(out.Attempts)+len(out.Tables) == 0 {
 		return nil
 	}
 	return &out
@@ -117,7 +118,8 @@ func (in *Input) Without(gone func(*Person) bool) *Input {
 	out.Attempts = slices.DeleteFunc(slices.Clone(in.Attempts), func(a Attempt) bool { return gone(&a.Person) })
 	out.Tables, out.files = nil, nil
 	for _, t := range in.Tables {
-		if t = t.without(gone); len(t.Rows) > 0 {
+		t = t.without(gone)
+		if len(t.Rows) > 0 {
 			out.Tables = append(out.Tables, t)
 		}
 	}
@@ -188,7 +190,8 @@ func (l Log) resolve() *resolution {
 				continue
 			}
 			f.LostCode = f.LostCode || file.Attempts != nil
-			if f.Input = f.Input.with(&File{Source: file.Source}); f.Input == nil {
+			f.Input = f.Input.with(&File{Source: file.Source})
+			if f.Input == nil {
 				f.dropRestored()
 			}
 		}
@@ -196,7 +199,8 @@ func (l Log) resolve() *resolution {
 			newCode := false
 			for _, a := range f.Input.Attempts {
 				if work := a.Work(); !a.Failed && !known[work] {
-					known[work], newCode = true, true
+					known[work] = true
+					newCode = true
 				}
 			}
 			r.corrected = false
@@ -239,8 +243,10 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool
 		if otherDownloads && (list.describesCode() || file.describesCode()) {
 			continue
 		}
-		if old = cmp.Or(old, file); file.Contents == old.Contents {
-			places, found = append(places, f), found || together
+		old = cmp.Or(old, file)
+		if file.Contents == old.Contents {
+			places = append(places, f)
+			found = found || together
 		}
 	}
 	switch {
@@ -261,7 +267,8 @@ func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool
 	}
 	for _, f := range places {
 		f.Input = f.Input.with(corrected(f.Input.file(list.Source), list, len(r.log)))
-		r.status[Ref{f.id, list.Source}], r.corrected = Corrected, true
+		r.status[Ref{f.id, list.Source}] = Corrected
+		r.corrected = true
 	}
 	return true
 }
@@ -310,7 +317,8 @@ func isOtherSection(old, list *File) bool {
 
 // corrected returns a copy of a list, in which each time that differs from the old one names the fact.
 func corrected(old, list *File, fact int) *File {
-	before, t := old.rows(), *list.Tables[0]
+	before := old.rows()
+	t := *list.Tables[0]
 	t.Rows = slices.Clone(t.Rows)
 	for i, row := range t.Rows {
 		t.Rows[i].Corrected = fact
@@ -347,7 +355,8 @@ type Given struct {
 
 // Given lists the files of all facts, the oldest first.
 func (l Log) Given() (all []*Given) {
-	status, byID := l.resolve().status, make(map[string]*Given)
+	status := l.resolve().status
+	byID := make(map[string]*Given)
 	for _, f := range l {
 		from := ""
 		if f.From != nil {
@@ -358,12 +367,14 @@ func (l Log) Given() (all []*Given) {
 			g := byID[key]
 			if g == nil {
 				g = &Given{File: file, Received: f.Received, From: from, Status: Withdrawn}
-				all, byID[key] = append(all, g), g
+				all = append(all, g)
+				byID[key] = g
 			}
 			if status[ref] == Withdrawn {
 				continue
 			}
-			if g.Refs = append(g.Refs, ref); g.Status != InUse {
+			g.Refs = append(g.Refs, ref)
+			if g.Status != InUse {
 				g.Status = cmp.Or(status[ref], InUse)
 			}
 		}

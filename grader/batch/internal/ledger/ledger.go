@@ -58,7 +58,8 @@ func Read(dir string) (Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	byID, needed := make(map[string]*Fact), strings.Fields(string(latest))
+	byID := make(map[string]*Fact)
+	needed := strings.Fields(string(latest))
 	for _, f := range files {
 		byID[f.id] = f
 	}
@@ -196,9 +197,11 @@ func (l Log) Rewrite(next Fact, edit func(*Fact), now time.Time) Log {
 // Take returns the facts of another folder that l lacks, for Hold. They keep their inputs and results, and
 // their course files if courses is set. They lose their removals, and withdrawals of l's own inputs.
 func (l Log) Take(other Log, from string, courses bool) (taken Log) {
-	known, own := make(map[string]bool), make(map[string]bool)
+	known := make(map[string]bool)
+	own := make(map[string]bool)
 	for _, f := range l {
-		known[f.id], own[f.id] = true, f.From == nil
+		known[f.id] = true
+		own[f.id] = f.From == nil
 		// Two copies of an older folder may each have imported the same batch.json.
 		if f.Imported != "" {
 			known[f.Imported] = true
@@ -211,7 +214,8 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 		g := &Fact{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
 			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.Fact] })}
 		if courses {
-			g.Course, g.LostCourse = f.Course, f.LostCourse
+			g.Course = f.Course
+			g.LostCourse = f.LostCourse
 		}
 		taken = append(taken, g)
 	}
@@ -268,7 +272,8 @@ func (l Log) Save(dir string) error {
 // Courses returns the course files in use, and the names of their facts for Course.Replaces. There are
 // several if merged folders disagree.
 func (l Log) Courses() (current []*Course, ids []string) {
-	replaced, outdated := make(map[string]bool), make(map[string]bool)
+	replaced := make(map[string]bool)
+	outdated := make(map[string]bool)
 	for _, f := range slices.Backward(l) {
 		switch {
 		case f.Course == nil:
@@ -276,7 +281,8 @@ func (l Log) Courses() (current []*Course, ids []string) {
 		case replaced[f.id]:
 			outdated[f.Course.Text] = true
 		default:
-			current, ids = append(current, f.Course), append(ids, f.id)
+			current = append(current, f.Course)
+			ids = append(ids, f.id)
 		}
 		for _, id := range f.Course.Replaces {
 			replaced[id] = true

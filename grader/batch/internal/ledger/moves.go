@@ -17,7 +17,8 @@ func Moved(path, oldHome, home string) string {
 // Paths returns a function that finds the path under which the log knows a file or a merged folder. That is
 // the path itself, or the same place relative to an earlier home. home is where the results folder is now.
 func (l Log) Paths(home string) func(path string) string {
-	known, homes := make(map[string]bool), []string{home}
+	known := make(map[string]bool)
+	homes := []string{home}
 	for _, f := range slices.Backward(l) {
 		if f.Home != "" && !slices.Contains(homes, f.Home) {
 			homes = append(homes, f.Home)

@@ -84,7 +84,8 @@ func (l Late) Choose(deadlines [][]Option) []Choice {
 		for budget := range next {
 			for _, o := range options {
 				for free := min(budget, o.Days); free >= 0; free-- {
-					c, p := Choice{o, free, o.Points * l.Kept(o.Days-free)}, best[budget-free]
+					c := Choice{o, free, o.Points * l.Kept(o.Days-free)}
+					p := best[budget-free]
 					p = plan{append(p.choices[:i:i], c), p.sum + c.Final, p.free + free, p.days + o.Days}
 					if next[budget].choices == nil || !worse(p, next[budget]) {
 						next[budget] = p

@@ -187,7 +187,9 @@ func (b *builder) findWorks() (all []*work) {
 		i := slices.IndexFunc(similar[k], func(w *work) bool { return o.repeats(w.offers[0]) })
 		if i < 0 {
 			w := &work{}
-			i, all, similar[k] = len(similar[k]), append(all, w), append(similar[k], w)
+			i = len(similar[k])
+			all = append(all, w)
+			similar[k] = append(similar[k], w)
 		}
 		similar[k][i].offers = append(similar[k][i].offers, o)
 	}
@@ -211,12 +213,15 @@ func (w *work) attempts() (all []*Attempt) {
 	for _, o := range w.offers {
 		i := slices.IndexFunc(all, func(a *Attempt) bool { return o.claim.known() && a.when.at.Equal(o.claim.at) })
 		if i < 0 {
-			if i = len(all) - 1; i < 0 || o.resubmits(all[i]) {
-				i, all = i+1, append(all, &Attempt{arrived: o.fact})
+			i = len(all) - 1
+			if i < 0 || o.resubmits(all[i]) {
+				i = i + 1
+				all = append(all, &Attempt{arrived: o.fact})
 			}
 			if o.claim.corrects(all[i].when) {
 				old := all[i].when
-				if all[i].when = o.claim; o.serial != 0 && old.known() && o.claim.at.After(old.at) {
+				all[i].when = o.claim
+				if o.serial != 0 && old.known() && o.claim.at.After(old.at) {
 					all[i].when.delays = old.source
 				}
 			}
@@ -246,7 +251,8 @@ func (o *offer) resubmits(a *Attempt) bool {
 // share gives an attempt its team, and adds it to the attempts of the members.
 func (b *builder) share(a *Attempt) {
 	a.offer = b.home(a.offers)
-	if a.Team = a.team(); a.group != nil && a.group.team {
+	a.Team = a.team()
+	if a.group != nil && a.group.team {
 		a.TeamName = a.group.name
 	}
 	owners := a.Team
@@ -266,11 +272,14 @@ func (b *builder) share(a *Attempt) {
 				same++
 			}
 		}
-		if n = max(n, same); !s.Removed && a.offers[len(a.offers)-1].fact == b.last {
-			s.InLast, s.Passed = true, append(s.Passed, a.Submission)
+		n = max(n, same)
+		if !s.Removed && a.offers[len(a.offers)-1].fact == b.last {
+			s.InLast = true
+			s.Passed = append(s.Passed, a.Submission)
 		}
 	}
-	if a.Label = fmt.Sprintf("%.8s", a.Submission); n > 1 {
+	a.Label = fmt.Sprintf("%.8s", a.Submission)
+	if n > 1 {
 		a.Label += "-" + strconv.Itoa(n)
 	}
 }
@@ -320,7 +329,8 @@ func (a *Attempt) copies(visit func(s *Student, i int)) {
 func (a *Attempt) SetTime(t time.Time, source string) {
 	a.copies(func(s *Student, i int) {
 		x := s.Attempts[i]
-		x.when, x.Apart = statement{stamp: ledger.Stamp{Time: t}, at: t, source: source, final: true}, false
+		x.when = statement{stamp: ledger.Stamp{Time: t}, at: t, source: source, final: true}
+		x.Apart = false
 		s.Attempts = sorted(s.Attempts)
 		delete(s.Guesses, StrayTime)
 	})
@@ -329,7 +339,9 @@ func (a *Attempt) SetTime(t time.Time, source string) {
 // SetTeam corrects whom an attempt counts for.
 func (a *Attempt) SetTeam(team []*Student) {
 	a.copies(func(s *Student, i int) { s.Attempts = slices.Delete(s.Attempts, i, i+1) })
-	a.Team, a.TeamName, a.TeamSet = team, "", true
+	a.Team = team
+	a.TeamName = ""
+	a.TeamSet = true
 	for _, s := range team {
 		i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x.arrived > a.arrived })
 		if i < 0 {

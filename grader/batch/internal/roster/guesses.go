@@ -43,7 +43,9 @@ func (b *builder) markStrangers() {
 	}
 	// A grade book or a plain list of names says who is in the class.
 	isRoster := func(t *sheet) bool { return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() }
-	lists, enrolled, grouped := make(map[*Student][]string), make(map[*Student]bool), make(map[*Student]bool)
+	lists := make(map[*Student][]string)
+	enrolled := make(map[*Student]bool)
+	grouped := make(map[*Student]bool)
 	hasRoster := len(b.Books) > 0
 	for _, t := range b.sheets {
 		roster := isRoster(t)
@@ -120,7 +122,8 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 	if len(s.memberships) == 0 {
 		return
 	}
-	first, last := s.memberships[0], s.memberships[len(s.memberships)-1]
+	first := s.memberships[0]
+	last := s.memberships[len(s.memberships)-1]
 	backdated := func(a *Attempt) bool { return a.fact < first.fact && a.author != nil && len(a.Team) > 1 }
 	if first.alone && slices.ContainsFunc(s.Attempts, backdated) {
 		s.mark(Backdated, filepath.Base(first.source))

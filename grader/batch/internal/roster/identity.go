@@ -142,7 +142,8 @@ func (r *registry) link(given []*mention) {
 		touched := make(map[string]bool)
 		for _, m := range r.all[r.linked:] {
 			for _, key := range l.keys(&m.Person) {
-				r.index[l][key], touched[key] = append(r.index[l][key], m), true
+				r.index[l][key] = append(r.index[l][key], m)
+				touched[key] = true
 			}
 		}
 		here := make(map[*mention]bool)
@@ -240,7 +241,8 @@ func (b *builder) joinAccounts() {
 		}
 	}
 	for _, pair := range pairs {
-		x, y := pair[0].root(), pair[1].root()
+		x := pair[0].root()
+		y := pair[1].root()
 		if x.index > y.index {
 			x, y = y, x
 		}
@@ -258,7 +260,8 @@ func (b *builder) joinAccounts() {
 	b.aliases = make(map[string]*Student)
 	for _, id := range slices.Sorted(maps.Keys(former)) {
 		s := former[id].root().student
-		b.aliases[id], s.Joined = s, append(s.Joined, accounts[id].Ref)
+		b.aliases[id] = s
+		s.Joined = append(s.Joined, accounts[id].Ref)
 	}
 }
 

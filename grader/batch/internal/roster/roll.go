@@ -119,7 +119,9 @@ func build(log ledger.Log, o Options) *Roll {
 	}
 	for i, f := range log {
 		if f.Input != nil {
-			b.last, b.Last, b.Revives = i, f.Input, false
+			b.last = i
+			b.Last = f.Input
+			b.Revives = false
 			named := b.read(f)
 			b.restore(f, named)
 			b.leaveOut(f, named)
@@ -127,7 +129,8 @@ func build(log ledger.Log, o Options) *Roll {
 		b.setRemoved(f.Restored, false)
 		b.setRemoved(f.Removed, true)
 	}
-	if b.enroll(); o.Same != nil {
+	b.enroll()
+	if o.Same != nil {
 		b.joinAccounts()
 	}
 	for _, m := range b.restored {
@@ -154,7 +157,9 @@ func (b *builder) mention(p ledger.Person) *mention {
 // first mention provides the ID.
 func (b *builder) read(f *ledger.Fact) (named []*mention) {
 	var given []*mention
-	in, downloads, places := f.Input, make(map[string]string), make(map[string][]string)
+	in := f.Input
+	downloads := make(map[string]string)
+	places := make(map[string][]string)
 	b.commands[b.last].origin = b.last
 	for _, file := range in.Files() {
 		downloads[file.Source] = file.Contents
@@ -187,7 +192,8 @@ func (b *builder) read(f *ledger.Fact) (named []*mention) {
 			b.files++
 			files[a.Source] = b.files
 		}
-		o.by, authors[a.Source+key] = b.authors[key], b.authors[key]
+		o.by = b.authors[key]
+		authors[a.Source+key] = b.authors[key]
 		o.by.enrolls = true
 		root := o.by.root()
 		root.files = append(root.files, files[a.Source])
@@ -195,21 +201,26 @@ func (b *builder) read(f *ledger.Fact) (named []*mention) {
 		if a.System == lms.Plain {
 			root.handles["folder"] = idKey(a.ID)
 		}
-		given, named = append(given, o.by), append(named, o.by)
+		given = append(given, o.by)
+		named = append(named, o.by)
 	}
 	for i := range in.Tables {
 		t := &in.Tables[i]
-		place, known := placeOf(f, t.Source), b.tables[t.Hash()]
+		place := placeOf(f, t.Source)
+		known := b.tables[t.Hash()]
 		s := &sheet{Table: t, fact: b.last, since: b.last, fresh: true}
 		switch {
 		case known == nil:
 			s.rows = b.readTable(t, authors)
 		case b.changed(place, t.Hash()) && (t.Book != nil || b.commands[b.last].newCode), b.displaced(known):
 			// The instructor has gone back to an earlier table, so it counts as new.
-			s.rows, b.Revives = known.rows, true
+			s.rows = known.rows
+			b.Revives = true
 		default:
 			// Repeating an old command must not undo what later tables have said.
-			s.rows, s.since, s.fresh = known.rows, known.fact, false
+			s.rows = known.rows
+			s.since = known.fact
+			s.fresh = false
 		}
 		if s.fresh {
 			b.tables[t.Hash()] = s
@@ -242,7 +253,8 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 			m = b.mention(row.Person)
 			authors[t.Source+row.Key()] = m
 		}
-		m.rank, m.enrolls = 1, m.enrolls || !t.UploadOnly
+		m.rank = 1
+		m.enrolls = m.enrolls || !t.UploadOnly
 		if t.Book != nil {
 			m.rank = 2
 		}
@@ -268,13 +280,15 @@ func (b *builder) enroll() {
 		fact int
 	}
 	var firsts []*mention
-	b.Students, b.byID = nil, make(map[string]*Student)
+	b.Students = nil
+	b.byID = make(map[string]*Student)
 	arrivals := make(map[arrival]int)
 	for _, m := range b.people.all {
 		if root := m.root(); m.enrolls && root.student == nil {
 			s := &Student{Ref: m.Person, Removed: root.removed, Numbers: make(map[lms.System]string)}
 			s.Mates, root.student = []*Student{s}, s
-			b.Students, firsts = append(b.Students, s), append(firsts, m)
+			b.Students = append(b.Students, s)
+			firsts = append(firsts, m)
 			arrivals[arrival{idKey(m.ID), m.fact}]++
 		}
 	}
@@ -284,7 +298,8 @@ func (b *builder) enroll() {
 		}
 	}
 	// Namesakes get their number as a suffix, except for one who was there before the others.
-	taken, kept := make(map[string]bool), b.keptIDs()
+	taken := make(map[string]bool)
+	kept := b.keptIDs()
 	for i, m := range firsts {
 		s := b.Students[i]
 		s.ID = cmp.Or(SafeID(m.ID), "_")

@@ -58,9 +58,11 @@ func otherAssignment(old, later *sheet) bool {
 	if old.Book.System == lms.Canvas {
 		return slices.ContainsFunc(old.Book.Rows[0], func(h string) bool { return !slices.Contains(later.Book.Rows[0], h) })
 	}
-	names, numbers := make(map[string]bool), make(map[string]bool)
+	names := make(map[string]bool)
+	numbers := make(map[string]bool)
 	for _, row := range old.Rows {
-		names[row.Name], numbers[row.Number] = true, true
+		names[row.Name] = true
+		numbers[row.Number] = true
 	}
 	return !slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return numbers[r.Number] }) &&
 		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
@@ -131,29 +133,37 @@ func (t *sheet) inBoth(other *sheet) *Student {
 }
 
 func (b *builder) apply(t *sheet) {
-	book, from := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.fact].From != nil}, t.Source
+	book := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.fact].From != nil}
+	from := t.Source
 	if t.Book != nil {
 		from = string(t.Book.System)
 	}
 	listed := t.listedExtensions()
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
-		if book.Students[i] = s; s == nil || t.UploadOnly {
+		book.Students[i] = s
+		if s == nil || t.UploadOnly {
 			continue
 		}
 		s.InLast = s.InLast || t.fact == b.last
 		st := b.statement(row.Submitted, t.Source, t.fact)
 		for _, commit := range row.Commits {
 			named := b.statement(commit.Submitted, t.Source, t.fact)
-			named.commit, named.fact = commit.Name, t.fact
-			named.listed, named.stale, named.since = true, !t.fresh, max(t.since, row.Corrected)
+			named.commit = commit.Name
+			named.fact = t.fact
+			named.listed = true
+			named.stale = !t.fresh
+			named.since = max(t.since, row.Corrected)
 			s.commits = append(s.commits, named)
 			if st.known() && st.at.Equal(named.at) {
 				st.commit = commit.Name
 			}
 		}
 		if st.known() {
-			st.number, st.listed, st.stale, st.since = row.Number, t.Book == nil, !t.fresh, max(t.since, row.Corrected)
+			st.number = row.Number
+			st.listed = t.Book == nil
+			st.stale = !t.fresh
+			st.since = max(t.since, row.Corrected)
 			s.times = append(s.times, st)
 		}
 		if c := &b.commands[t.fact]; st.at.After(c.latest) {

@@ -52,7 +52,8 @@ func (g *group) membersAt(fact int) []*Student {
 // teamNames returns the folded names under which a submission is a group's, and not a person's. Its number
 // is then the group's, too.
 func teamNames(log ledger.Log) map[string]bool {
-	names, people := make(map[string]bool), make(map[string]bool)
+	names := make(map[string]bool)
+	people := make(map[string]bool)
 	for _, f := range log {
 		if f.Input == nil {
 			continue
@@ -159,7 +160,8 @@ func (b *builder) teamsFrom(m membership, earlier []membership) int {
 func (b *builder) home(offers []*offer) *offer {
 	h := offers[0]
 	for _, o := range offers[1:] {
-		was, c := b.commands[h.fact], b.commands[o.fact]
+		was := b.commands[h.fact]
+		c := b.commands[o.fact]
 		passedAgain := o.download == h.download && !c.newCode
 		corrects := passedAgain && (c.hasTeams || repeatCorrectsTeams(b.log[o.fact]))
 		earlierTimes := !c.latest.IsZero() && c.latest.Before(was.latest)
@@ -217,10 +219,12 @@ func (b *builder) setMates(all []*group) {
 			continue
 		}
 		for _, s := range members {
-			s.Team, s.Mates = g.name, members
+			s.Team = g.name
+			s.Mates = members
 			for _, a := range s.Attempts {
 				if !g.team && a.group == g {
-					a.Team, a.TeamName = g.membersAt(a.offer.fact), g.name
+					a.Team = g.membersAt(a.offer.fact)
+					a.TeamName = g.name
 				}
 			}
 		}

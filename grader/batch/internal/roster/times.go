@@ -156,7 +156,8 @@ func (b *builder) ownTime(o *offer) statement {
 		sameFile := t.fact == o.fact && t.Source == o.Source
 		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || imported(b.log[o.fact])
 		if sameFile && !reports {
-			st.listed, st.stale = true, !t.fresh
+			st.listed = true
+			st.stale = !t.fresh
 		}
 	}
 	st.firm = !st.listed
@@ -170,14 +171,16 @@ func (o *offer) claimTableTime() {
 	var about []*Student
 	for _, s := range o.team() {
 		if s == o.author || !slices.ContainsFunc(s.offers, func(x *offer) bool { return x.fact == o.fact && !x.Failed }) {
-			if about = append(about, s); s.said(o.fact, "").beats(st) {
+			about = append(about, s)
+			if s.said(o.fact, "").beats(st) {
 				st = s.said(o.fact, "")
 			}
 		}
 	}
 	if o.author != nil {
 		own := o.author.said(o.fact, o.Number)
-		if st = cmp.Or(own, st); own.ofOtherAssignment(o) {
+		st = cmp.Or(own, st)
+		if own.ofOtherAssignment(o) {
 			st = statement{}
 		}
 	}
@@ -232,7 +235,8 @@ func settle(works []*work) {
 			for _, c := range all {
 				beaten := slices.ContainsFunc(all, func(r claim) bool { return r.Submission != c.Submission && r.claim.known() && loses(c, r) })
 				if c.claim.known() && !c.claim.firm && beaten {
-					c.offer.claim, changed = statement{}, true
+					c.offer.claim = statement{}
+					changed = true
 				}
 			}
 		}
@@ -379,7 +383,8 @@ func (s *Student) Redated() string {
 	if n < 2 {
 		return ""
 	}
-	last, before := s.Attempts[n-1], s.Attempts[n-2]
+	last := s.Attempts[n-1]
+	before := s.Attempts[n-2]
 	datedByTable := last.when.known() && !last.when.firm && !last.when.final
 	if last.Submission == before.Submission && last.serial == 0 && datedByTable {
 		return last.Label

@@ -82,7 +82,8 @@ func Find(all []Work, given []Function) []Similar {
 		return student
 	}
 	pairs = slices.DeleteFunc(pairs, func(p SimilarPair) bool {
-		a, b := first(p.Students[0]), first(p.Students[1])
+		a := first(p.Students[0])
+		b := first(p.Students[1])
 		if a != b {
 			joined[b] = a
 		}

@@ -54,7 +54,9 @@ func inNode(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 		t.Fatal("the browser's engine needs Node; install it, or pass -compiled")
 	}
 	dir := t.TempDir()
-	command, input, output := filepath.Join(dir, "innode"), filepath.Join(dir, "module"), filepath.Join(dir, "outcomes")
+	command := filepath.Join(dir, "innode")
+	input := filepath.Join(dir, "module")
+	output := filepath.Join(dir, "outcomes")
 	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", command, "./innode")
 	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -67,7 +69,8 @@ func inNode(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 		}
 		cmd := exec.CommandContext(t.Context(), "node", "../../sandbox/host/node_js.mjs", root, command, strconv.Itoa(n), input, output)
 		// Go's loader has little room for the environment.
-		cmd.Env, cmd.Stderr = []string{"PATH=" + os.Getenv("PATH")}, os.Stderr
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
+		cmd.Stderr = os.Stderr
 		if err := cmd.Run(); err != nil {
 			return nil, err
 		}

@@ -116,7 +116,8 @@ func (g *generator) key() string { return g.operand(g.keyType) }
 
 // condition returns a boolean expression.
 func (g *generator) condition(depth int) string {
-	t, op := g.integer(), oneOf(g, comparisons)
+	t := g.integer()
+	op := oneOf(g, comparisons)
 	left := g.expression(t, min(depth, 1+g.IntN(2)))
 	switch n := g.IntN(10); {
 	case n < 2 && depth > 0:

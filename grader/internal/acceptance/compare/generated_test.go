@@ -31,7 +31,8 @@ func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	packs = slices.AppendSeq(packs, slices.Chunk(conditions[1:], 16))
 	packs = append(packs, randomPack(*firstSeed+1))
 
-	engines, cases := engines(t), map[string]int{}
+	engines := engines(t)
+	cases := map[string]int{}
 	programs := 0
 	for _, pack := range packs {
 		compareCases(t, engines, pack, cases)
@@ -47,7 +48,8 @@ func TestManyRandomPrograms(t *testing.T) {
 	if *soak == 0 {
 		t.Skip("a search; pass -soak N")
 	}
-	engines, cases := engines(t), map[string]int{}
+	engines := engines(t)
+	cases := map[string]int{}
 	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += perPack {
 		compareCases(t, engines, randomPack(seed), cases)
 		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+perPack-1, cases)
@@ -72,7 +74,8 @@ func compareCases(t *testing.T, engines []engine, programs []Program, cases map[
 	}
 	runEverywhere(t, engines, programs, func(e engine, i int, outcome Outcome) {
 		p := programs[i]
-		want, got := slices.Collect(strings.Lines(native[i].Output)), slices.Collect(strings.Lines(outcome.Output))
+		want := slices.Collect(strings.Lines(native[i].Output))
+		got := slices.Collect(strings.Lines(outcome.Output))
 		if native[i].Fault != "" || len(want) != len(p.Cases) {
 			t.Fatalf("%s: %d of %d cases ran natively: %s\n%s", p.Name, len(want), len(p.Cases), native[i].Fault, native[i].Detail)
 		}
@@ -82,7 +85,8 @@ func compareCases(t *testing.T, engines []engine, programs []Program, cases map[
 		}
 		var wrong []int
 		for n := range want {
-			if cases[e.name]++; got[n] != want[n] {
+			cases[e.name]++
+			if got[n] != want[n] {
 				wrong = append(wrong, n)
 			}
 		}

@@ -48,7 +48,8 @@ func FromGo(ctx context.Context, goroot string) ([]GoTest, error) {
 
 	tests := make([]GoTest, len(names))
 	for i, name := range names {
-		if tests[i], err = readTest(ctx, filepath.Join(goroot, name)); err != nil {
+		tests[i], err = readTest(ctx, filepath.Join(goroot, name))
+		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		tests[i].Name = strings.TrimPrefix(name, "src/cmd/compile/internal/test/")
@@ -82,7 +83,8 @@ func readTest(ctx context.Context, file string) (GoTest, error) {
 	if action == "runoutput" { // it prints the real test
 		cmd := exec.CommandContext(ctx, "go", append([]string{"run", filepath.Base(file)}, args...)...)
 		cmd.Dir, cmd.Env = filepath.Dir(file), append(os.Environ(), "GOWORK=off")
-		if source, err = cmd.Output(); err != nil {
+		source, err = cmd.Output()
+		if err != nil {
 			return GoTest{}, err
 		}
 	}
@@ -109,7 +111,9 @@ func actionOf(source string) (action string, args []string) {
 // buildsOnBoth reports whether a file's build constraints allow this machine and the sandbox.
 func buildsOnBoth(file string) bool {
 	sandbox := build.Default
-	sandbox.GOOS, sandbox.GOARCH, sandbox.CgoEnabled = "wasip1", "wasm", false
+	sandbox.GOOS = "wasip1"
+	sandbox.GOARCH = "wasm"
+	sandbox.CgoEnabled = false
 	here, _ := build.Default.MatchFile(filepath.Split(file))
 	there, _ := sandbox.MatchFile(filepath.Split(file))
 	return here && there

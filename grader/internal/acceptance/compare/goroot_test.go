@@ -32,7 +32,8 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 	if err != nil {
 		t.Fatalf("this test needs a Go installation with its folder test, as from go.dev/dl: %v", err)
 	}
-	match, limits := regexp.MustCompile(*goTests), readLimits(t)
+	match := regexp.MustCompile(*goTests)
+	limits := readLimits(t)
 	// The interpreter would add many minutes.
 	fast := slices.DeleteFunc(engines(t), func(e engine) bool { return e.name == interpreter })
 	c := &goComparison{t: t, engines: fast, passed: map[string]int{}, skipped: map[string][]string{}}
@@ -133,7 +134,8 @@ func (c *goComparison) compare(pack []GoTest) {
 			c.skip(test.Name, "fails natively when packed")
 			continue
 		}
-		programs, want = append(programs, test.Program), append(want, native[i])
+		programs = append(programs, test.Program)
+		want = append(want, native[i])
 	}
 
 	runEverywhere(t, c.engines, programs, func(e engine, i int, got Outcome) {
@@ -153,7 +155,8 @@ func readLimits(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	limits, why := map[string]string{}, ""
+	limits := map[string]string{}
+	why := ""
 	for line := range strings.Lines(string(b)) {
 		if strings.HasPrefix(line, "\t") {
 			limits[strings.TrimSpace(line)] = why

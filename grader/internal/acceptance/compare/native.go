@@ -47,7 +47,8 @@ func runProcess(ctx context.Context, command string, program int) Outcome {
 	o := Outcome{Output: ownOutput(string(out))}
 	switch {
 	case err != nil:
-		o.Fault, o.Detail = err.Error(), string(out)
+		o.Fault = err.Error()
+		o.Detail = string(out)
 	case !strings.Contains(string(out), endLine):
 		o.Fault = exitedEarly
 	}

@@ -33,7 +33,8 @@ func oneOf[T any](g *generator, list []T) T { return list[g.IntN(len(list))] }
 func (g *generator) integer() string { return oneOf(g, g.variables).integer }
 
 func (g *generator) body() string {
-	t, u := oneOf(g, Integers), oneOf(g, Integers)
+	t := oneOf(g, Integers)
+	u := oneOf(g, Integers)
 	g.elemType, g.keyType = oneOf(g, []string{t, u}), oneOf(g, Integers)
 	lines := []string{
 		fmt.Sprintf("x, y, z := %s(a), %[1]s(b), %s(a>>%d - b)", t, u, g.IntN(40)),
@@ -42,7 +43,9 @@ func (g *generator) body() string {
 		fmt.Sprintf("m := map[%s]%s{%[1]s(a): 7}", g.keyType, g.elemType),
 	}
 	// Most operands are plain variables, because only those stay in registers.
-	x, y, z := variable{"x", t}, variable{"y", t}, variable{"z", u}
+	x := variable{"x", t}
+	y := variable{"y", t}
+	z := variable{"z", u}
 	g.variables = []variable{x, x, x, y, y, y, z, z, {"p.f", u}, {"p.g[y&1]", t}}
 
 	for range 2 + g.IntN(4) {
@@ -140,7 +143,8 @@ func (g *generator) switchStatement(depth int) string {
 // loop returns one of the loops that the grader leaves alone, or one of those that it makes pause.
 func (g *generator) loop(depth int) string {
 	g.labels++
-	label, rounds := fmt.Sprint("loop", g.labels), fmt.Sprintf("int(%s&3)", g.operand("uint8"))
+	label := fmt.Sprint("loop", g.labels)
+	rounds := fmt.Sprintf("int(%s&3)", g.operand("uint8"))
 	exit := fmt.Sprintf("if %s { %s %s }", g.condition(1), oneOf(g, []string{"break", "continue"}), label)
 	labeled := func(head, first string) string {
 		return fmt.Sprintf("%s:\nfor %s {\n%s\n%s\n%s\n}", label, head, first, exit, g.block(depth))

@@ -86,7 +86,8 @@ func (s *symbol) take(wishes []string, number int) string {
 	for {
 		var name string
 		if len(wishes) > 0 {
-			name, wishes = wishes[0], wishes[1:]
+			name = wishes[0]
+			wishes = wishes[1:]
 		} else {
 			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number)
 			number++

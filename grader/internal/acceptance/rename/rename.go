@@ -18,7 +18,8 @@ import (
 // It fails if the package doesn't compile, has no RPCs, or might mean something else with the new names.
 // It needs the go command, and a working directory in this repository.
 func Server(files fs.FS, style Style) (fstest.MapFS, error) {
-	out, sources := fstest.MapFS{}, map[string][]byte{}
+	out := fstest.MapFS{}
+	sources := map[string][]byte{}
 	err := fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
@@ -69,7 +70,8 @@ func isRaftSource(name string) bool {
 
 // rewrite returns the program's files with the new names.
 func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, error) {
-	fields, calls := map[string]bool{}, map[string]string{}
+	fields := map[string]bool{}
+	calls := map[string]string{}
 	for object, name := range names {
 		switch object.(type) {
 		case *types.Var:
@@ -107,7 +109,8 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 // sameMeaning returns an error if an identifier refers to another declaration than before, because
 // a new name hides an old one or is hidden by it.
 func sameMeaning(before, after *program) error {
-	was, is := before.bindings(), after.bindings()
+	was := before.bindings()
+	is := after.bindings()
 	for i, word := range before.words {
 		if was[i] != is[i] {
 			return fmt.Errorf("%v: with the new names, %s refers to something else", before.fset.Position(word.Pos()), word)

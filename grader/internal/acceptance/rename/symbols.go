@@ -66,7 +66,8 @@ func isHandler(m *types.Func) bool {
 	if params.Len() != 2 || m.Signature().Results().Len() != 0 {
 		return false
 	}
-	request, reply := params.At(0).Type(), params.At(1).Type()
+	request := params.At(0).Type()
+	reply := params.At(1).Type()
 	if withoutPointer(reply) == reply {
 		return false
 	}
@@ -128,7 +129,8 @@ func (f *finder) add(k kind, object types.Object, in scope) {
 		i, f.symbols = len(f.symbols), append(f.symbols, &symbol{kind: k, name: object.Name()})
 	}
 	s := f.symbols[i]
-	s.objects, s.scopes = append(s.objects, object), append(s.scopes, in)
+	s.objects = append(s.objects, object)
+	s.scopes = append(s.scopes, in)
 }
 
 // membersOf returns the names of a type's fields and methods.

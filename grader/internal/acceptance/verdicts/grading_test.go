@@ -17,7 +17,10 @@ func mustParse(t *testing.T, text string) *Table {
 
 func TestSomeRunsMustFitTheRow(t *testing.T) {
 	all := []Run{{"a", "x", 1}, {"a", "x", 2}, {"a", "y", 1}, {"b", "z", 1}}
-	firstSeed, testX, partA, partB := all[:1], all[:2], all[:3], all[3:]
+	firstSeed := all[:1]
+	testX := all[:2]
+	partA := all[:3]
+	partB := all[3:]
 	a := func(points float64) map[string]float64 { return map[string]float64{"a": points} }
 	for _, c := range []struct {
 		name, row string

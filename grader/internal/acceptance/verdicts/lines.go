@@ -8,13 +8,15 @@ const Nearby = 3
 // Near reports whether a line of a file is at most Nearby lines from code that differs from the correct file.
 // Comments, empty lines and indentation make no difference. Removed code counts as the line after it.
 func Near(correct, wrong string, line int) bool {
-	a, b := codeLines(correct), codeLines(wrong)
+	a := codeLines(correct)
+	b := codeLines(wrong)
 	// common[i][k] is the length of the longest common subsequence of a[i:] and b[k:].
 	common := make([][]int, len(a)+1)
 	for i := len(a); i >= 0; i-- {
 		common[i] = make([]int, len(b)+1)
 		for k := len(b) - 1; k >= 0 && i < len(a); k-- {
-			if common[i][k] = max(common[i+1][k], common[i][k+1]); a[i] == b[k] {
+			common[i][k] = max(common[i+1][k], common[i][k+1])
+			if a[i] == b[k] {
 				common[i][k] = common[i+1][k+1] + 1
 			}
 		}

@@ -23,7 +23,8 @@ func Sample(rows []Row, labOf func(program string) string) []Row {
 	}
 
 	// The rows that add the most go first, which keeps the sample small.
-	covered, chosen := make(map[trait]bool), make(map[string]bool)
+	covered := make(map[trait]bool)
+	chosen := make(map[string]bool)
 	for wanted := kinds; wanted > 0; wanted-- {
 		for _, r := range rows {
 			added := slices.DeleteFunc(traits(r), func(x trait) bool { return covered[x] })

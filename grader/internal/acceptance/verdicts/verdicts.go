@@ -80,7 +80,8 @@ func Parse(text string) (*Table, error) {
 		named, rule, _ := strings.Cut(cause, "(")
 		words := strings.Fields(row)
 		if len(words) == 0 {
-			if line = strings.TrimSpace(line); line != "" {
+			line = strings.TrimSpace(line)
+			if line != "" {
 				t.comment += line + "\n"
 			}
 			continue

@@ -31,7 +31,8 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 			}
 			return table
 		}
-		table, got := parse(c.old), parse(c.got).Row("p")
+		table := parse(c.old)
+		got := parse(c.got).Row("p")
 		if err := table.Check(got, c.deserved); (err == nil) != (c.want == c.old) {
 			t.Errorf("%s: Check returned %v", c.name, err)
 		}

@@ -28,7 +28,8 @@ func (c constants) name(field, value string) string {
 }
 
 func findConstants(code *exectrace.Code) constants {
-	families, found := constantFamilies(code), constants{}
+	families := constantFamilies(code)
+	found := constants{}
 	link := func(field string, value ast.Expr) {
 		for _, k := range families[lastName(value)] {
 			if len(found[field]) < maxFamily && !slices.Contains(found[field], k) {
@@ -72,7 +73,8 @@ func constantFamilies(code *exectrace.Code) map[string][]constant {
 		for i, spec := range declaration.Specs {
 			spec := spec.(*ast.ValueSpec)
 			if len(spec.Values) > 0 {
-				expression, family = spec.Values[0], nil
+				expression = spec.Values[0]
+				family = nil
 			}
 			value, ok := evaluate(expression, int64(i))
 			if !ok || spec.Names[0].Name == "_" || len(family) == maxFamily {

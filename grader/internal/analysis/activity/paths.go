@@ -90,7 +90,8 @@ func Paths(t *exectrace.Tape, q Query) (withPeer, others []Path) {
 }
 
 func (r *reader) groups() (groups []*group) {
-	from, to := r.Since(r.From), r.Since(r.To+1)
+	from := r.Since(r.From)
+	to := r.Since(r.To + 1)
 	byKey := map[string]*group{}
 	for _, u := range turnsOf(r.Tape, r.Node) {
 		earlier := u.positions[len(u.positions)-1] < from

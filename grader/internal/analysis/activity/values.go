@@ -73,7 +73,8 @@ func firstName(fields *ast.FieldList) string {
 
 // serverField describes an expression such as rf.role in a method of the server, or returns "".
 func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
-	s, name := r.Statement(at), types.ExprString(e)
+	s := r.Statement(at)
+	name := types.ExprString(e)
 	receiver := s.Function.Recv
 	field, ok := strings.CutPrefix(name, firstName(receiver)+".")
 	if !ok || types.ExprString(receiver.List[0].Type) != "*"+r.ServerTypes[r.Node] {
@@ -89,7 +90,8 @@ func (r *reader) serverField(e *ast.SelectorExpr, at int) string {
 	if !certain {
 		return ""
 	}
-	old, now := r.constants.name(v.Field(), r.Format(v, before)), r.constants.name(v.Field(), r.Format(v, after))
+	old := r.constants.name(v.Field(), r.Format(v, before))
+	now := r.constants.name(v.Field(), r.Format(v, after))
 	if ofStructs := strings.Contains(string(v), "[]."); ofStructs && len(before.Value) > 0 { // a very long list reads as empty
 		name, old, now = "len("+name+")", strconv.Itoa(len(before.Value)), strconv.Itoa(len(after.Value))
 	} else if ofStructs {

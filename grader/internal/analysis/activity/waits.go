@@ -26,12 +26,14 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 	counts := map[Wait]int{}
 	var waits []Wait
 	for stack := range strings.SplitSeq(dump, "\n\n") {
-		head, frames := goroutineHead.FindStringSubmatch(stack), framesOf(code, stack)
+		head := goroutineHead.FindStringSubmatch(stack)
+		frames := framesOf(code, stack)
 		if head == nil || frames == nil {
 			continue
 		}
 
-		inner, outer := frames[0], frames[len(frames)-1]
+		inner := frames[0]
+		outer := frames[len(frames)-1]
 		w := Wait{Function: shorten(outer.Function.Name.Name), At: sourceLine(code, inner.Node.Pos()), State: stateOf(head[1], inner)}
 		if counts[w] == 0 {
 			waits = append(waits, w)
@@ -104,7 +106,8 @@ func ended(t *exectrace.Tape, node int) (waits []Wait) {
 	var constructor int32
 	var starts []*exectrace.Statement
 	// ran has the statements of the other goroutines, and alive those of the ones that still exist.
-	ran, alive := map[*exectrace.Statement]bool{}, map[*exectrace.Statement]bool{}
+	ran := map[*exectrace.Statement]bool{}
+	alive := map[*exectrace.Statement]bool{}
 	for at := boot; at < len(t.Marks); at++ {
 		m, s := t.Marks[at], t.Statement(at)
 		if s == nil || int(m.Server) != node {

@@ -179,7 +179,8 @@ func (r *replay) variableIn(c *Cause) (read string) {
 			continue
 		}
 		for _, v := range r.Variables {
-			name, versions := v.List(), r.Versions(c.Server, v, len(r.Marks))
+			name := v.List()
+			versions := r.Versions(c.Server, v, len(r.Marks))
 			if !s.Uses(name.Field()) {
 				continue
 			}
@@ -205,7 +206,9 @@ func FindLinked(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, s S
 
 func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
 	c := newCause(f.rule, kind, r.Time(f.at), f.server)
-	c.What, c.hint, c.link = f.what, f.hint, f.link
+	c.What = f.what
+	c.hint = f.hint
+	c.link = f.link
 	c.addLines(lines)
 	c.addPrints(r.Prints)
 	return c

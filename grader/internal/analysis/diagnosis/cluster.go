@@ -273,11 +273,13 @@ func (s *server) learn(c *call) {
 
 // follow notes a follower's reply to its leader, and whether that has got the leader anywhere.
 func (r *replay) follow(s *server, o *office, c *call) {
-	l, q := &s.links[c.To], c.request
+	l := &s.links[c.To]
+	q := c.request
 	before, index := l.returned, c.index()
 	confirms := c.Accepted() && c.end() > o.confirmed[c.To]
 	if confirms {
-		o.confirmed[c.To], o.confirmedAt[c.To] = c.end(), r.now
+		o.confirmed[c.To] = c.end()
+		o.confirmedAt[c.To] = r.now
 	}
 	isFirst := before == nil || before.term() != c.term() || before.asksForVote()
 	if confirms || isFirst {
@@ -299,7 +301,8 @@ func (r *replay) follow(s *server, o *office, c *call) {
 		if index == l.lowest-1 {
 			l.last = wentBackOne
 		}
-		l.lowest, l.count[sentSame] = index, 0
+		l.lowest = index
+		l.count[sentSame] = 0
 	case index == l.lowest || index == before.index():
 		l.last = sentSame
 	}

@@ -32,7 +32,8 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 // dropped shows the last call between two positions that ignores a copy of the state, although the function leads to a
 // statement that target accepts. The compiler may have removed that statement, so it need not be on the tape.
 func (r *replay) dropped(server, from, to int, target filter) []Line {
-	leads, copies := r.leadingTo(target), map[string]bool{}
+	leads := r.leadingTo(target)
+	copies := map[string]bool{}
 	for _, s := range r.Statements {
 		name := s.Function.Name.Name
 		copies[name] = copies[name] || (leads[name] && r.returnsCopy(s.Function))

@@ -338,7 +338,8 @@ func (r *replay) missed(server, from, to int, target filter) int {
 		var functions []string
 		for _, s := range r.Statements {
 			if target(s) && s.Function.Name.Name != "Make" {
-				end[s.Function], functions = s.Node.Pos(), append(functions, s.Function.Name.Name)
+				end[s.Function] = s.Node.Pos()
+				functions = append(functions, s.Function.Name.Name)
 			}
 		}
 		found := r.Last(server, from, to, func(s *statement) bool {

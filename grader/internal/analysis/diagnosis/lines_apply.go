@@ -39,7 +39,8 @@ func (r *replay) applied(positions ...int) (lines []Line) {
 
 // ordered shows what has decided the order of two messages to the service.
 func (r *replay) ordered(s *server, beforeAt, at int) []Line {
-	sends, v := r.before(at, r.applies), r.Named.Applied
+	sends := r.before(at, r.applies)
+	v := r.Named.Applied
 	// A second goroutine that was sending since the message before can overtake the first.
 	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.before(other, r.applies), n+1 {
 		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
@@ -113,7 +114,9 @@ func (r *replay) leftUncommitted(c *call) []Line {
 
 // leftUnapplied shows why a server has not applied what it has learned from a call.
 func (r *replay) leftUnapplied(s *server, c *call) []Line {
-	index, commit, applied := committedBy(c), r.Named.Commit, r.Named.Applied
+	index := committedBy(c)
+	commit := r.Named.Commit
+	applied := r.Named.Applied
 	if c.To == s.id && commit != "" && r.Number(s.id, commit, r.now) < index {
 		return r.leftUncommitted(c)
 	}

@@ -74,7 +74,8 @@ func (r *replay) keptSnapshot(s *server, at int) []Line {
 
 // keptTerm shows where a server has noted the term of the last entry in its snapshot, which should be want.
 func (r *replay) keptTerm(server, at int, want int64) []Line {
-	v, log := r.Named.SnapshotTerm, r.Named.Log
+	v := r.Named.SnapshotTerm
+	log := r.Named.Log
 	rightThere := r.Number(server, v, at) == want
 	if wrongInLog := rightThere && r.Version(server, log, at).Element(0) != want; v != "" && !wrongInLog {
 		return r.assigned(v, r.keeper(server, v, at))
@@ -109,7 +110,8 @@ func (r *replay) changedByRestart(s *server, at int) []Line {
 			if !r.Persistent(v) || len(since) == 0 || saved.At <= r.bootOf(s.saves[n-1]) {
 				continue
 			}
-			restored, now := since[0], since[len(since)-1]
+			restored := since[0]
+			now := since[len(since)-1]
 			name, before, after := r.Difference(v, saved, restored)
 			if name != "" && saved.Element(0) != restored.Element(0) && now.Element(0) == restored.Element(0) {
 				return r.show(i18n.Sprintf("after a restart, %s is %s; it was %s at the last save", "重启后 %s 为 %s，而最后一次保存时是 %s",

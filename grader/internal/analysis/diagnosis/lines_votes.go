@@ -56,7 +56,8 @@ func (r *replay) readsTerm(c *call) int {
 func (r *replay) builtRequest(c, reply *call) blame {
 	return func() []Line {
 		term := c.request.Term.Name()
-		lines, built := top(1, r.requested(c, term)), r.leading(c.Sent, r.filling(term))
+		lines := top(1, r.requested(c, term))
+		built := r.leading(c.Sent, r.filling(term))
 		if reply != nil && reply.Returned < built && built <= r.handling(reply) {
 			return slices.Concat(lines, r.showCall(r.caller(built)),
 				top(1, r.tests(c.From, reply.Returned, built, nameOf(r.Named.Term))))
@@ -76,7 +77,8 @@ func (r *replay) countedVotes(c *call) blame {
 }
 
 func (r *replay) refusedVote(c *call) []Line {
-	lines, vote := r.replied(c), r.Named.Vote
+	lines := r.replied(c)
+	vote := r.Named.Vote
 	if r.firstUses(lines, nameOf(vote)) && r.Number(c.To, vote, c.Answered) >= 0 {
 		return append(top(1, r.changed(c.To, r.Term, c.Answered)), lines...)
 	}

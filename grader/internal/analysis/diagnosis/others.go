@@ -21,7 +21,8 @@ func (r *replay) others(c *Cause, f *finding) (others []Cause) {
 		other := r.causeOf(same[i], kindUnrelated, same[i].lines())
 		if other.Lines != nil && !sharesCode(other.Lines, named) {
 			other.Prints = nil
-			others, named = append(others, *other), append(named, other.Lines...)
+			others = append(others, *other)
+			named = append(named, other.Lines...)
 		}
 	}
 	return others

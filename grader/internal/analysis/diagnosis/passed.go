@@ -21,7 +21,8 @@ func Locate(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, step ob
 	}
 	c := &Cause{Rule: string(step.Rule), Time: step.Time, Server: step.Server, What: step.What}
 	c.setKind(kindHarmless)
-	if c.addLines(lines()); c.Lines == nil {
+	c.addLines(lines())
+	if c.Lines == nil {
 		return nil
 	}
 	return c
@@ -31,7 +32,8 @@ func Locate(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, step ob
 func (r *replay) blameStep(step observer.WrongStep) (lines blame) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
 		n := len(r.findings)
-		if r.observed(seen, index); seen == step && lines == nil {
+		r.observed(seen, index)
+		if seen == step && lines == nil {
 			lines = r.blameFor(step, r.findings[:n], r.findings[n:])
 		}
 	}

@@ -101,7 +101,8 @@ func (r *replay) play() {
 			if m.Goroutine != s.writer {
 				r.settle(s, at-1)
 			}
-			s.writer, s.holding = m.Goroutine, false
+			s.writer = m.Goroutine
+			s.holding = false
 		case exectrace.Idle:
 			r.settle(s, at)
 		case exectrace.Recorded:
@@ -123,7 +124,8 @@ func (r *replay) ran(s *server, st *statement, goroutine int32) {
 	if goroutine != s.writer {
 		return
 	}
-	s.holding, s.heldAt = saves(st) || st.Call("Lock", "RLock") != nil, r.now
+	s.holding = saves(st) || st.Call("Lock", "RLock") != nil
+	s.heldAt = r.now
 	if waits(st) {
 		r.settle(s, r.now)
 	}
@@ -136,7 +138,9 @@ func (r *replay) settle(s *server, at int) {
 		return
 	}
 	old, wasMade := s.state, s.made
-	s.state, s.writer, s.made = r.stateAt(s.id, at), 0, true
+	s.state = r.stateAt(s.id, at)
+	s.writer = 0
+	s.made = true
 	switch {
 	case r.Term == "":
 	case wasMade:
@@ -173,7 +177,8 @@ func (r *replay) watch(s *server, rec *sim.Record) {
 		if s.made {
 			s.state = r.stateAt(s.id, r.now)
 		}
-		s.life, s.crashes = life{}, append(s.crashes, r.now)
+		s.life = life{}
+		s.crashes = append(s.crashes, r.now)
 	case sim.RecObserve:
 		r.reported(s, rec.Status)
 	case sim.RecRequest:
@@ -218,7 +223,8 @@ func (r *replay) reported(s *server, status *sim.Status) {
 // saved notes a save. A leader may crash right after it, with an entry that it has just added.
 func (r *replay) saved(s *server, snapshot []byte) {
 	digest, _ := wire.ParseDigest(snapshot)
-	s.saves, s.snapshot = append(s.saves, r.now), int64(digest.Index)
+	s.saves = append(s.saves, r.now)
+	s.snapshot = int64(digest.Index)
 	if !s.made {
 		return
 	}
@@ -238,7 +244,9 @@ func (r *replay) handedOver(s *server, rec *sim.Record) {
 	} else if m.differs {
 		r.renumbers = true
 	}
-	s.applied, s.appliedAt, s.command = m.index, r.now, m.command
+	s.applied = m.index
+	s.appliedAt = r.now
+	s.command = m.command
 }
 
 // message notes one of the four moments of a call. c may be nil.
@@ -261,7 +269,8 @@ func (r *replay) message(s *server, c *call) {
 
 // skip notes a call that can't be read.
 func (r *replay) skip(s *server, c *call) {
-	r.unreadable, s.calm = true, r.now
+	r.unreadable = true
+	s.calm = r.now
 	r.unreadableVotes = r.unreadableVotes || !r.vocabulary.KindOf("."+c.Method).FromLeader()
 }
 
@@ -296,7 +305,8 @@ func (r *replay) judgeCall(s *server, c *call, moment func(*rule) condition[*cal
 
 // tell notes that a server's message stands for a term.
 func (r *replay) tell(s *server, term int64) {
-	if term = min(term, s.term); term > s.told {
+	term = min(term, s.term)
+	if term > s.told {
 		s.told = term
 		judgeAll(r, s, term, func(x *rule) condition[int64] { return x.told })
 	}

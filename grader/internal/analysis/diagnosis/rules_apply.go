@@ -84,7 +84,8 @@ var applyOrder = &rule{
 var wrongCommand = &rule{
 	name: "wrong-command", topics: applying, hint: hintCommand,
 	applied: func(r judge, s *server, m applyMsg) {
-		at, comparable := r.now, r.SameIndexes || m.command == 0
+		at := r.now
+		comparable := r.SameIndexes || m.command == 0
 		switch {
 		case m.Kind != sim.RecApply || r.skips(s, m):
 		case m.differs && comparable && !r.renumbers:

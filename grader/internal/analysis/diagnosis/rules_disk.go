@@ -81,7 +81,9 @@ type loss struct {
 
 // lossIn returns what a server has lost in a crash, or nil.
 func (r *replay) lossIn(s *server, c crash) *loss {
-	old, saved, p := c.old, c.saved, s.promised
+	old := c.old
+	saved := c.saved
+	p := s.promised
 	savedKnown := saved.at < 0 || saved.log.Known
 	if !old.log.Known || !savedKnown {
 		return nil
@@ -117,7 +119,8 @@ var entryLost = &rule{
 		}
 		wasSaved := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
 		f := r.noteLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
-		if f.healed = r.regains(s, l.index, l.term); !wasSaved {
+		f.healed = r.regains(s, l.index, l.term)
+		if !wasSaved {
 			f.latent = entryUnsaved
 		}
 	},

@@ -67,7 +67,8 @@ var (
 // waits to send on a channel, in exactly one goroutine.
 func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time) *Cause {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
-	holder, held := lockHolder.FindStringSubmatch(locks), places(code, locks, roleLock, server, time)
+	holder := lockHolder.FindStringSubmatch(locks)
+	held := places(code, locks, roleLock, server, time)
 	if holder == nil || len(held) != 1 {
 		return nil
 	}
@@ -98,9 +99,11 @@ func Deadlock(t *exectrace.Tape, dump string, server int) *Cause {
 		return nil
 	}
 	r := newReplay(t, new(roles.Roles), nil, nil)
-	lock, end := t.At(held[0].File, held[0].Line), len(t.Marks)-1
+	lock := t.At(held[0].File, held[0].Line)
+	end := len(t.Marks) - 1
 	// Goroutines that have only reached the line wait for the lock.
-	took, passed := -1, map[int32]bool{}
+	took := -1
+	passed := map[int32]bool{}
 	for at := end; at >= 0 && took < 0; at-- {
 		if m, s := t.Marks[at], t.Statement(at); s != nil && int(m.Server) == server {
 			if s == lock && passed[m.Goroutine] {
@@ -113,7 +116,8 @@ func Deadlock(t *exectrace.Tape, dump string, server int) *Cause {
 		return nil
 	}
 	c := newCause(deadlock, kindStall, t.Time(took), server)
-	takes, last := r.show(roleLock, took), r.latest(took, end)
+	takes := r.show(roleLock, took)
+	last := r.latest(took, end)
 	if left := r.returnsWith(took, last); left >= 0 {
 		c.Rule = lockKept.name
 		c.setKind(kindWrong)
@@ -191,7 +195,8 @@ func (r *replay) defersUnlock(took, last int) int {
 
 // returnsWith returns the statement at which a goroutine leaves the function in which it has taken a lock.
 func (r *replay) returnsWith(took, last int) int {
-	lock, left := r.Statement(took), -1
+	lock := r.Statement(took)
+	left := -1
 	for at := took + 1; at <= last; at++ {
 		s := r.Statement(at)
 		if s == nil || s.Function != lock.Function || r.Marks[at].Goroutine != r.Marks[took].Goroutine {

@@ -32,7 +32,8 @@ var wrongRequest = &rule{
 		}
 	},
 	sent: func(r judge, s *server, c *call) {
-		o, commit := r.officeOf(s, c.term()), c.request.Commit
+		o := r.officeOf(s, c.term())
+		commit := c.request.Commit
 		if o == nil {
 			return
 		}
@@ -51,8 +52,10 @@ var wrongRequest = &rule{
 
 // notePreviousTerm notes a request that gives the entry at its index another term than the leader has there.
 func (r judge) notePreviousTerm(s *server, o *office, c *call) {
-	q, peer := c.request, r.servers[c.To]
-	i, want := c.index(), o.log[c.index()]
+	q := c.request
+	peer := r.servers[c.To]
+	i := c.index()
+	want := o.log[c.index()]
 	if want == 0 && i <= o.commit {
 		want = r.committed[i]
 	}
@@ -107,10 +110,13 @@ func (r *replay) miscounts(s *server, old state) (found []miscount) {
 	if o == nil || !s.leads || r.unreadable {
 		return nil
 	}
-	now, before := r.Version(s.id, r.Match, s.at), r.Version(s.id, r.Match, old.at)
+	now := r.Version(s.id, r.Match, s.at)
+	before := r.Version(s.id, r.Match, old.at)
 	for _, peer := range r.servers {
-		i, c := now.Element(peer.id), s.links[peer.id].returned
-		term, kept := r.termAt(s.log, i), i == before.Element(peer.id)
+		i := now.Element(peer.id)
+		c := s.links[peer.id].returned
+		term := r.termAt(s.log, i)
+		kept := i == before.Element(peer.id)
 		beyond := s.log.Lacks(i, 0) // not even the leader has it
 		switch {
 		case peer == s || i <= o.confirmed[peer.id]:
@@ -253,7 +259,8 @@ var appliedEarly = &rule{
 		if s.log.Known && r.Commit != "" && r.Role != "" {
 			return // leaderCommit and entryLost tell a wrong count from a missing save
 		}
-		o, lines := r.officeOf(s, s.term), r.wrote(s, r.Named.Commit, whole)
+		o := r.officeOf(s, s.term)
+		lines := r.wrote(s, r.Named.Commit, whole)
 		for peer := range r.Servers {
 			counted := peer != s.id && w.index <= r.Version(s.id, r.Named.Match, r.now).Element(peer)
 			if o != nil && counted && o.confirmed[peer] < w.index {

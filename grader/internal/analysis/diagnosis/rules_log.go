@@ -39,7 +39,8 @@ var wrongEntry = &rule{
 		if !r.logsKnown(s, old) {
 			return
 		}
-		from, base := firstDifference(old.log, s.log), s.log.Base
+		from := firstDifference(old.log, s.log)
+		base := s.log.Base
 		want := r.committed[base]
 		conflicts := old.log.Has(base) && want > 0 && old.log.Term(base) != want
 		if keptNext := from > base+1; conflicts && keptNext {
@@ -116,7 +117,8 @@ func (r *replay) confirmsAll(c *call) bool {
 
 // acceptsMismatch reports whether a follower has lacked the previous entry whenever it can have looked for it.
 func (r *replay) acceptsMismatch(c *call) bool {
-	index, term := c.index(), c.logTerm()
+	index := c.index()
+	term := c.logTerm()
 	lacks := func(l roles.Log) bool { return term > 0 && index > 0 && l.Lacks(index, term) }
 	return lacks(r.stateAt(c.To, c.Arrived).log) && (r.alone(c) || r.always(c, lacks))
 }
@@ -165,7 +167,8 @@ var leaderRefused = &rule{
 		if !r.appendsFromLeader(c) || !c.Refused() {
 			return
 		}
-		index, term := c.index(), c.logTerm()
+		index := c.index()
+		term := c.logTerm()
 		bothEmpty := !r.starts.AnyAccepted() && index <= 0
 		matches := func(l roles.Log) bool {
 			reaches := l.Known && index >= l.Base

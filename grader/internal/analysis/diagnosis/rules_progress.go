@@ -73,7 +73,8 @@ var sameRequest = &rule{
 var sentAgain = &rule{
 	name: "sent-again", topics: wasteful, hint: hintMatchIndex, times: 10,
 	sent: func(r judge, s *server, c *call) {
-		o, q := r.officeOf(s, c.term()), c.request
+		o := r.officeOf(s, c.term())
+		q := c.request
 		if o == nil || !q.Index.Known() || len(q.Entries) == 0 {
 			return
 		}
@@ -95,7 +96,8 @@ var notCommitted = &rule{
 
 // noteUncommitted notes a leader that has not committed what a majority has confirmed some milliseconds ago.
 func (r judge) noteUncommitted(s *server, wait int) {
-	o, v := r.officeOf(s, s.term), r.Named.Commit
+	o := r.officeOf(s, s.term)
+	v := r.Named.Commit
 	if o == nil || !s.leads || v == "" {
 		return
 	}
@@ -116,7 +118,8 @@ func (r judge) noteUncommitted(s *server, wait int) {
 			continue
 		}
 		lines := func() []Line {
-			counts, match := r.decided(r.missed(s.id, at, now, r.setting(v))), r.Named.Match
+			counts := r.decided(r.missed(s.id, at, now, r.setting(v)))
+			match := r.Named.Match
 			for _, p := range []int{peer, s.id} {
 				w := r.writer(s.id, match, p, now)
 				onlyInitializes := w >= 0 && r.buildsState(r.Statement(w))

@@ -20,7 +20,9 @@ var stepsDown = &rule{
 		if !old.leads || s.leads || s.term != old.term {
 			return
 		}
-		at, term, c := s.at, s.term, s.handled
+		at := s.at
+		term := s.term
+		c := s.handled
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
 			r.note(s, at, func() []Line {
 				started := r.starter(c.Sent)

@@ -163,7 +163,8 @@ func (r judge) noteSilence(s *server, peer, limit int) {
 	if !leads || peer == s.id {
 		return
 	}
-	since, c := o.since, s.links[peer].sent
+	since := o.since
+	c := s.links[peer].sent
 	if c != nil {
 		since = max(since, c.Sent)
 	}

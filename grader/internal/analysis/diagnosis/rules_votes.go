@@ -130,7 +130,8 @@ var voteForgotten = &rule{
 var secondVote = &rule{
 	name: string(observer.SecondVote), topics: votes, hint: hintOneVote, needsRival: true,
 	observed: func(r judge, s *server, w wrongStep) {
-		v, term := r.Named.Vote, int64(0)
+		v := r.Named.Vote
+		term := int64(0)
 		if won := r.Record(r.now); won.Kind == sim.RecObserve { // only its victory shows its own vote
 			term = int64(won.Status.Term)
 		} else {
@@ -141,15 +142,18 @@ var secondVote = &rule{
 		if !s.votedTwice(term) {
 			return
 		}
-		first, second := s.votes[term][0], s.votes[term][len(s.votes[term])-1]
-		from, to := max(first.Sent, first.Answered), max(second.Sent, second.Answered)
+		first := s.votes[term][0]
+		second := s.votes[term][len(s.votes[term])-1]
+		from := max(first.Sent, first.Answered)
+		to := max(second.Sent, second.Answered)
 		noted, cleared := r.fateOfVote(s, first, from, to)
 		f.at = to
 		switch {
 		case cleared >= 0 && r.Vote == "": // only its name says that v is the vote, which isn't enough for a sentence
 			f.lines = func() []Line { return append(r.changed(s.id, v, cleared), r.changed(s.id, v, to)...) }
 		case cleared >= 0:
-			f.rule, f.at = voteForgotten, cleared
+			f.rule = voteForgotten
+			f.at = cleared
 			f.lines = func() []Line { return r.changed(s.id, v, cleared) }
 			f.what = i18n.Sprintf("Server %d forgets its vote for server %d in term %d. It then votes for server %d in the same term.",
 				"服务器 %d 忘记了自己在任期 %[3]d 投给服务器 %[2]d 的一票，随后在同一任期又投给了服务器 %[4]d。", s.id, first.From, term, second.From)

@@ -94,9 +94,11 @@ func (s *script) wait(ms int) {
 func (s *script) set(n int, change func(*variables)) {
 	v := &s.vars[n]
 	change(v)
-	terms, commands := []int64{0}, []int64{0}
+	terms := []int64{0}
+	commands := []int64{0}
 	for _, e := range entries(v.base+1, v.log...) {
-		terms, commands = append(terms, e.Term), append(commands, int64(e.Command.(int)))
+		terms = append(terms, e.Term)
+		commands = append(commands, int64(e.Command.(int)))
 	}
 	match := v.match
 	values := map[exectrace.Variable][]int64{
@@ -279,7 +281,10 @@ func (s *script) replicate(n, to int) {
 		if v.term < l.term {
 			v.term, v.vote = l.term, -1
 		}
-		v.role, v.base, v.log, v.commit = follower, l.base, l.log, l.commit
+		v.role = follower
+		v.base = l.base
+		v.log = l.log
+		v.commit = l.commit
 	}, true)
 	s.set(n, func(v *variables) { v.match[to] = l.base + int64(len(l.log)) })
 }

@@ -56,7 +56,8 @@ func (r *FailedRun) deniedPut(x *timeline.Explanation) *Cause {
 		if o.Err != "ErrVersion" || len(tries) < 2 || !r.inFailure(o.Key) {
 			continue
 		}
-		earlier, last := tries[:len(tries)-1], tries[len(tries)-1]
+		earlier := tries[:len(tries)-1]
+		last := tries[len(tries)-1]
 		done := slices.IndexFunc(earlier, func(t *timeline.Try) bool { return t.Method == last.Method && t.Err() == "OK" })
 		if done < 0 && visible[o] { // a leader that loses its office can't say OK
 			done = slices.IndexFunc(earlier, func(t *timeline.Try) bool { return t.AtLeader && t.Err() != "ErrVersion" })
@@ -138,7 +139,8 @@ func (r *FailedRun) returnsOf(pkg decls, o *operation) (lines []Line) {
 
 // returnedRefusal looks for a clerk that returns an error after which it should have asked elsewhere.
 func (r *FailedRun) returnedRefusal(x *timeline.Explanation) *Cause {
-	o, clerk := r.decisive(), r.clerk
+	o := r.decisive()
+	clerk := r.clerk
 	switch {
 	case o == nil:
 		return nil

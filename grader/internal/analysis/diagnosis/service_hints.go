@@ -95,7 +95,8 @@ func (r *FailedRun) lockHints() []i18n.Text {
 }
 
 func (r *FailedRun) shardHints() []i18n.Text {
-	o, changes := r.decisive(), r.changes()
+	o := r.decisive()
+	changes := r.changes()
 	refused := o != nil && slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Err() == "ErrWrongGroup" })
 	stalled := r.broke(check.ClientProgress)
 	switch {

@@ -42,11 +42,16 @@ var raftSilent = &rule{
 			"service on the reference Raft with --raft reference.",
 		"只有 Raft 提交并应用了命令，服务才能回答。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
 	served: func(r serviceJudge) *finding {
-		o, from, end := r.stuck(), r.Since(r.End-silence), len(r.Marks)-1
+		o := r.stuck()
+		from := r.Since(r.End - silence)
+		end := len(r.Marks) - 1
 		if stuckThroughout := o != nil && o.begin <= from; !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
 		}
-		start, waits, asked, reached := -1, -1, map[int]bool{}, map[int]bool{}
+		start := -1
+		waits := -1
+		asked := map[int]bool{}
+		reached := map[int]bool{}
 		for _, c := range o.tries {
 			if c.sent < from {
 				continue
@@ -183,7 +188,8 @@ var valuesDiffer = &rule{
 			"snapshot, and compute the change from nothing but the entry and the state.",
 		"所有服务器都要按相同的顺序做相同的修改。只在 Raft 交付条目或快照时修改状态，而且修改只能由条目和状态决定。"),
 	served: func(r serviceJudge) *finding {
-		longest, appends := map[string]exectrace.Change{}, map[string][]*clientOp{}
+		longest := map[string]exectrace.Change{}
+		appends := map[string][]*clientOp{}
 		for _, c := range r.stored() {
 			if _, ok := appends[c.Key]; !ok {
 				appends[c.Key] = r.appended(c.Key)

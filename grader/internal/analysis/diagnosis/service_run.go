@@ -96,13 +96,16 @@ var operationNames = map[string]string{
 
 func newServiceRun(t *exectrace.Tape, s ServiceSymptom) *serviceRun {
 	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(), firstSnapshot: -1}
-	current, requests, tries := map[int]*clientOp{}, map[uint64]*clientOp{}, map[uint64]*try{}
+	current := map[int]*clientOp{}
+	requests := map[uint64]*clientOp{}
+	tries := map[uint64]*try{}
 	for at := range t.Marks {
 		rec := t.Record(at)
 		if rec == nil {
 			continue
 		}
-		o, c := current[rec.Node], tries[rec.ID]
+		o := current[rec.Node]
+		c := tries[rec.ID]
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
 		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
 			r.firstSnapshot = at
@@ -115,7 +118,9 @@ func newServiceRun(t *exectrace.Tape, s ServiceSymptom) *serviceRun {
 			o = &clientOp{
 				node: rec.Node, client: rec.Node - s.Servers, name: operationNames[rec.Name], key: texts[0], value: texts[1], begin: at, end: -1,
 			}
-			r.operations, current[rec.Node], requests[rec.ID] = append(r.operations, o), o, o
+			r.operations = append(r.operations, o)
+			current[rec.Node] = o
+			requests[rec.ID] = o
 		case rec.Kind == sim.RecRespond && o != nil && requests[rec.ID] == o:
 			o.result, _ = wire.ParseTexts(rec.Data)
 			o.end = at

@@ -32,7 +32,8 @@ func AddCode(t *exectrace.Tape, steps []timeline.TimelineEvent) []timeline.Timel
 
 func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 	rec := r.Record(at)
-	code, changes := -1, []string(nil)
+	code := -1
+	changes := []string(nil)
 	switch rec.Kind {
 	case sim.RecRespond:
 		changes = r.changesBy(at, r.find(sim.RecRequest, rec.ID), at)
@@ -116,7 +117,8 @@ func (r *replay) builder(sent int) int {
 
 // changesAfter describes what the goroutine that gets a reply changes, up to its next call.
 func (r *replay) changesAfter(reply *sim.Record) []string {
-	sent, back := r.find(sim.RecSend, reply.Call), r.find(sim.RecReceive, reply.ID)
+	sent := r.find(sim.RecSend, reply.Call)
+	back := r.find(sim.RecReceive, reply.ID)
 	if sent < 0 || back < 0 {
 		return nil
 	}
@@ -149,7 +151,8 @@ func (r *replay) lastWords(began, replied int) int {
 // changesBy describes what the goroutine of a position has changed between two others, such as S1.votedFor -1→2.
 func (r *replay) changesBy(of, from, to int) (texts []string) {
 	const most = 4
-	server, shown := int(r.Marks[of].Server), map[variable]bool{}
+	server := int(r.Marks[of].Server)
+	shown := map[variable]bool{}
 	for _, v := range r.Variables {
 		h := r.Versions(server, v, to)
 		first, last := -1, -1

@@ -72,7 +72,8 @@ func (r *replay) assigned(v variable, w int) []Line {
 	if w < 0 {
 		return nil
 	}
-	sources, outer := r.sources(w, r.valueFor(r.Statement(w), v)), r.outside(w)
+	sources := r.sources(w, r.valueFor(r.Statement(w), v))
+	outer := r.outside(w)
 	lines := append(top(1, sources), r.showWrite(v, w)...)
 	return slices.Concat(lines, r.showCall(outer), sources, r.show(roleCondition, r.guard(outer)),
 		r.showCall(r.caller(outer)))

@@ -37,7 +37,8 @@ func (r *replay) leadingTo(target filter) map[string]bool {
 // at the end of the run prove a wait. Of their places, it takes that of the newest goroutine which has got there
 // between two positions, and longer ago than a pause. It returns -1 if there is none.
 func (r *replay) waiter(server, from, to int, target filter) int {
-	functions, found := r.leadingTo(target), -1
+	functions := r.leadingTo(target)
+	found := -1
 	for _, w := range activity.Waits(r.Code, r.Stacks[server]) {
 		waits := r.At(w.At.File, w.At.Line)
 		at := r.Last(server, from, to, func(s *statement) bool { return s == waits })

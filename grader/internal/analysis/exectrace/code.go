@@ -191,7 +191,9 @@ func (in scope) add(n ast.Stmt) *Statement {
 		return in.add(l.Stmt)
 	}
 	s, inner := newStatement(n)
-	s.Function, s.Parent, s.number = in.function, in.parent, int32(len(in.Statements))
+	s.Function = in.function
+	s.Parent = in.parent
+	s.number = int32(len(in.Statements))
 	s.Tests = s.Tests && !s.InPrinter() // such a condition only switches the output
 	in.Statements = append(in.Statements, s)
 	claim := func(n ast.Node) {

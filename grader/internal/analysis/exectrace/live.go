@@ -37,7 +37,9 @@ func (c *Code) Live(s sim.Server, list Variable) *Live {
 
 // Step implements sim.Server.
 func (l *Live) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	l.Ran, l.begun, l.stepping = l.Ran[:0], l.clock, true
+	l.Ran = l.Ran[:0]
+	l.begun = l.clock
+	l.stepping = true
 	defer func() { l.stepping = false }()
 	return l.Server.Step(now, ev, fx)
 }

@@ -83,11 +83,13 @@ type mapWatcher struct {
 
 // watchMaps is called at each probe, before the probe's own marks.
 func (s *server) watchMaps(m memory, number int, sp uint32) {
-	w, boot := &s.maps, number == instrument.ProbeServer
+	w := &s.maps
+	boot := number == instrument.ProbeServer
 	if boot {
 		at := uint64(sp) + wordSize
 		w.roots = append(w.roots, [2]uint64{m.elem(m.word(at)), m.word(at + wordSize)})
-		w.skipped, w.due = map[uint64]bool{}, 1
+		w.skipped = map[uint64]bool{}
+		w.due = 1
 	}
 	if w.due > 0 && w.roots != nil {
 		w.due--
@@ -100,14 +102,16 @@ func (s *server) watchMaps(m memory, number int, sp uint32) {
 }
 
 func (s *server) readMaps(m memory, boot bool) {
-	old, r := s.maps.slots, mapReader{memory: m, slots: map[Slot]Content{}, seen: map[uint64]bool{}, skipped: s.maps.skipped}
+	old := s.maps.slots
+	r := mapReader{memory: m, slots: map[Slot]Content{}, seen: map[uint64]bool{}, skipped: s.maps.skipped}
 	for _, root := range s.maps.roots {
 		r.seen[root[1]] = true
 		r.read(root[0], root[1], "", 0, new(value))
 	}
 	s.r.spend(r.work / 4)
 	if r.work > maxMapWork { // some keys would seem to be gone
-		s.r.tape.Full, s.r.ended = true, true
+		s.r.tape.Full = true
+		s.r.ended = true
 		return
 	}
 	differ := map[Slot]bool{}
@@ -229,7 +233,8 @@ func (r *mapReader) readList(t, at, n uint64, path string, depth int, v *value) 
 		var e value
 		r.read(t, at+i*r.word(t), path+"."+strconv.FormatUint(i, 10), depth+1, &e)
 		joined.WriteString(e.text)
-		v.all, v.unstable = append(v.all, e.all...), v.unstable || e.unstable
+		v.all = append(v.all, e.all...)
+		v.unstable = v.unstable || e.unstable
 	}
 	if joined.Len() > len(v.text) {
 		v.text = joined.String()
@@ -241,7 +246,8 @@ func (r *mapReader) readMap(t, at uint64, path string, depth int) {
 	if r.word(at) == 0 {
 		return
 	}
-	directory, tables := r.word(at+mapGroup), r.word(at+mapGroup+wordSize)
+	directory := r.word(at + mapGroup)
+	tables := r.word(at + mapGroup + wordSize)
 	if tables == 0 {
 		r.readGroup(t, directory, path, depth)
 	}
@@ -256,7 +262,9 @@ func (r *mapReader) readMap(t, at uint64, path string, depth int) {
 
 func (r *mapReader) readGroup(t, group uint64, path string, depth int) {
 	r.work++
-	size, offset, flags := r.word(t+mapGroupSpan+wordSize), r.word(t+mapGroupSpan+2*wordSize), r.integer(t+mapGroupSpan+3*wordSize, 4)
+	size := r.word(t + mapGroupSpan + wordSize)
+	offset := r.word(t + mapGroupSpan + 2*wordSize)
+	flags := r.integer(t+mapGroupSpan+3*wordSize, 4)
 	for i := range uint64(mapGroupSize) {
 		if empty := r.integer(group+i, 1) < 0; empty {
 			continue

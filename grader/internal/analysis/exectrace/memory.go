@@ -142,7 +142,8 @@ func (f *finder) walk(t uint64, c cell, depth int) {
 		c.name, c.list, c.number, c.stride = c.name+"[]", c.number, route{0}, f.word(f.elem(t))
 		f.walk(f.elem(t), c, depth+1)
 	case k == reflect.Map && f.kind(f.elem(t)) == reflect.Int && f.kind(f.word(t+typeList)) == reflect.Int:
-		c.name, c.list = c.name+"[]", c.number
+		c.name = c.name + "[]"
+		c.list = c.number
 		f.cells = append(f.cells, &c)
 	}
 }
@@ -153,7 +154,8 @@ func (f *finder) walkFields(t uint64, c cell, depth int) {
 		return
 	}
 	for i := range min(f.word(t+typeList+wordSize), maxCells) {
-		field, d := f.word(t+typeList)+fieldSize*i, c
+		field := f.word(t+typeList) + fieldSize*i
+		d := c
 		d.number = c.number.plus(f.word(field + 2*wordSize))
 		if pkg != "sync/atomic" {
 			d.name = Variable(strings.TrimPrefix(string(c.name)+"."+f.name(f.word(field)), "."))
@@ -199,7 +201,8 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 		tail = m.smallMap(m.word(m.follow(server, c.list)), buffer[:])
 	default:
 		header := m.follow(server, c.list)
-		first, size := m.word(header), m.word(header+wordSize)*c.stride
+		first := m.word(header)
+		size := m.word(header+wordSize) * c.stride
 		raw := m.at(first, size)
 		pointers := len(c.number) > 1 && size <= 8*wordSize // a few, whose targets may have changed
 		if bytes.HasPrefix(raw, c.raw) && !pointers {

@@ -80,7 +80,8 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	if r.ended {
 		return
 	}
-	t, mark := &r.tape, Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
+	t := &r.tape
+	mark := Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.tape.records))}
 	t.End = min(rec.T, r.until)
 	if rec.Kind == sim.RecCrash || rec.Kind == sim.RecFault {
 		delete(r.running, rec.Node)
@@ -88,7 +89,8 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	switch {
 	case rec.Kind == sim.RecViolation || rec.T > r.until:
 		r.flush()
-		r.ended, t.violated = true, rec.Kind == sim.RecViolation
+		r.ended = true
+		t.violated = rec.Kind == sim.RecViolation
 		r.collectStacks()
 		return
 	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind > sim.RecCrash:
@@ -109,7 +111,8 @@ func (r *Recorder) Watch(rec *sim.Record) {
 	if rec.Status != nil {
 		kept.Status = new(*rec.Status)
 	}
-	t.Marks, t.records = append(t.Marks, mark), append(t.records, kept)
+	t.Marks = append(t.Marks, mark)
+	t.records = append(t.records, kept)
 	if r.OtherCost != nil {
 		r.otherCost = r.OtherCost()
 	}
@@ -142,7 +145,8 @@ func (r *Recorder) Write(node int, values map[Variable][]int64) {
 func (r *Recorder) spend(cost int) {
 	r.cost += cost
 	if r.Cost() > r.limit {
-		r.tape.Full, r.ended = true, true
+		r.tape.Full = true
+		r.ended = true
 	}
 }
 
@@ -161,7 +165,8 @@ func (r *Recorder) flush() (goroutine int32) {
 		}
 		t.Marks = append(t.Marks, m)
 	}
-	r.pending, r.writes = r.pending[:0], r.writes[:0]
+	r.pending = r.pending[:0]
+	r.writes = r.writes[:0]
 	return 0
 }
 
@@ -247,7 +252,8 @@ func (s *server) findCells(m memory, at uint64) {
 		return
 	}
 
-	s.address, s.cells = address, cells
+	s.address = address
+	s.cells = cells
 	s.r.tape.ServerTypes[s.node] = name
 	for _, c := range s.cells {
 		s.declare(c.name)

@@ -41,21 +41,29 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 	s = &Statement{Node: n, branches: true}
 	switch n := n.(type) {
 	case *ast.IfStmt:
-		s.parts, s.Tests, inner = []ast.Node{n.Init, n.Cond}, true, n.Body.List
+		s.parts = []ast.Node{n.Init, n.Cond}
+		s.Tests = true
+		inner = n.Body.List
 	case *ast.ForStmt:
-		s.parts, s.Tests, inner = []ast.Node{n.Init, n.Cond, n.Post}, n.Cond != nil, n.Body.List
+		s.parts = []ast.Node{n.Init, n.Cond, n.Post}
+		s.Tests = n.Cond != nil
+		inner = n.Body.List
 	case *ast.RangeStmt:
-		s.parts, inner = []ast.Node{n.X}, n.Body.List
+		s.parts = []ast.Node{n.X}
+		inner = n.Body.List
 		s.assignments = []assignment{{Name(n.Key), n.Key, n.X}, {Name(n.Value), n.Value, n.X}}
 	case *ast.SwitchStmt:
-		s.parts, inner = []ast.Node{n.Init, n.Tag}, n.Body.List
+		s.parts = []ast.Node{n.Init, n.Tag}
+		inner = n.Body.List
 	case *ast.TypeSwitchStmt:
-		s.parts, inner = []ast.Node{n.Init, n.Assign}, n.Body.List
+		s.parts = []ast.Node{n.Init, n.Assign}
+		inner = n.Body.List
 	case *ast.CaseClause:
 		for _, e := range n.List {
 			s.parts = append(s.parts, e)
 		}
-		s.Tests, inner = n.List != nil, n.Body
+		s.Tests = n.List != nil
+		inner = n.Body
 	case *ast.SelectStmt:
 		for _, c := range n.Body.List {
 			s.parts = append(s.parts, c.(*ast.CommClause).Comm)
@@ -66,9 +74,11 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 	case *ast.BlockStmt:
 		inner, s.noise = n.List, true
 	case *ast.EmptyStmt:
-		s.branches, s.noise = false, true
+		s.branches = false
+		s.noise = true
 	default:
-		s.parts, s.branches = []ast.Node{n}, false
+		s.parts = []ast.Node{n}
+		s.branches = false
 	}
 	s.Names = Names(s.parts...)
 	s.Inspect(s.note)

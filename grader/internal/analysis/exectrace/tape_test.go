@@ -74,7 +74,8 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 	const size = 2048
 	cells := 0
 	for seed := range uint64(1000) {
-		rng, m := rand.New(rand.NewPCG(seed, 0)), make(plainMemory, size)
+		rng := rand.New(rand.NewPCG(seed, 0))
+		m := make(plainMemory, size)
 		scramble := func() {
 			for at := 0; at < size; at += wordSize {
 				binary.LittleEndian.PutUint64(m[at:], rng.Uint64N(size)&^7|rng.Uint64N(2)*(18+rng.Uint64N(8))<<56)
@@ -86,7 +87,8 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 		scramble()
 		s.readCells(memory{m})
 		s.watchMaps(memory{m}, instrument.ProbeServer, 0)
-		if cells += len(s.cells); len(s.cells) > maxCells {
+		cells += len(s.cells)
+		if len(s.cells) > maxCells {
 			t.Fatalf("seed %d: %d variables", seed, len(s.cells))
 		}
 	}

@@ -28,7 +28,8 @@ func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
 	} {
 		c.wrong.At.Line = 1
 		r := Race{Accesses: [2]Access{c.other, c.wrong}}
-		if r.advise(c.element); r.Accesses[0].At.Line != 1 || !strings.Contains(r.Advice.En, want) {
+		r.advise(c.element)
+		if r.Accesses[0].At.Line != 1 || !strings.Contains(r.Advice.En, want) {
 			t.Errorf("want %q, got %+v", want, r)
 		}
 	}

@@ -30,7 +30,8 @@ func (d *detector) accessForSend(t *task, args uint32) { d.accessChannel(t, d.wo
 
 // accessForSelect counts each case that sends, because another schedule could choose it.
 func (d *detector) accessForSelect(t *task, args uint32) {
-	cases, sends := d.word(args, 0), int(min(d.word(args, 3), maxCases))
+	cases := d.word(args, 0)
+	sends := int(min(d.word(args, 3), maxCases))
 	for i := range sends {
 		d.accessChannel(t, d.word(cases, 2*i), 0)
 		d.left--
@@ -111,7 +112,8 @@ func (d *detector) endSelect(t *task, args uint32) {
 // has returned.
 func (d *detector) closeChannel(t *task, args uint32) {
 	c := d.channel(d.word(args, 0))
-	if d.releaseTo(t, &c.sent); !c.ofKit || d.made != nil {
+	d.releaseTo(t, &c.sent)
+	if !c.ofKit || d.made != nil {
 		return
 	}
 	d.made = clock{}

@@ -83,7 +83,9 @@ type watchedServer struct {
 
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	d := s.detector
-	if d.now, d.stepBegan = now, d.serial; ev.Kind == sim.Boot {
+	d.now = now
+	d.stepBegan = d.serial
+	if ev.Kind == sim.Boot {
 		d.servers = ev.Boot.Servers
 	}
 	return s.Server.Step(now, ev, fx)

@@ -17,8 +17,10 @@ func TestConflictsAreUnordered(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		d := newDetector(&pass{seen: map[[2]origin]bool{}}, nil, 0)
-		d.Memory, d.site = make(noise, noiseSize), &site{role: own}
-		tasks, released := make([]modelled, 6), make([]big.Int, 2)
+		d.Memory = make(noise, noiseSize)
+		d.site = &site{role: own}
+		tasks := make([]modelled, 6)
+		released := make([]big.Int, 2)
 		for i := range tasks {
 			tasks[i].slot = noSlot
 		}
@@ -39,8 +41,10 @@ func TestConflictsAreUnordered(t *testing.T) {
 				m.past.SetBit(&m.past, int(d.serial), 1)
 			}
 			for _, c := range d.conflicts {
-				old, now := c.accesses[0], c.accesses[1]
-				if conflicts++; m.past.Bit(int(old.serial)) == 1 || (old.mode|now.mode)&write == 0 || old.mask&now.mask == 0 {
+				old := c.accesses[0]
+				now := c.accesses[1]
+				conflicts++
+				if m.past.Bit(int(old.serial)) == 1 || (old.mode|now.mode)&write == 0 || old.mask&now.mask == 0 {
 					t.Fatalf("seed %d: %+v is no race", seed, c)
 				}
 			}

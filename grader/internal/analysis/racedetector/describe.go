@@ -41,7 +41,8 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 		if m == nil { // the run was cancelled
 			return r, false
 		}
-		if sides[i] = (side{moment: m, mode: access.mode}); m.site.role == own && m.site.hook == nil {
+		sides[i] = (side{moment: m, mode: access.mode})
+		if m.site.role == own && m.site.hook == nil {
 			sides[i].anchors = p.anchors(m.site)
 		}
 	}
@@ -56,7 +57,8 @@ func (p *Program) race(c conflict, w *witness) (r Race, ok bool) {
 	r = Race{Server: c.server, Client: c.client, Time: c.time}
 	t := p.name(&r, o, sides)
 	for i, s := range sides {
-		if r.Accesses[i], ok = p.access(s, t); !ok {
+		r.Accesses[i], ok = p.access(s, t)
+		if !ok {
 			return r, false
 		}
 	}
@@ -122,11 +124,13 @@ func (p *Program) stack(a *Access, s side, t *target) (calls []instrument.Call) 
 		inlined := slices.IndexFunc(s.anchors, func(a anchor) bool { return a.inside != "" })
 		switch {
 		case m.distance >= wrongSide && inlined >= 0:
-			calls, callee = s.anchors[inlined].calls, s.anchors[inlined].inside
+			calls = s.anchors[inlined].calls
+			callee = s.anchors[inlined].inside
 		case m.mention != nil:
 			calls = m.calls
 		default:
-			calls, a.Near = s.anchors[0].calls, true
+			calls = s.anchors[0].calls
+			a.Near = true
 		}
 	}
 	isRPC := false

@@ -68,8 +68,10 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 		d.g, d.task = g, d.taskOf(g)
 	}
 	s, t := &d.sites[number], d.task
-	if d.Memory, d.site = m, s; s.role == own {
-		if t.site = int32(number); t.first == 0 {
+	d.Memory, d.site = m, s
+	if s.role == own {
+		t.site = int32(number)
+		if t.first == 0 {
 			t.first = s.First
 		}
 	}
@@ -136,7 +138,8 @@ func (d *detector) found(address uint32, old, now record) {
 	d.seen[key], d.seen[[2]origin{key[1], key[0]}] = true, true
 	c := conflict{location{d.life, address}, [2]record{old, now}, d.node, -1, d.now}
 	if d.node >= d.servers {
-		c.server, c.client = -1, d.node-d.servers
+		c.server = -1
+		c.client = d.node - d.servers
 	}
 	d.conflicts = append(d.conflicts, c)
 }

@@ -133,7 +133,8 @@ func (d *detector) actAsService(t *task, _ uint32) {
 
 // started orders a go statement before its goroutine. Go reuses the goroutines that have ended.
 func (d *detector) started(_ *task, args uint32) {
-	parent, child := d.taskOf(d.word(args, 1)), d.taskOf(d.word(args, 4))
+	parent := d.taskOf(d.word(args, 1))
+	child := d.taskOf(d.word(args, 4))
 	d.renew(child, instrument.PC(d.word(args, 2)))
 	d.releaseTo(parent, &child.clock)
 	child.started = parent.starts
@@ -199,10 +200,12 @@ func lock(side uint32, mayFail bool) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) { t.lock, t.muted = d.word(args, 0), true },
 		func(d *detector, t *task, args uint32) {
-			if t.muted = false; mayFail && !d.flag(args, 1) {
+			t.muted = false
+			if mayFail && !d.flag(args, 1) {
 				return
 			}
-			if d.acquire(t, t.lock+afterWriters); side == afterWriters {
+			d.acquire(t, t.lock+afterWriters)
+			if side == afterWriters {
 				d.acquire(t, t.lock+afterReaders)
 			}
 			d.noteLock(t, heldLock{address: t.lock, reading: side == afterReaders}, d.returnAddress(args))
@@ -213,7 +216,8 @@ func lock(side uint32, mayFail bool) hooks {
 func unlock(side uint32) hooks {
 	return hooks{
 		func(d *detector, t *task, args uint32) {
-			t.lock, t.muted = d.word(args, 0), true
+			t.lock = d.word(args, 0)
+			t.muted = true
 			d.release(t, t.lock+side)
 			t.locks = slices.DeleteFunc(t.locks, func(l heldLock) bool { return l.address == t.lock })
 		},
@@ -224,7 +228,8 @@ func unlock(side uint32) hooks {
 var atomics = regexp.MustCompile(`^sync/atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(?:Int|Uint|Pointer)(32|64|ptr)?$`)
 
 func atomicOperation(verb, bits string) hook {
-	loads, stores := verb != "Store", verb != "Load"
+	loads := verb != "Store"
+	stores := verb != "Load"
 	size, m := uint32(8), atomically
 	if bits == "32" {
 		size = 4
@@ -236,7 +241,8 @@ func atomicOperation(verb, bits string) hook {
 		if t.muted {
 			return
 		}
-		from, address := d.returnAddress(args), d.word(args, 0)
+		from := d.returnAddress(args)
+		address := d.word(args, 0)
 		caller := d.roleAt(from)
 		if caller == noEdges {
 			return

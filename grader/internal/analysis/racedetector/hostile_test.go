@@ -57,7 +57,8 @@ func testHostileMemory(t *testing.T, s subject) {
 	described := 0
 	for seed := range uint64(40) {
 		report := s.Check(func(wrap func(sim.Factory) sim.Factory, _ func() bool) {
-			r, server := rand.New(rand.NewPCG(seed, 0)), new(noisyServer)
+			r := rand.New(rand.NewPCG(seed, 0))
+			server := new(noisyServer)
 			memory := newNoise(r, s.sites)
 			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
 			for g := uint32(0); g < noiseSize; g += wordSize { // noise rarely looks like a go statement
@@ -71,7 +72,8 @@ func testHostileMemory(t *testing.T, s subject) {
 				server.probe(memory, number, r.Uint32N(noiseSize)&^(wordSize-1), r.Uint32N(noiseSize+64)&^(wordSize-1))
 			}
 		}, 300_000)
-		if described += len(report.Races); !report.Cut || len(report.Races) > maxConflicts {
+		described += len(report.Races)
+		if !report.Cut || len(report.Races) > maxConflicts {
 			t.Errorf("seed %d: cut is %v, with %d races", seed, report.Cut, len(report.Races))
 		}
 	}

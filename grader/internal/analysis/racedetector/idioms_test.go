@@ -110,7 +110,8 @@ func testRacy(t *testing.T, s subject) {
 		_, variable, wanted := strings.Cut(line, "// want ")
 		here := slices.DeleteFunc(slices.Clone(found), func(r Race) bool { return !r.HasLine("raft/racy.go", i+1) })
 		isExact := func(r Race) bool {
-			a, b := r.Accesses[0], r.Accesses[1]
+			a := r.Accesses[0]
+			b := r.Accesses[1]
 			if channel, onlyClose := strings.CutPrefix(variable, "close "); onlyClose {
 				return r.Variable == channel && a.At.Line == i+1 && a.Write && a.onChannel && b.onChannel && !b.Write
 			}
@@ -126,7 +127,8 @@ func testRacy(t *testing.T, s subject) {
 }
 
 func testSameRun(t *testing.T, s subject) {
-	plain, never := s.running(s.built.Wasm), func() bool { return false }
+	plain := s.running(s.built.Wasm)
+	never := func() bool { return false }
 	for _, sc := range []scenario{{servers: clean, seed: 1}, {servers: clean, seed: 2}, {servers: racy, seed: 2}} {
 		p := &pass{Program: s.Program, left: ample, seen: map[[2]origin]bool{}}
 		if s.run(sc, p.wrap, never) != plain.run(sc, func(f sim.Factory) sim.Factory { return f }, never) {
@@ -148,7 +150,8 @@ func testLimits(t *testing.T, s subject) {
 		t.Errorf("with little work, want the first races of a run that is cut, got %+v", r)
 	}
 
-	p, most := &pass{Program: s.Program, left: ample}, 0
+	p := &pass{Program: s.Program, left: ample}
+	most := 0
 	s.run(scenario{servers: muchMemory}, p.wrap, func() bool { most = max(most, p.pages); return false })
 	if most == 0 || most > maxPages+muchMemory || p.pages != 0 || p.words != 0 {
 		t.Errorf("%d pages at most, and %d pages and %d words at the end", most, p.pages, p.words)

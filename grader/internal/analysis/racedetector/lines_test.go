@@ -32,7 +32,8 @@ var listingLine = regexp.MustCompile(`^\t0x\w+ (\d+) \((.*:\d+)\)\t[IF]\d\d(Load
 // listing returns the places of the student's loads and stores, with the base names of their files.
 func listing(t *testing.T, src submission.Source, s subject) map[listed][]string {
 	src.GoVersion = s.built.Go
-	tree, dir := must(submission.Prepare(src)), t.TempDir()
+	tree := must(submission.Prepare(src))
+	dir := t.TempDir()
 	for name, data := range tree.Files {
 		must(0, os.MkdirAll(filepath.Join(dir, path.Dir(name)), 0o777))
 		must(0, os.WriteFile(filepath.Join(dir, name), data, 0o666))
@@ -44,7 +45,8 @@ func listing(t *testing.T, src submission.Source, s subject) map[listed][]string
 		t.Fatalf("%v\n%s", err, out)
 	}
 	kinds := map[string]instrument.SiteKind{"Load": instrument.SiteLoad, "Store": instrument.SiteStore}
-	places, function := map[listed][]string{}, ""
+	places := map[listed][]string{}
+	function := ""
 	for line := range strings.SplitSeq(string(out), "\n") {
 		if name, _, ok := strings.Cut(line, " STEXT"); ok {
 			function = name
@@ -65,10 +67,12 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			src := raftSource(os.DirFS(dir))
 			s := compile(t, src).without(`^kit/sync|^sync|\.sem|\.chan|\.select`)
-			places, compared := listing(t, src, s), map[*site]bool{}
+			places := listing(t, src, s)
+			compared := map[*site]bool{}
 			seen := map[[2]origin]bool{}
 			for seed := range uint64(6) {
-				sc, first := scenario{servers: 3, seed: seed}, &pass{Program: s.Program, left: ample, seen: seen}
+				sc := scenario{servers: 3, seed: seed}
+				first := &pass{Program: s.Program, left: ample, seen: seen}
 				s.run(sc, first.wrap, func() bool { return false })
 				w := s.watch(sc, newWitness(first.conflicts)).witness
 				for _, c := range first.conflicts {
@@ -87,7 +91,8 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 			all += len(compared)
 		})
 	}
-	if t.Logf("%d of %d lines differ", differ, all); 20*differ >= all {
+	t.Logf("%d of %d lines differ", differ, all)
+	if 20*differ >= all {
 		t.Error("want fewer than one in twenty")
 	}
 }

@@ -124,13 +124,15 @@ func (s *search) narrow(v value) value {
 func (s *search) from(roots []value, known func(shape string) bool) (_ value, found bool) {
 	for queue := slices.Clone(roots); len(queue) > 0 && s.visits < maxVisits; queue = queue[1:] {
 		v := queue[0]
-		if s.visits++; v.address == 0 || len(v.path) > maxDepth {
+		s.visits++
+		if v.address == 0 || len(v.path) > maxDepth {
 			continue
 		}
 		if s.within(v.address, s.size(v.typ)) {
 			return s.narrow(v), true
 		}
-		to, elem := s.word(v.address, 0), s.elem(v.typ)
+		to := s.word(v.address, 0)
+		elem := s.elem(v.typ)
 		beyond := value{to, elem, v.path, len(v.path)}
 		switch s.kind(v.typ) {
 		case reflect.Struct:

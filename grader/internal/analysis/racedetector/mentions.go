@@ -42,7 +42,9 @@ func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	for _, o := range outer {
 		switch o.(type) {
 		case *ast.FuncDecl, *ast.FuncLit:
-			function, block, statement = o, o, o
+			function = o
+			block = o
+			statement = o
 		case *ast.BlockStmt:
 			block = o
 		case *ast.CaseClause, *ast.CommClause:

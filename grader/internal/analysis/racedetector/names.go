@@ -55,7 +55,8 @@ func (s *source) targetOf(o object) *target {
 		case i >= o.direct:
 			t.fields = append(t.fields, f)
 		}
-		t.holders, t.owners = append(t.holders, f.name), append(t.owners, f.shape)
+		t.holders = append(t.holders, f.name)
+		t.owners = append(t.owners, f.shape)
 	}
 	return t
 }
@@ -66,7 +67,8 @@ func (s *source) pathName(path []field) (name string) {
 		if f.name == "" || !s.declares(f.shape) {
 			break
 		}
-		if name = cmp.Or(name, s.structs[f.shape]); name != "" {
+		name = cmp.Or(name, s.structs[f.shape])
+		if name != "" {
 			name += "."
 		}
 		name += f.name
@@ -79,7 +81,8 @@ const maxCandidates = 16
 
 // globalsAt returns the variables of packages that the functions of the accesses mention, the closest first.
 func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
-	s, distances := p.source(), map[types.Object]int{}
+	s := p.source()
+	distances := map[types.Object]int{}
 	for _, a := range slices.Concat(p.surroundings(sides[0]), p.surroundings(sides[1])) {
 		for _, m := range s.mentionsAround(a.calls[0].Line) {
 			name := baseOf(m.expr)
@@ -88,7 +91,8 @@ func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 				continue
 			}
 			if _, seen := distances[v]; !seen {
-				list, distances[v] = append(list, name), tooFar
+				list = append(list, name)
+				distances[v] = tooFar
 			}
 			distances[v] = min(distances[v], m.distance(a.calls[0].Line.Line, a.before))
 		}
@@ -129,7 +133,9 @@ func (p *Program) choose(candidates []ast.Expr, t *target, sides [2]side) (chose
 			distance += s.find(p.surroundings(side), &named, side.use()).distance
 		}
 		if chosen == nil || distance < least {
-			chosen, best, least = e, &named, distance
+			chosen = e
+			best = &named
+			least = distance
 		}
 	}
 	return chosen, best

@@ -136,7 +136,8 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 	}
 
 	var sites []instrument.Site
-	if p.Wasm, sites, err = instrument.Accesses(wasm, symbols, p.watch); err != nil {
+	p.Wasm, sites, err = instrument.Accesses(wasm, symbols, p.watch)
+	if err != nil {
 		return nil, err
 	}
 	if len(sites) > maxSites {
@@ -164,7 +165,8 @@ func (p *Program) watch(function int) instrument.Watch {
 func (p *Program) hookAt(s instrument.Site) hook {
 	switch s.Kind {
 	case instrument.SiteCall:
-		read, useChannel := goruntime.CopyBy(s.Callee.Name), channelCalls[s.Callee.Name]
+		read := goruntime.CopyBy(s.Callee.Name)
+		useChannel := channelCalls[s.Callee.Name]
 		return func(d *detector, t *task, args uint32) {
 			if read != nil {
 				d.copy(t, read(d.word, args))
@@ -183,7 +185,8 @@ func (p *Program) hookAt(s instrument.Site) hook {
 
 // checkHooks returns an error if the detector would miss some synchronization.
 func checkHooks(functions []instrument.Function) error {
-	words, inlined := map[string]int{}, map[string]bool{}
+	words := map[string]int{}
+	inlined := map[string]bool{}
 	for _, f := range functions {
 		words[plainName(f.Name)] = (f.Args + wordSize - 1) / wordSize
 		for _, name := range f.Inlined {

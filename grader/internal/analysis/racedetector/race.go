@@ -180,6 +180,9 @@ func (r Race) Sides() []Access {
 
 // WithoutLines returns the race for a course that withholds lines.
 func (r Race) WithoutLines() Race {
-	r.Declared, r.Accesses, r.Others, r.Shared = nil, [2]Access{}, nil, nil
+	r.Declared = nil
+	r.Accesses = [2]Access{}
+	r.Others = nil
+	r.Shared = nil
 	return r
 }

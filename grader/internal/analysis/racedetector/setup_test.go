@@ -83,10 +83,12 @@ func (s subject) without(patterns ...string) subject {
 	p := *s.Program
 	s.Program, p.sites = &p, slices.Clone(p.sites)
 	for _, pattern := range patterns {
-		re, found := regexp.MustCompile(pattern), false
+		re := regexp.MustCompile(pattern)
+		found := false
 		for i, site := range p.sites {
 			if site.hook != nil && site.Callee == nil && re.MatchString(p.nameAt(site.First)) {
-				p.sites[i].hook, found = func(*detector, *task, uint32) {}, true
+				p.sites[i].hook = func(*detector, *task, uint32) {}
+				found = true
 			}
 		}
 		if !found {
@@ -126,7 +128,9 @@ const lateBoot = 20
 
 // run returns the hash of the run.
 func (s subject) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
-	rec, stopped, last := sim.NewRecorder(false), new(faults), applied{}
+	rec := sim.NewRecorder(false)
+	stopped := new(faults)
+	last := applied{}
 	c := sim.New(sim.Config{
 		Servers: sc.servers, Clients: sc.clients, Seed: sc.seed, New: wrap(s.module.Factory(s.t.Context())),
 		ServerConfig: wire.ServerConfig{Preempt: int(sc.seed % 3), SnapshotEvery: 10},

@@ -96,7 +96,8 @@ func (d *detector) access(t *task, address, size uint32, from origin) {
 	if t.slot == noSlot {
 		d.takeSlot(t)
 	}
-	t.last, size = t.clock[t.slot], min(size, maxRange)
+	t.last = t.clock[t.slot]
+	size = min(size, maxRange)
 	d.left -= int64(size / (4 * wordSize))
 	now := record{epoch: t.last, serial: d.serial, site: from.site, slot: uint16(t.slot), mode: from.mode}
 	for end := address + size; address < end; {
@@ -128,7 +129,8 @@ func (d *detector) accessWord(t *task, address uint32, now *record) {
 	}
 	if unused == nil { // keep a write, if there is a read to replace
 		d.turn++
-		if unused = &c[d.turn%len(c)]; unused.mode&write != 0 {
+		unused = &c[d.turn%len(c)]
+		if unused.mode&write != 0 {
 			unused = &c[(d.turn+1)%len(c)]
 		}
 	}

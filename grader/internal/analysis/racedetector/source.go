@@ -74,7 +74,8 @@ func (s *source) addStruct(n ast.Node) {
 		t = s.typeOf(n)
 	case *ast.FuncDecl:
 		if n.Recv.NumFields() == 1 && len(n.Recv.List[0].Names) == 1 {
-			t, receiver = s.typeOf(n.Recv.List[0].Type), n.Recv.List[0].Names[0].Name
+			t = s.typeOf(n.Recv.List[0].Type)
+			receiver = n.Recv.List[0].Names[0].Name
 		}
 	}
 	if p, ok := t.(*types.Pointer); ok {

@@ -93,12 +93,15 @@ func (w *witness) look(d *detector, t *task) {
 
 func (w *witness) objectAt(d *detector, address uint32) (o object) {
 	a, inHeap := w.allocations[location{d.life, address}]
-	o.inHeap, o.madeAt = inHeap, a.at
+	o.inHeap = inHeap
+	o.madeAt = a.at
 	s := search{memory: d.memory, target: address}
-	if o.value, o.inServer = s.from(d.roots, d.source().declares); o.inServer || !inHeap {
+	o.value, o.inServer = s.from(d.roots, d.source().declares)
+	if o.inServer || !inHeap {
 		return o
 	}
-	if o.value = (value{address: a.address, typ: a.typ}); a.size != d.size(a.typ) {
+	o.value = (value{address: a.address, typ: a.typ})
+	if a.size != d.size(a.typ) {
 		o.value = s.element(o.value, a.address, a.typ)
 	}
 	o.value = s.narrow(o.value)

@@ -112,7 +112,8 @@ func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named v
 
 // agree reports whether at least a percentage of the samples hold, and whether those come from several runs.
 func agree(list []sample, percent int, holds func(sample) bool) bool {
-	n, runs := 0, map[*exectrace.Tape]bool{}
+	n := 0
+	runs := map[*exectrace.Tape]bool{}
 	for _, s := range list {
 		if holds(s) {
 			n, runs[s.Tape] = n+1, true

@@ -98,7 +98,8 @@ func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 func fit(l Layout, firsts []sample) (Layout, bool) {
 	f := firsts[0]
 	made := f.Versions(f.server, l.commands, f.at)[0]
-	l.placeholder, l.offsets = len(made.Value) > 0, map[bool]int64{}
+	l.placeholder = len(made.Value) > 0
+	l.offsets = map[bool]int64{}
 	if h := f.Versions(f.server, l.Base, f.at); len(h) > 0 {
 		l.newBase = h[0].Element(0)
 	}

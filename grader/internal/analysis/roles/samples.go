@@ -44,7 +44,8 @@ func (all *samples) collect(t *exectrace.Tape, v *schema.Vocabulary) {
 			known[n], *list = true, append(*list, s)
 		}
 	}
-	calls, starts := schema.NewCalls(v), NewStarts()
+	calls := schema.NewCalls(v)
+	starts := NewStarts()
 	for at := range t.Marks {
 		rec := t.Record(at)
 		if rec == nil {

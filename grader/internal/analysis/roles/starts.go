@@ -45,7 +45,9 @@ func (all *Starts) Watch(rec *sim.Record, at int) *Start {
 	if !rec.Flag {
 		return nil
 	}
-	s.Index, s.Term, s.Repeated = int64(rec.Index), int64(rec.Term), all.accepted[s.key] != nil
+	s.Index = int64(rec.Index)
+	s.Term = int64(rec.Term)
+	s.Repeated = all.accepted[s.key] != nil
 	all.accepted[s.key] = s
 	return s
 }

@@ -175,7 +175,8 @@ func (s *shardTracker) send(at int, r *sim.Record) {
 
 // receive follows the first copy of a message that arrives.
 func (s *shardTracker) receive(at int, r *sim.Record, m *shardMessage) {
-	from, to := s.group(r.Peer), s.group(r.Node)
+	from := s.group(r.Peer)
+	to := s.group(r.Node)
 	switch {
 	case to >= firstGroup && from == 0 && m.config != nil:
 		s.follow(at, to, s.configs[m.config.num])
@@ -187,7 +188,9 @@ func (s *shardTracker) receive(at int, r *sim.Record, m *shardMessage) {
 		}
 	case to == client && from >= firstGroup && m.call != nil:
 		if ask := s.asks[r.Node]; ask != nil {
-			ask.reply, ask.group, ask.led = m, from, s.leads[r.Peer]
+			ask.reply = m
+			ask.group = from
+			ask.led = s.leads[r.Peer]
 		}
 	}
 }
@@ -280,7 +283,8 @@ func (s *shardTracker) set(at, group, shard int, serves bool) {
 		now = append(now, group)
 		slices.Sort(now)
 	}
-	s.serving[shard], s.news = now, true
+	s.serving[shard] = now
+	s.news = true
 }
 
 // step adds a step if something has changed.
@@ -381,7 +385,9 @@ func configIn(v payload.Value) *shardConfig {
 	for _, f := range v.Fields {
 		fields[f.Name] = f.Value
 	}
-	num, shards, groups := fields["Num"], fields["Shards"], fields["Groups"]
+	num := fields["Num"]
+	shards := fields["Shards"]
+	groups := fields["Groups"]
 	if num.Kind != "int" || shards.Kind != "array" || groups.Kind != "map" {
 		return nil
 	}

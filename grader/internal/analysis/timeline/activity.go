@@ -130,7 +130,10 @@ func (x *explainer) slowOperations() {
 		x.out.Advice = adviceSlow
 	}
 	var total, idle sim.Time
-	n, timers, server, method := 0, 0, -1, ""
+	n := 0
+	timers := 0
+	server := -1
+	method := ""
 	for _, o := range ops {
 		if o.returned < 0 {
 			continue
@@ -220,7 +223,8 @@ func (x *explainer) busiestCallers() {
 		}
 		byMethod[t.method] += t.calls
 		if byMethod[t.method] > calls/2 {
-			x.out.Method, x.out.Caller = t.method, true
+			x.out.Method = t.method
+			x.out.Caller = true
 		}
 	}
 	failed := 0

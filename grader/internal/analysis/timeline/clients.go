@@ -104,7 +104,8 @@ func (x *explainer) addMoves(key string, from int) {
 		if groups == route { // the earlier one may have been refused
 			moves = moves[:len(moves)-1]
 		}
-		moves, route = append(moves, i), groups
+		moves = append(moves, i)
+		route = groups
 	}
 	for _, at := range moves[max(0, len(moves)-most):] {
 		x.addSend(at)

@@ -148,7 +148,8 @@ func (tl *Timeline) merge(events []event, at []int) []row {
 	for k, i := range at {
 		e := &events[i]
 		if k > 0 {
-			prev, r := &events[at[k-1]], &rows[len(rows)-1]
+			prev := &events[at[k-1]]
+			r := &rows[len(rows)-1]
 			same := prev.kind == e.kind && prev.t == e.t
 			appliesNext := e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1
 			switch {

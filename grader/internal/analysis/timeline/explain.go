@@ -72,7 +72,8 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *schema.Vocab
 		x.lastMoments()
 	}
 	if x.forgotEverything() { // then any other advice is about a consequence
-		x.out.Advice, x.out.First = nil, i18n.Text{}
+		x.out.Advice = nil
+		x.out.First = i18n.Text{}
 	}
 	x.out.Steps = x.sortedSteps()
 	return x.out
@@ -159,7 +160,9 @@ type about struct {
 func (x *explainer) conclude(a about, en, zh string, args ...any) {
 	if x.out.Conclusion.IsZero() {
 		x.out.Conclusion = i18n.Sprintf(en, zh, args...)
-		x.out.Method, x.out.Caller, x.out.Advice = a.method, a.caller, a.advice
+		x.out.Method = a.method
+		x.out.Caller = a.caller
+		x.out.Advice = a.advice
 	}
 }
 
@@ -235,13 +238,16 @@ func (x *explainer) addSend(i int) {
 	if x.hides(e) {
 		return
 	}
-	en, zh := "%v sends %v its %s%s", "%v 向%v 发送 %s%s"
+	en := "%v sends %v its %s%s"
+	zh := "%v 向%v 发送 %s%s"
 	if e.msg == sim.MsgReply {
-		en, zh = "%v replies to %v's %s%s", "%v 回复%v 的 %s%s"
+		en = "%v replies to %v's %s%s"
+		zh = "%v 回复%v 的 %s%s"
 	}
 	arrives := func(r event) bool { return r.kind == sim.RecReceive && r.id == e.id } // perhaps as a duplicate
 	if e.flag && !slices.ContainsFunc(x.events[i:], arrives) {
-		en, zh = en+", which gets lost", zh+"，消息丢失"
+		en = en + ", which gets lost"
+		zh = zh + "，消息丢失"
 	}
 	x.addStep(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
 }

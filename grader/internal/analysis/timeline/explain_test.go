@@ -120,7 +120,8 @@ func TestStepsShowBothElections(t *testing.T) {
 
 func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r := newRun(t, 3, 0)
-	a, b := r.ask(0, 2, 1), r.send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
+	a := r.ask(0, 2, 1)
+	b := r.send(1, 2, "Raft.AppendEntries", 0, appendEntries{Term: 1})
 	r.at(1).receive(2, a)
 	r.receive(2, b)
 	r.apply(2, 5, "a")

@@ -27,7 +27,8 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 		switch e := &x.events[i]; {
 		case e.isCall():
 			if i < to && ok(e) && !x.hides(e) {
-				byID[e.id], list = len(list), append(list, exchange{i, -1, -1})
+				byID[e.id] = len(list)
+				list = append(list, exchange{i, -1, -1})
 			}
 		case e.kind == sim.RecReceive:
 			if k, ok := byID[e.id]; ok && list[k].arrived < 0 {
@@ -180,7 +181,8 @@ func (x *explainer) stall() {
 	server, leader := -1, -1
 	if start, behind := x.unapplied(from); start >= 0 && !aboutLeaders {
 		x.addAccepted(x.events[start].data, x.events[start].index, start+1)
-		from, server = max(from, start), behind
+		from = max(from, start)
+		server = behind
 		leader = x.events[start].node
 	}
 	if won := last(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
@@ -217,11 +219,13 @@ func (x *explainer) addSilence() {
 // the first Start since then whose index it lacks. That may also be the last Start before. Either can be -1.
 func (x *explainer) unapplied(from int) (start, behind int) {
 	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
-	start, behind = last(x.events, accepts), -1
+	start = last(x.events, accepts)
+	behind = -1
 	if start < 0 {
 		return -1, -1
 	}
-	leader, applied := x.events[start].node, make([]uint64, len(x.nodes))
+	leader := x.events[start].node
+	applied := make([]uint64, len(x.nodes))
 	for i := range x.events {
 		if e := &x.events[i]; e.kind == sim.RecApply || e.kind == sim.RecApplySnapshot {
 			applied[e.node] = e.index
@@ -230,7 +234,8 @@ func (x *explainer) unapplied(from int) (start, behind int) {
 	least := applied[leader]
 	for _, e := range x.events[from:] {
 		if e.kind == sim.RecReceive && e.peer == leader && (behind < 0 || applied[e.node] < applied[behind]) {
-			behind, least = e.node, min(least, applied[e.node])
+			behind = e.node
+			least = min(least, applied[e.node])
 		}
 	}
 	for i := min(from, start); i <= start; i++ {

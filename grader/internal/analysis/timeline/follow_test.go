@@ -44,7 +44,8 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 	}
 	properties := []check.Property{check.Agreement, check.LeaderElected, check.ClientProgress, check.StaleRead, check.RPCBudget}
 	for seed := range uint64(2000) {
-		random, r := rand.New(rand.NewPCG(seed, 0)), newRun(t, 6, 2)
+		random := rand.New(rand.NewPCG(seed, 0))
+		r := newRun(t, 6, 2)
 		r.tl.GroupSize = 2 * random.IntN(2)
 		for i := range random.IntN(100) {
 			r.at(100 * i).rec(sim.Record{

@@ -115,7 +115,8 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 
 func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Operation) {
 	open := map[int][]*Operation{} // by node; only a server has several
-	requests, replies := map[uint64]*Try{}, map[uint64]*Try{}
+	requests := map[uint64]*Try{}
+	replies := map[uint64]*Try{}
 	for i := range events {
 		e := &events[i]
 		current := open[e.node]
@@ -152,7 +153,8 @@ func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Op
 			t := requests[e.call]
 			replies[e.id] = t
 			if t.reply == nil {
-				t.reply, t.positions.replied = e, i
+				t.reply = e
+				t.positions.replied = i
 			}
 		case e.kind == sim.RecReceive && replies[e.id] != nil:
 			replies[e.id].Heard = true
@@ -170,7 +172,8 @@ func newOperation(e *event, at int) *Operation {
 }
 
 func (o *Operation) finish(e *event, at int) {
-	o.End, o.positions.returned = e.t, at
+	o.End = e.t
+	o.positions.returned = at
 	if o.Name == "Get" {
 		_, _ = fmt.Sscanf(string(e.data), "%q, %d, %s", &o.Value, &o.Version, &o.Err)
 		return
@@ -183,7 +186,8 @@ func (tl *Timeline) leftBehind(events []event) bool {
 	accepted := map[uint64]int{}            // by index: the position at which Start has last returned it
 	heard := make([]int, len(tl.nodes))     // the position of the last message
 	isolated := make([]bool, len(tl.nodes)) // at some time; otherwise the entry may just be in flight
-	applied, missed := make([]uint64, len(tl.nodes)), make([]uint64, len(tl.nodes))
+	applied := make([]uint64, len(tl.nodes))
+	missed := make([]uint64, len(tl.nodes))
 
 	for i := range events {
 		switch e := &events[i]; {

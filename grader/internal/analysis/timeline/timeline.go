@@ -155,10 +155,12 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		}
 		return
 	case sim.RecSave:
-		tl.savedState, tl.savedSnapshot = true, tl.savedSnapshot || len(r.More) > 0
+		tl.savedState = true
+		tl.savedSnapshot = tl.savedSnapshot || len(r.More) > 0
 		tl.stateShrank = tl.stateShrank || 2*len(r.Data) < n.saved
 		e.flag = len(r.More) > 0 && !bytes.Equal(r.More, n.snapshot)
-		n.saved, n.snapshot = len(r.Data), r.More
+		n.saved = len(r.Data)
+		n.snapshot = r.More
 		e.data = nil // there are many, and they are large
 	case sim.RecObserve:
 		if r.Status == nil {
@@ -169,11 +171,13 @@ func (tl *Timeline) Watch(r *sim.Record) {
 			return
 		}
 		n.seen = true
-		e.term, e.flag = r.Status.Term, leads
+		e.term = r.Status.Term
+		e.flag = leads
 		if n.leads {
 			e.index = n.term
 		}
-		n.term, n.leads = r.Status.Term, leads
+		n.term = r.Status.Term
+		n.leads = leads
 	case sim.RecPrint:
 		tl.watchPrint(r)
 		return

@@ -34,12 +34,14 @@ type recordedCall struct {
 // Begin records the start of a call.
 func (l *CallLog) Begin(at sim.Time, method string) {
 	l.concurrent = l.concurrent || l.open || method == "spawn"
-	l.calls, l.open = append(l.calls, recordedCall{at: at, end: at}), true
+	l.calls = append(l.calls, recordedCall{at: at, end: at})
+	l.open = true
 }
 
 // End records the end of the call.
 func (l *CallLog) End(at sim.Time) {
-	l.calls[len(l.calls)-1].end, l.open = at, false
+	l.calls[len(l.calls)-1].end = at
+	l.open = false
 }
 
 // Line records a line of code. If a Start turns out not to return, its line replaces the earlier
@@ -101,7 +103,9 @@ func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation)
 			continue // observing and sleeping become a pause
 		}
 		a := recordedLine{c.at, c.line}.action()
-		a.At, a.Pause, now = 0, c.at-now, c.end
+		a.At = 0
+		a.Pause = c.at - now
+		now = c.end
 		if a.NoWait {
 			now = c.at
 		}
@@ -171,7 +175,8 @@ func (sc *Scenario) WithPauses() *Scenario {
 	for i := range o.Actions {
 		a := &o.Actions[i]
 		if a.At > 0 {
-			a.Pause, now = max(a.At-now, 0), max(a.At, now)
+			a.Pause = max(a.At-now, 0)
+			now = max(a.At, now)
 			a.At = 0
 		}
 	}

@@ -46,7 +46,8 @@ func (g *generator) clientCall(client int) {
 		// The run skips a release by a client that does not have the lock.
 		a.What = pick(g, "acquire", "release")
 	case k < 5:
-		a.What, a.Text = "append", key+", "+text
+		a.What = "append"
+		a.Text = key + ", " + text
 	case k == 5:
 		a.What, a.Text = "test_and_set", fmt.Sprintf(`%s, "", %s`, key, text)
 	case k == 6:

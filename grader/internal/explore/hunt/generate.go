@@ -135,7 +135,8 @@ func (g *generator) delayBy(a, b NodeRef, kind string, n int, by sim.Time) {
 }
 
 func (g *generator) add(a Action) {
-	a.Pause, g.pause = a.Pause+g.pause, 0
+	a.Pause = a.Pause + g.pause
+	g.pause = 0
 	if g.scenario.Service.CourseNetwork {
 		a.Link.Dup = 0
 	}
@@ -292,7 +293,9 @@ func competingCandidates(g *generator) {
 	v, a, b := leader, after(1), after(2)
 	g.link(Cut, a, b)
 	g.link(Cut, b, a)
-	late, slow, dies := g.rng.Chance(0.5), g.rng.Chance(0.4), g.rng.Chance(0.5)
+	late := g.rng.Chance(0.5)
+	slow := g.rng.Chance(0.4)
+	dies := g.rng.Chance(0.5)
 	if late {
 		g.add(Action{Op: DelayNext, A: v, B: a, What: "reply", Count: 1 + g.n(4), By: g.between(250, 900)})
 	}

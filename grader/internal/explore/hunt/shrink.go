@@ -56,7 +56,10 @@ var ErrOtherViolation = errors.New("the scenario does not violate this property"
 // depends on Workers. If ctx ends or the scenario does not violate the property, it returns sc
 // and an error.
 func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, error) {
-	s.ctx, s.best, s.runs, s.err = ctx, sc, 1, nil
+	s.ctx = ctx
+	s.best = sc
+	s.runs = 1
+	s.err = nil
 	if s.Runs == 0 {
 		s.Runs = 600
 	}
@@ -243,7 +246,8 @@ func (s *Shrinker) remove() {
 			end := s.best.closingStart()
 			for k := at; k < end; k += size {
 				for _, sc := range withOtherSeeds(s.best.without(k, min(k+size, end))) {
-					candidates, places = append(candidates, sc), append(places, k)
+					candidates = append(candidates, sc)
+					places = append(places, k)
 				}
 			}
 			k := s.try(candidates)
@@ -276,11 +280,15 @@ func (s *Shrinker) simplifySettings() {
 		func(sc *Scenario) bool { sc.Net.Loss = 0; return s.best.Net.Loss > 0 },
 		func(sc *Scenario) bool { sc.Net.Dup = 0; return s.best.Net.Dup > 0 },
 		func(sc *Scenario) bool {
-			sc.Net.Late, sc.Net.LateMin, sc.Net.LateMax, sc.Net.LateReplies = 0, 0, 0, false
+			sc.Net.Late = 0
+			sc.Net.LateMin = 0
+			sc.Net.LateMax = 0
+			sc.Net.LateReplies = false
 			return s.best.Net.Late > 0
 		},
 		func(sc *Scenario) bool {
-			sc.SnapshotEvery, sc.MaxRaftState = 0, 0
+			sc.SnapshotEvery = 0
+			sc.MaxRaftState = 0
 			return s.best.SnapshotEvery+s.best.MaxRaftState > 0
 		},
 		func(sc *Scenario) bool { sc.Preempt = 0; return s.best.Preempt > 0 },
@@ -303,9 +311,11 @@ const leastState = 100
 // fewer commands. It returns false if that is not allowed: a service that takes many snapshots
 // may be slow for a good reason.
 func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
-	every, least := &sc.SnapshotEvery, 1
+	every := &sc.SnapshotEvery
+	least := 1
 	if sc.Service.Model != "" {
-		every, least = &sc.MaxRaftState, leastState
+		every = &sc.MaxRaftState
+		least = leastState
 		if kind := check.KindOf(s.Property); kind != check.Safety && kind != check.Fault {
 			return false
 		}
@@ -349,7 +359,9 @@ func (s *Shrinker) simplifyCommands() {
 	texts := false
 	for i := range sc.Actions {
 		if a := &sc.Actions[i]; a.Op == Start && len(a.Text)+a.Size > 0 {
-			a.Text, a.Size, texts = "", 0, true
+			a.Text = ""
+			a.Size = 0
+			texts = true
 		}
 	}
 	if texts {
@@ -424,8 +436,10 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 		a.Text = numbered.ReplaceAllString(a.Text, `${1}.%d>" % i`)
 		return o
 	}
-	a.Size, a.Text = max(a.Size, len(a.Text)), ""
-	if a.By = 0; spaced {
+	a.Size = max(a.Size, len(a.Text))
+	a.Text = ""
+	a.By = 0
+	if spaced {
 		a.By = time / sim.Time(gaps) / sim.Millisecond * sim.Millisecond
 		if i+1 < len(o.Actions) && a.At == 0 {
 			next := &o.Actions[i+1]
@@ -456,7 +470,8 @@ func (s *Shrinker) simplify() {
 		var candidates []*Scenario
 		change := func(f func(*Action)) {
 			sc := s.best.clone()
-			if f(&sc.Actions[i]); sc.valid() {
+			f(&sc.Actions[i])
+			if sc.valid() {
 				candidates = append(candidates, sc)
 			}
 		}
@@ -614,7 +629,8 @@ func (sc *Scenario) limitServers(n int) bool {
 		}
 		var g []NodeRef
 		for _, x := range a.Group {
-			if x.N %= n; !slices.Contains(g, x) {
+			x.N %= n
+			if !slices.Contains(g, x) {
 				g = append(g, x)
 			}
 		}
@@ -656,7 +672,8 @@ func (sc *Scenario) valid() bool {
 		case a.Op == FindLeader:
 			seen = true
 		case a.Op == EndFaults:
-			if calm = a; a.Group != nil && len(a.Group) <= sc.Servers/2 {
+			calm = a
+			if a.Group != nil && len(a.Group) <= sc.Servers/2 {
 				return false
 			}
 		case a.isClaim():
@@ -691,7 +708,8 @@ func (sc *Scenario) actionAt(line string) (at int, paused bool) {
 			}
 			here++
 		}
-		if here += len(a.lines(sc.Servers)); n < here {
+		here += len(a.lines(sc.Servers))
+		if n < here {
 			return i, false
 		}
 	}

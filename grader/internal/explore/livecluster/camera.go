@@ -92,7 +92,8 @@ func (c *camera) turnOn() {
 func (c *camera) inFlight(id uint64) (from, to, k int) {
 	i := slices.IndexFunc(c.flights, func(f flight) bool { return f.id == id })
 	for _, f := range c.flights[:i+1] {
-		from, to = c.flights[i].from, c.flights[i].to
+		from = c.flights[i].from
+		to = c.flights[i].to
 		if f.from == from && f.to == to {
 			k++
 		}
@@ -178,12 +179,14 @@ func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	}
 	if f.incarnation == 1 && s.program != nil && !s.examined {
 		fields := s.program.State() // nil until Make has returned
-		s.placeholder, s.examined = c.stage.legend.hasEntries(fields), fields != nil
+		s.placeholder = c.stage.legend.hasEntries(fields)
+		s.examined = fields != nil
 	}
 	for _, e := range fx[before:] {
 		switch e.Kind {
 		case sim.Observe:
-			s.status.Term, s.status.Role = e.Status.Term, e.Status.Role
+			s.status.Term = e.Status.Term
+			s.status.Role = e.Status.Role
 		case sim.Apply:
 			s.status.Applied, c.commands.applied[e.Index] = e.Index, wire.CommandText(e.Data)
 		case sim.ApplySnapshot:
@@ -202,7 +205,8 @@ func (f *filmed) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 
 // film records what a step has changed in a server.
 func (c *camera) film(now sim.Time, node int, ev *sim.Event) {
-	s, legend := &c.servers[node], c.stage.legend
+	s := &c.servers[node]
+	legend := c.stage.legend
 	before := *s
 	if now >= c.from && s.program != nil {
 		if fields := s.program.State(); fields != nil {
@@ -211,7 +215,9 @@ func (c *camera) film(now sim.Time, node int, ev *sim.Event) {
 	}
 	s.picture = legend.draw(s, c.commands)
 	for _, r := range s.picture.since(before.picture) {
-		r.T, r.Node, r.Peer = now, node, -1
+		r.T = now
+		r.Node = node
+		r.Peer = -1
 		c.records = append(c.records, r)
 	}
 

@@ -114,7 +114,9 @@ func (s *source) legend(answers map[string]string) *legend {
 // readEntry finds the fields of a log's entries.
 func (l *legend) readEntry(entry *types.Struct, answers map[string]string) {
 	var names, numbers []string
-	l.fields, l.index, l.command = entry.NumFields(), -1, -1
+	l.fields = entry.NumFields()
+	l.index = -1
+	l.command = -1
 	for f := range entry.Fields() {
 		switch {
 		case isInteger(f.Type()) && roles.EntryIndexNames.Match(f.Name()):

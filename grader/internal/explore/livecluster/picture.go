@@ -56,7 +56,11 @@ func (l *legend) draw(s *seen, known commands) picture {
 		return p
 	}
 	st := &p.status
-	st.Full, st.Vote, st.Lead, st.Commit, st.Deadline = true, -1, -1, st.Applied, sim.Never
+	st.Full = true
+	st.Vote = -1
+	st.Lead = -1
+	st.Commit = st.Applied
+	st.Deadline = sim.Never
 	if st.Role != sim.Leader && l.role != "" {
 		st.Role = sim.Follower
 		if valueOf(s.fields, l.role) == l.candidate {
@@ -91,7 +95,8 @@ func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEnt
 		return base, nil
 	}
 
-	first, applied := l.member(entries[0], l.command), known.applied
+	first := l.member(entries[0], l.command)
+	applied := known.applied
 	// Some programs drop the placeholder with their first snapshot.
 	placeholder := s.placeholder && (base == 0 || first == "" || first != applied[base+1] || first == applied[base])
 	if index, bad := strconv.ParseUint(l.member(entries[0], l.index), 10, 64); err != nil && s.snapshot {
@@ -105,7 +110,8 @@ func (l *legend) drawLog(s *seen, known commands) (base uint64, log []sim.LogEnt
 	}
 
 	// The text leaves out the middle of a long log. The probes have read it.
-	terms, numbers := s.live.Elements(l.termField), s.live.Elements(l.commandField)
+	terms := s.live.Elements(l.termField)
+	numbers := s.live.Elements(l.commandField)
 	log = make([]sim.LogEntry, len(entries))
 	for i, e := range entries {
 		if e == "" {

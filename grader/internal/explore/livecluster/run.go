@@ -56,14 +56,16 @@ func (r *run) configure(c *script.RunConfig, pause func() bool) {
 		}))
 		return
 	}
-	c.Watch, c.Strict = []sim.Watcher{r.camera}, true
+	c.Watch = []sim.Watcher{r.camera}
+	c.Strict = true
 	c.Live = func() (line string, ok bool) {
 		for len(r.lines) == 0 {
 			if !pause() {
 				return "", false
 			}
 		}
-		line, r.lines = r.lines[0], r.lines[1:]
+		line = r.lines[0]
+		r.lines = r.lines[1:]
 		return line, true
 	}
 }

@@ -40,7 +40,8 @@ func readSource(files []submission.SourceFile) *source {
 			Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
 		},
 	}
-	fset, packages := token.NewFileSet(), map[string][]*ast.File{}
+	fset := token.NewFileSet()
+	packages := map[string][]*ast.File{}
 	for _, f := range files {
 		if strings.HasPrefix(f.Path, "vendor/") {
 			continue
@@ -114,7 +115,8 @@ func (s *source) note(n ast.Node) bool {
 
 // assign notes the value of a field, if it is a string or a named number.
 func (s *source) assign(field *ast.Ident, value ast.Expr) {
-	c, v := s.info.Types[value].Value, s.info.Uses[field]
+	c := s.info.Types[value].Value
+	v := s.info.Uses[field]
 	if c == nil {
 		return
 	}

@@ -76,7 +76,8 @@ func (s *Stage) NewStory(servers int, seed uint64) Story {
 		Net: sim.Link{Min: 4 * sim.Millisecond, Max: 8 * sim.Millisecond},
 	}
 	if t := s.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }); t != nil {
-		sc.Clients, sc.GroupSize = 2, t.Config.GroupSize
+		sc.Clients = 2
+		sc.GroupSize = t.Config.GroupSize
 		if t.Servers == 1 || sc.GroupSize > 0 {
 			sc.Servers = t.Servers
 		}
@@ -124,7 +125,8 @@ func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error 
 		ServerConfig: t.ServerConfig(seed), Service: s.host.Lab.Service, OnlyHarm: t.OnlyHarm,
 	})}
 	s.head = s.start(t, seed, &callLog{})
-	s.head.end, s.head.camera.from = end, from
+	s.head.end = end
+	s.head.camera.from = from
 	s.head.camera.turnOn()
 	return nil
 }
@@ -219,6 +221,7 @@ func (s *Stage) Take() Footage {
 			f.Lines[rec.Name] = s.host.Lab.Source(rec.Name)
 		}
 	}
-	c.records, c.steps = nil, map[int]*ServerStep{}
+	c.records = nil
+	c.steps = map[int]*ServerStep{}
 	return f
 }

@@ -44,9 +44,11 @@ func open(t *testing.T, name string, replace ...string) (*grader.Program, *livec
 	tier.Long(t)
 	var edits []txtar.File
 	if strings.HasPrefix(name, "designs/") {
-		edits, name = must(txtar.ParseFile(testdata+name+".txtar")).Files, "correct"
+		edits = must(txtar.ParseFile(testdata + name + ".txtar")).Files
+		name = "correct"
 	}
-	files, dir := fstest.MapFS{}, os.DirFS(testdata+name)
+	files := fstest.MapFS{}
+	dir := os.DirFS(testdata + name)
 	for _, f := range append(must(fs.Glob(dir, "raft/*.go")), "go.mod") {
 		files[f] = &fstest.MapFile{Data: must(fs.ReadFile(dir, f))}
 	}
@@ -135,9 +137,13 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 		t.Run(design, func(t *testing.T) {
 			t.Parallel()
 			p, s, _ := open(t, "designs/"+design)
-			term, vote, commit := "currentTerm", "votedFor", "commitIndex"
+			term := "currentTerm"
+			vote := "votedFor"
+			commit := "commitIndex"
 			if design == "odd-names" {
-				term, vote, commit = "amt", "stimme", "fest"
+				term = "amt"
+				vote = "stimme"
+				commit = "fest"
 				for _, m := range s.Interpret(nil) {
 					if unclear := m.Name == "vote" || m.Name == "commit"; m.Open != unclear || (m.Chosen == "") != unclear {
 						t.Errorf("before any answer: %+v", m)
@@ -158,16 +164,19 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 				// A step's records are its cause and all that follows before the next one.
 				for causes := 0; !step.Down && len(records) > 0; records = records[1:] {
 					if r := records[0]; r.Kind <= sim.RecRequest {
-						if causes++; causes == 2 {
+						causes++
+						if causes == 2 {
 							break
 						}
 					}
 					servers[records[0].Node].apply(records[0])
 				}
-				if state = rec.Apply(state, i); step.Down {
+				state = rec.Apply(state, i)
+				if step.Down {
 					continue
 				}
-				v, d := map[string]string{}, servers[step.Server]
+				v := map[string]string{}
+				d := servers[step.Server]
 				for _, f := range state[step.Server] {
 					v[f.Name] = f.Value
 				}
@@ -205,7 +214,8 @@ func checkEntries(t *testing.T, f livecluster.Footage) {
 			t.Fatalf("an entry has no term: %v", d.log)
 		}
 		if i := r.Index - d.base - 1; r.Kind == sim.RecApply && i < uint64(len(d.log)) {
-			if longest = max(longest, len(d.log)); strconv.Quote(string(d.log[i].Data)) != wire.CommandText(r.Data) {
+			longest = max(longest, len(d.log))
+			if strconv.Quote(string(d.log[i].Data)) != wire.CommandText(r.Data) {
 				t.Fatalf("%s is applied at %d, but the stage has %s", r.Data, r.Index, d.log[i].Data)
 			}
 		}
@@ -237,7 +247,8 @@ func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
 			stopped = append(stopped, r.Node)
 		}
 	}
-	if slices.Sort(stopped); !slices.Equal(stopped, []int{0, 1, 2}) || len(sends(events(f.Trace.Records, 4*sim.Second))) == 0 {
+	slices.Sort(stopped)
+	if !slices.Equal(stopped, []int{0, 1, 2}) || len(sends(events(f.Trace.Records, 4*sim.Second))) == 0 {
 		t.Errorf("servers %v have stopped; want 0 to 2, and the others to go on", stopped)
 	}
 }
@@ -336,7 +347,8 @@ func TestStories(t *testing.T) {
 			taken := s.Story(until)
 			taken.ReadFrom = sim.Never
 			got := sends(play(s, taken, 0, until).Trace.Records)
-			if want = sends(want); !reflect.DeepEqual(got, want) {
+			want = sends(want)
+			if !reflect.DeepEqual(got, want) {
 				for len(got) > 1 && len(want) > 1 && reflect.DeepEqual(got[0], want[0]) {
 					got, want = got[1:], want[1:]
 				}

@@ -217,7 +217,9 @@ func (tr *translation) crash(a action.Action) {
 }
 
 func (tr *translation) intercept(a action.Action) {
-	from, to, ms := tr.node(a.Nodes[0]), tr.node(a.Nodes[1]), int(a.Millis)
+	from := tr.node(a.Nodes[0])
+	to := tr.node(a.Nodes[1])
+	ms := int(a.Millis)
 	switch {
 	case a.Nth == 0:
 		tr.fail("expected the number of a message, such as #1")
@@ -279,7 +281,8 @@ func (l *callLog) Line(at sim.Time, line string) {
 		return
 	}
 	if l.moment.waits() && l.moment.At == at && l.moment != l.named {
-		l.gestures, l.named = append(l.gestures, l.moment), l.moment
+		l.gestures = append(l.gestures, l.moment)
+		l.named = l.moment
 	}
 	l.gestures = append(l.gestures, Gesture{at, line})
 }

@@ -60,7 +60,8 @@ func (h *History) key(k string) *keyFacts {
 // operation returns. judge compares them with what was known when the operation started.
 func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	h.count++
-	o.Return, o.called = sim.Never, h.count
+	o.Return = sim.Never
+	o.called = h.count
 	h.ops = append(h.ops, o)
 	f := h.key(o.Key)
 	switch o.Op {
@@ -108,7 +109,8 @@ func (h *History) judge(o *Operation, before *keyFacts, certain []string) *check
 	switch o.Op {
 	case "put":
 		if o.Err == "OK" && !o.Unversioned && o.Version+1 > f.version {
-			f.version, f.versionSeenBy = o.Version+1, o
+			f.version = o.Version + 1
+			f.versionSeenBy = o
 		}
 	case "append":
 		f.finished[o.Value] = true
@@ -131,7 +133,8 @@ func (h *History) judgeRead(o *Operation, before *keyFacts, certain []string) *c
 			i18n.Sprintf("version %d or later", "版本 %d 或更新的版本", before.version))
 	}
 	if o.GotVersion > f.version {
-		f.version, f.versionSeenBy = o.GotVersion, o
+		f.version = o.GotVersion
+		f.versionSeenBy = o
 	}
 	if f.otherWrites || f.ambiguous {
 		return nil // the search will check it

@@ -59,7 +59,9 @@ func replay(h *History, ops []*Operation) (first *check.Violation) {
 
 // op returns an operation from a to b ms. A negative b means that it has not returned.
 func op(client int, a, b sim.Time, o Operation) *Operation {
-	o.Client, o.Call, o.Return = client, a*ms, b*ms
+	o.Client = client
+	o.Call = a * ms
+	o.Return = b * ms
 	if b < 0 {
 		o.Return = sim.Never
 	}
@@ -277,7 +279,8 @@ func TestRefusedRequests(t *testing.T) {
 	submit := func(server int, a, b sim.Time, n uint64) *Operation {
 		o := Operation{Op: "append", Key: "k", Value: fmt.Sprintf("<%d>", n), Direct: true, GotVersion: n, Err: "OK"}
 		if n == 0 {
-			o.Value, o.Err = "<refused>", "ErrWrongLeader"
+			o.Value = "<refused>"
+			o.Err = "ErrWrongLeader"
 		}
 		return op(server, a, b, o)
 	}
@@ -389,7 +392,9 @@ func served(t *tape) []*Operation {
 		o.Err = "OK"
 		switch o.Op {
 		case "get":
-			if o.Result, o.GotVersion = s.value, s.version; s.version == 0 {
+			o.Result = s.value
+			o.GotVersion = s.version
+			if s.version == 0 {
 				o.Err = "ErrNoKey"
 			}
 		case "append":
@@ -471,14 +476,16 @@ func FuzzLock(f *testing.F) {
 			o := &Operation{Client: client, Op: "acquire", Key: "l", Call: call, GotVersion: token, Err: "OK"}
 			o.Return = at + sim.Time(tp.next(40))*100*ms
 			ops = append(ops, o)
-			free[client], grant = o.Return+1, at+LockLease
+			free[client] = o.Return + 1
+			grant = at + LockLease
 			if tp.next(3) > 0 {
 				r := &Operation{Client: client, Op: "release", Key: "l", Err: "OK"}
 				r.Call = o.Return + 1 + sim.Time(tp.next(30))*100*ms
 				done := r.Call + sim.Time(tp.next(10))*20*ms
 				r.Return = done + sim.Time(tp.next(10))*20*ms
 				ops = append(ops, r)
-				free[client], grant = r.Return+1, min(grant, done)
+				free[client] = r.Return + 1
+				grant = min(grant, done)
 			}
 		}
 		if v, _ := play(ops); v != nil {

@@ -103,7 +103,8 @@ func (h *History) GuardedWrite(lock string, token uint64, text string) bool {
 	if token < l.highestToken {
 		return false
 	}
-	l.highestToken, l.stored = token, text
+	l.highestToken = token
+	l.stored = text
 	return true
 }
 

@@ -60,7 +60,8 @@ func (o *Operation) end() int {
 // unreturned returns the operation as it was before its return.
 func (o *Operation) unreturned() *Operation {
 	before := *o
-	before.Return, before.returned = sim.Never, 0
+	before.Return = sim.Never
+	before.returned = 0
 	return &before
 }
 

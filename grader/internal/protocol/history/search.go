@@ -98,7 +98,8 @@ func (x *search) order(s keyState) bool {
 				}
 				tried = append(tried, e)
 			}
-			if x.steps--; x.steps < 0 {
+			x.steps--
+			if x.steps < 0 {
 				return false
 			}
 			x.flip(i)
@@ -230,7 +231,8 @@ func minimize(ops []*Operation) []*Operation {
 	for size := (len(ops) + 1) / 2; size > 0; size /= 2 {
 		for from := 0; from < len(ops); {
 			to := min(from+size, len(ops))
-			rest, more := slices.Concat(ops[:from], ops[to:]), hidden[:len(hidden):len(hidden)]
+			rest := slices.Concat(ops[:from], ops[to:])
+			more := hidden[:len(hidden):len(hidden)]
 			for _, o := range ops[from:to] {
 				if o.Op != "get" {
 					o = o.unreturned()

@@ -51,7 +51,8 @@ func (o *Observer) startReturned(r *sim.Record) {
 	switch e := o.starts[r.ID]; {
 	case e == nil:
 	case r.Flag:
-		e.index, e.term = int64(r.Index), int64(r.Term)
+		e.index = int64(r.Index)
+		e.term = int64(r.Term)
 	default:
 		e.starts--
 	}
@@ -76,7 +77,8 @@ func (o *Observer) without(e *entry) (servers []int) {
 }
 
 func (o *Observer) saved(r *sim.Record) {
-	n, d := r.Node, &o.servers[r.Node].disk
+	n := r.Node
+	d := &o.servers[r.Node].disk
 	snapshot, err := wire.ParseDigest(r.More)
 	o.saves = true
 	d.saves++
@@ -95,7 +97,8 @@ func (o *Observer) saved(r *sim.Record) {
 	for _, item := range d.Entries {
 		if e := o.entries[item.Command]; e != nil {
 			e.disks |= 1 << n
-			d.entries, o.logs = append(d.entries, e), true
+			d.entries = append(d.entries, e)
+			o.logs = true
 		}
 	}
 	if !o.checkGap(n, &old) {

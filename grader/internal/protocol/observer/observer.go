@@ -149,7 +149,9 @@ func (o *Observer) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecBoot:
 		// It may have saved a term right before it crashed.
-		s.leads, s.heard, s.heardUntil = false, max(s.heard, s.term+1), r.T+longestPause
+		s.leads = false
+		s.heard = max(s.heard, s.term+1)
+		s.heardUntil = r.T + longestPause
 	case sim.RecObserve:
 		if term := int64(r.Status.Term); term != s.term {
 			s.term, s.termSince = term, r.T
@@ -232,7 +234,8 @@ func (o *Observer) received(r *sim.Record, s *server) {
 		s.heard = 0
 	}
 	if term > s.term {
-		s.heard, s.heardUntil = max(s.heard, term), o.now+longestPause
+		s.heard = max(s.heard, term)
+		s.heardUntil = o.now + longestPause
 	}
 }
 

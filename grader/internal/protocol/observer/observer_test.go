@@ -205,7 +205,8 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 	for _, x := range scenes {
 		x.play(s)
 	}
-	rng, risks := rand.New(rand.NewPCG(1, 2)), 0
+	rng := rand.New(rand.NewPCG(1, 2))
+	risks := 0
 	for range 200 {
 		o := newScene()
 		for range 100 {

@@ -94,7 +94,8 @@ func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
 			for _, s := range c.last[r.Node] {
 				counts[s+restarted]++
 			}
-			c.last[r.Node], c.stands[r.Node] = nil, 0
+			c.last[r.Node] = nil
+			c.stands[r.Node] = 0
 		}
 	}
 	if switches {
@@ -123,7 +124,8 @@ func (c *census) arrives(r *sim.Record) {
 	switch call := c.calls.Of(r.ID); {
 	case call == nil:
 	case call.Answered > 0:
-		found, link[2] = c.reply(call), 1
+		found = c.reply(call)
+		link[2] = 1
 	default:
 		found = c.request(r.Node, r.Peer, call.Request())
 		c.last[r.Node] = found
@@ -139,7 +141,8 @@ func (c *census) arrives(r *sim.Record) {
 
 func (c *census) reply(call *schema.Call) []string {
 	n, q := call.From, call.Request()
-	name, term := "reply to "+rpcNames[q.Kind], c.servers[n].term
+	name := "reply to " + rpcNames[q.Kind]
+	term := c.servers[n].term
 	sender := roles[2]
 	if q.Kind == schema.Vote {
 		sender = roles[1]
@@ -193,7 +196,8 @@ func (c *census) termAt(d *disk, index int64) int64 {
 
 // logs says how entries or a snapshot relate to what their receiver has.
 func (c *census) logs(d *disk, q *schema.Request) (found []string) {
-	what, prev := "heartbeat ", q.Index.Or(0)
+	what := "heartbeat "
+	prev := q.Index.Or(0)
 	if len(q.Entries) > 0 {
 		what = "entries "
 	}
@@ -232,7 +236,8 @@ func (c *census) logs(d *disk, q *schema.Request) (found []string) {
 func (c *census) countMeetings(records []sim.Record) {
 	var first sim.Record
 	var calls []string
-	running, applied := false, uint64(0)
+	running := false
+	applied := uint64(0)
 	for _, r := range records {
 		if r.Node < 0 {
 			continue
@@ -250,11 +255,14 @@ func (c *census) countMeetings(records []sim.Record) {
 		}
 		sameMoment := r.T == first.T && r.Node == first.Node
 		if !sameMoment || (running && call != "") {
-			first, calls, running = r, nil, false
+			first = r
+			calls = nil
+			running = false
 		}
 		running = running || (r.Kind >= sim.RecSend && r.Kind <= sim.RecBusy)
 		if r.Kind == sim.RecApply && len(calls) > 0 {
-			call, applied = "the applier", r.Index
+			call = "the applier"
+			applied = r.Index
 		}
 		if d, err := wire.ParseDigest(r.More); err == nil && d.Index == applied && slices.Contains(calls, "the applier") {
 			call = "Snapshot" // from the service itself

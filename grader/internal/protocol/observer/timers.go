@@ -47,7 +47,8 @@ func (o *Observer) watchTimers(r *sim.Record) {
 	}
 	t := o.timers.of(r.Node)
 	c := o.calls.Of(r.ID)
-	aboutVote, isReply := c != nil && c.Request().Kind == schema.Vote, c != nil && c.Answered > 0
+	aboutVote := c != nil && c.Request().Kind == schema.Vote
+	isReply := c != nil && c.Answered > 0
 	switch {
 	case !aboutVote:
 		t.grant = nil
@@ -63,7 +64,8 @@ func (o *Observer) watchTimers(r *sim.Record) {
 		o.timers.campaigned(t, r.T)
 		t.term = c.Request().Term.Or(0)
 	case c.Granted():
-		t.term, t.grant = c.Request().Term.Or(0), &grant{voter: r.Node, candidate: r.Peer, asked: t.asked, given: r.T}
+		t.term = c.Request().Term.Or(0)
+		t.grant = &grant{voter: r.Node, candidate: r.Peer, asked: t.asked, given: r.T}
 	default: // it refuses a newer candidate, and may stand itself for that reason
 		t.grant = nil
 	}

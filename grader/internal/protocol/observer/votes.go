@@ -48,7 +48,8 @@ func (o *Observer) cast(n int, term int64, v vote) vote {
 	if first.candidate == v.candidate {
 		return first
 	}
-	both, s := doubleVote{term, first, v}, &o.servers[n]
+	both := doubleVote{term, first, v}
+	s := &o.servers[n]
 	forOthers := first.candidate != n && v.candidate != n
 	if forOthers || o.neededOwnVote(n, term) {
 		o.votedTwice(n, both)

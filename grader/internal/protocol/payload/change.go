@@ -41,7 +41,9 @@ func (r *reader) rewrite(w *wire, n Number, depth int) (out []byte) {
 		if !w.small() {
 			out = appendUint(out, uint64(k-last))
 		}
-		out, mask, last = append(out, value...), mask|1<<k, k
+		out = append(out, value...)
+		mask = mask | 1<<k
+		last = k
 	}
 	if w.small() {
 		return append([]byte{mask}, out...)

@@ -147,7 +147,8 @@ func (t *Types) find(w *wire) int {
 		return unclear
 	}
 	if !w.sought {
-		w.sought, w.found = true, unclear
+		w.sought = true
+		w.found = unclear
 		if i, ok := t.byShape[w.shape(shapeDepth)]; ok {
 			w.found = i
 		}
@@ -398,7 +399,8 @@ var errTooMuch = errors.New("more than can be shown")
 
 // countValue enforces the limits for one more value.
 func (r *reader) countValue(depth int) {
-	if r.values++; r.values > maxValues || depth > maxDepth {
+	r.values++
+	if r.values > maxValues || depth > maxDepth {
 		panic(damage{errTooMuch})
 	}
 }

@@ -37,7 +37,8 @@ func (r *reader) define(text []byte) {
 
 	slot := &shared[maphash.Bytes(sharedSeed, text)%uint64(len(shared))]
 	if known := slot.Load(); known != nil && known.text == string(text) {
-		r.wires, r.concrete = known.wires, known.concrete
+		r.wires = known.wires
+		r.concrete = known.concrete
 		return
 	}
 	r.parseDefinitions(text)

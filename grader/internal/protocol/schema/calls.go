@@ -30,7 +30,8 @@ type letter struct {
 func (c *Call) Request() *Request {
 	l := c.request
 	if l.read == nil {
-		l.read, l.body = l.calls.readRequest(l.method, l.body), nil
+		l.read = l.calls.readRequest(l.method, l.body)
+		l.body = nil
 	}
 	return l.read
 }
@@ -147,7 +148,8 @@ func (all *Calls) answered(r *sim.Record, at int) *Call {
 		waiting[1].Arrived = c.Arrived
 		all.handling[r.Call] = waiting[1:]
 	}
-	c.reply, c.Answered = all.readReply(c.Request(), r.Data), at
+	c.reply = all.readReply(c.Request(), r.Data)
+	c.Answered = at
 	all.sent[r.ID] = c
 	return c
 }

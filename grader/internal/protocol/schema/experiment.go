@@ -40,7 +40,8 @@ func (s *status) update(effects []sim.Effect) {
 	for _, e := range effects {
 		switch e.Kind {
 		case sim.Observe:
-			s.term, s.leads = int64(e.Status.Term), e.Status.Role == sim.Leader
+			s.term = int64(e.Status.Term)
+			s.leads = e.Status.Role == sim.Leader
 		case sim.Apply:
 			s.applied = max(s.applied, int64(e.Index))
 		case sim.ApplySnapshot:
@@ -148,9 +149,11 @@ func (x *experiment) Watch(r *sim.Record) {
 	}
 	e := &exchange{experiment: x, method: r.Name, from: from, to: x.lives[r.Peer], request: flat, requestBody: r.Data, sent: now}
 	if x.isUpToDate(from) {
-		e.last, e.upToDate = x.newest, true
+		e.last = x.newest
+		e.upToDate = true
 	}
-	x.exchanges, x.byID[r.ID] = append(x.exchanges, e), e
+	x.exchanges = append(x.exchanges, e)
+	x.byID[r.ID] = e
 }
 
 func (x *experiment) isUpToDate(l *life) bool { return x.newest == nil || x.newest.holders[l.node] }
@@ -238,7 +241,9 @@ func (x *experiment) start(leader *life, n, round int64) (last *accepted) {
 			if index := int64(e.Index); e.Flag && index > 0 {
 				last = &accepted{index: index, term: int64(e.Term), round: round, previous: x.log[index-1]}
 				last.holders[leader.node] = true
-				x.newest, x.log[index], x.commands[command] = last, last, last
+				x.newest = last
+				x.log[index] = last
+				x.commands[command] = last
 			}
 		})
 	}

@@ -41,7 +41,9 @@ func (l *learner) gapIn(method string) i18n.Text {
 		readable, located = true, located || q.Located()
 		if e.reply != nil {
 			r := l.Reply(q, e.replyBody)
-			replied, answered, promised = true, answered || r.Answer != Unclear, promised || !r.Qualified
+			replied = true
+			answered = answered || r.Answer != Unclear
+			promised = promised || !r.Qualified
 		}
 	}
 	_, name, _ := strings.Cut(method, ".")

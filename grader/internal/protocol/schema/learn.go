@@ -42,7 +42,8 @@ func Learn(factory sim.Factory) (v *Vocabulary) {
 	var plain []*exchange
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
 		x := runExperiment(factory, seed, 0)
-		plain, l.successes = append(plain, x.exchanges...), append(l.successes, x.successes...)
+		plain = append(plain, x.exchanges...)
+		l.successes = append(l.successes, x.successes...)
 		if x.cost > maxCost { // another seed would be as slow
 			break
 		}
@@ -82,7 +83,8 @@ func (l *learner) methods() []string { return slices.Sorted(maps.Keys(l.exchange
 
 // effect returns the kind of request that does what e has done, or Unknown.
 func (e *exchange) effect() Kind {
-	before, after := e.sent.before, e.sent.after
+	before := e.sent.before
+	after := e.sent.after
 	switch {
 	case after.leads && e.snapshot() > 0:
 		return Snapshot

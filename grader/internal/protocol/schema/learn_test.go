@@ -39,7 +39,8 @@ func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
 		{"flooding", func(now sim.Time) ([]sim.Effect, sim.Time) { return []sim.Effect{send(0), send(1), send(2)}, now + 1 }, "what Noise means"},
 		{"a mistake of ours", func(sim.Time) ([]sim.Effect, sim.Time) { panic("oops") }, "A bug in raftlab stopped the experiments on the messages (oops)"},
 	} {
-		v, gaps := learnFrom(x.server), ""
+		v := learnFrom(x.server)
+		gaps := ""
 		for _, gap := range v.Gaps() {
 			gaps += gap.En
 		}

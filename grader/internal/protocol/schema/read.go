@@ -19,8 +19,13 @@ func (v *Vocabulary) Request(method string, body []byte) *Request {
 	}
 	m := v.withNames(q.rpc.request, flat.Numbers, meaningInRequest)
 	numbers, others := m.split(flat.Numbers)
-	q.Term, q.Index, q.LogTerm, q.Commit = numbers[theTerm], numbers[theIndex], numbers[theLogTerm], numbers[theCommit]
-	q.Entries, q.Blobs, q.Others = flat.Items, flat.Blobs, others
+	q.Term = numbers[theTerm]
+	q.Index = numbers[theIndex]
+	q.LogTerm = numbers[theLogTerm]
+	q.Commit = numbers[theCommit]
+	q.Entries = flat.Items
+	q.Blobs = flat.Blobs
+	q.Others = others
 	if !q.Term.Known() {
 		return q
 	}
@@ -81,7 +86,8 @@ func (v *Vocabulary) Reply(q *Request, body []byte) *Reply {
 	// Nobody gives a part of a vote. If experiments show that another field counts, the vote may be somebody else's.
 	alsoDecides := limited && q.rpc.idle != nil
 	if alsoDecides && q.Kind.AsksForVotes() && r.Answer == Yes {
-		r.Answer, r.AnswerName = Unclear, ""
+		r.Answer = Unclear
+		r.AnswerName = ""
 	}
 	if q.Kind == Snapshot && yes == nil {
 		r.Answer = Yes

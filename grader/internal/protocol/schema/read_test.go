@@ -101,7 +101,10 @@ func TestRepliesByTheirNames(t *testing.T) {
 
 func TestLearnedAnswers(t *testing.T) {
 	flag := func(name string, value int64) Field { return Field{Name: name, Value: value, Bool: true} }
-	a0, a1, b0, b1 := flag("A", 0), flag("A", 1), flag("B", 0), flag("B", 1)
+	a0 := flag("A", 0)
+	a1 := flag("A", 1)
+	b0 := flag("B", 0)
+	b1 := flag("B", 1)
 	for _, x := range []struct {
 		yes, reply []Field
 		want       Answer

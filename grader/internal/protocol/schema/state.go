@@ -66,7 +66,8 @@ func hidesVote(all []*exchange) bool {
 	var ofVoters, ofCandidates []savedVote
 	for _, e := range all {
 		if e.kind == Vote && e.answered != nil && e.upToDate {
-			term, candidate := e.sent.after.term, int64(e.from.node)
+			term := e.sent.after.term
+			candidate := int64(e.from.node)
 			ofVoters = append(ofVoters, savedVote{namesOnly.State(e.answered.after.saved), term, candidate})
 			ofCandidates = append(ofCandidates, savedVote{namesOnly.State(e.sent.after.saved), term, candidate})
 		}
@@ -87,7 +88,9 @@ func showVote(states []savedVote) bool {
 		return !slices.ContainsFunc(states, func(s savedVote) bool { return i >= len(s.numbers) || s.numbers[i].Value != want(s) })
 	}
 	// Before the first command, a log has at most a dummy entry. More items may be records of votes.
-	hasTerm, hasVote, hasRoom := false, false, len(states[0].Entries) > 1
+	hasTerm := false
+	hasVote := false
+	hasRoom := len(states[0].Entries) > 1
 	for i, first := range states[0].numbers {
 		switch {
 		case always(i, func(s savedVote) int64 { return s.term }):

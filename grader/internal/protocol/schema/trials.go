@@ -22,7 +22,8 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 			if tried == nil {
 				tried = &s // the earliest one is the cheapest to repeat
 			}
-			replies, winners[s.server.node] = append(replies, e.reply.Numbers), true
+			replies = append(replies, e.reply.Numbers)
+			winners[s.server.node] = true
 		}
 	}
 	// With a single winner, its number would look like a constant.
@@ -37,8 +38,10 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	idle := []string{}
 	for _, f := range open {
 		// Both values are below the index of any success.
-		zero, one := Field{Name: f.Name, Bool: f.Bool}, Field{Name: f.Name, Value: 1, Bool: f.Bool}
-		zeroStops, oneStops := l.stops(tried, calls, zero), l.stops(tried, calls, one)
+		zero := Field{Name: f.Name, Bool: f.Bool}
+		one := Field{Name: f.Name, Value: 1, Bool: f.Bool}
+		zeroStops := l.stops(tried, calls, zero)
+		oneStops := l.stops(tried, calls, one)
 		switch {
 		case !zeroStops && !oneStops:
 			idle = append(idle, f.Name)

@@ -44,7 +44,8 @@ func (ev *evidence) addServer(fields []Field, l *life) {
 // values count once.
 func agreement(samples []sample, name string) (best float64) {
 	for convention := range samples[0].want {
-		pairs, right := map[[2]int64]bool{}, 0
+		pairs := map[[2]int64]bool{}
+		right := 0
 		for _, s := range samples {
 			i := slices.IndexFunc(s.fields, func(f Field) bool { return f.Name == name })
 			if i < 0 {
@@ -129,7 +130,8 @@ func (named meanings) contradict(m match) bool {
 func (l *learner) learnRequest(r *rpc, all []*exchange) {
 	var ev, ofEntry evidence
 	for _, e := range all {
-		fields, sender := e.request.Numbers, e.sent.after
+		fields := e.request.Numbers
+		sender := e.sent.after
 		ev.addServer(fields, e.from)
 		switch {
 		case r.kind == Vote && e.kind == Vote:

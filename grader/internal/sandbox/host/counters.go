@@ -43,7 +43,8 @@ func (c *CounterCopy) After(fx []sim.Effect) []sim.Effect {
 	}
 	if report := fx[i]; c.Client || report.Flag {
 		c.values = report.Data
-		c.Shared.values, c.Shared.servers = report.Data, report.Flag
+		c.Shared.values = report.Data
+		c.Shared.servers = report.Flag
 	}
 	return slices.Delete(fx, i, i+1)
 }

@@ -77,7 +77,8 @@ func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *
 	cfg = cfg.WithMemoryLimitPages(opt.MemoryPages)
 	if opt.CacheDir != "" {
 		var err error
-		if e.cache, err = wazero.NewCompilationCacheWithDir(opt.CacheDir); err != nil {
+		e.cache, err = wazero.NewCompilationCacheWithDir(opt.CacheDir)
+		if err != nil {
 			return nil, err
 		}
 		cfg = cfg.WithCompilationCache(e.cache)
@@ -92,7 +93,8 @@ func newWazero(ctx context.Context, cfg wazero.RuntimeConfig, wasm []byte, opt *
 
 func (e *wazeroEngine) compile(ctx context.Context, wasm []byte) error {
 	var err error
-	if e.code, err = e.rt.CompileModule(ctx, wasm); err != nil {
+	e.code, err = e.rt.CompileModule(ctx, wasm)
+	if err != nil {
 		return err
 	}
 	modules := map[string]wazero.HostModuleBuilder{}
@@ -348,7 +350,8 @@ func (in *wazeroInstance) checkpoint() (undo func()) {
 
 // become copies the state of another instance, and reports whether there is enough memory.
 func (in *wazeroInstance) become(other *wazeroInstance) bool {
-	from, to := other.mod.Memory(), in.mod.Memory()
+	from := other.mod.Memory()
+	to := in.mod.Memory()
 	if from.Size() > to.Size() {
 		if _, ok := to.Grow((from.Size() - to.Size()) / wasmPage); !ok {
 			return false

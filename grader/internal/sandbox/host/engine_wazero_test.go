@@ -61,7 +61,8 @@ func TestReusedInstanceIsReset(t *testing.T) {
 		}
 	}
 	again.close()
-	if live("panic"); e.reuseInstance() != nil {
+	live("panic")
+	if e.reuseInstance() != nil {
 		t.Error("the instance of a crashed program is reused")
 	}
 }
@@ -83,7 +84,8 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		w.RunUntil(2 * sim.Second)
 		return rec.Hash()
 	}
-	wasm, dir := buildGuest(t, "raft"), t.TempDir()
+	wasm := buildGuest(t, "raft")
+	dir := t.TempDir()
 	compiled := func(wasm []byte, dir string) *Module {
 		m, err := Compile(t.Context(), wasm, Options{CacheDir: dir})
 		if err != nil {
@@ -92,7 +94,8 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		return m
 	}
 	compiled(buildGuest(t, "raft", "-gcflags=-l"), dir).Close()
-	first, second := compiled(wasm, ""), compiled(wasm, dir)
+	first := compiled(wasm, "")
+	second := compiled(wasm, dir)
 	want := run(first)
 	if got := run(second); got != want {
 		t.Errorf("the second module's run has the hash %v, the first one's %v", got, want)
@@ -104,7 +107,8 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	}
 	slow := *first
 	slow.options.CacheDir = ""
-	if slow.engine, err = newWazero(t.Context(), wazero.NewRuntimeConfigInterpreter(), code, &slow.options); err != nil {
+	slow.engine, err = newWazero(t.Context(), wazero.NewRuntimeConfigInterpreter(), code, &slow.options)
+	if err != nil {
 		t.Fatal(err)
 	}
 	if got := run(&slow); got != want {
@@ -143,7 +147,8 @@ func TestLargeServerIsInspectedInOneCopy(t *testing.T) {
 	s := m.Factory(t.Context())(0, 1, 9).(*server)
 	defer s.Close()
 	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
-	want, in := s.State(), s.instance.(*wazeroInstance)
+	want := s.State()
+	in := s.instance.(*wazeroInstance)
 	in.mod.Memory().Grow(memoryReserve / wasmPage)
 	s.State()
 	first := in.engine.large.Load()

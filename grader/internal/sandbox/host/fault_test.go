@@ -68,7 +68,8 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 				t.Errorf("the fault's data has %d bytes", n)
 			}
 			t.Logf("%v", time.Since(begin))
-			if d.step(&sim.Event{Kind: sim.Tick}); len(d.last) > 0 || d.next != sim.Never {
+			d.step(&sim.Event{Kind: sim.Tick})
+			if len(d.last) > 0 || d.next != sim.Never {
 				t.Errorf("a stopped server continues: %v, %d", d.last, d.next)
 			}
 		})
@@ -105,7 +106,8 @@ func TestProgramCannotForgeExitReason(t *testing.T) {
 			if d.fault == nil || d.fault.Text != c.kind || string(d.fault.Data) != want || d.fault.Index != 0 {
 				t.Errorf("reason %d%s: want %s with %q, got\n%s", c.reason, where, c.kind, want, d.text())
 			}
-			if d.step(&sim.Event{Kind: sim.Tick}); len(d.last) > 0 || d.next != sim.Never {
+			d.step(&sim.Event{Kind: sim.Tick})
+			if len(d.last) > 0 || d.next != sim.Never {
 				t.Errorf("reason %d%s: the server continues: %v, %d", c.reason, where, d.last, d.next)
 			}
 		}

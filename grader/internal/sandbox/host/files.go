@@ -166,7 +166,8 @@ func (p *process) nodeAt(m memory, fd, at, n uint64) (string, *node, uint64) {
 
 func (f *files) node(name string) *node {
 	if f.nodes == nil {
-		f.nodes, f.open = map[string]*node{}, map[uint32]*handle{}
+		f.nodes = map[string]*node{}
+		f.open = map[uint32]*handle{}
 		f.lastID = 1
 		f.nodes["."] = &node{id: 1, dir: true}
 	}
@@ -202,7 +203,8 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 	if errno != 0 {
 		return errno
 	}
-	flags, rights := uint32(a[4]), a[5]
+	flags := uint32(a[4])
+	rights := a[5]
 	n := p.files.node(name)
 	switch {
 	case n == nil && flags&openCreate == 0:
@@ -218,7 +220,8 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 		return errTooManyOpen
 	}
 	if n == nil {
-		if n, errno = p.create(name, false); errno != 0 {
+		n, errno = p.create(name, false)
+		if errno != 0 {
 			return errno
 		}
 		p.noticeNewFile([]byte(name))
@@ -520,7 +523,8 @@ func pathRename(p *process, m memory, a []uint64) uint64 {
 	if errno|errno2 != 0 {
 		return max(errno, errno2)
 	}
-	n, old := p.files.node(from), p.files.node(to)
+	n := p.files.node(from)
+	old := p.files.node(to)
 	switch {
 	case n == nil:
 		return errNoEnt
@@ -557,7 +561,8 @@ func fdReaddir(p *process, m memory, a []uint64) uint64 {
 		return errFault
 	}
 	if a[3] == 0 || !h.listed {
-		h.names, h.listed = p.files.list(h.path), true
+		h.names = p.files.list(h.path)
+		h.listed = true
 	}
 	p.burn(64 + uint32(len(buf)))
 	used := 0

@@ -61,7 +61,8 @@ func (s *server) inspect(f wire.Frame) []sim.Effect {
 	s.process.begin(sim.Time(s.process.clock), frame, nil)
 	s.instance.setFuel(s.module.options.StepFuel)
 	err := s.instance.step(int32(len(frame)), s.process.clock)
-	fx, state := s.process.fx, s.process.state
+	fx := s.process.fx
+	state := s.process.state
 	s.process = before
 	undo()
 	if err != nil {

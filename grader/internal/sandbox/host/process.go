@@ -63,7 +63,9 @@ var errStopped = errors.New("the host stopped the program")
 
 func (p *process) begin(now sim.Time, event []byte, fx []sim.Effect) {
 	p.clock = max(p.clock, int64(now))
-	p.event, p.fx, p.deadline = event, fx, sim.Never
+	p.event = event
+	p.fx = fx
+	p.deadline = sim.Never
 	p.runtimeError = p.runtimeError[:0]
 }
 
@@ -135,7 +137,9 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 		if f.B >= uint64(servers) && (f.Kind == wire.FxCall || f.B >= maxNodes) {
 			return e, errors.New("a message to a server that does not exist")
 		}
-		e.Kind, e.To, e.Flag = sim.Send, int(f.B), false
+		e.Kind = sim.Send
+		e.To = int(f.B)
+		e.Flag = false
 		e.Msg = sim.Message{Kind: sim.MsgCall, Call: f.A, Method: f.Name, Body: nilIfEmpty(f.X)}
 		if f.Kind == wire.FxReply {
 			e.Msg.Kind = sim.MsgReply
@@ -143,13 +147,16 @@ func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 	case wire.FxSave:
 		e.Kind, e.Data, e.More = sim.Save, nilIfEmpty(f.X), nilIfEmpty(f.Y)
 	case wire.FxApply:
-		e.Kind, e.Index, e.Data = sim.Apply, f.A, f.X
+		e.Kind = sim.Apply
+		e.Index = f.A
+		e.Data = f.X
 	case wire.FxApplySnapshot:
 		e.Kind, e.Index, e.Term, e.Data = sim.ApplySnapshot, f.A, f.B, nilIfEmpty(f.X)
 	case wire.FxRespond:
 		e.Kind, e.ID, e.Index, e.Term, e.Data = sim.Respond, f.A, f.B, f.C, nilIfEmpty(f.X)
 	case wire.FxObserve:
-		e.Kind, e.Status.Term = sim.Observe, f.A
+		e.Kind = sim.Observe
+		e.Status.Term = f.A
 		if e.Flag {
 			e.Status.Role = sim.Leader
 		}

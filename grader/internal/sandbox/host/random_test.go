@@ -23,7 +23,8 @@ func TestRandomNumbersDoNotRevealSeed(t *testing.T) {
 	for seed := uint64(1); seed <= 1000; seed++ {
 		first := newRandom(seed)
 		r := first
-		if r.next(); uint64(first) == seed || first == newRandom(seed+1) {
+		r.next()
+		if uint64(first) == seed || first == newRandom(seed+1) {
 			t.Fatalf("seed %d: the stream begins with %#x", seed, first)
 		}
 		drawn := r.next()

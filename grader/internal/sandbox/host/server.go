@@ -87,7 +87,8 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	case sim.RequestOp:
 		f := wire.Frame{Kind: requests[request.Op(ev.Req.Op)], A: ev.Req.ID, B: ev.Req.Index, X: ev.Req.Data}
 		if f.Kind == 0 { // a client's operation
-			f.Kind, f.Name = wire.EvInvoke, ev.Req.Op
+			f.Kind = wire.EvInvoke
+			f.Name = ev.Req.Op
 		}
 		if ev.More {
 			f.Flag = 1
@@ -115,10 +116,12 @@ func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Eff
 		return s.end(fx, sim.FaultEngine, "the server has booted before", 0)
 	}
 	s.process.begin(now, nil, fx)
-	s.process.clockOffset, s.process.servers = int64(b.ClockOffset), b.Servers
+	s.process.clockOffset = int64(b.ClockOffset)
+	s.process.servers = b.Servers
 	s.counters.Client = b.Me >= b.Servers
 	var err error
-	if s.instance, err = s.module.engine.instantiate(&s.process); err != nil {
+	s.instance, err = s.module.engine.instantiate(&s.process)
+	if err != nil {
 		return s.end(fx, sim.FaultEngine, "could not create an instance: "+err.Error(), 0)
 	}
 	s.process.instance = s.instance

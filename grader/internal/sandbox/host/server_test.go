@@ -259,7 +259,8 @@ func TestDumpForgetsReleasedLocks(t *testing.T) {
 	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1)
 	d.start("term")
 	d.request("dump", 0, nil)
-	if d.want("goroutine"); strings.Contains(d.text(), "held since") {
+	d.want("goroutine")
+	if strings.Contains(d.text(), "held since") {
 		t.Errorf("the dump has a lock that nobody holds:\n%s", d.text())
 	}
 }

@@ -13,7 +13,8 @@ type memory []byte
 
 // at returns the n bytes at p, or nil if they are not all within the memory.
 func (m memory) at(p, n uint64) []byte {
-	p, n = uint64(uint32(p)), uint64(uint32(n))
+	p = uint64(uint32(p))
+	n = uint64(uint32(n))
 	if p+n > uint64(len(m)) {
 		return nil
 	}
@@ -241,7 +242,8 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 	)
 	le := binary.LittleEndian
 	n := uint64(uint32(a[2]))
-	subs, evs := m.at(a[0], n*subSize), m.at(a[1], n*evSize)
+	subs := m.at(a[0], n*subSize)
+	evs := m.at(a[1], n*evSize)
 	if n > 1<<16 || subs == nil || evs == nil {
 		return errFault
 	}

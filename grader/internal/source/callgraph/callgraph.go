@@ -69,7 +69,8 @@ func Parse(files []File, layers []string) *Graph {
 }
 
 func (g *Graph) addFile(file *ast.File) {
-	pkg, variable := file.Name.Name, false
+	pkg := file.Name.Name
+	variable := false
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GenDecl:
@@ -194,7 +195,9 @@ func (s Set) Of(receiver string) Set {
 
 // Reach returns s and all that it refers to, directly or indirectly.
 func (s Set) Reach() Set {
-	reached, seen, followed := slices.Clone(s), map[*Decl]bool{}, map[qualified]bool{}
+	reached := slices.Clone(s)
+	seen := map[*Decl]bool{}
+	followed := map[qualified]bool{}
 	for _, d := range s {
 		seen[d] = true
 	}

@@ -48,7 +48,8 @@ func declared(d ast.Decl) (list []string) {
 
 // DropHidden removes the declarations that no exported name depends on.
 func DropHidden(files []*ast.File) {
-	byName, needed := map[string][]ast.Decl{}, map[ast.Decl]bool{}
+	byName := map[string][]ast.Decl{}
+	needed := map[ast.Decl]bool{}
 	for _, f := range files {
 		for _, d := range f.Decls {
 			for _, name := range declared(d) {

@@ -14,11 +14,13 @@ func TestUncheckedVersionIsRefused(t *testing.T) {
 }
 
 func TestOnlyOwnOutputIsDeleted(t *testing.T) {
-	own, other := t.TempDir(), t.TempDir()
+	own := t.TempDir()
+	other := t.TempDir()
 	if err := write(own); err != nil {
 		t.Fatal(err)
 	}
-	stale, precious := filepath.Join(own, "stale.go"), filepath.Join(other, "LICENSE")
+	stale := filepath.Join(own, "stale.go")
+	precious := filepath.Join(other, "LICENSE")
 	for _, file := range []string{stale, precious} {
 		if err := os.WriteFile(file, nil, 0o666); err != nil {
 			t.Fatal(err)

@@ -47,7 +47,8 @@ func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, 
 	w := &watcher{module: m, symbols: s, stop: m.importIndex("stop")}
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		w.how = watch(i - m.imports)
-		accesses, borders := w.how.Loads || w.how.Stores, w.how.Entry || w.how.Exit
+		accesses := w.how.Loads || w.how.Stores
+		borders := w.how.Entry || w.how.Exit
 		if wanted := accesses || borders; !wanted || !m.isGo(i) {
 			return src
 		}
@@ -113,12 +114,14 @@ func (w *watcher) rewrite(i int, src []byte) []byte {
 	}
 
 	start := PC(w.module.address(i)).Start()
-	if w.span = (span{start, start}); w.how.Entry {
+	w.span = (span{start, start})
+	if w.how.Entry {
 		w.out = append(w.out, opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty)
 		w.probe(Site{Kind: SiteEntry}, argumentsCode)
 		w.out = append(w.out, opEnd)
 	}
-	private, spans := w.private(), make([]span, len(w.code))
+	private := w.private()
+	spans := make([]span, len(w.code))
 	for _, b := range w.blocks(start) {
 		w.locate(b, spans)
 		// Such a block copies pointers to a buffer that all goroutines share. The real store comes after it.
@@ -126,7 +129,8 @@ func (w *watcher) rewrite(i int, src []byte) []byte {
 			return in.op == opCall && strings.HasPrefix(w.names[int(in.arg)], goruntime.WriteBarrier)
 		})
 		for k := b.from; k < b.to; k++ {
-			if w.span = spans[k]; !private[k] && !isBarrier {
+			w.span = spans[k]
+			if !private[k] && !isBarrier {
 				w.before(k)
 			}
 			w.out = append(w.out, src[w.code[k].at:w.code[k].end]...)
@@ -180,7 +184,8 @@ func (w *watcher) get(n uint64) []byte     { return appendU([]byte{opLocalGet}, 
 
 // probe adds a probe that reports the result of some code.
 func (w *watcher) probe(s Site, value []byte) {
-	s.First, s.Last = w.span.first, max(w.span.first, w.span.last)
+	s.First = w.span.first
+	s.Last = max(w.span.first, w.span.last)
 	w.out = appendS(append(w.out, opI32Const), int64(^len(w.sites)))
 	w.out = append(append(w.out, opGlobalGet, goroutineGlobal, opI32Wrap), value...)
 	w.out = appendU(append(w.out, opCall), w.stop)

@@ -315,7 +315,8 @@ func scan(f []byte, unwinds map[int64]bool) (sites, error) {
 		case in.op == opCall || in.op == opCallInd:
 			s.calls = true
 		case in.op == opBrIf && unwinds[j.called()]:
-			at.op, at.label = opDrop, int(in.arg)
+			at.op = opDrop
+			at.label = int(in.arg)
 			s.list = append(s.list, at)
 		case in.op == opLoop, in.op == opMemorySize, in.op == opMemoryGrow, in.isBulk():
 			s.list = append(s.list, at)

@@ -12,7 +12,10 @@ func memoryOf(t *testing.T, body []byte) (mem []byte, segments uint64) {
 	r := reader{b: body}
 	segments = r.u32()
 	for range segments {
-		flag, op, at, end := r.u32(), r.byte(), r.s32(), r.byte()
+		flag := r.u32()
+		op := r.byte()
+		at := r.s32()
+		end := r.byte()
 		if flag != 0 || op != 0x41 || end != 0x0b {
 			t.Fatalf("segment with flag %d, opcode %#x, end %#x", flag, op, end)
 		}

@@ -51,7 +51,8 @@ func (f *frame) rewrite(m *module, i int, out, src []byte) []byte {
 		r.byte()
 	}
 	locals := r.pos
-	f.code, f.edits = f.code[:0], f.edits[:0]
+	f.code = f.code[:0]
+	f.edits = f.edits[:0]
 	for r.left() > 0 {
 		f.code = append(f.code, instruction{})
 		r.instruction(&f.code[len(f.code)-1])
@@ -112,7 +113,9 @@ func (f *frame) moves(i int) int64 {
 // plan decides what becomes of the instructions after begin. It returns false if it doesn't
 // understand how function i uses SP.
 func (f *frame) plan(m *module, i, begin int) bool {
-	f.size, f.top, f.outer = 0, 0, f.outer[:0]
+	f.size = 0
+	f.top = 0
+	f.outer = f.outer[:0]
 	prologue := begin // where the function makes room for its frame
 	for k := begin; k < len(f.code); k++ {
 		by := f.moves(k)
@@ -190,7 +193,8 @@ func (f *frame) use(i int, at int64) {
 			f.edits[i+2].arg = at
 			return
 		}
-		next, offset = i+5, at+f.code[i+2].arg
+		next = i + 5
+		offset = at + f.code[i+2].arg
 	case f.is(i+1, opI64ExtendU, opI32Wrap):
 		next = i + 3
 	}
@@ -341,7 +345,8 @@ func blocksOf(table []uint64) []target {
 func appendJump(b []byte, list []target) []byte {
 	if len(list) > 4 {
 		b = appendS(append(b, opLocalGet, 0, opI32Const), list[0].last)
-		b, list = appendU(append(b, opI32LeU, opBrIf), list[0].label), list[1:]
+		b = appendU(append(b, opI32LeU, opBrIf), list[0].label)
+		list = list[1:]
 	}
 	return appendSearch(b, list, 0)
 }

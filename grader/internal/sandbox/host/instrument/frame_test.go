@@ -79,7 +79,9 @@ func TestFrameBehavesTheSame(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s := program.clone()
-		leaf, callee, i := len(s.bodies)+1, len(s.bodies)+2, len(s.bodies)+3
+		leaf := len(s.bodies) + 1
+		callee := len(s.bodies) + 2
+		i := len(s.bodies) + 3
 		// The callee counts its calls at address 0 and says whether to leave the caller.
 		s.names = append(s.names, "main.sp", "main.leaf", "main.callee", "main.frame")
 		pop := []byte{opGlobalGet, sp, opI32Const, 8, opI32Add, opGlobalSet, sp}
@@ -119,7 +121,8 @@ func TestFrameBehavesTheSame(t *testing.T) {
 				number &= 0xffff
 			}
 		}
-		want, got := end(before), end(after)
+		want := end(before)
+		got := end(after)
 		if !bytes.Equal(got, want) {
 			t.Fatalf("seed %d: the memory differs", seed)
 		}

@@ -78,7 +78,8 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 			s.memory = initialMemory(section)
 		}
 	}
-	if s.table, err = lineTableIn(s.memory); err != nil {
+	s.table, err = lineTableIn(s.memory)
+	if err != nil {
 		return nil, err
 	}
 	described := s.table.functions(len(m.types))
@@ -145,7 +146,8 @@ func (s *Symbols) findData() bool {
 		return ok && !s.startsName(name)
 	}
 	for i := 0; module >= 0 && i < fields; i++ {
-		if s.data = s.memory.number(module + 8*i); !slices.ContainsFunc(s.Functions, lacksName) {
+		s.data = s.memory.number(module + 8*i)
+		if !slices.ContainsFunc(s.Functions, lacksName) {
 			return true
 		}
 	}

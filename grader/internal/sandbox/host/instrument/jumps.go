@@ -78,7 +78,9 @@ func (j *jumps) findTable(in *instruction) {
 	const empty = blockEmpty - 0x80 // as a signed number
 	switch {
 	case j.state == tableUnseen && in.op == opLoop && in.arg == empty:
-		j.state, j.loop, j.loopAt = tableBlocks, len(j.open), int(in.at)
+		j.state = tableBlocks
+		j.loop = len(j.open)
+		j.loopAt = int(in.at)
 	case j.state == tableUnseen && in.op != opLoop, j.state == tableSeen:
 	case j.state == tableBlocks && in.op == opBlock && in.arg == empty:
 		j.blocks++
@@ -103,7 +105,8 @@ func (j *jumps) targetsLoop(label uint64) bool {
 
 // forwardJump returns the replacement for a branch to the loop's head if it is a forward jump.
 func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
-	set, number := j.recent[2], j.recent[1]
+	set := j.recent[2]
+	number := j.recent[1]
 	setsTarget := number.op == opI32Const && set.op == opLocalSet && set.arg == 0
 	if in.op != opBr || !setsTarget {
 		return site{}, false
@@ -119,7 +122,9 @@ func (j *jumps) forwardJump(in *instruction, src []byte) (site, bool) {
 	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
 	endsIf := int(in.end) < len(src) && src[in.end] == opEnd
 	if opensIf && endsIf {
-		s.from, s.to, s.op = int(cond.at), int(in.end)+1, opBrIf
+		s.from = int(cond.at)
+		s.to = int(in.end) + 1
+		s.op = opBrIf
 		s.label--
 	}
 	return s, true

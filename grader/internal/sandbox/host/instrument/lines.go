@@ -91,7 +91,8 @@ func (t lineTable) functions(most int) map[string]int {
 		}
 		return '_'
 	}
-	all, list := map[string]int{}, t.number(tableFunctions)
+	all := map[string]int{}
+	list := t.number(tableFunctions)
 	for i := range min(t.number(tableCount), most) {
 		f := list + t.number(list+8*i+4)
 		all[strings.Map(plain, t.text(t.number(tableNames)+t.number(f+functionName)))] = f
@@ -103,7 +104,8 @@ func (t lineTable) functions(most int) map[string]int {
 func (t lineTable) values(offset, most int) (list []int) {
 	r := reader{b: t.from(t.number(tableValues) + offset)}
 	for value := -1; offset > 0 && len(list) < most; {
-		change, n := int(r.u32()), int(r.u32())
+		change := int(r.u32())
+		n := int(r.u32())
 		atEnd := change == 0 && len(list) > 0 // only the first entry may leave the value as it is
 		if n == 0 || atEnd {
 			break

@@ -32,7 +32,8 @@ func (like *Model) functions() []modelFunction {
 
 	// Both sections have been read or written without an error before.
 	i := slices.IndexFunc(like.original, func(s section) bool { return s.id == secCode })
-	before, after := reader{b: like.original[i].body}, reader{b: like.code}
+	before := reader{b: like.original[i].body}
+	after := reader{b: like.code}
 	list := make([]modelFunction, before.u32())
 	after.u32() // the same count
 	for f := range list {

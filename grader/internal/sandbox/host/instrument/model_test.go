@@ -13,10 +13,14 @@ func withData(s sample, text string) []byte {
 
 func TestAModelChangesNoResult(t *testing.T) {
 	const loop = 3 // main.loop
-	edited, renamed, longer, invalid := program.clone(), program.clone(), program.clone(), program.clone()
+	edited := program.clone()
+	renamed := program.clone()
+	longer := program.clone()
+	invalid := program.clone()
 	edited.bodies[loop] = cat([]byte{opI32Const, 7, opDrop}, program.bodies[loop])
 	renamed.names[loop] = "runtime.other" // the same code, but the runtime gets another check of its fuel
-	longer.names, longer.bodies = append(longer.names, "main.more"), append(longer.bodies, program.bodies[loop])
+	longer.names = append(longer.names, "main.more")
+	longer.bodies = append(longer.bodies, program.bodies[loop])
 	invalid.bodies[loop] = []byte{0xff}
 
 	_, model, err := ModuleLike(withData(program, "a"), 16, nil)

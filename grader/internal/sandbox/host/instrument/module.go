@@ -305,7 +305,9 @@ func (e *MemoryError) Error() string {
 // limitMemory sets the maximum size in the memory section.
 func limitMemory(s section, maxPages uint32) ([]byte, error) {
 	r := reader{b: s.body}
-	n, flags, low := r.u32(), r.byte(), r.u32()
+	n := r.u32()
+	flags := r.byte()
+	low := r.u32()
 	if flags == 1 {
 		r.u32()
 	}

@@ -135,7 +135,8 @@ func (p *prober) atEntry(src []byte, n int) []byte {
 // atBlocks adds a probe to each block of a function. Its jump table says which addresses belong to
 // which block: see jumps.
 func (p *prober) atBlocks(src []byte, function int, lines []Line) (out []byte) {
-	r, in := instructions(src), instruction{}
+	r := instructions(src)
+	in := instruction{}
 	for r.left() > 0 && in.op != opBrTable {
 		r.instruction(&in)
 	}
@@ -170,7 +171,8 @@ func (p *prober) atBlocks(src []byte, function int, lines []Line) (out []byte) {
 func (r *reader) skipBlock() (jumps, computes bool) {
 	var in instruction
 	for depth := 0; depth >= 0 && r.left() > 0; {
-		switch r.instruction(&in); in.op {
+		r.instruction(&in)
+		switch in.op {
 		case opBlock, opLoop, opIf:
 			depth, jumps = depth+1, true
 		case opEnd:

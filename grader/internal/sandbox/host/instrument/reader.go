@@ -96,7 +96,8 @@ func (r *reader) instruction(in *instruction) {
 	case op == opF64Const:
 		r.bytes(8)
 	case op == opPrefix:
-		switch in.arg = int64(r.u32()); {
+		in.arg = int64(r.u32())
+		switch {
 		case in.arg <= 7: // saturating conversions
 		case in.arg == opMemoryCopy:
 			r.bytes(2)
