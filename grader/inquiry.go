@@ -21,7 +21,7 @@ type inquiry struct {
 	limit   func(spent int) int // how much the tape may cost, after earlier ones have cost spent
 	failure *Failure            // gets a note if the inquiry itself goes wrong
 	stacks  bool                // the tape needs those at its end
-	read    func(*exectrace.Tape)
+	read    func(*exectrace.Trace)
 }
 
 func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
@@ -66,7 +66,7 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 // answer records the tapes of some inquiries, and then reads them. The first tapes that it gets name the variables.
 func (t *taper) answer(ctx context.Context, inquiries ...inquiry) {
 	var taped []inquiry
-	var tapes []*exectrace.Tape
+	var tapes []*exectrace.Trace
 	for _, q := range inquiries {
 		limit := q.limit(t.cost)
 		if limit < sampleCost {
@@ -92,7 +92,7 @@ func (t *taper) answer(ctx context.Context, inquiries ...inquiry) {
 }
 
 // inferRoles names the program's variables. If the tapes don't suffice, it records further runs like the first one.
-func (t *taper) inferRoles(ctx context.Context, first inquiry, tapes []*exectrace.Tape) *roles.Roles {
+func (t *taper) inferRoles(ctx context.Context, first inquiry, tapes []*exectrace.Trace) *roles.Roles {
 	known := roles.Infer(tapes, t.program.vocabulary())
 	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
 	simplest := first.test.Part.Tests[0]
@@ -122,7 +122,7 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 		inquiries = append(inquiries, inquiry{
 			test: test, run: &result.Runs[run], until: f.Time, failure: f, stacks: f.Kind == check.Liveness,
 			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
-			read: func(taped *exectrace.Tape) {
+			read: func(taped *exectrace.Trace) {
 				t.program.fill(f, nil, t.causeOf(f, test, taped))
 				f.Steps = diagnosis.AddCode(taped, f.Steps)
 				t.addPaths(f, test, taped)
@@ -132,7 +132,7 @@ func (t *taper) aboutFailures(failed []*TestResult) (inquiries []inquiry) {
 	return inquiries
 }
 
-func (t *taper) causeOf(f *Failure, test *script.Test, taped *exectrace.Tape) *Cause {
+func (t *taper) causeOf(f *Failure, test *script.Test, taped *exectrace.Trace) *Cause {
 	broken := check.Property(f.Property)
 	switch {
 	case f.explained() && !f.hasBadIndex():
@@ -157,7 +157,7 @@ func (t *taper) aboutAdvice(a advisedRun) inquiry {
 		test: a.test, run: a.run, until: a.until(),
 		failure: new(Failure), // nobody sees its notes, so the advice only lacks its line
 		limit:   func(spent int) int { return min(causesCost-spent, floodCost) },
-		read: func(taped *exectrace.Tape) {
+		read: func(taped *exectrace.Trace) {
 			var c *Cause
 			switch v, words := a.violation, t.program.vocabulary(); {
 			case v != nil:

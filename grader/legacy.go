@@ -152,7 +152,7 @@ func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
 	if r.Property == string(check.ApplyOrder) && repeats(&strict) {
 		return &strict
 	}
-	for _, v := range []*schema.Vocabulary{nil, schema.Trusting} {
+	for _, v := range []*schema.Schema{nil, schema.Trusting} {
 		if byNames := strict.withVocabulary(v); repeats(byNames) {
 			return byNames
 		}

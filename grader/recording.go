@@ -22,10 +22,10 @@ type Recording struct {
 
 	program  *Program
 	test     *script.Test
-	spans    []span                                         // of steps whose Changes are known
-	load     func(n int)                                    // adds a span that has step n; nil if none is missing
-	tape     *exectrace.Tape                                // nil without FindLines
-	follow   func(node int, until sim.Time) *exectrace.Tape // records one node; nil without FindLines
+	spans    []span                                          // of steps whose Changes are known
+	load     func(n int)                                     // adds a span that has step n; nil if none is missing
+	tape     *exectrace.Trace                                // nil without FindLines
+	follow   func(node int, until sim.Time) *exectrace.Trace // records one node; nil without FindLines
 	messages []sentMessage
 	decoder  *timeline.Messages
 }
@@ -208,7 +208,7 @@ func (r *Recording) FindLines(ctx context.Context) {
 	}
 	defer taper.close()
 	r.tape = taper.repeat(ctx, r.test, &r.Outcome.Run, extent{until: sim.Never, limit: debuggerCost})
-	r.follow = func(node int, until sim.Time) *exectrace.Tape { return r.tapeOf(ctx, node, until) }
+	r.follow = func(node int, until sim.Time) *exectrace.Trace { return r.tapeOf(ctx, node, until) }
 	for i := range r.Steps {
 		r.addLines(i)
 	}

@@ -49,7 +49,7 @@ type Outcome struct {
 	rollback        bool // see check.Violation
 	struck          *WrongStep
 	strikes         []script.Strike
-	vocabulary      *schema.Vocabulary
+	vocabulary      *schema.Schema
 }
 
 // Repeat runs a test again that had this outcome before, perhaps on another program.

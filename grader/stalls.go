@@ -46,7 +46,7 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 }
 
 // addPaths completes the activity of a failure from a tape of its run.
-func (t *taper) addPaths(f *Failure, test *script.Test, taped *exectrace.Tape) {
+func (t *taper) addPaths(f *Failure, test *script.Test, taped *exectrace.Trace) {
 	if f.Activity == nil || f.isDeadlock() { // the stack of the lock's holder says more than paths
 		return
 	}
@@ -82,7 +82,7 @@ func (t *taper) addPaths(f *Failure, test *script.Test, taped *exectrace.Tape) {
 
 // rankedPaths returns first a path for each line of a cause, which may be nil, then those with the peer, and then the
 // rest. In a stall between two nodes, the first few are relevant enough to show without the others.
-func rankedPaths(taped *exectrace.Tape, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
+func rankedPaths(taped *exectrace.Trace, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
 	withPeer, others := activity.Paths(taped, q)
 	rest := slices.Concat(withPeer, others)
 	for _, l := range cmp.Or(c, new(Cause)).Lines {
@@ -100,7 +100,7 @@ func rankedPaths(taped *exectrace.Tape, q activity.Query, c *Cause) (paths []act
 }
 
 // followCause turns to the server that the cause of a stall is about. The first run could only guess that.
-func (f *Failure) followCause(taped *exectrace.Tape) {
+func (f *Failure) followCause(taped *exectrace.Trace) {
 	if f.Cause == nil || !diagnosis.IsStall(f.Cause) {
 		return
 	}
@@ -198,7 +198,7 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 }
 
 // tapeOf returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.
-func (r *Recording) tapeOf(ctx context.Context, node int, until sim.Time) *exectrace.Tape {
+func (r *Recording) tapeOf(ctx context.Context, node int, until sim.Time) *exectrace.Trace {
 	p := r.program
 	f := r.Test.Failure
 	inRaft := p.lab.Service.Model == "" || p.needsTape(r.Test) || (f != nil && diagnosis.IsSilentRaft(f.Cause))

@@ -78,13 +78,13 @@ type extent struct {
 }
 
 // record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
-func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Tape,
+func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Trace,
 	*sim.Recorder) {
 	return t.recordRun(ctx, test, &RunResult{Seed: seed}, extent{until: until, limit: limit})
 }
 
 // recordRun is like record, and also repeats the run's strike.
-func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, e extent) (*exectrace.Tape, *sim.Recorder) {
+func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, e extent) (*exectrace.Trace, *sim.Recorder) {
 	nodes := test.Servers
 	if t.service || e.only != nil {
 		nodes += test.Clients
@@ -108,7 +108,7 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 }
 
 // repeat returns the tape of a run that had this result, or nil if the probes have changed it.
-func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e extent) *exectrace.Tape {
+func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e extent) *exectrace.Trace {
 	taped, records := t.recordRun(ctx, test, run, e)
 	if records.Hash().String() == run.Hash {
 		return taped

@@ -116,7 +116,7 @@ func causeIn(t *sim.Trace, f *Failure) *Cause {
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
 	}
-	return diagnosis.Find(rec.Tape(), roles.Infer([]*exectrace.Tape{rec.Tape()}, nil), nil, f.symptom())
+	return diagnosis.Find(rec.Tape(), roles.Infer([]*exectrace.Trace{rec.Tape()}, nil), nil, f.symptom())
 }
 
 // failureText returns the Failure of a trace's header.

@@ -24,7 +24,7 @@ func (b *batch) admit(ctx context.Context) error {
 	if err != nil {
 		return &InputError{i18n.Message(err)}
 	}
-	log := append(slices.Clip(b.old.log), &ledger.Fact{Withdrawn: b.fact.Withdrawn})
+	log := append(slices.Clip(b.old.log), &ledger.Entry{Withdrawn: b.fact.Withdrawn})
 	keepCanvasAuthors(log, in)
 
 	for i := range in.Tables {
@@ -47,7 +47,7 @@ func (b *batch) admit(ctx context.Context) error {
 	}
 
 	// Try the input first. Names in Remove may come from it, and it is stored only if it changes something.
-	named := o.Course.roll(append(log, &ledger.Fact{Input: in}))
+	named := o.Course.roll(append(log, &ledger.Entry{Input: in}))
 	gone, err := leaving(named, o.Remove, o.OnlyThese)
 	if err = cmp.Or(named.Twice, err); err != nil {
 		return &InputError{i18n.Message(err)}

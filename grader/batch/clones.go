@@ -23,7 +23,7 @@ func (b *batch) readClones(ctx context.Context, log ledger.Log, in *ledger.Input
 	var submitted map[string][]string
 	if slices.ContainsFunc(in.Tables, namesCommits) {
 		trial := *in // an input must not change after a roll has seen it
-		submitted = b.o.Course.roll(append(slices.Clip(log), &ledger.Fact{Input: &trial})).Commits
+		submitted = b.o.Course.roll(append(slices.Clip(log), &ledger.Entry{Input: &trial})).Commits
 	}
 
 	var all []ledger.Attempt

@@ -152,7 +152,7 @@ func (e *eraser) means(name any) bool {
 
 // result returns the folder without the student.
 func (e *eraser) result() (*folder, error) {
-	now, err := e.rewrite(ledger.Fact{})
+	now, err := e.rewrite(ledger.Entry{})
 	if err != nil {
 		return nil, err
 	}
@@ -166,16 +166,16 @@ func (e *eraser) result() (*folder, error) {
 	if len(namesakes) == 0 {
 		return now, nil
 	}
-	return e.rewrite(ledger.Fact{Namesakes: namesakes})
+	return e.rewrite(ledger.Entry{Namesakes: namesakes})
 }
 
 // rewrite returns the folder without the student, and with one more fact.
-func (e *eraser) rewrite(next ledger.Fact) (*folder, error) {
+func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	index := 0
 	gone := e.ownSubmissions()
 	sources := e.names.sources(e.log, e.owns)
 	var failure error
-	log := e.log.Rewrite(next, func(f *ledger.Fact) {
+	log := e.log.Rewrite(next, func(f *ledger.Entry) {
 		if f.Input != nil {
 			e.removeFromInput(f, index)
 		}
@@ -230,7 +230,7 @@ func (e *eraser) ownSubmissions() map[string]bool {
 }
 
 // removeFromInput removes the student from the input of a fact. A teammate becomes the author of a shared attempt.
-func (e *eraser) removeFromInput(f *ledger.Fact, index int) {
+func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	in := f.Input.Without(e.isStudent)
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
 	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool { return e.names.MatchString(u.Path + " " + u.Reason.En) })

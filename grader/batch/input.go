@@ -134,12 +134,12 @@ func (c *Class) input() *ledger.Input {
 }
 
 // unread returns the class as a fact without reading any code. All submissions count as different.
-func (c *Class) unread() *ledger.Fact {
+func (c *Class) unread() *ledger.Entry {
 	in := c.input()
 	for i := range in.Attempts {
 		in.Attempts[i].Submission = strconv.Itoa(i)
 	}
-	return &ledger.Fact{Input: in, Removed: c.removed}
+	return &ledger.Entry{Input: in, Removed: c.removed}
 }
 
 // setStudents lists the students of a roll with their last attempts.

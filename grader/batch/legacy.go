@@ -91,7 +91,7 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 // importManifest returns the log with a fact for a batch.json that an earlier release wrote.
 func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
 	f := m.fact()
-	if slices.ContainsFunc(log, func(x *ledger.Fact) bool { return x.Imported == f.Imported }) {
+	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == f.Imported }) {
 		return log
 	}
 	// If there are facts, the earlier release has used the folder after them, so its results are the latest.
@@ -101,12 +101,12 @@ func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
 }
 
 // fact converts the manifest of an earlier release.
-func (m *Manifest) fact() ledger.Fact {
+func (m *Manifest) fact() ledger.Entry {
 	results := &ledger.Results{Spec: indented(m.Spec), Keys: make(map[string]string)}
 	for _, e := range m.Entries {
 		results.Keys[e.Submission] = e.Key
 	}
-	return ledger.Fact{Imported: ledger.Hash(indented(m)), Input: settled(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
+	return ledger.Entry{Imported: ledger.Hash(indented(m)), Input: settled(m.Entries, cmp.Or(m.Class, &Class{})), Results: results}
 }
 
 // hadRules reports whether the folder's grades have a deadline or an exception.

@@ -68,7 +68,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 	}
 	taken = append(taken, old.log.Retake(logs)...)
 
-	log := old.log.Hold(ledger.Fact{Home: home}, taken, time.Now())
+	log := old.log.Hold(ledger.Entry{Home: home}, taken, time.Now())
 	n := 0
 	wanted := referenced(log, spec)
 	for _, other := range others {
@@ -79,7 +79,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 		}
 	}
 	if empty {
-		log = old.log.Hold(ledger.Fact{Home: home, Removed: removedEverywhere(new(Course).roll(log), others)}, taken, time.Now())
+		log = old.log.Hold(ledger.Entry{Home: home, Removed: removedEverywhere(new(Course).roll(log), others)}, taken, time.Now())
 	}
 	if err := log.Save(s.factsDir()); err != nil {
 		return n, err

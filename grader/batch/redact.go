@@ -92,7 +92,7 @@ func (r *redactor) sources(log ledger.Log, gone func(ledger.Attempt) bool) map[s
 }
 
 // redact removes the names from the paths in a copy of a fact, whose Input must be a copy too.
-func (r *redactor) redact(f *ledger.Fact, sources map[string]string) {
+func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
 	f.Home = r.path(f.Home, "")
 	f.From, f.Withdrawn = slices.Clone(f.From), slices.Clone(f.Withdrawn)
 	for i, dir := range f.From {

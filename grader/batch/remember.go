@@ -25,7 +25,7 @@ func (s *Store) Course() (*Course, error) {
 			"合并的文件夹使用了不同的课程文件：%s 和 %s。请指定对所有人生效的那一个：--course FILE", all[0].Source, all[1].Source)
 	case len(all) == 1:
 		return s.storedCourse(s.located(log, all[0]))
-	case slices.ContainsFunc(log, func(f *ledger.Fact) bool { return f.LostCourse }):
+	case slices.ContainsFunc(log, func(f *ledger.Entry) bool { return f.LostCourse }):
 		return nil, i18n.Errorf(
 			"%s was graded with a course file, but doesn't contain it. Add --course FILE once, and the folder keeps it",
 			"%s 评分时使用了课程文件，但文件夹里没有保存它。请加上一次 --course FILE，之后文件夹会记住", s.dir)
@@ -35,7 +35,7 @@ func (s *Store) Course() (*Course, error) {
 
 // located returns a course file with its new path, if it has moved along with the results folder.
 func (s *Store) located(log ledger.Log, c *ledger.Course) *ledger.Course {
-	fact := log[slices.IndexFunc(log, func(f *ledger.Fact) bool { return f.Course == c })]
+	fact := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
 	moved := *c
 	moved.Source = ledger.Moved(c.Source, fact.Home, absolute(s.dir))
 	if _, err := os.Stat(moved.Source); err != nil {

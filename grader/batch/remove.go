@@ -40,7 +40,7 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 		return slices.Contains(gone, found)
 	}
 	class.Students, class.found = slices.DeleteFunc(class.Students, out), slices.DeleteFunc(class.found, out)
-	f, err := s.derive(log.Add(ledger.Fact{Removed: class.removed}, time.Now()), course)
+	f, err := s.derive(log.Add(ledger.Entry{Removed: class.removed}, time.Now()), course)
 	if err != nil {
 		return nil, err
 	}

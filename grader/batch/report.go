@@ -39,7 +39,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err != nil {
 		return nil, err
 	}
-	f.log = f.log.Add(ledger.Fact{Home: absolute(s.dir), Course: course}, time.Now())
+	f.log = f.log.Add(ledger.Entry{Home: absolute(s.dir), Course: course}, time.Now())
 	if err := f.save(); err != nil {
 		return nil, err
 	}

@@ -148,7 +148,7 @@ type batch struct {
 	pinned bool        // the folder's results and settings stay
 
 	old, now *folder               // without and with this batch
-	fact     ledger.Fact           // what this batch adds
+	fact     ledger.Entry          // what this batch adds
 	given    map[string]*Rejection // its submissions; nil for those that could be read
 	byKey    map[string]*grading   // what this shard has to grade
 

@@ -200,7 +200,7 @@ func (h history) addTo(store *batch.Store, own *batch.Record) error {
 			in.Attempts = append(in.Attempts, member)
 		}
 		keys := map[string]string{hash: r.Key}
-		log = log.Add(ledger.Fact{Input: in, Results: &ledger.Results{Spec: current.Results.Spec, Keys: keys}}, time.Time{})
+		log = log.Add(ledger.Entry{Input: in, Results: &ledger.Results{Spec: current.Results.Spec, Keys: keys}}, time.Time{})
 	}
 	return log.Save(dir)
 }

@@ -20,7 +20,7 @@ import (
 type runWithVocabulary struct {
 	*grader.Outcome
 	records    []sim.Record
-	vocabulary *schema.Vocabulary
+	vocabulary *schema.Schema
 }
 
 func observedRun(t *testing.T, files source) (w runWithVocabulary) {
@@ -46,7 +46,7 @@ func observedRun(t *testing.T, files source) (w runWithVocabulary) {
 }
 
 // reading returns what a vocabulary says about each call, without the names.
-func (w runWithVocabulary) reading(v *schema.Vocabulary) (lines []string) {
+func (w runWithVocabulary) reading(v *schema.Schema) (lines []string) {
 	calls := schema.NewCalls(v)
 	for i := range w.records {
 		c := calls.Watch(&w.records[i], i+1)

@@ -14,8 +14,8 @@ import (
 // Format is the version of a Fact's JSON form. Format 1 has fewer fields, and is read as it is.
 const Format = 2
 
-// A Fact is what one command added to a results folder.
-type Fact struct {
+// A Entry is what one command added to a results folder.
+type Entry struct {
 	Format   int       `json:"format"`
 	Received time.Time `json:"received,omitzero"` // orders the facts
 	// After names the latest facts before this one, so that Read notices a missing file.
@@ -42,7 +42,7 @@ type Fact struct {
 	Namesakes map[string]Person `json:"namesakes,omitempty"`
 	// Holds has other facts by their names, and replaces the files with those names. So a merge or an
 	// erasure changes many facts by writing one file.
-	Holds map[string]*Fact `json:"holds,omitempty"`
+	Holds map[string]*Entry `json:"holds,omitempty"`
 
 	// LostCode means that a download of the command is withdrawn. Its tables are still about that download,
 	// and not about earlier ones. Log.InForce sets it.

@@ -162,7 +162,7 @@ func (l Log) Everything() (all Log) {
 		for i := range in.Tables {
 			in.Tables[i].List = false
 		}
-		all = append(all, &Fact{Input: in})
+		all = append(all, &Entry{Input: in})
 	}
 	return all
 }
@@ -225,9 +225,9 @@ func (l Log) resolve() *resolution {
 // correct puts a table of the next fact in the place of its earlier version, unless it is about other code
 // than that version. Instructors overwrite the same file each week. A new export of a grade book corrects
 // nothing, but one that was edited does. correct reports whether the table was a correction.
-func (r *resolution) correct(next *Fact, list *File, newCode, undated bool) bool {
-	var old *File      // the latest version that the table can replace
-	var places []*Fact // each fact that has this version
+func (r *resolution) correct(next *Entry, list *File, newCode, undated bool) bool {
+	var old *File       // the latest version that the table can replace
+	var places []*Entry // each fact that has this version
 	downloads := next.Input.downloads()
 	found := false // a version that came with one of the downloads
 	for _, f := range slices.Backward(r.log) {
@@ -331,11 +331,11 @@ func corrected(old, list *File, fact int) *File {
 
 // Repeats reports whether an earlier command had the same input, and passing it again corrects nothing.
 func (l Log) Repeats(in *Input) bool {
-	r := append(slices.Clip(l), &Fact{Input: in}).resolve()
+	r := append(slices.Clip(l), &Entry{Input: in}).resolve()
 	if in.Files() == nil {
 		return true
 	}
-	return !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Fact) bool {
+	return !r.corrected && slices.ContainsFunc(r.log[:len(l)], func(f *Entry) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
 		sameHistory := func(a, b Attempt) bool { return a.Committed.Equal(b.Committed) && a.WorkTree == b.WorkTree }
 		return slices.EqualFunc(f.Input.Files(), in.Files(), sameFile) &&

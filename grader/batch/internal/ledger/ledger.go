@@ -27,7 +27,7 @@ import (
 )
 
 // Log is a list of facts, the oldest first.
-type Log []*Fact
+type Log []*Entry
 
 // Hash returns the SHA-256 of b in hex.
 func Hash(b []byte) string {
@@ -58,7 +58,7 @@ func Read(dir string) (Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	byID := make(map[string]*Fact)
+	byID := make(map[string]*Entry)
 	needed := strings.Fields(string(latest))
 	for _, f := range files {
 		byID[f.id] = f
@@ -100,7 +100,7 @@ func readFiles(dir string) (files Log, err error) {
 		if err != nil {
 			return nil, err
 		}
-		f := &Fact{id: id}
+		f := &Entry{id: id}
 		readable := json.Unmarshal(b, f) == nil && f.Format >= 1 && f.Format <= Format
 		if Hash(b) != id || !holdsFacts(f) {
 			return nil, i18n.Errorf("%s is damaged or was edited. Restore it from a backup", "%s 已损坏或被改动过。请从备份中恢复", name)
@@ -116,7 +116,7 @@ func readFiles(dir string) (files Log, err error) {
 
 var isName = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-func holdsFacts(f *Fact) bool {
+func holdsFacts(f *Entry) bool {
 	for id, held := range f.Holds {
 		if held == nil || !isName(id) {
 			return false
@@ -125,11 +125,11 @@ func holdsFacts(f *Fact) bool {
 	return true
 }
 
-func compare(a, b *Fact) int { return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id)) }
+func compare(a, b *Entry) int { return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id)) }
 
 // Add returns the log with one more fact, unless that is empty. The fact is the last one even if a clock
 // was wrong.
-func (l Log) Add(f Fact, now time.Time) Log {
+func (l Log) Add(f Entry, now time.Time) Log {
 	if f.empty() {
 		return l
 	}
@@ -143,7 +143,7 @@ func (l Log) Add(f Fact, now time.Time) Log {
 }
 
 // empty reports whether storing the fact would change nothing.
-func (f *Fact) empty() bool {
+func (f *Entry) empty() bool {
 	adds := f.Input != nil || f.Course != nil || f.Results != nil
 	return !adds && len(f.Removed)+len(f.Restored)+len(f.Withdrawn)+len(f.Holds) == 0
 }
@@ -163,19 +163,19 @@ func (l Log) latest() (ids []string) {
 }
 
 // Hold is like Add for a fact that holds others. They replace the facts with the same names.
-func (l Log) Hold(f Fact, facts Log, now time.Time) Log {
-	f.Holds = make(map[string]*Fact)
+func (l Log) Hold(f Entry, facts Log, now time.Time) Log {
+	f.Holds = make(map[string]*Entry)
 	for _, held := range facts {
 		held.Holds, held.data, f.Holds[held.id] = nil, nil, held
 	}
-	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Fact) bool { return f.Holds[x.id] != nil }), facts...)
+	all := append(slices.DeleteFunc(slices.Clone(l), func(x *Entry) bool { return f.Holds[x.id] != nil }), facts...)
 	slices.SortFunc(all, compare)
 	return all.Add(f, now)
 }
 
 // Rewrite returns the log after edit has changed a copy of each fact, and with next added. edit must replace
 // what the copy points to, and not change it. Save then removes all earlier files.
-func (l Log) Rewrite(next Fact, edit func(*Fact), now time.Time) Log {
+func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	var all Log
 	for _, f := range l {
 		g := *f
@@ -211,7 +211,7 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 		if known[f.id] || known[f.Imported] {
 			continue
 		}
-		g := &Fact{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
+		g := &Entry{Format: f.Format, Received: f.Received, From: append([]string{from}, f.From...), Imported: f.Imported, Input: f.Input, Results: f.Results, id: f.id,
 			Withdrawn: slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w Withdrawal) bool { return own[w.Fact] })}
 		if courses {
 			g.Course = f.Course

@@ -4,11 +4,11 @@ package ledger
 // change the grades in an older results folder.
 
 // Legacy reports whether the fact has format 1. That release gave some inputs another meaning, which they keep.
-func (f *Fact) Legacy() bool { return f.Format == 1 }
+func (f *Entry) Legacy() bool { return f.Format == 1 }
 
 // correctsBooks reports whether an edited grade book in the fact can replace its earlier version.
-func (f *Fact) correctsBooks() bool { return !f.Legacy() }
+func (f *Entry) correctsBooks() bool { return !f.Legacy() }
 
 // dropRestored is for a fact whose whole input is withdrawn. Format 1 stored whom that input brought back, and
 // the list must not outlive it.
-func (f *Fact) dropRestored() { f.Restored = nil }
+func (f *Entry) dropRestored() { f.Restored = nil }

@@ -12,24 +12,24 @@ import (
 // releases before it wrote only batch.json.
 
 // imported reports whether a fact was made from a batch.json. Its tables are not the instructor's files.
-func imported(f *ledger.Fact) bool { return f.Imported != "" }
+func imported(f *ledger.Entry) bool { return f.Imported != "" }
 
 // storesRestored reports whether a fact lists the students whom it brings back, so that its input doesn't decide.
-func storesRestored(f *ledger.Fact) bool { return f.Legacy() }
+func storesRestored(f *ledger.Entry) bool { return f.Legacy() }
 
 // keepsUnlisted reports whether the students whom a fact's class list no longer has keep their group, and their
 // extension for an earlier part.
-func keepsUnlisted(f *ledger.Fact) bool { return f.Legacy() }
+func keepsUnlisted(f *ledger.Entry) bool { return f.Legacy() }
 
 // backdatesTeams reports whether a student's first group applies to earlier attempts, even if it came with new code.
-func backdatesTeams(f *ledger.Fact) bool { return f.Legacy() }
+func backdatesTeams(f *ledger.Entry) bool { return f.Legacy() }
 
 // repeatCorrectsTeams reports whether a repeated download gets the current teams, even without a table of teams.
-func repeatCorrectsTeams(f *ledger.Fact) bool { return f.Legacy() }
+func repeatCorrectsTeams(f *ledger.Entry) bool { return f.Legacy() }
 
 // correctsLastAttempt reports whether a time in a fact's class list corrects the last of several sorted attempts.
 // In release 47a1d1d5 it did. That stays if it leaves the order alone.
-func correctsLastAttempt(f *ledger.Fact, st statement, all []*Attempt) bool {
+func correctsLastAttempt(f *ledger.Entry, st statement, all []*Attempt) bool {
 	n := len(all)
 	return n > 1 && f.Legacy() && st.at.After(all[n-2].when.at)
 }

@@ -40,7 +40,7 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 }
 
 // restore brings back the removed students whom a command's files name. A merge brings back nobody.
-func (b *builder) restore(f *ledger.Fact, named []*mention) {
+func (b *builder) restore(f *ledger.Entry, named []*mention) {
 	b.restored = nil
 	if storesRestored(f) || f.From != nil || imported(f) {
 		return
@@ -53,7 +53,7 @@ func (b *builder) restore(f *ledger.Fact, named []*mention) {
 }
 
 // leaveOut turns the OnlyThese of the last fact into removals.
-func (b *builder) leaveOut(f *ledger.Fact, named []*mention) {
+func (b *builder) leaveOut(f *ledger.Entry, named []*mention) {
 	if !f.OnlyThese {
 		return
 	}

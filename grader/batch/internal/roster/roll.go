@@ -155,7 +155,7 @@ func (b *builder) mention(p ledger.Person) *mention {
 
 // read registers the people in an input, and returns those whom it enrolls. Attempts come first, because the
 // first mention provides the ID.
-func (b *builder) read(f *ledger.Fact) (named []*mention) {
+func (b *builder) read(f *ledger.Entry) (named []*mention) {
 	var given []*mention
 	in := f.Input
 	downloads := make(map[string]string)
@@ -236,7 +236,7 @@ func (b *builder) read(f *ledger.Fact) (named []*mention) {
 }
 
 // placeOf returns a path together with its folder, because merged folders may have used the same paths.
-func placeOf(f *ledger.Fact, source string) string {
+func placeOf(f *ledger.Entry, source string) string {
 	return strings.Join(append([]string{source}, f.From...), "\x00")
 }
 

@@ -315,7 +315,7 @@ func (b *builder) followsUp(st statement, a *Attempt) bool {
 	}
 
 	hasNoTable := a.System == lms.Canvas || filepath.Base(a.Source) == a.FileName()
-	inputBetween := slices.ContainsFunc(b.log[a.arrived+1:st.fact], func(f *ledger.Fact) bool { return f.Input != nil })
+	inputBetween := slices.ContainsFunc(b.log[a.arrived+1:st.fact], func(f *ledger.Entry) bool { return f.Input != nil })
 	return hasNoTable && !inputBetween
 }
 

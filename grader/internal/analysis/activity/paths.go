@@ -31,7 +31,7 @@ type Query struct {
 
 // A reader answers a Query.
 type reader struct {
-	*exectrace.Tape
+	*exectrace.Trace
 	Query
 	weights   map[*exectrace.Statement]weight
 	constants constants
@@ -74,9 +74,9 @@ func (g *group) varyingPeers() (peers []int) {
 
 // Paths returns the paths that exchange messages with the query's Peer, and all others. In both lists, the most
 // frequent path comes first.
-func Paths(t *exectrace.Tape, q Query) (withPeer, others []Path) {
+func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	r := &reader{
-		Tape: t, Query: q, weights: weigh(t.Code), constants: findConstants(t.Code), boots: bootsOf(t, q.Node),
+		Trace: t, Query: q, weights: weigh(t.Code), constants: findConstants(t.Code), boots: bootsOf(t, q.Node),
 		decoded: map[string]payload.Value{},
 	}
 	for _, g := range r.groups() {
@@ -93,7 +93,7 @@ func (r *reader) groups() (groups []*group) {
 	from := r.Since(r.From)
 	to := r.Since(r.To + 1)
 	byKey := map[string]*group{}
-	for _, u := range turnsOf(r.Tape, r.Node) {
+	for _, u := range turnsOf(r.Trace, r.Node) {
 		earlier := u.positions[len(u.positions)-1] < from
 		if u.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(u))) {
 			continue

@@ -33,7 +33,7 @@ func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgRe
 
 // A splitter divides the statements of one node into turns.
 type splitter struct {
-	*exectrace.Tape
+	*exectrace.Trace
 	turns    []*turn
 	open     map[int32]*turn   // by goroutine
 	job      map[int32][]*turn // since the goroutine's last reply: the kit reuses it for further handlers
@@ -52,9 +52,9 @@ type frame struct {
 }
 
 // turnsOf returns the turns of a node, in the order in which they begin.
-func turnsOf(t *exectrace.Tape, node int) []*turn {
+func turnsOf(t *exectrace.Trace, node int) []*turn {
 	s := &splitter{
-		Tape: t, open: map[int32]*turn{}, job: map[int32][]*turn{}, previous: map[frame]*exectrace.Statement{},
+		Trace: t, open: map[int32]*turn{}, job: map[int32][]*turn{}, previous: map[frame]*exectrace.Statement{},
 		messages: map[uint64]*sim.Record{}, callers: map[uint64]*turn{}, observer: map[int32]bool{},
 	}
 	for at, m := range t.Marks {

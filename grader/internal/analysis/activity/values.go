@@ -162,7 +162,7 @@ func (r *reader) lastBoot(at int) int {
 	return r.boots[i-1]
 }
 
-func bootsOf(t *exectrace.Tape, node int) (positions []int) {
+func bootsOf(t *exectrace.Trace, node int) (positions []int) {
 	for at := range t.Marks {
 		if rec := t.Record(at); rec != nil && rec.Kind == sim.RecBoot && rec.Node == node {
 			positions = append(positions, at)

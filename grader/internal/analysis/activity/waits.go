@@ -91,7 +91,7 @@ func stateOf(state string, s *exectrace.Statement) i18n.Text {
 
 // FinalWaits returns the Waits of a node at the end of a tape, after the background goroutines that have ended.
 // It returns nil if the tape has no stacks of that node.
-func FinalWaits(t *exectrace.Tape, node int) []Wait {
+func FinalWaits(t *exectrace.Trace, node int) []Wait {
 	if t.Stacks[node] == "" {
 		return nil
 	}
@@ -101,7 +101,7 @@ func FinalWaits(t *exectrace.Tape, node int) []Wait {
 
 // ended returns the go statements of a server's constructor whose goroutines have all ended. Other goroutines end
 // all the time.
-func ended(t *exectrace.Tape, node int) (waits []Wait) {
+func ended(t *exectrace.Trace, node int) (waits []Wait) {
 	boot := slices.Max(append(bootsOf(t, node), 0))
 	var constructor int32
 	var starts []*exectrace.Statement

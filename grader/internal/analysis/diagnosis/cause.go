@@ -146,7 +146,7 @@ type Symptom struct {
 }
 
 // Find returns the cause of a failure that a tape shows, or nil.
-func Find(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, s Symptom) *Cause {
+func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
 	r := newReplay(t, known, v, tapeRules)
 	r.play()
 	f, sure := r.choose(s)
@@ -197,7 +197,7 @@ func (r *replay) variableIn(c *Cause) (read string) {
 }
 
 // FindLinked is like Find, but returns nil instead of a step that may be unrelated.
-func FindLinked(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, s Symptom) *Cause {
+func FindLinked(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
 	if c := Find(t, known, v, s); c != nil && c.Kind != kindUnrelated {
 		return c
 	}

@@ -68,7 +68,7 @@ func ignoredCall(s *statement) string {
 
 // stateTypeOf returns the type of the struct at a path in the server: the one with the fewest fields that has all of
 // its variables. Without such a struct, it returns "".
-func stateTypeOf(t *exectrace.Tape, path string) (found string) {
+func stateTypeOf(t *exectrace.Trace, path string) (found string) {
 	for _, name := range slices.Sorted(maps.Keys(t.Structs)) {
 		lacks := func(v variable) bool {
 			rest, within := strings.CutPrefix(string(v.List()), path)

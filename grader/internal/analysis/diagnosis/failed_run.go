@@ -23,7 +23,7 @@ type Setting struct {
 	Violation  *check.Violation
 	Timeline   *timeline.Timeline
 	Messages   *timeline.Messages
-	Vocabulary *schema.Vocabulary
+	Vocabulary *schema.Schema
 	Files      []callgraph.File
 
 	Servers, Clients int

@@ -12,7 +12,7 @@ import (
 
 // BadIndex explains a panic with an index that is out of range. stop is the result of Stopped. If the server has
 // damaged its log before and panics while it reads that, the step is the cause. Otherwise, the result is stop with a line that has led to the index.
-func BadIndex(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, stop *Cause) *Cause {
+func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Cause) *Cause {
 	r := newReplay(t, known, v, wrongSteps)
 	r.play()
 	if t.Full {

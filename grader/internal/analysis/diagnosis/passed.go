@@ -13,7 +13,7 @@ import (
 )
 
 // Locate returns one of the observer's steps with its lines, or nil if the tape has none for it.
-func Locate(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, step observer.WrongStep) *Cause {
+func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step observer.WrongStep) *Cause {
 	r := newReplay(t, known, v, tapeRules)
 	lines := r.blameStep(step)
 	if lines == nil {
@@ -73,7 +73,7 @@ func (r *replay) grantAt(server int, time sim.Time) blame {
 }
 
 // FindWaste returns a step with lines that wastes messages again and again, or nil.
-func FindWaste(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary) *Cause {
+func FindWaste(t *exectrace.Trace, known *roles.Roles, v *schema.Schema) *Cause {
 	r := newReplay(t, known, v, tapeRules)
 	r.play()
 	f := first(r.findings, []topic{wasteful})

@@ -21,10 +21,10 @@ type (
 
 // A replay goes through a tape, and shows each moment to the rules.
 type replay struct {
-	*exectrace.Tape
+	*exectrace.Trace
 	*roles.Roles
 	rules      []*rule
-	vocabulary *schema.Vocabulary
+	vocabulary *schema.Schema
 	now        int // position
 	observer   *observer.Observer
 	calls      *schema.Calls
@@ -73,9 +73,9 @@ type wrongStep struct {
 // longestPause is longer than the simulation holds up a goroutine, in ms, except in a long hold.
 const longestPause = 50
 
-func newReplay(t *exectrace.Tape, known *roles.Roles, v *schema.Vocabulary, rules []*rule) *replay {
+func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules []*rule) *replay {
 	r := &replay{
-		Tape: t, Roles: known, rules: rules, vocabulary: v,
+		Trace: t, Roles: known, rules: rules, vocabulary: v,
 		observer: observer.For(t.Servers, v), calls: schema.NewCalls(v), starts: roles.NewStarts(),
 		offices: map[int64]*office{}, committed: map[int64]int64{}, snapshots: roles.HasSnapshots(t),
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
@@ -366,7 +366,7 @@ func (r *replay) stateAt(server, at int) state {
 	number := func(v variable) int64 { return r.Number(server, v, at) }
 	return state{
 		at: at, term: number(r.Term), vote: number(r.Vote), commit: number(r.Commit),
-		leads: r.Role != "" && number(r.Role) == r.Leader, log: r.Layout.Read(r.Tape, server, at, r.snapshots),
+		leads: r.Role != "" && number(r.Role) == r.Leader, log: r.Layout.Read(r.Trace, server, at, r.snapshots),
 	}
 }
 

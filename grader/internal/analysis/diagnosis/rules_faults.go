@@ -92,7 +92,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 
 // Deadlock returns what the goroutine that holds a lock has done last, or nil. dump begins with the locks that
 // the server holds.
-func Deadlock(t *exectrace.Tape, dump string, server int) *Cause {
+func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	locks, _, _ := strings.Cut(dump, "\n\n")
 	held := places(t.Code, locks, i18n.Text{}, server, 0)
 	if held == nil || t.Full || !strings.Contains(locks, " held for ") {

@@ -521,7 +521,7 @@ func TestDamagedRunsCauseNoPanic(t *testing.T) {
 				rec.Watch(&r)
 			}
 			for _, p := range []check.Property{check.ElectionSafety, check.StateMachineSafety, check.Agreement} {
-				Find(rec.Tape(), roles.Infer([]*exectrace.Tape{rec.Tape()}, nil), nil, Symptom{p, 0})
+				Find(rec.Tape(), roles.Infer([]*exectrace.Trace{rec.Tape()}, nil), nil, Symptom{p, 0})
 			}
 		}
 	}

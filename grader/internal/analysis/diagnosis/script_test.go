@@ -316,7 +316,7 @@ func (s *script) compact(n int, index int64) {
 func (s *script) violate() { s.Watch(&sim.Record{T: s.now, Kind: sim.RecViolation}) }
 
 // correctRun has an election, commands, snapshots and a restart.
-func correctRun() *exectrace.Tape {
+func correctRun() *exectrace.Trace {
 	s := newScript()
 	s.elect(0, 2, 1)
 	s.agree()
@@ -334,5 +334,5 @@ func correctRun() *exectrace.Tape {
 }
 
 func scriptRoles() *roles.Roles {
-	return roles.Infer([]*exectrace.Tape{correctRun(), correctRun()}, nil)
+	return roles.Infer([]*exectrace.Trace{correctRun(), correctRun()}, nil)
 }

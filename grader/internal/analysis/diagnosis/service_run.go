@@ -33,7 +33,7 @@ func ExplainsService(broken check.Property) bool {
 
 // FindInService returns the cause of a service's failure, or nil. The tape must have the clients and the maps, and
 // none of Raft's statements.
-func FindInService(t *exectrace.Tape, s ServiceSymptom) *Cause {
+func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	run := newServiceRun(t, s)
 	for _, rule := range serviceRules {
 		f := rule.served(serviceJudge{run, rule})
@@ -94,7 +94,7 @@ var operationNames = map[string]string{
 	"get": "Get", "put": "Put", "append": "Append", "testandset": "TestAndSet", "acquire": "Acquire", "release": "Release",
 }
 
-func newServiceRun(t *exectrace.Tape, s ServiceSymptom) *serviceRun {
+func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(), firstSnapshot: -1}
 	current := map[int]*clientOp{}
 	requests := map[uint64]*clientOp{}

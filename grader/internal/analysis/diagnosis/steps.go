@@ -19,7 +19,7 @@ import (
 
 // AddCode returns the steps of a timeline with their lines, and with what they have changed. Steps after the end of
 // the tape stay as they are.
-func AddCode(t *exectrace.Tape, steps []timeline.TimelineEvent) []timeline.TimelineEvent {
+func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.TimelineEvent {
 	r := newReplay(t, new(roles.Roles), nil, nil)
 	steps = slices.Clone(steps)
 	for i, step := range steps {

@@ -6,7 +6,7 @@ import (
 )
 
 func TestFormatDoesNotShowNilAsZero(t *testing.T) {
-	taped := Tape{
+	taped := Trace{
 		kinds:    map[Variable]reflect.Kind{"term": reflect.Int, "vote": reflect.Int},
 		optional: map[Variable]bool{"vote": true},
 	}

@@ -46,7 +46,7 @@ type Change struct {
 const changed Variable = "[]"
 
 // Changes returns the changes in the maps of all servers, in their order. See Recorder.Maps.
-func (t *Tape) Changes() (list []Change) {
+func (t *Trace) Changes() (list []Change) {
 	for server := range t.Servers {
 		for _, v := range t.history[variableOf{server, changed}] {
 			c := t.changes[v.Element(0)]

@@ -21,7 +21,7 @@ type Recorder struct {
 	// Stacks makes it collect the stacks of all goroutines at the end, unless the tape is full by then.
 	Stacks bool
 
-	tape            Tape
+	tape            Trace
 	until           sim.Time
 	limit           int
 	cost, otherCost int
@@ -48,7 +48,7 @@ const (
 
 // NewRecorder returns a Recorder that stops at a violation, after a time, or at a limit for its Cost.
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
-	t := Tape{
+	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
 		history: map[variableOf][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
 	}
@@ -62,7 +62,7 @@ func (r *Recorder) Cost() int { return r.cost + r.otherCost }
 func (r *Recorder) Full() bool { return r.tape.Full }
 
 // Tape returns the tape after the run.
-func (r *Recorder) Tape() *Tape { return &r.tape }
+func (r *Recorder) Tape() *Trace { return &r.tape }
 
 // Wrap returns the factory for the run. factory must be for a module with probes.
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {

@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Tape is a run as a list of marks. A position is an index of that list, and -1 stands for none.
-type Tape struct {
+// A Trace is a run as a list of marks. A position is an index of that list, and -1 stands for none.
+type Trace struct {
 	*Code
 	Servers   int
 	Marks     []Mark
@@ -100,13 +100,13 @@ func (v Version) Element(i int) int64 {
 
 // Versions returns the values that a variable has had up to a position. The first one after each start is
 // that from the end of Make.
-func (t *Tape) Versions(server int, v Variable, at int) []Version {
+func (t *Trace) Versions(server int, v Variable, at int) []Version {
 	h := t.history[variableOf{server, v}]
 	return h[:sort.Search(len(h), func(i int) bool { return h[i].At > at })]
 }
 
 // Version returns the value of a variable at a position. If it has none, At is -1.
-func (t *Tape) Version(server int, v Variable, at int) Version {
+func (t *Trace) Version(server int, v Variable, at int) Version {
 	if h := t.Versions(server, v, at); len(h) > 0 {
 		return h[len(h)-1]
 	}
@@ -114,12 +114,12 @@ func (t *Tape) Version(server int, v Variable, at int) Version {
 }
 
 // Number returns the value of a variable that isn't a list.
-func (t *Tape) Number(server int, v Variable, at int) int64 {
+func (t *Trace) Number(server int, v Variable, at int) int64 {
 	return t.Version(server, v, at).Element(0)
 }
 
 // Statement returns the statement at a position, or nil.
-func (t *Tape) Statement(at int) *Statement {
+func (t *Trace) Statement(at int) *Statement {
 	if at < 0 || t.Marks[at].Kind != Ran {
 		return nil
 	}
@@ -127,7 +127,7 @@ func (t *Tape) Statement(at int) *Statement {
 }
 
 // Record returns the record at a position, or nil.
-func (t *Tape) Record(at int) *sim.Record {
+func (t *Trace) Record(at int) *sim.Record {
 	if at < 0 || t.Marks[at].Kind != Recorded {
 		return nil
 	}
@@ -135,13 +135,13 @@ func (t *Tape) Record(at int) *sim.Record {
 }
 
 // Broke reports whether the run has broken a property right after the record at a position.
-func (t *Tape) Broke(at int) bool {
+func (t *Trace) Broke(at int) bool {
 	last := t.records[len(t.records)-1]
 	return t.violated && last.at == at && last.T == t.End
 }
 
 // Time returns the virtual time of a position.
-func (t *Tape) Time(at int) sim.Time {
+func (t *Trace) Time(at int) sim.Time {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].at > at }); n > 0 {
 		return t.records[n-1].T
 	}
@@ -149,7 +149,7 @@ func (t *Tape) Time(at int) sim.Time {
 }
 
 // Since returns the first position at or after a time.
-func (t *Tape) Since(time sim.Time) int {
+func (t *Trace) Since(time sim.Time) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].T >= time }); n < len(t.records) {
 		return t.records[n].at
 	}
@@ -157,7 +157,7 @@ func (t *Tape) Since(time sim.Time) int {
 }
 
 // Of returns the position of a record, by its number in the trace. If the tape lacks it, it takes the next one.
-func (t *Tape) Of(number int) int {
+func (t *Trace) Of(number int) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].number >= number }); n < len(t.records) {
 		return t.records[n].at
 	}
@@ -165,7 +165,7 @@ func (t *Tape) Of(number int) int {
 }
 
 // Numbered is like Of, but returns -1 if the tape lacks the record.
-func (t *Tape) Numbered(number int) int {
+func (t *Trace) Numbered(number int) int {
 	if at := t.Of(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
 		return at
 	}
@@ -173,7 +173,7 @@ func (t *Tape) Numbered(number int) int {
 }
 
 // First returns the position of the first record from a position on that ok accepts, or -1.
-func (t *Tape) First(from int, ok func(rec *sim.Record, at int) bool) int {
+func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	for i := range t.records {
 		if r := &t.records[i]; r.at >= from && ok(&r.Record, r.at) {
 			return r.at
@@ -186,7 +186,7 @@ func (t *Tape) First(from int, ok func(rec *sim.Record, at int) bool) int {
 const large = 1_000_000
 
 // Format returns the value of a number, a flag or a short slice of them. It returns "" for anything else.
-func (t *Tape) Format(v Variable, version Version) string {
+func (t *Trace) Format(v Variable, version Version) string {
 	const longest = 9 // elements
 	kind := t.kinds[v]
 	if kind < reflect.Bool || kind > reflect.Uint64 || len(version.Value) == 0 || len(version.Value) > longest {
@@ -213,7 +213,7 @@ func (t *Tape) Format(v Variable, version Version) string {
 // Difference describes the first difference between two values of a variable. name may be that of an element, or end
 // in .len. It is "" if only texts or large numbers differ. The tape has only checksums of texts, and large
 // numbers are usually times.
-func (t *Tape) Difference(v Variable, a, b Version) (name, before, after string) {
+func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string) {
 	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
 		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))
 	}
@@ -235,7 +235,7 @@ func (t *Tape) Difference(v Variable, a, b Version) (name, before, after string)
 }
 
 // StepEnd returns the last position of the step that a position is in.
-func (t *Tape) StepEnd(at int) int {
+func (t *Trace) StepEnd(at int) int {
 	for at >= 0 && at < len(t.Marks)-1 && t.Marks[at].Kind != Idle {
 		at++
 	}
@@ -244,7 +244,7 @@ func (t *Tape) StepEnd(at int) int {
 
 // Last returns the position of the last statement from one position to another that a server ran and that
 // ok accepts.
-func (t *Tape) Last(server, from, to int, ok func(*Statement) bool) int {
+func (t *Trace) Last(server, from, to int, ok func(*Statement) bool) int {
 	for at := min(to, len(t.Marks)-1); at >= max(from, 0); at-- {
 		if m := t.Marks[at]; m.Kind == Ran && int(m.Server) == server && ok(t.Statements[m.index]) {
 			return at

@@ -23,7 +23,7 @@ const (
 )
 
 // Infer compares the variables of a program with what it has done in some runs.
-func Infer(tapes []*exectrace.Tape, v *schema.Vocabulary) *Roles {
+func Infer(tapes []*exectrace.Trace, v *schema.Schema) *Roles {
 	var all variables
 	var seen samples
 	for _, t := range tapes {
@@ -113,10 +113,10 @@ func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named v
 // agree reports whether at least a percentage of the samples hold, and whether those come from several runs.
 func agree(list []sample, percent int, holds func(sample) bool) bool {
 	n := 0
-	runs := map[*exectrace.Tape]bool{}
+	runs := map[*exectrace.Trace]bool{}
 	for _, s := range list {
 		if holds(s) {
-			n, runs[s.Tape] = n+1, true
+			n, runs[s.Trace] = n+1, true
 		}
 	}
 	return len(runs) >= 2 && 100*n >= percent*len(list)

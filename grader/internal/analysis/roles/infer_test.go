@@ -9,8 +9,8 @@ import (
 // Package diagnosis infers all roles from written tapes, for the tests of its rules.
 
 func TestOneRunConfirmsNoRole(t *testing.T) {
-	a := sample{Tape: new(exectrace.Tape)}
-	b := sample{Tape: new(exectrace.Tape)}
+	a := sample{Trace: new(exectrace.Trace)}
+	b := sample{Trace: new(exectrace.Trace)}
 	holds := func(s sample) bool { return s.value == 0 }
 	if agree([]sample{a, a, a}, 90, holds) || !agree([]sample{a, b}, 90, holds) || agree([]sample{a, b, {value: 1}}, 90, holds) {
 		t.Error("a role needs two runs, and most of their samples")

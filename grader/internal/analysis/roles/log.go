@@ -121,7 +121,7 @@ func fit(l Layout, firsts []sample) (Layout, bool) {
 
 // Read returns a server's log at a position. compacted says that the server may have dropped entries for a
 // snapshot.
-func (l *Layout) Read(t *exectrace.Tape, server, at int, compacted bool) Log {
+func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	terms, commands := t.Version(server, l.terms, at).Value, t.Version(server, l.commands, at).Value
 	base := t.Number(server, l.Base, at)
 	offset, confirmed := l.offsets[base != l.newBase]

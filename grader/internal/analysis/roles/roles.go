@@ -83,7 +83,7 @@ func (r *Roles) Gaps() (gaps []i18n.Text) {
 }
 
 // HasSnapshots reports whether a server of a run takes a snapshot.
-func HasSnapshots(t *exectrace.Tape) bool {
+func HasSnapshots(t *exectrace.Trace) bool {
 	for at := range t.Marks {
 		if rec := t.Record(at); rec != nil && len(rec.More) > 0 {
 			return true

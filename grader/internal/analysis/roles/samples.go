@@ -8,7 +8,7 @@ import (
 
 // A sample is a number that a server has shown to the outside. index is its place in a list.
 type sample struct {
-	*exectrace.Tape
+	*exectrace.Trace
 	server, at int
 	index      int
 	value      int64
@@ -32,7 +32,7 @@ type samples struct {
 }
 
 // collect adds the samples of a run. Of those that repeat an earlier one, it takes only the first.
-func (all *samples) collect(t *exectrace.Tape, v *schema.Vocabulary) {
+func (all *samples) collect(t *exectrace.Trace, v *schema.Schema) {
 	type news struct {
 		list          *[]sample
 		server, index int
@@ -79,7 +79,7 @@ func (all *samples) addEntry(s sample, q *schema.Request, starts *Starts) {
 	}
 	start := starts.accepted[q.Entries[len(q.Entries)-1].Command]
 	n := len(all.entries)
-	sentBefore := n > 0 && all.entries[n-1].Tape == s.Tape && all.entries[n-1].value == s.value
+	sentBefore := n > 0 && all.entries[n-1].Trace == s.Trace && all.entries[n-1].value == s.value
 	if start == nil || start.Repeated || sentBefore {
 		return
 	}

@@ -18,7 +18,7 @@ type campaign struct {
 }
 
 // eachCall calls f for each of the four moments of each call.
-func eachCall(events []event, v *schema.Vocabulary, f func(at int, c *schema.Call)) {
+func eachCall(events []event, v *schema.Schema, f func(at int, c *schema.Call)) {
 	calls := schema.NewCalls(v)
 	for at := 1; at < len(events); at++ {
 		e := &events[at]

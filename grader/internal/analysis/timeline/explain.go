@@ -39,7 +39,7 @@ type Explanation struct {
 const maxSteps = 12
 
 // Explain explains a violation. m decodes the servers' messages and may be nil.
-func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *schema.Vocabulary) *Explanation {
+func (tl *Timeline) Explain(v *check.Violation, m *Messages, words *schema.Schema) *Explanation {
 	events := tl.group(v.Server, tl.events[:tl.endOf(v.Time)])
 	x := &explainer{Timeline: tl, events: events, v: v, m: m, vocabulary: words, out: &Explanation{}}
 	x.evidence()
@@ -128,7 +128,7 @@ type explainer struct {
 	events     []event // up to the violation
 	v          *check.Violation
 	m          *Messages
-	vocabulary *schema.Vocabulary
+	vocabulary *schema.Schema
 	steps      []row
 	out        *Explanation
 }

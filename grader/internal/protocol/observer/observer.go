@@ -43,7 +43,7 @@ type Observer struct {
 	// OnTarget, unless it is nil, gets every wrong step with what a strike has to know about it.
 	OnTarget func(Target)
 
-	vocabulary *schema.Vocabulary
+	vocabulary *schema.Schema
 	calls      *schema.Calls
 	records    int // so far
 
@@ -101,7 +101,7 @@ type message struct {
 const maxMessages = 1 << 16
 
 // For returns an Observer for a cluster of at most 64 servers whose program has the vocabulary v, which may be nil.
-func For(servers int, v *schema.Vocabulary) *Observer {
+func For(servers int, v *schema.Schema) *Observer {
 	o := &Observer{
 		vocabulary: v, calls: schema.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
 		entries: map[schema.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},

@@ -68,7 +68,7 @@ func (c *Call) promises() bool {
 
 // Calls pairs the requests of a run with their replies.
 type Calls struct {
-	vocabulary *Vocabulary
+	vocabulary *Schema
 	sent       map[uint64]*Call   // by the ID of the request or the reply
 	handling   map[uint64][]*Call // by the ID of the request: the deliveries without a reply
 
@@ -90,7 +90,7 @@ type (
 const maxRemembered = 256
 
 // NewCalls returns a Calls for one run of a program with this vocabulary, which may be nil.
-func NewCalls(v *Vocabulary) *Calls {
+func NewCalls(v *Schema) *Calls {
 	return &Calls{
 		vocabulary: v, sent: map[uint64]*Call{}, handling: map[uint64][]*Call{},
 		requests: map[requestKey]*Request{}, replies: map[replyKey]*Reply{},

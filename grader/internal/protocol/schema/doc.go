@@ -12,7 +12,7 @@
 //		}
 //	}
 //
-// [Vocabulary.Request] and [Vocabulary.Reply] read single messages. [Vocabulary.KindOf] classifies a method, even
+// [Schema.Request] and [Schema.Reply] read single messages. [Schema.KindOf] classifies a method, even
 // if its messages are still empty.
 //
 // # Established or unknown
@@ -23,10 +23,10 @@
 //
 // # The vocabulary
 //
-// A [Vocabulary] belongs to a program, not to a run. In package grader, Program.vocabulary returns it, and code
+// A [Schema] belongs to a program, not to a run. In package grader, Program.vocabulary returns it, and code
 // that reads a recorded run takes it as an argument. Tests aim their faults with it, so code that repeats a run
 // must call Program.runTest, not Lab.Run. A Vocabulary is safe for concurrent use. A nil *Vocabulary is valid and
-// relies on the usual names, which suits tests with written records. [Vocabulary.Gaps] lists what can't be read in
+// relies on the usual names, which suits tests with written records. [Schema.Gaps] lists what can't be read in
 // a program, and which checks are therefore off.
 //
 // # How meanings are established

@@ -70,8 +70,8 @@ func (l *learner) gapIn(method string) i18n.Text {
 
 // failed returns the vocabulary for a program on which Learn has panicked. It relies on the usual names, and its
 // gap reports the mistake.
-func failed(reason any) *Vocabulary {
-	return &Vocabulary{gaps: []i18n.Text{i18n.Sprintf(
+func failed(reason any) *Schema {
+	return &Schema{gaps: []i18n.Text{i18n.Sprintf(
 		"A bug in raftlab stopped the experiments on the messages (%s), so we read them only by their names.",
 		"raftlab 的一个缺陷中断了对消息的实验（%s），所以我们只按名称来理解消息。", fmt.Sprint(reason))}}
 }

@@ -20,14 +20,14 @@ const (
 var panicsEndTests = testing.Testing()
 
 type learner struct {
-	*Vocabulary
+	*Schema
 	factory   sim.Factory
 	exchanges map[string][]*exchange // by method
 	successes []success
 }
 
 // Learn finds out by experiment what the messages of a program mean. The result depends only on the program.
-func Learn(factory sim.Factory) (v *Vocabulary) {
+func Learn(factory sim.Factory) (v *Schema) {
 	defer func() { // the student still gets a verdict
 		if panicsEndTests {
 			return
@@ -36,9 +36,9 @@ func Learn(factory sim.Factory) (v *Vocabulary) {
 			v = failed(reason)
 		}
 	}()
-	v = &Vocabulary{rpcs: map[string]*rpc{}}
+	v = &Schema{rpcs: map[string]*rpc{}}
 	factory = notingEngineFaults(factory, &v.err)
-	l := &learner{Vocabulary: v, factory: factory, exchanges: map[string][]*exchange{}}
+	l := &learner{Schema: v, factory: factory, exchanges: map[string][]*exchange{}}
 	var plain []*exchange
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
 		x := runExperiment(factory, seed, 0)
@@ -69,7 +69,7 @@ func Learn(factory sim.Factory) (v *Vocabulary) {
 	}
 	l.voteHidden = hidesVote(plain)
 	l.gaps = l.findGaps(plain)
-	return l.Vocabulary
+	return l.Schema
 }
 
 func (l *learner) add(exchanges []*exchange) {

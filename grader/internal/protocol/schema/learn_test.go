@@ -16,7 +16,7 @@ func (f serverFunc) Step(now sim.Time, _ *sim.Event, _ []sim.Effect) ([]sim.Effe
 }
 func (serverFunc) Close() {}
 
-func learnFrom(f serverFunc) *Vocabulary {
+func learnFrom(f serverFunc) *Schema {
 	return Learn(func(int, int, uint64) sim.Server { return f })
 }
 

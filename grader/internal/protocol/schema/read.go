@@ -7,7 +7,7 @@ import (
 )
 
 // Request reads a request. It never returns nil.
-func (v *Vocabulary) Request(method string, body []byte) *Request {
+func (v *Schema) Request(method string, body []byte) *Request {
 	v = v.orNames()
 	flat := v.scan(body)
 	if flat == nil {
@@ -54,7 +54,7 @@ func mayBeChunk(others []Field, strange bool) bool {
 }
 
 // Reply reads the reply to q. It never returns nil.
-func (v *Vocabulary) Reply(q *Request, body []byte) *Reply {
+func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	v = v.orNames()
 	flat := v.scan(body)
 	if flat == nil || q.rpc == nil {

@@ -39,7 +39,7 @@ func TestRequestsByTheirNames(t *testing.T) {
 		{"InstallSnapshot", chunk{4, 9, 6, true}, Snapshot, 9, false},
 		{"InstallSnapshot", struct{ Term, Offset, Size int }{4, 0, 12}, Snapshot, -1, true},
 	} {
-		q := (*Vocabulary)(nil).Request("Raft."+x.method, encoded(x.args))
+		q := (*Schema)(nil).Request("Raft."+x.method, encoded(x.args))
 		if q.Kind != x.kind || q.End().Or(-1) != x.end || q.Chunk != x.chunk {
 			t.Errorf("%s %+v: got %+v", x.method, x.args, q)
 		}
@@ -91,7 +91,7 @@ func TestRepliesByTheirNames(t *testing.T) {
 		}{4, false}, Yes, true},
 		{"Other", voteReply{4, true}, Unclear, false},
 	} {
-		var v *Vocabulary
+		var v *Schema
 		r := v.Reply(v.Request("Raft."+x.method, encoded(struct{ Term int }{4})), encoded(x.reply))
 		if r.Answer != x.answer || r.Qualified != x.qualified {
 			t.Errorf("%s %+v: got %+v", x.method, x.reply, r)
@@ -126,12 +126,12 @@ func TestLearnedAnswers(t *testing.T) {
 }
 
 func TestLeaderTerm(t *testing.T) {
-	swapped := &Vocabulary{misleading: true, rpcs: map[string]*rpc{
+	swapped := &Schema{misleading: true, rpcs: map[string]*rpc{
 		"Raft.AppendEntries": {kind: Vote},
 		"Raft.RequestVote":   {kind: Append, leadersOnly: true, request: meanings{theTerm: "PrevLogTerm"}},
 	}}
 	for _, x := range []struct {
-		v      *Vocabulary
+		v      *Schema
 		method string
 		want   string
 	}{
@@ -168,7 +168,7 @@ func TestValuesOverruleNames(t *testing.T) {
 			ev.addServer(x.fields(term), &life{node: 1})
 			ev.add(theTerm, x.fields(term), term)
 		}
-		l := &learner{Vocabulary: new(Vocabulary)}
+		l := &learner{Schema: new(Schema)}
 		if got := l.conclude(&ev, meaningInRequest)[theTerm]; got != x.want || l.misleading != x.misleading {
 			t.Errorf("%s: the term is %q, and misleading is %v", x.name, got, l.misleading)
 		}
@@ -199,8 +199,8 @@ func TestLayoutsOfTheSavedVote(t *testing.T) {
 			t.Errorf("%s: got %v", x.name, got)
 		}
 	}
-	hidden := (&Vocabulary{voteHidden: true}).State(slices.Concat(encoded(3), encoded(4)))
-	plain := (*Vocabulary)(nil).State(slices.Concat(encoded(3), encoded(4)))
+	hidden := (&Schema{voteHidden: true}).State(slices.Concat(encoded(3), encoded(4)))
+	plain := (*Schema)(nil).State(slices.Concat(encoded(3), encoded(4)))
 	if hidden.LacksVote(7, 1) || !plain.LacksVote(7, 1) {
 		t.Error("only a plain state can lack a vote")
 	}

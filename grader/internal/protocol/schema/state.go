@@ -12,7 +12,7 @@ type State struct {
 }
 
 // State reads saved state.
-func (v *Vocabulary) State(data []byte) State {
+func (v *Schema) State(data []byte) State {
 	v = v.orNames()
 	flat := v.scan(data)
 	if flat == nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Vocabulary says what the messages of one program mean. A nil *Vocabulary relies on the usual names.
-type Vocabulary struct {
+// A Schema says what the messages of one program mean. A nil *Vocabulary relies on the usual names.
+type Schema struct {
 	rpcs       map[string]*rpc // by method: those whose purpose an experiment has shown
 	entryTerm  string          // the field of an entry that has its term, if an experiment has shown it
 	misleading bool            // an experiment has contradicted a name, so no name counts
@@ -83,9 +83,9 @@ func (m *meanings) split(fields []Field) (numbers [numMeanings]Number, others []
 }
 
 // namesOnly replaces a nil *Vocabulary.
-var namesOnly Vocabulary
+var namesOnly Schema
 
-func (v *Vocabulary) orNames() *Vocabulary {
+func (v *Schema) orNames() *Schema {
 	if v == nil {
 		return &namesOnly
 	}
@@ -94,19 +94,19 @@ func (v *Vocabulary) orNames() *Vocabulary {
 
 // Trusting relies on the usual names, and ignores strange fields in an AppendEntries and in replies. Release
 // 47a1d1d5 read messages in that way. It serves only to repeat that release's runs.
-var Trusting = &Vocabulary{trusting: true}
+var Trusting = &Schema{trusting: true}
 
 // Err returns why the engine could not finish the experiments, or nil. With an error, tests may aim other faults,
 // so there must be no verdict.
-func (v *Vocabulary) Err() error { return v.orNames().err }
+func (v *Schema) Err() error { return v.orNames().err }
 
 // Watch does nothing. It lets a Vocabulary travel to a run among the run's watchers, where Among finds it.
-func (*Vocabulary) Watch(*sim.Record) {}
+func (*Schema) Watch(*sim.Record) {}
 
 // Among returns the first Vocabulary among the watchers, or nil.
-func Among(watchers []sim.Watcher) *Vocabulary {
+func Among(watchers []sim.Watcher) *Schema {
 	for _, w := range watchers {
-		if v, ok := w.(*Vocabulary); ok {
+		if v, ok := w.(*Schema); ok {
 			return v
 		}
 	}
@@ -114,14 +114,14 @@ func Among(watchers []sim.Watcher) *Vocabulary {
 }
 
 // Gaps returns a sentence for each thing that can't be read. It names the checks that are therefore off.
-func (v *Vocabulary) Gaps() []i18n.Text { return v.orNames().gaps }
+func (v *Schema) Gaps() []i18n.Text { return v.orNames().gaps }
 
 // EntryTerm returns the name of the field that has the term of a log entry, or "" if no experiment has shown it.
-func (v *Vocabulary) EntryTerm() string { return v.orNames().entryTerm }
+func (v *Schema) EntryTerm() string { return v.orNames().entryTerm }
 
 // KindOf returns what the requests of a method, such as "Raft.RequestVote", are for. It returns Vote for a method
 // that serves both votes and polls.
-func (v *Vocabulary) KindOf(method string) Kind {
+func (v *Schema) KindOf(method string) Kind {
 	if r := v.orNames().rpc(method); r != nil {
 		return r.kind
 	}
@@ -129,7 +129,7 @@ func (v *Vocabulary) KindOf(method string) Kind {
 }
 
 // rpc returns nil if the method's purpose is unknown. A name counts only if no other method does that job.
-func (v *Vocabulary) rpc(method string) *rpc {
+func (v *Schema) rpc(method string) *rpc {
 	r, learned := v.rpcs[method]
 	if learned {
 		return r
@@ -141,7 +141,7 @@ func (v *Vocabulary) rpc(method string) *rpc {
 	return &rpc{kind: kind, seen: v.trusting && kind == Append}
 }
 
-func (v *Vocabulary) hasLearned(kind Kind) bool {
+func (v *Schema) hasLearned(kind Kind) bool {
 	for _, r := range v.rpcs {
 		if r != nil && r.kind == kind {
 			return true
@@ -151,7 +151,7 @@ func (v *Vocabulary) hasLearned(kind Kind) bool {
 }
 
 // withNames adds what names suggest to the learned meanings.
-func (v *Vocabulary) withNames(learned meanings, fields []Field, guess func(Field) meaning) meanings {
+func (v *Schema) withNames(learned meanings, fields []Field, guess func(Field) meaning) meanings {
 	if v.misleading {
 		return learned
 	}
@@ -163,7 +163,7 @@ func (v *Vocabulary) withNames(learned meanings, fields []Field, guess func(Fiel
 const maxData = 1 << 18
 
 // scan returns nil if data is too long or has another format.
-func (v *Vocabulary) scan(data []byte) *payload.Flat {
+func (v *Schema) scan(data []byte) *payload.Flat {
 	switch {
 	case len(data) > maxData:
 		return nil
@@ -175,7 +175,7 @@ func (v *Vocabulary) scan(data []byte) *payload.Flat {
 
 // LeaderTerm returns the term of an AppendEntries, which only the leader of that term may send. ok is false for
 // other calls, and if there is no such field. It decides verdicts, so it accepts fewer names than Request.
-func (v *Vocabulary) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
+func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
 	v = v.orNames()
 	r, learned := v.rpcs[method]
 	switch {
