@@ -11,7 +11,7 @@ import (
 )
 
 // The learner gets a Go file with one function. The rest of the server is the correct one
-// of grader/testdata/correct, which server/server.txtar copies. site/src/clinic/server.ts
+// of grader/testdata/correct, which server/server.txtar copies. site/src/clinic/serverSource.ts
 // does the same in the page.
 
 // Code returns the learner's file: the function that has the bug.

@@ -2,7 +2,7 @@ import { defineCollection } from 'astro:content';
 import { docsLoader } from '@astrojs/starlight/loaders';
 import { docsSchema } from '@astrojs/starlight/schema';
 import { z } from 'astro/zod';
-import { handoutLoader } from './code/text.ts';
+import { handoutLoader } from './code/handoutLoader.ts';
 import { lessonLoader } from './lesson/loader.ts';
 import { lesson } from './lesson/schema.ts';
 

@@ -2,9 +2,9 @@
   // The case's test once more, on the server that the learner has repaired. Put it into {#key repair}.
   import { onMount, type Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { Director } from '../stage/director.svelte.ts';
-  import { stageMessages } from '../stage/messages.ts';
-  import ProgramStage from '../stage/ProgramStage.svelte';
+  import { Director } from '../livecluster/controller.svelte.ts';
+  import { stageMessages } from '../livecluster/messages.ts';
+  import ProgramStage from '../livecluster/ProgramPlayer.svelte';
   import type { Case, PassedRepair } from './cases.ts';
 
   interface Props {

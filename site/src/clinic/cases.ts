@@ -1,6 +1,6 @@
 // The cases of the bug clinic, as labs/clinic/clinic.go describes them.
-import type { Text } from '../lesson/format.ts';
-import type { Studio, Verdict } from '../workbench/studio.ts';
+import type { Text } from '../lesson/scenarios.ts';
+import type { Studio, Verdict } from '../workbench/workerPool.ts';
 
 export interface Fix {
   code: string;

@@ -3,7 +3,7 @@
   import type { Lang } from '../base/lang.ts';
   import type { Result } from '../grader/api.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Place from '../workbench/Place.svelte';
+  import Place from '../workbench/SourceLink.svelte';
   import { adviceOf } from './advice.ts';
 
   interface Props {

@@ -3,15 +3,15 @@
   // the test's line that was running at the moment shown, and with what the
   // servers sent and saved once that is decoded.
   import type { Lang } from '../base/lang.ts';
-  import { Cancelled } from '../grader/remote.ts';
+  import { Cancelled } from '../grader/workerClient.ts';
   import { messages } from '../player/messages.ts';
   import { Model } from '../player/model.ts';
-  import { type Decoded, historyIn, Run } from '../player/run.ts';
-  import { runTexts } from '../player/runTexts.ts';
+  import { type Decoded, historyIn, Run } from '../player/decodedRun.ts';
+  import { runTexts } from '../player/reportMessages.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
   import { decodeTrace, Kind } from '../player/trace.ts';
   import type { View } from '../player/view.ts';
-  import Witness from '../player/Witness.svelte';
+  import Witness from '../player/ViolatingOperations.svelte';
 
   interface Props {
     trace: Uint8Array;

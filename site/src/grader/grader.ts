@@ -1,9 +1,9 @@
 // The page's side of a grader-worker.
 
-import type { Decoded } from '../player/run.ts';
+import type { Decoded } from '../player/decodedRun.ts';
 import { type Counterexample, type Failed, GraderError, type Order, type Run } from './api.ts';
 import { type Grader, loadGrader, type Progress, type Stock } from './load.ts';
-import { Remote } from './remote.ts';
+import { Remote } from './workerClient.ts';
 
 /** What a grader says of a module that it has opened. */
 interface Ready {

@@ -1,10 +1,10 @@
 <script lang="ts">
   // The route in chapters. Each links to its first open lesson and step, and counts them once one is finished.
   import type { Lang } from '../base/lang.ts';
-  import type { Stop } from '../lesson/stops.ts';
-  import Cards, { type Card } from './Cards.svelte';
+  import type { Stop } from '../lesson/curriculum.ts';
+  import Cards, { type Card } from './CardGrid.svelte';
   import { chaptersOf } from './chapters.ts';
-  import { followLearner } from './learner.svelte.ts';
+  import { followLearner } from './learnerProgress.svelte.ts';
   import { routeMessages } from './messages.ts';
 
   interface Props {

@@ -3,12 +3,12 @@
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
-  import { LiveSession } from '../cluster/live.ts';
+  import { LiveSession } from '../cluster/session.ts';
   import { messages } from '../player/messages.ts';
   import { benchMessages } from '../playground/messages.ts';
-  import { Autopilot, captionOf, OPENING, type Picture, pictureOf } from './film.ts';
+  import { Autopilot, captionOf, OPENING, type Picture, pictureOf } from './heroAnimation.ts';
   import { heroMessages } from './messages.ts';
-  import Ring from './Ring.svelte';
+  import Ring from './HeroCluster.svelte';
 
   let { lang, still }: { lang: Lang; still: Picture } = $props();
 

@@ -2,7 +2,7 @@
 
 import type { Lang } from '../base/lang.ts';
 import type { Progress } from '../lesson/progress.ts';
-import { finished, type Stop } from '../lesson/stops.ts';
+import { finished, type Stop } from '../lesson/curriculum.ts';
 import { routeMessages } from './messages.ts';
 
 const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang, string> }[] = [

@@ -16,7 +16,7 @@
     PAPER,
     type Series,
     series,
-  } from './trials.ts';
+  } from './electionTrials.ts';
 
   let { lang }: { lang: Lang } = $props();
   const m = $derived(lessonMessages(lang));

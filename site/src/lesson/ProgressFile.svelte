@@ -3,7 +3,7 @@
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
-  import NotKept from './NotKept.svelte';
+  import NotKept from './StorageWarning.svelte';
   import { decodeProgress, encodeProgress, ProgressError } from './progress.ts';
   import { page } from './state.svelte.ts';
 

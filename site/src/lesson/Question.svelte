@@ -2,8 +2,8 @@
   // One question: choices, and why each is right or wrong once it is picked.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Question } from './format.ts';
-  import { inline } from './inline.ts';
+  import type { Question } from './scenarios.ts';
+  import { inline } from './inlineMarkdown.ts';
   import { lessonMessages } from './messages.ts';
   import { shuffled } from './shuffle.ts';
   import { page } from './state.svelte.ts';

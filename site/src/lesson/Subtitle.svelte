@@ -5,7 +5,7 @@
   import { rich } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import { page } from './state.svelte.ts';
-  import type { Story } from './story.svelte.ts';
+  import type { Story } from './storyPlayer.svelte.ts';
 
   let { story, sentences, lang }: { story: Story; sentences: string[]; lang: Lang } = $props();
 

@@ -4,12 +4,12 @@
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { benchMessages, plainAction } from '../playground/messages.ts';
-  import type { Task } from './format.ts';
+  import type { Task } from './scenarios.ts';
   import { rich } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
-  import { ourSolution } from './score.ts';
-  import { explain } from './setback.ts';
+  import { ourSolution } from './challengeScore.ts';
+  import { explain } from './explainMistake.ts';
   import { page } from './state.svelte.ts';
 
   interface Props {

@@ -1,11 +1,11 @@
 // Decides whether a task is solved, or what has gone wrong: labs/lessons/FORMAT.md, section 5.
 
-import type { Head } from '../cluster/live.ts';
+import type { Head } from '../cluster/session.ts';
 import type { TraceRecord } from '../player/trace.ts';
-import { changesLinks, fulfils, isIdle, kindOf, linesOf, Rewiring } from './patterns.ts';
+import { changesLinks, fulfils, isIdle, kindOf, linesOf, Rewiring } from './actionPatterns.ts';
 import { matches, stateOf } from './predicates.ts';
 import type { ActionKind, Predicate, Step } from './schema.ts';
-import { type Fact, Tracker } from './tracker.ts';
+import { type Fact, Tracker } from './clusterTracker.ts';
 
 const MS = 1e6;
 

@@ -1,5 +1,5 @@
 // The names of servers and clients in a lesson's text. Pointing at one lights up its node on the stage.
-import { inline } from './inline.ts';
+import { inline } from './inlineMarkdown.ts';
 
 /** Marks names such as S4 and C1 in HTML. Tags stay as they are. */
 export const withMentions = (html: string): string =>

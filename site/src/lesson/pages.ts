@@ -1,5 +1,5 @@
 // Divides a lesson's text into pages, and decides what the stage shows on each.
-import type { Lesson } from './format.ts';
+import type { Lesson } from './scenarios.ts';
 
 /** A piece of a page. Only `words` has Markdown, and only `story` has sentences. */
 export interface Part {
@@ -68,7 +68,7 @@ export function pagesOf(lesson: Lesson, sections: Part[][], title: string): Page
     const earlier = i === sections.length - 1 ? [] : pages;
     const previous = earlier.at(-1);
     const inherited = tasks.length === 0 && previous?.tasks.length === 0 ? previous.script : '';
-    // The name page-N comes from older lesson files; see old.ts.
+    // The name page-N comes from older lesson files; see legacyFormat.ts.
     const own = [...ids('story'), ...ids('picture'), `page-${i + 1}`].find((id) => lesson.scripts?.[id]);
 
     let picture: Page['picture'] = 'cluster';

@@ -3,7 +3,7 @@
 import { leadersOf } from '../player/model.ts';
 import { type LogEntry, Role } from '../player/trace.ts';
 import type { Predicate } from './schema.ts';
-import type { Fact, Tracker } from './tracker.ts';
+import type { Fact, Tracker } from './clusterTracker.ts';
 
 /** Whether a fact is the event that a predicate describes. */
 export function matches(p: Predicate, f: Fact, servers: number): boolean {

@@ -2,7 +2,7 @@
 // unit tests read lessons with it. The tests also play each task's solution, which finds lines that the
 // cluster refuses, and names that stand for nobody.
 import { z } from 'astro/zod';
-import { modern } from './old.ts';
+import { modern } from './legacyFormat.ts';
 
 const word = z.string().trim().min(1);
 export const text = z.strictObject({ en: word, zh: word });
@@ -126,7 +126,7 @@ const condition = predicate.superRefine(fits);
 const step = predicate
   .extend({
     say: text,
-    /** The action that the learner has to do; see patterns.ts. */
+    /** The action that the learner has to do; see actionPatterns.ts. */
     do: z.string().regex(ACTION, 'expected an action').optional(),
     /** Time stands still until the action is done. */
     pause: yes.optional(),
@@ -174,7 +174,7 @@ const scenario = z.strictObject({
   logs: z.boolean().optional(),
   /** The panel is open with this view, where there is room. */
   view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
-  /** The cards that the nodes get; see drawings.ts. */
+  /** The cards that the nodes get; see nodeCards.ts. */
   draws: z.array(drawing).optional(),
 });
 export type Scenario = z.infer<typeof scenario>;

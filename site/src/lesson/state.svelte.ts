@@ -5,16 +5,16 @@
 import { tick, untrack } from 'svelte';
 import { persist } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
-import type { Actor, LiveSession, runActions } from '../cluster/live.ts';
-import { followed, subjectOf } from '../playground/next.ts';
-import { type Lesson, scriptOf, solutionOf, storyBegin, type Task, timed } from './format.ts';
+import type { Actor, LiveSession, runActions } from '../cluster/session.ts';
+import { followed, subjectOf } from '../playground/suggestedAction.ts';
+import { type Lesson, scriptOf, solutionOf, storyBegin, type Task, timed } from './scenarios.ts';
 import { Goal, type Setback } from './goals.ts';
-import { pageOpening, taskOpening } from './opening.ts';
+import { pageOpening, taskOpening } from './initialScenario.ts';
 import type { Page } from './pages.ts';
 import { type Kept, nothing, type Progress, ProgressStore } from './progress.ts';
 import type { Scenario } from './schema.ts';
-import { ownSolution, type Solution } from './score.ts';
-import { prefersStill, Story } from './story.svelte.ts';
+import { ownSolution, type Solution } from './challengeScore.ts';
+import { prefersStill, Story } from './storyPlayer.svelte.ts';
 
 /** Virtual ns after its last action in which a solution reaches its goal. */
 const PATIENCE = 15e9;
@@ -267,10 +267,10 @@ class LessonState {
     this.session = null;
     this.reset(task, show);
     let session: LiveSession;
-    let live: typeof import('../cluster/live.ts');
+    let live: typeof import('../cluster/session.ts');
     try {
       // The clinic and the quiz use this file too, but run no cluster.
-      live = await import('../cluster/live.ts');
+      live = await import('../cluster/session.ts');
       session = await live.LiveSession.create(scriptOf(scenario));
       if (turn !== this.turn) return session.close();
       await live.runActions(live.actorOf(session), (scenario.actions ?? []).map(timed));

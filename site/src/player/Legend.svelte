@@ -3,7 +3,7 @@
   import { WITNESS } from './format.ts';
   import type { Messages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
-  import { type Sign, signsOn } from './signs.ts';
+  import { type Sign, signsOn } from './legendItems.ts';
   import { Role } from './trace.ts';
 
   let { m, model, state: cluster }: { m: Messages; model: Model; state: ClusterState } = $props();

@@ -3,14 +3,14 @@
   // the panel. The parts know one moment each; only the player knows the clock.
   import { onMount, type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { beatAfter, beatsOf, caption, Pacer } from './beats.ts';
-  import Dock from './Dock.svelte';
+  import { beatAfter, beatsOf, caption, Pacer } from './playback.ts';
+  import Dock from './PlaybackBar.svelte';
   import { describe, messageText, nodeName } from './describe.ts';
-  import Later from './Later.svelte';
+  import Later from './DeferredRender.svelte';
   import { messages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
-  import Panel from './Panel.svelte';
-  import Stage from './Stage.svelte';
+  import Panel from './DetailsPanel.svelte';
+  import Stage from './ClusterView.svelte';
   import { Role } from './trace.ts';
   import type { Picked, View } from './view.ts';
   import './tokens.css';

@@ -4,16 +4,16 @@
   // One run of a test on a student's servers: the verdict, the player, and what
   // the servers saved and printed, the test's source, the clients' history.
   import { milliseconds, nodeName } from './describe.ts';
-  import Failure from './Failure.svelte';
+  import Failure from './FailureDetails.svelte';
   import { messages } from './messages.ts';
   import type { Model } from './model.ts';
-  import type { Run, RunInfo } from './run.ts';
-  import { runTexts } from './runTexts.ts';
-  import Steps from './Steps.svelte';
+  import type { Run, RunInfo } from './decodedRun.ts';
+  import { runTexts } from './reportMessages.ts';
+  import Steps from './FailureTimeline.svelte';
   import StudentPlayer from './StudentPlayer.svelte';
   import { Variables } from './variables.ts';
   import type { View } from './view.ts';
-  import Witness from './Witness.svelte';
+  import Witness from './ViolatingOperations.svelte';
 
   interface Props {
     model: Model;

@@ -5,9 +5,9 @@
   import type { Lang } from '../base/lang.ts';
   import type { ClusterState, Model } from './model.ts';
   import Player from './Player.svelte';
-  import type { Run } from './run.ts';
-  import { runTexts } from './runTexts.ts';
-  import Servers from './Servers.svelte';
+  import type { Run } from './decodedRun.ts';
+  import { runTexts } from './reportMessages.ts';
+  import Servers from './ServerDetails.svelte';
   import type { Variables } from './variables.ts';
   import type { View } from './view.ts';
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   // A decoded value, field by field.
-  import { brief, type Plain } from './run.ts';
+  import { brief, type Plain } from './decodedRun.ts';
   import ValueTree from './ValueTree.svelte';
 
   interface Props {

@@ -3,7 +3,7 @@
   // The student's variables on all servers at a moment. Each leads to the event that set it.
   import { nodeName } from './describe.ts';
   import type { Model } from './model.ts';
-  import { runTexts } from './runTexts.ts';
+  import { runTexts } from './reportMessages.ts';
   import { Kind, type TraceRecord } from './trace.ts';
   import type { Variables } from './variables.ts';
 

@@ -1,5 +1,5 @@
 import type { Model } from './model.ts';
-import type { Failure } from './run.ts';
+import type { Failure } from './decodedRun.ts';
 
 interface Moment {
   time: number;

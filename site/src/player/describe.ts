@@ -3,7 +3,7 @@
 import { moves } from './groups.ts';
 import type { Messages } from './messages.ts';
 import type { Model, NodeState } from './model.ts';
-import { plain } from './plain.ts';
+import { plain } from './simplifyMessage.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 

@@ -3,8 +3,8 @@ import { mount } from 'svelte';
 import { type Lang, langOf } from '../base/lang.ts';
 import { Model } from './model.ts';
 import Report from './Report.svelte';
-import { Run, type RunInfo } from './run.ts';
-import { runTexts } from './runTexts.ts';
+import { Run, type RunInfo } from './decodedRun.ts';
+import { runTexts } from './reportMessages.ts';
 import { decodeTrace, TraceError } from './trace.ts';
 
 /** What stands in the page under an id: base64 of gzip. */

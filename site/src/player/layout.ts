@@ -1,7 +1,7 @@
 // Where everything stands on the stage. All nodes stand on one plate. When links are cut, servers stay
 // in place, and water divides the land of those that can't talk.
 
-import { areas, inArea } from './areas.ts';
+import { areas, inArea } from './groupLayout.ts';
 
 export interface Place {
   x: number;

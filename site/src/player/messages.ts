@@ -2,7 +2,7 @@
 // English has, with the same parameters: the compiler checks it.
 
 import type { Lang } from '../base/lang.ts';
-import { SETTINGS, settingText } from './settings.ts';
+import { SETTINGS, settingText } from './settingMessages.ts';
 import { VIOLATIONS } from './violations.ts';
 
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;

@@ -7,7 +7,7 @@
 // drawn again.
 
 import { decodeRaftMessage } from './raftMessage.ts';
-import type { ClientOperation, Run } from './run.ts';
+import type { ClientOperation, Run } from './decodedRun.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type NodeState = Readonly<{

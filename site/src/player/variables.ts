@@ -1,6 +1,6 @@
 // What a student's variables held during a run.
 import type { VariablesInfo } from '../base/go.d.ts';
-import { before } from './run.ts';
+import { before } from './decodedRun.ts';
 
 export type { VariablesInfo } from '../base/go.d.ts';
 

@@ -3,12 +3,12 @@
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
-  import { actorOf, LiveSession, runActions } from '../cluster/live.ts';
+  import { actorOf, LiveSession, runActions } from '../cluster/session.ts';
   import { decodeLink, ENGINE, encodeLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, fromText, keepRun, SCRIPT_TYPE, shortId, toText } from '../cluster/short.ts';
-  import Bench from './Bench.svelte';
+  import Bench from './InteractivePlayer.svelte';
   import { benchMessages } from './messages.ts';
-  import { loadRun, saveRun } from './saved.ts';
+  import { loadRun, saveRun } from './savedRun.ts';
   import { emptyCluster, OPENING, OPENING_END, type Prepared } from './scenarios.ts';
 
   interface Props {

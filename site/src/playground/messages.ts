@@ -1,7 +1,7 @@
 // Texts of the panel under a live cluster and of the playground.
 
 import type { Lang } from '../base/lang.ts';
-import { SETTINGS, settingText } from '../player/settings.ts';
+import { SETTINGS, settingText } from '../player/settingMessages.ts';
 
 const en = {
   loading: 'Starting the cluster…',

@@ -2,9 +2,9 @@
   // The same questions before and after the lessons. Only the second time explains them.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Question } from '../lesson/format.ts';
-  import { inline } from '../lesson/inline.ts';
-  import NotKept from '../lesson/NotKept.svelte';
+  import type { Question } from '../lesson/scenarios.ts';
+  import { inline } from '../lesson/inlineMarkdown.ts';
+  import NotKept from '../lesson/StorageWarning.svelte';
   import { type Score, today } from '../lesson/progress.ts';
   import { shuffled } from '../lesson/shuffle.ts';
   import { page } from '../lesson/state.svelte.ts';

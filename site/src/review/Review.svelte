@@ -2,7 +2,7 @@
   // The questions that are due today, one at a time.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import NotKept from '../lesson/NotKept.svelte';
+  import NotKept from '../lesson/StorageWarning.svelte';
   import { today } from '../lesson/progress.ts';
   import Question from '../lesson/Question.svelte';
   import { page } from '../lesson/state.svelte.ts';

@@ -4,8 +4,8 @@ import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
 import { snippet } from '../clinic/cases.ts';
 import { clinicMessages } from '../clinic/messages.ts';
-import { CASES } from '../clinic/read.ts';
-import type { Question, Text } from '../lesson/format.ts';
+import { CASES } from '../clinic/loadCases.ts';
+import type { Question, Text } from '../lesson/scenarios.ts';
 
 export interface Card {
   /** Where it comes from. */

@@ -2,13 +2,13 @@
   // The text of the finale, for the learner who has written the Raft or for a visitor with their link.
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import type { Stop } from '../lesson/stops.ts';
-  import type { Performance } from '../stage/scene.svelte.ts';
+  import type { Stop } from '../lesson/curriculum.ts';
+  import type { Performance } from '../livecluster/guidedScenario.svelte.ts';
   import { gapOf } from './folder.ts';
   import { toLink } from './link.ts';
   import { stepMessages } from './messages.ts';
-  import { FINALE } from './scenes.ts';
-  import type { Path } from './steps.ts';
+  import { FINALE } from './scenarios.ts';
+  import type { Path } from './exercises.ts';
 
   interface Props {
     lang: Lang;

@@ -1,6 +1,6 @@
 // A learner's folder grows with the steps. cmd/grade/internal/steps/folder.go does the same in the terminal.
 import type { Files } from '../grader/api.ts';
-import type { Path, Step } from './steps.ts';
+import type { Path, Step } from './exercises.ts';
 
 /** Has the parts of later steps that the program needs to compile. The last step removes it. */
 export const LATER = 'raft/later.go';

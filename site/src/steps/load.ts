@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Lang } from '../base/lang.ts';
-import type { Path } from './steps.ts';
+import type { Path } from './exercises.ts';
 
 const PROGRAM = 'github.com/raftlab/raftlab/cmd/grade/internal/steps/sitedata';
 

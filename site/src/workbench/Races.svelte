@@ -3,7 +3,7 @@
   import type { Lang } from '../base/lang.ts';
   import type { RaceCheck, RacePlace } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
-  import Place from './Place.svelte';
+  import Place from './SourceLink.svelte';
 
   interface Props {
     lang: Lang;

@@ -1,8 +1,8 @@
 // Finds problems while the learner types.
 
 import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
-import { Cancelled } from '../grader/remote.ts';
-import type { Studio } from './studio.ts';
+import { Cancelled } from '../grader/workerClient.ts';
+import type { Studio } from './workerPool.ts';
 
 /** Real ms without a key before the types are checked. */
 const PAUSE = 80;

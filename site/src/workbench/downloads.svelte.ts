@@ -1,10 +1,10 @@
 // Fetches what the coding pages need: first the editor's part, then the compiler.
 
 import { LoadError, loadStock, mb, sizes } from '../grader/load.ts';
-import { Cancelled } from '../grader/remote.ts';
+import { Cancelled } from '../grader/workerClient.ts';
 import type { Checked } from './checker.svelte.ts';
 import type { CodeMessages } from './messages.ts';
-import { Studio } from './studio.ts';
+import { Studio } from './workerPool.ts';
 
 export class Downloads {
   studio = $state.raw<Studio>();

@@ -27,10 +27,10 @@ import {
 import { tags } from '@lezer/highlight';
 import type { Lang } from '../base/lang.ts';
 import type { Edit, Files, Finding, Fix, Problem } from '../grader/api.ts';
-import type { Spotlight } from '../stage/model.ts';
-import { changes, units } from './columns.ts';
-import { type Help, help } from './help.ts';
-import { shine, spotlight } from './spotlight.ts';
+import type { Spotlight } from '../livecluster/model.ts';
+import { changes, units } from './offsets.ts';
+import { type Help, help } from './languageFeatures.ts';
+import { shine, spotlight } from './lineHighlight.ts';
 
 // All colours have enough contrast on tinted lines too.
 const light = HighlightStyle.define([

@@ -10,9 +10,9 @@ import {
   type Run,
 } from '../grader/api.ts';
 import { LoadError } from '../grader/load.ts';
-import { Cancelled } from '../grader/remote.ts';
+import { Cancelled } from '../grader/workerClient.ts';
 import type { CodeMessages } from './messages.ts';
-import type { Choice, EarlyCause, Hunted, Studio, Subject, Verdict, Watch } from './studio.ts';
+import type { Choice, EarlyCause, Hunted, Studio, Subject, Verdict, Watch } from './workerPool.ts';
 
 /** Why there is no verdict. */
 export interface Trouble {

@@ -4,15 +4,15 @@
 import type { Lang } from '../base/lang.ts';
 import { type Edit, GraderError } from '../grader/api.ts';
 import { mb, missing } from '../grader/load.ts';
-import { Director } from '../stage/director.svelte.ts';
-import type { Spotlight } from '../stage/model.ts';
+import { Director } from '../livecluster/controller.svelte.ts';
+import type { Spotlight } from '../livecluster/model.ts';
 import { type Checked, Checker } from './checker.svelte.ts';
-import { bytes } from './columns.ts';
+import { bytes } from './offsets.ts';
 import { Downloads } from './downloads.svelte.ts';
 import { Editor } from './editor.ts';
 import { Grading } from './grading.svelte.ts';
 import { type CodeMessages, codeMessages } from './messages.ts';
-import type { Choice, Studio, Subject } from './studio.ts';
+import type { Choice, Studio, Subject } from './workerPool.ts';
 
 /** What a workbench needs of its page. The editor offers nothing that the page leaves out. */
 export interface Page {

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { split, withImports } from '../../src/clinic/server.ts';
+import { split, withImports } from '../../src/clinic/serverSource.ts';
 import { LONGEST } from '../../src/cluster/share.ts';
 import type { Result } from '../../src/grader/api.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { verdict } from '../unit/studio.ts';
+import { verdict } from '../unit/graders.ts';
 import { openSite, saved } from './browser.ts';
 import { caseOf } from './clinic.ts';
 import {

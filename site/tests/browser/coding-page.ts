@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, beforeEach } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
-import { Cli } from '../unit/studio.ts';
+import { Cli } from '../unit/graders.ts';
 import { openSite, type Site } from './browser.ts';
 
 export const cli = new Cli();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
-import { withStageNames } from '../../src/player/names.ts';
+import { withStageNames } from '../../src/player/serverNames.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 import { openEmpty, type Site } from './browser.ts';
 

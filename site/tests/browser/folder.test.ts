@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { tooWide, violations } from './accessible.ts';
+import { tooWide, violations } from './accessibility.ts';
 import { openEmpty, openSite, type Site, saved } from './browser.ts';
 import {
   COMPILER,

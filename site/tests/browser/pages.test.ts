@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { REPOSITORY, repositoryFile } from '../../src/base/project.ts';
-import { tooWide, violations } from './accessible.ts';
+import { tooWide, violations } from './accessibility.ts';
 import { openSite, pageWeight, type Site } from './browser.ts';
 import { alive, HEAVIEST, PHONE } from './pages.ts';
 

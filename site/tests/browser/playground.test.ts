@@ -4,7 +4,7 @@ import { after, afterEach, before, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { decodeLink, ENGINE, encodeLink } from '../../src/cluster/share.ts';
 import { native } from '../unit/engine.ts';
-import { tooWide } from './accessible.ts';
+import { tooWide } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
 import { PHONE } from './pages.ts';
 import { follow, hash, jump, player, script, selectServer, setPace, start } from './playground.ts';

@@ -1,8 +1,8 @@
 // The page that `grade view` writes, opened from disk with no network.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { ClientOperation } from '../../src/player/run.ts';
-import { violations } from './accessible.ts';
+import type { ClientOperation } from '../../src/player/decodedRun.ts';
+import { violations } from './accessibility.ts';
 import { root } from './coding.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';

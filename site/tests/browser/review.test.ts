@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import type { Question } from '../../src/lesson/format.ts';
+import type { Question } from '../../src/lesson/scenarios.ts';
 import { decodeProgress, encodeProgress, nothing } from '../../src/lesson/progress.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
 

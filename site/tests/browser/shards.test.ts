@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { violations } from './accessible.ts';
+import { violations } from './accessibility.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 

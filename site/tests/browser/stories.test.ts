@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { idsOf } from '../../src/lesson/format.ts';
+import { idsOf } from '../../src/lesson/scenarios.ts';
 import { encodeProgress, nothing } from '../../src/lesson/progress.ts';
 import { lessonOf } from '../unit/course.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';

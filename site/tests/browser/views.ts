@@ -3,7 +3,7 @@ import { copyFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Page } from 'playwright-core';
 import type { Failure } from '../../src/grader/api.ts';
-import { Cli } from '../unit/studio.ts';
+import { Cli } from '../unit/graders.ts';
 import { openSite, type Site } from './browser.ts';
 import { folder, planted, root, txtar } from './coding.ts';
 

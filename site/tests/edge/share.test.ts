@@ -8,7 +8,7 @@ import { openSite, type Site } from '../browser/browser.ts';
 import { COMPILER, drop, folder, planted, root, withhold } from '../browser/coding.ts';
 import { selectServer } from '../browser/playground.ts';
 import { native } from '../unit/engine.ts';
-import { Cli } from '../unit/studio.ts';
+import { Cli } from '../unit/graders.ts';
 
 let edge: Awaited<ReturnType<typeof start>>;
 const open: Site[] = [];

@@ -8,7 +8,7 @@ import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
 import { openSite, type Site, saved } from '../browser/browser.ts';
 import { explainsAs, folder, fromMenu, planted, ready, root, run, use } from '../browser/coding.ts';
-import { Cli, verdict } from '../unit/studio.ts';
+import { Cli, verdict } from '../unit/graders.ts';
 
 const BUGS = [
   'vote-not-saved',

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { split, withImports } from '../../src/clinic/server.ts';
+import { split, withImports } from '../../src/clinic/serverSource.ts';
 import { openSite, type Site } from '../browser/browser.ts';
 import { caseOf, diagnose, solve } from '../browser/clinic.ts';
 import { root, TOOLCHAIN, txtar, withhold } from '../browser/coding.ts';
-import { StudioInNode } from '../unit/studio.ts';
+import { StudioInNode } from '../unit/graders.ts';
 
 let site: Site;
 let studio: StudioInNode;

@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { openSite, type Site, saved, serveSite } from '../browser/browser.ts';
 import { drop, folder, openCoding, openFile, planted, ready, root, run, use } from '../browser/coding.ts';
-import { Cli } from '../unit/studio.ts';
+import { Cli } from '../unit/graders.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 const cli = new Cli();

@@ -5,7 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import type { Failed, Result } from '../../src/grader/api.ts';
 import { folder, planted, txtar } from '../browser/coding.ts';
 import { root } from '../unit/engine.ts';
-import { Cli, StudioInNode, verdict } from '../unit/studio.ts';
+import { Cli, StudioInNode, verdict } from '../unit/graders.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 /** The correct server in the folder src of a checkout of the course of 2025. */

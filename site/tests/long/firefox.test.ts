@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { serve } from '../../scripts/serve.mjs';
 import { folder, root } from '../browser/coding.ts';
-import { Cli } from '../unit/studio.ts';
+import { Cli } from '../unit/graders.ts';
 
 const firefox = [process.env['FIREFOX'], '/usr/bin/firefox-esr', '/usr/bin/firefox'].find(
   (p) => p && existsSync(p),

@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { decodeTrace, Kind } from '../../src/player/trace.ts';
 import { folder, root } from '../browser/coding.ts';
-import { Cli, StudioInNode } from '../unit/studio.ts';
+import { Cli, StudioInNode } from '../unit/graders.ts';
 
 test('the page computes what native Go computes', async (t) => {
   const cli = new Cli();

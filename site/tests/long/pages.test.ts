@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { tooWide, violations } from '../browser/accessible.ts';
+import { tooWide, violations } from '../browser/accessibility.ts';
 import { openSite, pageWeight, type Site } from '../browser/browser.ts';
 import { alive, HEAVIEST, PHONE } from '../browser/pages.ts';
 

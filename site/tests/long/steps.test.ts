@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import { solvedFolder } from '../../src/steps/folder.ts';
 import { toLink } from '../../src/steps/link.ts';
 import { loadPath } from '../../src/steps/load.ts';
-import { EXAMS, STEPS } from '../../src/steps/scenes.ts';
+import { EXAMS, STEPS } from '../../src/steps/scenarios.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { openSite, type Site, saved } from '../browser/browser.ts';
 import { onSteps } from '../browser/steps.ts';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { modelOf, readScript } from '../../src/cluster/live.ts';
-import { caption } from '../../src/player/beats.ts';
+import { modelOf, readScript } from '../../src/cluster/session.ts';
+import { caption } from '../../src/player/playback.ts';
 import { describe } from '../../src/player/describe.ts';
 import { messages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
-import { signsOn } from '../../src/player/signs.ts';
+import { signsOn } from '../../src/player/legendItems.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
 import { Kind, type TraceRecord } from '../../src/player/trace.ts';
 import { VIOLATIONS } from '../../src/player/violations.ts';

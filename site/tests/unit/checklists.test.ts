@@ -2,8 +2,8 @@
 // refuse what they forbid.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { solutionOf, type Task } from '../../src/lesson/format.ts';
-import { changesLinks, kindOf } from '../../src/lesson/patterns.ts';
+import { solutionOf, type Task } from '../../src/lesson/scenarios.ts';
+import { changesLinks, kindOf } from '../../src/lesson/actionPatterns.ts';
 import { nodeName } from '../../src/player/describe.ts';
 import { layout } from '../../src/player/layout.ts';
 import { SHORT } from '../tools.ts';

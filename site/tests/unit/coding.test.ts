@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import type { Failed } from '../../src/grader/api.ts';
-import { units } from '../../src/workbench/columns.ts';
+import { units } from '../../src/workbench/offsets.ts';
 import { accept, FolderError, fromZip, toZip, validPath } from '../../src/workbench/folder.ts';
 import { labsOf, readPackages } from '../../src/workbench/labs.ts';
 import { folder, planted } from '../browser/coding.ts';
 import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { Cli, StudioInNode, verdict } from './studio.ts';
+import { Cli, StudioInNode, verdict } from './graders.ts';
 
 const correct = folder(`${root}grader/testdata/correct`);
 

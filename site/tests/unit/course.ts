@@ -1,9 +1,9 @@
 // The lessons, and their clusters without a page.
 import { readFileSync } from 'node:fs';
-import { runActions } from '../../src/cluster/live.ts';
-import { type Lesson, scriptOf, type Task, timed } from '../../src/lesson/format.ts';
+import { runActions } from '../../src/cluster/session.ts';
+import { type Lesson, scriptOf, type Task, timed } from '../../src/lesson/scenarios.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { taskOpening } from '../../src/lesson/opening.ts';
+import { taskOpening } from '../../src/lesson/initialScenario.ts';
 import { lesson } from '../../src/lesson/schema.ts';
 import { type Engine, root } from './engine.ts';
 

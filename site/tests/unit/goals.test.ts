@@ -1,8 +1,8 @@
 // The goal language of labs/lessons/FORMAT.md, section 5, on records by hand.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readScript } from '../../src/cluster/live.ts';
-import type { Step } from '../../src/lesson/format.ts';
+import { readScript } from '../../src/cluster/session.ts';
+import type { Step } from '../../src/lesson/scenarios.ts';
 import { Goal } from '../../src/lesson/goals.ts';
 import { Kind, Role, type Status, type TraceRecord } from '../../src/player/trace.ts';
 

@@ -6,7 +6,7 @@ import { groupText, moves, shardsOf } from '../../src/player/groups.ts';
 import { layout } from '../../src/player/layout.ts';
 import { messages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
-import { Run } from '../../src/player/run.ts';
+import { Run } from '../../src/player/decodedRun.ts';
 import { Kind, type TraceRecord } from '../../src/player/trace.ts';
 
 const en = messages('en');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Kept, nothing } from '../../src/lesson/progress.ts';
-import { continueAt, finished, partPassed, type Stop, stopsPassed } from '../../src/lesson/stops.ts';
+import { continueAt, finished, partPassed, type Stop, stopsPassed } from '../../src/lesson/curriculum.ts';
 
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 

@@ -1,11 +1,11 @@
 // A learner who tries a task without a page. The goal sees their actions as it does on the page.
 import { ActionError } from '../../src/cluster/api.ts';
-import { type Actor, modelOf, readScript, runActions } from '../../src/cluster/live.ts';
-import { type Lesson, scenarioOf, scriptOf, type Task, timed } from '../../src/lesson/format.ts';
+import { type Actor, modelOf, readScript, runActions } from '../../src/cluster/session.ts';
+import { type Lesson, scenarioOf, scriptOf, type Task, timed } from '../../src/lesson/scenarios.ts';
 import { Goal } from '../../src/lesson/goals.ts';
-import { taskOpening } from '../../src/lesson/opening.ts';
+import { taskOpening } from '../../src/lesson/initialScenario.ts';
 import type { Model } from '../../src/player/model.ts';
-import { withNames } from '../../src/playground/next.ts';
+import { withNames } from '../../src/playground/suggestedAction.ts';
 import { begin } from './course.ts';
 import type { Engine } from './engine.ts';
 

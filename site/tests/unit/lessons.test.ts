@@ -1,8 +1,8 @@
 // Every task of every lesson is solved by its own solution, and by nothing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readScript } from '../../src/cluster/live.ts';
-import { scenarioOf, scriptOf, solutionOf } from '../../src/lesson/format.ts';
+import { readScript } from '../../src/cluster/session.ts';
+import { scenarioOf, scriptOf, solutionOf } from '../../src/lesson/scenarios.ts';
 import { TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { Learner } from './learner.ts';

@@ -8,7 +8,7 @@ import {
   ProgressError,
   ProgressStore,
 } from '../../src/lesson/progress.ts';
-import { memory } from './memory.ts';
+import { memory } from './memoryStorage.ts';
 
 const ids = ['03-majority/two-of-five', '03-majority/why-odd'];
 const done = { ...nothing(), done: new Set(ids) };

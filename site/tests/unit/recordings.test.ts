@@ -7,21 +7,21 @@ import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Order } from '../../src/grader/api.ts';
 import type { GraderWorker } from '../../src/grader/grader.ts';
-import { decodeRecording, encodeRecording, type Recording } from '../../src/stage/recording.ts';
+import { decodeRecording, encodeRecording, type Recording } from '../../src/livecluster/recording.ts';
 import { solvedFolder } from '../../src/steps/folder.ts';
 import { loadPath } from '../../src/steps/load.ts';
-import { STEPS } from '../../src/steps/scenes.ts';
-import { LAB } from '../../src/steps/steps.ts';
+import { STEPS } from '../../src/steps/scenarios.ts';
+import { LAB } from '../../src/steps/exercises.ts';
 import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { StudioInNode } from './studio.ts';
+import { StudioInNode } from './graders.ts';
 
 const RUNS = `${root}labs/steps/runs`;
 const UPDATE = process.env['UPDATE'] === '1';
 
 /** Plays a step's problem as the page does, with the grader on this thread. */
 async function record(studio: StudioInNode, name: string, files: Record<string, string>): Promise<Recording> {
-  const { Director } = await import('../../src/stage/director.svelte.ts');
+  const { Director } = await import('../../src/livecluster/controller.svelte.ts');
   const { api, manifest } = studio;
   const worker = {
     open: async (order: Order, wasm: Uint8Array) => api.open(JSON.stringify(order), wasm),

@@ -1,14 +1,14 @@
 // The picture shows what the text says, tasks are short, and released links find their pages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { forPage, scriptEnd, storyBegin, timed } from '../../src/lesson/format.ts';
+import { forPage, scriptEnd, storyBegin, timed } from '../../src/lesson/scenarios.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { pageAt, pagesOf, sectionsOf } from '../../src/lesson/pages.ts';
-import { ourSolution } from '../../src/lesson/score.ts';
-import { durationOf, momentAfter, stretchesOf } from '../../src/lesson/tempo.ts';
+import { ourSolution } from '../../src/lesson/challengeScore.ts';
+import { durationOf, momentAfter, stretchesOf } from '../../src/lesson/storyTiming.ts';
 import { lessonOf, namesIn, read } from './course.ts';
 import { Engine } from './engine.ts';
-import { record, untrue } from './facts.ts';
+import { record, untrue } from './storyClaims.ts';
 
 const engine = await Engine.load();
 const names = lessonNames() as string[];

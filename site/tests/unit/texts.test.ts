@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { pageOpening } from '../../src/lesson/opening.ts';
+import { pageOpening } from '../../src/lesson/initialScenario.ts';
 import { pagesOf, sectionsOf } from '../../src/lesson/pages.ts';
 import { EVENTS, lesson, question, STATES, text } from '../../src/lesson/schema.ts';
 import { lessonOf, read } from './course.ts';

@@ -6,7 +6,7 @@ import { describe as sentence } from '../../src/player/describe.ts';
 import { messages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
 import { decodeRaftMessage } from '../../src/player/raftMessage.ts';
-import { historyIn } from '../../src/player/run.ts';
+import { historyIn } from '../../src/player/decodedRun.ts';
 import {
   decodeTrace,
   Kind,

@@ -1,4 +1,4 @@
-// Sitedata prints the steps as JSON for the website. site/src/steps/steps.ts declares the same types.
+// Sitedata prints the steps as JSON for the website. site/src/steps/exercises.ts declares the same types.
 //
 //	go run ./cmd/grade/internal/steps/sitedata [-lang zh] [-solutions=false]
 package main

@@ -1,0 +1,370 @@
+<script lang="ts">
+  // One case: the learner names what breaks, finds the moment, and repairs the server.
+  import { onMount, tick } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import type { Question as Asked, Text } from '../lesson/scenarios.ts';
+  import { inline } from '../lesson/inlineMarkdown.ts';
+  import NotKept from '../lesson/StorageWarning.svelte';
+  import Question from '../lesson/Question.svelte';
+  import { page } from '../lesson/state.svelte.ts';
+  import { Model } from '../player/model.ts';
+  import { withStageNames } from '../player/serverNames.ts';
+  import { plain } from '../player/simplifyMessage.ts';
+  import { Run, type RunInfo } from '../player/decodedRun.ts';
+  import StudentPlayer from '../player/StudentPlayer.svelte';
+  import { decodeTrace, Kind } from '../player/trace.ts';
+  import { Variables } from '../player/variables.ts';
+  import type { View } from '../player/view.ts';
+  import Desk from '../workbench/CodingLayout.svelte';
+  import { type Case, CONSTANTS, type Fix, moments, type PassedRepair, snippet } from './cases.ts';
+  import { clinicMessages } from './messages.ts';
+
+  interface Props {
+    lang: Lang;
+    name: string;
+    c: Case;
+    /** Where the recorded run is. */
+    run: string;
+    properties: Record<string, Text>;
+    cases: { name: string; href: string; title: string }[];
+    /** The page of the next case, or of all. */
+    next: string;
+  }
+  let { lang, name, c, run: address, properties, cases, next }: Props = $props();
+
+  const m = $derived(clinicMessages(lang));
+  let ready = $state(false);
+  const isDone = (step: string): boolean => ready && page.isDone('clinic', name + step);
+  const named = $derived(isDone('-property'));
+  const found = $derived(isDone('-moment'));
+  const repaired = $derived(isDone(''));
+
+  let info = $state.raw<RunInfo & { trace: string }>();
+  let failure = $state('');
+  let view = $state<View>('logs');
+  let time = $state(0);
+  let at = $state(0);
+  let player: StudentPlayer | undefined = $state();
+  let sections: HTMLElement;
+  let rule: HTMLElement | undefined = $state();
+  /** The learner has asked for the code without choosing a change. */
+  let writes = $state(false);
+  /** The change that was chosen last. A new object puts it into the editor again. */
+  let chosen = $state.raw<{ fix: Fix } | null>(null);
+  /** The last change, if it has passed. */
+  let repair = $state.raw<PassedRepair>();
+  /** The learner has gone back to the failing run of a solved case. */
+  let revisits = $state(false);
+  const showsBug = $derived(!repaired || revisits);
+  let details = $state(false);
+
+  // These two guard the components that load on demand. They must be derived: plain state is a constant when Astro
+  // renders the page, so it would drop the imports as dead code, and their styles with them.
+  const editing = $derived(writes || chosen !== null);
+  const replayed = $derived(showsBug ? undefined : repair);
+
+  const message = $derived(info?.failure?.message[lang] ?? '');
+  const trace = $derived(info && decodeTrace(Uint8Array.from(atob(info.trace), (ch) => ch.charCodeAt(0))));
+  const shown = $derived.by(() => {
+    if (!info || !trace) return undefined;
+    // The learner has to name the property, so the run doesn't.
+    const records = named
+      ? trace.records
+      : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
+    const run = new Run(info, records);
+    const model = Model.of(trace.header, records, run, true, info.failure?.history);
+    model.message = named ? message : '';
+    return { model, run };
+  });
+  const variables = $derived(info?.variables && new Variables(info.variables, CONSTANTS));
+
+  const same = (s: string): Text => ({ en: s, zh: s });
+  const property = $derived<Asked>({
+    id: `${name}-property`,
+    prompt: same(m.which),
+    choices: [c.property, ...c.others].map((p) => ({
+      text: properties[p]!,
+      correct: p === c.property,
+      why: same(p === c.property ? message && plain(message) : m.holds),
+    })),
+  });
+  const steps = $derived(info?.failure?.steps ?? []);
+  const moment = $derived.by<Asked>(() => {
+    const right = moments(
+      c,
+      steps.map((s) => s.what.en),
+    );
+    return {
+      id: `${name}-moment`,
+      prompt: same(m.moment),
+      choices: steps.map((s, i) => ({
+        text: same(`${Math.round(s.time / 1e6)} ms: ${withStageNames(s.what[lang])}`),
+        correct: right.includes(i),
+        why: right.includes(i) ? c.moment : same(m.allowed),
+      })),
+    };
+  });
+
+  /** Shows the moment at which the last server has started. */
+  function begin(): void {
+    const { model } = shown!;
+    const started = (n: number): boolean =>
+      model
+        .stateAfter(n)
+        .nodes.slice(0, model.servers)
+        .every((s) => s.life > 0);
+    while (at < model.count && !started(at)) at++;
+    time = model.record(at - 1)?.t ?? 0;
+  }
+
+  /** A right answer adds a section, which may begin out of view. A learner with a keyboard goes on there. */
+  async function showNext(right: boolean): Promise<void> {
+    if (!right || repaired) return;
+    await tick();
+
+    const section = sections.lastElementChild!;
+    section.querySelector('legend, h3 + p')?.scrollIntoView({ block: 'nearest' });
+    if (document.activeElement?.matches(':focus-visible'))
+      section.querySelector<HTMLElement>('input, button')?.focus();
+  }
+
+  async function showMoment(right: boolean, i: number): Promise<void> {
+    void showNext(right);
+    revisits = true;
+    await tick();
+
+    const s = steps[i]!;
+    const record = shown?.model.momentOf(s.time, s.server) ?? -1;
+    if (record >= 0) player?.go(record);
+  }
+
+  async function showCode(fix?: Fix): Promise<void> {
+    if (fix) chosen = { fix };
+    else writes = true;
+
+    // The text has become narrower.
+    await tick();
+    document.activeElement?.scrollIntoView({ block: 'nearest' });
+  }
+
+  async function finish(passed: PassedRepair): Promise<void> {
+    repair = passed;
+    revisits = false;
+    page.finish('clinic', name);
+    await tick();
+    rule?.scrollIntoView({ block: 'nearest' });
+    // The button that was pressed is gone.
+    if (document.activeElement === document.body) rule?.querySelector('a')?.focus();
+  }
+
+  function fail(): void {
+    repair = undefined;
+    revisits = true;
+  }
+
+  onMount(() => {
+    ready = true;
+    fetch(address)
+      .then((r) => new Response(r.body!.pipeThrough(new DecompressionStream('gzip'))).json())
+      .then(
+        (run) => {
+          info = run;
+          begin();
+        },
+        (e: unknown) => (failure = String(e)),
+      );
+    return page.recall();
+  });
+</script>
+
+<Desk
+  {lang}
+  class="repair"
+  data={info ? { case: 'on' } : {}}
+  stops={cases.map((s) => (ready && page.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s))}
+  kind={m.all}
+  at={name}
+  without={editing ? undefined : 'write'}
+>
+  {#snippet text()}
+    <NotKept {lang} />
+    <p class="kind">{m.case(Number(name.slice(0, 2)))} {repaired ? `· ✓ ${m.solved}` : ''}</p>
+    <h2>{c.title[lang]}</h2>
+    <p>{c.story[lang]}</p>
+    {#if showsBug}
+      <p>{m.watch}</p>
+    {/if}
+    <div class="lesson" bind:this={sections}>
+      <Question lesson="clinic" question={property} {lang} onanswer={showNext} />
+      {#if named && info}
+        <Question lesson="clinic" question={moment} {lang} moments onanswer={showMoment} />
+      {/if}
+      {#if found}
+        <section class="task" aria-labelledby="repair">
+          <h3 id="repair">{m.repair}</h3>
+          <p>{m.choose}</p>
+          {#each c.fixes as f, i (i)}
+            <button
+              type="button"
+              class="choice"
+              aria-pressed={chosen?.fix === f}
+              aria-label="{m.change(i + 1)}: {snippet(f.code)}"
+              onclick={() => void showCode(f)}
+            >
+              <pre>{snippet(f.code)}</pre>
+            </button>
+          {/each}
+          {#if !editing}
+            <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
+          {/if}
+        </section>
+      {/if}
+      {#if repaired}
+        <section class="question" data-rule bind:this={rule}>
+          <p class="kind">{m.rule} · {m.paper(c.section)}</p>
+          <p><strong>{@html inline(c.rule[lang])}</strong></p>
+          <a class="btn now" href={next}>{name.startsWith('20') ? m.all : m.next}</a>
+        </section>
+      {/if}
+    </div>
+  {/snippet}
+  {#snippet cluster()}
+    {#if replayed}
+      {#key replayed}
+        {#await import('./RepairedRun.svelte') then { default: RepairedRun }}
+          <RepairedRun {lang} {c} repair={replayed} tools={fixTools} waiting={solved} />
+        {/await}
+      {/key}
+    {:else if !showsBug}
+      {@render solved('')}
+    {:else if shown}
+      <StudentPlayer
+        bind:this={player}
+        model={shown.model}
+        run={shown.run}
+        {variables}
+        {lang}
+        fill
+        bind:details
+        tools={bugTools}
+        bind:time
+        bind:at
+        bind:view
+      />
+    {:else}
+      <p class="loading" role="status">{failure ? m.failed(failure) : m.loading}</p>
+    {/if}
+  {/snippet}
+  {#snippet write()}
+    {#if editing}
+      {#await import('./RepairEditor.svelte') then { default: Repair }}
+        <Repair {lang} {name} {c} {chosen} onpass={finish} onfail={fail} />
+      {/await}
+    {/if}
+  {/snippet}
+</Desk>
+
+{#snippet bugTools()}
+  {#if editing || repaired}
+    <b class="which">{m.recorded}</b>
+  {/if}
+  {#if repair}
+    <button type="button" onclick={() => (revisits = false)}>{m.watchFix}</button>
+  {/if}
+  <button type="button" aria-pressed={details} onclick={() => (details = !details)}>{m.details}</button>
+{/snippet}
+
+{#snippet fixTools()}
+  <b class="which">✓ {m.withFix}</b>
+  <button type="button" onclick={() => (revisits = true)}>{m.watchBug}</button>
+{/snippet}
+
+{#snippet solved(status: string)}
+  <div class="solved">
+    <span class="tick" aria-hidden="true">✓</span>
+    <b>{m.passes}</b>
+    {#if status}
+      <p>{status}</p>
+    {/if}
+    <button type="button" class="btn" onclick={() => (revisits = true)}>{m.watchBug}</button>
+  </div>
+{/snippet}
+
+<style>
+  .lesson :global(section) {
+    margin-block-start: 1.1rem;
+    scroll-margin: 1rem;
+  }
+  section p {
+    margin-block-end: 0.7rem;
+  }
+  pre {
+    margin: 0;
+    padding: 0;
+    background: none;
+    border: 0;
+    font-family: var(--mono);
+    font-size: var(--s1);
+    line-height: 1.4;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  .lesson .task .choice {
+    display: block;
+    inline-size: 100%;
+    margin-block-end: 0.5rem;
+    padding-block: 0.55rem;
+    font-weight: 400;
+    text-align: start;
+  }
+  .lesson .task .choice[aria-pressed="true"] {
+    border-color: var(--ink);
+    background: var(--sunk);
+  }
+  .which {
+    align-content: center;
+    min-block-size: 36px;
+    padding-inline: 0.4rem;
+    white-space: nowrap;
+  }
+  .solved {
+    display: grid;
+    gap: 0.8rem;
+    place-content: center;
+    justify-items: center;
+    block-size: 100%;
+  }
+  .solved b {
+    font-size: var(--s4);
+  }
+  .tick {
+    display: grid;
+    place-items: center;
+    inline-size: 66px;
+    block-size: 66px;
+    color: var(--on-now);
+    background: var(--now);
+    border-radius: 50%;
+    font-size: 2rem;
+  }
+  :global(.repair .clock) {
+    display: none;
+  }
+  /* On a phone, the run stays in view while the learner answers the questions. */
+  @media (max-width: 45rem) {
+    :global(.repair[data-without="write"] > .cluster) {
+      --cluster-on-phone: 46dvh;
+      position: sticky;
+      inset-block-start: 0;
+      z-index: 1;
+    }
+    /* With its panel, it is too high for that. */
+    :global(.repair > .cluster:has(.raftlab-player.details)) {
+      --cluster-on-phone: 42rem;
+      position: static;
+    }
+  }
+  .loading {
+    margin: 2rem;
+  }
+</style>

@@ -1,0 +1,47 @@
+<script lang="ts">
+  // Which causes are no longer seen since the code has changed, and which are new. Go writes the words.
+  import type { ChangeSummary } from '../grader/api.ts';
+  import Place from '../workbench/SourceLink.svelte';
+
+  interface Props {
+    change: ChangeSummary | null | undefined;
+    /** The change may still come. */
+    busy: boolean;
+    ongo: (file: string, line: number) => void;
+  }
+  let { change, busy, ongo }: Props = $props();
+</script>
+
+<div class="change" aria-live="polite" aria-busy={busy}>
+  {#if change}
+    <strong>{change.head}</strong>
+    {#each change.rows as row (row)}
+      <p class="row" class:gone={row.gone}>
+        <b>{row.label}</b>
+        {#if row.place}
+          <Place place={row.place} {ongo} />
+        {/if}
+        {row.text}
+      </p>
+    {/each}
+    {#if change.note}
+      <p>{change.note}</p>
+    {/if}
+  {/if}
+</div>
+
+<style>
+  .change,
+  p {
+    margin: 0;
+    font-size: var(--s1);
+  }
+  .change:has(strong) {
+    margin-block: 0.4rem;
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px solid var(--line);
+  }
+  .row:not(.gone) b {
+    color: var(--broken);
+  }
+</style>

@@ -1,0 +1,207 @@
+<script lang="ts">
+  // What a grading has found, and what to do with it.
+  import { download } from '../base/download.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Finding, Lab, Review } from '../grader/api.ts';
+  import type { Director } from '../livecluster/controller.svelte.ts';
+  import type { Grading } from '../workbench/grading.svelte.ts';
+  import { PARTS } from '../workbench/labs.ts';
+  import type { CodeMessages } from '../workbench/messages.ts';
+  import Races from '../workbench/Races.svelte';
+  import Advice from './Advice.svelte';
+  import Change from './CauseChanges.svelte';
+  import { gain } from './testChanges.ts';
+  import { submission } from './submission.ts';
+  import Tests from './TestList.svelte';
+
+  interface Props {
+    m: CodeMessages;
+    lang: Lang;
+    grading: Grading;
+    director: Director | undefined;
+    /** Shows the moment after a record of the test on the stage. */
+    onmoment: (record: number) => void;
+    lab: Lab | undefined;
+    /** The page's lab and part. */
+    home: string;
+    part: string;
+    /** The folder's version, which may be newer than what was graded. */
+    version: number;
+    /** What the lab's checks suspect in this version. */
+    findings: readonly Finding[];
+    ongo: (file: string, line: number) => void;
+    /** Marks the line that has caused the failure shown. */
+    oncause: (file: string, line: number) => void;
+    onrun: (test: string, seed: number) => void;
+  }
+  let {
+    m,
+    lang,
+    grading,
+    director,
+    onmoment,
+    lab,
+    home,
+    part,
+    version,
+    findings,
+    ongo,
+    oncause,
+    onrun,
+  }: Props = $props();
+
+  const { runs, verdict, graded, hunted, races } = $derived(grading);
+  /** The learner has asked for more than the count and the cause. That holds for later gradings, too. */
+  let full = $state(false);
+  const earlier = new Map<string, boolean>();
+  let gained = $state.raw({ fixed: 0, broke: 0 });
+  /** Undefined while the review is pending, and null if the verdict gets no review. */
+  let review = $state.raw<Review | null>();
+  $effect.pre(() => {
+    const of = verdict;
+    review = undefined;
+    if (!of) return;
+    gained = gain(earlier, of.order, of.result);
+    void of.review().then((found) => {
+      if (of === verdict) review = found ?? null;
+      return grading.findRaces(of);
+    });
+  });
+  const number = (n: number): string => String(Math.round(n * 100) / 100);
+  const inRace = (f: Finding): boolean =>
+    races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
+  /** Those in the code that was graded. What a data race shows counts once. */
+  const warnings = $derived(
+    (graded?.version === version ? findings.filter((f) => !inRace(f)).length : 0) +
+      (races?.races.length ?? 0),
+  );
+  const finished = $derived(verdict && grading.finished(part, lab));
+  /** The part that follows, also in the next lab. */
+  const next = $derived.by(() => {
+    const all = Object.values(PARTS).flat();
+    return all[all.indexOf(part) + 1];
+  });
+  const command = $derived(
+    [
+      'grade',
+      home === 'raft' ? '' : `--lab ${home}`,
+      verdict?.result.raft === 'reference' ? '--raft reference' : '',
+      part,
+      `${home}/`,
+    ]
+      .filter(Boolean)
+      .join(' '),
+  );
+</script>
+
+{#if hunted?.found}
+  {@const { found } = hunted}
+  <details>
+    <summary>{m.huntFound(found.scenario, found.actionsBefore, found.actions)}</summary>
+    <pre class="script">{found.script.replace(/^#.*\n+/gm, '')}</pre>
+  </details>
+{:else if hunted}
+  <p>{m.huntNothing(hunted.scenarios)}</p>
+{/if}
+{#if verdict && graded && 'files' in graded.subject && graded.version !== version}
+  <p class="told">{m.stale}</p>
+{/if}
+<div role="status">
+  {#if verdict}
+    {@const { result } = verdict}
+    {@const tests = result.parts.flatMap((p) => p.tests)}
+    {@const count = m.testsPass(tests.filter((t) => t.status === 'passed').length, tests.length)}
+    {@const changed = gained.fixed + gained.broke > 0}
+    {@const better = gained.fixed > 0 && gained.broke === 0}
+    {@const notes = [
+      changed && count,
+      full && result.max > 0 && m.points(number(result.points), number(result.max)),
+      warnings > 0 && m.warnings(warnings),
+      result.raft === 'reference' && m.onCore,
+    ].filter(Boolean)}
+    <div
+      class="card verdict"
+      class:passed={result.status === 'passed'}
+      class:better
+      data-status={result.status}
+    >
+      <div class="head">
+        <h2>{changed ? m.gain(gained.fixed, gained.broke) : count}</h2>
+        <button type="button" class="link full" aria-expanded={full} onclick={() => (full = !full)}>
+          <span aria-hidden="true">{full ? '▾' : '▸'}</span> {m.fullReport}
+        </button>
+      </div>
+      {#if notes.length > 0}
+        <p>{notes.join(' · ')}</p>
+      {/if}
+      {#if finished && next}
+        <p><a class="btn now" href="../{next}/">{m.nextPart}</a></p>
+      {/if}
+    </div>
+  {/if}
+</div>
+{#if runs.length}
+  <Tests {lang} {grading} {lab} {full} {ongo} {oncause} {onrun} {director} {onmoment} />
+{/if}
+{#if verdict && full}
+  <Change change={review?.change} busy={review === undefined} {ongo} />
+{/if}
+<!-- Without a failure, these are the things left to fix. -->
+{#if verdict && (full || verdict.result.status === 'passed')}
+  <Races {lang} check={races} verbose={full} {ongo} {onrun} />
+  <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
+{/if}
+{#if full}
+  {#if hunted}
+    <!-- A scenario has no points to hand in. -->
+  {:else if verdict && graded && 'files' in graded.subject}
+    {@const { files } = graded.subject}
+    <p class="actions">
+      <button
+        title={m.submissionTitle}
+        onclick={() => download('submission.json', submission(verdict.result, files), 'application/json')}
+      >
+        {m.submission}
+      </button>
+      {#if graded.version !== version}
+        <small>{m.submissionStale}</small>
+      {/if}
+    </p>
+  {:else if verdict}
+    <p><small>{m.onlyWasm}</small></p>
+  {/if}
+  {#if finished}
+    <p class="actions">
+      <small>{m.cli} <code>{command}</code></small>
+    </p>
+  {/if}
+{/if}
+
+<style>
+  .verdict.better:not(.passed) {
+    background: var(--now-soft);
+  }
+  .head {
+    display: flex;
+    gap: 1rem;
+    align-items: baseline;
+    justify-content: space-between;
+  }
+  .head .full {
+    flex: none;
+    min-block-size: 24px;
+    font-size: var(--s1);
+    text-decoration: none;
+  }
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.6rem;
+    align-items: center;
+    margin-block: 0.5rem;
+  }
+  .script {
+    white-space: pre-wrap;
+    font-size: var(--s1);
+  }
+</style>

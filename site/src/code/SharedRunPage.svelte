@@ -1,0 +1,202 @@
+<script lang="ts">
+  // A run told by its trace: from a short link, or from a file of the visitor's.
+  import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { decodeTraceLink, LinkError } from '../cluster/share.ts';
+  import { fetchRun, shortId, TRACE_TYPE } from '../cluster/short.ts';
+  import { decode } from '../grader/grader.ts';
+  import { mb, sizes } from '../grader/load.ts';
+  import type { Decoded } from '../player/decodedRun.ts';
+  import { decodeTrace, traceIsIntact } from '../player/trace.ts';
+  import RunPlayer from './RunPlayer.svelte';
+
+  let { lang }: { lang: Lang } = $props();
+  const m = $derived(
+    {
+      en: {
+        how: '“Share this run”, next to a failing test, gives a link that opens here, or saves a trace file.',
+        open: 'Open a trace file…',
+        run: 'The run',
+        seed: 'seed',
+        loading: 'The run is being fetched…',
+        hash: 'The records are whole: hash',
+        hashTitle: 'Two runs with the same hash are the same to the byte',
+        broken: 'This is no trace that raftlab can read: it is damaged, incomplete, or something else.',
+        newer:
+          'This link was made by a newer version of raftlab than this page. Reload the page to get the newest.',
+        gone: 'The run of this short link is not kept any more. Ask for the trace file.',
+        offline: 'The run cannot be fetched now. Reload the page to try again.',
+        decode: (mb: string) => `Show what messages carry and disks hold (loads ${mb})`,
+        decoding: (done: string, all: string) => `The decoder is being fetched: ${done} of ${all}`,
+      },
+      zh: {
+        how: '失败的测试旁边的“分享这次运行”会给出一个可在此打开的链接，或保存一个跟踪文件。',
+        open: '打开跟踪文件……',
+        run: '这次运行',
+        seed: '种子',
+        loading: '正在取得这次运行……',
+        hash: '记录完整：哈希',
+        hashTitle: '哈希相同的两次运行逐字节相同',
+        broken: '这不是 raftlab 能读的跟踪文件：它已损坏、不完整，或是别的东西。',
+        newer: '这个链接由比本页更新的 raftlab 生成。请重新加载页面以取得最新版本。',
+        gone: '这个短链接对应的运行已不再保存。请索取跟踪文件。',
+        offline: '现在无法取得这次运行。请重新加载页面再试。',
+        decode: (mb: string) => `显示消息与磁盘的内容（需加载 ${mb}）`,
+        decoding: (done: string, all: string) => `正在取得解码程序：${done} / ${all}`,
+      },
+    }[lang],
+  );
+
+  let trace = $state.raw<Uint8Array | null>(null);
+  let about = $state('');
+  let hash = $state('');
+  let notice = $state('');
+  /** Of a student's servers, whose messages only the grader can read; how much that is to load. */
+  let student = $state(false);
+  let size = $state('');
+  let wanted = $state(false);
+  let coming = $state('');
+
+  async function read(bytes: Uint8Array): Promise<Decoded> {
+    try {
+      return await decode(bytes, (done, total) => {
+        coming = m.decoding(mb(done), mb(total));
+      });
+    } finally {
+      coming = '';
+    }
+  }
+
+  async function show(bytes: Uint8Array): Promise<void> {
+    trace = null;
+    hash = '';
+    try {
+      const read = decodeTrace(bytes);
+      // A page that came without TLS, but for this machine's own, cannot count it up.
+      if (crypto.subtle && !(await traceIsIntact(bytes))) throw new LinkError('broken');
+      if (crypto.subtle) hash = read.hash;
+      const { header } = read;
+      about = `${[header.lab, header.test].filter(Boolean).join(' · ')}${lang === 'zh' ? '，' : ', '}${m.seed} ${header.seed}`;
+      trace = bytes;
+      notice = '';
+      student = Boolean(header.module);
+      if (student && !size)
+        size = await sizes().then(
+          (x) => mb(x.files['grader.wasm']?.packed ?? 0),
+          () => '',
+        );
+    } catch {
+      notice = m.broken;
+    }
+  }
+
+  async function fromLink(): Promise<void> {
+    const fragment = location.hash;
+    const id = shortId(fragment.slice(1));
+    try {
+      const whole = await decodeTraceLink(fragment.slice(1));
+      if (whole) await show(whole);
+      if (id === null) return;
+      trace = null;
+      notice = m.loading;
+      const { type, bytes } = await fetchRun(id);
+      if (location.hash !== fragment) return; // another link was opened meanwhile
+      if (type !== TRACE_TYPE) throw new LinkError('broken');
+      await show(bytes);
+    } catch (e) {
+      if (!(e instanceof LinkError)) throw e;
+      notice =
+        e.code === 'newer'
+          ? m.newer
+          : e.code === 'gone'
+            ? m.gone
+            : e.code === 'offline'
+              ? m.offline
+              : m.broken;
+    }
+  }
+
+  async function chosen(e: Event & { currentTarget: HTMLInputElement }): Promise<void> {
+    const file = e.currentTarget.files?.[0];
+    if (file) await show(new Uint8Array(await file.arrayBuffer()));
+  }
+
+  onMount(() => {
+    void fromLink();
+    const onhash = (): void => void fromLink();
+    addEventListener('hashchange', onhash);
+    return () => removeEventListener('hashchange', onhash);
+  });
+</script>
+
+{#if !trace}
+  <p>{m.how}</p>
+{/if}
+<p>
+  <label class="open">{m.open} <input type="file" accept=".trace" onchange={chosen}></label>
+</p>
+{#if notice}
+  <p class="notice" role="status">{notice}</p>
+{/if}
+{#if trace}
+  {#key trace}
+    <p class="about">
+      <strong>{about}</strong>{#if hash}
+        <small title={m.hashTitle}>{m.hash} <code>{hash.slice(0, 16)}</code></small>
+      {/if}
+    </p>
+    {#if coming}
+      <p class="notice" role="status">{coming}</p>
+    {:else if student && size && !wanted}
+      <p>
+        <button
+          type="button"
+          onclick={() => {
+            wanted = true;
+          }}
+        >
+          {m.decode(size)}
+        </button>
+      </p>
+    {/if}
+    <RunPlayer {trace} {lang} label={m.run} decode={wanted ? read : undefined} />
+  {/key}
+{/if}
+
+<style>
+  p {
+    margin-block: 0.6rem;
+  }
+  button {
+    font: inherit;
+  }
+  button,
+  .open {
+    display: inline-block;
+    font-size: 0.9rem;
+    padding: 0.3rem 0.7rem;
+    border: 1px solid var(--sl-color-gray-5);
+    background: var(--sl-color-bg);
+    color: var(--sl-color-text);
+    border-radius: 0.25rem;
+    cursor: pointer;
+  }
+  /* The browser's own field speaks the browser's language, not the page's. */
+  .open input {
+    position: absolute;
+    opacity: 0;
+    inline-size: 1px;
+    block-size: 1px;
+  }
+  .open:focus-within {
+    outline: 2px solid var(--sl-color-accent);
+  }
+  .notice {
+    border-inline-start: 4px solid var(--sl-color-accent);
+    padding: 0.35rem 0.8rem;
+  }
+  .about small {
+    color: var(--sl-color-gray-2);
+    margin-inline-start: 0.5rem;
+  }
+</style>

@@ -1,0 +1,200 @@
+<script lang="ts">
+  // The failure that is looked at, and the list of all tests from which another one can be chosen.
+  import { untrack } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import type { Lab, TestResult } from '../grader/api.ts';
+  import type { Director } from '../livecluster/controller.svelte.ts';
+  import type { Grading } from '../workbench/grading.svelte.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Failure from './TestFailure.svelte';
+
+  interface Props {
+    lang: Lang;
+    grading: Grading;
+    lab: Lab | undefined;
+    /** Shows the list and the whole failure, and not only its cause. */
+    full: boolean;
+    oncause: (file: string, line: number) => void;
+    ongo: (file: string, line: number) => void;
+    onrun: (test: string, seed: number) => void;
+    director: Director | undefined;
+    onmoment: (record: number) => void;
+  }
+  let { lang, grading, lab, full, oncause, ongo, onrun, director, onmoment }: Props = $props();
+  const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
+  const titles = $derived(
+    new Map<string, string>(
+      lab?.parts.flatMap((p) => p.tests.map((t) => [`${p.name}/${t.name}`, t.title[lang]] as const)),
+    ),
+  );
+  const m = $derived(codeMessages(lang));
+
+  interface Row {
+    name: string;
+    title: string;
+    total: number;
+    done: number;
+    first: number; // index of its first run
+    failed: number; // index of the first failing run, or -1
+    result: TestResult | undefined;
+  }
+  const rows = $derived.by(() => {
+    const list: Row[] = [];
+    const byName = new Map<string, Row>();
+    runs.forEach((r, i) => {
+      const name = `${r.part}/${r.test}`;
+      let row = byName.get(name);
+      if (!row) {
+        const result = verdict?.result.parts
+          .find((p) => p.name === r.part)
+          ?.tests.find((t) => t.name === r.test);
+        row = {
+          name,
+          title: titles.get(name) ?? '',
+          total: 0,
+          done: 0,
+          first: i,
+          failed: -1,
+          result,
+        };
+        byName.set(name, row);
+        list.push(row);
+      }
+      row.total++;
+      const o = outcomes[i];
+      if (o) row.done++;
+      // A test keeps its points if another one has already lost points for the same mistake.
+      const counts = row.result?.status !== 'passed';
+      if (o && o.run.status !== 'passed' && counts && row.failed < 0) row.failed = i;
+    });
+    return list;
+  });
+  const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
+    r.failed >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
+  /** The run whose cause is looked for while the tests go on: the first one to fail for certain. */
+  let early = $state(-1);
+  $effect(() => {
+    if (!earlyCause) early = -1;
+    else if (early < 0) early = outcomes.findIndex((o) => o?.failure && !o.failure.unfinished);
+  });
+  /** The test that is shown: the one chosen, or the first that failed, because labs begin with simple tests. */
+  let chosen = $state('');
+  const shown = $derived(
+    rows.find((r) => r.name === chosen) ??
+      rows.find((r) => !verdict && r.first <= early && early < r.first + r.total) ??
+      rows.find((r) => r.failed >= 0) ??
+      (rows.length === 1 ? rows[0] : undefined),
+  );
+  let listed = $state(false);
+
+  function watch(): void {
+    if (!verdict) return;
+    listed = false;
+    const index = shown && (shown.failed < 0 ? shown.first : shown.failed);
+    if (index === undefined) void director?.leaveTest();
+    else void director?.watch(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
+  }
+  $effect(() => {
+    void director;
+    if (verdict) untrack(watch);
+  });
+  const failure = $derived(shown && outcomes[shown.failed]?.failure);
+
+  const number = (n: number): string => String(Math.round(n * 100) / 100);
+</script>
+
+<details class="tests" hidden={!full} bind:open={listed}>
+  <summary>{m.allTests}{shown ? m.showing(shown.name) : ''}</summary>
+  <ul>
+    {#each rows as row (row.name)}
+      {@const status = statusOf(row)}
+      <li data-test={row.name} data-status={status}>
+        <span class="mark {status}">
+          {status === 'failed'
+            ? m.testFailed
+            : status === 'passed'
+              ? m.testPassed
+              : `${row.done}/${row.total}`}
+        </span>
+        {#if status !== 'running'}
+          <button
+            class="link"
+            title={m.watchTest}
+            aria-pressed={row === shown}
+            onclick={() => {
+              chosen = row.name;
+              watch();
+            }}
+          >
+            {row.name}
+          </button>
+        {:else}
+          <code>{row.name}</code>
+        {/if}
+        <span class="title">{row.title}</span>
+        {#if row.result?.max}
+          <span>{m.pointsPart(number(row.result.points), number(row.result.max))}</span>
+        {/if}
+      </li>
+    {/each}
+  </ul>
+</details>
+{#if shown && failure}
+  {#key failure}
+    <Failure
+      {lang}
+      name={shown.name}
+      seeded={titles.has(shown.name)}
+      {failure}
+      {full}
+      withCause={(verdict?.withCause ?? earlyCause)?.(shown.failed)}
+      trace={verdict && traces.get(shown.failed)}
+      {ongo}
+      {onrun}
+      {director}
+      {onmoment}
+      {oncause}
+      onwatch={watch}
+    />
+  {/key}
+{/if}
+
+<style>
+  .mark.failed {
+    color: var(--broken);
+  }
+  summary {
+    margin-block-end: 0.4rem;
+    font-size: var(--s1);
+  }
+  ul {
+    margin: 0.4rem 0;
+    padding: 0;
+    list-style: none;
+    font-size: var(--s1);
+  }
+  li {
+    display: flex;
+    gap: 0.75rem;
+    align-items: baseline;
+    margin: 0;
+    padding: 0.15rem 0;
+    border-block-start: 1px solid var(--line);
+  }
+  .mark {
+    min-inline-size: 2.5rem;
+    font-weight: 650;
+  }
+  button {
+    min-block-size: 24px;
+    overflow-wrap: anywhere;
+  }
+  .title {
+    flex: 1;
+    min-inline-size: 0;
+    overflow: hidden;
+    color: var(--quiet);
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,75 @@
+<script lang="ts">
+  // The way on: the first lesson, or where the learner last worked.
+  import type { Lang } from '../base/lang.ts';
+  import type { Stop } from '../lesson/curriculum.ts';
+  import { followLearner } from './learnerProgress.svelte.ts';
+  import { routeMessages } from './messages.ts';
+
+  interface Props {
+    lang: Lang;
+    route: Stop[];
+    others: Stop[];
+    /** How long the first lesson takes. */
+    time: string;
+    /** The page after the route. */
+    end: string;
+    finale: string;
+  }
+  let { lang, route, others, time, end, finale }: Props = $props();
+
+  const m = $derived(routeMessages(lang));
+  const learner = followLearner(
+    () => route,
+    () => others,
+  );
+  const stop = $derived(learner.next);
+</script>
+
+<div class="go" data-ready={learner.ready || undefined}>
+  {#if stop === 'start'}
+    <a href={route[0]!.href}>{m.start} →</a>
+    <small>{time}</small>
+  {:else if stop === 'end'}
+    <a href={end}>{m.end} →</a>
+    <small>{m.built}<a href={finale}>{m.finale}</a></small>
+  {:else}
+    {@const left = stop.ids.filter((id) => !learner.done.has(id)).length}
+    <a href={stop.href}>{m.go(stop.label)} →</a>
+    <small>{stop.title}{stop.kind === 'lesson' ? m.left(left, stop.ids.length) : ''}</small>
+  {/if}
+</div>
+
+<style>
+  .go {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem 1rem;
+    align-items: center;
+  }
+  small a {
+    display: block;
+    color: inherit;
+  }
+  .go > a {
+    padding: 0.85rem 1.4rem;
+    color: var(--on-now);
+    background: var(--now);
+    border-radius: 12px;
+    font-size: 1.15rem;
+    font-weight: 700;
+    text-decoration: none;
+  }
+  a:hover {
+    filter: brightness(1.08);
+  }
+  a:focus-visible {
+    outline: 3px solid var(--ink);
+    outline-offset: 3px;
+  }
+  small {
+    max-inline-size: 14rem;
+    color: var(--quiet);
+    font-size: var(--s2);
+    line-height: 1.3;
+  }
+</style>

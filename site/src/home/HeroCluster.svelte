@@ -1,0 +1,173 @@
+<script lang="ts">
+  // Draws a picture of the cluster. Unlike the player's stage, it measures nothing, so the build can draw it too.
+  import type { Lang } from '../base/lang.ts';
+  import { showEntry } from '../player/describe.ts';
+  import Flying from '../player/MessageIcon.svelte';
+  import { termTone } from '../player/format.ts';
+  import type { Place } from '../player/layout.ts';
+  import { messages } from '../player/messages.ts';
+  import { type Flight, timerLeft } from '../player/model.ts';
+  import { decodeRaftMessage } from '../player/raftMessage.ts';
+  import type { Gist } from '../player/decodedRun.ts';
+  import Server from '../player/ServerIcon.svelte';
+  import type { Picture } from './heroAnimation.ts';
+  import { heroMessages } from './messages.ts';
+
+  interface Props {
+    lang: Lang;
+    picture: Picture;
+    /** Without it, the servers can't be pressed. */
+    onpress: ((server: number) => void) | undefined;
+  }
+  let { lang, picture, onpress }: Props = $props();
+
+  /** The picture's width and height, and the radii of the ring and of a server. */
+  const SIZE = 460;
+  const RING = 172;
+  const RADIUS = 33;
+  /** Links and messages end this far from a server's middle. */
+  const RIM = 48;
+
+  const m = $derived(heroMessages(lang));
+  const pm = $derived(messages(lang));
+  const { servers, leader } = $derived(picture);
+  const count = $derived(servers.length);
+  const places = $derived(
+    Array.from({ length: count }, (_, i) => {
+      const angle = (2 * Math.PI * i) / count;
+      return { x: Math.round(RING * Math.sin(angle)), y: Math.round(-RING * Math.cos(angle)) };
+    }),
+  );
+  const links = $derived(places.flatMap((_, to) => places.slice(0, to).map((_, from) => ({ from, to }))));
+
+  /** Returns the place at a part of the way between two servers' rims. */
+  function along({ from, to }: Pick<Flight, 'from' | 'to'>, part: number): Place {
+    const [a, b] = [places[from]!, places[to]!];
+    const rim = RIM / Math.hypot(b.x - a.x, b.y - a.y);
+    const share = rim + (1 - 2 * rim) * Math.max(0, part);
+    return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
+  }
+
+  /** An entry in flight shows its command, as it does in a log. */
+  function gistOf({ from, method, body }: Flight): Gist | undefined {
+    const sent = decodeRaftMessage(method, body);
+    if (!sent?.entryTerms.length) return undefined;
+    const last = servers[from]!.log[sent.index + sent.entryTerms.length - 1];
+    return { ...sent, yes: undefined, letter: last && showEntry(last.data) };
+  }
+</script>
+
+<div class="ring t{termTone(servers[leader]?.term ?? 0)}" class:led={leader >= 0}>
+  <div class="water"></div>
+  <svg viewBox="{-SIZE / 2} {-SIZE / 2} {SIZE} {SIZE}" aria-hidden="true">
+    {#each links as link (link)}
+      {@const [a, b] = [along(link, 0), along(link, 1)]}
+      <path
+        class="link"
+        class:busy={link.from === leader || link.to === leader}
+        class:dead={!servers[link.from]!.up || !servers[link.to]!.up}
+        d="M{a.x} {a.y}L{b.x} {b.y}"
+      />
+    {/each}
+    {#each servers as node, i (i)}
+      <g transform="translate({places[i]!.x} {places[i]!.y})">
+        <Server
+          m={pm}
+          {node}
+          name="S{i}"
+          radius={RADIUS}
+          timer={timerLeft(node, picture.t)}
+          tallies={[]}
+          simple
+          note=""
+          follow={null}
+        />
+      </g>
+    {/each}
+    {#each picture.flights as { flight, part } (flight.id)}
+      {@const [at, was] = [along(flight, part), along(flight, part - 0.25)]}
+      <g transform="translate({at.x} {at.y})">
+        <Flying
+          m={pm}
+          {flight}
+          client={false}
+          gist={gistOf(flight)}
+          trail={{ x: was.x - at.x, y: was.y - at.y }}
+          room={[SIZE, SIZE]}
+        />
+      </g>
+    {/each}
+  </svg>
+  {#if onpress}
+    {#each places as { x, y }, i (i)}
+      {@const label = (servers[i]!.up ? m.crash : m.restart)(`S${i}`)}
+      <button
+        type="button"
+        aria-label={label}
+        title={label}
+        style:left="{50 + (100 * x) / SIZE}%"
+        style:top="{50 + (100 * y) / SIZE}%"
+        onclick={() => onpress(i)}
+      ></button>
+    {/each}
+  {/if}
+</div>
+
+<style>
+  .ring {
+    position: relative;
+    aspect-ratio: 1;
+  }
+  /* Ripples around the raft. They glow in the colour of the leader's term. */
+  .water {
+    position: absolute;
+    z-index: -1;
+    inset: -60%;
+    color: #4a5c65;
+    background:
+      repeating-radial-gradient(closest-side, transparent 0 11.1%, #ffffff30 11.22%, transparent 11.34%),
+      radial-gradient(closest-side, currentcolor, transparent 85%);
+    mask: radial-gradient(closest-side, #0007 40%, transparent);
+    transition: color 900ms;
+  }
+  .led .water {
+    color: var(--t);
+  }
+  svg {
+    display: block;
+    inline-size: 100%;
+    user-select: none;
+    /* In its own layer, a frame doesn't repaint the water. */
+    will-change: transform;
+  }
+  .link {
+    stroke: var(--ink);
+    stroke-linecap: round;
+    opacity: 0.12;
+    transition: opacity 400ms;
+  }
+  .busy {
+    opacity: 0.45;
+  }
+  .dead {
+    opacity: 0;
+  }
+  button {
+    position: absolute;
+    inline-size: 20%;
+    aspect-ratio: 1;
+    background: none;
+    border: 0;
+    border-radius: 50%;
+    translate: -50% -50%;
+    cursor: pointer;
+  }
+  button:focus-visible {
+    outline: 3px solid var(--now);
+  }
+  @media (hover: hover) {
+    button:hover {
+      background: #ffffff24;
+    }
+  }
+</style>

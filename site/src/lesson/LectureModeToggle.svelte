@@ -1,0 +1,35 @@
+<script lang="ts">
+  // The switch for "Present".
+  import { onMount } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { lectures, setLectures } from './lectureMode.ts';
+  import { lessonMessages } from './messages.ts';
+
+  let { lang }: { lang: Lang } = $props();
+
+  const m = $derived(lessonMessages(lang));
+  let on = $state<boolean>();
+  onMount(() => {
+    on = lectures();
+  });
+</script>
+
+<label>
+  <input
+    type="checkbox"
+    checked={on}
+    disabled={on === undefined}
+    onchange={(e) => setLectures(e.currentTarget.checked)}
+  >
+  {m.offerPresent}
+</label>
+
+<style>
+  label {
+    display: flex;
+    gap: 0.6rem;
+    align-items: baseline;
+    margin-block-end: 1.5rem;
+    accent-color: var(--ink);
+  }
+</style>

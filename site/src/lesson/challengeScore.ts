@@ -1,0 +1,29 @@
+// What a challenge counts in a solution.
+import type { Model } from '../player/model.ts';
+import { Kind } from '../player/trace.ts';
+import { solutionOf, type Task } from './scenarios.ts';
+
+export interface Solution {
+  /** One for each gesture. */
+  lines: string[];
+  score: number;
+}
+
+/** Joins the two lines that one press of "Cut off" or "Heal its links" makes. */
+const gestures = (lines: string[]): string[] =>
+  lines.join('\n').match(/^(cut|heal) (\S+) all\n\1 all \2$|^.+$/gm) ?? [];
+
+/** The learner's actions, which have solved a task within the first `at` records. */
+export function ownSolution(task: Task, actions: string[], model: Model, at: number): Solution {
+  const lines = gestures(actions);
+  if (!task.counts) return { lines, score: lines.length };
+  const kind = { crash: Kind.Crash, cut: Kind.Cut }[task.counts];
+  const hit = model.records.slice(0, at - model.first).filter((r) => r.kind === kind);
+  // A server counts once, and so does a link with its two directions.
+  return { lines, score: new Set(hit.map((r) => String([r.node, r.peer].sort()))).size };
+}
+
+export function ourSolution(task: Task): Solution {
+  const lines = gestures(solutionOf(task).map((a) => a.line));
+  return { lines, score: lines.filter((line) => line.startsWith(task.counts ?? '')).length };
+}

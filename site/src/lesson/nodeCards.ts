@@ -1,0 +1,173 @@
+// The cards that a lesson can add to the nodes on the stage: labs/lessons/FORMAT.md, section 3.4.
+// They are computed from the trace, so they don't change the run.
+import type { Lang } from '../base/lang.ts';
+import { nodeName, show, showEntry } from '../player/describe.ts';
+import type { CardLine, ClusterState, Model, NodeState } from '../player/model.ts';
+import { Kind, type TraceRecord } from '../player/trace.ts';
+import { lessonMessages } from './messages.ts';
+import type { Drawing } from './schema.ts';
+import { Service } from './serviceState.ts';
+
+/** Returns the settings in force at a moment, ns. */
+type Settings = (t: number) => ReadonlyMap<string, string[]>;
+
+/** What a server knows beyond its NodeState. */
+interface Memory {
+  service: Service;
+  /** The last snapshot that it has saved. */
+  snapshot: string;
+  /** The last call of Start. `index` is 0 if the server has refused it. */
+  start: { command: string; index: number } | null;
+  /** The commands that it has applied since it started. */
+  applied: string[];
+}
+
+/** How many commands of applyCh are shown. */
+const LAST = 3;
+
+const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+const newMemory = (snapshot = ''): Memory => ({ service: new Service(), snapshot, start: null, applied: [] });
+
+export class Drawings {
+  private readonly model: Model;
+  private readonly settings: Settings;
+  private readonly m: ReturnType<typeof lessonMessages>['cards'];
+  private memories: Memory[] = [];
+  /** How many records were read, and of which history. */
+  private read = 0;
+  private rewritten = -1;
+
+  constructor(model: Model, settings: Settings, lang: Lang) {
+    this.model = model;
+    this.settings = settings;
+    this.m = lessonMessages(lang).cards;
+  }
+
+  /** Returns the lines of a node's card at the moment t, which has this state. */
+  card(draws: readonly Drawing[], node: number, state: ClusterState, t: number): CardLine[] {
+    if (node >= this.model.servers) return draws.includes('lease') ? this.belief(node, state) : [];
+    this.readTo(state.at);
+    const server = state.nodes[node]!;
+    const memory = this.memories[node]!;
+    if (!server.up) return [];
+
+    const draw: Record<Drawing, () => CardLine[]> = {
+      start: () => this.calls(memory),
+      vote: () => this.vote(server),
+      session: () => this.sessions(memory.service, t),
+      lease: () => this.lease(memory.service, t),
+      members: () => this.members(node, server),
+    };
+    return draws.flatMap((name) => draw[name]());
+  }
+
+  private calls({ start, applied }: Memory): CardLine[] {
+    const commands = `${applied.length > LAST ? '… ' : ''}${applied.slice(-LAST).join(' ')}`;
+    const channel = { label: 'applyCh', value: commands || this.m.empty };
+    if (!start) return [channel];
+    const value = start.index > 0 ? this.m.index(start.index) : this.m.refused;
+    return [{ label: `Start(${start.command})`, value }, channel];
+  }
+
+  private vote({ vote }: NodeState): CardLine[] {
+    return [{ label: this.m.votedFor, value: vote < 0 ? this.m.nobody : nodeName(this.model, vote) }];
+  }
+
+  private sessions({ sessions }: Service, t: number): CardLine[] {
+    if (sessions.size === 0 || !this.deduplicates(t))
+      return [{ label: this.m.sessions, value: this.m.empty }];
+    return [...sessions.keys()].sort().map((client) => {
+      const { serial, result } = sessions.get(client)!;
+      return { label: this.m.session(client), value: `#${serial} → ${result || '∅'}` };
+    });
+  }
+
+  private lease({ lock }: Service, t: number): CardLine[] {
+    const { m } = this;
+    if (lock.holder === '' || lock.untilMs === 0) return [{ label: m.lock, value: lock.holder || m.free }];
+
+    const leftMs = Math.max(0, lock.untilMs - t / 1e6);
+    const value = leftMs > 0 ? m.seconds((Math.ceil(leftMs / 100) / 10).toFixed(1)) : m.expired;
+    const bar = Math.min(1, leftMs / (Number(this.setting('leaseMs', t)) || 1));
+    return [{ label: m.lease(lock.holder), value, bar }, ...this.token(String(lock.token), t)];
+  }
+
+  /** A client isn't told when its lease ends, so it believes its last answer. */
+  private belief(client: number, { at, t }: ClusterState): CardLine[] {
+    const last = this.model.history.findLast(
+      (o) => o.client === client && o.to < at && ['lock', 'unlock'].includes(o.name),
+    );
+    const [result, token] = last?.result ? show(last.result).split(' ') : [];
+    if (result !== 'granted') return [];
+    return [{ label: this.m.believes, value: this.m.myLock }, ...this.token(token, t)];
+  }
+
+  private token(value: string | undefined, t: number): CardLine[] {
+    return value && this.setting('fencing', t) === 'true' ? [{ label: this.m.token, value }] : [];
+  }
+
+  private members(node: number, server: NodeState): CardLine[] {
+    const { m, model } = this;
+    const range = (size: number): string =>
+      [...new Set([0, size - 1])].map((i) => nodeName(model, i)).join('–');
+    const [first = m.empty, second] = model.members(node, server).map(range);
+    if (!second) return [{ label: m.members, value: first }];
+    return [
+      { label: m.oldMembers, value: first },
+      { label: m.newMembers, value: second },
+    ];
+  }
+
+  private setting(name: string, t: number): string | undefined {
+    return this.settings(t).get(name)?.[0];
+  }
+
+  private deduplicates(t: number): boolean {
+    return this.setting('sessions', t) !== 'none';
+  }
+
+  private readTo(count: number): void {
+    const { model } = this;
+    if (count < this.read || model.rewritten !== this.rewritten) {
+      this.memories = Array.from({ length: model.servers }, () => newMemory());
+      this.read = model.first;
+      this.rewritten = model.rewritten;
+    }
+    for (; this.read < Math.min(count, model.count); this.read++) this.take(model.record(this.read)!);
+  }
+
+  private take(r: TraceRecord): void {
+    const memory = this.memories[r.node];
+    if (!memory) return;
+    switch (r.kind) {
+      case Kind.Boot:
+        this.memories[r.node] = newMemory(memory.snapshot);
+        break;
+      case Kind.Save:
+        memory.snapshot = decode(r.more);
+        break;
+      case Kind.LogCompact:
+        // Before it has applied anything, a server can only have loaded the snapshot.
+        if (memory.applied.length === 0) memory.service = new Service(memory.snapshot);
+        break;
+      case Kind.ApplySnapshot:
+        memory.service = new Service(decode(r.data));
+        break;
+      case Kind.Apply:
+        memory.applied.push(showEntry(r.data));
+        memory.service.apply(decode(r.data), this.deduplicates(r.t));
+        break;
+      case Kind.Request:
+        if (r.name === 'start') memory.start = { command: show(r.data, 8), index: this.indexOf(r) };
+        break;
+    }
+  }
+
+  /** Start returns at once, so its answer is shown together with the request. */
+  private indexOf(request: TraceRecord): number {
+    const answer = this.model.records.find(
+      (r) => r.kind === Kind.Respond && r.id === request.id && r.t === request.t,
+    );
+    return answer?.flag ? answer.index : 0;
+  }
+}

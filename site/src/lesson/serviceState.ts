@@ -1,0 +1,67 @@
+// Follows the state machine of labs/lessons/toys/service.go, so that the stage can draw its sessions and
+// its lock. The trace doesn't record them, and a new kind of record would change the hash of every shared
+// run. tests/unit/nodeCards.test.ts compares this class with the snapshots that the servers write.
+
+export class Service {
+  /** The last request of each client, by the client's name. */
+  readonly sessions = new Map<string, { serial: string; result: string }>();
+  /** The holder is '' if the lock is free. `untilMs` is 0 if it has no lease. */
+  lock = { holder: '', untilMs: 0, token: 0 };
+  private readonly values = new Map<string, string>();
+
+  constructor(snapshot = '') {
+    for (const line of snapshot.split('\n')) {
+      const [kind, first = '', ...rest] = line.split(' ');
+      if (kind === 'value') this.values.set(first, rest.join(' '));
+      if (kind === 'lock')
+        this.lock = { holder: rest[1] ?? '', untilMs: Number(first), token: Number(rest[0]) };
+      if (kind === 'done') this.sessions.set(first, { serial: rest[0]!, result: rest.slice(1).join(' ') });
+    }
+  }
+
+  /** Applies an entry such as "add x 100 #C1.2", which is C1's second request. */
+  apply(entry: string, deduplicates: boolean): void {
+    const [, operation, client = '', serial = ''] = /^(.*) #(C\d+)\.(\d+)$/.exec(entry) ?? [];
+    if (!operation || (deduplicates && this.sessions.get(client)?.serial === serial)) return;
+    this.sessions.set(client, { serial, result: this.execute(client, operation) });
+  }
+
+  private execute(client: string, operation: string): string {
+    const [verb, key = '', ...rest] = operation.split(' ');
+    const value = rest.join(' ');
+    switch (verb) {
+      case 'get':
+        return this.values.get(key) ?? '';
+      case 'add':
+        this.values.set(key, String(integer(this.values.get(key)) + integer(value)));
+        return this.values.get(key)!;
+      case 'lock':
+        return this.acquire(client, key);
+      case 'unlock':
+        if (this.lock.holder === client) this.lock.holder = '';
+        return 'released';
+      case 'write':
+        if (value !== '' && integer(value) < this.lock.token) return 'refused';
+        this.values.set('file', key);
+        return 'ok';
+      default:
+        this.values.set(key, value);
+        return 'ok';
+    }
+  }
+
+  /** `lease` is a span of ms such as "1200-3200", or ''. */
+  private acquire(client: string, lease: string): string {
+    const { holder, untilMs, token } = this.lock;
+    const [from, until] = lease.split('-');
+    const expired = lease !== '' && integer(from) >= untilMs;
+    if (holder !== '' && holder !== client && !expired) return 'refused';
+
+    this.lock.holder = client;
+    if (lease === '') return 'granted';
+    this.lock = { holder: client, untilMs: integer(until), token: token + 1 };
+    return `granted ${token + 1}`;
+  }
+}
+
+const integer = (text = ''): number => (/^[+-]?\d+$/.test(text) ? Number(text) : 0);

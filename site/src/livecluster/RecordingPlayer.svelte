@@ -1,0 +1,106 @@
+<script lang="ts">
+  // Plays the recording of a scene once, and then shows its result as ProgramStage does.
+  // Put it into {#key recording}.
+  import { type Snippet, untrack } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import Player from '../player/Player.svelte';
+  import { Kind } from '../player/trace.ts';
+  import { stageMessages } from './messages.ts';
+  import { ProgramModel } from './model.ts';
+  import Prompt from './ScenarioPrompt.svelte';
+  import type { Recording } from './recording.ts';
+  import { type Scene, withCast } from './guidedScenario.svelte.ts';
+  import './livecluster.css';
+
+  interface Props {
+    lang: Lang;
+    scene: Scene;
+    recording: Recording;
+    /** Shown above the picture. */
+    tools: Snippet;
+  }
+  let { lang, scene, recording, tools }: Props = $props();
+
+  /** How long a run without messages plays, in real ms. The player's own pace would skip its timers. */
+  const SILENT_RUN = 5000;
+
+  const m = $derived(stageMessages(lang));
+  // svelte-ignore state_referenced_locally
+  const { cast, begin, end, records } = recording;
+  const model = new ProgramModel(cast.length, 0);
+  model.append(records, end);
+  const hasMessages = records.some((r) => r.kind === Kind.Send);
+
+  let time = $state(end);
+  let at = $state(model.countAt(end));
+  let playing = $state(false);
+  let width = $state(0);
+  /** On a small screen, the stage waits behind a tab. */
+  const visible = $derived(width > 0);
+  /** A run without events has no captions to show first. */
+  const showsResult = $derived(time >= end || model.marks.length === 0);
+  let frame = 0;
+
+  function seek(t: number): void {
+    time = Math.min(t, end);
+    at = model.countAt(time);
+  }
+
+  function play(): void {
+    seek(begin);
+    if (hasMessages) playing = true;
+    else playEvenly();
+  }
+
+  function playEvenly(): void {
+    const start = performance.now();
+    const move = (): void => {
+      seek(begin + ((end - begin) * (performance.now() - start)) / SILENT_RUN);
+      if (time < end) frame = requestAnimationFrame(move);
+    };
+    cancelAnimationFrame(frame);
+    move();
+  }
+
+  $effect(() => {
+    if (visible && !matchMedia('(prefers-reduced-motion: reduce)').matches) untrack(play);
+    return () => cancelAnimationFrame(frame);
+  });
+  // The recording runs past the scene's end, because drawing a message needs its arrival time.
+  $effect(() => {
+    if (!playing || time < end) return;
+    playing = false;
+    seek(end);
+  });
+</script>
+
+{#snippet result()}
+  <Prompt kind="problem" text={withCast(scene.shows![lang], cast)}>
+    <button type="button" onclick={play}>{m.replay}</button>
+  </Prompt>
+{/snippet}
+
+<div class="recorded-stage calm" bind:clientWidth={width}>
+  <Player
+    {model}
+    {lang}
+    {tools}
+    fill
+    details={false}
+    until={end}
+    news={showsResult ? result : undefined}
+    bind:playing
+    bind:time
+    bind:at
+  />
+</div>
+
+<style>
+  div {
+    block-size: 100%;
+  }
+  /* A recording takes no gestures. */
+  div :global(.stage *) {
+    pointer-events: none;
+  }
+</style>

@@ -1,0 +1,142 @@
+// The learner's program as the engine of a LiveSession. The Go side is grader/internal/explore/livecluster.
+
+import { ActionError, type Engine, type News } from '../cluster/api.ts';
+import { readScript } from '../cluster/session.ts';
+import { type Decoded, type Failure, type Footage, GraderError, type Story } from '../grader/api.ts';
+import type { GraderWorker } from '../grader/grader.ts';
+import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
+import { ProgramModel, type ProgramRecord } from './model.ts';
+
+/** Real ms of one piece of work. A gesture waits for it. */
+const BUDGET = 12;
+/** Real ms for which `follow` rests after it has caught up, and after a gesture. */
+const REST = 100;
+
+/** Asks the stage in a worker for something other than records. */
+export const ask = <T>(worker: GraderWorker, call: object): Promise<T> =>
+  worker.json<T>('stage', JSON.stringify(call));
+
+export class ProgramEngine implements Engine {
+  ended = false;
+  /** Set by the first answer. */
+  model!: ProgramModel;
+  private readonly worker: GraderWorker;
+  /** With which a test's run ends. */
+  private readonly failure: Failure | undefined;
+  private story: Story = { setup: '', gestures: [] };
+  private now = 0;
+  private closed = false;
+  /** The moment shown, and whether the worker is on its way there. */
+  private shown = 0;
+  private following = false;
+  /** How many calls of a gesture are under way, or have just ended. */
+  private urgent = 0;
+
+  constructor(worker: GraderWorker, failure?: Failure) {
+    this.worker = worker;
+    this.failure = failure;
+  }
+
+  /** Begins a story. Its records come from a time on. */
+  play(story: Story, from = 0): Promise<News> {
+    this.story = story;
+    return this.call({ op: 'play', story, from });
+  }
+
+  /** Begins one of the runs that the worker has opened. It has variables from a time on. */
+  watch(run: number, from: number, until: number): Promise<News> {
+    return this.call({ op: 'watch', run, from, until });
+  }
+
+  async create(script: string, from: number): Promise<News> {
+    const { actions, until } = readScript(script);
+    await this.play({ ...this.story, gestures: actions }, from);
+    return this.advance(until, 0);
+  }
+
+  rewind(t: number): Promise<News> {
+    const gestures = this.story.gestures.filter((g) => g.at <= t);
+    return this.prioritize(this.play({ ...this.story, gestures }, Math.floor(t) + 1));
+  }
+
+  async act(action: string): Promise<{ line: string; news: News }> {
+    const { line, ...news } = await this.prioritize(this.call({ op: 'act', line: action }));
+    this.story = { ...this.story, gestures: [...this.story.gestures, { at: news.now, line }] };
+    return { line, news };
+  }
+
+  advance(t: number, budget = BUDGET): Promise<News> {
+    return this.call({ op: 'advance', until: Math.ceil(t), budget });
+  }
+
+  /** Prepares for a gesture at the moment shown, so that it doesn't have to repeat the whole story. */
+  async follow(t: number): Promise<void> {
+    this.shown = Math.floor(t);
+    if (this.following) return;
+    this.following = true;
+    try {
+      for (let reached = -1; reached !== this.shown && !this.closed; ) {
+        if (this.urgent === 0) {
+          const until = this.shown;
+          if (!(await ask<boolean>(this.worker, { op: 'follow', until, budget: BUDGET }))) continue;
+          reached = until;
+        }
+        await new Promise((done) => setTimeout(done, REST));
+      }
+    } catch {
+      // The gesture itself reports what is wrong.
+    } finally {
+      this.following = false;
+    }
+  }
+
+  /** Leaves the worker to another engine. */
+  close(): void {
+    this.closed = this.ended = true;
+  }
+
+  /**
+   * Holds `follow` back until a call's effect is drawn. A gesture uses up the run that was prepared, and
+   * booting the servers of the next one takes several frames, whatever the budget.
+   */
+  private prioritize<T>(call: Promise<T>): Promise<T> {
+    this.urgent++;
+    return call.finally(() => setTimeout(() => this.urgent--, REST));
+  }
+
+  private async call(call: object): Promise<News & { line: string }> {
+    const flights = new Float64Array(0);
+    if (this.closed) return { records: [], now: this.now, flights, line: '' };
+    const answer = await this.worker
+      .object<{ footage: string; decoded: string; records: Uint8Array; line: string }>(
+        'stage',
+        JSON.stringify(call),
+      )
+      .catch((e: unknown) => {
+        throw e instanceof GraderError ? new ActionError(e.message) : e;
+      });
+    const footage = JSON.parse(answer.footage) as Footage;
+    const decoded = JSON.parse(answer.decoded) as Decoded;
+    let records: ProgramRecord[] = new RecordDecoder().push(answer.records);
+    for (const [i, r] of records.entries()) {
+      r.step = footage.steps[i];
+      r.values = decoded.at[i]?.map((v) => decoded.values[v]!);
+    }
+
+    const { failure } = this;
+    // The grader may report a failure later than it happened.
+    if (failure && footage.ended && !this.ended && !records.some((r) => r.kind === Kind.Violation))
+      records = [
+        ...records,
+        { ...newRecord(failure.time, Kind.Violation), node: failure.server, name: failure.property },
+      ];
+
+    const model = (this.model ??= new ProgramModel(footage.servers, footage.clients, failure?.history));
+    model.groupSize = footage.groupSize;
+    model.lines = { ...model.lines, ...footage.lines };
+    if (decoded.shards && model.count === 0) model.run.setShards(decoded.shards);
+    this.ended = footage.ended;
+    this.now = footage.now;
+    return { records, now: footage.now, flights, line: answer.line };
+  }
+}

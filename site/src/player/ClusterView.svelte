@@ -1,0 +1,569 @@
+<script lang="ts">
+  // The cluster at one moment: its nodes on a plate, with water between those that can't
+  // talk, and the messages on their way. The stage does not know the clock.
+  import { type Snippet, untrack } from 'svelte';
+  import Card from './NodeCard.svelte';
+  import { messageText, nodeName, noteText, operationText, show } from './describe.ts';
+  import Flying from './MessageIcon.svelte';
+  import Group from './ServerGroup.svelte';
+  import { groupName, groupNumber } from './groups.ts';
+  import Later from './DeferredRender.svelte';
+  import { LOW, layout, NARROW, type Place, panelAt, way } from './layout.ts';
+  import type { Messages } from './messages.ts';
+  import { type ClusterState, type Flight, type Model, type NodeState, timerLeft } from './model.ts';
+  import Server from './ServerIcon.svelte';
+  import { talliesOf } from './tallies.ts';
+  import { Kind, Role } from './trace.ts';
+
+  interface Props {
+    m: Messages;
+    model: Model;
+    state: ClusterState;
+    t: number;
+    /** Virtual ns during which a lost message is still shown. */
+    ghost: number;
+    still: boolean;
+    /** Time stands: what is under way can be reached with the keyboard. */
+    paused: boolean;
+    selected: number;
+    selectedMessage: number;
+    follow: { index: number; term: number } | null;
+    onserver: (node: number) => void;
+    onmessage: (id: number) => void;
+    /** A node was dragged onto another, or a line was drawn across the ground. */
+    ondrag?: ((from: number, to: number) => void) | undefined;
+    onslice?: ((groups: [number[], number[]]) => void) | undefined;
+    /** Room at the top for what stands over the stage, px. */
+    inset?: number;
+    /** What can be done to the selected node or message: shown next to it. */
+    actions?: Snippet | undefined;
+  }
+  let {
+    m,
+    model,
+    state: cluster,
+    t,
+    ghost,
+    still,
+    paused,
+    selected,
+    selectedMessage,
+    follow,
+    onserver,
+    onmessage,
+    ondrag,
+    onslice,
+    inset = 0,
+    actions,
+  }: Props = $props();
+
+  const uid = $props.id();
+  // Measured by the browser's observers: to ask for a size at once would lay the page out at once.
+  let room = $state<DOMRectReadOnly>();
+  let popBox = $state<ResizeObserverSize[]>();
+  const width = $derived(Math.round(room?.width ?? 0));
+  const height = $derived(Math.round(room?.height ?? 0));
+  let svg: SVGSVGElement | undefined = $state();
+  const servers = $derived(model.servers);
+  const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
+
+  // The same text when nothing was cut or healed: then the layout stays.
+  const cuts = $derived(cluster.cut.join(''));
+  const l = $derived.by(() => {
+    void cuts;
+    return layout(
+      servers,
+      model.clients,
+      untrack(() => cluster.cut),
+      width,
+      height,
+      inset > 0 && (width < NARROW || height < LOW) ? inset + (width < NARROW ? 24 : 12) : inset,
+      model.groupSize,
+    );
+  });
+
+  /** The one that is reached with Tab; M leads to the others. */
+  const first = $derived(selectedMessage > 0 ? undefined : cluster.flights.values().next().value);
+
+  /** Where a message is on its way, and where it was shortly before. */
+  function place(f: Flight): { at: Place; trail: Place } {
+    void cluster; // an action may have changed when the message arrives
+    const fate = model.fate(f.id, t);
+    let part = 0.5;
+    if (!still) part = fate ? (t - f.sent) / Math.max(1, fate.t - f.sent) : Math.min(0.9, (t - f.sent) / 2e7);
+    part = Math.min(1, Math.max(0, part));
+    const path = way(l, f.from, f.to, servers);
+    const at = path(part);
+    const from = path(Math.max(0, part - 0.2));
+    return { at, trail: { x: Math.round(from.x - at.x), y: Math.round(from.y - at.y) } };
+  }
+
+  // A message that is lost as it is sent is never under way. Its cross marks the spot.
+  const lost = $derived.by(() => {
+    const list: { p: Place; from: Place; at: number }[] = [];
+    for (let at = cluster.at - 1; at >= model.first && list.length < 30; at--) {
+      const r = model.record(at)!;
+      if (r.t < t - ghost) break;
+      if (r.kind !== Kind.Drop || !l.places[r.node] || !l.places[r.peer]) continue;
+      const path = way(l, r.node, r.peer, servers);
+      list.push({ p: path(0.4), from: path(0), at });
+    }
+    return list;
+  });
+
+  /** A link goes around the servers in between, which would look connected otherwise. */
+  function link(from: number, to: number): string {
+    const path = way(l, from, to, servers);
+    const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
+    return [l.places[from]!, ...between, l.places[to]!].map((p) => `${p.x},${p.y}`).join(' ');
+  }
+
+  function label(i: number, n: NodeState): string {
+    const name = nodeName(model, i);
+    if (i >= servers) return `${name}: ${operation(i)}`;
+    const role =
+      n.life === 0
+        ? m.notStarted
+        : n.up
+          ? (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running
+          : m.down;
+    const parts = [`${name}: ${role}`];
+    if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));
+    if (n.seen || n.term > 0) parts.push(`${m.term} ${n.term}`);
+    if (n.up && n.full) {
+      if (n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
+      parts.push(m.entries(n.base + n.log.length, n.commit));
+    }
+    return parts.join(', ');
+  }
+
+  function operation(client: number): string {
+    let text = '';
+    for (const o of cluster.operations.values()) {
+      if (o.client !== client) continue;
+      text = `${operationText(model, o)} ${o.result ? `→ ${show(o.result) || '∅'}` : '…'}`;
+    }
+    return text;
+  }
+
+  function short(client: number): string {
+    const text = operation(client);
+    return text.length <= l.clientText ? text : `${text.slice(0, l.clientText - 1)}…`;
+  }
+
+  // Dragging: from a node to another one, or across the ground between them.
+  let drag = $state<{ from: number; start: Place; now: Place } | null>(null);
+
+  function point(e: PointerEvent): Place {
+    const box = svg!.getBoundingClientRect();
+    return { x: e.clientX - box.left, y: e.clientY - box.top };
+  }
+  const nodeAt = (p: Place): number =>
+    l.places.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < l.radius + 8);
+  /** Messages may overlap, so the nearest one counts, not the top one. */
+  function messageAt(p: Place): number {
+    const far = ({ at }: { at: Place }): number => Math.hypot(at.x - p.x, at.y - p.y);
+    return [...cluster.flights.values()].sort((a, b) => far(place(a)) - far(place(b)))[0]?.id ?? 0;
+  }
+  /** What was under the pointer when it went down: it may move on before the pointer is up again. */
+  let pressed: (() => void) | null = null;
+  /** A press on the ground closes the actions. */
+  function release(): void {
+    if (selectedMessage > 0) onmessage(selectedMessage);
+    else if (selected >= 0) onserver(selected);
+  }
+  function down(e: PointerEvent): void {
+    if (e.button !== 0) return;
+    const { node, message } =
+      (e.target as Element).closest<SVGElement>('[data-node], [data-message]')?.dataset ?? {};
+    const p = point(e);
+    const id = message ? messageAt(p) : 0;
+    pressed = node ? () => onserver(Number(node)) : message ? () => onmessage(id) : release;
+    const from = nodeAt(p);
+    if (from < 0 && e.pointerType === 'touch') return; // leave scrolling alone
+    drag = { from, start: p, now: p };
+  }
+  function move(e: PointerEvent): void {
+    if (drag) drag.now = point(e);
+  }
+  function up(e: PointerEvent): void {
+    const press = pressed;
+    pressed = null;
+    if (!drag) {
+      press?.();
+      return;
+    }
+    const d = drag;
+    drag = null;
+    const p = point(e);
+    if (Math.hypot(p.x - d.start.x, p.y - d.start.y) < 25) {
+      press?.();
+      return;
+    }
+    if (d.from >= 0) {
+      const to = nodeAt(p);
+      if (to >= 0 && to !== d.from) ondrag?.(d.from, to);
+      return;
+    }
+    // A line across the ground divides the nodes into those on either side.
+    const side = (q: Place) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
+    const groups: [number[], number[]] = [[], []];
+    for (const [i, q] of l.places.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
+    if (groups[0].length > 0 && groups[1].length > 0) onslice?.(groups);
+  }
+
+  /** Clicks without a pointer come from tools that help people. */
+  function click(e: MouseEvent, act: () => void): void {
+    e.stopPropagation();
+    if (e.detail === 0) act();
+  }
+
+  function press(e: KeyboardEvent, act: () => void): void {
+    if (e.key === 'Enter' || e.key === ' ') {
+      e.preventDefault();
+      e.stopPropagation();
+      act();
+    }
+  }
+
+  /** Where the selection is. A node's place outlasts a record, so the slow search below isn't repeated. */
+  const anchor = $derived.by(() => {
+    const f = cluster.flights.get(selectedMessage);
+    return f ? place(f).at : l.places[selected];
+  });
+  /** Where the actions stand: next to what is selected, inside the stage. */
+  const pop = $derived.by(() => {
+    if (!anchor) return null;
+    const box = popBox?.[0];
+    const size = { x: Math.min(box?.inlineSize ?? 200, width), y: box?.blockSize ?? 48 };
+    return panelAt(l, anchor, size, model.servers);
+  });
+</script>
+
+<svelte:window
+  onpointerup={up}
+  onpointercancel={() => {
+    drag = null;
+    pressed = null;
+  }}
+  onpointermove={drag ? move : undefined}
+/>
+
+<div class="stage" class:still bind:contentRect={room}>
+  {#if width > 0 && height > 0}
+    <Later>
+      <svg
+        bind:this={svg}
+        {width}
+        {height}
+        viewBox="0 0 {width} {height}"
+        role="group"
+        aria-label={m.ring}
+        onpointerdown={down}
+      >
+        <defs>
+          <marker
+            id="{uid}-arrow"
+            viewBox="0 0 8 8"
+            refX="7"
+            refY="4"
+            markerWidth="7"
+            markerHeight="7"
+            orient="auto"
+          >
+            <path d="M0 0L8 4L0 8z" class="arrow-head" />
+          </marker>
+        </defs>
+        {#key l.plate}
+          {@const { x, y, width: w, height: h } = l.plate}
+          {@const r = l.areas.length > 0 ? 22 : Math.min(width < NARROW ? 30 : 44, w / 2, h / 2)}
+          <clipPath id="{uid}-land"><rect {x} {y} width={w} height={h + 6} rx={r} /></clipPath>
+          <rect class="lip" {x} y={y + 6} width={w} height={h} rx={r} />
+          <rect class="plate" {x} {y} width={w} height={h} rx={r} />
+        {/key}
+        {#each l.areas as area, i (i)}
+          <Group {m} {area} index={i} step={model.run?.shardsBefore(cluster.at)} />
+        {/each}
+        {#if l.channels.length > 0}
+          <g clip-path="url(#{uid}-land)" style:--wide="{width < NARROW ? 12 : 20}px">
+            {#each ['shore', 'channel'] as kind (kind)}
+              {#each l.channels as [a, b], i (i)}
+                <line class={kind} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
+              {/each}
+            {/each}
+            {#each ['pier', 'bridge'] as kind (kind)}
+              {#each l.bridges as [i, j] (`${i}-${j}`)}
+                <polyline class={kind} points={link(i, j)} />
+              {/each}
+            {/each}
+          </g>
+        {/if}
+        {#each l.gaps as [i, j] (`${i}-${j}`)}
+          {@const middle = way(l, i, j, servers)(0.5)}
+          <polyline class="gap" points={link(i, j)} />
+          <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />
+        {/each}
+        {#each l.arrows as [i, j] (`${i}-${j}`)}
+          {@const path = way(l, i, j, servers)}
+          <line
+            class="arrow"
+            x1={path(0.2).x}
+            y1={path(0.2).y}
+            x2={path(0.85).x}
+            y2={path(0.85).y}
+            marker-end="url(#{uid}-arrow)"
+          />
+        {/each}
+
+        {#each cluster.nodes as n, i (i)}
+          {@const p = l.places[i]!}
+          <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+          <g
+            class="node"
+            class:client={i >= servers}
+            class:down={i < servers && !n.up}
+            class:leader={n.up && n.role === Role.Leader}
+            class:candidate={n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate)}
+            class:selected={selected === i}
+            data-node={i}
+            data-name={nodeName(model, i)}
+            style:transform="translate({p.x}px, {p.y}px)"
+            role="button"
+            tabindex="0"
+            aria-pressed={selected === i}
+            aria-describedby="{uid}-{i}"
+            onclick={(e) => click(e, () => onserver(i))}
+            onkeydown={(e) => press(e, () => onserver(i))}
+          >
+            {#if i < servers}
+              <Later>
+                <Server
+                  {m}
+                  node={n}
+                  name={nodeName(model, i)}
+                  radius={l.radius}
+                  timer={timerLeft(n, t)}
+                  tallies={talliesOf(model, cluster, i)}
+                  capacity={l.logCells}
+                  note={noteText(m, model, n)}
+                  {follow}
+                />
+              </Later>
+            {:else}
+              <rect class="body" x="-23" y="-17" width="46" height="34" rx="8" />
+              <text class="name" y="6">{nodeName(model, i)}</text>
+              <text class="say" y="33">{short(i)}</text>
+            {/if}
+          </g>
+          {#if cards[i]?.length}
+            <g transform="translate({p.x} {p.y})">
+              <Card
+                lines={cards[i]}
+                room={[p.x - l.plate.x, l.plate.x + l.plate.width - p.x]}
+                radius={i < servers ? l.radius : 21}
+                small={l.radius < 25}
+              />
+            </g>
+          {/if}
+        {/each}
+
+        <!-- In their own group: when one comes or goes, the browser restyles only the group. -->
+        <g>
+          {#each lost as g (g.at)}
+            <g class="lost" aria-hidden="true">
+              <line x1={g.from.x} y1={g.from.y} x2={g.p.x} y2={g.p.y} />
+              <path d="M{g.p.x - 5} {g.p.y - 5}l10 10m0 -10l-10 10" />
+            </g>
+          {/each}
+          {#each cluster.flights.values() as f (f.id)}
+            {@const p = place(f)}
+            <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+            <g
+              class="message"
+              class:selected={selectedMessage === f.id}
+              transform="translate({p.at.x} {p.at.y})"
+              data-message={f.id}
+              role="button"
+              tabindex={(still || paused) && (selectedMessage === f.id || f === first) ? 0 : -1}
+              aria-label="{nodeName(model, f.from)} → {nodeName(model, f.to)} {messageText(
+                f.method,
+                f.body,
+                model.run?.brief(f.record),
+              )}"
+              onclick={(e) => click(e, () => onmessage(f.id))}
+              onkeydown={(e) => press(e, () => onmessage(f.id))}
+            >
+              <circle class="hit" r="22" />
+              <Flying
+                {m}
+                flight={f}
+                client={f.from >= servers || f.to >= servers}
+                gist={model.run?.gist(f.record)}
+                trail={p.trail}
+                room={[p.at.x, width - p.at.x]}
+              />
+            </g>
+          {/each}
+        </g>
+        {#if drag}
+          <line class="slice" x1={drag.start.x} y1={drag.start.y} x2={drag.now.x} y2={drag.now.y} />
+        {/if}
+      </svg>
+    </Later>
+    {#if actions && pop}
+      <Later>
+        <div class="pop" style:left="{pop.x}px" style:top="{pop.y}px" bind:borderBoxSize={popBox}>
+          {@render actions()}
+        </div>
+      </Later>
+    {/if}
+  {/if}
+</div>
+<!-- What a node's signs say, for those who do not see them. -->
+<div hidden>
+  {#each cluster.nodes as n, i (i)}
+    <span id="{uid}-{i}">{[label(i, n), ...cards[i]!.map((c) => `${c.label} ${c.value}`)].join(', ')}</span>
+  {/each}
+</div>
+
+<style>
+  .stage {
+    position: relative;
+    min-width: 0;
+    min-height: 0;
+    block-size: 100%;
+    background: var(--water);
+    overflow: hidden;
+  }
+  svg {
+    position: absolute;
+    inset: 0;
+    font-family: var(--sans);
+    user-select: none;
+    touch-action: pan-y;
+  }
+  .lip {
+    fill: var(--lip);
+  }
+  .plate {
+    fill: var(--plate);
+    stroke: var(--lip);
+  }
+  .shore,
+  .channel {
+    stroke: var(--lip);
+    stroke-width: var(--wide);
+    stroke-linecap: round;
+  }
+  /* The land's edge is seen from above, as the plate's. */
+  .channel {
+    stroke: var(--water);
+    transform: translateY(6px);
+  }
+  .pier {
+    fill: none;
+    stroke: var(--lip);
+    stroke-width: 18px;
+  }
+  .bridge {
+    fill: none;
+    stroke: var(--plate);
+    stroke-width: 14px;
+  }
+  .cross {
+    stroke: var(--ink);
+    stroke-width: 2.5;
+    stroke-linecap: round;
+  }
+  .gap {
+    fill: none;
+    stroke: var(--edge);
+    stroke-width: 2;
+    stroke-dasharray: 3 9;
+  }
+  .arrow {
+    stroke: var(--ink);
+    stroke-width: 2.5;
+  }
+  .arrow-head {
+    fill: var(--ink);
+  }
+  .node {
+    cursor: pointer;
+    outline: none;
+    touch-action: none;
+  }
+  .client {
+    transition: transform 500ms var(--move);
+  }
+  .still .client {
+    transition: none;
+  }
+  .client text {
+    text-anchor: middle;
+    fill: var(--ink);
+  }
+  .client .body {
+    fill: var(--plate);
+    stroke: var(--ink);
+    stroke-width: 2;
+  }
+  .client .name {
+    font-size: 16px;
+    font-weight: 750;
+  }
+  .client .say {
+    font-size: 13px;
+  }
+  .node:is(.selected, :focus-visible) :global(.halo) {
+    fill: var(--now-soft);
+  }
+  .node:focus-visible :global(.halo) {
+    stroke: var(--ink);
+    stroke-width: 2;
+    stroke-dasharray: 2 5;
+  }
+  .client:is(.selected, :focus-visible) .body {
+    stroke-width: 4;
+  }
+  .message {
+    cursor: pointer;
+    outline: none;
+  }
+  .hit {
+    fill: transparent;
+  }
+  .message:is(.selected, :focus-visible) .hit {
+    stroke: var(--ink);
+    stroke-width: 2;
+    r: 15px;
+  }
+  .lost line {
+    stroke: var(--quiet);
+    stroke-width: 1.6;
+    stroke-dasharray: 2 6;
+    stroke-linecap: round;
+  }
+  .lost path {
+    stroke: var(--quiet);
+    stroke-width: 2.6;
+    stroke-linecap: round;
+  }
+  .slice {
+    stroke: var(--ink);
+    stroke-width: 3;
+    stroke-dasharray: 8 6;
+  }
+  .pop {
+    position: absolute;
+    z-index: 2;
+    inline-size: max-content;
+    max-inline-size: min(24rem, 96%);
+    transform: translate(-50%, -50%);
+    padding: 5px;
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 11px;
+    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
+  }
+</style>

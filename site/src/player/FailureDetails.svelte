@@ -1,0 +1,265 @@
+<script lang="ts">
+  // Why a run failed: the broken property in words, the run, and what else was seen. Reports and the
+  // coding pages show it.
+  import type { Snippet } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import Activity from './GoroutineActivity.svelte';
+  import { messages } from './messages.ts';
+  import type { Failure } from './decodedRun.ts';
+  import { runTexts } from './reportMessages.ts';
+  import StepText from './TimelineEventText.svelte';
+  import Witness from './ViolatingOperations.svelte';
+
+  interface Props {
+    lang: Lang;
+    failure: Failure;
+    /** The run in the player, with the steps that led to the failure. */
+    run?: Snippet | undefined;
+    /** The steps that led to the failure, unless `run` has them. */
+    story?: Snippet | undefined;
+    /** Shown after the run and the hints. */
+    more?: Snippet | undefined;
+    /** Opens a line of the student's code. */
+    ongo?: ((file: string, line: number) => void) | undefined;
+    /** Shows what a server does at a time. */
+    onmoment?: ((time: number, server: number) => void) | undefined;
+    /** The cause may still come. */
+    searching?: boolean;
+    /** The line to look at, if the failure names none: "raft/raft.go:12". */
+    line?: string | undefined;
+    /** The line that has last changed a variable, if there is no better one. */
+    last?: string | undefined;
+  }
+  let { lang, failure: f, run, story, more, ongo, onmoment, searching = false, line, last }: Props = $props();
+
+  const w = $derived(runTexts(lang));
+  const m = $derived(messages(lang));
+  const hints = $derived(f.hints ?? []);
+  // svelte-ignore state_referenced_locally
+  let hinted = $state(f.unfinished ? 1 : 0); // what to write next gives nothing away
+
+  const seconds = (ns: number): string => (ns / 1e9).toFixed(3);
+  /** The short name of a server or a client. */
+  const nodeOf = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
+  /** The line of the student's code that was running: "raft/raft.go:12". */
+  const code = $derived(f.cause?.lines ? undefined : f.code || line || last);
+  /** The search may turn to another server. */
+  const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
+  const at = $derived(/^(.+):(\d+)$/.exec(code ?? ''));
+</script>
+
+<div class="failure" aria-busy={searching}>
+  <h2>{f.message[lang]}</h2>
+  <!-- The search may replace a cause that has no lines yet. -->
+  {#if f.cause && (f.cause.lines || !searching)}
+    {@const { title, time, server, what, lines = [] } = f.cause}
+    <div class="cause">
+      <p>
+        <strong>{title[lang]}</strong>
+        {#if onmoment}
+          <button type="button" class="link" title={w.showMoment} onclick={() => onmoment(time, server)}>
+            {seconds(time)} s
+          </button>
+        {:else}
+          <code>{seconds(time)} s</code>
+        {/if}
+        {what?.[lang]}
+      </p>
+      {#each lines as l (l)}
+        <p class="line" class:short={ongo} title={[l.text, l.role[lang]].filter(Boolean).join(' // ')}>
+          {@render place(l.file, l.line)}
+          <code>{l.text}</code>
+          <span class="quiet">{l.role[lang]}</span>
+        </p>
+      {/each}
+      {#each f.cause.others ?? [] as other (other)}
+        {#each other.lines?.slice(0, 1) ?? [] as l (l)}
+          <p class="line" title={other.what?.[lang]}>{w.sameStep} {@render place(l.file, l.line)}</p>
+        {/each}
+      {/each}
+    </div>
+  {/if}
+  {#if f.cause?.stack}
+    <details open>
+      <summary>{w.holder}</summary>
+      <pre>{f.cause.stack}</pre>
+    </details>
+  {/if}
+  {#each hints.slice(0, hinted) as h, i (i)}
+    <p class="hint"><strong>{w.hint(i + 1)}.</strong> {h[lang]}</p>
+  {/each}
+  <p class="actions">
+    {#if at}
+      <span> {f.code || line ? w.code : w.lastRan}: {@render place(at[1]!, Number(at[2]))} </span>
+    {/if}
+    {#if hinted < hints.length}
+      <button type="button" onclick={() => hinted++}>{w.nextHint}</button>
+    {/if}
+    {#if searching}
+      <small class="quiet">{w.searching}</small>
+    {/if}
+  </p>
+  {#if f.conclusion && !f.cause?.what}
+    <p>{f.conclusion[lang]}</p>
+  {/if}
+  <p class="kind">
+    {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
+    · {w.kinds[f.kind]} · {w.atTime(seconds(f.time))}{f.server >= 0 ? ` · ${nodeOf(f.server)}` : ''}
+  </p>
+  {#if story || activity.length > 0}
+    <div class="columns">
+      {#if story}
+        <div>{@render story()}</div>
+      {/if}
+      {#each activity as a (a.node)}
+        <Activity {lang} activity={a} name={nodeOf(a.node)} open={f.cause?.kind !== 'wrong'} {place} />
+      {/each}
+    </div>
+  {/if}
+  {#if run}
+    {@render run()}
+  {:else}
+    <ol>
+      {#each f.steps ?? [] as s, i (i)}
+        <li><small>{seconds(s.time)} s</small> <StepText {lang} step={s} /></li>
+      {/each}
+    </ol>
+    {#if f.history}
+      <Witness {m} history={f.history} />
+    {/if}
+    {#if f.test}
+      <p>{w.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
+    {/if}
+  {/if}
+
+  {@render more?.()}
+  {#if f.expected || f.found}
+    <dl>
+      {#if f.expected}
+        <dt>{w.expected}</dt>
+        <dd>{f.expected[lang]}</dd>
+      {/if}
+      {#if f.found && !f.history}
+        <dt>{w.found}</dt>
+        <dd>{f.found[lang]}</dd>
+      {/if}
+    </dl>
+  {/if}
+
+  {#each f.evidence ?? [] as e, i (i)}
+    <p>{w.evidence}: {e[lang]}</p>
+  {/each}
+  {#if f.cause?.prints}
+    <details>
+      <summary>{w.printedBy(nodeOf(f.cause.server))}</summary>
+      <pre>{f.cause.prints.join('\n')}</pre>
+    </details>
+  {/if}
+  {#if f.stack}
+    <details open={f.property === 'No Panic'}>
+      <summary>{w.stack}</summary>
+      <pre>{f.stack}</pre>
+    </details>
+  {/if}
+  {#if f.prints?.length}
+    <details>
+      <summary>{w.prints}</summary>
+      <pre>{f.prints.map((p) => `${seconds(p.time)} s  ${nodeOf(p.server)}  ${p.text}`).join('\n')}</pre>
+    </details>
+  {/if}
+</div>
+
+{#snippet place(file: string, n: number)}
+  {#if ongo}
+    <button type="button" class="link place" onclick={() => ongo(file, n)}>{file}:{n}</button>
+  {:else}
+    <code class="place">{file}:{n}</code>
+  {/if}
+{/snippet}
+
+<style>
+  h2 {
+    margin: 0.4rem 0 0.2rem;
+    color: var(--broken);
+    font-size: var(--s4);
+    line-height: 1.25;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  h2::first-letter {
+    text-transform: uppercase;
+  }
+  p {
+    margin: 0.35rem 0;
+    overflow-wrap: anywhere;
+  }
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 0.8rem;
+    align-items: center;
+  }
+  .columns {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 32rem), 1fr));
+    gap: 0 1rem;
+  }
+  .cause {
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px solid var(--broken);
+  }
+  .cause p {
+    margin: 0.1rem 0;
+  }
+  .line {
+    font-size: var(--s1);
+  }
+  /* Next to the editor, the hint needs the room. */
+  .short {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .line > * {
+    margin-inline-end: 0.4rem;
+  }
+  .kind {
+    color: var(--quiet);
+    font-size: var(--s1);
+  }
+  ol {
+    padding-inline-start: 1.4rem;
+  }
+  dl {
+    display: grid;
+    grid-template-columns: max-content 1fr;
+    gap: 0 0.75rem;
+    margin: 0.25rem 0;
+  }
+  dd {
+    margin: 0;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  pre {
+    overflow: auto;
+    max-block-size: 16rem;
+    font-size: var(--s1);
+  }
+  .quiet {
+    color: var(--quiet);
+  }
+  .link {
+    padding: 0;
+    color: var(--ink);
+    background: none;
+    border: 0;
+    font-family: var(--mono);
+    text-decoration: underline;
+    cursor: pointer;
+  }
+  .hint {
+    padding: 0.35rem 0.6rem;
+    background: var(--now-soft);
+  }
+</style>

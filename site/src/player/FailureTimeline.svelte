@@ -1,0 +1,64 @@
+<script lang="ts">
+  // What led to a failure: each step leads to its moment in the player.
+  import type { Lang } from '../base/lang.ts';
+  import type { Failure } from './decodedRun.ts';
+  import StepText from './TimelineEventText.svelte';
+
+  interface Props {
+    lang: Lang;
+    steps: NonNullable<Failure['steps']>;
+    /** The moment shown, ns. */
+    time: number;
+    ongo: (step: { time: number; server: number }) => void;
+  }
+  let { lang, steps, time, ongo }: Props = $props();
+  const now = $derived(steps.findLastIndex((s) => s.time <= time));
+</script>
+
+<ol class="chain">
+  {#each steps as s, i (i)}
+    <li>
+      <button type="button" aria-current={i === now ? 'step' : undefined} onclick={() => ongo(s)}>
+        <small>{(s.time / 1e9).toFixed(3)} s</small>
+        <StepText {lang} step={s} />
+      </button>
+    </li>
+  {/each}
+</ol>
+
+<style>
+  .chain {
+    margin: 0.4rem 0;
+    padding: 0;
+    list-style: none;
+  }
+  .chain li {
+    margin: 0;
+  }
+  .chain button {
+    display: flex;
+    gap: 0.8rem;
+    align-items: baseline;
+    inline-size: 100%;
+    padding: 0.25rem 0.6rem;
+    color: inherit;
+    background: none;
+    border: 0;
+    border-radius: 8px;
+    font: inherit;
+    font-size: var(--s2);
+    text-align: start;
+    cursor: pointer;
+  }
+  .chain button:hover {
+    background: var(--sunk);
+  }
+  .chain [aria-current] {
+    color: var(--on-now);
+    background: var(--now);
+  }
+  .chain small {
+    flex: none;
+    font-variant-numeric: tabular-nums;
+  }
+</style>

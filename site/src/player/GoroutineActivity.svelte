@@ -1,0 +1,78 @@
+<script lang="ts">
+  // The paths that the goroutines of a stuck server or client take, and the places where they wait.
+  import type { Snippet } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import type { Failure } from './decodedRun.ts';
+  import { runTexts } from './reportMessages.ts';
+
+  interface Props {
+    lang: Lang;
+    activity: NonNullable<Failure['activity']>[number];
+    /** The node's short name, such as S1. */
+    name: string;
+    open: boolean;
+    /** Shows a file and a line. */
+    place: Snippet<[string, number]>;
+  }
+  let { lang, activity: a, name, open, place }: Props = $props();
+  const w = $derived(runTexts(lang));
+</script>
+
+<div class="activity">
+  {#if a.paths}
+    <details {open}>
+      <summary>{w.paths(name, (a.since / 1e9).toFixed(3))}</summary>
+      {#each a.paths as path (path)}
+        <p><b>{path.count}×</b> {path.title[lang]}</p>
+        <ul>
+          {#each path.lines as l (l)}
+            <li>{@render place(l.file, l.line)} <code>{l.text}</code> <span>{l.values}</span></li>
+          {/each}
+          {#if path.sends}
+            <li>{path.sends[lang]}</li>
+          {/if}
+        </ul>
+      {/each}
+    </details>
+  {/if}
+  {#if a.waits}
+    <details {open}>
+      <summary>{w.waits(name)}</summary>
+      {#each a.waits as wait (wait)}
+        <p title={wait.at.text}>
+          <b>{wait.count}×</b> {wait.function} {@render place(wait.at.file, wait.at.line)} {wait.state[lang]}
+        </p>
+      {/each}
+    </details>
+  {/if}
+  {#if a.morePaths && open}
+    <p><span>{w.morePaths(a.morePaths, name)}</span></p>
+  {/if}
+</div>
+
+<style>
+  .activity {
+    margin: 0.4rem 0;
+    font-size: var(--s1);
+    overflow-wrap: anywhere;
+  }
+  summary {
+    font-weight: 600;
+    cursor: pointer;
+  }
+  p,
+  ul,
+  li {
+    margin: 0;
+  }
+  ul {
+    padding-inline-start: 1.2rem;
+    list-style: none;
+  }
+  code {
+    margin-inline: 0.4rem;
+  }
+  span {
+    color: var(--quiet);
+  }
+</style>

@@ -1,0 +1,468 @@
+<script lang="ts">
+  // Below the stage: what has just happened, the transport, and the run's beats.
+  import type { Snippet } from 'svelte';
+  import { caption } from './playback.ts';
+  import { milliseconds, nodeName } from './describe.ts';
+  import { termTone } from './format.ts';
+  import Later from './DeferredRender.svelte';
+  import type { Messages } from './messages.ts';
+  import type { Mark, MarkKind, Model } from './model.ts';
+  import { Kind } from './trace.ts';
+
+  interface Props {
+    m: Messages;
+    model: Model;
+    beats: readonly Mark[];
+    /** How many of them have happened. */
+    happened: number;
+    time: number;
+    playing: boolean;
+    pace: string;
+    /** Shown instead of the last beat's caption. */
+    said: string;
+    /** Shown instead of any caption. */
+    news?: Snippet | undefined;
+    /** Kinds of beats that this run can have. */
+    jumps: readonly MarkKind[];
+    onplay: () => void;
+    onstep: (by: 1 | -1) => void;
+    /** Goes to the beat with this number; -1: to the start. */
+    ongo: (beat: number) => void;
+    onjump: (kind: MarkKind) => void;
+    onpace: (pace: string) => void;
+  }
+  let {
+    m,
+    model,
+    beats,
+    happened,
+    time,
+    playing,
+    pace,
+    said,
+    news,
+    jumps,
+    onplay,
+    onstep,
+    ongo,
+    onjump,
+    onpace,
+  }: Props = $props();
+
+  let room = $state<DOMRectReadOnly>();
+  const width = $derived(Math.round(room?.width ?? 0));
+  let help = $state(false);
+  let more = $state(false);
+
+  const last = $derived(beats[happened - 1]);
+  const text = $derived(last ? caption(m, model, last) : { what: m.begin, why: '' });
+
+  const stop = $derived(/[\p{L}\p{N}”)]$/u.test(text.what) ? m.stop : '');
+
+  const PACES = ['slow', 'normal', 'fast', '0.1', '1', '10'];
+  const EDGE = 10;
+  const step = $derived(Math.max(0, Math.min(110, (width - 2 * EDGE) / Math.max(1, beats.length))));
+  const x = (i: number): number => EDGE + step * (i + 0.5);
+
+  /** A label near either end moves inwards, so that it isn't cut off. */
+  const labelX = (i: number): number => Math.max(40, Math.min(width - 40, x(i)));
+
+  /** The turning points of a run. Other beats have a label only while they are the current one. */
+  const LABELLED: MarkKind[] = [
+    'elected',
+    'crash',
+    'restart',
+    'network',
+    'broken',
+    'fault',
+    'witness',
+    'difference',
+  ];
+
+  /** Labels, as many as have room; the current one first. */
+  const labels = $derived.by(() => {
+    const room = 92;
+    const shown: number[] = [];
+    const order = beats
+      .flatMap((k, i) => (i === happened - 1 || LABELLED.includes(k.kind) ? [i] : []))
+      .filter((i) => Math.abs(i - happened + 1) * step < width);
+    order.sort((a, b) => Math.abs(a - happened + 1) - Math.abs(b - happened + 1));
+    for (const i of order.slice(0, 60)) {
+      if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= room)) shown.push(i);
+    }
+    return shown;
+  });
+
+  function name(k: Mark): string {
+    const r = model.record(k.at);
+    const node = k.node >= 0 ? k.node : (r?.peer ?? -1);
+    let kind: string = k.kind;
+    if (kind === 'client' && r?.kind === Kind.Return) kind = 'answer';
+    if (kind === 'phase' && r?.name.startsWith('set ')) kind = 'setting';
+    return m.short[kind]?.(node >= 0 ? nodeName(model, node) : '') ?? m.marks[k.kind];
+  }
+
+  /** Reigns: from an election to the next one, or until the leader stops leading. Groups have a leader each: there, configurations. */
+  const reigns = $derived.by(() => {
+    const list: { from: number; to: number; term: number; name: string }[] = [];
+    for (const [i, k] of beats.entries()) {
+      if (model.groupSize > 0) {
+        if (k.kind !== 'configuration') continue;
+        const last = list.at(-1);
+        if (last) last.to = i;
+        list.push({
+          from: i,
+          to: -1,
+          term: 0,
+          name: m.configuration(model.run!.configurationAt(k.at)!.config),
+        });
+        continue;
+      }
+      const open = list.at(-1);
+      if (
+        open &&
+        open.to < 0 &&
+        (k.kind === 'elected' || (model.reigns.get(beats[open.from]!.at) ?? Infinity) <= k.at)
+      ) {
+        open.to = i;
+      }
+      const r = k.kind === 'elected' ? model.record(k.at) : undefined;
+      if (r) list.push({ from: i, to: -1, term: r.status?.term ?? 0, name: nodeName(model, r.node) });
+    }
+    return list;
+  });
+</script>
+
+<div class="dock" class:with-news={news}>
+  {#if news}
+    {@render news()}
+  {:else}
+    <p class="caption" aria-live="polite" aria-atomic="true">
+      {#if said}
+        {said}
+      {:else if last?.kind === 'broken'}
+        <span class="violation"><b>{text.what}{m.stop}</b> {text.why}</span>
+      {:else}
+        <b>{text.what}{stop}</b> {text.why}
+      {/if}
+    </p>
+  {/if}
+  <div class="transport">
+    <button type="button" title="{m.stepBack} (←)" aria-label={m.stepBack} onclick={() => onstep(-1)}>
+      <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M15 5v10l-7-5zM5 5v10" /></svg>
+    </button>
+    <button
+      type="button"
+      class="play"
+      title={playing ? m.pause : m.play}
+      aria-label={playing ? m.pause : m.play}
+      onclick={onplay}
+    >
+      <svg viewBox="0 0 20 20" aria-hidden="true">
+        <path d={playing ? 'M7 5v10M13 5v10' : 'M6.5 4.5v11l9-5.5z'} />
+      </svg>
+    </button>
+    <button type="button" title="{m.stepForward} (→)" aria-label={m.stepForward} onclick={() => onstep(1)}>
+      <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M5 5v10l7-5zM15 5v10" /></svg>
+    </button>
+  </div>
+  <div class="time" bind:contentRect={room}>
+    {#if width > 0}
+      <Later>
+        <svg {width} height="62" aria-hidden="true">
+          {#if happened > 0}
+            <rect
+              class="now"
+              x={x(happened - 1) - Math.min(40, step / 2)}
+              width={Math.min(80, step)}
+              height="62"
+              rx="5"
+            />
+          {/if}
+          {#each reigns as r (r.from)}
+            {@const end = x(r.to < 0 ? beats.length - 0.5 : r.to)}
+            {@const until = Math.min(end, x(happened - 1))}
+            <g class="reign t{termTone(r.term)}">
+              <rect
+                class="later"
+                x={x(r.from)}
+                y="4"
+                width={Math.max(0, end - x(r.from))}
+                height="18"
+                rx="4"
+              />
+              {#if until > x(r.from)}
+                <rect x={x(r.from)} y="4" width={until - x(r.from)} height="18" rx="4" />
+              {/if}
+              {#if until - x(r.from) > 90}
+                <text x={x(r.from) + 8} y="17.5">{r.term > 0 ? m.leads(r.name, r.term) : r.name}</text>
+              {/if}
+            </g>
+          {/each}
+          <path class="axis" d="M{EDGE} 34H{width - EDGE}" />
+          {#each beats as k, i (k.at)}
+            {#if step >= 3 || i % Math.ceil(3 / step) === 0}
+              <circle
+                class="mark {k.kind}"
+                class:ahead={i >= happened}
+                class:differs={k.differs}
+                cx={x(i)}
+                cy="34"
+                r={step > 12 ? 4.5 : 2.5}
+              />
+            {/if}
+          {/each}
+          {#each labels as i (i)}
+            <text class="what" class:on={i === happened - 1} class:ahead={i >= happened} x={labelX(i)} y="54">
+              {name(beats[i]!)}
+            </text>
+          {/each}
+        </svg>
+      </Later>
+    {/if}
+    <input
+      type="range"
+      aria-label={m.time}
+      aria-valuetext={m.timeValue(milliseconds(time))}
+      min="0"
+      max={beats.length}
+      value={happened}
+      style:left="{EDGE - 8 - step / 2}px"
+      style:width="{step * beats.length + 16}px"
+      oninput={(e) => ongo(Number(e.currentTarget.value) - 1)}
+    >
+  </div>
+  <details class="more" bind:open={more}>
+    <summary title={m.more}>
+      <span class="clock">{milliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
+      ><span class="sr">{m.more}</span>
+    </summary>
+    {#if more}
+      <div class="menu">
+        <label>
+          {m.speed}
+          <select class="pace" value={pace} onchange={(e) => onpace(e.currentTarget.value)}>
+            {#each PACES as p (p)}
+              <option value={p}>{m.paces[p] ?? m.toScale(p)}</option>
+            {/each}
+          </select>
+        </label>
+        <select
+          class="jump"
+          aria-label={m.jumpTo}
+          value=""
+          onchange={(e) => {
+            const kind = e.currentTarget.value as MarkKind;
+            e.currentTarget.value = '';
+            onjump(kind);
+          }}
+        >
+          <option value="" disabled>{m.jumpTo}</option>
+          {#each jumps as kind (kind)}
+            <option value={kind}>{m.marks[kind]}</option>
+          {/each}
+        </select>
+        <button type="button" aria-expanded={help} onclick={() => (help = !help)}>{m.keys}</button>
+        {#if help}
+          <dl class="help">
+            {#each m.keysHelp as [k, what] (k)}
+              <div>
+                <dt><kbd>{k}</kbd></dt>
+                <dd>{what}</dd>
+              </div>
+            {/each}
+          </dl>
+        {/if}
+      </div>
+    {/if}
+  </details>
+</div>
+
+<style>
+  .dock {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr) auto;
+    align-items: center;
+    gap: 0.35rem 1rem;
+    padding: 0.6rem 1rem 0.5rem 1.25rem;
+    background: var(--page);
+    border-block-start: 1px solid var(--line);
+  }
+  .caption {
+    grid-column: 1 / -1;
+    margin: 0;
+    min-block-size: 1.4em;
+    font-size: var(--s3);
+    line-height: 1.4;
+  }
+  /* A page may cut other captions off after one line, but never the reason for a failure. */
+  .violation {
+    display: block;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+  .violation b {
+    color: var(--broken);
+  }
+  .transport {
+    display: flex;
+    gap: 4px;
+  }
+  .transport button {
+    inline-size: 42px;
+    min-block-size: 42px;
+    padding: 0;
+    display: grid;
+    place-items: center;
+  }
+  .transport svg {
+    inline-size: 20px;
+    fill: currentcolor;
+    stroke: currentcolor;
+    stroke-width: 1.8;
+    stroke-linecap: round;
+    stroke-linejoin: round;
+  }
+  .transport .play {
+    inline-size: 50px;
+    background: var(--ink);
+    color: var(--on-ink);
+    border-color: var(--ink);
+  }
+  .time {
+    position: relative;
+    overflow: hidden;
+    block-size: 62px;
+  }
+  .time svg {
+    position: absolute;
+    inset: 0;
+    font-family: var(--sans);
+  }
+  .time input {
+    position: absolute;
+    inset-block: 0;
+    block-size: 100%;
+    margin: 0;
+    opacity: 0;
+    cursor: pointer;
+  }
+  .time:focus-within {
+    outline: 3px solid var(--ink);
+    border-radius: 3px;
+  }
+  .now {
+    fill: var(--now);
+    opacity: 0.55;
+  }
+  :global(:root[data-theme="dark"]) .now {
+    opacity: 0.32;
+  }
+  .axis {
+    stroke: var(--line);
+    stroke-width: 2;
+  }
+  .mark {
+    fill: var(--ink);
+    stroke: var(--page);
+    stroke-width: 2;
+  }
+  .mark.ahead {
+    fill: var(--page);
+    stroke: var(--edge);
+  }
+  .mark.differs {
+    fill: var(--now);
+    stroke: var(--ink);
+    r: 7px;
+  }
+  .mark.broken {
+    fill: var(--broken);
+  }
+  text {
+    font-size: 12.5px;
+    text-anchor: middle;
+    fill: var(--ink);
+  }
+  .what.on {
+    font-weight: 700;
+  }
+  .what.ahead {
+    fill: var(--quiet);
+  }
+  .reign rect {
+    fill: var(--t);
+  }
+  .reign .later {
+    opacity: 0.25;
+  }
+  .reign text {
+    fill: var(--on);
+    text-anchor: start;
+    font-weight: 650;
+  }
+  .more {
+    position: relative;
+  }
+  summary {
+    list-style: none;
+    cursor: pointer;
+    color: var(--quiet);
+    font-size: var(--s1);
+    font-variant-numeric: tabular-nums;
+    padding: 0.6rem 0.3rem;
+  }
+  summary::-webkit-details-marker {
+    display: none;
+  }
+  .menu {
+    position: absolute;
+    z-index: 3;
+    inset-block-end: 100%;
+    inset-inline-end: 0;
+    inline-size: max-content;
+    max-inline-size: 88vw;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem;
+    align-items: center;
+    padding: 0.7rem;
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 11px;
+    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
+  }
+  .help {
+    flex-basis: 100%;
+    margin: 0;
+    font-size: var(--s1);
+  }
+  .help div {
+    display: flex;
+    gap: 0.6rem;
+  }
+  .help dt {
+    min-inline-size: 5rem;
+  }
+  .help dd {
+    margin: 0;
+  }
+  @container (max-width: 36rem) {
+    .dock {
+      grid-template-columns: auto minmax(0, 1fr);
+      padding-inline: 1rem;
+    }
+    .more,
+    .with-news > :is(.transport, .time) {
+      display: none;
+    }
+    .caption {
+      min-block-size: 2.8em; /* two lines, so that the stage keeps its size */
+      font-size: var(--s2);
+    }
+    .transport button {
+      min-block-size: 44px;
+      inline-size: 44px;
+    }
+  }
+</style>

@@ -1,0 +1,152 @@
+<script lang="ts">
+  import type { Lang } from '../base/lang.ts';
+  // What a student's servers hold at a moment, as far as the run shows it: the
+  // message that is selected, what each server saved, and what servers and clients printed and noted.
+  import { milliseconds, nodeName, show } from './describe.ts';
+  import type { ClusterState, Model } from './model.ts';
+  import type { Run } from './decodedRun.ts';
+  import { runTexts } from './reportMessages.ts';
+  import { isReply, Kind, Role } from './trace.ts';
+  import ValueTree from './ValueTree.svelte';
+  import VariablesTable from './VariablesTable.svelte';
+  import type { Variables } from './variables.ts';
+
+  interface Props {
+    model: Model;
+    run: Run;
+    lang: Lang;
+    state: ClusterState;
+    /** How many records have happened. */
+    at: number;
+    selected: number;
+    selectedMessage: number;
+    variables: Variables | undefined;
+    /** Shows the moment after a record. */
+    ongo: (record: number, field?: string) => void;
+  }
+  let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
+  const w = $derived(runTexts(lang));
+
+  function sentBy(id: number): number {
+    for (let i = at - 1; i >= model.first; i--) {
+      const r = model.record(i)!;
+      if (r.kind === Kind.Send && r.id === id) return i;
+    }
+    return -1;
+  }
+  const sent = $derived(selectedMessage > 0 ? sentBy(selectedMessage) : -1);
+</script>
+
+<div class="servers">
+  {#if sent >= 0}
+    {@const r = model.record(sent)!}
+    <section class="card">
+      <h3>
+        {w.message(nodeName(model, r.node), nodeName(model, r.peer), r.name)}{isReply(r)
+          ? ` (${w.reply})`
+          : ''}
+      </h3>
+      {#each run.values(sent) as v, i (i)}
+        <ValueTree value={v} />
+      {:else}
+        {w.raw(r.data.length)}
+      {/each}
+    </section>
+  {:else if variables}
+    <VariablesTable {model} {variables} {lang} {at} {ongo} />
+  {:else if selected < 0}
+    <p class="pick">{w.pick}</p>
+  {/if}
+  {#each state.nodes as node, i (i)}
+    {@const client = i >= model.servers}
+    {@const printed = run.printed(i, at, selected === i ? 40 : 4)}
+    {@const servesSelected = !client && selected >= model.servers}
+    {@const wanted = selected < 0 || selected === i || servesSelected}
+    {@const silentClient = client && printed.length === 0}
+    {#if wanted && !silentClient}
+      {@const save = run.saved(i, at)}
+      <section class="card">
+        <h3>
+          {nodeName(model, i)}
+          <small
+            >{node.up ? w.up : w.down}{node.seen
+              ? `, ${node.role === Role.Leader ? w.leader : w.term} ${node.term}`
+              : ''}{model.history.length === 0 || node.applied > 0
+              ? `, ${w.applied} ${node.applied}`
+              : ''}</small
+          >
+        </h3>
+        {#if !client}
+          <h4>
+            {w.disk}{#if save >= 0}
+              {' '}<small>{w.diskAt(milliseconds(model.record(save)!.t))}</small>
+            {/if}
+          </h4>
+          {#if save < 0}
+            <p>{w.noDisk}</p>
+          {:else}
+            {@const r = model.record(save)!}
+            {@const values = run.values(save)}
+            {#each values as v, k (k)}
+              <ValueTree value={v} name={values.length > 1 ? `#${k + 1}` : ''} />
+            {:else}
+              <p>{w.raw(r.data.length)}</p>
+            {/each}
+            {#if r.more.length > 0}
+              <p>{w.snapshot(r.more.length)}</p>
+            {/if}
+          {/if}
+        {/if}
+        <h4>{w.output}</h4>
+        {#if printed.length === 0}
+          <p>{w.noOutput}</p>
+        {:else}
+          <pre
+          >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{milliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${show(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
+</span>{/each}</pre>
+        {/if}
+      </section>
+    {/if}
+  {/each}
+</div>
+
+<style>
+  .servers {
+    font-size: 0.85rem;
+    line-height: 1.45;
+    max-height: 34rem;
+    overflow-y: auto;
+  }
+  .servers p {
+    margin: 0.1rem 0;
+    color: var(--rl-quiet-text);
+  }
+  .card {
+    border-top: 1px solid var(--rl-line);
+    padding: 0.3rem 0;
+  }
+  h3 {
+    font-size: 0.95rem;
+    margin: 0.2rem 0;
+  }
+  h3 small,
+  h4 small {
+    font-weight: 400;
+    color: var(--rl-quiet-text);
+  }
+  h4 {
+    font-size: 0.85rem;
+    margin: 0.3rem 0 0.1rem;
+  }
+  pre {
+    background: var(--rl-sunk);
+    border-radius: 6px;
+    padding: 0.5rem;
+    overflow-x: auto;
+    font-size: 0.8rem;
+    margin: 0.2rem 0;
+  }
+  .old {
+    opacity: 0.6;
+  }
+</style>

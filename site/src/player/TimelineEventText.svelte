@@ -1,0 +1,31 @@
+<script lang="ts">
+  // A step that led to a failure, with its lines and what it has changed.
+  import type { Lang } from '../base/lang.ts';
+  import type { Failure } from './decodedRun.ts';
+  import { runTexts } from './reportMessages.ts';
+
+  interface Props {
+    lang: Lang;
+    step: NonNullable<Failure['steps']>[number];
+  }
+  let { lang, step }: Props = $props();
+  const code = $derived(
+    [step.code, step.built && runTexts(lang).builtAt(step.built), step.changes].filter(Boolean),
+  );
+</script>
+
+<span>
+  {step.what[lang]}
+  {#if code.length > 0}
+    <small>{code.join(' · ')}</small>
+  {/if}
+</span>
+
+<style>
+  span {
+    overflow-wrap: anywhere;
+  }
+  small {
+    display: block;
+  }
+</style>

@@ -1,0 +1,175 @@
+<script lang="ts">
+  // The smallest part of what clients did and were told that shows how a property
+  // broke: a row for each operation, with the stretch of time in which it took effect.
+  import { milliseconds } from './describe.ts';
+  import { WITNESS } from './format.ts';
+  import type { Messages } from './messages.ts';
+  import type { Model } from './model.ts';
+  import type { ClientOperation } from './decodedRun.ts';
+
+  interface Props {
+    m: Messages;
+    history: readonly ClientOperation[];
+    /** With the run itself the times lead to their moments. */
+    model?: Model | undefined;
+    ongo?: ((record: number) => void) | undefined;
+  }
+  let { m, history, model, ongo }: Props = $props();
+
+  const start = $derived(Math.min(...history.map((o) => o.call)));
+  const end = $derived(Math.max(start + 1, ...history.map((o) => Math.max(o.call, o.return))));
+  /** The operation whose answer came last: without it nothing shows. */
+  const last = $derived(history.reduce((a, b) => (b.return > a.return ? b : a)).id);
+  const percent = (t: number): number => (100 * (t - start)) / (end - start);
+  const records = $derived(new Map(model?.history.map((o) => [o.id, o])));
+</script>
+
+{#snippet moment(t: number, record: number, label: string)}
+  {#if ongo && record >= 0}
+    <button type="button" aria-label={label} title={label} onclick={() => ongo(record)}>
+      {milliseconds(t)}
+    </button>
+  {:else}
+    {milliseconds(t)}
+  {/if}
+{/snippet}
+
+<section class="witness" aria-label={m.witnessTitle}>
+  <p><b>{m.witnessTitle}</b></p>
+  <ol>
+    {#each history as o (o.id)}
+      {@const r = records.get(o.id)}
+      <li class:last={o.id === last} data-operation={o.id}>
+        <span class="who"><span class="sign" aria-hidden="true">{WITNESS}</span> {o.client}</span>
+        <span class="what"
+          >{o.operation}
+          {#if o.return < 0}
+            <i>… {m.noAnswer}</i>
+          {:else}
+            <b>→ {o.result}</b>
+          {/if}{#if o.id === last}
+            {' '}<span class="fail" role="img" aria-label={m.witnessLast} title={m.witnessLast}>✸</span>
+          {/if}</span
+        >
+        <span class="time"
+          >{@render moment(o.call, r?.from ?? -1, m.toCall(o.client, milliseconds(o.call)))}–{#if o.return >=
+            0}
+            {@render moment(
+              o.return,
+              r && r.to < Infinity ? r.to : -1,
+              m.toReturn(o.client, milliseconds(o.return)),
+            )}
+          {/if} {m.ms}</span
+        >
+        <span class="bar" aria-hidden="true"
+          ><i
+            class:open={o.return < 0}
+            style:inset-inline-start="{percent(o.call)}%"
+            style:width="max(3px, {percent(o.return < 0 ? end : o.return) - percent(o.call)}%)"
+          ></i></span
+        >
+      </li>
+    {/each}
+  </ol>
+</section>
+
+<style>
+  .witness {
+    --mark: #7a2fd0;
+    --fail: #b3261e;
+    --soft: #55616f;
+    --ground: #eef1f5;
+    --rule: #d5dbe2;
+    margin: 0.5rem 0;
+    font-size: 0.9rem;
+  }
+  :global(:root[data-theme="dark"]) .witness {
+    --mark: #c9a6ff;
+    --fail: #ff8a80;
+    --soft: #a9b5c3;
+    --ground: #222b36;
+    --rule: #384452;
+  }
+  p {
+    margin: 0 0 0.2rem;
+  }
+  ol {
+    list-style: none;
+    margin: 0;
+    padding: 0;
+    max-height: 24rem;
+    overflow-y: auto;
+  }
+  li {
+    display: grid;
+    grid-template: "who what time" "who bar bar" / max-content minmax(0, 1fr) max-content;
+    gap: 0.1rem 0.6rem;
+    align-items: baseline;
+    margin: 0;
+    padding: 0.2rem 0;
+    border-bottom: 1px solid var(--rule);
+  }
+  .who {
+    grid-area: who;
+    font-weight: 700;
+    white-space: nowrap;
+  }
+  .sign {
+    color: var(--mark);
+  }
+  .what {
+    grid-area: what;
+    overflow-wrap: anywhere;
+  }
+  .time {
+    grid-area: time;
+    color: var(--soft);
+    font-variant-numeric: tabular-nums;
+    white-space: nowrap;
+  }
+  i {
+    font-style: normal;
+    color: var(--soft);
+  }
+  button {
+    font: inherit;
+    color: inherit;
+    background: var(--ground);
+    border: 1px solid var(--rule);
+    border-radius: 5px;
+    padding: 0 0.3rem;
+    cursor: pointer;
+  }
+  .bar {
+    grid-area: bar;
+    position: relative;
+    height: 7px;
+    background: var(--ground);
+    border-radius: 3px;
+    overflow: hidden;
+  }
+  .bar i {
+    position: absolute;
+    top: 0;
+    bottom: 0;
+    background: var(--mark);
+    border-radius: 3px;
+  }
+  .bar i.open {
+    background: repeating-linear-gradient(90deg, var(--mark) 0 5px, transparent 5px 8px);
+  }
+  .last :is(b, .fail) {
+    color: var(--fail);
+  }
+  .last .bar i {
+    background: var(--fail);
+  }
+  @media (max-width: 40rem) {
+    li {
+      grid-template: "who time" "what what" "bar bar" / max-content minmax(0, 1fr);
+    }
+    .time {
+      text-align: end;
+    }
+  }
+</style>

@@ -1,0 +1,318 @@
+<script lang="ts">
+  // What can be done to the selected server, client or message. It stands next to it:
+  // the usual actions at once, the others behind "…".
+  import type { LiveSession } from '../cluster/session.ts';
+  import { messageText, nodeName, show } from '../player/describe.ts';
+  import type { ClusterState } from '../player/model.ts';
+  import { actionText, type BenchMessages, offerText } from './messages.ts';
+
+  interface Props {
+    m: BenchMessages;
+    session: LiveSession;
+    state: ClusterState;
+    settings: ReadonlyMap<string, string[]>;
+    time: number;
+    selected: number;
+    selectedMessage: number;
+    /** The action that leads on, if it is about what is selected: the others wait behind "…". */
+    next: string;
+    /** Actions that get their own button; see Bench. */
+    offers: readonly string[];
+    /** A server can only crash and restart. */
+    plain: boolean;
+    /** The rarer actions are shown, too. */
+    more: boolean;
+    act: (line: string) => Promise<void>;
+  }
+  let {
+    m,
+    session,
+    state: cluster,
+    settings,
+    time,
+    selected,
+    selectedMessage,
+    next,
+    offers,
+    plain,
+    more = $bindable(),
+    act,
+  }: Props = $props();
+
+  let value = $state('x');
+  let times = $state(1);
+  let delay = $state(50);
+  let key = $state('x');
+  let content = $state('1');
+  let ask = $state('');
+  let pause = $state(100);
+
+  const model = $derived(session.model);
+  const kind = $derived(session.head.kind);
+  const name = (i: number): string => nodeName(model, i);
+  const me = $derived(name(selected));
+  const node = $derived(cluster.nodes[selected]);
+  /** The next action has a button here anyway. */
+  const usual = $derived(next === `crash ${me}` || next === `restart ${me}`);
+  const offered = $derived.by(() => {
+    const lines = offers.flatMap((line) => {
+      const [verb, on, ...rest] = line.split(' ');
+      if (on !== (selected < model.servers ? '*' : me)) return [];
+      return node?.up || selected >= model.servers ? [[verb, me, ...rest].join(' ')] : [];
+    });
+    // Of several values, the first one that nobody has proposed yet.
+    const values = lines.filter((line) => line.startsWith('propose '));
+    const value = (line: string): string => line.split(' ').slice(3).join(' ');
+    const known = new Set(session.actions.map((a) => (a.line.startsWith('propose ') ? value(a.line) : '')));
+    const fresh = values.find((line) => !known.has(value(line))) ?? values.at(-1);
+    return lines.filter((line) => line === fresh || !values.includes(line));
+  });
+  /** The nodes that the selected one can't talk to in both directions. */
+  const lost = $derived.by(() => {
+    const n = model.nodes;
+    const cut = (from: number, to: number): boolean => cluster.cut[from * n + to] === 1;
+    return [...cluster.nodes.keys()].filter((i) => i !== selected && (cut(selected, i) || cut(i, selected)));
+  });
+  const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
+
+  const operations = $derived.by(() => {
+    if (kind === 'program')
+      return /lock/.test(settings.get('lab')![0]!) ? ['acquire', 'release'] : ['append', 'get', 'put'];
+    if (kind === 'lock') return ['lock', 'unlock'];
+    if (kind !== 'raft') {
+      return [
+        { mapreduce: 'job', gfs: 'read', vmft: 'request' }[settings.get('variant')?.[0] ?? ''] ?? 'job',
+      ];
+    }
+    return [
+      'put',
+      'get',
+      ...(settings.has('sessions') ? ['add'] : []),
+      'lock',
+      'unlock',
+      ...(settings.has('leaseMs') ? ['write'] : []),
+    ];
+  });
+  /** The operation that the selected client has under way. */
+  const underWay = $derived([...cluster.operations.values()].find((o) => o.client === selected && !o.result));
+  /** The selected client sends requests by itself at the moment shown. */
+  const works = $derived.by(() => {
+    void cluster; // it changes whenever an action is done
+    const last = session.actions.findLast((a) => a.at <= time && a.line.startsWith(`work ${me} `));
+    return last !== undefined && !last.line.endsWith(' 0');
+  });
+
+  function operate(op: string): void {
+    const words =
+      op === 'put' || op === 'add' || op === 'append'
+        ? `${key} ${content}`
+        : op === 'write'
+          ? content
+          : op === 'get' || op === 'read'
+            ? key
+            : '';
+    void act(`client ${me} ${op} ${ask || '-'} ${words}`.trimEnd());
+  }
+
+  async function links(verb: 'cut' | 'heal'): Promise<void> {
+    const lines = [`${verb} ${me} all`, `${verb} all ${me}`];
+    // "all" means the servers, but a link to a client may be cut as well.
+    const clients = lost.filter((i) => i >= model.servers).map(name);
+    if (verb === 'heal' && clients.length > 0) lines.push(`heal ${me} ${clients}`, `heal ${clients} ${me}`);
+    await act(lines.join('\n'));
+  }
+</script>
+
+{#snippet opener()}
+  <button
+    type="button"
+    aria-expanded={more}
+    aria-label={m.more}
+    title={m.more}
+    onclick={() => (more = !more)}
+  >
+    ⋯
+  </button>
+{/snippet}
+
+{#snippet power()}
+  {#if node?.up}
+    <button type="button" class:now={usual} onclick={() => act(`crash ${me}`)}>{m.crash}</button>
+  {:else}
+    <button type="button" class:now={usual} onclick={() => act(`restart ${me}`)}>{m.restart}</button>
+  {/if}
+{/snippet}
+
+{#snippet own()}
+  {#each offered as line (line)}
+    <button type="button" onclick={() => act(line)}>{offerText(m, line)}</button>
+  {/each}
+{/snippet}
+
+<div class="actions" data-panel="target">
+  {#if next && !(more && usual)}
+    <button type="button" class="now" onclick={() => act(next)}>{actionText(m, next)}</button>
+  {/if}
+  {#if next && !more}
+    {@render opener()}
+  {:else if selectedMessage > 0}
+    {#if flight}
+      <b
+        >{m.message(
+          `${name(flight.from)} → ${name(flight.to)} ${model.graded ? flight.method : messageText(flight.method, flight.body)}`,
+        )}</b
+      >
+      <button type="button" onclick={() => act(`dropMessage ${selectedMessage}`)}>{m.drop}</button>
+      <button type="button" onclick={() => act(`delayMessage ${selectedMessage} ${delay}`)}>{m.delay}</button>
+      <button type="button" onclick={() => act(`duplicateMessage ${selectedMessage} ${delay}`)}>
+        {m.duplicate}
+      </button>
+      <label><input type="number" min="0" max="10000" bind:value={delay}> {m.ms}</label>
+    {:else}
+      <span>{m.messageGone}</span>
+    {/if}
+  {:else if selected >= model.servers}
+    {@render own()}
+    {#if offered.length === 0}
+      {#each operations.slice(0, 2) as op (op)}
+        <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
+      {/each}
+    {/if}
+    {#if operations.includes('get') || operations.includes('read')}
+      {@render opener()}
+      {#if more}
+        {#each operations.slice(offered.length === 0 ? 2 : 0) as op (op)}
+          <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
+        {/each}
+        <label>{m.key} <input class="short" bind:value={key}></label>
+        {#if operations.includes('put')}
+          <label>{m.value} <input class="short" bind:value={content}></label>
+        {/if}
+        {#if kind === 'raft'}
+          <label>
+            {m.askFirst}
+            <select bind:value={ask}>
+              <option value="">{m.askAsKnown}</option>
+              {#each { length: model.servers } as _, i (i)}
+                <option value={name(i)}>{name(i)}</option>
+              {/each}
+            </select>
+          </label>
+          {#if works}
+            <button type="button" onclick={() => act(`work ${me} 0`)}>{m.rest}</button>
+          {:else}
+            <button type="button" onclick={() => act(`work ${me} ${Math.max(1, Math.floor(pause || 1))}`)}>
+              {m.work}
+            </button>
+            <label
+              >{m.everyMs} <input class="short" type="number" min="1" max="1000000" bind:value={pause}></label
+            >
+          {/if}
+        {/if}
+      {/if}
+    {/if}
+    {#if underWay}
+      <span class="hint">{m.waits(`${underWay.name} ${show(underWay.argument)}`)}</span>
+    {/if}
+  {:else if plain}
+    {@render power()}
+  {:else}
+    {@render power()}
+    {#if lost.length < model.nodes - 1}
+      <button type="button" onclick={() => links('cut')}>{m.isolate}</button>
+    {/if}
+    {#if lost.length > 0}
+      <button type="button" onclick={() => links('heal')}>{m.heal}</button>
+    {/if}
+    {@render own()}
+    {@render opener()}
+    {#if more}
+      {@const plainRaft = kind === 'raft' || (kind === 'program' && model.clients === 0)}
+      {#if plainRaft && node?.up}
+        {#if kind === 'raft' && !offered.includes(`timeOut ${me}`)}
+          <button type="button" onclick={() => act(`timeOut ${me}`)}>{m.timeOut}</button>
+        {/if}
+        <span class="group">
+          <button type="button" onclick={() => act(`propose ${me} ${times || 1} ${value || 'x'}`)}>
+            {m.propose}
+          </button>
+          <label><span class="sr">{m.value}</span><input class="short" bind:value maxlength="40"></label>
+          <label>
+            × <input class="short" type="number" min="1" max="1000" bind:value={times}>
+            <span class="sr">{m.times}</span>
+          </label>
+        </span>
+      {/if}
+      <button type="button" onclick={() => act(`cut ${me} all`)}>{m.muffle}</button>
+      <button type="button" onclick={() => act(`cut all ${me}`)}>{m.deafen}</button>
+      {#if node?.up}
+        <select
+          aria-label={m.crashAfter}
+          value=""
+          onchange={(e) => {
+            const point = e.currentTarget.value;
+            e.currentTarget.value = '';
+            void act(`crash ${me} ${point}`);
+          }}
+        >
+          <option value="" disabled>{m.crashAfter}</option>
+          {#each Object.entries(m.crashPoints) as [point, label] (point)}
+            <option value={point}>{label}</option>
+          {/each}
+        </select>
+      {/if}
+    {/if}
+  {/if}
+</div>
+
+<style>
+  .actions,
+  .group {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 4px;
+    align-items: center;
+  }
+  /* On a phone, a long menu scrolls, so that it fits above or below its server. A cut row shows that. */
+  @container (max-width: 30rem) {
+    .actions {
+      box-sizing: border-box;
+      max-block-size: 7rem;
+      margin: -5px;
+      padding: 5px;
+      overflow-y: auto;
+    }
+  }
+  .actions .now {
+    color: var(--on-now);
+    background: var(--now);
+    border-color: var(--now);
+  }
+  .hint {
+    padding-inline: 0.4rem;
+    color: var(--quiet);
+  }
+  label {
+    font-size: var(--s1);
+    white-space: nowrap;
+  }
+  input {
+    inline-size: 4.5rem;
+    min-block-size: 36px;
+    padding: 0.2rem 0.4rem;
+    color: var(--ink);
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+  }
+  .short {
+    inline-size: 3.6rem;
+  }
+  .sr {
+    position: absolute;
+    inline-size: 1px;
+    block-size: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
+</style>

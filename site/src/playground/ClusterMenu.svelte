@@ -1,0 +1,210 @@
+<script lang="ts">
+  // Everything about the whole cluster that is rarely needed: links one by one,
+  // settings, the watched properties, and what was done.
+  import type { Snippet } from 'svelte';
+  import type { LiveSession } from '../cluster/session.ts';
+  import { milliseconds, nodeName } from '../player/describe.ts';
+  import type { Messages } from '../player/messages.ts';
+  import { Kind } from '../player/trace.ts';
+  import { actionText, type BenchMessages } from './messages.ts';
+  import Settings from './Settings.svelte';
+
+  interface Props {
+    m: BenchMessages;
+    pm: Messages;
+    session: LiveSession;
+    settings: ReadonlyMap<string, string[]>;
+    /** Changes with the session. */
+    version: number;
+    act: (line: string) => Promise<void>;
+    divide: (groups: [number[], number[]]) => void;
+    onseek: (t: number) => void;
+    more?: Snippet | undefined;
+  }
+  let { m, pm, session, settings, version, act, divide, onseek, more }: Props = $props();
+
+  let from = $state(0);
+  let to = $state(1);
+  let side = $state<boolean[]>([]);
+
+  const model = $derived(session.model);
+  const kind = $derived(session.head.kind);
+  const name = (i: number): string => nodeName(model, i);
+  const nodes = $derived(Array.from({ length: model.nodes }, (_, i) => i));
+  const done = $derived.by(() => {
+    void version;
+    return session.ownActions;
+  });
+
+  const FIGURE3 = [
+    'Election Safety',
+    'Leader Append-Only',
+    'Log Matching',
+    'Leader Completeness',
+    'State Machine Safety',
+    'Vote Once',
+  ];
+  const properties = $derived([...FIGURE3, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
+  const broken = $derived.by(() => {
+    void version;
+    const when = new Map<string, number>();
+    for (const k of model.marks) {
+      const r = k.kind === 'broken' ? model.record(k.at) : undefined;
+      if (r?.kind === Kind.Violation && !when.has(r.name)) when.set(r.name, r.t);
+    }
+    return when;
+  });
+  /** What is closed costs nothing. */
+  let open = $state(false);
+  /** So many of the last actions are listed. */
+  const HISTORY = 30;
+</script>
+
+<details class="menu" bind:open>
+  <summary aria-label={m.tools} title={m.tools}>⋯</summary>
+  {#if open}
+    <div class="sheet">
+      {@render more?.()}
+      {#if kind !== 'program'}
+        <details>
+          <summary>{m.settings}</summary>
+          <Settings {m} {kind} servers={model.servers} clients={model.clients} {settings} onset={act} />
+        </details>
+      {/if}
+      <details>
+        <summary>{m.network}</summary>
+        <fieldset class="row">
+          <legend>{m.split}</legend>
+          <span>{m.splitHelp}</span>
+          {#each nodes as i (i)}
+            <label><input type="checkbox" bind:checked={side[i]}> {name(i)}</label>
+          {/each}
+          <button
+            type="button"
+            onclick={() => divide([nodes.filter((i) => side[i]), nodes.filter((i) => !side[i])])}
+          >
+            {m.split}
+          </button>
+        </fieldset>
+        <fieldset class="row">
+          <legend>{m.cut}</legend>
+          <label>
+            {m.from}
+            <select bind:value={from}>
+              {#each nodes as i (i)}
+                <option value={i}>{name(i)}</option>
+              {/each}
+            </select>
+          </label>
+          <label>
+            {m.to}
+            <select bind:value={to}>
+              {#each nodes as i (i)}
+                <option value={i}>{name(i)}</option>
+              {/each}
+            </select>
+          </label>
+          <button type="button" disabled={from === to} onclick={() => act(`cut ${name(from)} ${name(to)}`)}>
+            {m.cut}
+          </button>
+          <button type="button" disabled={from === to} onclick={() => act(`heal ${name(from)} ${name(to)}`)}>
+            {m.healOne}
+          </button>
+        </fieldset>
+      </details>
+      {#if kind === 'raft'}
+        <details open={broken.size > 0}>
+          <summary>{m.properties}{broken.size > 0 ? ` ✸ ${broken.size}` : ' ✓'}</summary>
+          <ul>
+            {#each properties as p (p)}
+              {@const when = broken.get(p)}
+              <li class:bad={when !== undefined}>
+                {when === undefined ? '✓' : '✸'} {pm.properties[p] ?? p}:
+                {when === undefined ? m.holds : m.broke(milliseconds(when))}
+              </li>
+            {/each}
+          </ul>
+        </details>
+      {/if}
+      <details>
+        <summary>{m.history}{done.length > 0 ? ` (${done.length})` : ''}</summary>
+        {#if done.length === 0}
+          <p>{m.nothingDone}</p>
+        {:else}
+          <ol class="history">
+            {#each done.slice(-HISTORY) as a, i (i)}
+              <li>
+                <button type="button" onclick={() => onseek(a.at)}>{milliseconds(a.at)} {m.ms}</button>
+                {actionText(m, a.line)}
+              </li>
+            {/each}
+          </ol>
+        {/if}
+      </details>
+    </div>
+  {/if}
+</details>
+
+<style>
+  .menu {
+    position: relative;
+  }
+  .menu > summary {
+    display: grid;
+    place-items: center;
+    min-block-size: 36px;
+    min-inline-size: 44px;
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+    font-weight: 700;
+    list-style: none;
+  }
+  .menu > summary::-webkit-details-marker {
+    display: none;
+  }
+  .sheet {
+    position: absolute;
+    z-index: 5;
+    inset-block-start: calc(100% + 6px);
+    inset-inline-start: 0;
+    display: grid;
+    gap: 0.5rem;
+    inline-size: min(36rem, 90vw);
+    max-block-size: 60vh;
+    overflow: auto;
+    padding: 0.8rem;
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 14px;
+    box-shadow: 0 12px 36px rgb(12 24 29 / 0.2);
+  }
+  summary {
+    cursor: pointer;
+    font-weight: 600;
+  }
+  .row {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.4rem 0.7rem;
+    align-items: center;
+    margin: 0.4rem 0 0;
+    border: 1px solid var(--line);
+    border-radius: 8px;
+  }
+  ul,
+  ol {
+    display: grid;
+    gap: 0.2rem;
+    margin: 0.3rem 0 0;
+    padding: 0;
+    list-style: none;
+  }
+  li {
+    margin: 0;
+  }
+  .bad {
+    color: var(--broken);
+    font-weight: 700;
+  }
+</style>

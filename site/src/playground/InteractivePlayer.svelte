@@ -1,0 +1,381 @@
+<script lang="ts">
+  // A live cluster in the player, with everything that can be done to it. The coding
+  // pages, the lessons and the playground share it; it knows none of them.
+  import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { ActionError } from '../cluster/api.ts';
+  import type { Done, LiveSession } from '../cluster/session.ts';
+  import { nodeName } from '../player/describe.ts';
+  import { messages } from '../player/messages.ts';
+  import Player from '../player/Player.svelte';
+  import type { Picked, View } from '../player/view.ts';
+  import Actions from './ActionMenu.svelte';
+  import { MenuFocus } from './focus.ts';
+  import Menu from './ClusterMenu.svelte';
+  import { actionText, benchMessages } from './messages.ts';
+  import { subjectOf, withNames } from './suggestedAction.ts';
+
+  interface Props {
+    session: LiveSession;
+    lang: Lang;
+    playing?: boolean;
+    /** Shows this moment first, ns, instead of the present. */
+    begin?: number | undefined;
+    /** The panel with logs and events is shown. */
+    details?: boolean;
+    /** It stops once nothing more happens, until the next action. */
+    rests?: boolean;
+    /** Nothing can be done to the cluster. Of the tools, only `before` is shown. */
+    locked?: boolean;
+    /** Servers can only crash and restart, and no tools are shown. */
+    plain?: boolean;
+    /** The tools include Undo and Redo. */
+    undoes?: boolean;
+    /** See Player for these. */
+    panel?: ComponentProps<typeof Player>['panel'];
+    view?: View;
+    selected?: number;
+    selectedMessage?: number;
+    onpick?: ((picked: Picked) => void) | undefined;
+    /** The learner has done an action. */
+    onact?: (() => void) | undefined;
+    /** It plays up to this moment, ns. */
+    until?: number;
+    /** On the way there, it doesn't stop at each event. */
+    hurries?: boolean;
+    /** The action that leads on, as in a script: it is offered in yellow. */
+    next?: string;
+    /** Actions that get their own button, as in a script. A * stands for the selected server. */
+    offers?: readonly string[];
+    /** Shown instead of a caption. */
+    news?: Snippet | undefined;
+    /** Shown before the tools. */
+    before?: Snippet | undefined;
+    /** Shown in the menu. */
+    more?: Snippet | undefined;
+    /** The moment shown has changed: so many records have happened. */
+    onshow?: ((at: number, time: number) => void) | undefined;
+  }
+  let {
+    session,
+    lang,
+    playing = $bindable(false),
+    begin,
+    details = true,
+    rests = false,
+    locked = false,
+    plain = false,
+    undoes = true,
+    panel,
+    view = 'logs',
+    selected = $bindable(-1),
+    selectedMessage = $bindable(0),
+    onpick,
+    onact,
+    until = Infinity,
+    hurries = false,
+    next = '',
+    offers = [],
+    news,
+    before,
+    more,
+    onshow,
+  }: Props = $props();
+
+  const m = $derived(benchMessages(lang));
+  const pm = $derived(messages(lang));
+  const model = $derived(session.model);
+
+  let player: Player | undefined = $state();
+  let root: HTMLElement | null = null;
+  const focus = new MenuFocus();
+  // svelte-ignore state_referenced_locally
+  let time = $state(begin ?? session.model.end);
+  // svelte-ignore state_referenced_locally
+  let at = $state(begin === undefined ? session.model.count : session.model.countAt(begin));
+  let present = $state(true);
+
+  let said = $state('');
+  let refused = $state(false);
+  /** The rarer actions are shown, too. */
+  let rarer = $state(false);
+  let version = $state(0);
+
+  onMount(() => session.watch(() => version++));
+
+  const name = (i: number): string => nodeName(model, i);
+  const rewritten = $derived.by(() => {
+    void version;
+    return model.rewritten;
+  });
+  /** While an action forks the history, the player can be past the last record. */
+  const known = $derived.by(() => {
+    void version;
+    return Math.min(at, model.count);
+  });
+  const frame = $derived.by(() => {
+    void rewritten;
+    return model.stateAfter(known);
+  });
+  const settings = $derived.by(() => {
+    void version;
+    return session.settings(time);
+  });
+  const undoable = $derived.by(() => {
+    void version;
+    return session.undoable;
+  });
+  const redoable = $derived.by(() => {
+    void version;
+    return session.redoable;
+  });
+
+  $effect(() => onshow?.(at, time));
+
+  // The next action opens at the server or client that it is about, and closes there.
+  const target = $derived(subjectOf(next, frame, model));
+  const line = $derived(withNames(next, frame, model));
+  let invited = -1;
+  $effect(() => {
+    if (target >= 0) selectedMessage = 0;
+    if (target >= 0 || untrack(() => selected) === invited) selected = target;
+    invited = target;
+  });
+  // A click on that node doesn't take the offer away.
+  $effect(() => {
+    if (target >= 0 && selected < 0 && selectedMessage === 0) selected = target;
+  });
+
+  /** Shows the moment after a record. */
+  export function go(record: number): void {
+    player?.go(record);
+  }
+
+  /** Pauses at a moment, ns, and takes it as the present. */
+  export function pauseAt(t: number): void {
+    playing = false;
+    player?.seek(t);
+    player?.refresh();
+  }
+
+  /** The last input came from a finger or a mouse. */
+  let pointed = false;
+  /** The action under way: pressed twice, it is done once. */
+  let underWay = '';
+  /** Does an action at the moment shown. What the cluster has run ahead is forgotten. */
+  async function act(line: string): Promise<void> {
+    if (locked || line === underWay) return;
+    underWay = line;
+    try {
+      await session.act(line, time < model.end ? time : Infinity);
+      time = session.actions.at(-1)?.at ?? time;
+      at = model.countAt(time);
+      said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
+      refused = false;
+      player?.wake();
+      // The actions would hide what follows. They stay for the keyboard, and with their forms open.
+      if (pointed && !rarer) {
+        selected = -1;
+        selectedMessage = 0;
+      }
+      onact?.();
+      onshow?.(at, time); // an action need not change the moment shown
+    } catch (e) {
+      if (!(e instanceof ActionError)) throw e;
+      said = e.nobody ? m.nobody : m.actionFailed(e.message);
+      refused = true;
+    } finally {
+      underWay = '';
+    }
+    player?.refresh();
+    await tick();
+    if (!pointed && root) focus.recover(root);
+  }
+
+  export async function undo(): Promise<void> {
+    showMoment(await session.undo(), m.undone);
+  }
+
+  async function redo(): Promise<void> {
+    showMoment(await session.redo(), m.redone);
+  }
+
+  /** Shows the moment at which an action was undone or done again. */
+  function showMoment(action: Done | undefined, say: (line: string) => string): void {
+    if (!action) return;
+    time = Math.min(action.at, model.end);
+    at = model.countAt(time);
+    player?.refresh();
+    said = say(actionText(m, action.line));
+    refused = false;
+  }
+
+  function divide(groups: [number[], number[]]): void {
+    const text = groups.map((g) => g.map(name).join(',')).filter((g) => g !== '');
+    if (text.length === 2) void act(`partition ${text.join('/')}`);
+  }
+
+  function keys(e: KeyboardEvent): void {
+    pointed = false;
+    focus.key(e, root!);
+    const key = e.key.toLowerCase();
+    const typing = (e.target as HTMLElement).closest('input:not([type=range], [type=checkbox]), select');
+    if (!(e.ctrlKey || e.metaKey) || !'zy'.includes(key) || typing) return;
+    e.preventDefault();
+    void (key === 'y' || e.shiftKey ? redo() : undo());
+  }
+</script>
+
+{#snippet actions()}
+  <Actions
+    {m}
+    {session}
+    state={frame}
+    {settings}
+    {time}
+    {selected}
+    {selectedMessage}
+    next={selected === target && selectedMessage === 0 ? line : ''}
+    {offers}
+    {plain}
+    bind:more={rarer}
+    {act}
+  />
+{/snippet}
+
+{#snippet own()}
+  <div class="tools">{@render before?.()}</div>
+{/snippet}
+
+{#snippet tools()}
+  <div class="tools" role="group" aria-label={m.tools}>
+    {@render before?.()}
+    {#if undoes}
+      <!-- Not disabled: that would take the focus away from the button. -->
+      <button type="button" aria-disabled={!undoable} onclick={undo} title="{m.undo} (Ctrl+Z)">
+        ↶ <span>{m.undo}</span>
+      </button>
+      <button
+        type="button"
+        aria-disabled={!redoable}
+        onclick={redo}
+        title="{m.redo} (Ctrl+Y)"
+        aria-label={m.redo}
+      >
+        ↷
+      </button>
+    {/if}
+    {#if next && target < 0}
+      <button type="button" class="now" onclick={() => act(line)}>{actionText(m, line)}</button>
+    {/if}
+    {#if frame.cut.includes(1)}
+      <button type="button" onclick={() => act('healAll')}>{m.healAll}</button>
+    {/if}
+    <Menu
+      {m}
+      {pm}
+      {session}
+      {settings}
+      {version}
+      {act}
+      {divide}
+      {more}
+      onseek={(t) => {
+        playing = false;
+        player?.seek(t);
+      }}
+    />
+    {#if !present && begin === undefined}
+      <p class="fork">{m.forks}</p>
+    {/if}
+    <p class="said" class:refused role="status">{said}</p>
+  </div>
+{/snippet}
+
+<!-- svelte-ignore a11y_no_static_element_interactions -->
+<div class="bench" bind:this={root} onkeydown={keys} onpointerdown={() => (pointed = true)}>
+  <Player
+    bind:this={player}
+    {model}
+    {lang}
+    live={session}
+    fill
+    {details}
+    {rests}
+    {panel}
+    {view}
+    {onpick}
+    {until}
+    {hurries}
+    bind:playing
+    bind:time
+    bind:at
+    bind:present
+    bind:selected
+    bind:selectedMessage
+    ondrag={(a, b) => {
+      if (plain) return;
+      const cut = frame.cut[a * model.nodes + b] === 1;
+      void act(`${cut ? 'heal' : 'cut'} ${name(a)} ${name(b)}`);
+    }}
+    onslice={plain ? undefined : divide}
+    actions={locked ? undefined : actions}
+    {news}
+    tools={plain ? undefined : locked ? own : tools}
+  />
+</div>
+
+<style>
+  .bench {
+    block-size: 100%;
+    min-block-size: 0;
+  }
+  .tools {
+    display: flex;
+    gap: 0.4rem;
+    align-items: center;
+    max-inline-size: 100%;
+  }
+  .tools > :not(p) {
+    flex: none;
+  }
+  .now {
+    color: var(--on-now);
+    background: var(--now);
+  }
+  p {
+    margin: 0;
+    font-size: var(--s1);
+  }
+  .fork {
+    padding: 0.2rem 0.6rem;
+    background: var(--now-soft);
+    border-radius: 8px;
+  }
+  .said {
+    min-inline-size: 0;
+    overflow: hidden;
+    color: var(--quiet);
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  /* Nothing else tells why an action had no effect, so a refusal is never cut off or hidden. */
+  .said.refused {
+    padding: 0.2rem 0.6rem;
+    color: var(--ink);
+    background: var(--now-soft);
+    border-radius: 8px;
+    white-space: normal;
+  }
+  /* On phones only the signs of the buttons have room. */
+  @container (max-width: 36rem) {
+    .tools button span,
+    .said:not(.refused) {
+      position: absolute;
+      inline-size: 1px;
+      block-size: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
+    }
+  }
+</style>

@@ -1,0 +1,78 @@
+// The action that a learner is invited to do next.
+
+import type { Done } from '../cluster/session.ts';
+import { nodeName } from '../player/describe.ts';
+import { type ClusterState, leadersOf, type Model } from '../player/model.ts';
+
+/** The node that an action is about, or -1. */
+export function subjectOf(line: string, state: ClusterState, model: Model): number {
+  const name = line
+    .split(/[ ,/]/)
+    .slice(1)
+    .find((word) => word !== 'all');
+  return nodeOf(name ?? '', state, model);
+}
+
+/** An action with the servers' names in the place of their roles. */
+export function withNames(line: string, state: ClusterState, model: Model): string {
+  return line.replace(/\b(leader|oldLeader|follower\d+|down\d+)\b/g, (role) => {
+    const node = nodeOf(role, state, model);
+    return node < 0 ? role : nodeName(model, node);
+  });
+}
+
+/** The node with this name or role at a moment, or -1. */
+export function nodeOf(name: string, state: ClusterState, model: Model): number {
+  const { servers } = model;
+  const [, kind, number] = /^(\D+)(\d*)$/.exec(name) ?? [];
+  const n = Number(number || 1) - 1;
+  const all = state.nodes.slice(0, servers);
+  const leaders = leadersOf(state, servers);
+  const up = (wanted: boolean): number[] =>
+    all.flatMap((s, i) => (s.up === wanted && i !== leaders[0] ? [i] : []));
+  switch (kind) {
+    case 'S':
+    case 'C':
+      return state.nodes.findIndex((_, i) => nodeName(model, i) === name);
+    case 'leader':
+      return leaders[0] ?? -1;
+    case 'oldLeader':
+      return leaders.length > 1 ? leaders.at(-1)! : -1;
+    case 'follower':
+      return up(true)[n] ?? -1;
+    case 'down':
+      return up(false)[n] ?? -1;
+    default:
+      return -1;
+  }
+}
+
+/** How many of a solution's actions were done, in their order. Others may have come in between. */
+export function followed(solution: readonly { line: string }[], done: readonly Done[], model: Model): number {
+  let n = 0;
+  for (const { at, line } of done) {
+    const wanted = solution[n]?.line;
+    if (wanted === undefined) break;
+    const before = model.stateAfter(model.countAt(at - 1));
+    if (alike(wanted.split(' '), line.split(' '), before, model)) n++;
+  }
+  return n;
+}
+
+/** Whether two actions do the same to the same nodes; what they propose or write doesn't matter. */
+function alike(wanted: string[], done: string[], state: ClusterState, model: Model): boolean {
+  const same = (i: number): boolean => wanted[i] === done[i];
+  if (!same(0)) return false;
+  if (wanted[0] === 'partition') return true;
+  if (wanted[0] === 'set') return same(1);
+  if (wanted[0] === 'client') return same(1) && same(2);
+  return wanted.slice(1, 3).every((name, i) => {
+    if (!/^(leader|oldLeader|follower\d+|down\d+)$/.test(name)) return !/^[SC]\d/.test(name) || same(i + 1);
+    const node = nodeOf(done[i + 1] ?? '', state, model);
+    // One follower is as good as another.
+    const up = state.nodes[node]?.up;
+    if (name.startsWith('down')) return up === false;
+    if (name.startsWith('follower')) return up === true && node !== nodeOf('leader', state, model);
+    return node === nodeOf(name, state, model);
+  });
+}

@@ -1,0 +1,103 @@
+<script lang="ts">
+  // A step's text, and its help, which the learner uncovers piece by piece.
+  import { tick } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { inline } from '../lesson/inlineMarkdown.ts';
+  import { stepMessages } from './messages.ts';
+  import type { Step } from './exercises.ts';
+
+  let { lang, step }: { lang: Lang; step: Step } = $props();
+
+  const t = $derived(stepMessages(lang));
+  const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
+  const help = $derived(
+    [
+      ...step.hints.map((text, i) => ({ name: t.hint(i + 1), text, code: false })),
+      { name: t.pseudocode, text: step.pseudocode, code: true },
+      { name: t.solution, text: step.solution, code: true },
+    ].filter((h) => h.text),
+  );
+  let shown = $state(0);
+  let end: HTMLElement;
+
+  async function more(): Promise<void> {
+    shown++;
+    await tick();
+    end.scrollIntoView({ block: 'nearest' });
+
+    // The last piece of help replaces the button that had the keyboard focus.
+    if (!help[shown]) (end.previousElementSibling as HTMLElement).focus({ preventScroll: true });
+  }
+</script>
+
+{#each step.task.split(/\n\n+/) as block (block)}
+  {#if block.startsWith('- ')}
+    <ul>
+      {#each block.slice(2).split('\n- ') as item (item)}
+        <li>{@html inline(item)}</li>
+      {/each}
+    </ul>
+  {:else}
+    <p>{@html inline(block)}</p>
+  {/if}
+{/each}
+{#each help.slice(0, shown) as { name, text, code } (name)}
+  <section tabindex="-1">
+    <h3>{name}</h3>
+    {#if code}
+      <pre>{dedent(text)}</pre>
+    {:else}
+      <p>{@html inline(text)}</p>
+    {/if}
+  </section>
+{/each}
+<p class="help" bind:this={end}>
+  {#if help[shown]}
+    <button type="button" class="btn" onclick={more}>{help[shown]!.name}</button>
+  {/if}
+  <!-- Leaving this page would end the compiler, which takes long to start. -->
+  <a href="../lessons/{step.lesson}/" target="_blank" rel="noopener" title={t.newTab}
+    >{t.explained(Number(step.lesson.slice(0, 2)))} <span aria-hidden="true">↗</span></a
+  >
+</p>
+
+<style>
+  p,
+  ul {
+    margin: 0 0 0.7rem;
+  }
+  ul {
+    padding-inline-start: 1.1rem;
+  }
+  li {
+    margin: 0 0 0.2rem;
+  }
+  section {
+    margin-block-end: 0.7rem;
+    padding-inline-start: 0.7rem;
+    border-inline-start: 3px solid var(--now);
+  }
+  h3 {
+    margin: 0;
+    font-size: var(--s2);
+  }
+  pre {
+    margin: 0;
+    font-family: var(--mono);
+    font-size: 0.75rem;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+    tab-size: 2;
+  }
+  .help {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.4rem 0.8rem;
+    align-items: center;
+    scroll-margin: 1rem;
+  }
+  a {
+    color: var(--quiet);
+    font-size: var(--s1);
+  }
+</style>

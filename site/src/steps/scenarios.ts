@@ -1,0 +1,718 @@
+// What the learner's cluster plays. A step opens on its problem. After its check, the same scene ends well,
+// also if later steps are written. tests/long/steps.test.ts plays them all.
+
+import type { Text } from '../grader/api.ts';
+import { showEntry } from '../player/describe.ts';
+import type { NodeState } from '../player/model.ts';
+import { Role } from '../player/trace.ts';
+import type { Cue, Name, Scene, View } from '../livecluster/guidedScenario.svelte.ts';
+
+const text = (en: string, zh: string): Text => ({ en, zh });
+
+const leads = (n: NodeState): boolean => n.up && n.role === Role.Leader;
+const stands = (n: NodeState): boolean => n.up && n.role === Role.Candidate;
+/** A server's commands, such as "ab". */
+const log = (n: NodeState): string => n.log.map((e) => showEntry(e.data)).join('');
+/** Reports whether a server has got a kind of message since the last cue. */
+const got = (v: View, name: Name, method: string): boolean =>
+  v.got(name).some((m) => m.method.includes(method));
+/** Counts the requests without entries that a server has got since the last cue. */
+const heartbeats = (v: View, name: Name): number =>
+  v.got(name).filter((m) => m.method.includes('AppendEntries') && m.entries === 0).length;
+
+const until = (holds: (v: View) => boolean): Cue => ({ until: holds });
+/** Waits for a few heartbeats. */
+const still = (holds: (v: View) => boolean): Cue => until((v) => v.waited > 300 && holds(v));
+const leader = (name: Name): Cue => ({ find: name, who: leads });
+const committed = (name: Name, index: number): Cue => until((v) => v[name].commit >= index);
+const everywhere = (index: number): Cue => until((v) => v.all.every((n) => !n.up || n.commit >= index));
+const logs = (commands: string): Cue => until((v) => v.all.every((n) => n.up && log(n) === commands));
+/** The first leader outlasts every timeout. */
+const staysLeader = until((v) => v.waited > 700 && leads(v.A) && !got(v, 'B', 'RequestVote'));
+
+/** Gestures, with the label of their button. */
+interface Gesture {
+  do: string;
+  button: Text;
+}
+const gesture = (lines: string, en: string, zh: string): Gesture => ({ do: lines, button: text(en, zh) });
+const heal = gesture('healAll', 'Heal the network', '恢复网络');
+const crash = (x: Name) => gesture(`crash $${x}`, `Crash $${x}`, `让 $${x} 崩溃`);
+const restart = (x: Name) => gesture(`restart $${x}`, `Restart $${x}`, `重启 $${x}`);
+const isolate = (x: Name) => gesture(`cut $${x} all\ncut all $${x}`, `Cut off $${x}`, `隔离 $${x}`);
+const connect = (x: Name, y: Name) =>
+  gesture(`heal $${x} $${y}\nheal $${y} $${x}`, `Connect $${x} and $${y}`, `连通 $${x} 和 $${y}`);
+const propose = (x: Name, commands: string) =>
+  gesture(
+    [...commands].map((c) => `propose $${x} 1 ${c}`).join('\n'),
+    `Propose ${[...commands].join(', ')}`,
+    `提议 ${[...commands].join('、')}`,
+  );
+const each = (verb: string, names: string): string => [...names].map((x) => `${verb} $${x}`).join('\n');
+const powerOff = (names: string) => gesture(each('crash', names), 'Cut the power', '断电');
+const powerOn = (names: string) => gesture(each('restart', names), 'Turn the power on', '恢复供电');
+const split = gesture('partition $B,$C/$A,$D,$E', 'Split the network', '制造网络分区');
+const swapLeaders = gesture(
+  'crash $A\nheal $B $C\nheal $C $B',
+  'Crash $A, connect $B',
+  '让 $A 崩溃，连上 $B',
+);
+const snapshot = gesture('c.snapshot(#A)', 'Take a snapshot', '生成快照');
+
+const ask = ({ do: lines, button }: Gesture, en: string, zh: string): Cue => ({
+  do: lines,
+  ask: { say: text(en, zh), button },
+});
+
+/** One situation with two endings. */
+interface Plot {
+  setup: Cue[];
+  /** How it ends before the step, and the sentence for that. */
+  fails: Cue[];
+  problem: Text;
+  /** How it ends after the step. */
+  works: Cue[];
+  title: Text;
+  success: Text;
+}
+
+function step({ setup, fails, problem, works, title, success }: Plot): { problem: Scene; repaired: Scene } {
+  const plays = !setup.some((cue) => 'ask' in cue);
+  return {
+    problem: { servers: 3, cues: [...setup, ...fails], shows: problem },
+    repaired: { servers: 3, cues: [...setup, ...works], shows: success, title, plays },
+  };
+}
+
+/** All servers have set their timers. */
+const started = until((v) => v.all.every((n) => n.deadline < Infinity));
+/** $A leads, and the others have heard from it. */
+const settled: Cue[] = [leader('A'), until((v) => v.waited > 50)];
+const withoutC: Cue[] = [started, crash('C')];
+const oneCommand: Cue[] = [
+  ...settled,
+  ask(propose('A', 'a'), '$A leads. Give it a command.', '$A 是领导者。给它一条命令。'),
+];
+/** $B replaces $A. A new leader assumes that all servers have its log. */
+const handOver: Cue[] = [{ do: 'cut $A $B' }, until((v) => stands(v.B)), heal, until((v) => leads(v.B))];
+const missedEntry: Cue[] = [
+  ...withoutC,
+  ...settled,
+  propose('A', 'a'),
+  everywhere(1),
+  ...handOver,
+  crash('A'),
+  propose('B', 'b'),
+  until((v) => v.waited > 50),
+  ask(
+    restart('C'),
+    '$C was down, and has missed “a” and “b”. Bring it back.',
+    '$C 宕机期间错过了“a”和“b”。让它回来。',
+  ),
+];
+const powerCut: Cue[] = [
+  ...settled,
+  propose('A', 'ab'),
+  everywhere(2),
+  ask(
+    powerOff('ABC'),
+    'All servers have committed “a” and “b”. Cut the power.',
+    '所有服务器都提交了“a”和“b”。现在断电。',
+  ),
+  until((v) => v.all.every((n) => !n.up)),
+];
+const powerBack = ask(
+  powerOn('ABC'),
+  'The faded entries were in memory, which is gone. Start the servers again.',
+  '变淡的条目原本在内存里，而内存已经清空。重新启动服务器。',
+);
+const amnesia: Cue[] = [
+  powerBack,
+  until((v) => v.waited > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
+];
+const missedSnapshot: Cue[] = [
+  ...withoutC,
+  ...settled,
+  propose('A', 'abc'),
+  everywhere(3),
+  ask(snapshot, '$C is down. Make $A replace its log with a snapshot.', '$C 已宕机。让 $A 用快照替换日志。'),
+  until((v) => v.A.base === 3),
+  ask(restart('C'), 'The entries are gone from $A. Bring $C back.', '$A 上的条目已经删掉了。让 $C 回来。'),
+];
+
+/** By the step's name. */
+export const STEPS: Record<string, ReturnType<typeof step>> = {
+  candidate: step({
+    setup: [started],
+    fails: [until((v) => v.waited > 200 && v.all.every((n) => n.term === 0 && !stands(n)))],
+    problem: text(
+      'Each ring is a server’s timer. The timers run out, and nothing happens.',
+      '每个圆环是一台服务器的计时器。计时器到期了，却什么也没有发生。',
+    ),
+    works: [{ find: 'A', who: stands }],
+    title: text('Your servers run for election', '你的服务器开始竞选了'),
+    success: text('$A’s timer has run out, and it is now a candidate.', '$A 的计时器到期了，它成了候选人。'),
+  }),
+  timer: step({
+    setup: [started],
+    fails: [
+      until((v) =>
+        v.all.every((n) => stands(n) && n.term === 2 && Math.abs(n.deadline - v.A.deadline) < 15e6),
+      ),
+    ],
+    problem: text(
+      'All three time out together, term after term. Nobody ever goes first.',
+      '每个任期里，三台服务器都同时超时，谁也抢不了先。',
+    ),
+    works: [
+      {
+        find: 'A',
+        who: (n, v) =>
+          stands(n) && v.all.every((o) => o === n || (o.deadline > v.now + 10e6 && o.term < n.term)),
+      },
+    ],
+    title: text('One server goes first', '有一台服务器抢先了'),
+    success: text('$A has timed out, while $B and $C are still waiting.', '$A 已经超时，$B 和 $C 还在等待。'),
+  }),
+  ask: step({
+    setup: [started, { find: 'A', who: stands }],
+    fails: [until((v) => v.waited > 20 && v.got('B').length + v.got('C').length === 0)],
+    problem: text(
+      '$A is a candidate, but it sends no message. It has only its own vote.',
+      '$A 成了候选人，却没有发送消息，只有自己的一票。',
+    ),
+    works: [until((v) => got(v, 'B', 'RequestVote') && got(v, 'C', 'RequestVote'))],
+    title: text('Your candidates ask for votes', '你的候选人开始拉票了'),
+    success: text('$A’s request has reached both $B and $C.', '$A 的请求到达了 $B 和 $C。'),
+  }),
+  term: step({
+    setup: [
+      ...withoutC,
+      { find: 'A', who: (n) => n.term >= 3 || leads(n) },
+      until((v) => leads(v.A) || v.A.deadline - v.now < 50e6),
+      ask(
+        restart('C'),
+        '$C is down, and still in term 0. Bring it back.',
+        '$C 宕机了，还停在任期 0。让它回来。',
+      ),
+    ],
+    fails: [until((v) => v.got('C').length > 0 && v.C.term === 0)],
+    problem: text(
+      '$C gets a request from a later term, and stays in term 0.',
+      '$C 收到了更晚任期的请求，却仍停在任期 0。',
+    ),
+    works: [until((v) => v.C.term > 0 && v.C.role === Role.Follower)],
+    title: text('A new term spreads', '新任期传开了'),
+    success: text(
+      'One message was enough. $C has joined the newer term.',
+      '只用了一条消息，$C 就进入了新任期。',
+    ),
+  }),
+  count: step({
+    setup: [started, { find: 'A', who: stands }],
+    fails: [until((v) => v.waited > 30 && v.waited < 100 && v.got('A').length >= 2 && stands(v.A))],
+    problem: text(
+      'Both servers have said yes, but $A is still a candidate.',
+      '另外两台都同意了，$A 却仍是候选人。',
+    ),
+    works: [leader('A')],
+    title: text('Your candidates can win', '你的候选人能当选了'),
+    success: text(
+      '$A has counted a majority. It is your first leader.',
+      '$A 数到了多数票，成了你的第一个领导者。',
+    ),
+  }),
+  vote: step({
+    setup: [
+      started,
+      { find: 'A', who: (n, v) => v.all.every((o) => n.deadline <= o.deadline) },
+      { find: 'B', who: (n, v) => n.deadline <= Math.min(v.B.deadline, v.C.deadline) },
+      ask(
+        gesture('cut $A $B\ncut $B $A', 'Cut the link', '切断连接'),
+        'Last time, this gave two leaders. Cut the link between $A and $B again.',
+        '上次这样做选出了两个领导者。再次切断 $A 和 $B 的连接。',
+      ),
+    ],
+    fails: [until((v) => leads(v.A) && leads(v.B) && v.A.term === v.B.term)],
+    problem: text(
+      '$C has said yes to both. $A and $B now lead the same term.',
+      '$C 对两边都投了赞成票。$A 和 $B 成了同一任期的领导者。',
+    ),
+    works: [
+      leader('A'),
+      { find: 'B', who: (n, v) => stands(n) && n.term === v.A.term },
+      until((v) => v.waited > 30 && leads(v.A) && stands(v.B) && v.A.term === v.B.term),
+    ],
+    title: text('One vote in each term', '每个任期只投一票'),
+    success: text(
+      '$C has said yes to $A, and no to $B. This time there is only one leader.',
+      '$C 同意了 $A，拒绝了 $B。这次只有一个领导者。',
+    ),
+  }),
+  late: step({
+    setup: [
+      ...withoutC,
+      { find: 'A', who: stands },
+      until((v) => v.flies('B', 'A')),
+      ask(
+        gesture('delay $B $A #1 650\ncrash $B', 'Delay the vote', '延迟这张选票'),
+        '$B has voted for $A. Delay that vote, while $B goes down.',
+        '$B 投票给了 $A。延迟这张选票，同时让 $B 宕机。',
+      ),
+    ],
+    fails: [until((v) => leads(v.A) && v.A.term > v.B.term)],
+    problem: text(
+      'The vote was for an earlier term, but $A has counted it and leads.',
+      '这张选票属于更早的任期，$A 却算上它当选了。',
+    ),
+    works: [
+      until((v) => v.got('A').length > 0 && v.A.term > v.B.term),
+      until((v) => v.waited > 5 && stands(v.A)),
+    ],
+    title: text('Late votes no longer count', '迟到的选票不再算数'),
+    success: text(
+      'The vote was for an earlier term, and $A has ignored it.',
+      '这张选票属于更早的任期，$A 没有理会它。',
+    ),
+  }),
+  heartbeat: step({
+    setup: [leader('A')],
+    fails: [
+      {
+        find: 'B',
+        who: (n, v) => leads(n) && !(['A', 'B', 'C'] as const).some((x) => got(v, x, 'AppendEntries')),
+      },
+    ],
+    problem: text(
+      '$A sent nothing after it won, so $B has replaced it.',
+      '$A 当选后什么也没发，于是 $B 取代了它。',
+    ),
+    works: [until((v) => heartbeats(v, 'B') >= 2 && heartbeats(v, 'C') >= 2)],
+    title: text('Your leader sends heartbeats', '你的领导者在发送心跳'),
+    success: text('$A keeps telling $B and $C that it is alive.', '$A 不断告诉 $B 和 $C 自己还活着。'),
+  }),
+  follow: step({
+    setup: [leader('A'), until((v) => v.got('B').length > 0 && v.got('C').length > 0)],
+    fails: [{ find: 'B', who: stands }],
+    problem: text(
+      'The heartbeats have reached $B, but its timer ran out anyway.',
+      '心跳到达了 $B，它的计时器却照样到期。',
+    ),
+    works: [staysLeader],
+    title: text('Your leader lasts', '你的领导者坐稳了'),
+    success: text(
+      'Each heartbeat restarts the timers, so nobody runs against $A.',
+      '每次心跳都会重置计时器，所以没有谁再和 $A 竞选。',
+    ),
+  }),
+  start: step({
+    setup: oneCommand,
+    fails: [until((v) => v.waited > 50 && log(v.A) === '')],
+    problem: text(
+      '$A leads and was given the command, but its log stays empty.',
+      '$A 是领导者，也收到了命令，日志却还是空的。',
+    ),
+    works: [until((v) => log(v.A) === 'a')],
+    title: text('Your leader takes commands', '你的领导者接受命令了'),
+    success: text('“a” is the first entry in $A’s log.', '“a”成了 $A 日志里的第一个条目。'),
+  }),
+  send: step({
+    setup: oneCommand,
+    fails: [still((v) => log(v.A) === 'a' && v.got('B').every((m) => m.entries === 0))],
+    problem: text(
+      '“a” is in $A’s log, but its heartbeats don’t carry it.',
+      '“a”进了 $A 的日志，心跳却没有带上它。',
+    ),
+    works: [until((v) => [v.got('B'), v.got('C')].every((all) => all.some((m) => m.entries > 0)))],
+    title: text('The entry travels', '条目发出去了'),
+    success: text('$A’s requests have carried “a” to $B and $C.', '$A 的请求把“a”带给了 $B 和 $C。'),
+  }),
+  store: step({
+    setup: oneCommand,
+    fails: [until((v) => v.waited > 50 && v.got('B').some((m) => m.entries > 0) && log(v.B) === '')],
+    problem: text('“a” has reached $B, but its log is still empty.', '“a”到达了 $B，它的日志却还是空的。'),
+    works: [logs('a')],
+    title: text('Every log has the entry', '每份日志都有了这个条目'),
+    success: text(
+      '$B and $C have kept “a”. All three logs are the same.',
+      '$B 和 $C 留下了“a”，三份日志完全相同。',
+    ),
+  }),
+  confirm: step({
+    setup: [...oneCommand, until((v) => v.all.every((n) => log(n) === 'a'))],
+    fails: [until((v) => v.got('B').filter((m) => m.entries > 0).length >= 2 && v.flies('A', 'B'))],
+    problem: text(
+      'All servers have “a”, but $A sends it again with every heartbeat.',
+      '所有服务器都有了“a”，$A 却在每次心跳里重发它。',
+    ),
+    works: [until((v) => heartbeats(v, 'B') >= 2 && heartbeats(v, 'C') >= 2)],
+    title: text('Your leader knows who has what', '你的领导者知道谁有什么了'),
+    success: text(
+      '$A knows that “a” has arrived, and no longer resends it.',
+      '$A 知道“a”已经送到，不再重发。',
+    ),
+  }),
+  commit: step({
+    setup: oneCommand,
+    fails: [still((v) => v.all.every((n) => log(n) === 'a' && n.commit === 0))],
+    problem: text(
+      'All three have “a”, but nobody commits it. Its box stays hollow.',
+      '三台都有了“a”，却没有谁提交它，方框一直是空心的。',
+    ),
+    works: [committed('A', 1)],
+    title: text('Your first commit', '你的第一次提交'),
+    success: text(
+      'A majority has “a”, so $A has committed it. Its box is filled.',
+      '多数派有了“a”，$A 提交了它，方框变成了实心。',
+    ),
+  }),
+  learn: step({
+    setup: oneCommand,
+    fails: [still((v) => v.A.commit === 1 && v.B.commit + v.C.commit === 0)],
+    problem: text(
+      '$A has committed “a”. On $B and $C, its box stays hollow.',
+      '$A 提交了“a”。在 $B 和 $C 上，方框仍是空心的。',
+    ),
+    works: [everywhere(1)],
+    title: text('All servers run the command', '所有服务器都执行了命令'),
+    success: text(
+      '$B and $C have heard of the commit. All three boxes are filled.',
+      '$B 和 $C 得知了提交，三个方框都是实心的。',
+    ),
+  }),
+  apply: step({
+    setup: [
+      ...oneCommand,
+      everywhere(1),
+      ask(
+        gesture('c.pause_apply(#A)\npropose $A 1 b\npropose $A 1 c', 'Stall the service', '让服务卡住'),
+        'All have committed “a”. Now make the service on $A stall, while “b” and “c” come in.',
+        '大家都提交了“a”。现在让 $A 上的服务卡住，同时送来“b”和“c”。',
+      ),
+    ],
+    fails: [leader('B')],
+    problem: text(
+      '$A waits for its service and sends no heartbeats, so $B has replaced it.',
+      '$A 在等它的服务，不再发送心跳，于是 $B 取代了它。',
+    ),
+    works: [staysLeader, committed('B', 3)],
+    title: text('A slow service stops nobody', '服务再慢也不碍事了'),
+    success: text(
+      'Its service is stuck, but $A still leads, and has committed “b” and “c”.',
+      '服务卡住了，$A 却仍是领导者，还提交了“b”和“c”。',
+    ),
+  }),
+  match: step({
+    setup: missedEntry,
+    fails: [until((v) => log(v.C) === 'b')],
+    problem: text('$C has put “b” where the others have “a”.', '别人存放“a”的位置，$C 却放了“b”。'),
+    works: [until((v) => v.got('C').some((m) => m.entries > 0) && v.flies('C', 'B') && log(v.C) === '')],
+    title: text('Your followers notice a hole', '你的跟随者能发现空缺了'),
+    success: text(
+      '$C lacks “a”, so it refuses to put “b” in its place.',
+      '$C 缺少“a”，所以拒绝把“b”放到它的位置上。',
+    ),
+  }),
+  retry: step({
+    setup: missedEntry,
+    fails: [until((v) => v.got('C').length >= 4 && log(v.C) === '')],
+    problem: text(
+      '$C refuses “b”, and $B keeps sending it. “a” never comes.',
+      '$C 拒绝了“b”，$B 却一直重发它。“a”始终没有发来。',
+    ),
+    works: [until((v) => log(v.C) === 'ab')],
+    title: text('Your followers catch up', '你的跟随者能追上进度了'),
+    success: text(
+      '$B has gone back and tried again. Now $C has “a” and “b”.',
+      '$B 回退后重试，现在 $C 有了“a”和“b”。',
+    ),
+  }),
+  conflict: step({
+    setup: [
+      ...settled,
+      ask(isolate('A'), '$A leads. Cut it off from the others.', '$A 是领导者。把它和其他服务器隔开。'),
+      ask(
+        propose('A', 'a'),
+        '$A doesn’t know that it is alone. Give it a command.',
+        '$A 不知道自己已被隔离。给它一条命令。',
+      ),
+      leader('B'),
+      propose('B', 'b'),
+      committed('B', 1),
+      ask(
+        heal,
+        '$B has taken over, and has committed “b”. Let $A back in.',
+        '$B 接任并提交了“b”。让 $A 回来。',
+      ),
+    ],
+    fails: [until((v) => log(v.A) === 'a' && v.A.commit === 1)],
+    problem: text(
+      '$A has kept “a” and committed it, where the others have “b”.',
+      '别人存放“b”的位置，$A 却留着“a”，还提交了它。',
+    ),
+    works: [logs('b')],
+    title: text('Wrong entries get replaced', '错误的条目会被替换了'),
+    success: text(
+      '$A has dropped its uncommitted “a”. All three have “b”.',
+      '$A 丢掉了未提交的“a”，三台服务器都有了“b”。',
+    ),
+  }),
+  restrict: step({
+    setup: [
+      ...settled,
+      isolate('C'),
+      propose('A', 'a'),
+      committed('B', 1),
+      until((v) => v.C.term > v.A.term && v.C.deadline - v.now < 15e6),
+      ask(
+        heal,
+        '$C was cut off while “a” was committed. Let it back in.',
+        '提交“a”时，$C 正被隔离。让它回来。',
+      ),
+    ],
+    fails: [
+      until((v) => leads(v.C) && log(v.C) === ''),
+      ask(
+        propose('C', 'b'),
+        '$C has won without “a”. Give it a command.',
+        '$C 没有“a”却当选了。给它一条命令。',
+      ),
+      until((v) => v.all.every((n) => log(n) === 'b')),
+    ],
+    problem: text(
+      '$C has won with an old log, and has overwritten the committed “a”.',
+      '$C 带着旧日志当选，覆盖了已提交的“a”。',
+    ),
+    works: [logs('a')],
+    title: text('Only a complete log can win', '日志完整才能当选'),
+    success: text(
+      '$C couldn’t win without “a”. The entry is safe, and now $C has it too.',
+      '没有“a”，$C 就无法当选。这个条目保住了，$C 也有了它。',
+    ),
+  }),
+  save: step({
+    setup: powerCut,
+    fails: [...amnesia, until((v) => v.saved('A') === 0)],
+    problem: text(
+      'After the power cut, all logs are empty. “a” and “b” are lost.',
+      '断电之后，所有日志都空了。“a”和“b”丢了。',
+    ),
+    works: [until((v) => v.saved('A') > 0 && v.saved('B') > 0 && v.saved('C') > 0)],
+    title: text('Your servers write to their disks', '你的服务器会写磁盘了'),
+    success: text(
+      'The power is off, but all three have saved their state in time.',
+      '电断了，但三台服务器都已及时保存了状态。',
+    ),
+  }),
+  restore: step({
+    setup: powerCut,
+    fails: [...amnesia, until((v) => v.saved('A') > 0)],
+    problem: text(
+      'The servers start with empty logs, because they don’t read their disks.',
+      '服务器没有读取磁盘，所以启动后日志是空的。',
+    ),
+    works: [powerBack, until((v) => v.waited > 50 && v.all.every((n) => n.up && log(n) === 'ab'))],
+    title: text('Your servers remember', '你的服务器有记忆了'),
+    success: text(
+      'All three have read “a” and “b” back from their disks.',
+      '三台服务器都从磁盘读回了“a”和“b”。',
+    ),
+  }),
+  figure8: step({
+    setup: [
+      ...settled,
+      isolate('A'),
+      propose('A', 'a'),
+      leader('B'),
+      isolate('B'),
+      propose('B', 'b'),
+      until((v) => v.waited > 20),
+      ask(
+        connect('A', 'C'),
+        '$A and $B each took a command while they were cut off. Let $A reach $C.',
+        '$A 和 $B 被隔离时各收了一条命令。让 $A 连上 $C。',
+      ),
+    ],
+    fails: [
+      committed('A', 1),
+      ask(
+        swapLeaders,
+        '$A has committed its old “a”. Now crash it, and let $B reach $C.',
+        '$A 提交了旧条目“a”。现在让它崩溃，再让 $B 连上 $C。',
+      ),
+      until((v) => log(v.C) === 'b'),
+    ],
+    problem: text(
+      '$B has won, and has replaced the committed “a” with “b” on $C.',
+      '$B 当选了，并在 $C 上用“b”替换了已提交的“a”。',
+    ),
+    works: [
+      until((v) => log(v.C) === 'a'),
+      still((v) => leads(v.A) && v.A.commit === 0),
+      ask(
+        swapLeaders,
+        'This time $A doesn’t commit its old “a”. Crash it, and let $B reach $C.',
+        '这次 $A 没有提交旧条目“a”。让它崩溃，再让 $B 连上 $C。',
+      ),
+      until((v) => log(v.C) === 'b'),
+    ],
+    title: text('A commit is final', '提交不会再被推翻'),
+    success: text(
+      '$B has replaced “a” on $C. That is safe, because “a” was never committed.',
+      '$B 在 $C 上替换了“a”。这是安全的，因为“a”从未被提交。',
+    ),
+  }),
+  skip: step({
+    setup: [
+      ...withoutC,
+      ...settled,
+      propose('A', 'abcdefghijklmnopqrst'),
+      everywhere(20),
+      ...handOver,
+      until((v) => v.waited > 50),
+      ask(restart('C'), '$C has missed 20 entries. Bring it back.', '$C 错过了 20 个条目。让它回来。'),
+    ],
+    fails: [until((v) => v.got('C').length >= 20 && log(v.C) === ''), committed('C', 20)],
+    problem: text(
+      '$C has caught up, but $B needed more than 20 requests for that.',
+      '$C 追上了，但 $B 为此发了 20 多个请求。',
+    ),
+    works: [until((v) => v.C.commit === 20 && v.got('C').length < 10)],
+    title: text('Your leader repairs logs quickly', '你的领导者能快速修复日志了'),
+    success: text(
+      'A few requests were enough to give $C all 20 entries.',
+      '只用了几个请求，$C 就拿到了全部 20 个条目。',
+    ),
+  }),
+  snapshot: step({
+    setup: [
+      ...settled,
+      propose('A', 'abcdef'),
+      everywhere(6),
+      ask(
+        snapshot,
+        'The service on $A has run six commands. Make it take a snapshot.',
+        '$A 上的服务执行了六条命令。让它生成快照。',
+      ),
+    ],
+    fails: [until((v) => v.waited > 100 && v.A.log.length === 6)],
+    problem: text(
+      '$A ignores the snapshot, and keeps all six entries.',
+      '$A 没有理会快照，六个条目全都还在。',
+    ),
+    works: [until((v) => v.A.base === 6)],
+    title: text('Your log gets shorter', '你的日志变短了'),
+    success: text(
+      'One snapshot has replaced all six entries on $A.',
+      '在 $A 上，一个快照取代了全部六个条目。',
+    ),
+  }),
+  install: step({
+    setup: missedSnapshot,
+    fails: [still((v) => got(v, 'C', 'Snapshot') && v.C.base === 0 && v.C.commit === 0)],
+    problem: text(
+      '$A sends its snapshot, but $C ignores it and stays behind.',
+      '$A 发来了快照，$C 却没有理会，依然落后。',
+    ),
+    works: [until((v) => v.C.base === 3 && v.C.commit === 3)],
+    title: text('You have written every step', '每一步你都写完了'),
+    success: text('$C has caught up from the snapshot alone.', '$C 只靠快照就追上了进度。'),
+  }),
+};
+
+/** The cluster before an exam is passed. */
+export const IDLE: Scene = { servers: 5, cues: [started] };
+
+/** What the learner tries after an exam. The last one leads to the finale instead. */
+export const EXAMS: Record<string, Scene> = {
+  'exam-election': {
+    servers: 5,
+    cues: [
+      ...settled,
+      ask(crash('A'), 'Your five servers have a leader. Crash it.', '你的五台服务器有了领导者。让它崩溃。'),
+      leader('B'),
+      ask(crash('B'), '$B has taken over. Crash it too.', '$B 接任了。让它也崩溃。'),
+      leader('C'),
+    ],
+    title: text('Your cluster survives two crashes', '你的集群挺过了两次崩溃'),
+    shows: text(
+      'Three of five are still a majority, and have elected $C.',
+      '五台中的三台仍是多数派，它们选出了 $C。',
+    ),
+  },
+  'exam-agreement': {
+    servers: 5,
+    cues: [
+      ...settled,
+      propose('A', 'a'),
+      everywhere(1),
+      ask(
+        isolate('A'),
+        'All five have committed “a”. Cut off their leader.',
+        '五台服务器都提交了“a”。隔离它们的领导者。',
+      ),
+      leader('B'),
+      propose('B', 'b'),
+      committed('B', 2),
+      ask(heal, 'The others have committed “b”. Let $A back in.', '其他服务器提交了“b”。让 $A 回来。'),
+      logs('ab'),
+      everywhere(2),
+    ],
+    title: text('Your servers agree', '你的服务器达成了一致'),
+    shows: text('The leader has changed, and all five have the same log.', '领导者换了，五份日志依然相同。'),
+  },
+  'exam-persistence': {
+    servers: 3,
+    cues: [...powerCut, powerBack, leader('A'), propose('A', 'c'), logs('abc'), everywhere(3)],
+    title: text('Your cluster survives a power cut', '你的集群挺过了断电'),
+    shows: text('It has kept “a” and “b”, and has gone on with “c”.', '它保住了“a”和“b”，又接着提交了“c”。'),
+  },
+};
+
+/** Visitors with a link see it too, so it doesn't say whose Raft this is. */
+export const FINALE: Scene = {
+  servers: 5,
+  plays: true,
+  cues: [
+    ...settled,
+    propose('A', 'a'),
+    everywhere(1),
+    ask(
+      crash('A'),
+      'Five servers have agreed on the command “a”. Crash their leader.',
+      '五台服务器就命令“a”达成了一致。让领导者崩溃。',
+    ),
+    leader('B'),
+    propose('B', 'b'),
+    committed('B', 2),
+    restart('A'),
+    everywhere(2),
+    ask(
+      split,
+      '$B has taken over, and has committed “b”. Leave it with only one follower.',
+      '$B 接任并提交了“b”。把它和一个跟随者隔离出去。',
+    ),
+    { find: 'A', who: (n, v) => leads(n) && n !== v.B },
+    propose('A', 'c'),
+    committed('A', 3),
+    ask(
+      powerOff('ABCDE'),
+      'The majority went on, and has committed “c”. Now cut the power.',
+      '多数派继续工作，提交了“c”。现在断电。',
+    ),
+    heal,
+    ask(
+      powerOn('ABCDE'),
+      'Only the disks are left. Start the servers again.',
+      '现在只剩下磁盘了。重新启动服务器。',
+    ),
+    leader('A'),
+    propose('A', 'd'),
+    until((v) => v.all.every((n) => log(n) === 'abcd' && n.commit === 4)),
+  ],
+  title: text('Nothing was lost', '什么都没有丢'),
+  shows: text(
+    'This Raft has survived a crash, a split network and a power cut. All five servers have all four commands.',
+    '这个 Raft 挺过了崩溃、网络分区和断电。五台服务器都有全部四条命令。',
+  ),
+};

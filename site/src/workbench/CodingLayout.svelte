@@ -1,0 +1,99 @@
+<script lang="ts">
+  // The layout of the steps, the labs and the clinic: a text, the code and a cluster, side by side.
+  import { type Snippet, tick } from 'svelte';
+  import type { ClassValue } from 'svelte/elements';
+  import type { Lang } from '../base/lang.ts';
+  import './codingLayout.css';
+
+  interface Props {
+    class: ClassValue;
+    /** The page's state, as data attributes. Spreading them would add 2 kB of Svelte to every page. */
+    data: Record<string, string | number>;
+    lang: Lang;
+    /** The places of this kind, in order, and the word for one of them. */
+    stops: { name: string; href: string; title: string }[];
+    kind: string;
+    /** The name of the open one. */
+    at: string;
+    /** Opens a stop without following its link. */
+    onopen?: (name: string) => void;
+    /** A pane that is hidden. It keeps its state. */
+    without?: 'write' | 'cluster' | undefined;
+    text: Snippet;
+    write: Snippet;
+    cluster: Snippet;
+  }
+  let { lang, stops, kind, at, onopen, without, text, write, cluster, class: name, data }: Props = $props();
+
+  // These aren't in messages.ts, because the clinic loads that file only with its editor.
+  const TEXTS = {
+    en: {
+      panes: 'Task and cluster',
+      pane: { text: 'Task', cluster: 'Cluster' },
+      previous: 'Previous',
+      following: 'Next',
+    },
+    zh: {
+      panes: '任务与集群',
+      pane: { text: '任务', cluster: '集群' },
+      previous: '上一个',
+      following: '下一个',
+    },
+  };
+  const m = $derived(TEXTS[lang]);
+  const [before, after] = $derived([-1, 1].map((by) => stops[stops.findIndex((s) => s.name === at) + by]));
+  /** With little room, the text and the cluster take turns. */
+  let pane = $state<'text' | 'cluster'>('text');
+  let desk: HTMLElement;
+  let words: HTMLElement;
+
+  $effect(() => {
+    Object.assign(desk.dataset, data);
+  });
+
+  /** Brings a pane into view. */
+  export function show(wanted: typeof pane): void {
+    pane = wanted;
+    desk.scrollTo(0, 0);
+    if (wanted !== 'text') return;
+    words.scrollTo(0, 0);
+    // The link that has led here is about to go, so the new text gets the keyboard focus.
+    if (document.activeElement?.matches('.now, .next'))
+      void tick().then(() => words.focus({ preventScroll: true }));
+  }
+
+  function open(index: number): void {
+    if (onopen) onopen(stops[index]!.name);
+    else location.assign(stops[index]!.href);
+  }
+</script>
+
+<div class={['desk', name]} data-pane={pane} data-without={without} bind:this={desk}>
+  {#if stops.length > 0}
+    <nav class="stops" aria-label="{m.previous} / {m.following}">
+      <a class="btn" href={before?.href} aria-label={before && m.previous}>←</a>
+      <select
+        aria-label={kind}
+        autocomplete="off"
+        value={at}
+        onchange={(e) => open(e.currentTarget.selectedIndex)}
+      >
+        {#each stops as s (s.name)}
+          <option value={s.name}>{s.title}</option>
+        {/each}
+      </select>
+      <a class="btn" href={after?.href} aria-label={after && m.following}>→</a>
+    </nav>
+  {/if}
+  <div class="panes" role="tablist" aria-label={m.panes}>
+    {#each ['text', 'cluster'] as const as id (id)}
+      <button type="button" role="tab" aria-selected={pane === id} onclick={() => (pane = id)}>
+        {m.pane[id]}
+      </button>
+    {/each}
+  </div>
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <section class="text" tabindex="0" aria-label={m.pane.text} bind:this={words}>{@render text()}</section>
+  <div class="write">{@render write()}</div>
+  <div class="cluster">{@render cluster()}</div>
+</div>

@@ -1,0 +1,57 @@
+// Lights up lines in the editor, with notes in their margin, until the text changes.
+
+import { type Range, StateEffect, StateField, type Text } from '@codemirror/state';
+import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
+import type { Spotlight } from '../livecluster/model.ts';
+
+class Note extends WidgetType {
+  private readonly text: string;
+  constructor(text: string) {
+    super();
+    this.text = text;
+  }
+  override toDOM(): HTMLElement {
+    return Object.assign(document.createElement('span'), { className: 'cm-note', textContent: this.text });
+  }
+}
+
+const set = StateEffect.define<DecorationSet>();
+
+export const spotlight = [
+  StateField.define<DecorationSet>({
+    create: () => Decoration.none,
+    update: (old, tr) => tr.effects.find((e) => e.is(set))?.value ?? (tr.docChanged ? Decoration.none : old),
+    provide: (field) => EditorView.decorations.from(field),
+  }),
+  EditorView.theme({
+    '.cm-line.cm-lit': { backgroundColor: 'color-mix(in srgb, var(--now) 16%, transparent)' },
+    '.cm-content .cm-line.cm-wrong': {
+      backgroundColor: 'var(--broken-soft)',
+      boxShadow: 'inset 3px 0 var(--broken)',
+    },
+    '.cm-note': {
+      display: 'inline-block',
+      marginLeft: '1em',
+      padding: '0 0.4em',
+      color: 'var(--on-now)',
+      backgroundColor: 'var(--now)',
+      borderRadius: '4px',
+      fontSize: '0.9em',
+    },
+  }),
+];
+
+/** Lights up what belongs to one file. */
+export function shine(light: Spotlight | undefined, file: string, doc: Text): StateEffect<DecorationSet> {
+  const notes = light?.notes.filter((n) => n.file === file && n.line <= doc.lines) ?? [];
+  const lines = new Set(notes.map((n) => n.line));
+  for (const s of light?.spans ?? [])
+    for (let n = s.from; s.file === file && n <= Math.min(s.to, doc.lines); n++) lines.add(n);
+
+  const marks: Range<Decoration>[] = [...lines].map((n) =>
+    Decoration.line({ class: light?.wrong ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
+  );
+  for (const { line, text } of notes)
+    marks.push(Decoration.widget({ widget: new Note(text), side: 1 }).range(doc.line(line).to));
+  return set.of(Decoration.set(marks, true));
+}

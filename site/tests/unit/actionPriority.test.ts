@@ -1,0 +1,33 @@
+// A gesture is several calls to the worker. Nothing slow may come between them.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { LiveSession } from '../../src/cluster/session.ts';
+import type { GraderWorker } from '../../src/grader/grader.ts';
+import { ProgramEngine } from '../../src/livecluster/engine.ts';
+
+test('neither drawing nor preparing the next gesture interrupts a gesture', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const log: string[] = [];
+  const worker = {
+    json: async () => log.push('follow') > 0,
+    async object(_: string, call: string) {
+      const { op, line, until = 5 } = JSON.parse(call) as { op: string; line?: string; until?: number };
+      log.push(op);
+      await setImmediate();
+      if (op === 'play') void engine.follow(6); // the player draws a frame meanwhile
+      const footage = JSON.stringify({ now: until, servers: 3, clients: 0 });
+      return { footage, decoded: '{}', records: new Uint8Array(0), line };
+    },
+  };
+  const engine: ProgramEngine = new ProgramEngine(worker as unknown as GraderWorker);
+  const session = new LiveSession(engine, 'kind program', await engine.advance(9), engine.model);
+  session.watch(() => {
+    if (log.at(-1) !== 'draw') log.push('draw');
+  });
+
+  await session.act('cut S0 all\ncut all S0', 5);
+  t.mock.timers.runAll();
+  await setImmediate();
+  assert.deepEqual(log, ['advance', 'play', 'act', 'act', 'draw', 'follow']);
+});

@@ -1,0 +1,178 @@
+// What the stage shows of each server is what the server holds: for every task of every lesson, and
+// so for the playground's scenarios, and for every case of the clinic.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import './svelte.ts';
+import type { Component } from 'svelte';
+import { render } from 'svelte/server';
+import { readScript, runActions } from '../../src/cluster/session.ts';
+import { scenarioOf, scriptOf, timed } from '../../src/lesson/scenarios.ts';
+import { noteText } from '../../src/player/describe.ts';
+import { messages } from '../../src/player/messages.ts';
+import { Model, type NodeState, newNode } from '../../src/player/model.ts';
+import { type Plain, Run, type RunInfo } from '../../src/player/decodedRun.ts';
+import { decodeTrace, Kind, MsgKind, type TraceRecord } from '../../src/player/trace.ts';
+import { Variables } from '../../src/player/variables.ts';
+import { REPLAY } from '../tools.ts';
+import { TASKS } from './course.ts';
+import { Engine, root } from './engine.ts';
+
+const m = messages('en');
+const engine = await Engine.load();
+const { default: Server } = (await import('../../src/player/ServerIcon.svelte')) as { default: Component };
+
+/** toys.State */
+interface State {
+  term: number;
+  leads: boolean;
+  commit: number;
+  first: number;
+  log: number[] | null;
+  store: Record<string, string> | null;
+  note: string;
+}
+
+interface Shown {
+  up: boolean;
+  leads: boolean;
+  term: number;
+  /** The last entries: their terms, and whether they are committed. */
+  log: [term: number, committed: boolean][];
+  /** The line below the server. */
+  says: string;
+}
+
+function shown(node: NodeState): Shown {
+  const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
+  const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [], note, follow: null };
+  const html = render(Server, { props }).body.replace(/<!--.*?-->/g, '');
+  const text = (name: string): string =>
+    new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
+  return {
+    up: !/class="[^"]*\btoken\b[^"]*\bdown\b/.test(html),
+    leads: html.includes('d="M-36.7'),
+    term: Number(text('term').replace(/\D/g, '')),
+    log: [...html.matchAll(/class="([^"]*\bentry\b[^"]*)" data-term="(\d+)"/g)].map(([, classes, term]) => [
+      Number(term),
+      !/\bopen\b/.test(classes!),
+    ]),
+    says: text('say'),
+  };
+}
+
+/** What the stage may show of a server that is in this state: one of the store's values, if it has any. */
+function right(s: State | null, log: Shown['log']): Shown[] {
+  if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }]; // the log is on its disk
+  const [word = '', ...data] = s.note.split(' ');
+  const values = Object.entries(s.store ?? {}).map(([key, value]) => `${key} = ${value}`.trim());
+  if (values.length === 0) values.push(m.notes[word]?.(data.join(' '), 'S0') ?? '');
+  const entries = s.log?.map((term, i): [number, boolean] => [term, s.first + i <= s.commit]) ?? [];
+  return values.map((says) => ({ up: true, leads: s.leads, term: s.term, log: entries.slice(-6), says }));
+}
+
+for (const { name, lesson, task } of TASKS) {
+  test(name, async () => {
+    const scenario = scenarioOf(lesson, task);
+    const { servers, clients } = readScript(scriptOf(scenario));
+    const model = new Model(servers, clients);
+    engine.now = 0;
+    engine.onrecords = (records, now) => model.append(records, now);
+    engine.create(scriptOf(scenario));
+    // The moments before each action, and after the last one.
+    const moments: { script: string; nodes: NodeState[] }[] = [];
+    const look = (): void => {
+      moments.push({ script: engine.script(), nodes: model.stateAfter(model.count).nodes });
+    };
+    await runActions(
+      {
+        get now() {
+          return engine.now;
+        },
+        runTo: (t) => engine.runTo(t),
+        act: async (line) => {
+          look();
+          await engine.act(line);
+        },
+      },
+      [...(scenario.actions ?? []), ...task.solution].map(timed),
+    );
+    await engine.runTo(engine.now + 2e9);
+    look();
+    const states = execFileSync(REPLAY, ['-states'], {
+      input: moments.map((k) => k.script).join(''),
+      encoding: 'utf8',
+    });
+    for (const [k, line] of states.trim().split('\n').entries()) {
+      for (const [i, s] of (JSON.parse(line) as (State | null)[]).entries()) {
+        const found = shown(moments[k]!.nodes[i]!);
+        const want = right(s, found.log);
+        const same = want.find((w) => w.says === found.says) ?? want[0];
+        assert.deepEqual(found, same, `S${i + 1} after\n${moments[k]!.script}`);
+      }
+    }
+  });
+}
+
+test('a snapshot stands before the entries, while the row has room for it', () => {
+  function row(base: number, commands: string): string {
+    const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
+    const node = { ...newNode(), up: true, base, log };
+    const props = { m, node, name: '', radius: 33, timer: 0, tallies: [], note: '', follow: null };
+    const cells = render(Server, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
+    return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
+  }
+  assert.equal(row(0, 'a'), 'a 0');
+  assert.equal(row(3, ''), 'snapshot 0');
+  assert.equal(row(3, 'de'), 'snapshot -19, d 19, e 38');
+  assert.equal(row(3, 'defg'), row(0, 'defg'));
+});
+
+test('a snapshot on its way is called a snapshot, and its reply is not', async () => {
+  const { default: Flying } = (await import('../../src/player/MessageIcon.svelte')) as { default: Component };
+  function named(method: string, kind: number): boolean {
+    const flight = { method, kind, body: new Uint8Array(40), copies: 1 };
+    const props = { m, flight, client: false, gist: undefined, trail: { x: 0, y: 0 }, room: [99, 99] };
+    return render(Flying, { props }).body.includes('>snapshot<');
+  }
+  assert.ok(named('InstallSnapshot', MsgKind.OneWay) && named('Raft.InstallSnapshot', MsgKind.Call));
+  assert.ok(!named('InstallSnapshotReply', MsgKind.OneWay) && !named('Raft.InstallSnapshot', MsgKind.Reply));
+});
+
+test('an entry on its way has the letter of its cell', () => {
+  function letter(...commands: Plain[]): string | undefined {
+    const e = commands.map((c): Plain => ({ f: [['Command', c]] }));
+    const values: Plain[] = [{ f: [['Entries', { n: e.length, e }]] }];
+    return new Run({ values, at: { 0: [0] } }, [{ kind: Kind.Send } as TraceRecord]).gist(0).letter;
+  }
+  assert.equal(letter('"a"', '"b"'), 'b');
+  for (const command of ['"ab"', '7', { f: [] }]) assert.equal(letter(command), undefined);
+  assert.equal(letter(), undefined);
+});
+
+/** How many moments of a recorded run are compared. */
+const MOMENTS = 30;
+
+for (const file of readdirSync(`${root}labs/clinic/runs`)) {
+  test(`clinic: ${file}`, () => {
+    const info = JSON.parse(
+      gunzipSync(readFileSync(`${root}labs/clinic/runs/${file}`)).toString(),
+    ) as RunInfo & { trace: string };
+    const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
+    const model = new Model(header.servers, header.clients ?? 0, new Run(info, records));
+    model.append(records);
+    const held = new Variables(info.variables!);
+    const [term, role] = ['currentTerm', 'role'].map((name) => held.fields.indexOf(name)) as [number, number];
+    // What GetState returned is recorded as an observation.
+    const seen = records.flatMap((r, i) => (r.kind === Kind.Observe && r.node < header.servers ? [i] : []));
+    for (let k = 1; k <= MOMENTS; k++) {
+      const at = seen[Math.ceil((seen.length * k) / MOMENTS) - 1]! + 1;
+      const { node } = records[at - 1]!;
+      const { up, leads, term: shownTerm } = shown(model.stateAfter(at).nodes[node]!);
+      const want = [true, Number(held.cell(node, term, at).value), held.cell(node, role, at).value === '2'];
+      assert.deepEqual([up, shownTerm, leads], want, `server ${node} after ${at} records`);
+    }
+  });
+}

@@ -1,0 +1,63 @@
+// The cluster on the home page, with the real engine.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { modelOf, readScript } from '../../src/cluster/session.ts';
+import { Autopilot, captionOf, OPENING, pictureOf } from '../../src/home/heroAnimation.ts';
+import { heroMessages } from '../../src/home/messages.ts';
+import type { Model } from '../../src/player/model.ts';
+import { Engine } from './engine.ts';
+
+const engine = await Engine.load();
+const m = heroMessages('en');
+
+function open(): Model {
+  const model = modelOf(readScript(OPENING));
+  engine.onrecords = (records, now) => model.append(records, now);
+  engine.create(OPENING);
+  return model;
+}
+
+/** Plays ten virtual seconds in frames of so many ns, and returns the captions that appear. */
+async function play(model: Model, frame: number, onlyProposes: boolean): Promise<string[]> {
+  const autopilot = new Autopilot();
+  const captions = new Set<string>();
+  for (const end = engine.now + 10e9; engine.now < end; await engine.runTo(engine.now + frame)) {
+    const picture = pictureOf(model);
+    captions.add(captionOf(m, picture).replace(/S\d/, 'S'));
+    const action = autopilot.next(picture, onlyProposes);
+    if (action) await engine.act(action);
+  }
+  return [...captions];
+}
+
+test('the opening ends with three terms in the logs, and a command in flight', () => {
+  const { servers, leader, flights } = pictureOf(open());
+  assert.equal(leader, 0);
+  assert.deepEqual(
+    servers.map((s) => s.log.map((e) => e.term).join('')),
+    ['112233', '11223', '11223', '11223', '11223'],
+  );
+  assert.equal(flights.filter((f) => f.flight.from === leader).length, 4);
+});
+
+test('the autopilot crashes one leader at a time, at any frame rate', async () => {
+  for (const frame of [1.1e6, 2.3e6, 3.5e6]) {
+    const model = open();
+    assert.deepEqual(await play(model, frame, false), [
+      m.leads('S'),
+      m.noLeader,
+      m.election,
+      m.enough('S', 4, 5),
+    ]);
+    assert.ok(pictureOf(model).servers.every((s) => s.term > 8 && s.log.length > 20));
+  }
+});
+
+test('the autopilot leaves the faults to a visitor, and waits without a majority', async () => {
+  const model = open();
+  assert.deepEqual(await play(model, 3e6, true), [m.leads('S')]);
+  for (const server of ['S1', 'S2', 'S3']) await engine.act(`crash ${server}`);
+  const { log } = pictureOf(model).servers[0]!;
+  assert.deepEqual(await play(model, 3e6, true), [m.noMajority]);
+  assert.deepEqual(pictureOf(model).servers[0]!.log, log);
+});

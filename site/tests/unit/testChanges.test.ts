@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { gain } from '../../src/code/testChanges.ts';
+import type { Result } from '../../src/grader/api.ts';
+
+test('each test is compared with its last run on the same seeds', () => {
+  const earlier = new Map<string, boolean>();
+  // A capital letter is a test that passes.
+  for (const [letters, seed, fixed, broke] of [
+    ['Abc', 1, 0, 0],
+    ['aBC', 1, 2, 1],
+    ['Ad', 1, 1, 0],
+    ['abc', 2, 0, 0],
+    ['ABc', 1, 0, 1],
+  ] as const) {
+    const tests = [...letters].map((c) => ({ name: c.toLowerCase(), status: c < 'a' ? 'passed' : 'failed' }));
+    assert.deepEqual(gain(earlier, { seed }, { parts: [{ tests }] } as Result), { fixed, broke }, letters);
+  }
+});
