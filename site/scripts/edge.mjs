@@ -19,11 +19,11 @@ import { zipPacks } from './zip-packs.mjs';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 export const dist = join(root, 'site/dist');
-export const out = join(root, 'bin/edge');
+export const outDir = join(root, 'bin/edge');
 /** Cloudflare takes no larger file. */
 const LARGEST = 24 << 20;
 /** What a Worker may weigh, compressed, by our own budget. */
-export const BUDGET = 2e6;
+export const MAX_WORKER_BYTES = 2e6;
 
 const go = (args, env = {}) =>
   execFileSync('go', args, {
@@ -98,13 +98,13 @@ function replace(file, text) {
 }
 
 export function build() {
-  mkdirSync(out, { recursive: true });
-  buildWorker(join(out, 'worker'), './wasm/edge', 'wasm/edge/entry.mjs');
-  assemble(join(out, 'site'));
+  mkdirSync(outDir, { recursive: true });
+  buildWorker(join(outDir, 'worker'), './wasm/edge', 'wasm/edge/entry.mjs');
+  assemble(join(outDir, 'site'));
 }
 
 /** What Miniflare calls a Worker's modules, the entry first. */
-export function modules(folder, entry = 'entry.mjs') {
+export function workerModules(folder, entry = 'entry.mjs') {
   const files = readdirSync(folder).filter((f) => /\.(mjs|js|wasm)$/.test(f));
   return [entry, ...files.filter((f) => f !== entry)].map((f) => ({
     type: f.endsWith('.wasm') ? 'CompiledWasm' : 'ESModule',
@@ -144,12 +144,12 @@ const through = (stdout, stderr) => {
  * asking anyone else. `limits`: rate limits that differ from the deployed ones;
  * `stdio`: what becomes of that which workerd writes; `worker`: other modules.
  */
-export async function start({
+export async function startEdge({
   port = 0,
   persist = false,
   limits = {},
   stdio = through,
-  worker = modules(join(out, 'worker')),
+  worker = workerModules(join(outDir, 'worker')),
 } = {}) {
   const { Miniflare, Log, LogLevel } = await import('miniflare');
   const s = settings();
@@ -162,13 +162,13 @@ export async function start({
     handleRuntimeStdio: stdio,
     compatibilityDate: s.compatibilityDate,
     modules: worker,
-    modulesRoot: join(out, 'worker'),
+    modulesRoot: join(outDir, 'worker'),
     kvNamespaces: ['RUNS'],
     kvPersist: persist,
     ratelimits: { ...s.limits, ...limits },
     bindings: { LIFETIME_DAYS: s.days },
     assets: {
-      directory: join(out, 'site'),
+      directory: join(outDir, 'site'),
       binding: 'ASSETS',
       routerConfig: { has_user_worker: true, static_routing: { user_worker: s.first } },
       assetConfig: { has_static_routing: true, html_handling: s.html, not_found_handling: s.notFound },
@@ -182,13 +182,13 @@ if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {
   const [, , what] = process.argv;
   if (what === 'build') {
     build();
-    const size = workerSize(join(out, 'worker'));
+    const size = workerSize(join(outDir, 'worker'));
     console.log(
-      `edge: the Worker is ${(size / 1e6).toFixed(2)} MB compressed with gzip (at most ${BUDGET / 1e6}), bin/edge/site has the files`,
+      `edge: the Worker is ${(size / 1e6).toFixed(2)} MB compressed with gzip (at most ${MAX_WORKER_BYTES / 1e6}), bin/edge/site has the files`,
     );
-    if (size > BUDGET) process.exit(1);
+    if (size > MAX_WORKER_BYTES) process.exit(1);
   } else if (what === 'dev') {
-    const s = await start({ port: Number(process.env.PORT ?? 8787), persist: join(out, 'state') });
+    const s = await startEdge({ port: Number(process.env.PORT ?? 8787), persist: join(outDir, 'state') });
     console.log(`raftlab is at ${s.url} in workerd; shared runs stay in bin/edge/state (Ctrl+C ends it)`);
     for (const signal of ['SIGINT', 'SIGTERM'])
       process.on(signal, () => void s.close().then(() => process.exit(0)));

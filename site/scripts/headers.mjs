@@ -35,7 +35,7 @@ function inlineScripts(dist) {
 }
 
 /** The rules: a path, which may end in *, and its headers. The first holds for all. */
-export function rules(dist, base = '/') {
+export function headerRules(dist, base = '/') {
   const policy = [
     "default-src 'none'",
     // wasm-unsafe-eval: to compile WebAssembly, nothing else.
@@ -65,7 +65,7 @@ export function rules(dist, base = '/') {
 }
 
 /** The rules as Netlify and Cloudflare read them. */
-export function headersFile(all) {
+export function formatHeadersFile(all) {
   const lines = all.flatMap(([path, headers]) => [
     path,
     ...headers.map(([name, value]) => `  ${name}: ${value}`),
@@ -79,7 +79,7 @@ export function headersFile(all) {
 }
 
 /** Reads such a file; hosts of other kinds need it, and so do tests. */
-export function readHeaders(text) {
+export function parseHeadersFile(text) {
   const all = [];
   for (const line of text.split('\n')) {
     if (/^\S/.test(line)) all.push([line.trim(), []]);
@@ -124,7 +124,7 @@ export default function headers(base) {
     hooks: {
       'astro:build:done': ({ dir }) => {
         const dist = fileURLToPath(dir);
-        writeFileSync(join(dist, '_headers'), headersFile(rules(dist, base)));
+        writeFileSync(join(dist, '_headers'), formatHeadersFile(headerRules(dist, base)));
       },
     },
   };
@@ -133,5 +133,5 @@ export default function headers(base) {
 if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {
   const [, , form, dist = 'dist'] = process.argv;
   if (form !== 'nginx') throw new Error('usage: node scripts/headers.mjs nginx [DIST]');
-  console.log(nginx(readHeaders(readFileSync(join(dist, '_headers'), 'utf8'))));
+  console.log(nginx(parseHeadersFile(readFileSync(join(dist, '_headers'), 'utf8'))));
 }

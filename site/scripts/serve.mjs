@@ -6,7 +6,7 @@ import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname, join, resolve, sep } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
-import { headersOf, readHeaders } from './headers.mjs';
+import { headersOf, parseHeadersFile } from './headers.mjs';
 
 const TYPES = {
   '.html': 'text/html; charset=utf-8',
@@ -32,7 +32,7 @@ export async function serve(folder, port = 0, quality = 9) {
   const root = resolve(folder);
   const packed = new Map();
   const asked = existsSync(join(root, '_headers'))
-    ? readHeaders(readFileSync(join(root, '_headers'), 'utf8'))
+    ? parseHeadersFile(readFileSync(join(root, '_headers'), 'utf8'))
     : [];
   const server = createServer((req, res) => {
     const path = decodeURIComponent(new URL(req.url, 'http://localhost').pathname);

@@ -4,7 +4,7 @@ import { docsSchema } from '@astrojs/starlight/schema';
 import { z } from 'astro/zod';
 import { handoutLoader } from './code/handoutLoader.ts';
 import { lessonLoader } from './lesson/loader.ts';
-import { lesson } from './lesson/schema.ts';
+import { lessonSchema } from './lesson/schema.ts';
 
 export const collections = {
   docs: defineCollection({ loader: docsLoader(), schema: docsSchema() }),
@@ -37,7 +37,7 @@ export const collections = {
           }),
         ),
       ),
-      lesson,
+      lesson: lessonSchema,
     }),
   }),
 };

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants } from 'node:zlib';
-import { ENGINE, encodeLink } from '../src/cluster/share.ts';
+import { ENGINE_VERSION, encodeLink } from '../src/cluster/share.ts';
 import { openSite, pageWeight } from './browser/browser.ts';
 import { setPace } from './browser/playground.ts';
 
@@ -112,7 +112,7 @@ try {
     const { page: p } = await site.open('404.html'); // only a link with a new fragment is timed
     await p.goto(`${site.url}playground/`);
     await p.waitForSelector('.raftlab-player .node');
-    const link = await encodeLink({ engine: ENGINE, hash: '0'.repeat(16), script });
+    const link = await encodeLink({ engine: ENGINE_VERSION, hash: '0'.repeat(16), script });
     const took = await p.evaluate(
       (hash) =>
         new Promise<number>((done) => {

@@ -5,9 +5,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
-import { loadPath } from '../src/steps/load.ts';
+import { loadExercises } from '../src/steps/load.ts';
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
-import { onSteps } from './browser/steps.ts';
+import { exercisePage } from './browser/steps.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const out = `${root}docs/students/pictures`;
@@ -120,9 +120,9 @@ const site = await openSite({
 });
 try {
   const { page } = await site.open('steps/#vote');
-  const steps = onSteps(page);
+  const steps = exercisePage(page);
   await steps.fromWorkingCode();
-  await steps.write((await loadPath('en')).steps[5]!.solution);
+  await steps.write((await loadExercises('en')).steps[5]!.solution);
   await steps.check();
   await steps.act();
   await page.waitForTimeout(500);

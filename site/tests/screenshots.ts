@@ -1,8 +1,8 @@
 // Pictures of each kind of page in four forms, to look at: node tests/screenshots.ts FOLDER [PATH...]
 import { mkdirSync } from 'node:fs';
 import { openSite } from './browser/browser.ts';
-import { alive, PHONE } from './browser/pages.ts';
-import { jump } from './browser/playground.ts';
+import { PHONE, waitForHydration } from './browser/pages.ts';
+import { jumpToEvent } from './browser/playground.ts';
 
 const [folder = 'screenshots', ...paths] = process.argv.slice(2);
 mkdirSync(folder, { recursive: true });
@@ -32,8 +32,8 @@ for (const [name, options] of Object.entries({
   const site = await openSite({ ...options, serviceWorkers: 'block' });
   for (const path of pages) {
     const { page, errors } = await site.open(path);
-    await alive(page, path);
-    if (path.includes('playground')) await jump(page, 'elected');
+    await waitForHydration(page, path);
+    if (path.includes('playground')) await jumpToEvent(page, 'elected');
     await page.waitForTimeout(1000); // what moves has come to rest
     await page.screenshot({ path: `${folder}/${(path || 'home').replaceAll('/', '_')}-${name}.png` });
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);

@@ -4,7 +4,7 @@ let asked = false;
  * Asks the browser not to delete what this site has stored. Some browsers put that question to the
  * user, so call it only once there is something to lose.
  */
-export function persist(): void {
+export function requestPersistentStorage(): void {
   if (asked) return;
   asked = true;
   // The answer changes nothing here. Where pages may not store anything, even the question fails.

@@ -2,46 +2,46 @@
   // One case: the learner names what breaks, finds the moment, and repairs the server.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Question as Asked, Text } from '../lesson/scenarios.ts';
-  import { inline } from '../lesson/inlineMarkdown.ts';
-  import NotKept from '../lesson/StorageWarning.svelte';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import Question from '../lesson/Question.svelte';
-  import { page } from '../lesson/state.svelte.ts';
+  import StorageWarning from '../lesson/StorageWarning.svelte';
+  import type { Question as Asked, Text } from '../lesson/scenarios.ts';
+  import { lessonState } from '../lesson/state.svelte.ts';
+  import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
   import { Model } from '../player/model.ts';
-  import { withStageNames } from '../player/serverNames.ts';
-  import { plain } from '../player/simplifyMessage.ts';
-  import { Run, type RunInfo } from '../player/decodedRun.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
+  import { shortenServerNames } from '../player/serverNames.ts';
+  import { simplifyMessage } from '../player/simplifyMessage.ts';
   import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
-  import type { View } from '../player/view.ts';
-  import Desk from '../workbench/CodingLayout.svelte';
-  import { type Case, CONSTANTS, type Fix, moments, type PassedRepair, snippet } from './cases.ts';
+  import type { PanelTab } from '../player/view.ts';
+  import CodingLayout from '../workbench/CodingLayout.svelte';
+  import { type Case, ENUM_NAMES, type Fix, findCauseSteps, type PassedRepair, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
     name: string;
-    c: Case;
+    clinicCase: Case;
     /** Where the recorded run is. */
-    run: string;
+    runUrl: string;
     properties: Record<string, Text>;
     cases: { name: string; href: string; title: string }[];
     /** The page of the next case, or of all. */
-    next: string;
+    nextHref: string;
   }
-  let { lang, name, c, run: address, properties, cases, next }: Props = $props();
+  let { lang, name, clinicCase, runUrl: address, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   let ready = $state(false);
-  const isDone = (step: string): boolean => ready && page.isDone('clinic', name + step);
+  const isDone = (step: string): boolean => ready && lessonState.isDone('clinic', name + step);
   const named = $derived(isDone('-property'));
   const found = $derived(isDone('-moment'));
   const repaired = $derived(isDone(''));
 
   let info = $state.raw<RunInfo & { trace: string }>();
   let failure = $state('');
-  let view = $state<View>('logs');
+  let view = $state<PanelTab>('logs');
   let time = $state(0);
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
@@ -71,36 +71,36 @@
     const records = named
       ? trace.records
       : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
-    const run = new Run(info, records);
-    const model = Model.of(trace.header, records, run, true, info.failure?.history);
-    model.message = named ? message : '';
+    const run = new DecodedRun(info, records);
+    const model = Model.fromTrace(trace.header, records, run, true, info.failure?.history);
+    model.failureMessage = named ? message : '';
     return { model, run };
   });
-  const variables = $derived(info?.variables && new Variables(info.variables, CONSTANTS));
+  const variables = $derived(info?.variables && new Variables(info.variables, ENUM_NAMES));
 
   const same = (s: string): Text => ({ en: s, zh: s });
   const property = $derived<Asked>({
     id: `${name}-property`,
     prompt: same(m.which),
-    choices: [c.property, ...c.others].map((p) => ({
+    choices: [clinicCase.property, ...clinicCase.others].map((p) => ({
       text: properties[p]!,
-      correct: p === c.property,
-      why: same(p === c.property ? message && plain(message) : m.holds),
+      correct: p === clinicCase.property,
+      why: same(p === clinicCase.property ? message && simplifyMessage(message) : m.holds),
     })),
   });
   const steps = $derived(info?.failure?.steps ?? []);
   const moment = $derived.by<Asked>(() => {
-    const right = moments(
-      c,
+    const right = findCauseSteps(
+      clinicCase,
       steps.map((s) => s.what.en),
     );
     return {
       id: `${name}-moment`,
       prompt: same(m.moment),
       choices: steps.map((s, i) => ({
-        text: same(`${Math.round(s.time / 1e6)} ms: ${withStageNames(s.what[lang])}`),
+        text: same(`${Math.round(s.time / 1e6)} ms: ${shortenServerNames(s.what[lang])}`),
         correct: right.includes(i),
-        why: right.includes(i) ? c.moment : same(m.allowed),
+        why: right.includes(i) ? clinicCase.moment : same(m.allowed),
       })),
     };
   });
@@ -112,7 +112,7 @@
       model
         .stateAfter(n)
         .nodes.slice(0, model.servers)
-        .every((s) => s.life > 0);
+        .every((s) => s.incarnation > 0);
     while (at < model.count && !started(at)) at++;
     time = model.record(at - 1)?.t ?? 0;
   }
@@ -134,8 +134,8 @@
     await tick();
 
     const s = steps[i]!;
-    const record = shown?.model.momentOf(s.time, s.server) ?? -1;
-    if (record >= 0) player?.go(record);
+    const record = shown?.model.findRecordAt(s.time, s.server) ?? -1;
+    if (record >= 0) player?.goToRecord(record);
   }
 
   async function showCode(fix?: Fix): Promise<void> {
@@ -150,7 +150,7 @@
   async function finish(passed: PassedRepair): Promise<void> {
     repair = passed;
     revisits = false;
-    page.finish('clinic', name);
+    lessonState.markDone('clinic', name);
     await tick();
     rule?.scrollIntoView({ block: 'nearest' });
     // The button that was pressed is gone.
@@ -173,45 +173,47 @@
         },
         (e: unknown) => (failure = String(e)),
       );
-    return page.recall();
+    return lessonState.watchProgress();
   });
 </script>
 
-<Desk
+<CodingLayout
   {lang}
   class="repair"
   data={info ? { case: 'on' } : {}}
-  stops={cases.map((s) => (ready && page.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s))}
-  kind={m.all}
-  at={name}
-  without={editing ? undefined : 'write'}
+  navItems={cases.map((s) =>
+    ready && lessonState.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
+  )}
+  itemLabel={m.all}
+  currentItem={name}
+  hiddenPane={editing ? undefined : 'write'}
 >
   {#snippet text()}
-    <NotKept {lang} />
+    <StorageWarning {lang} />
     <p class="kind">{m.case(Number(name.slice(0, 2)))} {repaired ? `· ✓ ${m.solved}` : ''}</p>
-    <h2>{c.title[lang]}</h2>
-    <p>{c.story[lang]}</p>
+    <h2>{clinicCase.title[lang]}</h2>
+    <p>{clinicCase.story[lang]}</p>
     {#if showsBug}
       <p>{m.watch}</p>
     {/if}
     <div class="lesson" bind:this={sections}>
       <Question lesson="clinic" question={property} {lang} onanswer={showNext} />
       {#if named && info}
-        <Question lesson="clinic" question={moment} {lang} moments onanswer={showMoment} />
+        <Question lesson="clinic" question={moment} {lang} choicesAreEvents onanswer={showMoment} />
       {/if}
       {#if found}
         <section class="task" aria-labelledby="repair">
           <h3 id="repair">{m.repair}</h3>
           <p>{m.choose}</p>
-          {#each c.fixes as f, i (i)}
+          {#each clinicCase.fixes as f, i (i)}
             <button
               type="button"
               class="choice"
               aria-pressed={chosen?.fix === f}
-              aria-label="{m.change(i + 1)}: {snippet(f.code)}"
+              aria-label="{m.change(i + 1)}: {reindent(f.code)}"
               onclick={() => void showCode(f)}
             >
-              <pre>{snippet(f.code)}</pre>
+              <pre>{reindent(f.code)}</pre>
             </button>
           {/each}
           {#if !editing}
@@ -221,9 +223,9 @@
       {/if}
       {#if repaired}
         <section class="question" data-rule bind:this={rule}>
-          <p class="kind">{m.rule} · {m.paper(c.section)}</p>
-          <p><strong>{@html inline(c.rule[lang])}</strong></p>
-          <a class="btn now" href={next}>{name.startsWith('20') ? m.all : m.next}</a>
+          <p class="kind">{m.rule} · {m.paper(clinicCase.section)}</p>
+          <p><strong>{@html renderInlineMarkdown(clinicCase.rule[lang])}</strong></p>
+          <a class="btn now" href={nextHref}>{name.startsWith('20') ? m.all : m.next}</a>
         </section>
       {/if}
     </div>
@@ -232,7 +234,7 @@
     {#if replayed}
       {#key replayed}
         {#await import('./RepairedRun.svelte') then { default: RepairedRun }}
-          <RepairedRun {lang} {c} repair={replayed} tools={fixTools} waiting={solved} />
+          <RepairedRun {lang} {clinicCase} repair={replayed} tools={fixTools} waiting={solved} />
         {/await}
       {/key}
     {:else if !showsBug}
@@ -258,11 +260,11 @@
   {#snippet write()}
     {#if editing}
       {#await import('./RepairEditor.svelte') then { default: Repair }}
-        <Repair {lang} {name} {c} {chosen} onpass={finish} onfail={fail} />
+        <Repair {lang} {name} {clinicCase} {chosen} onpass={finish} onfail={fail} />
       {/await}
     {/if}
   {/snippet}
-</Desk>
+</CodingLayout>
 
 {#snippet bugTools()}
   {#if editing || repaired}

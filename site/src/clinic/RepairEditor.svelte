@@ -4,41 +4,41 @@
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import { inline } from '../lesson/inlineMarkdown.ts';
-  import { plain } from '../player/simplifyMessage.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import { simplifyMessage } from '../player/simplifyMessage.ts';
+  import EditorPane from '../workbench/EditorPane.svelte';
   import { codeMessages } from '../workbench/messages.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
-  import Writing from '../workbench/EditorPane.svelte';
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { Case, Fix, PassedRepair } from './cases.ts';
   import { clinicMessages } from './messages.ts';
-  import { split, withImports } from './serverSource.ts';
+  import { extractBuggyFunction, withImports } from './serverSource.ts';
 
   interface Props {
     lang: Lang;
     name: string;
-    c: Case;
+    clinicCase: Case;
     /** Goes into the editor. */
     chosen: { fix: Fix } | null;
     onpass: (repair: PassedRepair) => void;
     onfail: () => void;
   }
-  let { lang, name, c, chosen, onpass, onfail }: Props = $props();
+  let { lang, name, clinicCase, chosen, onpass, onfail }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const cm = $derived(codeMessages(lang));
   // svelte-ignore state_referenced_locally
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
-  const { server, code: broken } = split(c, parseTxtar(archive));
+  const { server, code: broken } = extractBuggyFunction(clinicCase, parseTxtar(archive));
   let code = $state(broken);
   let version = $state(0);
-  let writing: Writing;
+  let editorPane: EditorPane;
   let told = $state('');
   const files = (): Files => ({ ...server, [file]: withImports(server, code) });
 
   // svelte-ignore state_referenced_locally
-  const bench = new Workbench({
+  const workbench = new Workbench({
     lang,
     source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
     write: (_, text) => {
@@ -47,57 +47,59 @@
       version++;
     },
     run: () => void test(),
-    tell: (text) => (told = text),
+    showError: (text) => (told = text),
   });
-  const { downloads, grading } = bench;
+  const { downloads, grading } = workbench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
   /** The editor has the code that was graded. */
   const fresh = $derived(grading.graded?.version === version);
   /** The change that was graded, if it is one of the case's. */
-  const known = $derived(c.fixes.find((f) => code === withFix(f.code)));
+  const known = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
 
   function withFix(text: string): string {
-    return broken.replace(`${c.broken}\n`, () => `${text}\n`);
+    return broken.replace(`${clinicCase.broken}\n`, () => `${text}\n`);
   }
 
   async function test(): Promise<void> {
-    if (!downloads.studio || grading.stage) return;
+    if (!downloads.workerPool || grading.phase) return;
     told = '';
-    if (!(await bench.grade({ lang, run: `^${c.test}$` }))) told = cm.cancelled;
-    if (passed) onpass({ verdict: grading.verdict!, studio: downloads.studio });
+    if (!(await workbench.grade({ lang, run: `^${clinicCase.test}$` }))) told = cm.cancelled;
+    if (passed) onpass({ verdict: grading.verdict!, workerPool: downloads.workerPool });
     else if (grading.verdict) onfail();
   }
 
   onMount(() => {
-    bench.show(file, code);
+    workbench.showFile(file, code);
     // The button "Show the code" is gone, so the editor takes the keyboard focus.
-    if (!chosen) bench.editor.go(1);
+    if (!chosen) workbench.editor.goToLine(1);
   });
   $effect(() => {
     if (!chosen) return;
     untrack(() => {
-      bench.editor.replace(withFix(chosen.fix.code));
-      bench.editor.go(broken.split(`${c.broken}\n`)[0]!.split('\n').length, false);
+      workbench.editor.replace(withFix(chosen.fix.code));
+      workbench.editor.goToLine(broken.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
     });
   });
   // A change that was chosen by keyboard is tested next. The button takes the focus only once it is enabled.
   $effect(() => {
-    if (chosen && downloads.studio && document.activeElement?.matches('button.choice:focus-visible'))
-      void tick().then(() => writing.focusButton());
+    if (chosen && downloads.workerPool && document.activeElement?.matches('button.choice:focus-visible'))
+      void tick().then(() => editorPane.focusButton());
   });
 </script>
 
-<Writing bind:this={writing} {bench} label={passed && fresh ? '' : m.test}>
+<EditorPane bind:this={editorPane} {workbench} label={passed && fresh ? '' : m.test}>
   {#snippet bar()}
-    <span>{bench.loading || c.file}</span>
-    <button type="button" class="btn aside" onclick={() => bench.editor.replace(broken)}>{m.reset}</button>
+    <span>{workbench.downloadStatus || clinicCase.file}</span>
+    <button type="button" class="btn aside" onclick={() => workbench.editor.replace(broken)}>
+      {m.reset}
+    </button>
   {/snippet}
   <div role="status">
     {#if told}
       <p class="told">{told}</p>
     {/if}
-    {#if grading.verdict && fresh && !grading.stage}
+    {#if grading.verdict && fresh && !grading.phase}
       <div
         class="card"
         class:passed
@@ -107,12 +109,12 @@
       >
         <h2>{passed ? m.passes : m.stillFails}</h2>
         {#if failure}
-          <p>{plain(failure.message[lang])}</p>
+          <p>{simplifyMessage(failure.message[lang])}</p>
         {/if}
         {#if known}
-          <p>{@html inline(known.why[lang])}</p>
+          <p>{@html renderInlineMarkdown(known.why[lang])}</p>
         {/if}
       </div>
     {/if}
   </div>
-</Writing>
+</EditorPane>

@@ -1,6 +1,6 @@
 // The cases of the bug clinic, as labs/clinic/clinic.go describes them.
 import type { Text } from '../lesson/scenarios.ts';
-import type { Studio, Verdict } from '../workbench/workerPool.ts';
+import type { Verdict, WorkerPool } from '../workbench/workerPool.ts';
 
 export interface Fix {
   code: string;
@@ -28,20 +28,20 @@ export interface Case {
 /** A learner's change that has passed the case's test, and the studio that can run it again. */
 export interface PassedRepair {
   verdict: Verdict;
-  studio: Studio;
+  workerPool: WorkerPool;
 }
 
 /** The names that labs/clinic/server gives the values of its variables. A recorded run has only the numbers. */
-export const CONSTANTS = new Map([['role', ['follower', 'candidate', 'leader']]]);
+export const ENUM_NAMES = new Map([['role', ['follower', 'candidate', 'leader']]]);
 
 /** Which of the steps that led to the failure are the responsible moment. */
-export function moments(c: Case, steps: string[]): number[] {
+export function findCauseSteps(c: Case, steps: string[]): number[] {
   const found = steps.flatMap((s, i) => (new RegExp(c.clue.match).test(s) ? [i] : []));
   return c.clue.nth ? found.slice(c.clue.nth - 1, c.clue.nth) : found;
 }
 
 /** Lines of code with narrow indentation. */
-export function snippet(code: string): string {
+export function reindent(code: string): string {
   const first = /^\t*/.exec(code)![0].length;
   return code.replace(/^\t+/gm, (tabs) => '  '.repeat(Math.max(0, tabs.length - first)));
 }

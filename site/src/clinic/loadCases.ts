@@ -11,7 +11,7 @@ export const CASES = byName(
 ).sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** Where the recorded run of each case is. */
-export const RUNS = new Map(
+export const RUN_URLS = new Map(
   byName(
     import.meta.glob<string>('../../../labs/clinic/runs/*.run', {
       eager: true,

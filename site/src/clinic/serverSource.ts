@@ -4,7 +4,7 @@ import type { Files } from '../grader/api.ts';
 import type { Case } from './cases.ts';
 
 /** The correct server without the function that the case is about, and that function with the bug. */
-export function split(c: Case, correct: Files): { server: Files; code: string } {
+export function extractBuggyFunction(c: Case, correct: Files): { server: Files; code: string } {
   const text = correct[c.file]!;
   const fix = `${c.fixes.find((f) => f.correct)!.code}\n`;
   const at = text.indexOf(fix);

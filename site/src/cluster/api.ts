@@ -7,7 +7,7 @@
 import { RecordDecoder, type TraceRecord } from '../player/trace.ts';
 
 /** What can be asked of the worker. */
-export type Call =
+export type WorkerRequest =
   | { op: 'create'; script: string }
   | { op: 'rewind'; t: number; actions: number }
   | { op: 'act'; action: string }
@@ -16,7 +16,7 @@ export type Call =
   | { op: 'election'; seed: number; min: number; max: number; limit: number };
 
 /** What came of it: everything new since the last answer. */
-export interface Answer {
+export interface WorkerResponse {
   /** What went wrong, or undefined. */
   error?: string;
   /** The virtual time reached. */
@@ -35,17 +35,17 @@ export interface Answer {
 
 /** An action that could not be done. `nobody`: a name stands for nobody now. */
 export class ActionError extends Error {
-  readonly nobody: boolean;
+  readonly isUnresolvedName: boolean;
   constructor(message: string) {
     super(message);
-    this.nobody = message === 'nobody';
+    this.isUnresolvedName = message === 'nobody';
   }
 }
 
 /** The page cannot run a cluster at all. */
 export class NoWasmError extends Error {}
 
-export interface News {
+export interface ClusterUpdate {
   records: TraceRecord[];
   now: number;
   flights: Float64Array;
@@ -60,24 +60,27 @@ export interface Engine {
   /** It goes no further. */
   readonly ended?: boolean;
   /** Records before the time `from` may be left out. */
-  create(script: string, from: number): Promise<News>;
+  create(script: string, from: number): Promise<ClusterUpdate>;
   /** Its records aren't used. */
-  rewind(t: number, actions: number): Promise<News>;
-  act(action: string): Promise<{ line: string; news: News }>;
-  advance(t: number, budget?: number): Promise<News>;
+  rewind(t: number, actions: number): Promise<ClusterUpdate>;
+  act(action: string): Promise<{ line: string; news: ClusterUpdate }>;
+  advance(t: number, budget?: number): Promise<ClusterUpdate>;
   /** Only runs that a link can repeat have one. */
   hash?(): Promise<{ hash: string; script: string }>;
   close(): void;
 }
 
-export class Cluster implements Engine {
+export class ClusterWorker implements Engine {
   private readonly worker: Worker;
   private next = 0;
-  private readonly waiting = new Map<number, { done: (a: Answer) => void; fail: (e: Error) => void }>();
+  private readonly waiting = new Map<
+    number,
+    { done: (a: WorkerResponse) => void; fail: (e: Error) => void }
+  >();
 
   private constructor(worker: Worker) {
     this.worker = worker;
-    worker.onmessage = (e: MessageEvent<{ id: number; answer: Answer }>) => {
+    worker.onmessage = (e: MessageEvent<{ id: number; answer: WorkerResponse }>) => {
       const w = this.waiting.get(e.data.id);
       this.waiting.delete(e.data.id);
       w?.done(e.data.answer);
@@ -89,8 +92,8 @@ export class Cluster implements Engine {
   }
 
   /** Starts a worker and makes in it the cluster that a script tells of. */
-  static async create(script: string): Promise<{ cluster: Cluster; news: News }> {
-    const cluster = Cluster.start();
+  static async create(script: string): Promise<{ cluster: ClusterWorker; news: ClusterUpdate }> {
+    const cluster = ClusterWorker.start();
     try {
       const news = toNews(await cluster.call({ op: 'create', script }));
       return { cluster, news };
@@ -101,16 +104,16 @@ export class Cluster implements Engine {
   }
 
   /** Starts a worker without a cluster, for elections. */
-  static start(): Cluster {
+  static start(): ClusterWorker {
     if (typeof WebAssembly !== 'object' || typeof Worker !== 'function')
       throw new NoWasmError('no WebAssembly');
-    return new Cluster(
+    return new ClusterWorker(
       new Worker(new URL('./worker.ts', import.meta.url), { type: 'module', name: 'cluster' }),
     );
   }
 
   /** Begins another cluster in the same worker. */
-  async create(script: string): Promise<News> {
+  async create(script: string): Promise<ClusterUpdate> {
     return toNews(await this.call({ op: 'create', script }));
   }
 
@@ -118,18 +121,18 @@ export class Cluster implements Engine {
    * Goes back to time t by doing the first `actions` actions, of those up to t,
    * again. The news are all records of the run that leads there.
    */
-  async rewind(t: number, actions: number): Promise<News> {
+  async rewind(t: number, actions: number): Promise<ClusterUpdate> {
     return toNews(await this.call({ op: 'rewind', t, actions }));
   }
 
   /** Does an action (see wasm/cluster/session/act.go) at the present moment. */
-  async act(action: string): Promise<{ line: string; news: News }> {
+  async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
     const a = await this.call({ op: 'act', action });
     return { line: a.text ?? action, news: toNews(a) };
   }
 
   /** Runs up to time t, or as far as it gets in `budget` ms of real time. */
-  async advance(t: number, budget = BUDGET): Promise<News> {
+  async advance(t: number, budget = BUDGET): Promise<ClusterUpdate> {
     return toNews(await this.call({ op: 'advance', t, budget }));
   }
 
@@ -155,7 +158,7 @@ export class Cluster implements Engine {
     this.waiting.clear();
   }
 
-  private call(c: Call): Promise<Answer> {
+  private call(c: WorkerRequest): Promise<WorkerResponse> {
     const id = this.next++;
     return new Promise((done, fail) => {
       this.waiting.set(id, {
@@ -167,7 +170,7 @@ export class Cluster implements Engine {
   }
 }
 
-function toNews(a: Answer): News {
+function toNews(a: WorkerResponse): ClusterUpdate {
   const records = a.records && a.records.length > 0 ? new RecordDecoder().push(a.records) : [];
   return { records, now: a.now, flights: a.flights ?? NO_FLIGHTS };
 }

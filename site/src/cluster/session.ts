@@ -3,9 +3,9 @@
 // last action. Calls are done one after another.
 
 import { type MarkKind, Model } from '../player/model.ts';
-import { ActionError, Cluster, type Engine, type News } from './api.ts';
+import { ActionError, type ClusterUpdate, ClusterWorker, type Engine } from './api.ts';
 
-export interface Done {
+export interface TimedAction {
   at: number;
   line: string;
   /** How many records came before it. The actions of the script that a session starts with lack it. */
@@ -13,7 +13,7 @@ export interface Done {
 }
 
 /** Where a script leads: the parts of its text that the page needs. */
-export interface Head {
+export interface ParsedScript {
   kind: string;
   servers: number;
   clients: number;
@@ -21,20 +21,20 @@ export interface Head {
   /** The number in the first server's name. */
   firstServer: number;
   /** Settings at the start, as words. */
-  set: Map<string, string[]>;
-  actions: Done[];
+  settings: Map<string, string[]>;
+  actions: TimedAction[];
   until: number;
 }
 
 /** Reads a script's text; the cluster itself checks it. */
-export function readScript(script: string): Head {
-  const head: Head = {
+export function parseScript(script: string): ParsedScript {
+  const head: ParsedScript = {
     kind: 'raft',
     servers: 5,
     clients: 0,
     seed: '1',
     firstServer: 1,
-    set: new Map(),
+    settings: new Map(),
     actions: [],
     until: 0,
   };
@@ -57,7 +57,7 @@ export function readScript(script: string): Head {
         head.firstServer = 0;
         break;
       case 'set':
-        head.set.set(rest[0] ?? '', rest.slice(1));
+        head.settings.set(rest[0] ?? '', rest.slice(1));
         break;
       case 'at':
         head.actions.push({ at: Number(rest[0]), line: rest.slice(1).join(' ') });
@@ -71,16 +71,16 @@ export function readScript(script: string): Head {
 }
 
 /** Returns an empty model for the run of a script. */
-export function modelOf(head: Head): Model {
+export function createModel(head: ParsedScript): Model {
   const model = new Model(head.servers, head.clients);
   model.firstServer = head.firstServer;
-  model.initialMembers = Number(head.set.get('members')?.[0]) || head.servers;
+  model.initialMembers = Number(head.settings.get('members')?.[0]) || head.servers;
   return model;
 }
 
 /** A history: what was done in it, and how far it had run. */
 interface History {
-  actions: readonly Done[];
+  actions: readonly TimedAction[];
   end: number;
 }
 
@@ -93,10 +93,10 @@ const RELIES: Partial<Record<MarkKind, readonly string[]>> = {
 
 export class LiveSession {
   readonly model: Model;
-  readonly head: Head;
-  actions: readonly Done[];
+  readonly initialScript: ParsedScript;
+  actions: readonly TimedAction[];
   /** While it runs by `advance`, the cluster goes no further than this. */
-  limit = Infinity;
+  timeLimit = Infinity;
   private readonly cluster: Engine;
   private readonly watchers = new Set<(forked: boolean) => void>();
   private tail: Promise<unknown> = Promise.resolve();
@@ -106,33 +106,33 @@ export class LiveSession {
   private past: History[] = [];
   private future: History[] = [];
   /** The actions that belong to the cluster as it was given. */
-  private sealed: ReadonlySet<Done> = new Set();
+  private sealed: ReadonlySet<TimedAction> = new Set();
 
   /** The engine has run the script, with these news. Without a model, it runs the core. */
-  constructor(cluster: Engine, script: string, news: News, model?: Model) {
-    const head = readScript(script);
+  constructor(cluster: Engine, script: string, news: ClusterUpdate, model?: Model) {
+    const head = parseScript(script);
     this.cluster = cluster;
-    this.head = head;
+    this.initialScript = head;
     this.preface = script
       .split('\n')
       .filter((l) => l !== '' && !/^(at|until) /.test(l))
       .join('\n');
     this.actions = head.actions;
-    this.model = model ?? modelOf(head);
+    this.model = model ?? createModel(head);
     if (!model)
-      this.model.explains = (kind, t) =>
+      this.model.explanationApplies = (kind, t) =>
         (kind !== 'restart' || head.kind === 'raft') &&
         !RELIES[kind]?.some((name) => this.settings(t).get(name)?.[0] === 'false');
     this.take(news);
   }
 
   static async create(script: string): Promise<LiveSession> {
-    const { cluster, news } = await Cluster.create(script);
+    const { cluster, news } = await ClusterWorker.create(script);
     return new LiveSession(cluster, script, news);
   }
 
   /** Calls f after every change; `forked`: records that it knows are gone. */
-  watch(f: (forked: boolean) => void): () => void {
+  subscribe(f: (forked: boolean) => void): () => void {
     this.watchers.add(f);
     return () => this.watchers.delete(f);
   }
@@ -149,7 +149,7 @@ export class LiveSession {
 
   /** Runs up to time t, or as far as it gets in a part of a frame. */
   advance(t: number): Promise<void> {
-    return this.queue(async () => this.take(await this.cluster.advance(Math.min(t, this.limit))));
+    return this.queue(async () => this.take(await this.cluster.advance(Math.min(t, this.timeLimit))));
   }
 
   /** Runs up to time t however long that takes. */
@@ -168,7 +168,7 @@ export class LiveSession {
     return this.queue(async () => {
       const before = this.history;
       const fork = t < this.model.end ? await this.cluster.rewind(t, this.actions.length) : undefined;
-      const answers: { line: string; news: News }[] = [];
+      const answers: { line: string; news: ClusterUpdate }[] = [];
       try {
         for (const one of line.split('\n')) answers.push(await this.cluster.act(one));
       } catch (e) {
@@ -189,7 +189,7 @@ export class LiveSession {
   }
 
   /** The first `count` actions belong to the cluster as it is given, so they can't be undone. */
-  seal(count = this.actions.length): void {
+  freezeActions(count = this.actions.length): void {
     this.sealed = new Set(this.actions.slice(0, count));
     this.past = [];
     this.future = [];
@@ -197,23 +197,23 @@ export class LiveSession {
   }
 
   /** The actions that the viewer has added to the given ones. */
-  get ownActions(): readonly Done[] {
+  get userActions(): readonly TimedAction[] {
     return this.actions.filter((a) => !this.sealed.has(a));
   }
 
-  get undoable(): boolean {
-    return this.ownActions.length > 0;
+  get canUndo(): boolean {
+    return this.userActions.length > 0;
   }
 
-  get redoable(): boolean {
+  get canRedo(): boolean {
     return this.future.length > 0;
   }
 
   /** Takes the last action back: the cluster is as it was just before it. */
-  undo(): Promise<Done | undefined> {
+  undo(): Promise<TimedAction | undefined> {
     return this.queue(async () => {
       const last = this.actions.at(-1);
-      if (!last || !this.undoable) return undefined;
+      if (!last || !this.canUndo) return undefined;
       // Of a run that came by a link only its last history is known.
       const to = this.past.pop() ?? { actions: this.actions.slice(0, -1), end: last.at };
       this.future.push(this.history);
@@ -223,7 +223,7 @@ export class LiveSession {
   }
 
   /** Does again what was undone last. */
-  redo(): Promise<Done | undefined> {
+  redo(): Promise<TimedAction | undefined> {
     return this.queue(async () => {
       const to = this.future.pop();
       if (!to) return undefined;
@@ -234,7 +234,7 @@ export class LiveSession {
   }
 
   /** Gives up what ran beyond time t, unless something was done there. */
-  backTo(t: number): Promise<void> {
+  rewindTo(t: number): Promise<void> {
     return this.queue(async () => {
       if (t < this.model.end && (this.actions.at(-1)?.at ?? 0) <= t)
         this.cutTo(t, await this.cluster.rewind(t, this.actions.length));
@@ -277,23 +277,23 @@ export class LiveSession {
     const news = await this.cluster.create(this.scriptOf(to), from);
     this.actions = to.actions;
     if (from === 0) this.model.clear();
-    this.model.cutTo(this.model.countAt(from - 1), from);
+    this.model.truncate(this.model.countAt(from - 1), from);
     this.model.append(
       news.records.filter((r) => r.t >= from),
       news.now,
     );
-    this.model.expect(news.flights);
+    this.model.setExpectedArrivals(news.flights);
     this.tell(true);
   }
 
   /** Identity of the run and the script that leads here. */
-  identity(): Promise<{ hash: string; script: string }> {
+  hashAndScript(): Promise<{ hash: string; script: string }> {
     return this.queue(() => this.cluster.hash!());
   }
 
   /** The settings in force at time t: name to words. */
   settings(t = Infinity): Map<string, string[]> {
-    const now = new Map(this.head.set);
+    const now = new Map(this.initialScript.settings);
     for (const a of this.actions) {
       if (a.at > t) break;
       const [verb, name, ...words] = a.line.split(' ');
@@ -303,18 +303,18 @@ export class LiveSession {
   }
 
   /** Follows an engine that has gone back to time t. */
-  private cutTo(t: number, news: News): void {
+  private cutTo(t: number, news: ClusterUpdate): void {
     const keep = this.model.countAt(t);
     this.actions = this.actions.filter((a) => a.at <= t);
     // The same run comes out again, so the records need not be taken anew.
-    this.model.cutTo(keep, news.now);
-    this.model.expect(news.flights);
+    this.model.truncate(keep, news.now);
+    this.model.setExpectedArrivals(news.flights);
     this.tell(true);
   }
 
-  private take(news: News): void {
+  private take(news: ClusterUpdate): void {
     this.model.append(news.records, news.now);
-    this.model.expect(news.flights);
+    this.model.setExpectedArrivals(news.flights);
     this.tell(false);
   }
 
@@ -330,7 +330,7 @@ export class LiveSession {
 }
 
 /** What runs a list of actions: a LiveSession, or an engine in a test. */
-export interface Actor {
+export interface ActionTarget {
   readonly now: number;
   runTo(t: number): Promise<void>;
   act(line: string): Promise<void>;
@@ -345,7 +345,7 @@ const STEP = 5 * MS;
  * until it does, ten seconds at most, and everything later moves by as much.
  */
 export async function runActions(
-  actor: Actor,
+  actor: ActionTarget,
   actions: readonly { at: number; line: string }[],
 ): Promise<void> {
   let late = 0;
@@ -357,7 +357,7 @@ export async function runActions(
         await actor.act(a.line);
         break;
       } catch (e) {
-        if (!(e instanceof ActionError && e.nobody) || actor.now - due > PATIENCE) throw e;
+        if (!(e instanceof ActionError && e.isUnresolvedName) || actor.now - due > PATIENCE) throw e;
         await actor.runTo(actor.now + STEP);
       }
     }
@@ -366,7 +366,7 @@ export async function runActions(
 }
 
 /** A session that does actions as fast as it can. */
-export function actorOf(session: LiveSession): Actor {
+export function asActionTarget(session: LiveSession): ActionTarget {
   return {
     get now() {
       return session.model.end;

@@ -7,19 +7,19 @@
 // The script says what was done; the engine's version and the hash say whether
 // the same run came of it. A trace is the run itself, with its own hash.
 
-export interface Shared {
+export interface SharedScript {
   engine: string;
   hash: string;
   script: string;
 }
 
 /** The engine of this page: Engine in wasm/cluster/session/script.go. */
-export const ENGINE = '4';
+export const ENGINE_VERSION = '4';
 const PREFIX = 'r1.';
 /** A script or a trace beyond this is not from us. */
 const MOST = 2 << 20;
 /** Characters of a trace's link: mail, chat and every browser still take so many. */
-export const LONGEST = 32_000;
+export const MAX_LINK_LENGTH = 32_000;
 
 export class LinkError extends Error {
   /** gone: no longer kept; offline: the Worker cannot be asked now. */
@@ -30,13 +30,13 @@ export class LinkError extends Error {
   }
 }
 
-export async function encodeLink(s: Shared): Promise<string> {
+export async function encodeLink(s: SharedScript): Promise<string> {
   const packed = await pump(new TextEncoder().encode(s.script), new CompressionStream('deflate-raw'));
   return `${PREFIX}${s.engine}.${s.hash.slice(0, 16)}.${toBase64(packed)}`;
 }
 
 /** Reads a fragment, without its #. Null: it is no share link at all. */
-export async function decodeLink(fragment: string): Promise<Shared | null> {
+export async function decodeLink(fragment: string): Promise<SharedScript | null> {
   if (!/^r\d+\./.test(fragment)) return null;
   if (!fragment.startsWith(PREFIX)) throw new LinkError('newer');
   const [, engine, hash, data] = fragment.split('.');
@@ -78,7 +78,7 @@ export async function decodeCodeLink(fragment: string): Promise<Record<string, s
 async function pack(kind: string, bytes: Uint8Array): Promise<string | null> {
   if (bytes.length > MOST) return null;
   const link = `${kind}1.${toBase64(await pump(bytes, new CompressionStream('deflate-raw')))}`;
-  return link.length <= LONGEST ? link : null;
+  return link.length <= MAX_LINK_LENGTH ? link : null;
 }
 
 async function unpack(kind: string, fragment: string): Promise<Uint8Array | null> {

@@ -7,7 +7,7 @@
 // A run told by its script is kept as text: "raftlab-run 1", "engine E",
 // "hash H" and the script, a line each.
 
-import { LinkError, type Shared } from './share.ts';
+import { LinkError, type SharedScript } from './share.ts';
 
 const base = import.meta.env?.BASE_URL?.replace(/\/?$/, '/') ?? '/';
 export const SCRIPT_TYPE = 'application/vnd.raftlab.run';
@@ -17,18 +17,18 @@ const MOST = { [SCRIPT_TYPE]: 256 << 10, [TRACE_TYPE]: 1 << 20 };
 const HEAD = 'raftlab-run 1';
 
 /** A kept run: its short link, and until when it is kept. */
-export interface Kept {
+export interface ShortLink {
   link: string;
   until: Date;
 }
 
 /** The run as it is kept. */
-export function toText(s: Shared): string {
+export function serializeRun(s: SharedScript): string {
   return `${HEAD}\nengine ${s.engine}\nhash ${s.hash}\n${s.script}`;
 }
 
 /** Reads a kept run. */
-export function fromText(text: string): Shared {
+export function parseRun(text: string): SharedScript {
   const [head, engine, hash, ...script] = text.split('\n');
   if (head !== HEAD) throw new LinkError(head?.startsWith('raftlab-run ') ? 'newer' : 'broken');
   if (!engine?.startsWith('engine ') || !/^hash [0-9a-f]{64}$/.test(hash ?? ''))
@@ -42,7 +42,7 @@ export function shortId(fragment: string): string | null {
 }
 
 /** Where runs are kept; '' if nowhere, or if that cannot be found out now. */
-export async function service(): Promise<string> {
+export async function fetchServiceUrl(): Promise<string> {
   try {
     const r = await fetch(`${base}share.json`);
     const { runs } = (await r.json()) as { runs?: unknown };
@@ -53,12 +53,12 @@ export async function service(): Promise<string> {
 }
 
 /** Has a run kept. Null: there is no Worker, or it does not take it now. */
-export async function keepRun(
+export async function uploadRun(
   type: typeof SCRIPT_TYPE | typeof TRACE_TYPE,
   body: Uint8Array | string,
-): Promise<Kept | null> {
+): Promise<ShortLink | null> {
   const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body;
-  const runs = bytes.length <= MOST[type] ? await service() : '';
+  const runs = bytes.length <= MOST[type] ? await fetchServiceUrl() : '';
   if (!runs) return null;
   try {
     const r = await fetch(runs, {
@@ -77,7 +77,7 @@ export async function keepRun(
 
 /** Fetches a kept run. 'gone': it is not, or no longer, kept. */
 export async function fetchRun(id: string): Promise<{ type: string; bytes: Uint8Array }> {
-  const runs = id ? await service() : '';
+  const runs = id ? await fetchServiceUrl() : '';
   if (!runs) throw new LinkError('broken');
   let r: Response;
   try {

@@ -1,9 +1,9 @@
 // The Web Worker in which the cluster's wasm runs. See api.ts.
 
-import type { Answer, Call } from './api.ts';
+import type { WorkerRequest, WorkerResponse } from './api.ts';
 
 /** What wasm/cluster/main.go puts at the page's service. */
-export interface Engine {
+export interface WasmCluster {
   engine: string;
   create(script: string): number | { error: string };
   rewind(t: number, actions: number): number | { error: string };
@@ -25,7 +25,7 @@ declare const Go: GoLoader;
 
 const base = new URL(`${import.meta.env.BASE_URL.replace(/\/?$/, '/')}wasm/`, self.location.origin);
 
-async function load(): Promise<Engine> {
+async function load(): Promise<WasmCluster> {
   // The Go loader defines the global Go. Imported, not evaluated as text, which
   // the page's policy forbids.
   await import(/* @vite-ignore */ new URL('wasm_exec.js', base).href);
@@ -38,7 +38,7 @@ async function load(): Promise<Engine> {
     ? await WebAssembly.instantiateStreaming(file, go.importObject)
     : await WebAssembly.instantiate(await file.arrayBuffer(), go.importObject);
   return new Promise((ready) => {
-    (self as unknown as { raftlabReady: (e: Engine) => void }).raftlabReady = ready;
+    (self as unknown as { raftlabReady: (e: WasmCluster) => void }).raftlabReady = ready;
     void go.run(instance);
   });
 }
@@ -46,8 +46,8 @@ async function load(): Promise<Engine> {
 const engine = load();
 let now = 0;
 
-function answer(e: Engine, c: Call): Answer {
-  const out: Answer = { now };
+function answer(e: WasmCluster, c: WorkerRequest): WorkerResponse {
+  const out: WorkerResponse = { now };
   const moved = (r: number | { error: string }) => {
     if (typeof r === 'object') out.error = r.error;
     else now = r;
@@ -86,9 +86,9 @@ function answer(e: Engine, c: Call): Answer {
   return out;
 }
 
-self.onmessage = async (m: MessageEvent<{ id: number; call: Call }>) => {
+self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest }>) => {
   const { id, call } = m.data;
-  let a: Answer;
+  let a: WorkerResponse;
   try {
     a = answer(await engine, call);
   } catch (e) {

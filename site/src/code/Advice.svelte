@@ -3,8 +3,8 @@
   import type { Lang } from '../base/lang.ts';
   import type { Result } from '../grader/api.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Place from '../workbench/SourceLink.svelte';
-  import { adviceOf } from './advice.ts';
+  import SourceLink from '../workbench/SourceLink.svelte';
+  import { collectAdvice } from './advice.ts';
 
   interface Props {
     lang: Lang;
@@ -12,7 +12,7 @@
     ongo: (file: string, line: number) => void;
   }
   let { lang, result, ongo }: Props = $props();
-  const advice = $derived(adviceOf(result, lang));
+  const advice = $derived(collectAdvice(result, lang));
 </script>
 
 {#if advice.length}
@@ -23,7 +23,7 @@
         <code>{a.test}</code>
         {a.text}
         {#if a.line}
-          <Place place="{a.line.file}:{a.line.line}" {ongo} />
+          <SourceLink position="{a.line.file}:{a.line.line}" {ongo} />
         {/if}
       </p>
     {/each}

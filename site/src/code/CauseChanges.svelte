@@ -1,7 +1,7 @@
 <script lang="ts">
   // Which causes are no longer seen since the code has changed, and which are new. Go writes the words.
   import type { ChangeSummary } from '../grader/api.ts';
-  import Place from '../workbench/SourceLink.svelte';
+  import SourceLink from '../workbench/SourceLink.svelte';
 
   interface Props {
     change: ChangeSummary | null | undefined;
@@ -19,7 +19,7 @@
       <p class="row" class:gone={row.gone}>
         <b>{row.label}</b>
         {#if row.place}
-          <Place place={row.place} {ongo} />
+          <SourceLink position={row.place} {ongo} />
         {/if}
         {row.text}
       </p>

@@ -4,22 +4,36 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Edit, Files, Lab } from '../grader/api.ts';
+  import { idsForPassedPart } from '../lesson/curriculum.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import { partPassed } from '../lesson/curriculum.ts';
-  import { applied, bytes } from '../workbench/offsets.ts';
-  import Desk from '../workbench/CodingLayout.svelte';
+  import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
-  import { accept, FolderError, fromZip, isGiven, toZip, validPath } from '../workbench/folder.ts';
+  import EditorMenu from '../workbench/EditorMenu.svelte';
+  import EditorPane from '../workbench/EditorPane.svelte';
+  import {
+    FolderError,
+    fromZip,
+    isProvidedFile,
+    isValidPath,
+    toZip,
+    validateFolder,
+  } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
-  import { GOALS, LABS, labsOf, MAIN, PARTS, type Packages } from '../workbench/labs.ts';
-  import Menu from '../workbench/EditorMenu.svelte';
+  import {
+    availableLabs,
+    LAB_PARTS,
+    LAB_TITLES,
+    MAIN_FILES,
+    PART_TITLES,
+    type Packages,
+  } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import type { Choice, Subject } from '../workbench/workerPool.ts';
-  import Writing from '../workbench/EditorPane.svelte';
+  import { applyEdits, toUtf8Offset } from '../workbench/offsets.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import Keys from './KeyboardShortcuts.svelte';
+  import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
+  import KeyboardShortcuts from './KeyboardShortcuts.svelte';
+  import LabVerdict from './LabVerdict.svelte';
   import { Project } from './project.svelte.ts';
-  import Verdict from './LabVerdict.svelte';
 
   /** Where this browser keeps which Raft a service stands on. */
   const RAFT = 'raftlab-raft';
@@ -27,54 +41,54 @@
   interface Props {
     lang: Lang;
     /** The lab and the part that the page is about. */
-    home: string;
+    pageLab: string;
     part: string;
     title: string;
     /** The Raft lab's. */
     skeleton: Files;
     /** What a lab on top of Raft adds to that. */
-    begin: Files;
+    labSkeleton: Files;
     packages: Packages;
     licences: string;
   }
-  let { lang, home, part, title, skeleton, begin, packages, licences }: Props = $props();
+  let { lang, pageLab, part, title, skeleton, labSkeleton, packages, licences }: Props = $props();
   const m = $derived(codeMessages(lang));
 
   // svelte-ignore state_referenced_locally
-  const project = new Project(skeleton, MAIN[home]!, (copies) => {
+  const project = new Project(skeleton, MAIN_FILES[pageLab]!, (copies) => {
     refresh();
     if (copies.length) tell(m.otherTab(copies.join(', ')));
   });
   // svelte-ignore state_referenced_locally
-  const bench = new Workbench({
+  const workbench = new Workbench({
     lang,
     source: () => ({ files: project.files, version: project.version, lab: labName, raft: below }),
     write: (file, text) => project.write(file, text),
     run: () => void run(),
-    tell,
+    showError: tell,
     goTo,
     rename: (at) => void rename(at),
-    change,
-    ready: async (s) => {
+    applyEdits: change,
+    onReady: async (s) => {
       lab = await s.lab(labName);
     },
-    staged: true,
-    warns: true,
+    hasLiveCluster: true,
+    showsWarnings: true,
   });
-  const { downloads, grading, checker } = bench;
-  const { director } = $derived(bench);
-  const { studio } = $derived(downloads);
+  const { downloads, grading, checker } = workbench;
+  const { controller } = $derived(workbench);
+  const { workerPool } = $derived(downloads);
 
-  const stops = $derived(
-    Object.entries(PARTS).flatMap(([of, parts]) =>
+  const navItems = $derived(
+    Object.entries(LAB_PARTS).flatMap(([of, parts]) =>
       parts.map((name, i) => ({
         name,
         href: `../${name}/`,
-        title: `${LABS[of]![lang]} ${i + 1} · ${GOALS[name]![lang]}`,
+        title: `${LAB_TITLES[of]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,
       })),
     ),
   );
-  let desk: Desk;
+  let layout: CodingLayout;
   let task: HTMLElement;
   let result: HTMLElement;
   let picker: HTMLInputElement;
@@ -89,28 +103,28 @@
   let lab = $state.raw<Lab>();
   /** What the folder is graded as; it can be more than Raft when it holds more. */
   // svelte-ignore state_referenced_locally
-  let chosen = $state(home);
-  const labs = $derived(labsOf(project.files, packages));
+  let chosen = $state(pageLab);
+  const labs = $derived(availableLabs(project.files, packages));
   const labName = $derived(labs.includes(chosen) ? chosen : 'raft');
   /** What a service stands on: "submitted", the folder's Raft, or "reference". */
   let raft = $state(savedRaft());
   const below = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
   // svelte-ignore state_referenced_locally
-  let what = $state(labName === home ? 'part' : 'all');
+  let what = $state(labName === pageLab ? 'part' : 'all');
   let seed = $state(1);
   let seeds = $state(0);
 
   // A part that is done has a tick on the home page.
   $effect(() => {
-    if (!grading.finished(part, lab)) return;
+    if (!grading.passedPart(part, lab)) return;
     const progress = new ProgressStore(() => localStorage);
-    progress.add(partPassed(`code/${part}`, progress.all.done));
+    progress.add(idsForPassedPart(`code/${part}`, progress.all.done));
   });
 
   // A folder that no longer holds the service is Raft's again.
   $effect(() => {
-    if (studio && lab && lab.lab !== labName) void setLab(labName);
+    if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
 
   function tell(text: string): void {
@@ -120,18 +134,18 @@
   // The editor
 
   /** A file as the skeletons have it. */
-  const begun = (name: string): string => begin[name] ?? skeleton[name] ?? '';
+  const begun = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
 
   function show(name: string): void {
-    project.shown = name;
-    bench.show(name);
-    if (comparing) bench.editor.compare(begun(name));
+    project.activeFile = name;
+    workbench.showFile(name);
+    if (comparing) workbench.editor.showDiff(begun(name));
   }
 
   function goTo(file: string, line: number, focus = true): void {
     if (!(file in project.files)) return;
     show(file);
-    bench.editor.go(line, focus);
+    workbench.editor.goToLine(line, focus);
   }
 
   /** Opens and marks the line of a failure's cause, unless the learner has edited since. */
@@ -139,15 +153,15 @@
     const { graded } = grading;
     if (graded?.version !== project.version || 'wasm' in graded.subject) return;
     const main = { file, from: line, to: line };
-    bench.point({ spans: [main], notes: [], main, wrong: true }, false);
+    workbench.highlight({ spans: [main], notes: [], main, isError: true }, false);
   }
 
   /** Opens the page's own file, at the first thing that its part asks for. */
   function showTodo(): void {
-    show(project.first());
-    const lines = (project.files[project.shown] ?? '').split('\n');
-    const own = lines.findIndex((l) => l.includes(`TODO part ${PARTS[home]!.indexOf(part) + 1}`));
-    bench.editor.go(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
+    show(project.defaultFile());
+    const lines = (project.files[project.activeFile] ?? '').split('\n');
+    const own = lines.findIndex((l) => l.includes(`TODO part ${LAB_PARTS[pageLab]!.indexOf(part) + 1}`));
+    workbench.editor.goToLine(1 + (own >= 0 ? own : lines.findIndex((l) => l.includes('TODO'))), false);
   }
 
   /** Changes files; one undo takes back all of it. */
@@ -155,22 +169,28 @@
     const files = { ...project.files };
     const changed = new Set(edits.map((e) => e.file));
     for (const f of changed)
-      files[f] = applied(
+      files[f] = applyEdits(
         files[f]!,
         edits.filter((e) => e.file === f),
       );
     const undo = project.replace(files);
-    bench.editor.change(edits.filter((e) => e.file === project.shown));
-    if (changed.size > 1 || !changed.has(project.shown)) replaced(m.changed(changed.size), undo);
-    checker.soon(0);
+    workbench.editor.applyEdits(edits.filter((e) => e.file === project.activeFile));
+    if (changed.size > 1 || !changed.has(project.activeFile)) replaced(m.changed(changed.size), undo);
+    checker.schedule(0);
   }
 
   async function rename(at: number): Promise<void> {
-    const word = bench.editor.word(at);
-    const name = word && studio ? prompt(m.newName(word), word)?.trim() : undefined;
+    const word = workbench.editor.wordAt(at);
+    const name = word && workerPool ? prompt(m.newName(word), word)?.trim() : undefined;
     if (!name || name === word) return;
-    const { version, files, shown } = project;
-    const { edits, problem } = await studio!.ask('rename', files, shown, bytes(files[shown]!, at), name);
+    const { version, files, activeFile } = project;
+    const { edits, problem } = await workerPool!.query(
+      'rename',
+      files,
+      activeFile,
+      toUtf8Offset(files[activeFile]!, at),
+      name,
+    );
     if (version !== project.version) return;
     if (edits) change(edits);
     else tell(problem[lang]);
@@ -178,7 +198,7 @@
 
   function compare(): void {
     comparing = !comparing;
-    bench.editor.compare(comparing ? begun(project.shown) : null);
+    workbench.editor.showDiff(comparing ? begun(project.activeFile) : null);
   }
 
   // The lab
@@ -198,15 +218,15 @@
     } catch {
       /* then it is chosen anew the next time */
     }
-    checker.soon(0);
+    checker.schedule(0);
   }
 
   async function setLab(name: string): Promise<void> {
     chosen = name;
     scenario = '';
-    what = name === home ? 'part' : 'all';
-    lab = await studio?.lab(labName);
-    checker.soon(0);
+    what = name === pageLab ? 'part' : 'all';
+    lab = await workerPool?.lab(labName);
+    checker.schedule(0);
   }
 
   // The grading
@@ -214,8 +234,8 @@
   /** The scenario that the last successful hunt has found. */
   let scenario = $state('');
 
-  function choice(): Choice {
-    const c: Choice = {
+  function choice(): TestSelection {
+    const c: TestSelection = {
       lang,
       seed: Math.max(1, Math.floor(seed) || 1),
       seeds: Math.max(0, Math.floor(seeds) || 0),
@@ -228,9 +248,9 @@
     return c;
   }
 
-  async function run(subject: Subject = { files: project.files }): Promise<void> {
+  async function run(subject: GradingInput = { files: project.files }): Promise<void> {
     if (!begins()) return;
-    if (!(await bench.grade(choice(), subject))) told = { text: m.cancelled };
+    if (!(await workbench.grade(choice(), subject))) told = { text: m.cancelled };
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
 
     // After a finished part, the next one is the thing to do.
@@ -239,10 +259,10 @@
 
   /** Prepares the page for a run, unless there is one. */
   function begins(): boolean {
-    if (!studio || grading.stage) return false;
+    if (!workerPool || grading.phase) return false;
     void project.flush();
     told = undefined;
-    bench.point(undefined, false);
+    workbench.highlight(undefined, false);
     return true;
   }
 
@@ -251,9 +271,9 @@
     if (!begins()) return;
     const { parts: _, run: __, scenario: ___, ...any } = choice();
     const subject = { files: project.files };
-    if (!(await grading.hunt(studio!, subject, any, project.version))) told = { text: m.cancelled };
-    if (grading.trouble?.problems.length) checker.show(grading.trouble.problems);
-    const found = grading.hunted?.found;
+    if (!(await grading.hunt(workerPool!, subject, any, project.version))) told = { text: m.cancelled };
+    if (grading.error?.problems.length) checker.setProblems(grading.error.problems);
+    const found = grading.huntResult?.found;
     if (!found) return;
     scenario = found.script;
     what = 'found';
@@ -288,16 +308,19 @@
   }
 
   function refresh(): void {
-    bench.editor.keep(project.files);
-    show(project.shown);
-    checker.soon(0);
+    workbench.editor.retainFiles(project.files);
+    show(project.activeFile);
+    checker.schedule(0);
   }
 
   /** Adds the files of the page's lab that are not there. */
   function beginLab(): void {
-    replaced(m.begun(LABS[home]![lang] ?? home), project.replace({ ...begin, ...project.files }));
+    replaced(
+      m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab),
+      project.replace({ ...labSkeleton, ...project.files }),
+    );
     showTodo();
-    void setLab(home);
+    void setLab(pageLab);
   }
 
   /** Brings along the Raft of the steps. It asks first if the learner has written another one here. */
@@ -326,15 +349,15 @@
   /** On a lab on top of Raft only the lab's own files begin anew. */
   function startOver(): void {
     replaced(
-      home === 'raft' ? m.resetDone : m.resetLabDone,
-      project.replace(home === 'raft' ? skeleton : { ...project.files, ...begin }),
+      pageLab === 'raft' ? m.resetDone : m.resetLabDone,
+      project.replace(pageLab === 'raft' ? skeleton : { ...project.files, ...labSkeleton }),
     );
   }
 
   function newFile(): void {
-    const name = prompt(m.newFileName, home === 'raft' ? 'raft/log.go' : `${home}/more.go`)?.trim();
+    const name = prompt(m.newFileName, pageLab === 'raft' ? 'raft/log.go' : `${pageLab}/more.go`)?.trim();
     if (name === undefined) return;
-    if (!validPath(name) || !/\.(go|md|txt)$/.test(name)) {
+    if (!isValidPath(name) || !/\.(go|md|txt)$/.test(name)) {
       tell(m.badName(name));
       return;
     }
@@ -345,7 +368,7 @@
 
     project.write(name, name.endsWith('.go') ? `package ${name.split('/').at(-2) ?? 'raft'}\n` : '');
     show(name);
-    checker.soon();
+    checker.schedule();
   }
 
   function removeFile(name: string): void {
@@ -371,11 +394,11 @@
       }
       const own: Files = {};
       for (const f of given)
-        if (f.name.endsWith('.go') && f.size < 1 << 22) own[`${home}/${f.name}`] = await f.text();
-      accept(own);
+        if (f.name.endsWith('.go') && f.size < 1 << 22) own[`${pageLab}/${f.name}`] = await f.text();
+      validateFolder(own);
       replaced(m.opened(Object.keys(own).length), project.replace({ ...project.files, ...own }));
     } catch (e) {
-      tell(e instanceof FolderError ? m.trouble[e.trouble] : String(e));
+      tell(e instanceof FolderError ? m.trouble[e.code] : String(e));
     }
   }
 
@@ -383,18 +406,18 @@
     // The task's text stands in the page itself, for those without JavaScript.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
-    show(project.shown);
+    show(project.activeFile);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
-      if (labs.includes(home))
-        void setLab(home); // only what was kept may hold it
-      else if (MAIN['raft']! in project.files)
+      if (labs.includes(pageLab))
+        void setLab(pageLab); // only what was kept may hold it
+      else if (MAIN_FILES['raft']! in project.files)
         beginLab(); // other layouts may not fit its skeleton
-      else checker.soon(0);
+      else checker.schedule(0);
       const draft = /^#steps-(\d+)$/.exec(location.hash)?.[1];
       if (draft) adoptSteps(Number(draft));
     });
-    const leave = (): void => project.leave();
+    const leave = (): void => project.saveOnUnload();
     const save = (): void => void project.flush();
     addEventListener('pagehide', leave);
     document.addEventListener('visibilitychange', save);
@@ -421,35 +444,42 @@
   }}
 />
 
-<Desk
-  bind:this={desk}
+<CodingLayout
+  bind:this={layout}
   {lang}
-  {stops}
-  kind={m.part}
-  at={part}
-  without={hidden ? 'cluster' : undefined}
+  {navItems}
+  itemLabel={m.part}
+  currentItem={part}
+  hiddenPane={hidden ? 'cluster' : undefined}
   class="coding"
   data={{
-    ready: studio ? 'yes' : 'no',
-    tools: downloads.compiler && !downloads.warming ? 'yes' : 'no',
+    ready: workerPool ? 'yes' : 'no',
+    tools: downloads.compilerReady && !downloads.warming ? 'yes' : 'no',
     version: project.version,
-    saving: project.saving,
-    ended: grading.ended,
+    saving: project.saveStatus,
+    ended: grading.endedCount,
   }}
 >
   {#snippet text()}
-    <p class="kind">{m.partOf(LABS[home]![lang], PARTS[home]!.indexOf(part) + 1, PARTS[home]!.length)}</p>
-    <h2>{GOALS[part]![lang]}</h2>
+    <p class="kind">
+      {m.partOf(
+        LAB_TITLES[pageLab]![lang],
+        LAB_PARTS[pageLab]!.indexOf(part) + 1,
+        LAB_PARTS[pageLab]!.length,
+      )}
+    </p>
+    <h2>{PART_TITLES[part]![lang]}</h2>
     <div bind:this={task}></div>
   {/snippet}
   {#snippet write()}
-    <Writing {bench} label={m.run} {bar} {options}>
+    <EditorPane {workbench} label={m.run} {bar} {options}>
       {#if dropping}
         <p class="told">{m.dropHere}</p>
       {/if}
-      {#if !labs.includes(home)}
+      {#if !labs.includes(pageLab)}
         <p class="told">
-          {m.notBegun(LABS[home]![lang] ?? home)} <button class="link" onclick={beginLab}>{m.begin}</button>
+          {m.notBegun(LAB_TITLES[pageLab]![lang] ?? pageLab)}
+          <button class="link" onclick={beginLab}>{m.begin}</button>
         </p>
       {/if}
       {#if told}
@@ -460,21 +490,21 @@
           {/if}
         </p>
       {/if}
-      {#if project.saving === 'failed' || project.saving === 'newer'}
-        <p class="told bad" role="alert">{project.saving === 'failed' ? m.notSaved : m.newerPage}</p>
+      {#if project.saveStatus === 'failed' || project.saveStatus === 'newer'}
+        <p class="told bad" role="alert">{project.saveStatus === 'failed' ? m.notSaved : m.newerPage}</p>
       {/if}
       <div class="grading" bind:this={result}>
-        <Verdict
+        <LabVerdict
           {m}
           {lang}
           {grading}
-          director={hidden ? undefined : director}
+          controller={hidden ? undefined : controller}
           onmoment={(record) => {
-            desk.show('cluster');
-            live.go(record);
+            layout.showPane('cluster');
+            live.goToRecord(record);
           }}
           {lab}
-          {home}
+          {pageLab}
           {part}
           version={project.version}
           findings={checker.findings}
@@ -483,21 +513,21 @@
           onrun={runTest}
         />
       </div>
-    </Writing>
+    </EditorPane>
   {/snippet}
   {#snippet cluster()}
     <LiveCluster
       bind:this={live}
       {lang}
-      {bench}
+      {workbench}
       files={project.files}
-      waits={hidden || grading.stage !== '' || project.saving === 'opening'}
+      suspended={hidden || grading.phase !== '' || project.saveStatus === 'opening'}
     />
   {/snippet}
-</Desk>
+</CodingLayout>
 
 {#snippet files(given: boolean)}
-  {#each project.names().filter((name) => isGiven(name) === given) as name (name)}
+  {#each project.fileNames().filter((name) => isProvidedFile(name) === given) as name (name)}
     <option value={name}>{name}</option>
   {/each}
 {/snippet}
@@ -506,7 +536,7 @@
   <select
     class="file"
     aria-label={m.file}
-    value={project.shown}
+    value={project.activeFile}
     onchange={(e) => show(e.currentTarget.value)}
   >
     {@render files(false)}
@@ -515,7 +545,7 @@
   {#if labs.length > 1}
     <select class="lab" aria-label={m.lab} value={labName} onchange={(e) => setLab(e.currentTarget.value)}>
       {#each labs as name (name)}
-        <option value={name}>{LABS[name]![lang]}</option>
+        <option value={name}>{LAB_TITLES[name]![lang]}</option>
       {/each}
     </select>
   {/if}
@@ -531,21 +561,23 @@
     </select>
   {/if}
   <span class="aside problems" role="status">
-    {#if checker.clean || checker.problems.length > 0}
+    {#if checker.lastValidSource || checker.problems.length > 0}
       {checker.problems.length > 0 ? m.problems(checker.problems.length) : m.noProblems}
     {/if}
   </span>
-  <Menu label={m.menu}>
-    <button onclick={() => bench.format()} disabled={!studio} title={m.formatTitle}>{m.format}</button>
+  <EditorMenu label={m.menu}>
+    <button onclick={() => workbench.format()} disabled={!workerPool} title={m.formatTitle}>
+      {m.format}
+    </button>
     <button aria-pressed={comparing} onclick={compare}>{m.compare}</button>
     <button onclick={newFile}>{m.newFile}</button>
-    {#if project.names().length > 1}
-      <button onclick={() => removeFile(project.shown)}>{m.removeFile(project.shown)}</button>
+    {#if project.fileNames().length > 1}
+      <button onclick={() => removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
     {/if}
     <button title={m.importTitle} onclick={() => picker.click()}>{m.importZip}</button>
     <button
       title={m.exportTitle}
-      onclick={() => download(`${home}.zip`, toZip(project.files), 'application/zip')}
+      onclick={() => download(`${pageLab}.zip`, toZip(project.files), 'application/zip')}
     >
       {m.exportZip}
     </button>
@@ -555,9 +587,9 @@
     <label title="0: {m.seedsAuto}"
       >{m.seeds} <input type="number" min="0" max="1000" bind:value={seeds}></label
     >
-    <Keys {m} />
-    <a href={licences} title={studio && m.goRelease(studio.go)}>{m.licences}</a>
-  </Menu>
+    <KeyboardShortcuts {m} />
+    <a href={licences} title={workerPool && m.goRelease(workerPool.goVersion)}>{m.licences}</a>
+  </EditorMenu>
   <input
     type="file"
     accept=".zip,.go,.wasm"
@@ -573,7 +605,7 @@
 
 {#snippet options()}
   <select class="what" aria-label={m.what} bind:value={what}>
-    {#if labName === home}
+    {#if labName === pageLab}
       <option value="part">{m.thisPart(title)}</option>
     {/if}
     <option value="all">{m.allParts}</option>
@@ -588,7 +620,7 @@
       </optgroup>
     {/each}
   </select>
-  <button class="btn" onclick={hunt} disabled={!studio} title={m.huntTitle}>{m.hunt}</button>
+  <button class="btn" onclick={hunt} disabled={!workerPool} title={m.huntTitle}>{m.hunt}</button>
 {/snippet}
 
 <style>

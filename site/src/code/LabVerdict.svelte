@@ -3,27 +3,27 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
-  import type { Director } from '../livecluster/controller.svelte.ts';
+  import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
-  import { PARTS } from '../workbench/labs.ts';
+  import { LAB_PARTS } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
   import Advice from './Advice.svelte';
-  import Change from './CauseChanges.svelte';
-  import { gain } from './testChanges.ts';
-  import { submission } from './submission.ts';
-  import Tests from './TestList.svelte';
+  import CauseChanges from './CauseChanges.svelte';
+  import { encodeSubmission } from './submission.ts';
+  import TestList from './TestList.svelte';
+  import { countTestChanges } from './testChanges.ts';
 
   interface Props {
     m: CodeMessages;
     lang: Lang;
     grading: Grading;
-    director: Director | undefined;
+    controller: ClusterController | undefined;
     /** Shows the moment after a record of the test on the stage. */
     onmoment: (record: number) => void;
     lab: Lab | undefined;
     /** The page's lab and part. */
-    home: string;
+    pageLab: string;
     part: string;
     /** The folder's version, which may be newer than what was graded. */
     version: number;
@@ -38,10 +38,10 @@
     m,
     lang,
     grading,
-    director,
+    controller,
     onmoment,
     lab,
-    home,
+    pageLab,
     part,
     version,
     findings,
@@ -50,9 +50,9 @@
     onrun,
   }: Props = $props();
 
-  const { runs, verdict, graded, hunted, races } = $derived(grading);
+  const { runs, verdict, graded, huntResult, races } = $derived(grading);
   /** The learner has asked for more than the count and the cause. That holds for later gradings, too. */
-  let full = $state(false);
+  let expanded = $state(false);
   const earlier = new Map<string, boolean>();
   let gained = $state.raw({ fixed: 0, broke: 0 });
   /** Undefined while the review is pending, and null if the verdict gets no review. */
@@ -61,7 +61,7 @@
     const of = verdict;
     review = undefined;
     if (!of) return;
-    gained = gain(earlier, of.order, of.result);
+    gained = countTestChanges(earlier, of.options, of.result);
     void of.review().then((found) => {
       if (of === verdict) review = found ?? null;
       return grading.findRaces(of);
@@ -75,33 +75,33 @@
     (graded?.version === version ? findings.filter((f) => !inRace(f)).length : 0) +
       (races?.races.length ?? 0),
   );
-  const finished = $derived(verdict && grading.finished(part, lab));
+  const finished = $derived(verdict && grading.passedPart(part, lab));
   /** The part that follows, also in the next lab. */
   const next = $derived.by(() => {
-    const all = Object.values(PARTS).flat();
+    const all = Object.values(LAB_PARTS).flat();
     return all[all.indexOf(part) + 1];
   });
   const command = $derived(
     [
       'grade',
-      home === 'raft' ? '' : `--lab ${home}`,
+      pageLab === 'raft' ? '' : `--lab ${pageLab}`,
       verdict?.result.raft === 'reference' ? '--raft reference' : '',
       part,
-      `${home}/`,
+      `${pageLab}/`,
     ]
       .filter(Boolean)
       .join(' '),
   );
 </script>
 
-{#if hunted?.found}
-  {@const { found } = hunted}
+{#if huntResult?.found}
+  {@const { found } = huntResult}
   <details>
     <summary>{m.huntFound(found.scenario, found.actionsBefore, found.actions)}</summary>
     <pre class="script">{found.script.replace(/^#.*\n+/gm, '')}</pre>
   </details>
-{:else if hunted}
-  <p>{m.huntNothing(hunted.scenarios)}</p>
+{:else if huntResult}
+  <p>{m.huntNothing(huntResult.scenarios)}</p>
 {/if}
 {#if verdict && graded && 'files' in graded.subject && graded.version !== version}
   <p class="told">{m.stale}</p>
@@ -115,7 +115,7 @@
     {@const better = gained.fixed > 0 && gained.broke === 0}
     {@const notes = [
       changed && count,
-      full && result.max > 0 && m.points(number(result.points), number(result.max)),
+      expanded && result.max > 0 && m.points(number(result.points), number(result.max)),
       warnings > 0 && m.warnings(warnings),
       result.raft === 'reference' && m.onCore,
     ].filter(Boolean)}
@@ -127,8 +127,13 @@
     >
       <div class="head">
         <h2>{changed ? m.gain(gained.fixed, gained.broke) : count}</h2>
-        <button type="button" class="link full" aria-expanded={full} onclick={() => (full = !full)}>
-          <span aria-hidden="true">{full ? '▾' : '▸'}</span> {m.fullReport}
+        <button
+          type="button"
+          class="link full"
+          aria-expanded={expanded}
+          onclick={() => (expanded = !expanded)}
+        >
+          <span aria-hidden="true">{expanded ? '▾' : '▸'}</span> {m.fullReport}
         </button>
       </div>
       {#if notes.length > 0}
@@ -141,25 +146,26 @@
   {/if}
 </div>
 {#if runs.length}
-  <Tests {lang} {grading} {lab} {full} {ongo} {oncause} {onrun} {director} {onmoment} />
+  <TestList {lang} {grading} {lab} {expanded} {ongo} {oncause} {onrun} {controller} {onmoment} />
 {/if}
-{#if verdict && full}
-  <Change change={review?.change} busy={review === undefined} {ongo} />
+{#if verdict && expanded}
+  <CauseChanges change={review?.change} busy={review === undefined} {ongo} />
 {/if}
 <!-- Without a failure, these are the things left to fix. -->
-{#if verdict && (full || verdict.result.status === 'passed')}
-  <Races {lang} check={races} verbose={full} {ongo} {onrun} />
+{#if verdict && (expanded || verdict.result.status === 'passed')}
+  <Races {lang} check={races} verbose={expanded} {ongo} {onrun} />
   <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
 {/if}
-{#if full}
-  {#if hunted}
+{#if expanded}
+  {#if huntResult}
     <!-- A scenario has no points to hand in. -->
   {:else if verdict && graded && 'files' in graded.subject}
     {@const { files } = graded.subject}
     <p class="actions">
       <button
         title={m.submissionTitle}
-        onclick={() => download('submission.json', submission(verdict.result, files), 'application/json')}
+        onclick={() =>
+          download('submission.json', encodeSubmission(verdict.result, files), 'application/json')}
       >
         {m.submission}
       </button>

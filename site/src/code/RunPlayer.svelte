@@ -3,15 +3,15 @@
   // the test's line that was running at the moment shown, and with what the
   // servers sent and saved once that is decoded.
   import type { Lang } from '../base/lang.ts';
-  import { Cancelled } from '../grader/workerClient.ts';
-  import { messages } from '../player/messages.ts';
+  import { CancelledError } from '../grader/workerClient.ts';
+  import { type Decoded, DecodedRun, parseViolatingOperations } from '../player/decodedRun.ts';
+  import { playerMessages } from '../player/messages.ts';
   import { Model } from '../player/model.ts';
-  import { type Decoded, historyIn, Run } from '../player/decodedRun.ts';
-  import { runTexts } from '../player/reportMessages.ts';
+  import { reportMessages } from '../player/reportMessages.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
   import { decodeTrace, Kind } from '../player/trace.ts';
-  import type { View } from '../player/view.ts';
-  import Witness from '../player/ViolatingOperations.svelte';
+  import ViolatingOperations from '../player/ViolatingOperations.svelte';
+  import type { PanelTab } from '../player/view.ts';
 
   interface Props {
     trace: Uint8Array;
@@ -23,9 +23,9 @@
   }
   let { trace, lang, label, decode }: Props = $props();
 
-  const w = $derived(runTexts(lang));
+  const w = $derived(reportMessages(lang));
   const read = $derived(decodeTrace(trace));
-  const history = $derived(historyIn(read.header));
+  const history = $derived(parseViolatingOperations(read.header));
   let decoded = $state.raw<Decoded>();
   let failed = $state('');
   $effect(() => {
@@ -38,16 +38,17 @@
         if (of === trace) decoded = d;
       },
       (e: unknown) => {
-        if (of === trace && !(e instanceof Cancelled)) failed = String(e instanceof Error ? e.message : e);
+        if (of === trace && !(e instanceof CancelledError))
+          failed = String(e instanceof Error ? e.message : e);
       },
     );
   });
 
   const shown = $derived.by(() => {
     const { header, records } = read;
-    const run = decoded && new Run(decoded, records);
-    const model = Model.of(header, records, run, Boolean(header.test), history);
-    model.message = header.failure?.[lang] ?? '';
+    const run = decoded && new DecodedRun(decoded, records);
+    const model = Model.fromTrace(header, records, run, Boolean(header.test), history);
+    model.failureMessage = header.failure?.[lang] ?? '';
     const lines: { at: number; text: string }[] = [];
     records.forEach((r, i) => {
       if (r.kind === Kind.Line) lines.push({ at: i, text: `${r.name}  ${model.lines[r.name] ?? ''}` });
@@ -60,7 +61,7 @@
   let at = $state(shown.broken ? shown.broken.at + 1 : 0);
   let player: StudentPlayer | undefined = $state();
   // svelte-ignore state_referenced_locally
-  let view = $state<View>(history.length > 0 ? 'clients' : 'events');
+  let view = $state<PanelTab>(history.length > 0 ? 'clients' : 'events');
   const line = $derived(shown.lines.findLast((l) => l.at < at)?.text ?? '');
 </script>
 
@@ -76,7 +77,12 @@
     bind:view
   />
   {#if history.length > 0}
-    <Witness m={messages(lang)} {history} model={shown.model} ongo={(record) => player?.go(record)} />
+    <ViolatingOperations
+      m={playerMessages(lang)}
+      {history}
+      model={shown.model}
+      ongo={(record) => player?.goToRecord(record)}
+    />
   {/if}
   {#if shown.lines.length > 0}
     <p class="test" aria-live="off">{w.testLine}: <code>{line}</code></p>

@@ -5,7 +5,7 @@
   // takes it, else a link that carries the trace, else, where that does not fit,
   // the trace file. The page of runs opens all three.
   import { encodeTraceLink } from '../cluster/share.ts';
-  import { keepRun, TRACE_TYPE } from '../cluster/short.ts';
+  import { TRACE_TYPE, uploadRun } from '../cluster/short.ts';
 
   let { trace, name, lang }: { trace: Uint8Array; name: string; lang: Lang } = $props();
   interface Texts {
@@ -47,7 +47,7 @@
 
   async function share(): Promise<void> {
     busy = true;
-    const kept = await keepRun(TRACE_TYPE, trace);
+    const kept = await uploadRun(TRACE_TYPE, trace);
     const fragment = kept ? null : await encodeTraceLink(trace);
     busy = false;
     short = kept !== null;

@@ -4,8 +4,8 @@
   import type { Lang } from '../base/lang.ts';
   import { decodeTraceLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, shortId, TRACE_TYPE } from '../cluster/short.ts';
-  import { decode } from '../grader/grader.ts';
-  import { mb, sizes } from '../grader/load.ts';
+  import { decodePayloads } from '../grader/grader.ts';
+  import { fetchSizes, formatMegabytes } from '../grader/load.ts';
   import type { Decoded } from '../player/decodedRun.ts';
   import { decodeTrace, traceIsIntact } from '../player/trace.ts';
   import RunPlayer from './RunPlayer.svelte';
@@ -59,8 +59,8 @@
 
   async function read(bytes: Uint8Array): Promise<Decoded> {
     try {
-      return await decode(bytes, (done, total) => {
-        coming = m.decoding(mb(done), mb(total));
+      return await decodePayloads(bytes, (done, total) => {
+        coming = m.decoding(formatMegabytes(done), formatMegabytes(total));
       });
     } finally {
       coming = '';
@@ -81,8 +81,8 @@
       notice = '';
       student = Boolean(header.module);
       if (student && !size)
-        size = await sizes().then(
-          (x) => mb(x.files['grader.wasm']?.packed ?? 0),
+        size = await fetchSizes().then(
+          (x) => formatMegabytes(x.files['grader.wasm']?.packed ?? 0),
           () => '',
         );
     } catch {

@@ -2,16 +2,16 @@
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
+  import type { ClusterController } from '../livecluster/controller.svelte.ts';
   // A failure on a coding page. Its steps lead to their moments on the stage.
-  import Why from '../player/FailureDetails.svelte';
-  import { messages } from '../player/messages.ts';
-  import { allWithStageNames } from '../player/serverNames.ts';
-  import { plain } from '../player/simplifyMessage.ts';
-  import Steps from '../player/FailureTimeline.svelte';
-  import Witness from '../player/ViolatingOperations.svelte';
-  import type { Director } from '../livecluster/controller.svelte.ts';
+  import FailureDetails from '../player/FailureDetails.svelte';
+  import FailureTimeline from '../player/FailureTimeline.svelte';
+  import { playerMessages } from '../player/messages.ts';
+  import { shortenServerNamesDeep } from '../player/serverNames.ts';
+  import { simplifyMessage } from '../player/simplifyMessage.ts';
+  import ViolatingOperations from '../player/ViolatingOperations.svelte';
   import { codeMessages } from '../workbench/messages.ts';
-  import ShareRun from './ShareRunButton.svelte';
+  import ShareRunButton from './ShareRunButton.svelte';
 
   interface Props {
     lang: Lang;
@@ -23,11 +23,11 @@
     /** The same failure, once its cause has been looked for. */
     withCause: Promise<Failure | undefined> | undefined;
     /** Shows the run and all evidence, and not only the cause with its hints. */
-    full: boolean;
+    expanded: boolean;
     trace: Uint8Array | undefined;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
-    director: Director | undefined;
+    controller: ClusterController | undefined;
     /** Shows the moment after a record of this run. */
     onmoment: (record: number) => void;
     /** Gets the line to look at first, once it is known. */
@@ -41,18 +41,20 @@
     seeded,
     failure,
     withCause,
-    full,
+    expanded,
     trace,
     ongo,
     onrun,
-    director,
+    controller,
     onmoment,
     oncause,
     onwatch,
   }: Props = $props();
 
   const m = $derived(codeMessages(lang));
-  const model = $derived(director?.show?.test?.outcome.failure === failure ? director.show.model : undefined);
+  const model = $derived(
+    controller?.activeRun?.test?.outcome.failure === failure ? controller.activeRun.model : undefined,
+  );
   let explained = $state.raw<Failure>();
   $effect(() => {
     void withCause?.then((f) => (explained = f ?? failure));
@@ -60,7 +62,7 @@
   /** The line that the last hint names. */
   const line = $derived(/[\w./-]+\.go:\d+/.exec(failure.hints?.at(-1)?.en ?? '')?.[0]);
   const last = $derived.by(() => {
-    const main = model?.spotlight(model.lastChange(failure.server))?.main;
+    const main = model?.highlightAt(model.findLastChange(failure.server))?.main;
     return main && `${main.file}:${main.from}`;
   });
   const culprit = $derived.by(() => {
@@ -73,45 +75,45 @@
   });
   /** Without the test's source line and the simulator's terms. */
   const shown = $derived.by(() => {
-    const { test: _, message, ...rest } = allWithStageNames(explained ?? failure, lang);
-    return { ...rest, message: { ...message, [lang]: plain(message[lang]).replace(/[.。]$/, '') } };
+    const { test: _, message, ...rest } = shortenServerNamesDeep(explained ?? failure, lang);
+    return { ...rest, message: { ...message, [lang]: simplifyMessage(message[lang]).replace(/[.。]$/, '') } };
   });
 </script>
 
-<div class:brief={!full}>
-  <Why
+<div class:brief={!expanded}>
+  <FailureDetails
     {lang}
     failure={shown}
     searching={!explained}
     {ongo}
-    onmoment={model && ((t, server) => onmoment(model.momentOf(t, server)))}
+    onmoment={model && ((t, server) => onmoment(model.findRecordAt(t, server)))}
     line={explained && line}
-    last={explained && last}
+    lastChangeLine={explained && last}
     run={model && run}
-    {more}
+    {footer}
   />
 </div>
-{#if full && failure.replay}
+{#if expanded && failure.replay}
   <p>
     <small>{m.replay}: <code>{failure.replay}</code></small>
   </p>
 {/if}
 
 {#snippet run()}
-  <Steps
+  <FailureTimeline
     {lang}
     steps={shown.steps ?? []}
-    time={director!.time}
-    ongo={(s) => onmoment(model!.momentOf(s.time, s.server))}
+    time={controller!.time}
+    ongo={(s) => onmoment(model!.findRecordAt(s.time, s.server))}
   />
   {#if failure.history}
-    <Witness m={messages(lang)} history={failure.history} model={model!} ongo={onmoment} />
+    <ViolatingOperations m={playerMessages(lang)} history={failure.history} model={model!} ongo={onmoment} />
   {/if}
 {/snippet}
 
-{#snippet more()}
+{#snippet footer()}
   <p class="actions">
-    {#if director && !model && trace}
+    {#if controller && !model && trace}
       <button type="button" onclick={onwatch}>{m.watchTest}</button>
     {/if}
     <button type="button" onclick={() => onrun(name, failure.seed)}>
@@ -120,7 +122,7 @@
   </p>
 
   {#if trace}
-    <ShareRun {trace} {lang} name={`${name}-${failure.seed}`} />
+    <ShareRunButton {trace} {lang} name={`${name}-${failure.seed}`} />
   {/if}
 {/snippet}
 

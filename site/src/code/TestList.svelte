@@ -3,24 +3,24 @@
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Lab, TestResult } from '../grader/api.ts';
-  import type { Director } from '../livecluster/controller.svelte.ts';
+  import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Failure from './TestFailure.svelte';
+  import TestFailure from './TestFailure.svelte';
 
   interface Props {
     lang: Lang;
     grading: Grading;
     lab: Lab | undefined;
     /** Shows the list and the whole failure, and not only its cause. */
-    full: boolean;
+    expanded: boolean;
     oncause: (file: string, line: number) => void;
     ongo: (file: string, line: number) => void;
     onrun: (test: string, seed: number) => void;
-    director: Director | undefined;
+    controller: ClusterController | undefined;
     onmoment: (record: number) => void;
   }
-  let { lang, grading, lab, full, oncause, ongo, onrun, director, onmoment }: Props = $props();
+  let { lang, grading, lab, expanded, oncause, ongo, onrun, controller, onmoment }: Props = $props();
   const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
   const titles = $derived(
     new Map<string, string>(
@@ -91,11 +91,11 @@
     if (!verdict) return;
     listed = false;
     const index = shown && (shown.failed < 0 ? shown.first : shown.failed);
-    if (index === undefined) void director?.leaveTest();
-    else void director?.watch(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
+    if (index === undefined) void controller?.leaveTest();
+    else void controller?.showTest(verdict, { name: shown!.name, index, outcome: verdict.outcomes[index]! });
   }
   $effect(() => {
-    void director;
+    void controller;
     if (verdict) untrack(watch);
   });
   const failure = $derived(shown && outcomes[shown.failed]?.failure);
@@ -103,7 +103,7 @@
   const number = (n: number): string => String(Math.round(n * 100) / 100);
 </script>
 
-<details class="tests" hidden={!full} bind:open={listed}>
+<details class="tests" hidden={!expanded} bind:open={listed}>
   <summary>{m.allTests}{shown ? m.showing(shown.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
@@ -141,17 +141,17 @@
 </details>
 {#if shown && failure}
   {#key failure}
-    <Failure
+    <TestFailure
       {lang}
       name={shown.name}
       seeded={titles.has(shown.name)}
       {failure}
-      {full}
+      {expanded}
       withCause={(verdict?.withCause ?? earlyCause)?.(shown.failed)}
       trace={verdict && traces.get(shown.failed)}
       {ongo}
       {onrun}
-      {director}
+      {controller}
       {onmoment}
       {oncause}
       onwatch={watch}

@@ -14,7 +14,7 @@ const number = (n: number): string => String(Math.round(n * 100) / 100);
 const nameOf = (t: TestResult): string => `${t.part}/${t.name}`;
 
 /** Returns a wrong step or harmless violation of each kind, and the waste that tests have measured. */
-export function adviceOf(result: Result, lang: Lang): Advice[] {
+export function collectAdvice(result: Result, lang: Lang): Advice[] {
   const passed = result.parts.flatMap((p) => p.tests).filter((t) => t.status === 'passed');
   // While a test fails, its failure matters more than a harmless step.
   return [...(result.status === 'passed' ? steps(passed, lang) : []), ...waste(passed, lang)];

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';
-import { PARTS } from '../workbench/labs.ts';
+import { LAB_PARTS } from '../workbench/labs.ts';
 import { parseTxtar } from '../workbench/txtar.ts';
 
 const labs = new URL('../../../labs/', import.meta.url);
@@ -28,7 +28,7 @@ export function handoutLoader(): Loader {
     name: 'raftlab-handout',
     async load({ store, parseData, renderMarkdown }) {
       store.clear();
-      for (const [lab, parts] of Object.entries(PARTS)) {
+      for (const [lab, parts] of Object.entries(LAB_PARTS)) {
         const files = parseTxtar(await readFile(new URL(`${lab}/skeleton.txtar`, labs), 'utf8'));
         for (const lang of ['en', 'zh']) {
           const [start, ...rest] = (await readFile(new URL(`${lab}/handout/${lang}.md`, labs), 'utf8')).split(
@@ -64,6 +64,6 @@ export function handoutLoader(): Loader {
 /** A link to another lab's handout leads to that lab's pages here. */
 function linked(html: string): string {
   return html.replace(/href="\.\.\/\.\.\/(\w+)\/handout\/\w+\.md(#[^"]*)?"/g, (all, lab: string) =>
-    PARTS[lab] ? `href="../${PARTS[lab][0]!}/"` : all,
+    LAB_PARTS[lab] ? `href="../${LAB_PARTS[lab][0]!}/"` : all,
   );
 }

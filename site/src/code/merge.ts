@@ -6,7 +6,7 @@ import type { Files } from '../grader/api.ts';
  * Puts together what two pages have made of a folder. If both have changed a file, mine keeps
  * its name, and the other version stands next to it.
  */
-export function merge(before: Files, mine: Files, theirs: Files): { files: Files; copies: string[] } {
+export function mergeFolders(before: Files, mine: Files, theirs: Files): { files: Files; copies: string[] } {
   const files: Files = {};
   const copies: string[] = [];
   const both: string[] = [];

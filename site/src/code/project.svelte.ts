@@ -1,10 +1,10 @@
 // The learner's folder: what is in it, which file is shown, and that it is kept.
 
-import { persist } from '../base/persist.ts';
+import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
-import { isGiven } from '../workbench/folder.ts';
-import { merge } from './merge.ts';
-import { ConflictError, isNewer, leave, load, save } from './store.ts';
+import { isProvidedFile } from '../workbench/folder.ts';
+import { mergeFolders } from './merge.ts';
+import { ConflictError, isVersionError, load, save, writeUnloadBackup } from './store.ts';
 
 /** Real ms after a change before it is saved. */
 const PAUSE = 400;
@@ -14,14 +14,14 @@ export class Project {
   /** The file that is shown first. */
   private readonly main: string;
   files = $state.raw<Files>({});
-  shown = $state('');
+  activeFile = $state('');
   /** Counts changes, so that what was graded can be told from what is there. */
   version = $state(0);
   /**
    * '' all is saved; 'opening' what was kept is being read; 'busy'; 'failed' the browser keeps nothing;
    * 'newer' a later release keeps the folder, so this page must not write.
    */
-  saving = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
+  saveStatus = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
   private revision = 0;
   /** The files of that revision. */
   private saved: Files = {};
@@ -38,7 +38,7 @@ export class Project {
     this.skeleton = skeleton;
     this.main = main;
     this.files = skeleton;
-    this.shown = this.first();
+    this.activeFile = this.defaultFile();
   }
 
   /** Reads what was kept; keeps the skeleton if there is nothing. A save waits for this, because it needs the revision. */
@@ -58,22 +58,22 @@ export class Project {
         this.saved = saved.files;
         if (this.version === 0) this.files = saved.files; // nobody was faster
       }
-      if (this.saving === 'opening') this.saving = '';
+      if (this.saveStatus === 'opening') this.saveStatus = '';
     } catch (e) {
-      this.saving = isNewer(e) ? 'newer' : 'failed';
+      this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
     }
-    if (!(this.shown in this.files)) this.shown = this.first();
+    if (!(this.activeFile in this.files)) this.activeFile = this.defaultFile();
   }
 
   /** The file to begin with. */
-  first(): string {
-    return this.names()[0] ?? '';
+  defaultFile(): string {
+    return this.fileNames()[0] ?? '';
   }
 
   /** Names: the main file first, or where there is none raft.go; then the server's own files. */
-  names(): string[] {
+  fileNames(): string[] {
     const main = (n: string): number => (n.endsWith(this.main) ? 2 : n.endsWith('raft.go') ? 1 : 0);
-    const rank = (n: string): number => Number(isGiven(n));
+    const rank = (n: string): number => Number(isProvidedFile(n));
     return Object.keys(this.files).sort((a, b) => rank(a) - rank(b) || main(b) - main(a) || (a < b ? -1 : 1));
   }
 
@@ -85,20 +85,20 @@ export class Project {
 
   /** Puts another folder in the place of this one; returns what undoes it. */
   replace(files: Files): () => void {
-    const { files: old, shown } = this;
+    const { files: old, activeFile } = this;
     this.files = { ...files }; // a component's property is a proxy, which the database refuses
-    if (!(this.shown in files)) this.shown = this.first();
+    if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
     this.touched();
     return () => {
       this.files = old;
-      this.shown = shown;
+      this.activeFile = activeFile;
       this.touched();
     };
   }
 
   private touched(): void {
     this.version++;
-    if (this.saving !== 'newer') this.saving = 'busy';
+    if (this.saveStatus !== 'newer') this.saveStatus = 'busy';
     clearTimeout(this.timer);
     this.timer = setTimeout(() => void this.flush(), PAUSE);
   }
@@ -114,17 +114,17 @@ export class Project {
   }
 
   private async save(): Promise<void> {
-    if (this.saving !== 'busy' && this.saving !== 'failed') return;
+    if (this.saveStatus !== 'busy' && this.saveStatus !== 'failed') return;
     const { version, files } = this;
     try {
       this.revision = await save(files, this.revision, version);
       this.saved = files;
       this.tabs?.postMessage(this.revision);
-      persist();
-      if (this.version === version) this.saving = ''; // else the change in between has its own save to come
+      requestPersistentStorage();
+      if (this.version === version) this.saveStatus = ''; // else the change in between has its own save to come
     } catch (e) {
       if (!(e instanceof ConflictError)) {
-        this.saving = isNewer(e) ? 'newer' : 'failed';
+        this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
         return;
       }
       await this.pull();
@@ -136,19 +136,19 @@ export class Project {
   private async pull(): Promise<void> {
     const theirs = await load();
     if (!theirs || theirs.revision === this.revision) return;
-    const { files, copies } = merge(this.saved, this.files, theirs.files);
+    const { files, copies } = mergeFolders(this.saved, this.files, theirs.files);
     this.files = files;
     this.saved = theirs.files;
     this.revision = theirs.revision;
     this.version++;
-    if (!(this.shown in files)) this.shown = this.first();
+    if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
     this.merged(copies);
   }
 
   /** The page is being closed: what is not yet saved is noted at once. */
-  leave(): void {
-    if (this.saving === '' || this.saving === 'newer' || this.version === 0) return;
-    leave(this.files, this.revision, this.version);
+  saveOnUnload(): void {
+    if (this.saveStatus === '' || this.saveStatus === 'newer' || this.version === 0) return;
+    writeUnloadBackup(this.files, this.revision, this.version);
     void this.flush();
   }
 

@@ -5,9 +5,9 @@
 // changes more raises the database's version, which closes it to the older ones.
 
 import type { Files } from '../grader/api.ts';
-import { merge } from './merge.ts';
+import { mergeFolders } from './merge.ts';
 
-export interface Saved {
+export interface SavedFolder {
   files: Files;
   /** Counts the saves. */
   revision: number;
@@ -21,7 +21,7 @@ export interface Saved {
 export class ConflictError extends Error {}
 
 /** Whether an error says that a later release has changed the database. */
-export const isNewer = (e: unknown): boolean => e instanceof DOMException && e.name === 'VersionError';
+export const isVersionError = (e: unknown): boolean => e instanceof DOMException && e.name === 'VersionError';
 
 const NAME = 'raftlab-code';
 const STORE = 'folders';
@@ -68,7 +68,7 @@ async function transact<T>(
 
 const isObject = (o: unknown): o is Record<string, unknown> => typeof o === 'object' && o !== null;
 
-const isSaved = (o: unknown): o is Saved =>
+const isSaved = (o: unknown): o is SavedFolder =>
   isObject(o) &&
   Number.isSafeInteger(o['revision']) &&
   isObject(o['files']) &&
@@ -78,9 +78,9 @@ const isSaved = (o: unknown): o is Saved =>
  * Notes what a page that is being closed could not save any more: the database
  * may not answer in time, this store does. Each page has its own note.
  */
-export function leave(files: Files, revision: number, change: number): void {
+export function writeUnloadBackup(files: Files, revision: number, change: number): void {
   try {
-    const note: Saved = { files, revision, by: PAGE, change };
+    const note: SavedFolder = { files, revision, by: PAGE, change };
     localStorage.setItem(`${NAME}-${PAGE}`, JSON.stringify(note));
   } catch {
     // It is full or closed; the database may still make it.
@@ -93,14 +93,14 @@ export function leave(files: Files, revision: number, change: number): void {
  * saved newer ones as well, when the browser's "back" has brought it to life
  * again; so its changes are counted, and not its saves alone.
  */
-export function newer(note: Saved, saved: Saved | undefined): boolean {
+export function isBackupNewer(note: SavedFolder, saved: SavedFolder | undefined): boolean {
   if (saved?.by !== undefined && saved.by === note.by) return (note.change ?? 0) > (saved.change ?? 0);
   return (saved?.revision ?? 0) === note.revision;
 }
 
 /** What closed pages have noted, by its key. The first releases had one key for all. */
-function notes(): [key: string, note: Saved][] {
-  const found: [string, Saved][] = [];
+function notes(): [key: string, note: SavedFolder][] {
+  const found: [string, SavedFolder][] = [];
   try {
     for (const key of Object.keys(localStorage)) {
       if (key !== NAME && !key.startsWith(`${NAME}-`)) continue;
@@ -118,14 +118,14 @@ function notes(): [key: string, note: Saved][] {
 }
 
 /** The files with what a note has, if that is not saved yet. */
-function left(note: Saved, saved: Saved | undefined): Files | undefined {
-  if (!saved || newer(note, saved)) return note.files;
-  return saved.by === note.by ? undefined : merge({}, saved.files, note.files).files;
+function left(note: SavedFolder, saved: SavedFolder | undefined): Files | undefined {
+  if (!saved || isBackupNewer(note, saved)) return note.files;
+  return saved.by === note.by ? undefined : mergeFolders({}, saved.files, note.files).files;
 }
 
 /** Reads the folder, and saves what closed pages have noted. */
-export async function load(): Promise<Saved | undefined> {
-  let saved = await transact<Saved | undefined>('readonly', (s, done) => {
+export async function load(): Promise<SavedFolder | undefined> {
+  let saved = await transact<SavedFolder | undefined>('readonly', (s, done) => {
     const r = s.get(KEY) as IDBRequest<unknown>;
     r.onsuccess = () => done(isSaved(r.result) ? r.result : undefined);
   });
@@ -156,7 +156,7 @@ export function save(files: Files, revision: number, change: number): Promise<nu
         return;
       }
       if (!old && r.result !== undefined) s.put(r.result, BROKEN);
-      s.put({ ...old, files, revision: revision + 1, by: PAGE, change } satisfies Saved, KEY);
+      s.put({ ...old, files, revision: revision + 1, by: PAGE, change } satisfies SavedFolder, KEY);
       done(revision + 1);
     };
   });

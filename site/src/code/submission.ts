@@ -4,6 +4,6 @@
 
 import type { Files, Result } from '../grader/api.ts';
 
-export function submission(result: Result, files: Files): string {
+export function encodeSubmission(result: Result, files: Files): string {
   return `${JSON.stringify({ ...result, files }, null, 1)}\n`;
 }

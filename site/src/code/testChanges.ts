@@ -1,13 +1,13 @@
 // What a grading has gained and lost, compared with the earlier ones.
-import type { Order, Result } from '../grader/api.ts';
+import type { GradingOptions, Result } from '../grader/api.ts';
 
 /**
  * Counts the tests that pass and failed when they last ran, and the other way around. It notes the result
  * in `passed`. Other seeds can give another result for the same code, so they aren't compared.
  */
-export function gain(
+export function countTestChanges(
   passed: Map<string, boolean>,
-  { lab, raft, seed, seeds, scenario }: Partial<Order>,
+  { lab, raft, seed, seeds, scenario }: Partial<GradingOptions>,
   result: Result,
 ): { fixed: number; broke: number } {
   const change = { fixed: 0, broke: 0 };

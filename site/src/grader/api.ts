@@ -7,7 +7,7 @@ export type * from '../base/go.d.ts';
 /** A folder: path with slashes → text. */
 export type Files = Record<string, string>;
 
-export interface Place {
+export interface PackLocation {
   file: string;
   at: number;
   size: number;
@@ -18,13 +18,13 @@ export interface Manifest {
   go: string;
   key: string;
   files: Record<string, { parts: string[]; bytes: number }>;
-  export: Record<string, Place>;
-  objects: Record<string, Place>;
-  kit: Record<string, Place>;
+  export: Record<string, PackLocation>;
+  objects: Record<string, PackLocation>;
+  kit: Record<string, PackLocation>;
 }
 
 /** One run of the compiler or the linker. */
-export interface Command {
+export interface BuildCommand {
   tool: string;
   args: string[];
   files: Record<string, Uint8Array>;
@@ -35,7 +35,7 @@ export interface Command {
 }
 
 /** What grader/editor answers to each question about a position. */
-export interface Answers {
+export interface EditorResponses {
   complete: { from: number; items: Item[] | null };
   hover: Hover | null;
   define: CodePlace | null;
@@ -87,7 +87,7 @@ export interface BlameAnswer {
 }
 
 /** What a function of the grader answers when it fails. */
-export interface Failed {
+export interface ErrorResponse {
   error: string;
   cause: 'usage' | 'build' | 'internal' | 'interrupt';
   kind?: string;
@@ -95,7 +95,7 @@ export interface Failed {
 }
 
 /** What grader.open is told besides the module. */
-export interface Order {
+export interface GradingOptions {
   go: string;
   /** By name; the Raft lab if it is left out. */
   lab?: string;
@@ -114,16 +114,16 @@ export interface Order {
 }
 
 /** A compiled program, and what a worker needs to open it. */
-export interface Built {
+export interface CompiledProgram {
   wasm: Uint8Array;
-  order: Order;
+  options: GradingOptions;
 }
 
 /** A failure of the grader or of a build, as an exception. */
 export class GraderError extends Error {
-  readonly failed: Failed;
-  constructor(failed: Failed) {
+  readonly response: ErrorResponse;
+  constructor(failed: ErrorResponse) {
     super(failed.error);
-    this.failed = failed;
+    this.response = failed;
   }
 }

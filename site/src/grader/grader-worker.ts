@@ -6,7 +6,7 @@ interface Api {
   [name: string]: (...args: unknown[]) => unknown;
 }
 
-export type Call =
+export type WorkerRequest =
   | { id: number; op: 'start'; module: WebAssembly.Module; loader: string }
   | {
       id: number;
@@ -40,7 +40,7 @@ async function start(module: WebAssembly.Module, loader: string): Promise<void> 
   });
 }
 
-self.onmessage = async (e: MessageEvent<Call>) => {
+self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
   const c = e.data;
   try {
     let answer: unknown;

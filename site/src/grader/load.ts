@@ -4,31 +4,31 @@
 import type { Manifest } from './api.ts';
 
 /** sizes.json: what is to come, in bytes as they travel. */
-export interface Sizes {
+export interface DownloadSizes {
   key: string;
   /** zipped: there is a copy with .gz at the end of its name, for hosts that don't compress packs. */
   files: Record<string, { bytes: number; packed: number; zipped?: boolean }>;
 }
 
-export interface Grader {
+export interface GraderModule {
   /** Address of Go's own loader. */
   loader: string;
   grader: WebAssembly.Module;
 }
 
-export interface Stock extends Grader {
+export interface EditorAssets extends GraderModule {
   manifest: Manifest;
-  sizes: Sizes;
+  sizes: DownloadSizes;
   export: Uint8Array;
 }
 
-export interface Tools {
+export interface CompilerAssets {
   tools: Record<string, WebAssembly.Module>;
   packs: Record<string, Uint8Array>;
 }
 
 /** Told how many bytes, as they travel, have come of how many. */
-export type Progress = (done: number, total: number) => void;
+export type ProgressCallback = (done: number, total: number) => void;
 
 const base = `${import.meta.env.BASE_URL.replace(/\/?$/, '/')}`;
 const folder = `${base}toolchain/`;
@@ -54,10 +54,11 @@ async function get(url: string): Promise<Response> {
 }
 
 /** The address of the smallest copy of a file. */
-const address = (s: Sizes, name: string): string => folder + name + (s.files[name]?.zipped ? '.gz' : '');
+const address = (s: DownloadSizes, name: string): string =>
+  folder + name + (s.files[name]?.zipped ? '.gz' : '');
 
 /** The contents of a file, unpacked. */
-async function open(s: Sizes, name: string): Promise<ReadableStream<Uint8Array>> {
+async function open(s: DownloadSizes, name: string): Promise<ReadableStream<Uint8Array>> {
   const r = await get(address(s, name));
   // Some servers declare .gz as an encoding, and the browser unpacks it.
   const packed = s.files[name]?.zipped && r.headers.get('content-encoding') !== 'gzip';
@@ -65,7 +66,7 @@ async function open(s: Sizes, name: string): Promise<ReadableStream<Uint8Array>>
 }
 
 /** Bytes of a piece, whole or from its parts. */
-async function bytes(s: Sizes, names: string[], tell: (n: number) => void): Promise<Uint8Array> {
+async function bytes(s: DownloadSizes, names: string[], tell: (n: number) => void): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (const name of names) {
@@ -91,7 +92,11 @@ async function bytes(s: Sizes, names: string[], tell: (n: number) => void): Prom
  * A module. One file is compiled from the network's own response: only then may
  * the browser keep the machine code for the next visit.
  */
-async function module(s: Sizes, names: string[], tell: (n: number) => void): Promise<WebAssembly.Module> {
+async function module(
+  s: DownloadSizes,
+  names: string[],
+  tell: (n: number) => void,
+): Promise<WebAssembly.Module> {
   const size = s.files[names[0]!]?.bytes ?? 0;
   if (names.length === 1) {
     // ?net goes past the service worker, whose answers have no machine code
@@ -113,9 +118,9 @@ async function module(s: Sizes, names: string[], tell: (n: number) => void): Pro
 class Meter {
   private done = 0;
   private readonly total: number;
-  private readonly progress: Progress;
-  private readonly sizes: Sizes;
-  constructor(sizes: Sizes, names: string[], progress: Progress) {
+  private readonly progress: ProgressCallback;
+  private readonly sizes: DownloadSizes;
+  constructor(sizes: DownloadSizes, names: string[], progress: ProgressCallback) {
     this.sizes = sizes;
     this.progress = progress;
     this.total = names.reduce((n, f) => n + (sizes.files[f]?.packed ?? 0), 0);
@@ -131,28 +136,28 @@ class Meter {
   }
 }
 
-let stock: Promise<Stock> | undefined;
+let stock: Promise<EditorAssets> | undefined;
 
-export const mb = (n: number): string => `${(n / 1e6).toFixed(1)} MB`;
+export const formatMegabytes = (n: number): string => `${(n / 1e6).toFixed(1)} MB`;
 
-export async function sizes(): Promise<Sizes> {
-  return (await (await get(`${folder}sizes.json`)).json()) as Sizes;
+export async function fetchSizes(): Promise<DownloadSizes> {
+  return (await (await get(`${folder}sizes.json`)).json()) as DownloadSizes;
 }
 
 const goLoader = (): string => new URL(`${base}wasm/wasm_exec.js`, location.href).href;
-const graderModule = (s: Sizes, meter: Meter): Promise<WebAssembly.Module> =>
+const graderModule = (s: DownloadSizes, meter: Meter): Promise<WebAssembly.Module> =>
   module(s, ['grader.wasm'], meter.of('grader.wasm'));
 
 /** Fetches the grader alone. */
-export async function loadGrader(progress: Progress): Promise<Grader> {
-  const s = await sizes();
+export async function loadGrader(progress: ProgressCallback): Promise<GraderModule> {
+  const s = await fetchSizes();
   return { loader: goLoader(), grader: await graderModule(s, new Meter(s, ['grader.wasm'], progress)) };
 }
 
 /** Fetches what the editor needs, once. */
-export function loadStock(progress: Progress): Promise<Stock> {
+export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
   return (stock ??= (async () => {
-    const s = await sizes();
+    const s = await fetchSizes();
     const meter = new Meter(s, ['grader.wasm', 'go/export.pack'], progress);
     const [manifest, grader, exported] = await Promise.all([
       get(`${folder}go/manifest.json`).then((r) => r.json() as Promise<Manifest>),
@@ -171,7 +176,10 @@ export function loadStock(progress: Progress): Promise<Stock> {
 export const loadDocs = async (): Promise<string> => (await get(`${folder}go/docs.json`)).text();
 
 /** Fetches the compiler, the linker and the archives. */
-export async function loadTools(s: Stock, progress: Progress): Promise<Tools> {
+export async function loadCompilerAssets(
+  s: EditorAssets,
+  progress: ProgressCallback,
+): Promise<CompilerAssets> {
   const { files } = s.manifest;
   const names = ['compile', 'link', 'objects', 'kit'];
   const parts = (name: string) => files[name]!.parts.map((p) => `go/${p}`);
@@ -188,7 +196,7 @@ export async function loadTools(s: Stock, progress: Progress): Promise<Tools> {
 }
 
 /** Puts copies of files where the service worker finds them without a network. */
-async function keep(s: Sizes, names: string[]): Promise<void> {
+async function keep(s: DownloadSizes, names: string[]): Promise<void> {
   try {
     await navigator.serviceWorker.ready; // on a first visit, it hasn't seen these files
     const cache = await caches.open(`raftlab-big-${s.key}`);
@@ -203,14 +211,14 @@ async function keep(s: Sizes, names: string[]): Promise<void> {
 }
 
 /** Fetches a pack that only rare imports need. */
-export function loadPack(s: Stock, name: string, progress: Progress): Promise<Uint8Array> {
+export function loadPack(s: EditorAssets, name: string, progress: ProgressCallback): Promise<Uint8Array> {
   const parts = s.manifest.files[name]!.parts.map((p) => `go/${p}`);
   const meter = new Meter(s.sizes, parts, progress);
   return bytes(s.sizes, parts, meter.of(parts[0]!));
 }
 
 /** What a page without these cannot do. */
-export function missing(): string[] {
+export function missingBrowserFeatures(): string[] {
   const out: string[] = [];
   if (typeof WebAssembly !== 'object' || typeof WebAssembly.compileStreaming !== 'function')
     out.push('WebAssembly');

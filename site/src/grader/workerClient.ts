@@ -2,13 +2,13 @@
 // wait fail with Cancelled, and so does every later call.
 
 /** The work was given up because somebody asked for it. */
-export class Cancelled extends Error {}
+export class CancelledError extends Error {}
 
 /** The worker itself failed. */
 export class WorkerError extends Error {}
 
 /** A tool refused the code; output is what it printed. */
-export class Refused extends Error {
+export class CompileError extends Error {
   readonly output: string;
   constructor(output: string) {
     super('a tool refused the code');
@@ -30,7 +30,7 @@ interface Message {
   progress?: { done: number; total: number };
 }
 
-export class Remote {
+export class WorkerClient {
   private readonly worker: Worker;
   private next = 0;
   private ended = false;
@@ -45,7 +45,7 @@ export class Remote {
         return;
       }
       this.waiting.delete(e.data.id);
-      if (e.data.output !== undefined) w?.fail(new Refused(e.data.output));
+      if (e.data.output !== undefined) w?.fail(new CompileError(e.data.output));
       else if (e.data.thrown !== undefined) w?.fail(new WorkerError(e.data.thrown));
       else w?.done(e.data.answer);
     };
@@ -56,7 +56,7 @@ export class Remote {
   }
 
   call<T>(message: Record<string, unknown>, progress?: Waiting['progress']): Promise<T> {
-    if (this.ended) return Promise.reject(new Cancelled('ended'));
+    if (this.ended) return Promise.reject(new CancelledError('ended'));
     const id = ++this.next;
     return new Promise<T>((done, fail) => {
       this.waiting.set(id, { done: done as (a: unknown) => void, fail, progress });
@@ -64,10 +64,10 @@ export class Remote {
     });
   }
 
-  end(): void {
+  terminate(): void {
     this.ended = true;
     this.worker.terminate();
-    this.failAll(new Cancelled('ended'));
+    this.failAll(new CancelledError('ended'));
   }
 
   private failAll(e: Error): void {

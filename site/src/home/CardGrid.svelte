@@ -17,22 +17,22 @@
   // A grid of cards in the colour of the surrounding chapter. A card shows progress once there is some.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { page } from '../lesson/state.svelte.ts';
-  import { routeMessages } from './messages.ts';
+  import { lessonState } from '../lesson/state.svelte.ts';
+  import { curriculumMessages } from './messages.ts';
 
   let { lang, cards }: { lang: Lang; cards: Card[] } = $props();
 
-  const m = $derived(routeMessages(lang));
+  const m = $derived(curriculumMessages(lang));
   let ready = $state(false);
   onMount(() => {
     ready = true;
-    return page.recall();
+    return lessonState.watchProgress();
   });
 </script>
 
 <ol class="cards" data-ready={ready || undefined}>
   {#each cards as { href, label, title, about, time, ids } (href)}
-    {@const done = ready ? ids.filter((id) => page.done.has(id)).length : 0}
+    {@const done = ready ? ids.filter((id) => lessonState.done.has(id)).length : 0}
     <li>
       <a class="card" {href} data-done={ready ? done : undefined}>
         <span class="top">

@@ -1,34 +1,34 @@
 <script lang="ts">
   // The route in chapters. Each links to its first open lesson and step, and counts them once one is finished.
   import type { Lang } from '../base/lang.ts';
-  import type { Stop } from '../lesson/curriculum.ts';
-  import Cards, { type Card } from './CardGrid.svelte';
-  import { chaptersOf } from './chapters.ts';
-  import { followLearner } from './learnerProgress.svelte.ts';
-  import { routeMessages } from './messages.ts';
+  import type { CourseItem } from '../lesson/curriculum.ts';
+  import CardGrid, { type Card } from './CardGrid.svelte';
+  import { groupIntoChapters } from './chapters.ts';
+  import { useLearnerProgress } from './learnerProgress.svelte.ts';
+  import { curriculumMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
-    route: Stop[];
-    others: Stop[];
+    curriculum: CourseItem[];
+    extraItems: CourseItem[];
     /** What the lessons' cards say, by name. With it, each lesson has a card instead of a shared link. */
     lessons?: Record<string, Pick<Card, 'about' | 'time'>>;
   }
-  let { lang, route, others, lessons }: Props = $props();
+  let { lang, curriculum, extraItems, lessons }: Props = $props();
 
-  const m = $derived(routeMessages(lang));
-  const learner = followLearner(
-    () => route,
-    () => others,
+  const m = $derived(curriculumMessages(lang));
+  const learner = useLearnerProgress(
+    () => curriculum,
+    () => extraItems,
   );
-  const chapters = $derived(chaptersOf(route, learner.done, lang));
+  const chapters = $derived(groupIntoChapters(curriculum, learner.done, lang));
   const next = $derived(typeof learner.next === 'string' ? undefined : learner.next);
 </script>
 
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
-    {@const here = c.rows.some((row) => next && row.stops.includes(next))}
-    {@const expanded = lessons && c.rows.find((row) => row.stops[0]!.kind === 'lesson')}
+    {@const here = c.rows.some((row) => next && row.items.includes(next))}
+    {@const expanded = lessons && c.rows.find((row) => row.items[0]!.kind === 'lesson')}
     <li class="t{i + 1}" aria-current={here ? 'step' : undefined}>
       <span class="cell" aria-hidden="true">{i + 1}</span>
       <div class="head">
@@ -39,15 +39,15 @@
       </div>
       <p>{c.about}</p>
       {#if expanded}
-        <Cards {lang} cards={expanded.stops.map((stop) => ({ ...stop, ...lessons![stop.name]! }))} />
+        <CardGrid {lang} cards={expanded.items.map((stop) => ({ ...stop, ...lessons![stop.name]! }))} />
       {/if}
       <div class="rows">
-        {#each c.rows.filter((row) => row !== expanded) as { label, stops, done, href } (label)}
-          <a href={next && stops.includes(next) ? next.href : href}>
+        {#each c.rows.filter((row) => row !== expanded) as { label, items, done, href } (label)}
+          <a href={next && items.includes(next) ? next.href : href}>
             <span class="label">{label}</span>
             {#if done > 0}
-              <span class="count" style:--done="{(100 * done) / stops.length}%"
-                >{m.count(done, stops.length)}</span
+              <span class="count" style:--done="{(100 * done) / items.length}%"
+                >{m.count(done, items.length)}</span
               >
             {/if}
           </a>

@@ -1,37 +1,37 @@
 <script lang="ts">
   // The way on: the first lesson, or where the learner last worked.
   import type { Lang } from '../base/lang.ts';
-  import type { Stop } from '../lesson/curriculum.ts';
-  import { followLearner } from './learnerProgress.svelte.ts';
-  import { routeMessages } from './messages.ts';
+  import type { CourseItem } from '../lesson/curriculum.ts';
+  import { useLearnerProgress } from './learnerProgress.svelte.ts';
+  import { curriculumMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
-    route: Stop[];
-    others: Stop[];
+    curriculum: CourseItem[];
+    extraItems: CourseItem[];
     /** How long the first lesson takes. */
     time: string;
     /** The page after the route. */
-    end: string;
-    finale: string;
+    endHref: string;
+    finaleHref: string;
   }
-  let { lang, route, others, time, end, finale }: Props = $props();
+  let { lang, curriculum, extraItems, time, endHref, finaleHref }: Props = $props();
 
-  const m = $derived(routeMessages(lang));
-  const learner = followLearner(
-    () => route,
-    () => others,
+  const m = $derived(curriculumMessages(lang));
+  const learner = useLearnerProgress(
+    () => curriculum,
+    () => extraItems,
   );
   const stop = $derived(learner.next);
 </script>
 
 <div class="go" data-ready={learner.ready || undefined}>
   {#if stop === 'start'}
-    <a href={route[0]!.href}>{m.start} →</a>
+    <a href={curriculum[0]!.href}>{m.start} →</a>
     <small>{time}</small>
   {:else if stop === 'end'}
-    <a href={end}>{m.end} →</a>
-    <small>{m.built}<a href={finale}>{m.finale}</a></small>
+    <a href={endHref}>{m.end} →</a>
+    <small>{m.built}<a href={finaleHref}>{m.finale}</a></small>
   {:else}
     {@const left = stop.ids.filter((id) => !learner.done.has(id)).length}
     <a href={stop.href}>{m.go(stop.label)} →</a>

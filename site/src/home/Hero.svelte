@@ -4,13 +4,13 @@
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { LiveSession } from '../cluster/session.ts';
-  import { messages } from '../player/messages.ts';
-  import { benchMessages } from '../playground/messages.ts';
-  import { Autopilot, captionOf, OPENING, type Picture, pictureOf } from './heroAnimation.ts';
+  import { playerMessages } from '../player/messages.ts';
+  import { playgroundMessages } from '../playground/messages.ts';
+  import HeroCluster from './HeroCluster.svelte';
+  import { Autopilot, captionOf, type Frame, INITIAL_SCRIPT, lastFrame } from './heroAnimation.ts';
   import { heroMessages } from './messages.ts';
-  import Ring from './HeroCluster.svelte';
 
-  let { lang, still }: { lang: Lang; still: Picture } = $props();
+  let { lang, initialFrame }: { lang: Lang; initialFrame: Frame } = $props();
 
   /** Virtual ns per real ms. */
   const SPEED = 1e6 / 28;
@@ -22,7 +22,7 @@
   let figure: HTMLElement;
   let session = $state.raw<LiveSession>();
   // svelte-ignore state_referenced_locally
-  let picture = $state.raw(still);
+  let frame = $state.raw(initialFrame);
   let playing = $state(false);
   let visible = $state(true);
   let touched = $state(false);
@@ -31,7 +31,7 @@
   const pressed: number[] = [];
 
   function fail(e: unknown): void {
-    const { noWasm, failed } = benchMessages(lang);
+    const { noWasm, failed } = playgroundMessages(lang);
     failure = e instanceof NoWasmError ? noWasm : failed(e instanceof Error ? e.message : String(e));
     void session?.close();
     session = undefined;
@@ -39,9 +39,9 @@
 
   onMount(() => {
     playing = !matchMedia('(prefers-reduced-motion: reduce)').matches;
-    LiveSession.create(OPENING).then((made) => {
+    LiveSession.create(INITIAL_SCRIPT).then((made) => {
       session = made;
-      picture = pictureOf(made.model);
+      frame = lastFrame(made.model);
     }, fail);
     const watch = new IntersectionObserver((all) => (visible = all.at(-1)!.isIntersecting));
     watch.observe(figure);
@@ -56,11 +56,11 @@
     const server = pressed.shift();
     const action =
       server === undefined
-        ? autopilot.next(picture, touched)
-        : `${picture.servers[server]!.up ? 'crash' : 'restart'} S${server}`;
+        ? autopilot.nextAction(frame, touched)
+        : `${frame.servers[server]!.up ? 'crash' : 'restart'} S${server}`;
     if (action) await cluster.act(action);
-    await cluster.advance(picture.t + Math.round(ms * SPEED));
-    picture = pictureOf(cluster.model);
+    await cluster.advance(frame.t + Math.round(ms * SPEED));
+    frame = lastFrame(cluster.model);
   }
 
   let stepping = false;
@@ -85,17 +85,17 @@
 </script>
 
 <figure bind:this={figure} aria-label={m.cluster} data-live={session ? '' : undefined}>
-  <Ring {lang} {picture} onpress={session && press} />
+  <HeroCluster {lang} {frame} onpress={session && press} />
   <figcaption>
     <!-- A screen reader speaks only about what its user has caused. -->
-    <p class="caption" aria-live={touched ? 'polite' : 'off'}>{captionOf(m, picture)}</p>
+    <p class="caption" aria-live={touched ? 'polite' : 'off'}>{captionOf(m, frame)}</p>
     <p class="hint">
       {#if failure}
         <span role="alert">{failure}</span>
       {:else if session}
         <button
           type="button"
-          aria-label={messages(lang)[playing ? 'pause' : 'play']}
+          aria-label={playerMessages(lang)[playing ? 'pause' : 'play']}
           onclick={() => (playing = !playing)}
         >
           <svg viewBox="0 0 12 12" aria-hidden="true">

@@ -1,25 +1,25 @@
 <script lang="ts">
   // Draws a picture of the cluster. Unlike the player's stage, it measures nothing, so the build can draw it too.
   import type { Lang } from '../base/lang.ts';
-  import { showEntry } from '../player/describe.ts';
-  import Flying from '../player/MessageIcon.svelte';
-  import { termTone } from '../player/format.ts';
-  import type { Place } from '../player/layout.ts';
-  import { messages } from '../player/messages.ts';
-  import { type Flight, timerLeft } from '../player/model.ts';
+  import type { MessageSummary } from '../player/decodedRun.ts';
+  import { formatEntry } from '../player/describe.ts';
+  import { termColourIndex } from '../player/format.ts';
+  import type { Point } from '../player/layout.ts';
+  import MessageIcon from '../player/MessageIcon.svelte';
+  import { playerMessages } from '../player/messages.ts';
+  import { type InFlightMessage, timerLeft } from '../player/model.ts';
   import { decodeRaftMessage } from '../player/raftMessage.ts';
-  import type { Gist } from '../player/decodedRun.ts';
-  import Server from '../player/ServerIcon.svelte';
-  import type { Picture } from './heroAnimation.ts';
+  import ServerIcon from '../player/ServerIcon.svelte';
+  import type { Frame } from './heroAnimation.ts';
   import { heroMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
-    picture: Picture;
+    frame: Frame;
     /** Without it, the servers can't be pressed. */
     onpress: ((server: number) => void) | undefined;
   }
-  let { lang, picture, onpress }: Props = $props();
+  let { lang, frame, onpress }: Props = $props();
 
   /** The picture's width and height, and the radii of the ring and of a server. */
   const SIZE = 460;
@@ -29,8 +29,8 @@
   const RIM = 48;
 
   const m = $derived(heroMessages(lang));
-  const pm = $derived(messages(lang));
-  const { servers, leader } = $derived(picture);
+  const pm = $derived(playerMessages(lang));
+  const { servers, leader } = $derived(frame);
   const count = $derived(servers.length);
   const places = $derived(
     Array.from({ length: count }, (_, i) => {
@@ -41,7 +41,7 @@
   const links = $derived(places.flatMap((_, to) => places.slice(0, to).map((_, from) => ({ from, to }))));
 
   /** Returns the place at a part of the way between two servers' rims. */
-  function along({ from, to }: Pick<Flight, 'from' | 'to'>, part: number): Place {
+  function along({ from, to }: Pick<InFlightMessage, 'from' | 'to'>, part: number): Point {
     const [a, b] = [places[from]!, places[to]!];
     const rim = RIM / Math.hypot(b.x - a.x, b.y - a.y);
     const share = rim + (1 - 2 * rim) * Math.max(0, part);
@@ -49,15 +49,15 @@
   }
 
   /** An entry in flight shows its command, as it does in a log. */
-  function gistOf({ from, method, body }: Flight): Gist | undefined {
+  function gistOf({ from, method, body }: InFlightMessage): MessageSummary | undefined {
     const sent = decodeRaftMessage(method, body);
     if (!sent?.entryTerms.length) return undefined;
     const last = servers[from]!.log[sent.index + sent.entryTerms.length - 1];
-    return { ...sent, yes: undefined, letter: last && showEntry(last.data) };
+    return { ...sent, accepted: undefined, letter: last && formatEntry(last.data) };
   }
 </script>
 
-<div class="ring t{termTone(servers[leader]?.term ?? 0)}" class:led={leader >= 0}>
+<div class="ring t{termColourIndex(servers[leader]?.term ?? 0)}" class:led={leader >= 0}>
   <div class="water"></div>
   <svg viewBox="{-SIZE / 2} {-SIZE / 2} {SIZE} {SIZE}" aria-hidden="true">
     {#each links as link (link)}
@@ -71,12 +71,12 @@
     {/each}
     {#each servers as node, i (i)}
       <g transform="translate({places[i]!.x} {places[i]!.y})">
-        <Server
+        <ServerIcon
           m={pm}
           {node}
           name="S{i}"
           radius={RADIUS}
-          timer={timerLeft(node, picture.t)}
+          timer={timerLeft(node, frame.t)}
           tallies={[]}
           simple
           note=""
@@ -84,16 +84,16 @@
         />
       </g>
     {/each}
-    {#each picture.flights as { flight, part } (flight.id)}
+    {#each frame.flights as { flight, part } (flight.id)}
       {@const [at, was] = [along(flight, part), along(flight, part - 0.25)]}
       <g transform="translate({at.x} {at.y})">
-        <Flying
+        <MessageIcon
           m={pm}
           {flight}
           client={false}
-          gist={gistOf(flight)}
+          summary={gistOf(flight)}
           trail={{ x: was.x - at.x, y: was.y - at.y }}
-          room={[SIZE, SIZE]}
+          edgeDistances={[SIZE, SIZE]}
         />
       </g>
     {/each}

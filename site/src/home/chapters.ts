@@ -1,9 +1,9 @@
 // The course in chapters. Each starts at the lesson or step of that name.
 
 import type { Lang } from '../base/lang.ts';
-import type { Progress } from '../lesson/progress.ts';
-import { finished, type Stop } from '../lesson/curriculum.ts';
-import { routeMessages } from './messages.ts';
+import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
+import type { CompletedIds } from '../lesson/progress.ts';
+import { curriculumMessages } from './messages.ts';
 
 const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang, string> }[] = [
   {
@@ -65,7 +65,7 @@ const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang,
 interface Row {
   /** Such as "Steps 1–9". */
   label: string;
-  stops: Stop[];
+  items: CourseItem[];
   /** How many of them are finished. */
   done: number;
   /** The first one that is open, or else the first one. */
@@ -79,18 +79,18 @@ interface Chapter {
 }
 
 /** Divides the route into chapters, and counts what is finished in each. */
-export function chaptersOf(route: Stop[], done: Progress, lang: Lang): Chapter[] {
-  const m = routeMessages(lang);
-  const over = finished(route, done);
-  const number = (s: Stop): number => s.step ?? Number.parseInt(s.name, 10);
-  const row = (stops: Stop[]): Row[] => {
-    const [first] = stops;
+export function groupIntoChapters(route: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
+  const m = curriculumMessages(lang);
+  const over = finishedItems(route, done);
+  const number = (s: CourseItem): number => s.exerciseNumber ?? Number.parseInt(s.name, 10);
+  const row = (items: CourseItem[]): Row[] => {
+    const [first] = items;
     if (!first) return [];
     const range = first.kind === 'lesson' ? m.lessons : m.steps;
-    const single = stops.length === 1 || first.kind === 'exam';
-    const open = stops.filter((s) => !over.has(s));
-    const label = single ? first.label : range(number(first), number(stops.at(-1)!));
-    return [{ label, stops, done: stops.length - open.length, href: (open[0] ?? first).href }];
+    const single = items.length === 1 || first.kind === 'exam';
+    const open = items.filter((s) => !over.has(s));
+    const label = single ? first.label : range(number(first), number(items.at(-1)!));
+    return [{ label, items, done: items.length - open.length, href: (open[0] ?? first).href }];
   };
   const starts = CHAPTERS.map((c) => route.findIndex((s) => s.name === c.from));
   return CHAPTERS.map((c, i) => {

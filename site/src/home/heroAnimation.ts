@@ -1,10 +1,10 @@
 // What happens in the cluster on the home page, and what is drawn of it.
-import { type Flight, leadersOf, type Model, type NodeState } from '../player/model.ts';
+import { type InFlightMessage, leadersOf, type Model, type NodeState } from '../player/model.ts';
 import { Role } from '../player/trace.ts';
 import type { HeroMessages } from './messages.ts';
 
 /** Leads to the first picture: logs with several terms, and a command in flight. */
-export const OPENING = `raftlab-cluster 1
+export const INITIAL_SCRIPT = `raftlab-cluster 1
 kind raft
 fromZero
 servers 5
@@ -24,32 +24,32 @@ until 1042000000
 `;
 
 /** The cluster at one moment. It is plain data, so that the build can hand it to the page. */
-export interface Picture {
+export interface Frame {
   /** Virtual ns. */
   t: number;
   servers: NodeState[];
   /** The leader of the newest term, or -1. */
   leader: number;
   /** `part` is how much of its way a message has covered, from 0 to 1. */
-  flights: { flight: Flight; part: number }[];
+  flights: { flight: InFlightMessage; part: number }[];
 }
 
 /** Returns the last moment of a run. */
-export function pictureOf(model: Model): Picture {
+export function lastFrame(model: Model): Frame {
   const t = model.end;
   const state = model.stateAfter(model.count);
   const flights = [...state.flights.values()].map((flight) => {
-    const arrives = model.fate(flight.id, t)?.t ?? t;
+    const arrives = model.nextDelivery(flight.id, t)?.t ?? t;
     return { flight, part: (t - flight.sent) / Math.max(1, arrives - flight.sent) };
   });
   return { t, servers: state.nodes, leader: leadersOf(state, model.servers)[0] ?? -1, flights };
 }
 
-const countUp = (p: Picture): number => p.servers.filter((s) => s.up).length;
-const hasMajority = (p: Picture): boolean => 2 * countUp(p) > p.servers.length;
+const countUp = (p: Frame): number => p.servers.filter((s) => s.up).length;
+const hasMajority = (p: Frame): boolean => 2 * countUp(p) > p.servers.length;
 
 /** Says in one sentence what a picture shows. */
-export function captionOf(m: HeroMessages, p: Picture): string {
+export function captionOf(m: HeroMessages, p: Frame): string {
   if (!hasMajority(p)) return m.noMajority;
   if (p.leader < 0) return p.servers.some((s) => s.up && s.role === Role.Candidate) ? m.election : m.noLeader;
   const up = countUp(p);
@@ -69,7 +69,7 @@ export class Autopilot {
   private due: number | undefined;
 
   /** Returns the action to do at this moment, if any. `onlyProposes` leaves the faults to the visitor. */
-  next(p: Picture, onlyProposes: boolean): string | undefined {
+  nextAction(p: Frame, onlyProposes: boolean): string | undefined {
     if (this.due === undefined || p.leader < 0 || !hasMajority(p)) this.due = p.t + PAUSE;
     if (p.t < this.due) return undefined;
 

@@ -12,7 +12,7 @@ function placeOf(path: string, hash: string): string {
 }
 
 /** Notes the place whenever the learner works on this page. `path` is its address without the language. */
-export function watchWork(path: string): void {
+export function trackLastLocation(path: string): void {
   const note = (e: Event): void => {
     const place = placeOf(path, location.hash);
     if (!place || !(e.target instanceof Element) || !e.target.closest(TOOLS)) return;
@@ -27,7 +27,7 @@ export function watchWork(path: string): void {
 }
 
 /** Returns the place that was noted last, or ''. */
-export function lastPlace(): string {
+export function loadLastLocation(): string {
   try {
     return localStorage.getItem(KEY) ?? '';
   } catch {

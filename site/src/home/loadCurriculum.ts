@@ -2,20 +2,20 @@
 import { getCollection } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
-import { clinicMessages } from '../clinic/messages.ts';
 import { CASES } from '../clinic/loadCases.ts';
-import { idsOf } from '../lesson/scenarios.ts';
-import type { Stop } from '../lesson/curriculum.ts';
-import { loadPath } from '../steps/load.ts';
-import { GOALS, PARTS } from '../workbench/labs.ts';
-import { routeMessages } from './messages.ts';
+import { clinicMessages } from '../clinic/messages.ts';
+import type { CourseItem } from '../lesson/curriculum.ts';
+import { requiredIds } from '../lesson/scenarios.ts';
+import { loadExercises } from '../steps/load.ts';
+import { LAB_PARTS, PART_TITLES } from '../workbench/labs.ts';
+import { curriculumMessages } from './messages.ts';
 
 /** Lessons and steps keep their order, and each step comes as soon as its lesson is over. */
-export async function loadRoute(lang: Lang): Promise<Stop[]> {
-  const t = routeMessages(lang);
-  const steps = [...(await loadPath(lang)).steps];
+export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
+  const t = curriculumMessages(lang);
+  const steps = [...(await loadExercises(lang)).steps];
   const lessons = (await getCollection('lessons', (l) => l.data.lang === lang)).map((l) => l.data);
-  const route: Stop[] = [];
+  const route: CourseItem[] = [];
   for (const l of lessons.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     route.push({
       kind: 'lesson',
@@ -23,18 +23,22 @@ export async function loadRoute(lang: Lang): Promise<Stop[]> {
       label: t.lesson(Number.parseInt(l.name, 10)),
       title: l.title,
       href: href(lang, `lessons/${l.name}/`),
-      ids: idsOf(l.lesson).map((id) => `${l.name}/${id}`),
+      ids: requiredIds(l.lesson).map((id) => `${l.name}/${id}`),
     });
     while (steps[0] && steps[0].lesson <= l.name) {
       const { name, number, title, exam } = steps.shift()!;
-      const at = (hash: string) => ({ name: hash, href: href(lang, `steps/#${hash}`), step: number });
+      const at = (hash: string) => ({
+        name: hash,
+        href: href(lang, `steps/#${hash}`),
+        exerciseNumber: number,
+      });
       route.push({ kind: 'step', ...at(name), label: t.step(number), title, ids: [`steps/${name}`] });
       if (exam.length > 0)
         route.push({
           kind: 'exam',
           ...at(`exam-${exam[0]}`),
           label: t.exam,
-          title: GOALS[exam[0]!]![lang],
+          title: PART_TITLES[exam[0]!]![lang],
           ids: exam.map((part) => `code/${part}`),
         });
     }
@@ -43,8 +47,14 @@ export async function loadRoute(lang: Lang): Promise<Stop[]> {
 }
 
 /** Returns the places to work that are off the route: the clinic's cases and the labs' parts. */
-export function otherStops(lang: Lang): Stop[] {
-  const stop = (kind: Stop['kind'], folder: string, name: string, label: string, title: string): Stop => ({
+export function listExtraItems(lang: Lang): CourseItem[] {
+  const stop = (
+    kind: CourseItem['kind'],
+    folder: string,
+    name: string,
+    label: string,
+    title: string,
+  ): CourseItem => ({
     kind,
     name,
     label,
@@ -54,8 +64,8 @@ export function otherStops(lang: Lang): Stop[] {
   });
   return [
     ...CASES.map(([name, c]) => stop('case', 'clinic', name, clinicMessages(lang).clinic, c.title[lang])),
-    ...Object.values(PARTS)
+    ...Object.values(LAB_PARTS)
       .flat()
-      .map((name) => stop('part', 'code', name, routeMessages(lang).lab, GOALS[name]![lang])),
+      .map((name) => stop('part', 'code', name, curriculumMessages(lang).lab, PART_TITLES[name]![lang])),
   ];
 }

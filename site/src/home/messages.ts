@@ -49,7 +49,7 @@ const zh: typeof en = {
   firstStep: (title) => `开始第 1 步：${title}`,
 };
 
-export const routeMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
+export const curriculumMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
 
 // Each caption fits into one line on a phone, so that the page below doesn't move.
 const heroEn = {

@@ -4,7 +4,7 @@
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import type { Page } from './pages.ts';
-  import { page } from './state.svelte.ts';
+  import { lessonState } from './state.svelte.ts';
 
   let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
 
@@ -13,7 +13,7 @@
   onMount(() => {
     ready = true;
   });
-  const open = $derived(pages.filter((p) => p.required.some((id) => !page.isDone(lesson, id))));
+  const open = $derived(pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))));
 </script>
 
 {#if ready && open.length === 0}

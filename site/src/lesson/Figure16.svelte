@@ -2,26 +2,26 @@
   // Figure 16 of the paper, computed in a worker while one waits.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { Cluster, NoWasmError } from '../cluster/api.ts';
-  import { benchMessages } from '../playground/messages.ts';
-  import { lessonMessages } from './messages.ts';
+  import { ClusterWorker, NoWasmError } from '../cluster/api.ts';
+  import { playgroundMessages } from '../playground/messages.ts';
   import {
-    curve,
-    figuresOf,
-    fits,
-    insert,
-    LONGEST,
-    limitOf,
-    MOST_SERIES,
-    PAPER,
+    CHART_MAX_MS,
+    canAddRange,
+    computeStatistics,
+    createSeries,
+    cumulativePath,
+    insertSorted,
+    MAX_SERIES,
+    PAPER_RESULTS,
     type Series,
-    series,
+    trialTimeoutMs,
   } from './electionTrials.ts';
+  import { lessonMessages } from './messages.ts';
 
   let { lang }: { lang: Lang } = $props();
   const m = $derived(lessonMessages(lang));
 
-  let all = $state.raw<Series[]>(PAPER.map((p) => series(p.min, p.max, false)));
+  let all = $state.raw<Series[]>(PAPER_RESULTS.map((p) => createSeries(p.min, p.max, false)));
   let ready = $state(false);
   let running = $state(false);
   let failure = $state('');
@@ -29,7 +29,7 @@
   let min = $state(300);
   let max = $state(600);
   let root: HTMLElement;
-  let cluster: Cluster | null = null;
+  let cluster: ClusterWorker | null = null;
 
   const COLOURS = [
     '#0072b2',
@@ -47,7 +47,7 @@
   const WIDTH = 640;
   const HEIGHT = 340;
   const BOX = { left: 50, right: 608, top: 14, bottom: 286 };
-  const SPAN = [50, LONGEST] as const;
+  const SPAN = [50, CHART_MAX_MS] as const;
   const TICKS = [100, 1000, 10_000, 100_000];
   const x = (ms: number): number =>
     BOX.left +
@@ -57,7 +57,7 @@
   const whole = (ms: number | null | undefined, limit = Infinity): string =>
     ms === null || ms === undefined ? '–' : ms >= limit ? `> ${limit}` : String(Math.round(ms));
 
-  const complete = $derived(all.every((s) => s.times.length >= s.want));
+  const complete = $derived(all.every((s) => s.times.length >= s.targetTrials));
 
   onMount(() => {
     ready = true;
@@ -84,15 +84,18 @@
     running = true;
     let shown = performance.now();
     try {
-      cluster ??= Cluster.start();
+      cluster ??= ClusterWorker.start();
       while (running) {
-        const open = all.filter((s) => s.times.length < s.want);
+        const open = all.filter((s) => s.times.length < s.targetTrials);
         if (open.length === 0) break;
         for (const s of open) {
           // One trial in a hundred of each range a round.
-          const until = Math.min(s.want, s.times.length + s.want / 100);
+          const until = Math.min(s.targetTrials, s.times.length + s.targetTrials / 100);
           while (running && s.times.length < until)
-            insert(s.times, await cluster.election(s.times.length + 1, s.min, s.max, limitOf(s)));
+            insertSorted(
+              s.times,
+              await cluster.election(s.times.length + 1, s.min, s.max, trialTimeoutMs(s)),
+            );
           if (performance.now() - shown > 250) {
             shown = performance.now();
             refresh();
@@ -102,8 +105,8 @@
     } catch (e) {
       failure =
         e instanceof NoWasmError
-          ? benchMessages(lang).noWasm
-          : benchMessages(lang).failed(e instanceof Error ? e.message : String(e));
+          ? playgroundMessages(lang).noWasm
+          : playgroundMessages(lang).failed(e instanceof Error ? e.message : String(e));
     }
     refresh();
     running = false;
@@ -111,9 +114,9 @@
 
   function add(): void {
     const [a, b] = [Math.round(Number(min)), Math.round(Number(max))];
-    refused = all.length >= MOST_SERIES ? m.tooManyRanges : fits(a, b, all) ? '' : m.badRange;
+    refused = all.length >= MAX_SERIES ? m.tooManyRanges : canAddRange(a, b, all) ? '' : m.badRange;
     if (refused) return;
-    all = [...all, series(a, b, true)];
+    all = [...all, createSeries(a, b, true)];
     void run();
   }
 </script>
@@ -141,7 +144,7 @@
     <text x={(BOX.left + BOX.right) / 2} y={HEIGHT - 12} text-anchor="middle">{m.withoutLeader}</text>
     {#each all as s, i (nameOf(s))}
       <path
-        d={curve(s.times, limitOf(s), x, y)}
+        d={cumulativePath(s.times, trialTimeoutMs(s), x, y)}
         fill="none"
         stroke={COLOURS[i % COLOURS.length]}
         stroke-width="2.4"
@@ -169,8 +172,8 @@
       </thead>
       <tbody>
         {#each all as s, i (nameOf(s))}
-          {@const f = figuresOf(s.times)}
-          {@const p = PAPER.find((q) => q.min === s.min && q.max === s.max)?.figures}
+          {@const f = computeStatistics(s.times)}
+          {@const p = PAPER_RESULTS.find((q) => q.min === s.min && q.max === s.max)?.figures}
           <tr>
             <th scope="row">
               <svg viewBox="0 0 30 8" width="30" height="8" aria-hidden="true">
@@ -185,7 +188,7 @@
                 />
               </svg>
               {nameOf(s)}
-              {#if s.own}
+              {#if s.isCustom}
                 <button
                   type="button"
                   class="small"
@@ -198,7 +201,7 @@
             </th>
             <td>{s.times.length}</td>
             {#each [f?.median, f?.p99, f?.largest] as ms, k (k)}
-              <td>{whole(ms, limitOf(s))}</td>
+              <td>{whole(ms, trialTimeoutMs(s))}</td>
             {/each}
             <td>{whole(p?.median)}</td>
             <td>{whole(p?.p99)}</td>

@@ -2,7 +2,7 @@
   // The switch for "Present".
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { lectures, setLectures } from './lectureMode.ts';
+  import { isLectureModeEnabled, setLectureMode } from './lectureMode.ts';
   import { lessonMessages } from './messages.ts';
 
   let { lang }: { lang: Lang } = $props();
@@ -10,7 +10,7 @@
   const m = $derived(lessonMessages(lang));
   let on = $state<boolean>();
   onMount(() => {
-    on = lectures();
+    on = isLectureModeEnabled();
   });
 </script>
 
@@ -19,7 +19,7 @@
     type="checkbox"
     checked={on}
     disabled={on === undefined}
-    onchange={(e) => setLectures(e.currentTarget.checked)}
+    onchange={(e) => setLectureMode(e.currentTarget.checked)}
   >
   {m.offerPresent}
 </label>

@@ -2,18 +2,18 @@
   // The lesson's live cluster. It belongs to the scene that is open.
   import { onMount, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type Bench from '../playground/InteractivePlayer.svelte';
-  import { benchMessages } from '../playground/messages.ts';
-  import { Drawings } from './nodeCards.ts';
-  import { controlFor, GO_BACK, READ_ON, TaskFocus } from './focus.ts';
-  import { type Lesson, offersOf } from './scenarios.ts';
-  import { inline } from './inlineMarkdown.ts';
-  import { lightUp } from './mentions.ts';
+  import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
+  import { playgroundMessages } from '../playground/messages.ts';
+  import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
+  import { renderInlineMarkdown } from './inlineMarkdown.ts';
+  import { highlightMentionedNodes } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
-  import { PARTS } from './presenter.ts';
+  import { NodeCards } from './nodeCards.ts';
+  import { BLOCK_SELECTOR } from './presenter.ts';
   import Subtitle from './Subtitle.svelte';
-  import { page } from './state.svelte.ts';
-  import { prefersStill } from './storyPlayer.svelte.ts';
+  import { type Lesson, quickActionsFor } from './scenarios.ts';
+  import { lessonState } from './state.svelte.ts';
+  import { prefersReducedMotion } from './storyPlayer.svelte.ts';
 
   interface Props {
     name: string;
@@ -25,45 +25,45 @@
   let { name, lesson, stories, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const bm = $derived(benchMessages(lang));
-  let View = $state.raw<typeof Bench | null>(null);
-  let bench: Bench | undefined = $state();
+  const bm = $derived(playgroundMessages(lang));
+  let View = $state.raw<typeof InteractivePlayer | null>(null);
+  let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
   let closed = $state('');
   let selected = $state(-1);
 
   const view = $derived(
-    ready ? (page.scenario?.view ?? (page.scenario?.logs ? 'logs' : undefined)) : undefined,
+    ready ? (lessonState.scenario?.view ?? (lessonState.scenario?.logs ? 'logs' : undefined)) : undefined,
   );
   /** The panel is open. The learner's choice lasts until a page asks for another view. */
   let details = $derived(view !== undefined && innerWidth >= 1200);
-  const narrating = $derived(ready && page.narrating);
+  const narrating = $derived(ready && lessonState.narrating);
 
   $effect.pre(() => {
-    const { session, scenario } = page;
+    const { session, scenario } = lessonState;
     if (!session) {
       selected = -1;
       return;
     }
     const draws = scenario?.draws;
-    const drawings = new Drawings(session.model, (t) => session.settings(t), lang);
+    const drawings = new NodeCards(session.model, (t) => session.settings(t), lang);
     session.model.card = (node, state, t) => (draws ? drawings.card(draws, node, state, t) : []);
   });
 
   $effect(() => {
-    const { session, story } = page;
-    if (!bench || !session) return;
-    untrack(() => story?.attach(session.model, (t) => bench?.pauseAt(t)));
+    const { session, story } = lessonState;
+    if (!player || !session) return;
+    untrack(() => story?.attach(session.model, (t) => player?.pauseAt(t)));
   });
 
   // A story waits for a learner who opens a server's menu, or who starts the player.
   $effect(() => {
-    if (selected >= 0 || page.plays) untrack(() => page.story?.pause());
+    if (selected >= 0 || lessonState.playing) untrack(() => lessonState.story?.pause());
   });
 
   onMount(() => {
-    page.open(name, lesson);
-    page.stage = { undo: async () => bench?.undo(), pauseAt: (t) => bench?.pauseAt(t) };
+    lessonState.open(name, lesson);
+    lessonState.playerControls = { undo: async () => player?.undo(), pauseAt: (t) => player?.pauseAt(t) };
     ready = true;
     void import('../playground/InteractivePlayer.svelte').then((module) => (View = module.default));
   });
@@ -71,7 +71,7 @@
   /** Goes to what follows the task in the text, or else to the next scene. */
   function readOn(task: string): void {
     closed = task;
-    const parts = [...document.querySelectorAll<HTMLElement>(PARTS)];
+    const parts = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
     const after = parts[parts.findIndex((part) => part.dataset['task'] === task) + 1];
     if (!after) {
       document.querySelector<HTMLElement>('.scenes .next')?.click();
@@ -79,32 +79,45 @@
     }
     after.tabIndex = -1;
     after.focus({ preventScroll: true });
-    after.scrollIntoView({ behavior: prefersStill() ? 'auto' : 'smooth', block: 'start' });
+    after.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
   /** Where the lesson's tasks let servers time out, so do its other pages. */
   const timeOuts = $derived(
     lesson.tasks
-      .flatMap(offersOf)
+      .flatMap(quickActionsFor)
       .filter((line) => line === 'timeOut *')
       .slice(0, 1),
   );
-  const won = $derived(ready && page.won && page.task && page.task.id !== closed ? page.task : null);
+  const won = $derived(
+    ready && lessonState.goalReached && lessonState.task && lessonState.task.id !== closed
+      ? lessonState.task
+      : null,
+  );
   $effect(() => {
-    if (!page.won) closed = '';
+    if (!lessonState.goalReached) closed = '';
   });
 
   const focus = new TaskFocus();
   /** The selector of the control that the task needs next, or ''. */
   const needed = $derived.by(() => {
-    if (won) return READ_ON;
-    if (!ready || !page.session || !page.started || page.showing || !page.begun(page.task)) return '';
-    if (page.setback?.final) return GO_BACK;
-    return page.asked && controlFor(page.asked);
+    if (won) return READ_ON_SELECTOR;
+    if (
+      !ready ||
+      !lessonState.session ||
+      !lessonState.started ||
+      lessonState.showingSolution ||
+      !lessonState.isUnlocked(lessonState.task)
+    )
+      return '';
+    if (lessonState.mistake?.final) return GO_BACK_SELECTOR;
+    return lessonState.acceptedAction && selectorForAction(lessonState.acceptedAction);
   });
 
   /** How many of the checklist's actions are ticked. */
-  const acted = $derived(page.task?.goal.steps.slice(0, page.steps).filter((s) => s.do).length ?? 0);
+  const acted = $derived(
+    lessonState.task?.goal.steps.slice(0, lessonState.completedSubgoals).filter((s) => s.do).length ?? 0,
+  );
   // After such an action, the server's menu would only hide what follows.
   $effect(() => {
     if (acted === 0) return;
@@ -116,18 +129,18 @@
   });
 
   $effect(() => {
-    void page.next; // "Show the next action" leads there, too
+    void lessonState.suggestedAction; // "Show the next action" leads there, too
     if (needed) focus.moveTo(needed);
     return () => focus.cancel();
   });
 </script>
 
 <svelte:window onkeydowncapture={(e) => focus.onKey(e)} onpointerdowncapture={() => focus.onPointer()} />
-<svelte:document onpointerover={lightUp} onfocusin={lightUp} />
+<svelte:document onpointerover={highlightMentionedNodes} onfocusin={highlightMentionedNodes} />
 
 {#snippet subtitle()}
-  {#if page.story}
-    <Subtitle story={page.story} sentences={stories[page.story.name]!} {lang} />
+  {#if lessonState.story}
+    <Subtitle story={lessonState.story} sentences={stories[lessonState.story.name]!} {lang} />
   {/if}
 {/snippet}
 
@@ -136,14 +149,14 @@
     <div class="won" role="status">
       <div>
         <h2>{won.won.title[lang]}</h2>
-        <p>{@html inline(won.won.text[lang])}</p>
+        <p>{@html renderInlineMarkdown(won.won.text[lang])}</p>
       </div>
       <button type="button" class="main" onclick={() => readOn(won.id)}>{m.readOn}</button>
     </div>
   {/if}
 {/snippet}
 
-{#snippet before()}
+{#snippet leadingTools()}
   <button type="button" aria-pressed={details} onclick={() => (details = !details)}>{m.logs}</button>
 {/snippet}
 
@@ -151,35 +164,39 @@
   class="lesson-stage not-content"
   class:narrating
   class:calm={lesson.calm}
-  class:plain={ready && page.plain}
+  class:plain={ready && lessonState.minimalControls}
   role="group"
   aria-label={m.cluster}
   data-pagefind-ignore
-  data-cluster={ready && page.session && View ? 'on' : undefined}
-  data-of={ready ? (page.task?.id ?? '') : undefined}
+  data-cluster={ready && lessonState.session && View ? 'on' : undefined}
+  data-of={ready ? (lessonState.task?.id ?? '') : undefined}
 >
-  {#if ready && page.failure !== ''}
-    <p class="notice" role="alert">{page.failure === 'no-wasm' ? bm.noWasm : bm.failed(page.failure)}</p>
-  {:else if ready && page.session && View}
-    {#key page.session}
+  {#if ready && lessonState.clusterError !== ''}
+    <p class="notice" role="alert">
+      {lessonState.clusterError === 'no-wasm' ? bm.noWasm : bm.failed(lessonState.clusterError)}
+    </p>
+  {:else if ready && lessonState.session && View}
+    {#key lessonState.session}
       <View
-        bind:this={bench}
-        session={page.session}
-        onact={() => page.onAction()}
+        bind:this={player}
+        session={lessonState.session}
+        onact={() => lessonState.onAction()}
         {lang}
-        details={details && !page.plain}
-        {before}
+        details={details && !lessonState.minimalControls}
+        {leadingTools}
         view={view ?? 'logs'}
-        plain={page.plain}
-        begin={page.story && page.story.time < page.story.end ? page.story.time : undefined}
+        minimalControls={lessonState.minimalControls}
+        startTime={lessonState.story && lessonState.story.time < lessonState.story.end
+          ? lessonState.story.time
+          : undefined}
         bind:selected
-        next={page.next}
-        until={Math.min(page.until, page.waiting?.end ?? Infinity)}
-        hurries={page.helping || page.waiting !== null}
-        offers={page.task ? offersOf(page.task) : timeOuts}
-        news={narrating ? subtitle : won && !page.past ? success : undefined}
-        bind:playing={page.plays}
-        onshow={(at, time) => page.see(at, time)}
+        suggestedAction={lessonState.suggestedAction}
+        until={Math.min(lessonState.pauseTime, lessonState.waitProgress?.end ?? Infinity)}
+        fastForward={lessonState.helpRequested || lessonState.waitProgress !== null}
+        quickActions={lessonState.task ? quickActionsFor(lessonState.task) : timeOuts}
+        customCaption={narrating ? subtitle : won && !lessonState.viewingBeforeGoal ? success : undefined}
+        bind:playing={lessonState.playing}
+        onplayhead={(at, time) => lessonState.setPlayhead(at, time)}
       />
     {/key}
   {:else}

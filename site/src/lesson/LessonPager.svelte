@@ -3,43 +3,43 @@
   // Without JavaScript all sections stand one below the other.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { lectures } from './lectureMode.ts';
+  import { isLectureModeEnabled } from './lectureMode.ts';
   import { lessonMessages } from './messages.ts';
-  import NotKept from './StorageWarning.svelte';
-  import { type Page, pageAt } from './pages.ts';
-  import { PARTS, Presenter } from './presenter.ts';
-  import { page } from './state.svelte.ts';
+  import { findPageByHash, type Page } from './pages.ts';
+  import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
+  import StorageWarning from './StorageWarning.svelte';
+  import { lessonState } from './state.svelte.ts';
 
   interface Props {
     lang: Lang;
     lesson: string;
-    scenes: Page[];
+    pages: Page[];
     /** The pages before and after this lesson. */
-    before: string;
-    after: string;
+    previousHref: string;
+    nextHref: string;
     /** The text of the link to the page after it. */
-    onward: string;
+    nextLabel: string;
   }
-  let { lang, lesson, scenes, before, after, onward }: Props = $props();
+  let { lang, lesson, pages, previousHref, nextHref, nextLabel }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
   let open = $state(0);
   /** The pages that the learner has read to their end during this visit. */
   let read = $state<boolean[]>([]);
-  const all = $derived(scenes.flatMap((s) => s.required));
-  const done = $derived(ready ? all.filter((id) => page.isDone(lesson, id)).length : 0);
+  const all = $derived(pages.flatMap((s) => s.required));
+  const done = $derived(ready ? all.filter((id) => lessonState.isDone(lesson, id)).length : 0);
 
-  const address = (i: number): string => `#scene-${scenes[i]!.anchors[0]}`;
-  const telling = $derived(ready && page.story !== null && !page.story.told);
+  const address = (i: number): string => `#scene-${pages[i]!.anchors[0]}`;
+  const telling = $derived(ready && lessonState.story !== null && !lessonState.story.finished);
 
   /** A page with nothing to solve is done once it is read, or once the learner has got past it. */
   function isDone(i: number): boolean {
     if (!ready) return false;
-    const solved = (id: string): boolean => page.isDone(lesson, id);
-    const ids = [...scenes[i]!.tasks, ...scenes[i]!.questions];
+    const solved = (id: string): boolean => lessonState.isDone(lesson, id);
+    const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
-    return read[i] === true || done === all.length || scenes.slice(i).some((s) => s.required.some(solved));
+    return read[i] === true || done === all.length || pages.slice(i).some((s) => s.required.some(solved));
   }
 
   function show(i: number, atTask = false): void {
@@ -49,7 +49,7 @@
     const sections = document.querySelectorAll<HTMLElement>('[data-scene]');
     for (const [k, s] of sections.entries()) s.classList.toggle('open', k === i);
     sections[i]?.parentElement?.scrollTo(0, 0);
-    void page.turnTo(scenes[i]!, atTask);
+    void lessonState.openPage(pages[i]!, atTask);
   }
 
   /** Selects what the page still asks of the learner. A challenge is optional. */
@@ -58,10 +58,18 @@
   const pointedOut = new Set<Element>();
   /** The one at which "Next" has just stopped. */
   let reminder = $state.raw<HTMLElement | null>(null);
-  const sentence = $derived(page.story?.current);
+  const sentence = $derived(lessonState.story?.current);
   $effect(() => {
     // Any answer or action ends the reminder.
-    void [done, sentence, page.expected, page.steps, page.watched, page.skipped, page.rewound];
+    void [
+      done,
+      sentence,
+      lessonState.predictions,
+      lessonState.completedSubgoals,
+      lessonState.watchedTasks,
+      lessonState.skippedTasks,
+      lessonState.rewound,
+    ];
     reminder = null;
   });
 
@@ -79,7 +87,7 @@
 
     // The text after a task explains its result, so skipping the task leads to that text.
     if (skipped?.matches('.task:not([data-over])')) {
-      const parts = [...document.querySelectorAll<HTMLElement>(PARTS)];
+      const parts = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
       const following = parts[parts.indexOf(skipped) + 1];
       skipped.querySelector<HTMLElement>('.skip')?.click();
       if (following) {
@@ -94,23 +102,23 @@
       (part) =>
         part.offsetParent !== null && (part.matches('.task') || !pointedOut.has(part)) && part !== skipped,
     );
-    if (unanswered && !page.story?.replays) {
+    if (unanswered && !lessonState.story?.isReplaying) {
       pointedOut.add(unanswered);
       reminder = unanswered;
       void reveal(unanswered);
       return true;
     }
 
-    if (page.tell()) return true;
+    if (lessonState.advanceStory()) return true;
     read[open] = true;
     return turn(1);
   }
 
   /** Goes back by a sentence or a page. Returns false at the beginning of the lesson. */
-  const back = (): boolean => page.story?.back() || turn(-1);
+  const back = (): boolean => lessonState.story?.back() || turn(-1);
 
   function turn(by: 1 | -1, atTask = false): boolean {
-    if (!scenes[open + by]) return false;
+    if (!pages[open + by]) return false;
     go(open + by, atTask);
     return true;
   }
@@ -119,7 +127,11 @@
   let below = $state<Element>();
   $effect(() => {
     below = undefined;
-    const task = ready && !page.won && !telling && document.querySelector(`[data-task="${page.task?.id}"]`);
+    const task =
+      ready &&
+      !lessonState.goalReached &&
+      !telling &&
+      document.querySelector(`[data-task="${lessonState.task?.id}"]`);
     if (!task) return;
     const watch = new IntersectionObserver(
       (all) => {
@@ -148,10 +160,11 @@
 
   function present(): void {
     presenter = new Presenter({
-      solve: (id) => void page.begin(page.lesson!.tasks.find((t) => t.id === id)!, true),
-      tell: (by) => (by > 0 ? page.tell() : (page.story?.back() ?? false)),
+      showSolution: (id) =>
+        void lessonState.restartTask(lessonState.lesson!.tasks.find((t) => t.id === id)!, true),
+      moveStory: (by) => (by > 0 ? lessonState.advanceStory() : (lessonState.story?.back() ?? false)),
       // Going back leads to the end of a page, which is after its story.
-      turn: (by) => turn(by, by < 0),
+      turnPage: (by) => turn(by, by < 0),
     });
     (document.activeElement as HTMLElement | null)?.blur();
   }
@@ -181,7 +194,7 @@
 
   /** Returns the page that the address names, or -1. The search links to a page's heading. */
   function linkedPage(): number {
-    const named = pageAt(scenes, location.hash);
+    const named = findPageByHash(pages, location.hash);
     if (named >= 0) return named;
 
     const isLinked = (heading: Element): boolean => `#${encodeURI(heading.id)}` === location.hash;
@@ -191,11 +204,11 @@
 
   function fromAddress(): void {
     const n = linkedPage();
-    const stopped = scenes.findIndex((s) => s.required.some((id) => !page.isDone(lesson, id)));
-    const begun = all.some((id) => page.isDone(lesson, id));
+    const stopped = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
+    const begun = all.some((id) => lessonState.isDone(lesson, id));
     show(
-      scenes[n] ? n : begun ? Math.max(0, stopped) : 0,
-      scenes[n]?.tasks.some((id) => location.hash === `#task-${id}`),
+      pages[n] ? n : begun ? Math.max(0, stopped) : 0,
+      pages[n]?.tasks.some((id) => location.hash === `#task-${id}`),
     );
   }
 
@@ -207,7 +220,7 @@
   }
 
   onMount(() => {
-    const forget = page.recall();
+    const forget = lessonState.watchProgress();
     ready = true;
     fromAddress();
     addEventListener('hashchange', followLink);
@@ -232,7 +245,7 @@
   </p>
   <a
     class="step"
-    href={open > 0 ? address(open - 1) : before}
+    href={open > 0 ? address(open - 1) : previousHref}
     onclick={(e) => {
       if (back()) e.preventDefault();
     }}
@@ -240,7 +253,7 @@
     ← <span>{m.back}</span>
   </a>
   <ol>
-    {#each scenes as s, i (i)}
+    {#each pages as s, i (i)}
       <li>
         <a
           href={address(i)}
@@ -261,18 +274,18 @@
   <a
     class="step next"
     class:now={telling && !reminder}
-    href={open < scenes.length - 1 ? address(open + 1) : after}
+    href={open < pages.length - 1 ? address(open + 1) : nextHref}
     onclick={(e) => {
       if (next()) e.preventDefault();
     }}
   >
-    <span>{reminder ? m.skip : open < scenes.length - 1 ? m.next : onward}</span> →
+    <span>{reminder ? m.skip : open < pages.length - 1 ? m.next : nextLabel}</span> →
   </a>
   <p class="lecture">
-    {#if ready && lectures()}
+    {#if ready && isLectureModeEnabled()}
       <button type="button" title={m.presentTitle} onclick={present}>{m.present}</button>
     {/if}
-    {#if open === scenes.length - 1}
+    {#if open === pages.length - 1}
       <button type="button" onclick={() => print()}>{m.print}</button>
     {/if}
     {#if below}
@@ -281,5 +294,5 @@
       </button>
     {/if}
   </p>
-  <NotKept {lang} />
+  <StorageWarning {lang} />
 </nav>

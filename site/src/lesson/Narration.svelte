@@ -2,10 +2,10 @@
   // The sentences of a story. They appear one by one, and a click plays one again.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { rich } from './mentions.ts';
+  import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
-  import { page } from './state.svelte.ts';
+  import { lessonState } from './state.svelte.ts';
 
   interface Props {
     /** The name of the story's script. */
@@ -21,16 +21,16 @@
     ready = true;
   });
 
-  const story = $derived(ready && page.story?.name === name ? page.story : null);
+  const story = $derived(ready && lessonState.story?.name === name ? lessonState.story : null);
   // If the cluster has failed, or belongs to a later task, the story is plain text.
-  const told = $derived(story ? story.told : ready && page.opened);
-  const revealed = $derived(story?.revealed ?? (told ? sentences.length : 1));
+  const told = $derived(story ? story.finished : ready && lessonState.opened);
+  const revealed = $derived(story?.revealedCount ?? (told ? sentences.length : 1));
   const current = $derived(story?.current ?? -1);
-  const heard = $derived(story?.heard ?? 0);
+  const heard = $derived(story?.playedCount ?? 0);
 
   let box: HTMLElement;
   $effect(() => {
-    if (current < 0 || !story?.moved) return;
+    if (current < 0 || !story?.hasNavigated) return;
     const ended = heard === sentences.length && current === heard - 1;
     void tick().then(() => {
       const following = ended ? box.parentElement!.nextElementSibling : null;
@@ -40,14 +40,14 @@
   });
 
   function predict(sentence: number, choice: number): void {
-    story!.expected[sentence] = choice;
-    story!.tell(sentence);
+    story!.predictions[sentence] = choice;
+    story!.playSentence(sentence);
   }
 
   // The buttons for these two go away, and the focus would be lost with them.
   function resume(): void {
     box.focus({ preventScroll: true });
-    void page.resumeStory();
+    void lessonState.resumeStory();
   }
 
   function skip(): void {
@@ -66,16 +66,16 @@
 >
   <ol>
     {#each sentences as text, i (i)}
-      {@const prediction = i <= heard && !story?.takenOver ? story?.sentences[i]?.expect : undefined}
+      {@const prediction = i <= heard && !story?.interrupted ? story?.sentences[i]?.expect : undefined}
       <li class:untold={i >= revealed && !prediction}>
         {#if prediction}
-          {@const chosen = story?.expected[i]}
+          {@const chosen = story?.predictions[i]}
           <Prediction
             {prediction}
             {lang}
             {chosen}
             seed="{name}-{i}"
-            over={i < (chosen === undefined ? revealed : heard)}
+            revealed={i < (chosen === undefined ? revealed : heard)}
             onchoose={(choice) => predict(i, choice)}
           />
         {/if}
@@ -84,14 +84,14 @@
           class="sentence"
           class:untold={i >= revealed}
           aria-current={i === current ? 'step' : undefined}
-          onclick={() => story?.tell(i)}
+          onclick={() => story?.playSentence(i)}
         >
-          {@html rich(text)}
+          {@html renderRichText(text)}
         </button>
       </li>
     {/each}
   </ol>
-  {#if story?.takenOver}
+  {#if story?.interrupted}
     <p class="aside" role="status">
       {m.takenOver}
       <button type="button" onclick={resume}>{m.resumeStory}</button>

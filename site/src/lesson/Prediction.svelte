@@ -1,10 +1,10 @@
 <script lang="ts">
   // Asks what will happen, and later compares the answer with what has happened.
   import type { Lang } from '../base/lang.ts';
-  import { rich } from './mentions.ts';
+  import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import type { Prediction } from './schema.ts';
-  import { shuffled } from './shuffle.ts';
+  import { shuffledIndexes } from './shuffle.ts';
 
   interface Props {
     prediction: Prediction;
@@ -13,11 +13,11 @@
     lang: Lang;
     chosen: number | undefined;
     /** The learner has seen the result. */
-    over: boolean;
+    revealed: boolean;
     disabled?: boolean;
     onchoose: (choice: number) => void;
   }
-  let { prediction, seed, lang, chosen, over, disabled = false, onchoose }: Props = $props();
+  let { prediction, seed, lang, chosen, revealed, disabled = false, onchoose }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
   const { prompt, choices } = $derived(prediction);
@@ -32,25 +32,25 @@
 </script>
 
 <div class="prediction" tabindex="-1" bind:this={box}>
-  {#if !own && !over}
+  {#if !own && !revealed}
     <fieldset>
-      <legend>{@html rich(prompt[lang])}</legend>
-      {#each shuffled(choices.length, seed) as i (i)}
+      <legend>{@html renderRichText(prompt[lang])}</legend>
+      {#each shuffledIndexes(choices.length, seed) as i (i)}
         <button type="button" class="choice" {disabled} onclick={() => choose(i)}>
-          {@html rich(choices[i]!.text[lang])}
+          {@html renderRichText(choices[i]!.text[lang])}
         </button>
       {/each}
     </fieldset>
   {:else}
     <p class="expected" aria-live="polite">
-      {@html rich(prompt[lang])}
+      {@html renderRichText(prompt[lang])}
       {#if own}
-        <br><b>{m.youExpect}</b> {@html rich(own.text[lang])}
+        <br><b>{m.youExpect}</b> {@html renderRichText(own.text[lang])}
       {/if}
-      {#if over && own?.correct}
+      {#if revealed && own?.correct}
         <br><b>{m.asExpected}</b>
-      {:else if over}
-        <br><b>{m.inFact}</b> {@html rich(choices.find((c) => c.correct)!.text[lang])}
+      {:else if revealed}
+        <br><b>{m.inFact}</b> {@html renderRichText(choices.find((c) => c.correct)!.text[lang])}
       {/if}
     </p>
   {/if}

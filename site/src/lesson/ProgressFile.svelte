@@ -3,9 +3,9 @@
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
-  import NotKept from './StorageWarning.svelte';
   import { decodeProgress, encodeProgress, ProgressError } from './progress.ts';
-  import { page } from './state.svelte.ts';
+  import StorageWarning from './StorageWarning.svelte';
+  import { lessonState } from './state.svelte.ts';
 
   let { lang }: { lang: Lang } = $props();
 
@@ -16,11 +16,13 @@
   let input: HTMLInputElement;
   onMount(() => {
     ready = true;
-    return page.recall();
+    return lessonState.watchProgress();
   });
 
   function save(): void {
-    const url = URL.createObjectURL(new Blob([encodeProgress(page.all)], { type: 'application/json' }));
+    const url = URL.createObjectURL(
+      new Blob([encodeProgress(lessonState.progressData)], { type: 'application/json' }),
+    );
     const a = document.createElement('a');
     a.href = url;
     a.download = 'raftlab-progress.json';
@@ -34,7 +36,7 @@
     bad = true;
     try {
       // One byte too many is enough for decodeProgress to refuse it.
-      const n = page.learn(decodeProgress(await file.slice(0, 400_001).text()));
+      const n = lessonState.mergeProgress(decodeProgress(await file.slice(0, 400_001).text()));
       said = m.imported(n);
       bad = false;
     } catch (e) {
@@ -53,7 +55,7 @@
 
 <div class="prose" data-keep data-ready={ready || undefined}>
   <p>{m.keptHere}</p>
-  <NotKept {lang} />
+  <StorageWarning {lang} />
   <div class="row">
     <button type="button" class="btn" disabled={!ready} onclick={save}>{m.export}</button>
     <button type="button" class="btn" disabled={!ready} onclick={() => input.click()}>{m.import}</button>

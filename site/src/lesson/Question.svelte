@@ -2,11 +2,11 @@
   // One question: choices, and why each is right or wrong once it is picked.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Question } from './scenarios.ts';
-  import { inline } from './inlineMarkdown.ts';
+  import { renderInlineMarkdown } from './inlineMarkdown.ts';
   import { lessonMessages } from './messages.ts';
-  import { shuffled } from './shuffle.ts';
-  import { page } from './state.svelte.ts';
+  import type { Question } from './scenarios.ts';
+  import { shuffledIndexes } from './shuffle.ts';
+  import { lessonState } from './state.svelte.ts';
 
   interface Props {
     /** The lesson's name. */
@@ -14,24 +14,26 @@
     question: Question;
     lang: Lang;
     /** The choices are moments of a run: they stay in order, and one right answer is enough. */
-    moments?: boolean;
+    choicesAreEvents?: boolean;
     /** The question was answered before and comes back. */
-    again?: boolean;
+    isReview?: boolean;
     /** Called for each answer, with the choice that was picked last. */
     onanswer?: (right: boolean, choice: number) => void;
   }
-  let { lesson, question, lang, moments = false, again = false, onanswer }: Props = $props();
+  let { lesson, question, lang, choicesAreEvents = false, isReview = false, onanswer }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const several = $derived(!moments && question.choices.filter((c) => c.correct).length > 1);
+  const several = $derived(!choicesAreEvents && question.choices.filter((c) => c.correct).length > 1);
   const order = $derived(
-    moments ? question.choices.map((_, i) => i) : shuffled(question.choices.length, question.id),
+    choicesAreEvents
+      ? question.choices.map((_, i) => i)
+      : shuffledIndexes(question.choices.length, question.id),
   );
   let ready = $state(false);
   onMount(() => {
     ready = true;
   });
-  const done = $derived(ready && !again && page.isDone(lesson, question.id));
+  const done = $derived(ready && !isReview && lessonState.isDone(lesson, question.id));
   let picked = $state<boolean[]>([]);
   /** What was picked when it was checked last; null: not yet, or changed since. */
   let checked = $state<boolean[] | null>(null);
@@ -41,7 +43,7 @@
   const verdict = $derived.by(() => {
     if (!checked) return '';
     const wrong = question.choices.some((c, i) => checked![i] && !c.correct);
-    const missing = !moments && question.choices.some((c, i) => !checked![i] && c.correct);
+    const missing = !choicesAreEvents && question.choices.some((c, i) => !checked![i] && c.correct);
     if (!wrong && !missing) return m.right;
     if (!several) return m.wrong;
     return wrong ? m.mixed : m.partly;
@@ -61,7 +63,7 @@
     if (nothing) return;
     checked = question.choices.map((_, i) => picked[i] ?? false);
     const right = verdict === m.right;
-    if (right && !again) page.finish(lesson, question.id);
+    if (right && !isReview) lessonState.markDone(lesson, question.id);
     onanswer?.(right, last);
   }
 </script>
@@ -82,7 +84,7 @@
     }}
   >
     <fieldset>
-      <legend id="question-{question.id}">{@html inline(question.prompt[lang])}</legend>
+      <legend id="question-{question.id}">{@html renderInlineMarkdown(question.prompt[lang])}</legend>
       {#if several}
         <p class="quiet">{m.pickAll}</p>
       {/if}
@@ -102,11 +104,12 @@
               checked={picked[i] ?? false}
               onchange={(e) => pick(i, e.currentTarget.checked)}
             >
-            <span>{@html inline(c.text[lang])}</span>
+            <span>{@html renderInlineMarkdown(c.text[lang])}</span>
           </label>
           {#if checked?.[i]}
             <p class="why">
-              <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span> {@html inline(c.why[lang])}
+              <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
+              {@html renderInlineMarkdown(c.why[lang])}
             </p>
           {/if}
         </div>

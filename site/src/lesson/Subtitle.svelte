@@ -2,12 +2,12 @@
   // A story's current sentence, below the cluster. It replaces the player's caption and timeline.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { rich } from './mentions.ts';
+  import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
-  import { page } from './state.svelte.ts';
-  import type { Story } from './storyPlayer.svelte.ts';
+  import { lessonState } from './state.svelte.ts';
+  import type { StoryPlayer } from './storyPlayer.svelte.ts';
 
-  let { story, sentences, lang }: { story: Story; sentences: string[]; lang: Lang } = $props();
+  let { story, sentences, lang }: { story: StoryPlayer; sentences: string[]; lang: Lang } = $props();
 
   const PAUSE = 'M7 5v10M13 5v10';
   const PLAY = 'M6.5 4.5v11l9-5.5z';
@@ -16,14 +16,14 @@
   const m = $derived(lessonMessages(lang));
   const control = $derived.by(() => {
     if (story.playing) return { label: m.pauseStory, icon: PAUSE, press: () => story.pause() };
-    if (!story.rests) return { label: m.playStory, icon: PLAY, press: () => story.play() };
-    if (story.time === story.end && !page.task) return { label: m.runOn, icon: PLAY, press: runOn };
-    return { label: m.replay, icon: REPLAY, press: () => story.tell(story.current) };
+    if (!story.atSentenceEnd) return { label: m.playStory, icon: PLAY, press: () => story.play() };
+    if (story.time === story.end && !lessonState.task) return { label: m.runOn, icon: PLAY, press: runOn };
+    return { label: m.replay, icon: REPLAY, press: () => story.playSentence(story.current) };
   });
 
   /** The player's controls replace the subtitle, and its "Pause" takes over the focus. */
   async function runOn(): Promise<void> {
-    page.start();
+    lessonState.start();
     await tick();
     document.querySelector<HTMLElement>('.lesson-stage .transport .play')?.focus();
   }
@@ -33,5 +33,5 @@
   <button type="button" title={control.label} aria-label={control.label} onclick={() => control.press()}>
     <svg viewBox="0 0 20 20" aria-hidden="true"><path d={control.icon} /></svg>
   </button>
-  <p aria-live="polite" aria-atomic="true">{@html rich(sentences[story.current] ?? '')}</p>
+  <p aria-live="polite" aria-atomic="true">{@html renderRichText(sentences[story.current] ?? '')}</p>
 </div>

@@ -3,14 +3,14 @@
   // has only its goal. What comes after the task in the text appears once it is solved or watched.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { benchMessages, plainAction } from '../playground/messages.ts';
-  import type { Task } from './scenarios.ts';
-  import { rich } from './mentions.ts';
+  import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
+  import { scoreReferenceSolution } from './challengeScore.ts';
+  import { explainMistake } from './explainMistake.ts';
+  import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
-  import { ourSolution } from './challengeScore.ts';
-  import { explain } from './explainMistake.ts';
-  import { page } from './state.svelte.ts';
+  import type { Task } from './scenarios.ts';
+  import { lessonState } from './state.svelte.ts';
 
   interface Props {
     /** The lesson's name. */
@@ -21,46 +21,48 @@
   let { lesson, task, lang }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const bm = $derived(benchMessages(lang));
+  const bm = $derived(playgroundMessages(lang));
   let ready = $state(false);
   onMount(() => {
     ready = true;
   });
-  const mine = $derived(ready && page.task?.id === task.id);
-  const done = $derived(ready && page.isDone(lesson, task.id));
-  const over = $derived(done || (ready && page.watched.has(task.id)));
-  const skipped = $derived(ready && page.skipped.has(task.id));
-  const expected = $derived(ready ? page.expected.get(task.id) : undefined);
-  const begun = $derived(expected !== undefined || over || !task.expect || !ready);
-  const steps = $derived(mine ? page.steps : done ? task.goal.steps.length : 0);
-  const helped = $derived(ready && page.helped.has(task.id));
+  const mine = $derived(ready && lessonState.task?.id === task.id);
+  const done = $derived(ready && lessonState.isDone(lesson, task.id));
+  const revealed = $derived(done || (ready && lessonState.watchedTasks.has(task.id)));
+  const skipped = $derived(ready && lessonState.skippedTasks.has(task.id));
+  const expected = $derived(ready ? lessonState.predictions.get(task.id) : undefined);
+  const begun = $derived(expected !== undefined || revealed || !task.expect || !ready);
+  const steps = $derived(mine ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
+  const helped = $derived(ready && lessonState.helpedTasks.has(task.id));
   /** The learner's actions, and ours. */
-  const own = $derived(ready ? page.solved.get(task.id) : undefined);
-  const ours = $derived(ourSolution(task));
+  const own = $derived(ready ? lessonState.solutions.get(task.id) : undefined);
+  const ours = $derived(scoreReferenceSolution(task));
   const count = $derived(m.counts[task.counts ?? 'action']);
   /** Its cluster is on the stage, and still waits. */
-  const fresh = $derived(mine && !page.started && !page.plays);
+  const fresh = $derived(mine && !lessonState.started && !lessonState.playing);
 
   /** The learner has solved something after lesson 0, whose stage has no gestures to explain. */
-  const knowsStage = $derived([...page.done].some((id) => Number.parseInt(id, 10) > 0));
+  const knowsStage = $derived([...lessonState.done].some((id) => Number.parseInt(id, 10) > 0));
 
-  const setback = $derived(mine && !page.showing && !page.won ? page.setback : null);
-  const explanation = $derived(setback ? explain(setback, task.goal.steps[steps]!, lang) : '');
+  const mistake = $derived(
+    mine && !lessonState.showingSolution && !lessonState.goalReached ? lessonState.mistake : null,
+  );
+  const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[steps]!, lang) : '');
 
   let box: HTMLElement;
   // On a phone, only a few lines of the text are in view.
   $effect(() => {
-    if (explanation || (mine && steps > 0 && !page.showing))
+    if (explanation || (mine && steps > 0 && !lessonState.showingSolution))
       (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
   });
 
   function skip(): void {
-    page.skipped = new Set(page.skipped).add(task.id);
+    lessonState.skippedTasks = new Set(lessonState.skippedTasks).add(task.id);
   }
 
   /** The steps take more room than the choices. */
   async function choose(choice: number): Promise<void> {
-    page.expect(task, choice);
+    lessonState.recordPrediction(task, choice);
     await tick();
     box.scrollIntoView({ block: 'nearest' });
   }
@@ -75,11 +77,11 @@
   aria-labelledby="task-{task.id}"
   data-task={task.id}
   data-ready={ready || undefined}
-  data-over={over || skipped || undefined}
+  data-over={revealed || skipped || undefined}
 >
   <h3 id="task-{task.id}">
     {task.title[lang]}
-    <small>{done ? `✓ ${helped ? m.solvedWithHelp : m.solved}` : over ? m.watched : ''}</small>
+    <small>{done ? `✓ ${helped ? m.solvedWithHelp : m.solved}` : revealed ? m.watched : ''}</small>
   </h3>
   {#if task.expect}
     <Prediction
@@ -87,13 +89,13 @@
       seed={task.id}
       {lang}
       chosen={expected}
-      {over}
+      {revealed}
       disabled={!ready}
       onchoose={choose}
     />
   {/if}
   {#if begun}
-    <p>{@html rich(task.text[lang])}</p>
+    <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}
       <ol class="steps">
         {#each task.goal.steps as s, i (i)}
@@ -103,9 +105,9 @@
             aria-current={mine && i === steps ? 'step' : undefined}
           >
             <span class="sign" aria-hidden="true"
-              >{i < steps ? '✓' : setback?.final && i === steps ? '✕' : ''}</span
+              >{i < steps ? '✓' : mistake?.final && i === steps ? '✕' : ''}</span
             >
-            <span>{@html rich(s.say?.[lang] ?? '')}</span>
+            <span>{@html renderRichText(s.say?.[lang] ?? '')}</span>
             {#if i < steps}
               <span class="sr">({m.stepDone})</span>
             {/if}
@@ -113,24 +115,29 @@
         {/each}
       </ol>
     {/if}
-    {#if mine && page.rewound}
+    {#if mine && lessonState.rewound}
       <p class="again" role="alert">{m.rewound}</p>
-    {:else if setback}
-      <p class="again setback" role={setback.final ? 'alert' : 'status'}>
-        {@html rich(explanation)}
-        <button type="button" onclick={() => page.goBack()}>{m.goBack}</button>
+    {:else if mistake}
+      <p class="again setback" role={mistake.final ? 'alert' : 'status'}>
+        {@html renderRichText(explanation)}
+        <button type="button" onclick={() => lessonState.undoMistake()}>{m.goBack}</button>
       </p>
-    {:else if mine && !page.showing && !page.plays && task.goal.steps[steps]?.pause}
+    {:else if mine && !lessonState.showingSolution && !lessonState.playing && task.goal.steps[steps]?.pause}
       <p class="quiet" role="status">{m.paused}</p>
     {/if}
-    {#if mine && steps === 0 && !over && !page.showing && !page.plain && !knowsStage}
+    {#if mine &&
+      steps === 0 &&
+      !revealed &&
+      !lessonState.showingSolution &&
+      !lessonState.minimalControls &&
+      !knowsStage}
       <p class="quiet">{m.howTo}</p>
     {/if}
-    {#if mine && page.stuck && !setback}
+    {#if mine && lessonState.stuck && !mistake}
       <p class="again" role="status">{m.stuck}</p>
     {/if}
-    {#if mine && page.waiting}
-      {@const { done: waited, all } = page.waiting}
+    {#if mine && lessonState.waitProgress}
+      {@const { done: waited, all } = lessonState.waitProgress}
       <p class="waiting">
         <label
           ><progress max={all} value={waited}></progress>
@@ -138,7 +145,7 @@
         >
       </p>
     {/if}
-    {#if mine && !page.showing && page.again}
+    {#if mine && !lessonState.showingSolution && lessonState.goalRestarted}
       <p class="again" role="status">{m.startedOver}</p>
     {/if}
   {/if}
@@ -152,7 +159,7 @@
           <h4>{head}</h4>
           <ol>
             {#each lines as line, i (i)}
-              <li>{plainAction(bm, line)}</li>
+              <li>{actionTextWithRoles(bm, line)}</li>
             {/each}
           </ol>
         </div>
@@ -160,39 +167,46 @@
     </div>
   {/if}
   <div class="row" data-pagefind-ignore>
-    {#if begun && !(mine && page.plain && steps === 0 && !page.rewound)}
+    {#if begun && !(mine && lessonState.minimalControls && steps === 0 && !lessonState.rewound)}
       <button
         type="button"
         class="main"
         disabled={!ready}
-        onclick={() => (fresh && page.session ? page.start() : page.begin(task, false))}
+        onclick={() =>
+          fresh && lessonState.session ? lessonState.start() : lessonState.restartTask(task, false)}
       >
-        {over || (mine && !fresh) ? m.again : m.start}
+        {revealed || (mine && !fresh) ? m.again : m.start}
       </button>
     {/if}
     <details>
       <summary>{m.help}</summary>
-      <p>{@html rich(task.hint[lang])}</p>
-      {#if mine && knowsStage && !page.plain}
+      <p>{@html renderRichText(task.hint[lang])}</p>
+      {#if mine && knowsStage && !lessonState.minimalControls}
         <p>{m.howTo}</p>
       {/if}
       <div class="row">
-        {#if mine && begun && !page.won && !page.rewound && !setback?.final}
-          <button type="button" disabled={page.helping} onclick={() => page.help()}>{m.nextAction}</button>
+        {#if mine && begun && !lessonState.goalReached && !lessonState.rewound && !mistake?.final}
+          <button
+            type="button"
+            disabled={lessonState.helpRequested}
+            onclick={() => lessonState.requestHelp()}
+          >
+            {m.nextAction}
+          </button>
         {/if}
-        <button type="button" disabled={!ready} onclick={() => page.begin(task, true)}>
+        <button type="button" disabled={!ready} onclick={() => lessonState.restartTask(task, true)}>
           {m.showSolution}
         </button>
       </div>
     </details>
-    {#if !over && !skipped}
+    {#if !revealed && !skipped}
       <button type="button" class="skip" disabled={!ready} onclick={skip}>{m.skip}</button>
     {/if}
   </div>
-  {#if mine && page.showing}
+  {#if mine && lessonState.showingSolution}
     <p class="quiet">{m.solving}</p>
   {/if}
-  {#if mine && page.trouble}
-    <p role="alert">{m.solutionFailed(page.trouble)}</p>
+  {#if mine && lessonState.solutionError}
+    <p role="alert">{m.solutionFailed(lessonState.solutionError)}</p>
   {/if}
 </section>

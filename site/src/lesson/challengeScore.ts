@@ -1,7 +1,7 @@
 // What a challenge counts in a solution.
 import type { Model } from '../player/model.ts';
 import { Kind } from '../player/trace.ts';
-import { solutionOf, type Task } from './scenarios.ts';
+import { solutionActions, type Task } from './scenarios.ts';
 
 export interface Solution {
   /** One for each gesture. */
@@ -14,7 +14,7 @@ const gestures = (lines: string[]): string[] =>
   lines.join('\n').match(/^(cut|heal) (\S+) all\n\1 all \2$|^.+$/gm) ?? [];
 
 /** The learner's actions, which have solved a task within the first `at` records. */
-export function ownSolution(task: Task, actions: string[], model: Model, at: number): Solution {
+export function scoreLearnerSolution(task: Task, actions: string[], model: Model, at: number): Solution {
   const lines = gestures(actions);
   if (!task.counts) return { lines, score: lines.length };
   const kind = { crash: Kind.Crash, cut: Kind.Cut }[task.counts];
@@ -23,7 +23,7 @@ export function ownSolution(task: Task, actions: string[], model: Model, at: num
   return { lines, score: new Set(hit.map((r) => String([r.node, r.peer].sort()))).size };
 }
 
-export function ourSolution(task: Task): Solution {
-  const lines = gestures(solutionOf(task).map((a) => a.line));
+export function scoreReferenceSolution(task: Task): Solution {
+  const lines = gestures(solutionActions(task).map((a) => a.line));
   return { lines, score: lines.filter((line) => line.startsWith(task.counts ?? '')).length };
 }

@@ -1,14 +1,14 @@
 // What happened and what is so, for goals: labs/lessons/FORMAT.md, sections 5.1 to 5.3. The cluster's
 // state is the one that the player shows.
 
-import type { Head } from '../cluster/session.ts';
-import { showEntry } from '../player/describe.ts';
-import { islands } from '../player/layout.ts';
-import { apply, type ClusterState, leadersOf, type NodeState, newState } from '../player/model.ts';
+import type { ParsedScript } from '../cluster/session.ts';
+import { formatEntry } from '../player/describe.ts';
+import { findPartitions } from '../player/layout.ts';
+import { applyRecord, type ClusterState, leadersOf, type NodeState, newState } from '../player/model.ts';
 import { Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
 
 /** An event, read off a record. */
-export interface Fact {
+export interface ClusterEvent {
   event: string;
   /** The server it happens at, -1 none. */
   server: number;
@@ -26,18 +26,18 @@ export interface Fact {
 }
 
 const utf8 = new TextDecoder();
-const entryText = (data: Uint8Array): string => showEntry(data, Infinity);
+const entryText = (data: Uint8Array): string => formatEntry(data, Infinity);
 const key = (index: number, term: number): string => `${index}/${term}`;
 
-export class Tracker {
-  readonly n: number;
+export class ClusterTracker {
+  readonly serverCount: number;
   /** The number in the first server's name. */
   readonly firstServer: number;
   readonly state: ClusterState;
   /** Settings in force, as words. */
   readonly config: Map<string, string[]>;
   /** Clients that hold the lock: granted, and no unlock invoked since. */
-  readonly holders = new Set<number>();
+  readonly lockHolders = new Set<number>();
   committed = 0;
 
   /** Servers that have started, but not yet got anything to do. */
@@ -55,27 +55,27 @@ export class Tracker {
   private candidates = new Set<number>();
   private won = false;
 
-  constructor({ servers, clients, firstServer, set }: Head) {
+  constructor({ servers, clients, firstServer, settings }: ParsedScript) {
     this.firstServer = firstServer;
-    this.n = servers;
-    this.config = new Map(set);
+    this.serverCount = servers;
+    this.config = new Map(settings);
     this.state = newState(servers + clients);
   }
 
   get servers(): NodeState[] {
-    return this.state.nodes.slice(0, this.n);
+    return this.state.nodes.slice(0, this.serverCount);
   }
 
   /** Takes a record in and returns the events that it is. */
-  take(r: TraceRecord): Fact[] {
-    const facts: Fact[] = [];
-    const fact = (event: string, more: Partial<Fact> = {}): void => {
+  applyRecord(r: TraceRecord): ClusterEvent[] {
+    const facts: ClusterEvent[] = [];
+    const fact = (event: string, more: Partial<ClusterEvent> = {}): void => {
       facts.push({ event, server: r.node, ...more });
     };
-    const was = r.node < this.n ? this.state.nodes[r.node] : undefined;
+    const was = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
     const before = was && BEFORE.has(r.kind) ? this.classesOf(r.node) : undefined;
-    const log = was && this.log(was);
-    apply(this.state, r);
+    const log = was && this.fullLog(was);
+    applyRecord(this.state, r);
     switch (r.kind) {
       case Kind.Boot:
         this.booting.add(r.node);
@@ -131,15 +131,20 @@ export class Tracker {
         break;
       case Kind.Invoke:
         this.requests.set(r.peer, 0);
-        if (r.name === 'unlock') this.holders.delete(r.peer);
-        fact('invoked', { server: -1, client: r.peer - this.n, op: r.name, value: utf8.decode(r.data) });
+        if (r.name === 'unlock') this.lockHolders.delete(r.peer);
+        fact('invoked', {
+          server: -1,
+          client: r.peer - this.serverCount,
+          op: r.name,
+          value: utf8.decode(r.data),
+        });
         break;
       case Kind.Return: {
         const op = this.state.operations.get(r.id)?.name;
         const result = utf8.decode(r.data);
-        if (op === 'lock' && result.startsWith('granted')) this.holders.add(r.peer); // with a lease: "granted 3"
+        if (op === 'lock' && result.startsWith('granted')) this.lockHolders.add(r.peer); // with a lease: "granted 3"
         const requests = this.requests.get(r.peer) ?? 0;
-        fact('returned', { server: -1, client: r.peer - this.n, op, result, requests });
+        fact('returned', { server: -1, client: r.peer - this.serverCount, op, result, requests });
         break;
       }
       case Kind.Violation:
@@ -151,13 +156,14 @@ export class Tracker {
         break;
       }
     }
-    for (const f of facts) if (f.server >= 0 && f.server < this.n) f.classes ??= this.classesOf(f.server);
+    for (const f of facts)
+      if (f.server >= 0 && f.server < this.serverCount) f.classes ??= this.classesOf(f.server);
     return facts;
   }
 
   private observe(r: TraceRecord, was: NodeState, before: ReadonlySet<string>, fact: Tell): void {
     const { term, role, full, commit } = r.status!;
-    const news = !was.seen || was.role !== role || was.term < term;
+    const news = !was.observed || was.role !== role || was.term < term;
     if (was.role === Role.Leader && role !== Role.Leader) fact('stepDown', { classes: before });
     if (term > this.greatestTerm) {
       if (this.candidates.size >= 2 && !this.won) fact('splitVote');
@@ -175,7 +181,7 @@ export class Tracker {
       if (news) fact('elected');
     }
     if (!full || commit <= this.committed) return;
-    const log = this.log(this.state.nodes[r.node]!);
+    const log = this.fullLog(this.state.nodes[r.node]!);
     for (const e of log.slice(this.committed, commit)) {
       this.history[this.committed++] = e;
       if (e.data.length > 0) fact('committed', { value: entryText(e.data), flag: e.term < term });
@@ -184,16 +190,17 @@ export class Tracker {
   }
 
   private write(r: TraceRecord, was: LogEntry[], before: ReadonlySet<string>, fact: Tell): void {
-    const log = this.log(this.state.nodes[r.node]!);
+    const log = this.fullLog(this.state.nodes[r.node]!);
     for (const [i, old] of was.entries()) {
       if (i < r.index - 1 || log[i]?.term === old.term || old.data.length === 0) continue;
       const flag = this.onMajority.has(key(i, old.term));
       fact('overwritten', { classes: before, value: entryText(old.data), flag });
     }
-    const logs = this.servers.map((s) => this.log(s));
+    const logs = this.servers.map((s) => this.fullLog(s));
     for (const [i, e] of log.entries()) {
       if (i < r.index - 1) continue;
-      if (logs.filter((l) => l[i]?.term === e.term).length * 2 > this.n) this.onMajority.add(key(i, e.term));
+      if (logs.filter((l) => l[i]?.term === e.term).length * 2 > this.serverCount)
+        this.onMajority.add(key(i, e.term));
       if (!this.booting.has(r.node) && e.data.length > 0 && was[i]?.term !== e.term)
         fact('appended', { value: entryText(e.data) });
     }
@@ -202,22 +209,22 @@ export class Tracker {
   // ---- what is so ----
 
   /** A server's whole log: log[0] has index 1, also when a snapshot has replaced it. */
-  log(s: NodeState): LogEntry[] {
+  fullLog(s: NodeState): LogEntry[] {
     return this.history.slice(0, s.base).concat(s.log);
   }
 
   /** Returns the node with a name such as S0 or C1: servers come first, then clients. */
-  node(name: string): number {
+  nodeIndex(name: string): number {
     const i = Number(name.slice(1));
-    return name.startsWith('C') ? this.n + i - 1 : i - this.firstServer;
+    return name.startsWith('C') ? this.serverCount + i - 1 : i - this.firstServer;
   }
 
-  cut(from: number, to: number): boolean {
+  isCut(from: number, to: number): boolean {
     return this.state.cut[from * this.state.nodes.length + to] === 1;
   }
 
-  sides(): number[][] {
-    return islands(this.n, (from, to) => this.cut(from, to));
+  partitions(): number[][] {
+    return findPartitions(this.serverCount, (from, to) => this.isCut(from, to));
   }
 
   /** The classes that a server belongs to now, and its name. */
@@ -227,16 +234,16 @@ export class Tracker {
     if (s.role === Role.Follower) c.add('follower');
     if (s.role === Role.Candidate || s.role === Role.PreCandidate) c.add('candidate');
     if (s.role === Role.Leader) {
-      const [best] = leadersOf(this.state, this.n);
+      const [best] = leadersOf(this.state, this.serverCount);
       c.add(s.term === this.state.nodes[best!]!.term ? 'leader' : 'staleLeader');
     }
-    const side = this.sides().find((g) => g.includes(i))!;
-    c.add(side.length * 2 > this.n ? 'majority' : 'minority');
+    const side = this.partitions().find((g) => g.includes(i))!;
+    c.add(side.length * 2 > this.serverCount ? 'majority' : 'minority');
     return c;
   }
 }
 
-type Tell = (event: string, more?: Partial<Fact>) => void;
+type Tell = (event: string, more?: Partial<ClusterEvent>) => void;
 
 /** Records whose events see a server's classes as they were. */
 const BEFORE: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);

@@ -7,19 +7,19 @@ export interface Series {
   /** Sorted. */
   times: number[];
   /** How many trials it is to have. */
-  want: number;
+  targetTrials: number;
   /** Added by the learner. */
-  own: boolean;
+  isCustom: boolean;
 }
 
-export interface Figures {
+export interface Statistics {
   median: number;
   p99: number | null;
   largest: number;
 }
 
 /** The ranges of the paper's upper plot with what was read off it. */
-export const PAPER: readonly { min: number; max: number; figures: Figures }[] = [
+export const PAPER_RESULTS: readonly { min: number; max: number; figures: Statistics }[] = [
   { min: 150, max: 150, figures: { median: 41104, p99: null, largest: 527964 } },
   { min: 150, max: 151, figures: { median: 1199, p99: 6013, largest: 8231 } },
   { min: 150, max: 155, figures: { median: 287, p99: 1242, largest: 2143 } },
@@ -29,21 +29,21 @@ export const PAPER: readonly { min: number; max: number; figures: Figures }[] = 
 ];
 
 /** The chart's right edge, ms. */
-export const LONGEST = 100_000;
+export const CHART_MAX_MS = 100_000;
 
 /** After so many ms a trial is given up: timeouts below the time of a broadcast never elect. */
-export function limitOf(s: { max: number }): number {
-  return Math.min(LONGEST, 500 * s.max);
+export function trialTimeoutMs(s: { max: number }): number {
+  return Math.min(CHART_MAX_MS, 500 * s.max);
 }
 
-export const MOST_SERIES = 10;
+export const MAX_SERIES = 10;
 
-export function series(min: number, max: number, own: boolean): Series {
-  return { min, max, times: [], want: min === max ? 100 : 1000, own };
+export function createSeries(min: number, max: number, isCustom: boolean): Series {
+  return { min, max, times: [], targetTrials: min === max ? 100 : 1000, isCustom };
 }
 
 /** Whether a learner may add this range. */
-export function fits(min: number, max: number, there: readonly Series[]): boolean {
+export function canAddRange(min: number, max: number, there: readonly Series[]): boolean {
   return (
     Number.isFinite(min) &&
     Number.isFinite(max) &&
@@ -55,7 +55,7 @@ export function fits(min: number, max: number, there: readonly Series[]): boolea
 }
 
 /** Puts a time in its place. */
-export function insert(times: number[], ms: number): void {
+export function insertSorted(times: number[], ms: number): void {
   let lo = 0;
   let hi = times.length;
   while (lo < hi) {
@@ -72,7 +72,7 @@ export function quantile(times: readonly number[], q: number): number {
 }
 
 /** What the table shows, or null before the first trial. */
-export function figuresOf(times: readonly number[]): Figures | null {
+export function computeStatistics(times: readonly number[]): Statistics | null {
   if (times.length === 0) return null;
   return {
     median: quantile(times, 0.5),
@@ -82,7 +82,7 @@ export function figuresOf(times: readonly number[]): Figures | null {
 }
 
 /** The cumulative curve as an SVG path; x and y turn a time and a share into places. */
-export function curve(
+export function cumulativePath(
   times: readonly number[],
   limit: number,
   x: (ms: number) => number,

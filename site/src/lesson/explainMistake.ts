@@ -1,25 +1,25 @@
 // Tells the learner what has gone wrong in a try.
 import type { Lang } from '../base/lang.ts';
-import { actionText, benchMessages } from '../playground/messages.ts';
-import type { Task } from './scenarios.ts';
-import type { Setback } from './goals.ts';
+import { actionText, playgroundMessages } from '../playground/messages.ts';
+import type { Mistake } from './goals.ts';
 import { lessonMessages } from './messages.ts';
+import type { Task } from './scenarios.ts';
 
 /** Returns a few sentences about a setback at a step. */
-export function explain(setback: Setback, step: Task['goal']['steps'][number], lang: Lang): string {
+export function explainMistake(mistake: Mistake, step: Task['goal']['steps'][number], lang: Lang): string {
   const m = lessonMessages(lang);
-  const named = (line: string): string => actionText(benchMessages(lang), line);
+  const named = (line: string): string => actionText(playgroundMessages(lang), line);
   const join = (...sentences: (string | undefined)[]): string =>
     sentences.filter(Boolean).join(lang === 'zh' ? '' : ' ');
   const item = step.say[lang];
   const advice = step.advice?.[lang];
-  const earlier = setback.stray && m.earlierStray(named(setback.stray));
+  const earlier = mistake.earlierUnlistedAction && m.earlierStray(named(mistake.earlierUnlistedAction));
 
-  switch (setback.kind) {
+  switch (mistake.kind) {
     case 'stray':
-      return m.stray(named(setback.line), item);
+      return m.stray(named(mistake.line), item);
     case 'forbidden':
-      return m.forbidden(named(setback.line));
+      return m.forbidden(named(mistake.line));
     case 'partialCut':
       return join(m.partialCut, advice, m.linksInMenu);
     case 'otherCut':
@@ -31,6 +31,6 @@ export function explain(setback: Setback, step: Task['goal']['steps'][number], l
     case 'miss':
       return join(step.miss!.say[lang], earlier);
     case 'result':
-      return join(m.otherResult(setback.got, step.result!), advice ?? earlier);
+      return join(m.otherResult(mistake.got, step.result!), advice ?? earlier);
   }
 }

@@ -1,11 +1,11 @@
 // Moves the keyboard's focus along a task, so that the next action is never a dozen Tabs away.
 
-export const READ_ON = '.lesson-stage .won .main';
-export const GO_BACK = '.task.mine .setback button';
+export const READ_ON_SELECTOR = '.lesson-stage .won .main';
+export const GO_BACK_SELECTOR = '.task.mine .setback button';
 const MENU = '.lesson-stage .tools .menu';
 
 /** Returns the selector of the control with which an action begins, such as S2 for "timeOut S2". */
-export function controlFor(action: string): string {
+export function selectorForAction(action: string): string {
   if (action === 'healAll') return '.lesson-stage .tools > button:has(+ .menu)';
 
   // Settings, and links between particular nodes, are in the cluster's menu.

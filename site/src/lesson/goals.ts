@@ -1,11 +1,18 @@
 // Decides whether a task is solved, or what has gone wrong: labs/lessons/FORMAT.md, section 5.
 
-import type { Head } from '../cluster/session.ts';
+import type { ParsedScript } from '../cluster/session.ts';
 import type { TraceRecord } from '../player/trace.ts';
-import { changesLinks, fulfils, isIdle, kindOf, linesOf, Rewiring } from './actionPatterns.ts';
-import { matches, stateOf } from './predicates.ts';
-import type { ActionKind, Predicate, Step } from './schema.ts';
-import { type Fact, Tracker } from './clusterTracker.ts';
+import {
+  actionKind,
+  changesLinks,
+  expandPattern,
+  isNoOp,
+  LinkChangeMatcher,
+  matchesAction,
+} from './actionPatterns.ts';
+import { type ClusterEvent, ClusterTracker } from './clusterTracker.ts';
+import { evaluateState, matchesEvent } from './predicates.ts';
+import type { ActionKind, Predicate, Subgoal } from './schema.ts';
 
 const MS = 1e6;
 
@@ -23,31 +30,31 @@ type Reason =
   | { kind: 'result'; got: string };
 
 /** Something that has gone wrong at the open step. */
-export type Setback = Reason & {
+export type Mistake = Reason & {
   /** When it happened, ns. */
   at: number;
   /** The try is lost: no step matches any more. Otherwise, the setback ends when the step matches. */
   final: boolean;
   /** How many of the learner's actions remain when they go back. */
-  keep: number;
+  actionsToKeep: number;
   /** An earlier action that wasn't on the list, and may be the cause. */
-  stray?: string | undefined;
+  earlierUnlistedAction?: string | undefined;
 };
 
-export class Goal {
+export class GoalChecker {
   /** The steps name the learner's actions. Those of a challenge, or of an older lesson file, don't. */
   readonly isChecklist: boolean;
   /** When the last step matched, or null. */
   solvedAt: number | null = null;
-  setback: Setback | null = null;
+  mistake: Mistake | null = null;
   /** When the step before the open one matched. */
-  openedAt = 0;
+  subgoalStartedAt = 0;
   /** How many actions the learner has done. */
-  actions = 0;
+  actionCount = 0;
 
-  private readonly steps: readonly Step[];
+  private readonly steps: readonly Subgoal[];
   private readonly forbids: readonly ActionKind[];
-  private readonly world: Tracker;
+  private readonly world: ClusterTracker;
   /** When the learner got the cluster, ns. */
   private readonly handedAt: number;
   private step = 0;
@@ -59,7 +66,7 @@ export class Goal {
   /** Time of the last record or action; -1: none yet. */
   private last = -1;
   /** The learner's changes to the links during the open step, and how many actions came before them. */
-  private rewiring: { links: Rewiring; keep: number } | null = null;
+  private rewiring: { links: LinkChangeMatcher; keep: number } | null = null;
   /** The last action that a step asked for, and how many actions came before it. */
   private listed = { step: -1, keep: 0 };
   /** The first action that was tolerated although no step asked for it. */
@@ -68,15 +75,15 @@ export class Goal {
   private readonly restarts = new Set<string>();
 
   constructor(
-    goal: { steps: readonly Step[]; forbids?: readonly ActionKind[] | undefined },
-    cluster: Head,
+    goal: { steps: readonly Subgoal[]; forbids?: readonly ActionKind[] | undefined },
+    cluster: ParsedScript,
     handedAt = Infinity,
   ) {
     this.handedAt = handedAt;
     this.steps = goal.steps;
     this.forbids = goal.forbids ?? [];
     this.isChecklist = goal.steps[0]?.do !== undefined;
-    this.world = new Tracker(cluster);
+    this.world = new ClusterTracker(cluster);
   }
 
   get solved(): boolean {
@@ -84,40 +91,40 @@ export class Goal {
   }
 
   /** How many steps have matched. */
-  get progress(): number {
+  get completedSubgoals(): number {
     return this.step;
   }
 
   /** The step that has to match next. */
-  get open(): Step | undefined {
+  get currentSubgoal(): Subgoal | undefined {
     return this.steps[this.step];
   }
 
   /** The checklist asks the learner to wait. */
-  get waits(): boolean {
-    return this.isChecklist && !this.solved && this.open!.do === undefined;
+  get isWaiting(): boolean {
+    return this.isChecklist && !this.solved && this.currentSubgoal!.do === undefined;
   }
 
-  /** The actions that the open step would accept now; see linesOf. */
-  get choices(): string[] {
-    const pattern = this.open?.do;
-    const lines = pattern ? linesOf(pattern, this.world) : [];
-    return lines.filter((line) => !isIdle(line, this.world));
+  /** The actions that the open step would accept now; see expandPattern. */
+  get acceptedActions(): string[] {
+    const pattern = this.currentSubgoal?.do;
+    const lines = pattern ? expandPattern(pattern, this.world) : [];
+    return lines.filter((line) => !isNoOp(line, this.world));
   }
 
   /** The times between which the present state has to last, once it holds. */
-  get holding(): { from: number; to: number } | null {
-    const ms = this.open?.forMs;
+  get waitInterval(): { from: number; to: number } | null {
+    const ms = this.currentSubgoal?.forMs;
     return this.held && ms && this.judges ? { from: this.held.t, to: this.held.t + ms * MS } : null;
   }
 
   /** Steps can match. A checklist ignores what happens before the learner's first action. */
   private get judges(): boolean {
-    return !this.solved && !this.setback?.final && (!this.isChecklist || this.actions > 0);
+    return !this.solved && !this.mistake?.final && (!this.isChecklist || this.actionCount > 0);
   }
 
   /** Takes records in, in order. */
-  feed(records: readonly TraceRecord[]): void {
+  addRecords(records: readonly TraceRecord[]): void {
     for (const r of records) {
       if (r.t > this.last && this.last >= 0) this.instant(this.last, r.t, false);
       if (this.solved) return;
@@ -127,41 +134,41 @@ export class Goal {
   }
 
   /** Tells that nothing more comes at or before time `now`. */
-  settle(now: number): void {
+  advanceTo(now: number): void {
     if (this.last >= 0) this.instant(this.last, now, true);
   }
 
   /** Takes in an action that the learner does at time t, before the records that it causes. */
-  act(line: string, t: number): void {
-    this.settle(t);
+  addAction(line: string, t: number): void {
+    this.advanceTo(t);
     if (this.solved) return;
-    if (this.actions === 0 && this.isChecklist) this.since = t;
+    if (this.actionCount === 0 && this.isChecklist) this.since = t;
     this.last = t;
-    const keep = this.actions++;
-    if (isIdle(line, this.world) || this.restartsAgain(line)) return;
+    const keep = this.actionCount++;
+    if (isNoOp(line, this.world) || this.restartsAgain(line)) return;
 
     if (this.adjusts(line)) this.openStep(this.listed.step, t);
     if (!this.judges) {
       this.completeGesture(line, t);
       return;
     }
-    if (this.forbids.includes(kindOf(line)))
-      this.setback = { kind: 'forbidden', line, at: t, final: true, keep };
+    if (this.forbids.includes(actionKind(line)))
+      this.mistake = { kind: 'forbidden', line, at: t, final: true, actionsToKeep: keep };
     else if (this.isChecklist) this.follow(line, t, keep);
   }
 
   /** One press of "Cut off" makes two actions. A setback names them both, as the learner knows them. */
   private completeGesture(line: string, t: number): void {
-    const { setback } = this;
-    if (setback?.at !== t || !('line' in setback)) return;
-    const both = `${setback.line}\n${line}`;
-    if (/^(cut|heal) (\S+) all\n\1 all \2$/.test(both)) this.setback = { ...setback, line: both };
+    const { mistake } = this;
+    if (mistake?.at !== t || !('line' in mistake)) return;
+    const both = `${mistake.line}\n${line}`;
+    if (/^(cut|heal) (\S+) all\n\1 all \2$/.test(both)) this.mistake = { ...mistake, line: both };
   }
 
   private restartsAgain(line: string): boolean {
     const [verb, name = ''] = line.split(' ');
     if (verb !== 'restart') return false;
-    const restart = `${name}/${this.world.servers[this.world.node(name)]!.life}`;
+    const restart = `${name}/${this.world.servers[this.world.nodeIndex(name)]!.incarnation}`;
     const again = this.restarts.has(restart);
     this.restarts.add(restart);
     return again;
@@ -170,18 +177,18 @@ export class Goal {
   /** Whether an action moves the sliders of the last action again. That opens its step again. */
   private adjusts(line: string): boolean {
     const pattern = this.steps[this.listed.step]?.do;
-    if (!pattern?.includes('..') || (this.setback?.final && this.setback.kind === 'stray')) return false;
+    if (!pattern?.includes('..') || (this.mistake?.final && this.mistake.kind === 'stray')) return false;
     return sameSetting(line, pattern);
   }
 
   /** Compares an action with the open step of a checklist. */
   private follow(line: string, t: number, keep: number): void {
-    const { do: pattern = '', count = 1 } = this.open!;
+    const { do: pattern = '', count = 1 } = this.currentSubgoal!;
     if (changesLinks(line) && changesLinks(pattern)) {
-      this.rewiring ??= { links: new Rewiring(pattern, this.world), keep };
-      const kind = this.rewiring.links.judge(line);
+      this.rewiring ??= { links: new LinkChangeMatcher(pattern, this.world), keep };
+      const kind = this.rewiring.links.match(line);
       if (kind !== 'done') {
-        this.setback = { kind, at: t, final: false, keep: this.rewiring.keep };
+        this.mistake = { kind, at: t, final: false, actionsToKeep: this.rewiring.keep };
         return;
       }
       this.listed = { step: this.step, keep: this.rewiring.keep };
@@ -189,31 +196,32 @@ export class Goal {
       return;
     }
 
-    if (this.choices.some((wanted) => fulfils(line, wanted))) {
+    if (this.acceptedActions.some((wanted) => matchesAction(line, wanted))) {
       this.listed = { step: this.step, keep };
-      this.setback = null;
-      this.count += kindOf(line) === 'propose' ? Number(line.split(' ')[2]) : 1;
+      this.mistake = null;
+      this.count += actionKind(line) === 'propose' ? Number(line.split(' ')[2]) : 1;
       if (this.count >= count) this.match(t);
       return;
     }
 
     // Another fault would make the lesson's text untrue. Another command rarely does, and a slider
     // has to pass other values on its way.
-    const final = !['propose', 'client'].includes(kindOf(line)) && !sameSetting(line, pattern);
-    this.setback = { kind: 'stray', line, at: t, final, keep: this.setback?.keep ?? keep };
+    const final = !['propose', 'client'].includes(actionKind(line)) && !sameSetting(line, pattern);
+    this.mistake = { kind: 'stray', line, at: t, final, actionsToKeep: this.mistake?.actionsToKeep ?? keep };
     if (!final) this.stray ??= { line, keep };
   }
 
   private record(r: TraceRecord): void {
     if (this.judges) this.expire(r.t);
-    const s = this.open!;
+    const s = this.currentSubgoal!;
     const held = s.event !== undefined && this.allHold(s.while);
-    const facts = this.world.take(r);
+    const facts = this.world.applyRecord(r);
     // The moment for an urgent first action can pass before the learner has done anything.
-    const urgent = s.pause && !this.setback && r.t > this.handedAt;
+    const urgent = s.pause && !this.mistake && r.t > this.handedAt;
     if (facts.length === 0 || !(this.judges || urgent)) return;
 
-    const those = (p: Predicate): Fact[] => facts.filter((f) => matches(p, f, this.world.n));
+    const those = (p: Predicate): ClusterEvent[] =>
+      facts.filter((f) => matchesEvent(p, f, this.world.serverCount));
     if (s.without?.some((p) => those(p).length > 0)) {
       this.lose({ kind: 'spoiled' }, r.t);
       return;
@@ -234,13 +242,13 @@ export class Goal {
   private instant(t: number, until: number, inclusive: boolean): void {
     let now = t;
     while (this.judges) {
-      const s = this.open!;
-      if (s.without?.some((p) => p.state !== undefined && stateOf(this.world, p) !== null)) {
+      const s = this.currentSubgoal!;
+      if (s.without?.some((p) => p.state !== undefined && evaluateState(this.world, p) !== null)) {
         this.lose({ kind: 'spoiled' }, now);
         return;
       }
       // The learner may take any time for an action, as long as a server is there to do it to.
-      if (s.do !== undefined && this.choices.length > 0) this.since = until;
+      if (s.do !== undefined && this.acceptedActions.length > 0) this.since = until;
 
       const due = this.dueAt(s, now);
       const reached = due === now || (inclusive ? due <= until : due < until);
@@ -251,23 +259,23 @@ export class Goal {
   }
 
   /** Returns when a step's state will have held long enough, or Infinity if it doesn't hold. */
-  private dueAt(s: Step, now: number): number {
-    const id = s.state !== undefined && this.allHold(s.while) ? stateOf(this.world, s) : null;
+  private dueAt(s: Subgoal, now: number): number {
+    const id = s.state !== undefined && this.allHold(s.while) ? evaluateState(this.world, s) : null;
     if (id === null) {
       this.held = null;
       return Infinity;
     }
-    if (this.held?.id !== id) this.held = { t: Math.max(now, this.openedAt), id };
+    if (this.held?.id !== id) this.held = { t: Math.max(now, this.subgoalStartedAt), id };
     return Math.max(this.held.t + (s.forMs ?? 0) * MS, now);
   }
 
   private allHold(states: readonly Predicate[] = []): boolean {
-    return states.every((p) => stateOf(this.world, p) !== null);
+    return states.every((p) => evaluateState(this.world, p) !== null);
   }
 
   /** Gives up the open step if its time is over at t, and reports whether it is. */
   private expire(t: number): boolean {
-    const s = this.open!;
+    const s = this.currentSubgoal!;
     const ms = s.withinMs ?? (this.isChecklist ? (s.forMs ?? 0) + PATIENCE_MS : Infinity);
     const end = this.since + ms * MS;
     if (t <= end) return false;
@@ -278,9 +286,15 @@ export class Goal {
   }
 
   private lose(reason: Reason, at: number): void {
-    const last = this.isChecklist ? (this.rewiring ?? this.listed).keep : Math.max(0, this.actions - 1);
+    const last = this.isChecklist ? (this.rewiring ?? this.listed).keep : Math.max(0, this.actionCount - 1);
     const keep = Math.min(last, this.stray?.keep ?? Infinity);
-    this.setback = { ...reason, at, final: true, keep, stray: this.stray?.line };
+    this.mistake = {
+      ...reason,
+      at,
+      final: true,
+      actionsToKeep: keep,
+      earlierUnlistedAction: this.stray?.line,
+    };
   }
 
   private match(t: number): void {
@@ -290,13 +304,13 @@ export class Goal {
 
   private openStep(step: number, t: number): void {
     this.step = step;
-    this.openedAt = this.since = t;
+    this.subgoalStartedAt = this.since = t;
     this.count = 0;
-    this.held = this.rewiring = this.setback = null;
+    this.held = this.rewiring = this.mistake = null;
   }
 }
 
 /** Whether two lines change the same setting. */
 function sameSetting(a: string, b: string): boolean {
-  return kindOf(a) === 'set' && kindOf(b) === 'set' && a.split(' ')[1] === b.split(' ')[1];
+  return actionKind(a) === 'set' && actionKind(b) === 'set' && a.split(' ')[1] === b.split(' ')[1];
 }

@@ -3,7 +3,7 @@
 
 const ENTITIES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
 
-export function inline(text: string): string {
+export function renderInlineMarkdown(text: string): string {
   return text
     .replace(/[&<>"]/g, (c) => ENTITIES[c]!)
     .split('`')

@@ -2,7 +2,7 @@
 
 const KEY = 'raftlab-lectures';
 
-export function lectures(): boolean {
+export function isLectureModeEnabled(): boolean {
   try {
     return localStorage.getItem(KEY) === 'on';
   } catch {
@@ -10,7 +10,7 @@ export function lectures(): boolean {
   }
 }
 
-export function setLectures(on: boolean): void {
+export function setLectureMode(on: boolean): void {
   try {
     localStorage.setItem(KEY, on ? 'on' : 'off');
   } catch {

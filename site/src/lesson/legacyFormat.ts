@@ -56,7 +56,7 @@ function scriptOf({ kind, servers, clients, seed, exact, config = {}, load = [] 
 }
 
 /** Returns a lesson in today's form. */
-export const modern = (lesson: unknown): unknown => withScripts(withLines(lesson));
+export const migrateLesson = (lesson: unknown): unknown => withScripts(withLines(lesson));
 
 /** `pages` had the actions of pages without a task, by page number. They become scripts named page-N. */
 function withScripts(lesson: unknown): unknown {

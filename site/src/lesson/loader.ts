@@ -4,7 +4,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import { lessonNames } from './names.mjs';
-import { sectionsOf } from './pages.ts';
+import { parseSections } from './pages.ts';
 
 const folder = new URL('../../../labs/lessons/', import.meta.url);
 
@@ -24,7 +24,7 @@ export function lessonLoader(): Loader {
               front.split('\n').map((l) => [l.slice(0, l.indexOf(':')), l.slice(l.indexOf(':') + 1).trim()]),
             );
             const sections = [];
-            for (const parts of sectionsOf(file)) {
+            for (const parts of parseSections(file)) {
               const rendered = parts.map(async (p) => ({
                 ...p,
                 html: p.text && (await renderMarkdown(p.text)).html,

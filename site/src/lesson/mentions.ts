@@ -1,8 +1,8 @@
 // The names of servers and clients in a lesson's text. Pointing at one lights up its node on the stage.
-import { inline } from './inlineMarkdown.ts';
+import { renderInlineMarkdown } from './inlineMarkdown.ts';
 
 /** Marks names such as S4 and C1 in HTML. Tags stay as they are. */
-export const withMentions = (html: string): string =>
+export const markMentions = (html: string): string =>
   html.replace(/<[^>]*>|\b([SC]\d)\b(?!′)/g, (all, name?: string) =>
     name ? `<span data-mention="${name}">${name}</span>` : all,
   );
@@ -18,10 +18,10 @@ function curlQuotes(text: string): string {
 }
 
 /** Returns the HTML of a line of Markdown, with its names marked. */
-export const rich = (text: string): string => withMentions(inline(curlQuotes(text)));
+export const renderRichText = (text: string): string => markMentions(renderInlineMarkdown(curlQuotes(text)));
 
 /** Lights up the name under the pointer, or all names in the control that has the keyboard's focus. */
-export function lightUp({ type, target }: Event): void {
+export function highlightMentionedNodes({ type, target }: Event): void {
   if (!(target instanceof Element)) return;
   const focused = type === 'focusin';
   if (focused && !target.matches(':focus-visible')) return;

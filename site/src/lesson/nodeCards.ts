@@ -1,19 +1,19 @@
 // The cards that a lesson can add to the nodes on the stage: labs/lessons/FORMAT.md, section 3.4.
 // They are computed from the trace, so they don't change the run.
 import type { Lang } from '../base/lang.ts';
-import { nodeName, show, showEntry } from '../player/describe.ts';
+import { formatBytes, formatEntry, nodeName } from '../player/describe.ts';
 import type { CardLine, ClusterState, Model, NodeState } from '../player/model.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
 import { lessonMessages } from './messages.ts';
-import type { Drawing } from './schema.ts';
-import { Service } from './serviceState.ts';
+import type { NodeCardKind } from './schema.ts';
+import { ServiceState } from './serviceState.ts';
 
 /** Returns the settings in force at a moment, ns. */
 type Settings = (t: number) => ReadonlyMap<string, string[]>;
 
 /** What a server knows beyond its NodeState. */
 interface Memory {
-  service: Service;
+  service: ServiceState;
   /** The last snapshot that it has saved. */
   snapshot: string;
   /** The last call of Start. `index` is 0 if the server has refused it. */
@@ -26,9 +26,14 @@ interface Memory {
 const LAST = 3;
 
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-const newMemory = (snapshot = ''): Memory => ({ service: new Service(), snapshot, start: null, applied: [] });
+const newMemory = (snapshot = ''): Memory => ({
+  service: new ServiceState(),
+  snapshot,
+  start: null,
+  applied: [],
+});
 
-export class Drawings {
+export class NodeCards {
   private readonly model: Model;
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
@@ -44,14 +49,14 @@ export class Drawings {
   }
 
   /** Returns the lines of a node's card at the moment t, which has this state. */
-  card(draws: readonly Drawing[], node: number, state: ClusterState, t: number): CardLine[] {
+  card(draws: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
     if (node >= this.model.servers) return draws.includes('lease') ? this.belief(node, state) : [];
     this.readTo(state.at);
     const server = state.nodes[node]!;
     const memory = this.memories[node]!;
     if (!server.up) return [];
 
-    const draw: Record<Drawing, () => CardLine[]> = {
+    const draw: Record<NodeCardKind, () => CardLine[]> = {
       start: () => this.calls(memory),
       vote: () => this.vote(server),
       session: () => this.sessions(memory.service, t),
@@ -73,7 +78,7 @@ export class Drawings {
     return [{ label: this.m.votedFor, value: vote < 0 ? this.m.nobody : nodeName(this.model, vote) }];
   }
 
-  private sessions({ sessions }: Service, t: number): CardLine[] {
+  private sessions({ sessions }: ServiceState, t: number): CardLine[] {
     if (sessions.size === 0 || !this.deduplicates(t))
       return [{ label: this.m.sessions, value: this.m.empty }];
     return [...sessions.keys()].sort().map((client) => {
@@ -82,7 +87,7 @@ export class Drawings {
     });
   }
 
-  private lease({ lock }: Service, t: number): CardLine[] {
+  private lease({ lock }: ServiceState, t: number): CardLine[] {
     const { m } = this;
     if (lock.holder === '' || lock.untilMs === 0) return [{ label: m.lock, value: lock.holder || m.free }];
 
@@ -97,7 +102,7 @@ export class Drawings {
     const last = this.model.history.findLast(
       (o) => o.client === client && o.to < at && ['lock', 'unlock'].includes(o.name),
     );
-    const [result, token] = last?.result ? show(last.result).split(' ') : [];
+    const [result, token] = last?.result ? formatBytes(last.result).split(' ') : [];
     if (result !== 'granted') return [];
     return [{ label: this.m.believes, value: this.m.myLock }, ...this.token(token, t)];
   }
@@ -128,10 +133,10 @@ export class Drawings {
 
   private readTo(count: number): void {
     const { model } = this;
-    if (count < this.read || model.rewritten !== this.rewritten) {
+    if (count < this.read || model.rewriteCount !== this.rewritten) {
       this.memories = Array.from({ length: model.servers }, () => newMemory());
       this.read = model.first;
-      this.rewritten = model.rewritten;
+      this.rewritten = model.rewriteCount;
     }
     for (; this.read < Math.min(count, model.count); this.read++) this.take(model.record(this.read)!);
   }
@@ -148,17 +153,17 @@ export class Drawings {
         break;
       case Kind.LogCompact:
         // Before it has applied anything, a server can only have loaded the snapshot.
-        if (memory.applied.length === 0) memory.service = new Service(memory.snapshot);
+        if (memory.applied.length === 0) memory.service = new ServiceState(memory.snapshot);
         break;
       case Kind.ApplySnapshot:
-        memory.service = new Service(decode(r.data));
+        memory.service = new ServiceState(decode(r.data));
         break;
       case Kind.Apply:
-        memory.applied.push(showEntry(r.data));
+        memory.applied.push(formatEntry(r.data));
         memory.service.apply(decode(r.data), this.deduplicates(r.t));
         break;
       case Kind.Request:
-        if (r.name === 'start') memory.start = { command: show(r.data, 8), index: this.indexOf(r) };
+        if (r.name === 'start') memory.start = { command: formatBytes(r.data, 8), index: this.indexOf(r) };
         break;
     }
   }

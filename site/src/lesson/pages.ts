@@ -2,7 +2,7 @@
 import type { Lesson } from './scenarios.ts';
 
 /** A piece of a page. Only `words` has Markdown, and only `story` has sentences. */
-export interface Part {
+export interface Block {
   /** `words`, or the name of a directive. */
   kind: string;
   id: string;
@@ -26,20 +26,20 @@ export interface Page {
   /** The page tells the script's story. Otherwise it shows the script's end. */
   narrated: boolean;
   /** The last task of the earlier pages, or ''. */
-  after: string;
+  previousTask: string;
 }
 
 const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
 const LIST = /^\s*(\d+\. .*\n)+/;
 
 /** Returns the parts of each page of a text. A page begins at a heading. */
-export function sectionsOf(markdown: string): Part[][] {
+export function parseSections(markdown: string): Block[][] {
   const body = markdown.replace(/^---\n[\s\S]*?\n---/, '');
   return body.split(/^(?=## )/m).map(partsOf);
 }
 
-function partsOf(section: string): Part[] {
-  const words = (text: string): Part[] =>
+function partsOf(section: string): Block[] {
+  const words = (text: string): Block[] =>
     text.trim() ? [{ kind: 'words', id: '', text, sentences: [] }] : [];
 
   // Split keeps what the groups caught: text, directive, id, text, and so on.
@@ -55,7 +55,7 @@ function partsOf(section: string): Part[] {
 }
 
 /** Describes the pages of a lesson. The first one has no heading, so it gets the lesson's title. */
-export function pagesOf(lesson: Lesson, sections: Part[][], title: string): Page[] {
+export function buildPages(lesson: Lesson, sections: Block[][], title: string): Page[] {
   const isRequired = (id: string): boolean => !lesson.tasks.some((t) => t.id === id && t.challenge);
   const pages: Page[] = [];
 
@@ -85,14 +85,14 @@ export function pagesOf(lesson: Lesson, sections: Part[][], title: string): Page
       picture,
       script: own ?? inherited,
       narrated: ids('story').length > 0,
-      after: earlier.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
+      previousTask: earlier.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
     });
   }
   return pages;
 }
 
 /** Returns the index of the page to which a fragment such as #scene-3 or #task-two-sides leads, or -1. */
-export function pageAt(pages: readonly Page[], hash: string): number {
+export function findPageByHash(pages: readonly Page[], hash: string): number {
   return pages.findIndex(
     ({ anchors, tasks, retired }) =>
       anchors.some((n) => hash === `#scene-${n}`) ||

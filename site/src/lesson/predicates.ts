@@ -2,11 +2,11 @@
 
 import { leadersOf } from '../player/model.ts';
 import { type LogEntry, Role } from '../player/trace.ts';
+import type { ClusterEvent, ClusterTracker } from './clusterTracker.ts';
 import type { Predicate } from './schema.ts';
-import type { Fact, Tracker } from './clusterTracker.ts';
 
 /** Whether a fact is the event that a predicate describes. */
-export function matches(p: Predicate, f: Fact, servers: number): boolean {
+export function matchesEvent(p: Predicate, f: ClusterEvent, servers: number): boolean {
   if (p.event !== f.event) return false;
   if (p.server !== undefined && !f.classes?.has(p.server)) return false;
   if (p.client !== undefined && p.client !== `C${(f.client ?? -1) + 1}`) return false;
@@ -35,13 +35,13 @@ export function matches(p: Predicate, f: Fact, servers: number): boolean {
 }
 
 /** Returns null if a state is false now. Otherwise it returns an identity, such as the leader and its term. */
-export function stateOf(w: Tracker, p: Predicate): string | null {
+export function evaluateState(w: ClusterTracker, p: Predicate): string | null {
   const yes = (b: boolean): string | null => (b ? '' : null);
-  const { n, servers } = w;
+  const { serverCount, servers } = w;
   const all = servers.map((_, i) => i);
-  const leaders = leadersOf(w.state, n);
+  const leaders = leadersOf(w.state, serverCount);
   const lead = servers[leaders[0]!];
-  const logs = servers.map((s) => w.log(s));
+  const logs = servers.map((s) => w.fullLog(s));
   const inClass = (name: string | undefined): number[] =>
     name === undefined ? all : all.filter((i) => w.classesOf(i).has(name));
   const others = (i: number): number[] => all.filter((j) => j !== i);
@@ -62,13 +62,13 @@ export function stateOf(w: Tracker, p: Predicate): string | null {
       return yes([...perTerm.values()].some((k) => k >= (p.atLeast ?? 1)));
     }
     case 'down':
-      return yes(servers.filter((s) => !s.up && s.life > 0).length >= Number(p.servers ?? 1));
+      return yes(servers.filter((s) => !s.up && s.incarnation > 0).length >= Number(p.servers ?? 1));
     case 'partition': {
-      const sides = w.sides();
+      const sides = w.partitions();
       if (sides.length < 2) return null;
       if (
         p.minority !== undefined &&
-        !inClass(p.minority).some((i) => sides.some((g) => g.includes(i) && g.length * 2 <= n))
+        !inClass(p.minority).some((i) => sides.some((g) => g.includes(i) && g.length * 2 <= serverCount))
       )
         return null;
       if (p.sizes !== undefined) {
@@ -78,18 +78,22 @@ export function stateOf(w: Tracker, p: Predicate): string | null {
       return '';
     }
     case 'isolated':
-      return yes(inClass(p.server).some((i) => n > 1 && others(i).every((j) => w.cut(i, j) && w.cut(j, i))));
+      return yes(
+        inClass(p.server).some(
+          (i) => serverCount > 1 && others(i).every((j) => w.isCut(i, j) && w.isCut(j, i)),
+        ),
+      );
     case 'oneWay': {
       const deaf = (i: number): boolean =>
-        others(i).every((j) => w.cut(j, i)) && others(i).some((j) => !w.cut(i, j));
+        others(i).every((j) => w.isCut(j, i)) && others(i).some((j) => !w.isCut(i, j));
       const mute = (i: number): boolean =>
-        others(i).every((j) => w.cut(i, j)) && others(i).some((j) => !w.cut(j, i));
+        others(i).every((j) => w.isCut(i, j)) && others(i).some((j) => !w.isCut(j, i));
       if (p.deaf !== undefined && !inClass(p.deaf).some(deaf)) return null;
       if (p.mute !== undefined && !inClass(p.mute).some(mute)) return null;
       return '';
     }
     case 'cut':
-      return yes(w.cut(w.node(p.from!), w.node(p.to!)));
+      return yes(w.isCut(w.nodeIndex(p.from!), w.nodeIndex(p.to!)));
     case 'healed':
       return yes(!w.state.cut.includes(1));
     case 'logsDiffer': {
@@ -109,7 +113,7 @@ export function stateOf(w: Tracker, p: Predicate): string | null {
     case 'logsEmpty':
       return yes(servers.every((s, i) => !s.up || logs[i]!.length === 0));
     case 'lag': {
-      const last = lead ? w.log(lead).length : 0;
+      const last = lead ? w.fullLog(lead).length : 0;
       return yes(servers.some((s, i) => s.up && logs[i]!.length <= last - (p.entries ?? 1)));
     }
     case 'unapplied':
@@ -117,13 +121,13 @@ export function stateOf(w: Tracker, p: Predicate): string | null {
         servers.some(
           (s, i) =>
             s.up &&
-            s.life > 1 &&
+            s.incarnation > 1 &&
             s.applied === 0 &&
             logs[i]!.filter((e) => e.data.length > 0).length >= (p.entries ?? 1),
         ),
       );
     case 'restored':
-      return yes(servers.some((s) => s.up && s.life > 1 && s.applied >= (p.entries ?? 1)));
+      return yes(servers.some((s) => s.up && s.incarnation > 1 && s.applied >= (p.entries ?? 1)));
     case 'allCompacted':
       return yes(servers.every((s) => s.base > 0));
     case 'majorityUncommitted': {
@@ -131,16 +135,16 @@ export function stateOf(w: Tracker, p: Predicate): string | null {
       const copies = (e: LogEntry, i: number): number => logs.filter((l) => l[i]?.term === e.term).length;
       const old = (e: LogEntry, i: number): boolean =>
         e.term < lead.term && i + 1 > w.committed && e.data.length > 0;
-      return yes(w.log(lead).some((e, i) => old(e, i) && copies(e, i) * 2 > n));
+      return yes(w.fullLog(lead).some((e, i) => old(e, i) && copies(e, i) * 2 > serverCount));
     }
     case 'waiting': {
       const all = [...w.state.operations.values()];
-      const wanted = p.client === undefined ? all : all.filter((o) => o.client === w.node(p.client!));
+      const wanted = p.client === undefined ? all : all.filter((o) => o.client === w.nodeIndex(p.client!));
       if (wanted.length === 0 || wanted.some((o) => o.result)) return null;
       return String(wanted.map((o) => o.id).sort());
     }
     case 'lockHeldTwice':
-      return yes(w.holders.size >= 2);
+      return yes(w.lockHolders.size >= 2);
     case 'config': {
       const value = w.config.get(p.name!)?.[0] ?? '0';
       if (p.is !== undefined) return yes(value === String(p.is));

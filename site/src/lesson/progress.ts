@@ -14,24 +14,24 @@ const VERSION = 1;
 const MOST = 400_000;
 
 /** "lesson/task-or-question" of everything done. */
-export type Progress = Set<string>;
+export type CompletedIds = Set<string>;
 
 /** When something was last answered, as 2026-12-23, and how often in a row a review went well since. */
-export type Answered = [day: string, reviews: number];
+export type ReviewState = [day: string, reviews: number];
 
 /** A quiz: which questions were answered correctly, and how many there were. */
-export interface Score {
+export interface QuizScore {
   day: string;
   right: string[];
   of: number;
 }
 
 /** Everything that is kept. */
-export interface Kept {
-  done: Progress;
-  answered: Record<string, Answered>;
+export interface ProgressData {
+  done: CompletedIds;
+  answered: Record<string, ReviewState>;
   /** The same quiz before and after the lessons. */
-  quiz: { before?: Score; after?: Score };
+  quiz: { before?: QuizScore; after?: QuizScore };
   /** Fields that this release doesn't know. */
   more: Record<string, unknown>;
 }
@@ -45,7 +45,7 @@ export class ProgressError extends Error {
   }
 }
 
-export const nothing = (): Kept => ({ done: new Set(), answered: {}, quiz: {}, more: {} });
+export const emptyProgress = (): ProgressData => ({ done: new Set(), answered: {}, quiz: {}, more: {} });
 
 /** The learner's date. */
 export function today(): string {
@@ -57,7 +57,7 @@ export function today(): string {
 const sorted = <T>(o: Record<string, T>): Record<string, T> =>
   Object.fromEntries(Object.entries(o).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-export function encodeProgress({ done, answered, quiz, more }: Kept): string {
+export function encodeProgress({ done, answered, quiz, more }: ProgressData): string {
   const { before, after } = quiz;
   const file = {
     raftlab: 'progress',
@@ -85,7 +85,7 @@ const isScore = (s: unknown): boolean =>
   s['right'].every((id) => typeof id === 'string');
 
 /** Reads what is intact of a text, and says whether that is all of it. */
-function read(text: string): { kept: Kept; intact: boolean } {
+function read(text: string): { kept: ProgressData; intact: boolean } {
   let file: unknown;
   try {
     file = JSON.parse(text);
@@ -109,12 +109,12 @@ function read(text: string): { kept: Kept; intact: boolean } {
     answered: entries(answered, (id, a) => isId(id) && isAnswered(a)),
     quiz: entries(quiz, (when, s) => (when !== 'before' && when !== 'after') || isScore(s)),
     more,
-  } as Kept;
+  } as ProgressData;
   return { kept, intact };
 }
 
 /** Reads a file that was exported. */
-export function decodeProgress(text: string): Kept {
+export function decodeProgress(text: string): ProgressData {
   if (text.length > MOST) throw new ProgressError('foreign');
   const { kept, intact } = read(text);
   if (!intact) throw new ProgressError('damaged');
@@ -122,7 +122,7 @@ export function decodeProgress(text: string): Kept {
 }
 
 /** Both together: the later answer counts, the first quiz before, and the last one after. In doubt, b counts. */
-function merged(a: Kept, b: Kept): Kept {
+function merged(a: ProgressData, b: ProgressData): ProgressData {
   const answered = { ...a.answered, ...b.answered };
   for (const [id, mine] of Object.entries(a.answered)) {
     const theirs = answered[id]!;
@@ -135,69 +135,69 @@ function merged(a: Kept, b: Kept): Kept {
 }
 
 /** What of the browser's storage is used. */
-export type Keeper = Pick<Storage, 'getItem' | 'setItem'>;
+export type KeyValueStorage = Pick<Storage, 'getItem' | 'setItem'>;
 
 /**
  * Progress in the browser's storage. Where that is refused, it goes on in memory
  * and `trouble` says so. What another tab has done meanwhile is not lost.
  */
 export class ProgressStore {
-  all = nothing();
+  all = emptyProgress();
   /** Why nothing is kept: the browser refuses to, or a newer release has written, so that this one must not. */
-  trouble: '' | 'refused' | 'newer' = '';
-  private readonly keeper: () => Keeper;
+  storageError: '' | 'refused' | 'newer' = '';
+  private readonly keeper: () => KeyValueStorage;
 
   /** The keeper is asked for each time: even to name localStorage may throw. */
-  constructor(keeper: () => Keeper) {
+  constructor(keeper: () => KeyValueStorage) {
     this.keeper = keeper;
     this.load();
   }
 
   /** Takes in what is kept, and puts back what a tab of an older release has dropped. */
   load(): void {
-    this.learn(nothing());
+    this.merge(emptyProgress());
   }
 
   /** Adds what was done today, and keeps it; returns how much was new. */
-  add(done: Progress): number {
+  add(done: CompletedIds): number {
     this.load();
     const news = [...done].filter((id) => !this.all.done.has(id));
-    return this.learn({
-      ...nothing(),
+    return this.merge({
+      ...emptyProgress(),
       done,
-      answered: Object.fromEntries(news.map((id): [string, Answered] => [id, [today(), 0]])),
+      answered: Object.fromEntries(news.map((id): [string, ReviewState] => [id, [today(), 0]])),
     });
   }
 
   /** Adds and keeps; returns how much was newly done. */
-  learn(news: Kept): number {
+  merge(news: ProgressData): number {
     let before = this.all;
-    this.trouble = '';
+    this.storageError = '';
     try {
       const keeper = this.keeper();
       const texts = [KEY, COPY].map((key) => keeper.getItem(key));
       for (const text of texts) if (text !== null) before = merged(before, recover(text, keeper));
       this.all = merged(before, news);
       const text = encodeProgress(this.all);
-      if (text === encodeProgress(nothing())) return 0;
+      if (text === encodeProgress(emptyProgress())) return 0;
       if (texts[0] !== text) keeper.setItem(KEY, text);
       if (texts[1] !== text) keeper.setItem(COPY, text);
     } catch (e) {
       this.all = merged(before, news);
-      this.trouble = e instanceof ProgressError ? 'newer' : 'refused';
+      this.storageError = e instanceof ProgressError ? 'newer' : 'refused';
     }
     return this.all.done.size - before.done.size;
   }
 
   /** Whether a storage event with this key is about progress. */
-  static concerns(key: string | null): boolean {
+  static ownsKey(key: string | null): boolean {
     return key === null || key === KEY || key === COPY;
   }
 }
 
 /** Reads what is intact of a stored text, and sets the text aside if that is not all. Throws if it is a newer one. */
-function recover(text: string, keeper: Keeper): Kept {
-  let kept = nothing();
+function recover(text: string, keeper: KeyValueStorage): ProgressData {
+  let kept = emptyProgress();
   try {
     const found = read(text);
     if (found.intact) return found.kept;

@@ -1,15 +1,15 @@
 // What a lesson's cluster starts from, and what is done in it.
 import type { Lang } from '../base/lang.ts';
-import type { Lesson, Scenario, Task, Variation } from './schema.ts';
+import type { Lesson, Scenario, ScenarioOverride, Task } from './schema.ts';
 
-export type { Lesson, Question, Step, Task, Text } from './schema.ts';
+export type { Lesson, Question, Subgoal, Task, Text } from './schema.ts';
 
 /** The ids that must be done to finish a lesson. */
-export const idsOf = ({ tasks, questions }: Lesson): string[] =>
+export const requiredIds = ({ tasks, questions }: Lesson): string[] =>
   [...tasks.filter((t) => !t.challenge), ...questions].map((x) => x.id);
 
 /** Returns a lesson without the other language, and without the parts that only tests read. */
-export function forPage(lesson: Lesson, lang: Lang): Lesson {
+export function stripForBrowser(lesson: Lesson, lang: Lang): Lesson {
   const dropped = [lang === 'en' ? 'zh' : 'en', 'shows', 'mistakes'];
   return JSON.parse(JSON.stringify(lesson, (key, value) => (dropped.includes(key) ? undefined : value)));
 }
@@ -17,8 +17,8 @@ export function forPage(lesson: Lesson, lang: Lang): Lesson {
 export const scenarioOf = (lesson: Lesson, task: Task): Scenario => varied(lesson, task.scenario ?? {});
 
 /** A variation's script continues that of its base, unless it begins with a kind of cluster. */
-function varied(lesson: Lesson, { from, script = [], actions, ...stage }: Variation): Scenario {
-  const base = from ? scriptEnd(lesson, from) : lesson.scenario;
+function varied(lesson: Lesson, { from, script = [], actions, ...stage }: ScenarioOverride): Scenario {
+  const base = from ? scenarioToScriptEnd(lesson, from) : lesson.scenario;
   return {
     ...base,
     ...stage,
@@ -28,7 +28,7 @@ function varied(lesson: Lesson, { from, script = [], actions, ...stage }: Variat
 }
 
 /** Returns the scenario that runs a named script to its end. "name:3" stops after three sentences. */
-export function scriptEnd(lesson: Lesson, reference: string): Scenario {
+export function scenarioToScriptEnd(lesson: Lesson, reference: string): Scenario {
   const [name = '', sentences = Infinity] = reference.split(':');
   const script = lesson.scripts?.[name];
   if (!script) throw new Error(`lesson.json has no script "${name}"`);
@@ -40,28 +40,28 @@ export function scriptEnd(lesson: Lesson, reference: string): Scenario {
 }
 
 /** Returns the time, in ms, at which the first sentence of a script begins. */
-export const storyBegin = (lesson: Lesson, name: string): number =>
-  timed(scriptEnd(lesson, `${name}:0`).actions!.at(-1) ?? '0 wait').at;
+export const storyStartMs = (lesson: Lesson, name: string): number =>
+  parseTimedAction(scenarioToScriptEnd(lesson, `${name}:0`).actions!.at(-1) ?? '0 wait').at;
 
 /** The head of a script; see wasm/cluster/session/script.go. */
 export const scriptOf = (s: Scenario): string => ['raftlab-cluster 1', ...s.script, ''].join('\n');
 
 /** Reads "2000 crash leader": a time in ms, and an action. */
-export function timed(action: string): { at: number; line: string } {
+export function parseTimedAction(action: string): { at: number; line: string } {
   const [at = '', ...words] = action.split(' ');
   return { at: Number(at), line: words.join(' ') };
 }
 
 /** The actions of a task's solution. */
-export const solutionOf = (task: Task): { at: number; line: string }[] =>
-  task.solution.map(timed).filter((a) => a.line !== 'wait');
+export const solutionActions = (task: Task): { at: number; line: string }[] =>
+  task.solution.map(parseTimedAction).filter((a) => a.line !== 'wait');
 
 /**
  * What a task's solution does to servers and clients apart from crashes and cuts, in any order. So a
  * learner finds the right values, but still has to choose the server and the moment.
  */
-export function offersOf(task: Task | null): string[] {
-  const lines = task ? solutionOf(task).map((a) => a.line) : [];
+export function quickActionsFor(task: Task | null): string[] {
+  const lines = task ? solutionActions(task).map((a) => a.line) : [];
   const own = lines.filter((line) => /^(timeOut|propose|client) |^crash \S+ ./.test(line));
   return [...new Set(own.map((line) => (line.startsWith('client') ? line : line.replace(/ \S+/, ' *'))))];
 }

@@ -2,10 +2,10 @@
 // unit tests read lessons with it. The tests also play each task's solution, which finds lines that the
 // cluster refuses, and names that stand for nobody.
 import { z } from 'astro/zod';
-import { modern } from './legacyFormat.ts';
+import { migrateLesson } from './legacyFormat.ts';
 
 const word = z.string().trim().min(1);
-export const text = z.strictObject({ en: word, zh: word });
+export const textSchema = z.strictObject({ en: word, zh: word });
 const id = z.string().regex(/^[a-z0-9]+(-[a-z0-9]+)*$/, 'expected lower-case words with dashes');
 const ms = z.number().min(0);
 
@@ -14,7 +14,7 @@ const node = z.string().regex(/^(S\d|C[1-9])$/);
 const number = z.number();
 const yes = z.literal(true);
 
-/** An event or a state, and what it says about it: EVENTS and STATES list the keys of each. */
+/** An event or a state, and what it says about it: EVENT_KEYS and STATE_KEYS list the keys of each. */
 const predicate = z
   .strictObject({
     event: word,
@@ -49,7 +49,7 @@ const predicate = z
 export type Predicate = z.infer<typeof predicate>;
 
 /** The keys of each predicate; those with ! must be there. */
-export const EVENTS: Record<string, string> = {
+export const EVENT_KEYS: Record<string, string> = {
   crash: 'server between',
   restart: 'server',
   campaign: 'server',
@@ -72,7 +72,7 @@ export const EVENTS: Record<string, string> = {
   compacted: 'server',
   installed: 'server',
 };
-export const STATES: Record<string, string> = {
+export const STATE_KEYS: Record<string, string> = {
   leader: 'server',
   noLeader: '',
   leaders: 'atLeast!',
@@ -99,7 +99,8 @@ export const STATES: Record<string, string> = {
 /** Says what is wrong with the keys of a predicate. */
 function fits(p: Predicate, context: z.RefinementCtx): void {
   const say = (message: string): void => context.addIssue({ code: 'custom', message });
-  const row = p.event === undefined ? STATES[p.state ?? ''] : p.state === undefined && EVENTS[p.event];
+  const row =
+    p.event === undefined ? STATE_KEYS[p.state ?? ''] : p.state === undefined && EVENT_KEYS[p.event];
   if (typeof row !== 'string') {
     say(`expected an event or a state, found ${p.event ?? p.state}`);
     return;
@@ -125,19 +126,19 @@ const ACTION = /^(healAll$|(crash|restart|timeOut|cut|heal|partition|propose|cli
 const condition = predicate.superRefine(fits);
 const step = predicate
   .extend({
-    say: text,
+    say: textSchema,
     /** The action that the learner has to do; see actionPatterns.ts. */
     do: z.string().regex(ACTION, 'expected an action').optional(),
     /** Time stands still until the action is done. */
     pause: yes.optional(),
     /** Advice for a learner whose try goes wrong at this step. */
-    advice: text.optional(),
+    advice: textSchema.optional(),
     count: z.int().min(1).optional(),
     forMs: ms.optional(),
     withinMs: ms.optional(),
     /** An event after which the step can't match any more, and what to tell the learner. */
     miss: z
-      .strictObject({ when: condition.refine((p) => p.event, 'expected an event'), say: text })
+      .strictObject({ when: condition.refine((p) => p.event, 'expected an event'), say: textSchema })
       .optional(),
     without: z.array(condition).optional(),
     while: z.array(condition.refine((p) => p.state, 'expected a state')).optional(),
@@ -145,7 +146,7 @@ const step = predicate
   .superRefine(fitsStep)
   .refine((s) => !(s.count && s.state) && !(s.forMs && s.event), 'count is for events, forMs for states')
   .refine((s) => !s.pause || s.do, 'pause is for actions');
-export type Step = Omit<z.infer<typeof step>, 'say'>;
+export type Subgoal = Omit<z.infer<typeof step>, 'say'>;
 
 const actionKind = z.enum([
   'crash',
@@ -165,7 +166,7 @@ const goal = z
   .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action');
 
 const drawing = z.enum(['start', 'vote', 'session', 'lease', 'members']);
-export type Drawing = z.infer<typeof drawing>;
+export type NodeCardKind = z.infer<typeof drawing>;
 
 const scenario = z.strictObject({
   script: z.array(word),
@@ -179,19 +180,19 @@ const scenario = z.strictObject({
 });
 export type Scenario = z.infer<typeof scenario>;
 
-const choice = z.strictObject({ text, correct: z.boolean().optional() });
+const choice = z.strictObject({ text: textSchema, correct: z.boolean().optional() });
 const choices = <T extends typeof choice>(one: T) =>
   z
     .array(one)
     .min(2)
     .refine((all) => all.some((c) => c.correct), 'no choice is correct');
 
-const prediction = z.strictObject({ prompt: text, choices: choices(choice) });
+const prediction = z.strictObject({ prompt: textSchema, choices: choices(choice) });
 export type Prediction = z.infer<typeof prediction>;
 
 /** Changes to the lesson's scenario, or to the end of the script `from`. "name:3" ends with sentence 3. */
 const variation = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
-export type Variation = z.infer<typeof variation>;
+export type ScenarioOverride = z.infer<typeof variation>;
 
 /** Facts by their subjects, such as {"S1 S2": "follower, term 1"}. Only tests read them. */
 const facts = z.record(word, word);
@@ -220,9 +221,9 @@ const mistake = z.strictObject({
 const task = z
   .strictObject({
     id,
-    title: text,
-    text,
-    hint: text,
+    title: textSchema,
+    text: textSchema,
+    hint: textSchema,
     /** Only its goal is told. It needs no prediction, and isn't part of the progress. */
     challenge: yes.optional(),
     /** What a challenge counts, instead of all actions. */
@@ -230,7 +231,7 @@ const task = z
     /** It goes on with the run in which the learner has solved the task before it. */
     continues: yes.optional(),
     expect: prediction.optional(),
-    won: z.strictObject({ title: text, text }),
+    won: z.strictObject({ title: textSchema, text: textSchema }),
     scenario: variation.optional(),
     goal,
     solution: z.array(word).min(1),
@@ -239,11 +240,15 @@ const task = z
   .refine((t) => !t.challenge !== !t.expect, 'expected a prediction, or else a challenge');
 export type Task = z.infer<typeof task>;
 
-export const question = z.strictObject({ id, prompt: text, choices: choices(choice.extend({ why: text })) });
-export type Question = z.infer<typeof question>;
+export const questionSchema = z.strictObject({
+  id,
+  prompt: textSchema,
+  choices: choices(choice.extend({ why: textSchema })),
+});
+export type Question = z.infer<typeof questionSchema>;
 
-export const lesson = z.preprocess(
-  modern,
+export const lessonSchema = z.preprocess(
+  migrateLesson,
   z
     .strictObject({
       scenario,
@@ -255,7 +260,7 @@ export const lesson = z.preprocess(
       /** The tasks and questions that were removed, each with the anchor of the page that replaces it. */
       retired: z.record(id, z.int().min(1)).optional(),
       tasks: z.array(task),
-      questions: z.array(question).min(2).max(4),
+      questions: z.array(questionSchema).min(2).max(4),
     })
     .refine(({ tasks, questions }) => {
       const ids = [...tasks, ...questions].map((x) => x.id);
@@ -266,5 +271,5 @@ export const lesson = z.preprocess(
       return challenges < 2 && tasks.length - challenges >= 1 && tasks.length - challenges <= 5;
     }, 'expected 1 to 5 tasks, and at most one challenge'),
 );
-export type Lesson = z.infer<typeof lesson>;
-export type Text = z.infer<typeof text>;
+export type Lesson = z.infer<typeof lessonSchema>;
+export type Text = z.infer<typeof textSchema>;

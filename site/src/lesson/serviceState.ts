@@ -2,7 +2,7 @@
 // its lock. The trace doesn't record them, and a new kind of record would change the hash of every shared
 // run. tests/unit/nodeCards.test.ts compares this class with the snapshots that the servers write.
 
-export class Service {
+export class ServiceState {
   /** The last request of each client, by the client's name. */
   readonly sessions = new Map<string, { serial: string; result: string }>();
   /** The holder is '' if the lock is free. `untilMs` is 0 if it has no lease. */

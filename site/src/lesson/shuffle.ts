@@ -1,5 +1,5 @@
 /** The numbers from 0 to n-1 in an order that the id decides: the same for everybody. */
-export function shuffled(n: number, id: string): number[] {
+export function shuffledIndexes(n: number, id: string): number[] {
   let h = 2166136261;
   for (const c of id) h = Math.imul(h ^ c.codePointAt(0)!, 16777619);
   const order = Array.from({ length: n }, (_, i) => i);

@@ -3,18 +3,25 @@
 // It is touched in the browser only: on the server every page would share it.
 
 import { tick, untrack } from 'svelte';
-import { persist } from '../base/persist.ts';
+import { requestPersistentStorage } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
-import type { Actor, LiveSession, runActions } from '../cluster/session.ts';
-import { followed, subjectOf } from '../playground/suggestedAction.ts';
-import { type Lesson, scriptOf, solutionOf, storyBegin, type Task, timed } from './scenarios.ts';
-import { Goal, type Setback } from './goals.ts';
-import { pageOpening, taskOpening } from './initialScenario.ts';
+import type { ActionTarget, LiveSession, runActions } from '../cluster/session.ts';
+import { countCompletedActions, targetNodeOf } from '../playground/suggestedAction.ts';
+import { type Solution, scoreLearnerSolution } from './challengeScore.ts';
+import { GoalChecker, type Mistake } from './goals.ts';
+import { initialPageScenario, initialTaskScenario } from './initialScenario.ts';
 import type { Page } from './pages.ts';
-import { type Kept, nothing, type Progress, ProgressStore } from './progress.ts';
+import { type CompletedIds, emptyProgress, type ProgressData, ProgressStore } from './progress.ts';
+import {
+  type Lesson,
+  parseTimedAction,
+  scriptOf,
+  solutionActions,
+  storyStartMs,
+  type Task,
+} from './scenarios.ts';
 import type { Scenario } from './schema.ts';
-import { ownSolution, type Solution } from './challengeScore.ts';
-import { prefersStill, Story } from './storyPlayer.svelte.ts';
+import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
 /** Virtual ns after its last action in which a solution reaches its goal. */
 const PATIENCE = 15e9;
@@ -31,69 +38,69 @@ class LessonState {
   /** The task that the cluster belongs to, or null: the lesson's own cluster. */
   task = $state.raw<Task | null>(null);
   /** The solution is being played. */
-  showing = $state(false);
+  showingSolution = $state(false);
   /** Steps of the task's goal that have matched in this world. */
-  steps = $state(0);
+  completedSubgoals = $state(0);
   /** An action that the open item of the checklist accepts, or ''. */
-  asked = $state('');
+  acceptedAction = $state('');
   session = $state.raw<LiveSession | null>(null);
   /** The tasks that the learner has skipped during this visit. */
-  skipped = $state.raw<ReadonlySet<string>>(new Set());
+  skippedTasks = $state.raw<ReadonlySet<string>>(new Set());
   /** The scenario of the cluster on the stage. It is null until the first page has opened. */
   scenario = $state.raw<Scenario | null>(null);
   /** The story that leads up to this cluster. */
-  story = $state.raw<Story | null>(null);
+  story = $state.raw<StoryPlayer | null>(null);
   /** The moment shown: so many records have happened. */
   private at = 0;
   private time = 0;
   /** The learner has set this cluster going. */
   started = $state(false);
   /** A long wait that is under way: virtual ns so far and in all, and when it ends. */
-  waiting = $state.raw<{ done: number; all: number; end: number } | null>(null);
+  waitProgress = $state.raw<{ done: number; all: number; end: number } | null>(null);
   /** What has gone wrong in this try, or null. */
-  setback = $state.raw<Setback | null>(null);
+  mistake = $state.raw<Mistake | null>(null);
   /** The controls of the cluster on the page. */
-  stage: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
+  playerControls: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
   /** The learner has acted before the moment at which they got the cluster, so the run isn't judged. */
   rewound = $state(false);
   /** The steps had to begin again. */
-  again = $state(false);
+  goalRestarted = $state(false);
   /** The task was solved just now, or its solution has ended. */
-  won = $state(false);
+  goalReached = $state(false);
   /** What learners expected, by task: the number of the choice. */
-  expected = $state.raw<ReadonlyMap<string, number>>(new Map());
+  predictions = $state.raw<ReadonlyMap<string, number>>(new Map());
   /** Tasks whose solution was played to its end: they are not solved. */
-  watched = $state.raw<ReadonlySet<string>>(new Set());
+  watchedTasks = $state.raw<ReadonlySet<string>>(new Set());
   /** The action that leads on, while the learner is helped, or ''. */
-  next = $state('');
+  suggestedAction = $state('');
   /** When the next action is due, once the learner was helped: there, time stands. */
-  until = $state(Infinity);
+  pauseTime = $state(Infinity);
   /** Each action of the solution was done, but it has led nowhere. */
   stuck = $state(false);
   /** The learner has asked for the next action. */
-  helping = $state(false);
+  helpRequested = $state(false);
   /** Tasks in which the learner was helped. */
-  helped = $state.raw<ReadonlySet<string>>(new Set());
+  helpedTasks = $state.raw<ReadonlySet<string>>(new Set());
   /** What the learner did to solve a task, by task. */
-  solved = $state.raw<ReadonlyMap<string, Solution>>(new Map());
+  solutions = $state.raw<ReadonlyMap<string, Solution>>(new Map());
   /** The moment shown is before the one at which the task was solved. */
-  past = $state(false);
+  viewingBeforeGoal = $state(false);
   /** The cluster plays as soon as it is there. */
-  plays = $state(false);
+  playing = $state(false);
   /** Why there is no cluster: 'no-wasm', or what went wrong. */
-  failure = $state('');
+  clusterError = $state('');
   /** Why the solution could not be played to its end. */
-  trouble = $state('');
-  all = $state.raw<Kept>(nothing());
+  solutionError = $state('');
+  progressData = $state.raw<ProgressData>(emptyProgress());
   /** Why progress is not kept; see ProgressStore. */
-  notKept = $state<ProgressStore['trouble']>('');
+  storageError = $state<ProgressStore['storageError']>('');
   private store: ProgressStore | null = null;
-  private goal: Goal | null = null;
+  private goal: GoalChecker | null = null;
   /** How many records the goal has seen. */
   private fed = 0;
   /** The page has paused the cluster, and plays on when the open step is done. */
   private holds = false;
-  /** goBack is under way. A second click must not undo more. */
+  /** undoMistake is under way. A second click must not undo more. */
   private undoing = false;
   private turn = 0;
   /** The page that is open, and whether a link has led straight to its task. */
@@ -115,7 +122,7 @@ class LessonState {
   open(name: string, lesson: Lesson): void {
     this.name = name;
     this.lesson = lesson;
-    if (this.wanted) void this.turnTo(this.wanted.page, this.wanted.atTask);
+    if (this.wanted) void this.openPage(this.wanted.page, this.wanted.atTask);
   }
 
   get opened(): boolean {
@@ -123,35 +130,36 @@ class LessonState {
   }
 
   /** The stage hides every control except "Crash" and "Restart". */
-  get plain(): boolean {
+  get minimalControls(): boolean {
     return this.opened && this.lesson!.calm === true && !this.task?.challenge;
   }
 
   /** The stage shows a sentence of the story. */
   get narrating(): boolean {
     const { story } = this;
-    if (!story || story.takenOver || this.plays) return false;
+    if (!story || story.interrupted || this.playing) return false;
     if (story.time !== story.end) return story.time < story.end;
 
     // A checklist that is already open needs the tools, which the subtitle hides.
-    const listIsOpen = this.task?.expect !== undefined && this.begun(this.task);
+    const listIsOpen = this.task?.expect !== undefined && this.isUnlocked(this.task);
     return !this.started && !listIsOpen;
   }
 
   /** Opens a page. The learner's run stays if the text goes on from it. */
-  async turnTo(page: Page, atTask: boolean): Promise<void> {
+  async openPage(page: Page, atTask: boolean): Promise<void> {
     this.wanted = { page, atTask };
     if (!this.lesson) return;
     const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
     const story = this.storyOf(task);
     if (task && this.task?.id === task.id && this.story?.name === story?.name) {
-      if (atTask && !this.story?.told) this.story?.skip();
+      if (atTask && !this.story?.finished) this.story?.skip();
       return;
     }
 
     // A story is only true of its recording, so a page with a script never keeps the learner's run.
-    const follows = this.won && !this.past && this.task?.id === page.after && !page.script;
+    const follows =
+      this.goalReached && !this.viewingBeforeGoal && this.task?.id === page.previousTask && !page.script;
     if (follows && (page.tasks.length === 0 || (task?.continues && this.carryOn(task)))) {
       this.setStory(null);
       return;
@@ -163,23 +171,23 @@ class LessonState {
   }
 
   /** Returns the open page's story, unless the stage goes to a later task of that page. */
-  private storyOf(task: Task | null): Story | null {
+  private storyOf(task: Task | null): StoryPlayer | null {
     const lesson = this.lesson!;
     const { narrated, script, tasks } = this.wanted!.page;
     if (!narrated || (task && task.id !== tasks[0])) return null;
-    return new Story(script, lesson.scripts![script]!.story!, storyBegin(lesson, script));
+    return new StoryPlayer(script, lesson.scripts![script]!.story!, storyStartMs(lesson, script));
   }
 
-  private setStory(story: Story | null): void {
+  private setStory(story: StoryPlayer | null): void {
     this.story?.detach();
     this.story = story;
   }
 
   /** Moves the story on. Returns false if it has nothing left to tell. */
-  tell(): boolean {
+  advanceStory(): boolean {
     // A press that comes before the cluster must not turn the page.
     if (!this.opened) return this.wanted?.page.narrated ?? false;
-    if (!this.story?.takenOver) return this.story?.next() ?? false;
+    if (!this.story?.interrupted) return this.story?.next() ?? false;
     void this.resumeStory();
     return true;
   }
@@ -194,30 +202,37 @@ class LessonState {
   private carryOn(task: Task): boolean {
     const session = this.session!;
     const { model } = session;
-    if (this.showing || session.actions.length !== this.wonAfter) return false;
-    if (subjectOf(solutionOf(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
+    if (this.showingSolution || session.actions.length !== this.wonAfter) return false;
+    if (targetNodeOf(solutionActions(task)[0]!.line, model.stateAfter(this.at), model) < 0) return false;
     this.reset(task, false);
-    this.scenario = taskOpening(this.lesson!, task);
-    this.plays = false;
+    this.scenario = initialTaskScenario(this.lesson!, task);
+    this.playing = false;
     this.hand(session);
     return true;
   }
 
   private reset(task: Task | null, show: boolean): void {
     this.task = task;
-    this.showing = show;
-    this.steps = this.acted = 0;
-    this.failure = this.trouble = this.next = this.asked = '';
-    this.again = this.won = this.past = this.helping = this.stands = this.stuck = this.started = false;
+    this.showingSolution = show;
+    this.completedSubgoals = this.acted = 0;
+    this.clusterError = this.solutionError = this.suggestedAction = this.acceptedAction = '';
+    this.goalRestarted =
+      this.goalReached =
+      this.viewingBeforeGoal =
+      this.helpRequested =
+      this.stands =
+      this.stuck =
+      this.started =
+        false;
     this.rewound = false;
-    this.until = Infinity;
+    this.pauseTime = Infinity;
     this.holds = !show && task?.goal.steps[0]?.pause === true;
-    this.goal = this.waiting = this.setback = null;
+    this.goal = this.waitProgress = this.mistake = null;
   }
 
   /** Hands a cluster to the learner: what was done so far isn't theirs. */
   private hand(session: LiveSession): void {
-    session.seal();
+    session.freezeActions();
     this.given = session.actions.length;
     this.handedAt = this.time;
     if (this.task) this.judge(session, this.task, true);
@@ -227,12 +242,12 @@ class LessonState {
   start(): void {
     if (this.started) return;
     this.started = true;
-    if (!this.holds) this.plays = true;
+    if (!this.holds) this.playing = true;
   }
 
   /** The learner has done an action. A plain stage plays on, and so does a run that a replay has paused. */
   onAction(): void {
-    if ((this.plain || this.story?.pausedRun) && !this.holds) this.plays = true;
+    if ((this.minimalControls || this.story?.atBookmark) && !this.holds) this.playing = true;
     this.start();
   }
 
@@ -242,15 +257,15 @@ class LessonState {
   }
 
   /** Notes what the learner expects of a task, and lets it begin. */
-  expect(task: Task, choice: number): void {
-    this.expected = new Map([...this.expected, [task.id, choice]]);
+  recordPrediction(task: Task, choice: number): void {
+    this.predictions = new Map([...this.predictions, [task.id, choice]]);
     this.leaveStory();
     if (this.task?.id === task.id && this.session) this.start();
-    else void this.begin(task, false);
+    else void this.restartTask(task, false);
   }
 
   /** Starts a task afresh, after its story. With `show`, its solution is played. */
-  async begin(task: Task, show: boolean): Promise<void> {
+  async restartTask(task: Task, show: boolean): Promise<void> {
     if (!this.lesson || !this.wanted) return;
     this.setStory(this.storyOf(task));
     this.story?.skip();
@@ -261,7 +276,9 @@ class LessonState {
   private async load(task: Task | null, show: boolean, plays: boolean): Promise<void> {
     const lesson = this.lesson!;
     const turn = ++this.turn;
-    const scenario = task ? taskOpening(lesson, task) : pageOpening(lesson, this.wanted!.page);
+    const scenario = task
+      ? initialTaskScenario(lesson, task)
+      : initialPageScenario(lesson, this.wanted!.page);
     this.scenario = scenario;
     void this.session?.close();
     this.session = null;
@@ -273,11 +290,11 @@ class LessonState {
       live = await import('../cluster/session.ts');
       session = await live.LiveSession.create(scriptOf(scenario));
       if (turn !== this.turn) return session.close();
-      await live.runActions(live.actorOf(session), (scenario.actions ?? []).map(timed));
+      await live.runActions(live.asActionTarget(session), (scenario.actions ?? []).map(parseTimedAction));
     } catch (e) {
       if (turn !== this.turn) return;
       this.setStory(null);
-      this.failure = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
+      this.clusterError = e instanceof NoWasmError ? 'no-wasm' : e instanceof Error ? e.message : String(e);
       return;
     }
     if (turn !== this.turn) return session.close();
@@ -285,12 +302,12 @@ class LessonState {
     this.at = session.model.count;
     this.time = session.model.end;
     this.hand(session);
-    session.watch((forked) => {
+    session.subscribe((forked) => {
       if (forked) this.forked(session);
     });
-    const runsAtOnce = this.plain && !this.story && !prefersStill();
-    this.started = show || runsAtOnce || (plays && this.begun(task));
-    this.plays = this.started && !this.holds;
+    const runsAtOnce = this.minimalControls && !this.story && !prefersReducedMotion();
+    this.started = show || runsAtOnce || (plays && this.isUnlocked(task));
+    this.playing = this.started && !this.holds;
     this.session = session;
     if (show && task) await this.show(session, task, live.runActions);
   }
@@ -299,91 +316,92 @@ class LessonState {
   private forked(session: LiveSession): void {
     const { story, task } = this;
     if (!this.rewound && session.actions.length < this.given) {
-      story?.takeOver();
+      story?.interrupt();
       this.reset(task, false);
       this.rewound = true;
       this.holds = false;
-      session.seal();
+      session.freezeActions();
     }
     if (task && !this.rewound) this.judge(session, task, true);
   }
 
   /** The player shows the moment after so many records. What it has not shown is not judged. */
-  see(at: number, time: number): void {
+  setPlayhead(at: number, time: number): void {
     const { session, task } = this;
     this.at = at;
     this.time = time;
-    if (session) untrack(() => this.story?.see(time));
+    if (session) untrack(() => this.story?.setPlayhead(time));
     if (!session || !task || this.rewound) return;
     this.judge(session, task, false);
-    this.past = this.won && at < this.wonAt;
-    this.next = this.showing || this.won || !this.begun(task) ? '' : this.invite(session, task);
+    this.viewingBeforeGoal = this.goalReached && at < this.wonAt;
+    this.suggestedAction =
+      this.showingSolution || this.goalReached || !this.isUnlocked(task) ? '' : this.invite(session, task);
   }
 
   /** The learner has said what they expect, if they are asked. One who has seen the result isn't. */
-  begun(task: Task | null): boolean {
+  isUnlocked(task: Task | null): boolean {
     if (!task?.expect) return true;
-    return this.expected.has(task.id) || this.watched.has(task.id) || this.isDone(this.name, task.id);
+    return this.predictions.has(task.id) || this.watchedTasks.has(task.id) || this.isDone(this.name, task.id);
   }
 
   /** Helps with the next action: time runs until it is due. */
-  help(): void {
+  requestHelp(): void {
     this.leaveStory();
-    this.helping = this.started = true;
+    this.helpRequested = this.started = true;
     this.stands = false;
-    this.see(this.at, this.time);
-    if (!this.stands) this.plays = true;
+    this.setPlayhead(this.at, this.time);
+    if (!this.stands) this.playing = true;
   }
 
   /** The solution's next action, if the learner has asked for it and its time has come. There, time stands. */
   private invite(session: LiveSession, task: Task): string {
     const done = session.actions.slice(this.given);
     if (done.length !== this.acted) {
-      if (this.stands) this.plays = true;
-      this.helping = this.stands = false;
+      if (this.stands) this.playing = true;
+      this.helpRequested = this.stands = false;
       this.acted = done.length;
     }
-    this.until = Infinity;
+    this.pauseTime = Infinity;
     this.stuck = false;
 
-    if (!this.helping && !this.helped.has(task.id)) return '';
-    if (this.goal?.waits || this.setback?.final) return '';
-    const actions = solutionOf(task);
-    const n = followed(actions, done, session.model);
+    if (!this.helpRequested && !this.helpedTasks.has(task.id)) return '';
+    if (this.goal?.isWaiting || this.mistake?.final) return '';
+    const actions = solutionActions(task);
+    const n = countCompletedActions(actions, done, session.model);
     const a = actions[n];
     const before = actions[n - 1];
     const last = done.at(-1);
     if (!a) {
-      const finalWait = (timed(task.solution.at(-1)!).at - before!.at) * 1e6;
+      const finalWait = (parseTimedAction(task.solution.at(-1)!).at - before!.at) * 1e6;
       this.stuck = this.time > (last?.at ?? 0) + finalWait + PATIENCE;
       return '';
     }
     const due = before && last ? last.at + (a.at - before.at) * 0.9e6 : a.at * 0.9e6;
-    if (this.time < due && !this.goal?.open?.pause) {
-      this.until = due;
+    if (this.time < due && !this.goal?.currentSubgoal?.pause) {
+      this.pauseTime = due;
       return '';
     }
     if (!this.stands) {
       this.stands = true;
-      this.plays = false;
+      this.playing = false;
     }
-    if (!this.helping) return '';
-    if (!this.helped.has(task.id)) this.helped = new Set([...this.helped, task.id]);
+    if (!this.helpRequested) return '';
+    if (!this.helpedTasks.has(task.id)) this.helpedTasks = new Set([...this.helpedTasks, task.id]);
     return a.line;
   }
 
   /** Undoes the learner's actions, back to before the one with which the try went wrong. */
-  async goBack(): Promise<void> {
-    const { session, task, setback, stage } = this;
-    if (!session || !task || !setback || !stage || this.undoing) return;
+  async undoMistake(): Promise<void> {
+    const { session, task, mistake, playerControls } = this;
+    if (!session || !task || !mistake || !playerControls || this.undoing) return;
     // No undo brings back the moment for an urgent first action.
-    if (setback.keep === 0 && task.goal.steps[0]!.pause) return this.begin(task, false);
+    if (mistake.actionsToKeep === 0 && task.goal.steps[0]!.pause) return this.restartTask(task, false);
 
-    this.plays = this.helping = this.stands = false;
+    this.playing = this.helpRequested = this.stands = false;
     this.undoing = true;
     try {
-      while (session === this.session && session.actions.length > this.given + setback.keep)
-        await stage.undo();
+      while (session === this.session && session.actions.length > this.given + mistake.actionsToKeep)
+        await playerControls.undo();
     } finally {
       this.undoing = false;
     }
@@ -391,76 +409,78 @@ class LessonState {
     if (session !== this.session) return;
 
     this.judge(session, task, true);
-    this.plays = this.goal!.waits;
+    this.playing = this.goal!.isWaiting;
     // A challenge has no list that could tell when to play on.
-    this.holds = !this.plays && !task.challenge;
+    this.holds = !this.playing && !task.challenge;
   }
 
   /** Gives the goal the records up to number `to`, and the learner's actions between them. */
-  private feed(goal: Goal, { model, actions }: LiveSession, to: number): void {
+  private feed(goal: GoalChecker, { model, actions }: LiveSession, to: number): void {
     const upTo = (end: number): void => {
-      goal.feed(model.records.slice(Math.max(0, this.fed - model.first), Math.max(0, end - model.first)));
+      goal.addRecords(
+        model.records.slice(Math.max(0, this.fed - model.first), Math.max(0, end - model.first)),
+      );
       this.fed = Math.max(this.fed, end);
     };
-    for (const { at, line, record = 0 } of actions.slice(this.given + goal.actions)) {
+    for (const { at, line, record = 0 } of actions.slice(this.given + goal.actionCount)) {
       // Some actions, such as a restart, have no record at the moment when they are done.
       const shown = record < to || (at <= this.time && model.countAt(at) <= to);
       if (!shown) break;
       upTo(record);
-      goal.act(line, at);
+      goal.addAction(line, at);
     }
     upTo(to);
   }
 
   /** A step has matched. Time stands still if the next one has to be done at this very moment. */
-  private pace(goal: Goal): void {
-    if (goal.open?.pause) {
+  private pace(goal: GoalChecker): void {
+    if (goal.currentSubgoal?.pause) {
       this.holds = this.started = true;
-      this.stage?.pauseAt(goal.openedAt);
+      this.playerControls?.pauseAt(goal.subgoalStartedAt);
     } else if (this.holds) {
       this.holds = false;
-      this.plays = true;
+      this.playing = true;
     }
   }
 
   /** Lets the goal see what is new, or everything where history has forked. */
   private judge(session: LiveSession, task: Task, forked: boolean): void {
     const { model } = session;
-    const anew = forked || this.time < (this.goal?.setback?.at ?? 0);
+    const anew = forked || this.time < (this.goal?.mistake?.at ?? 0);
     if (anew || !this.goal) {
-      this.goal = new Goal(task.goal, session.head, this.handedAt);
+      this.goal = new GoalChecker(task.goal, session.initialScript, this.handedAt);
       this.fed = model.first;
     }
     const to = Math.min(this.at, model.count);
     if (to < this.fed) return;
     this.feed(this.goal, session, to);
-    this.goal.settle(Math.min(this.time, model.end));
-    const steps = this.goal.progress;
-    const advanced = steps > this.steps;
-    if (steps !== this.steps) this.again = !advanced && !anew && !this.goal.isChecklist;
-    this.steps = steps;
+    this.goal.advanceTo(Math.min(this.time, model.end));
+    const steps = this.goal.completedSubgoals;
+    const advanced = steps > this.completedSubgoals;
+    if (steps !== this.completedSubgoals) this.goalRestarted = !advanced && !anew && !this.goal.isChecklist;
+    this.completedSubgoals = steps;
     // It stays the same as long as it is accepted, because the keyboard's focus follows it.
-    const { choices } = this.goal;
-    if (!choices.includes(this.asked)) this.asked = choices[0] ?? '';
-    this.setback = this.goal.setback;
-    if (advanced && !this.showing) this.pace(this.goal);
-    const { from = 0, to: end = 0 } = this.goal.holding ?? {};
-    this.waiting =
+    const { acceptedActions } = this.goal;
+    if (!acceptedActions.includes(this.acceptedAction)) this.acceptedAction = acceptedActions[0] ?? '';
+    this.mistake = this.goal.mistake;
+    if (advanced && !this.showingSolution) this.pace(this.goal);
+    const { from = 0, to: end = 0 } = this.goal.waitInterval ?? {};
+    this.waitProgress =
       end - from >= LONG_WAIT ? { done: Math.max(0, this.time - from), all: end - from, end } : null;
-    if (!this.goal.solved || this.won) return;
-    this.won = true;
+    if (!this.goal.solved || this.goalReached) return;
+    this.goalReached = true;
     this.wonAt = this.at;
-    this.wonAfter = this.given + this.goal.actions;
-    this.plays = false;
-    if (this.showing) {
-      this.watched = new Set([...this.watched, task.id]);
+    this.wonAfter = this.given + this.goal.actionCount;
+    this.playing = false;
+    if (this.showingSolution) {
+      this.watchedTasks = new Set([...this.watchedTasks, task.id]);
       return;
     }
     const lines = session.actions.slice(this.given).map((d) => d.line);
-    this.solved = new Map([...this.solved, [task.id, ownSolution(task, lines, model, to)]]);
+    this.solutions = new Map([...this.solutions, [task.id, scoreLearnerSolution(task, lines, model, to)]]);
     // A challenge has no prediction to review.
-    if (task.challenge) this.learn({ done: new Set([`${this.name}/${task.id}`]) });
-    else this.finish(this.name, task.id);
+    if (task.challenge) this.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
+    else this.markDone(this.name, task.id);
   }
 
   /**
@@ -471,13 +491,13 @@ class LessonState {
     const before = session.actions.length;
     let own = 0;
     const mine = (): boolean => session === this.session && session.actions.length === before + own;
-    const actor: Actor = {
+    const actor: ActionTarget = {
       get now() {
         return session.model.end;
       },
       runTo: (t) =>
         new Promise((done, fail) => {
-          session.limit = t;
+          session.timeLimit = t;
           const look = (): boolean => {
             if (!mine()) fail(over);
             else if (session.model.end < t) return false;
@@ -485,7 +505,7 @@ class LessonState {
             return true;
           };
           if (look()) return;
-          const stop = session.watch(() => {
+          const stop = session.subscribe(() => {
             if (look()) stop();
           });
         }),
@@ -500,17 +520,17 @@ class LessonState {
       },
     };
     try {
-      await run(actor, task.solution.map(timed));
+      await run(actor, task.solution.map(parseTimedAction));
       // Goals are reached by then, or soon after; then the world stands still.
       const end = session.model.end + PATIENCE;
       while (!this.goal?.solved && session.model.end < end) await actor.runTo(session.model.end + 1e8);
-      this.plays = false;
+      this.playing = false;
     } catch (e) {
       if (e !== over && !(e instanceof ActionError)) throw e;
-      if (e instanceof ActionError && session === this.session) this.trouble = e.message;
+      if (e instanceof ActionError && session === this.session) this.solutionError = e.message;
     } finally {
-      session.limit = Infinity;
-      if (session === this.session) this.showing = false;
+      session.timeLimit = Infinity;
+      if (session === this.session) this.showingSolution = false;
     }
   }
 
@@ -523,12 +543,12 @@ class LessonState {
 
   private showProgress(): void {
     const store = this.progress();
-    this.all = store.all;
-    this.notKept = store.trouble;
+    this.progressData = store.all;
+    this.storageError = store.storageError;
   }
 
-  get done(): Progress {
-    return this.all.done;
+  get done(): CompletedIds {
+    return this.progressData.done;
   }
 
   /** Whether a task or question of a lesson is done. */
@@ -537,14 +557,14 @@ class LessonState {
   }
 
   /** Reads what was kept, now that there is a browser, and goes on watching. */
-  recall(): () => void {
+  watchProgress(): () => void {
     this.showProgress();
     const load = (): void => {
       this.progress().load();
       this.showProgress();
     };
     const onstorage = (e: StorageEvent): void => {
-      if (ProgressStore.concerns(e.key)) load();
+      if (ProgressStore.ownsKey(e.key)) load();
     };
     addEventListener('storage', onstorage);
     // The browser's "back" restores a page that has missed those events.
@@ -555,19 +575,19 @@ class LessonState {
     };
   }
 
-  finish(lesson: string, id: string): void {
+  markDone(lesson: string, id: string): void {
     this.progress().add(new Set([`${lesson}/${id}`]));
     this.showProgress();
-    persist();
+    requestPersistentStorage();
   }
 
   /** Takes in more; returns how much was newly done. */
-  learn(news: Partial<Kept>): number {
-    const n = this.progress().learn({ ...nothing(), ...news });
+  mergeProgress(news: Partial<ProgressData>): number {
+    const n = this.progress().merge({ ...emptyProgress(), ...news });
     this.showProgress();
-    persist();
+    requestPersistentStorage();
     return n;
   }
 }
 
-export const page = new LessonState();
+export const lessonState = new LessonState();

@@ -2,11 +2,11 @@
 // shows it, so the moment shown determines the current sentence.
 import type { Model } from '../player/model.ts';
 import type { Sentence } from './schema.ts';
-import { momentAfter, stretchesOf } from './storyTiming.ts';
+import { planSegments, virtualTimeAfter } from './storyTiming.ts';
 
-export const prefersStill = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;
+export const prefersReducedMotion = (): boolean => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
-export class Story {
+export class StoryPlayer {
   /** The name of its script. */
   readonly name: string;
   readonly sentences: readonly Sentence[];
@@ -14,11 +14,11 @@ export class Story {
   time = $state(0);
   playing = $state(false);
   /** The learner has acted in the middle of the story, so the run no longer follows it. */
-  takenOver = $state(false);
+  interrupted = $state(false);
   /** The learner has moved on from the first sentence. Until then, the text must not scroll. */
-  moved = $state(false);
+  hasNavigated = $state(false);
   /** The learner's predictions: the index of the choice, by the index of the sentence. */
-  expected = $state<Record<number, number>>({});
+  predictions = $state<Record<number, number>>({});
 
   /** The latest moment that was shown. */
   private reached = $state(0);
@@ -35,7 +35,7 @@ export class Story {
     this.sentences = sentences;
     this.stops = sentences.map((s) => s.until * 1e6);
     this.begin = beginMs * 1e6;
-    this.see(this.begin);
+    this.setPlayhead(this.begin);
   }
 
   get ready(): boolean {
@@ -52,38 +52,38 @@ export class Story {
   }
 
   /** How many sentences have been played to their end. */
-  get heard(): number {
+  get playedCount(): number {
     return this.stops.filter((t) => t <= this.reached).length;
   }
 
   /** How many sentences have begun. The later ones would give the surprise away. */
-  get revealed(): number {
+  get revealedCount(): number {
     return 1 + this.stops.filter((t) => t < this.reached).length;
   }
 
-  get told(): boolean {
-    return this.reached >= this.end && !this.takenOver;
+  get finished(): boolean {
+    return this.reached >= this.end && !this.interrupted;
   }
 
   /** The learner has gone back to a part that they have heard. */
-  get replays(): boolean {
-    return this.time < (this.stops[this.heard - 1] ?? 0);
+  get isReplaying(): boolean {
+    return this.time < (this.stops[this.playedCount - 1] ?? 0);
   }
 
   /** The moment shown is the end of a sentence. */
-  get rests(): boolean {
+  get atSentenceEnd(): boolean {
     return this.stops.includes(this.time);
   }
 
   /** A replay has returned to the learner's run, which hasn't moved since. */
-  get pausedRun(): boolean {
+  get atBookmark(): boolean {
     return this.time === this.bookmark;
   }
 
   /** Connects the story to a stage that shows its run, and finishes the current sentence. */
   attach(model: Model, show: (t: number) => void): void {
     this.stage = { model, show };
-    this.takenOver = false;
+    this.interrupted = false;
     this.bookmark = 0;
     if (this.time < this.end) this.play();
   }
@@ -93,21 +93,21 @@ export class Story {
     this.stage = null;
   }
 
-  takeOver(): void {
+  interrupt(): void {
     this.pause();
-    this.takenOver = true;
+    this.interrupted = true;
   }
 
   /** Notes the moment that the stage shows. */
-  see(time: number): void {
-    if (this.takenOver) return;
+  setPlayhead(time: number): void {
+    if (this.interrupted) return;
     this.time = time;
     this.reached = Math.max(this.reached, time);
   }
 
   /** Plays a sentence from its beginning. */
-  tell(index: number): void {
-    if (this.takenOver) return;
+  playSentence(index: number): void {
+    if (this.interrupted) return;
     this.jump(index === 0 ? this.begin : this.stops[index - 1]! + 1);
     this.play();
   }
@@ -119,15 +119,15 @@ export class Story {
     const { current } = this;
     const following = this.sentences[current + 1];
     // A prediction appears when the sentence before it ends, and a hasty press must not pass it.
-    const asks = following?.expect !== undefined && this.revealed <= current + 1;
-    if (!following || (asks && !this.rests)) this.jump(this.stops[current]!);
-    else this.tell(current + 1);
+    const asks = following?.expect !== undefined && this.revealedCount <= current + 1;
+    if (!following || (asks && !this.atSentenceEnd)) this.jump(this.stops[current]!);
+    else this.playSentence(current + 1);
     return true;
   }
 
   /** Shows the end of the previous sentence. Returns false if there is none. */
   back(): boolean {
-    if (this.current < 1 || this.takenOver) return false;
+    if (this.current < 1 || this.interrupted) return false;
     this.jump(this.stops[this.current - 1]!);
     return true;
   }
@@ -146,19 +146,19 @@ export class Story {
     const stop = this.stops[this.current];
     if (!this.stage || stop === undefined) return;
     this.pause();
-    if (prefersStill()) {
+    if (prefersReducedMotion()) {
       this.show(stop);
       return;
     }
 
-    const stretches = stretchesOf(this.stage.model, this.time, stop);
+    const stretches = planSegments(this.stage.model, this.time, stop);
     let elapsed = 0;
     let last = Infinity;
     const step = (now: number): void => {
       // A hidden tab gets no frames. Cap the step, so that playback doesn't jump when it returns.
       elapsed += Math.max(0, Math.min(now - last, 100));
       last = now;
-      const t = momentAfter(stretches, elapsed);
+      const t = virtualTimeAfter(stretches, elapsed);
       this.show(t);
       this.playing = t < stop;
       if (this.playing) this.frame = requestAnimationFrame(step);
@@ -168,7 +168,7 @@ export class Story {
 
   private jump(t: number): void {
     this.pause();
-    this.moved = true;
+    this.hasNavigated = true;
     if (this.time > this.end) this.bookmark = this.time;
     this.show(t);
   }
@@ -176,7 +176,7 @@ export class Story {
   private show(t: number): void {
     // An action at the story's end would discard the learner's run, so a replay ends where they had got to.
     const moment = t === this.end ? Math.max(t, this.bookmark) : t;
-    this.see(moment);
+    this.setPlayhead(moment);
     this.stage?.show(moment);
   }
 }

@@ -1,6 +1,6 @@
 // How fast a sentence of a story plays. A message takes about the same real time in every cluster,
 // whatever its latency is. Idle time and heartbeats that change nothing are compressed.
-import type { Flight, MarkKind, Model } from '../player/model.ts';
+import type { InFlightMessage, MarkKind, Model } from '../player/model.ts';
 import { decodeRaftMessage } from '../player/raftMessage.ts';
 import { Kind } from '../player/trace.ts';
 
@@ -14,7 +14,7 @@ const BUDGET = { event: 6000, routine: 2000 };
 const ACTIONS: readonly MarkKind[] = ['crash', 'restart', 'network'];
 
 /** Virtual time moves evenly between two moments, in ns, during `ms` of real time. */
-export interface Stretch {
+export interface PlaybackSegment {
   from: number;
   to: number;
   ms: number;
@@ -22,7 +22,7 @@ export interface Stretch {
 }
 
 /** Plans how the run between two moments is played. */
-export function stretchesOf(model: Model, from: number, to: number): Stretch[] {
+export function planSegments(model: Model, from: number, to: number): PlaybackSegment[] {
   const records = model.records.filter((r) => r.t > from && r.t <= to);
   const changes = new Set(
     [...model.marks, ...records.filter((r) => r.kind === Kind.LogWrite || r.kind === Kind.Apply)].map(
@@ -31,13 +31,13 @@ export function stretchesOf(model: Model, from: number, to: number): Stretch[] {
   );
   const actions = new Set(model.marks.filter((k) => ACTIONS.includes(k.kind)).map((k) => k.t));
 
-  const stretches: Stretch[] = [];
+  const stretches: PlaybackSegment[] = [];
   let t = from;
   for (const next of new Set([...records.map((r) => r.t), to])) {
     if (actions.has(t)) stretches.push({ from: t, to: t, ms: NOTICE, kind: 'event' });
 
     const flights = [...model.stateAfter(model.countAt(t)).flights.values()];
-    const arrival = (f: Flight): number => model.fate(f.id, t)?.t ?? to;
+    const arrival = (f: InFlightMessage): number => model.nextDelivery(f.id, t)?.t ?? to;
     const latency = Math.max(1, Math.min(...flights.map((f) => arrival(f) - f.sent)));
     const ms = flights.length > 0 ? (FLIGHT * (next - t)) / latency : Math.min(IDLE, (next - t) / 3e5);
     const matters = flights.some((f) => !isHeartbeat(f) || changes.has(arrival(f)));
@@ -47,17 +47,17 @@ export function stretchesOf(model: Model, from: number, to: number): Stretch[] {
 
   for (const [kind, budget] of Object.entries(BUDGET)) {
     const those = stretches.filter((s) => s.kind === kind);
-    const scale = Math.min(1, budget / durationOf(those));
+    const scale = Math.min(1, budget / totalDuration(those));
     for (const s of those) s.ms *= scale;
   }
   return stretches;
 }
 
-export const durationOf = (stretches: readonly Stretch[]): number =>
+export const totalDuration = (stretches: readonly PlaybackSegment[]): number =>
   stretches.reduce((sum, s) => sum + s.ms, 0);
 
 /** Returns the moment to show after so many ms of real time. */
-export function momentAfter(stretches: readonly Stretch[], ms: number): number {
+export function virtualTimeAfter(stretches: readonly PlaybackSegment[], ms: number): number {
   let left = ms;
   for (const s of stretches) {
     if (left < s.ms) return Math.floor(s.from + ((s.to - s.from) * left) / s.ms);
@@ -67,7 +67,7 @@ export function momentAfter(stretches: readonly Stretch[], ms: number): number {
 }
 
 /** Reports whether a message is a heartbeat or a plain acknowledgement. */
-function isHeartbeat({ method, body }: Flight): boolean {
+function isHeartbeat({ method, body }: InFlightMessage): boolean {
   if (!method.startsWith('AppendEntries')) return method === 'Heartbeat';
   const message = decodeRaftMessage(method, body);
   return !message?.reject && !message?.entryTerms.length;

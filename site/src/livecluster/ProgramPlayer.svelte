@@ -5,46 +5,47 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
-  import { describe } from '../player/describe.ts';
-  import { messages } from '../player/messages.ts';
+  import { describeRecord } from '../player/describe.ts';
+  import { playerMessages } from '../player/messages.ts';
   import type { ClusterState } from '../player/model.ts';
-  import { withStageNames } from '../player/serverNames.ts';
-  import { runTexts } from '../player/reportMessages.ts';
-  import Servers from '../player/ServerDetails.svelte';
+  import { reportMessages } from '../player/reportMessages.ts';
+  import ServerDetails from '../player/ServerDetails.svelte';
+  import { shortenServerNames } from '../player/serverNames.ts';
   import { Kind } from '../player/trace.ts';
-  import type { Picked } from '../player/view.ts';
-  import Bench from '../playground/InteractivePlayer.svelte';
-  import type { Director, Show } from './controller.svelte.ts';
-  import { stageMessages } from './messages.ts';
-  import type { Spotlight } from './model.ts';
-  import Prompt from './ScenarioPrompt.svelte';
-  import Question from './VariablePicker.svelte';
+  import type { PickedItem } from '../player/view.ts';
+  import InteractivePlayer from '../playground/InteractivePlayer.svelte';
+  import type { ClusterController, ClusterRun } from './controller.svelte.ts';
+  import { liveClusterMessages } from './messages.ts';
+  import type { CodeHighlight } from './model.ts';
+  import ScenarioPrompt from './ScenarioPrompt.svelte';
+  import VariablePicker from './VariablePicker.svelte';
   import './livecluster.css';
 
   interface Props {
-    director: Director;
-    show: Show;
+    controller: ClusterController;
+    activeRun: ClusterRun;
     lang: Lang;
     /** The buttons for a learner who has finished a scene. */
-    onward?: Snippet | undefined;
+    nextButtons?: Snippet | undefined;
     /** Replaces the buttons that lead from a test to the learner's own cluster. */
     testTools?: Snippet;
     /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
-    onlight?: (light: Spotlight | undefined, asked: boolean) => void;
+    onhighlight?: (light: CodeHighlight | undefined, asked: boolean) => void;
   }
-  let { director, show, lang, onward, testTools, onlight }: Props = $props();
+  let { controller, activeRun, lang, nextButtons, testTools, onhighlight }: Props = $props();
 
-  const m = $derived(stageMessages(lang));
+  const m = $derived(liveClusterMessages(lang));
   // svelte-ignore state_referenced_locally
-  const { session, engine, model, test, performance } = show;
+  const { session, engine, model, test, runner } = activeRun;
   /** Commands of one letter have room in a log's cell. */
-  const offers = model.clients > 0 ? [] : [...'abcdefghijklmnopqrstuvwxyz'].map((c) => `propose * 1 ${c}`);
+  const quickActions =
+    model.clients > 0 ? [] : [...'abcdefghijklmnopqrstuvwxyz'].map((c) => `propose * 1 ${c}`);
 
-  let bench: Bench;
+  let player: InteractivePlayer;
   // svelte-ignore state_referenced_locally
-  let playing = $state(show.plays);
+  let playing = $state(activeRun.autoplay);
   // svelte-ignore state_referenced_locally
-  let difference = $state.raw(director.script ? undefined : show.difference);
+  let difference = $state.raw(controller.scenarioRequest ? undefined : activeRun.difference);
   let opened = $state(false);
   let selected = $state(-1);
   let selectedMessage = $state(0);
@@ -55,55 +56,53 @@
 
   const given = session.actions;
   onMount(() =>
-    session.watch(() => {
+    session.subscribe(() => {
       version++;
       if (session.actions !== given) difference = undefined;
     }),
   );
   $effect(() => {
-    if (playing) untrack(() => onlight?.(undefined, false));
+    if (playing) untrack(() => onhighlight?.(undefined, false));
   });
 
-  const scripted = $derived(
-    performance !== undefined && performance.state !== 'left' && performance.state !== 'missed',
-  );
+  const scripted = $derived(runner !== undefined && runner.state !== 'left' && runner.state !== 'missed');
   /** A scene needs no undo and no timeline until the learner does something else with its cluster. */
-  const calm = $derived(performance !== undefined && !director.touched);
+  const calm = $derived(runner !== undefined && !controller.userInteracted);
 
   function noteTouch(e: Event): void {
-    if (!(e.target as Element).closest('.prompt')) director.touched = true;
+    if (!(e.target as Element).closest('.prompt')) controller.userInteracted = true;
   }
 
   /** The moment at which the scene has something to say. */
   const stop = $derived(
     scripted &&
-      performance!.scene.shows &&
-      performance!.state !== 'running' &&
-      performance!.scene === director.script?.scene &&
-      performance!.asks === director.script.asks
-      ? performance!.stop
+      runner!.scenario.resultText &&
+      runner!.state !== 'running' &&
+      runner!.scenario === controller.scenarioRequest?.scenario &&
+      runner!.interactive === controller.scenarioRequest.interactive
+      ? runner!.pauseTime
       : Infinity,
   );
-  const speaks = $derived(performance?.asks ? director.time >= stop : director.time === stop);
+  const speaks = $derived(runner?.interactive ? controller.time >= stop : controller.time === stop);
   /** The server that the open question is about. */
   const aim = $derived(
     speaks
       ? /^(?:crash|restart|propose|cut) S(\d)(?!.*\n(?:crash|restart))/.exec(
-          performance!.question?.lines ?? '',
+          runner!.pendingPrompt?.lines ?? '',
         )?.[1]
       : undefined,
   );
   /** Time passes a stop only when the learner presses play there. */
   let approaches = false;
   $effect(() => {
-    if (approaches && director.time >= stop && playing) untrack(() => seek(stop));
-    approaches = director.time < stop;
+    if (approaches && controller.time >= stop && playing) untrack(() => seek(stop));
+    approaches = controller.time < stop;
   });
 
   /** Pauses at a moment, without pointing at code. */
   function seek(t: number): void {
     seeks = true;
-    bench.go(Math.max(0, model.countAt(t) - 1));
+    player.goToRecord(Math.max(0, model.countAt(t) - 1));
     seeks = false;
   }
   let seeks = false;
@@ -117,17 +116,17 @@
   }
 
   function answer(): void {
-    void proceed(stop, () => performance!.answer());
+    void proceed(stop, () => runner!.acceptPrompt());
   }
 
   function noteGesture(): void {
-    director.touched = true;
-    if (performance?.question) void proceed(session.actions.at(-1)!.at, () => performance.noteGesture());
-    else void performance?.noteGesture();
+    controller.userInteracted = true;
+    if (runner?.pendingPrompt) void proceed(session.actions.at(-1)!.at, () => runner.onUserAction());
+    else void runner?.onUserAction();
   }
 
   function replay(): void {
-    seek(performance!.begin ?? 0);
+    seek(runner!.firstPromptTime ?? 0);
     playing = true;
   }
 
@@ -136,15 +135,15 @@
     // A scene says itself what it breaks.
     return test ? [] : model.marks.filter((k) => (k.kind === 'broken' && !scripted) || k.kind === 'fault');
   });
-  const broken = $derived(marks.find((k) => k.kind === 'broken' && k.t <= director.time));
+  const broken = $derived(marks.find((k) => k.kind === 'broken' && k.t <= controller.time));
   const trouble = $derived(marks.findLast((k) => k.kind === 'fault' && k.at < at) ?? broken);
-  const culprit = $derived(trouble ? model.stepUpTo(trouble.at, trouble.node, trouble.t) : -1);
+  const culprit = $derived(trouble ? model.findLastStep(trouble.at, trouble.node, trouble.t) : -1);
   let failure = $state.raw<Failure | null>(null);
   $effect(() => {
     const of = broken;
     failure = null;
     if (!of) return;
-    director.verdict().then(
+    controller.checkScenario().then(
       (f) => {
         if (of === broken) failure = f;
       },
@@ -155,81 +154,89 @@
   const has = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
   /** A question waits until the picture needs its answer. The timer is only a decoration. */
   const question = $derived(
-    director.meanings.find(({ open, name }) => {
+    controller.meanings.find(({ open, name }) => {
       if (!open || name === 'timer' || !has(Kind.Send)) return false;
       return name !== 'snapshot' || model.records.some((r) => r.more.length > 0);
     }),
   );
   const testLine = $derived.by(() => {
-    const line = model.run.line(at);
+    const line = model.run.testLineBefore(at);
     return line && model.lines[`${line.file}:${line.line}`];
   });
 
   /** Shows the moment after a record, and the code that ran there. */
-  export function go(record: number, field = '', asked = false): void {
-    bench.go(record);
-    if (model.record(record)?.step) onlight?.(model.spotlight(record, field), asked);
+  export function goToRecord(record: number, field = '', asked = false): void {
+    player.goToRecord(record);
+    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), asked);
   }
 
   export function pause(): void {
     playing = false;
   }
 
-  async function pick(picked: Picked): Promise<void> {
+  async function pick(picked: PickedItem): Promise<void> {
     if (seeks) return;
     let step = -1;
     if ('record' in picked) {
       const { node, t } = model.record(picked.record)!;
-      step = model.stepUpTo(picked.record, node, t);
+      step = model.findLastStep(picked.record, node, t);
     } else if (picked.message > 0) {
-      if (model.handling(picked.message, at) < 0) await session.runTo(director.time + 3e8);
-      step = model.handling(picked.message, at);
+      if (model.findHandlerStep(picked.message, at) < 0) await session.runTo(controller.time + 3e8);
+      step = model.findHandlerStep(picked.message, at);
     }
-    onlight?.(model.spotlight(step), false);
+    onhighlight?.(model.highlightAt(step), false);
   }
 </script>
 
 {#snippet link(step: number)}
-  {@const main = model.spotlight(step)?.main}
+  {@const main = model.highlightAt(step)?.main}
   {#if main}
-    <button type="button" class="link" onclick={() => go(step, '', true)}>{main.file}:{main.from}</button>
+    <button type="button" class="link" onclick={() => goToRecord(step, '', true)}>
+      {main.file}:{main.from}
+    </button>
   {/if}
 {/snippet}
 
-{#snippet before()}
+{#snippet leadingTools()}
   {#if test && testTools}
     {@render testTools()}
   {:else if test}
-    <button type="button" onclick={() => director.takeOver()}>{m.takeOver}</button>
-    <button type="button" onclick={() => director.leaveTest()}>{m.leave}</button>
-  {:else if director.script && !scripted}
-    <button type="button" onclick={() => director.direct(director.script!)}>{m.again}</button>
+    <button type="button" onclick={() => controller.forkFromTest()}>{m.takeOver}</button>
+    <button type="button" onclick={() => controller.leaveTest()}>{m.leave}</button>
+  {:else if controller.scenarioRequest && !scripted}
+    <button type="button" onclick={() => controller.playGuidedScenario(controller.scenarioRequest!)}>
+      {m.again}
+    </button>
   {/if}
   <button type="button" aria-pressed={opened} onclick={() => (opened = !opened)}>{m.details}</button>
 {/snippet}
 
 {#snippet news()}
-  {@const { question: asked, scene, asks } = performance!}
+  {@const { pendingPrompt: asked, scenario, interactive } = runner!}
   {#if asked}
-    <Prompt kind="question" text={performance!.named(asked.say[lang])}>
-      <button type="button" class="now" onclick={answer}>{performance!.named(asked.button[lang])}</button>
-    </Prompt>
-  {:else if asks}
-    <Prompt kind="won" title={scene.title?.[lang]} text={performance!.named(scene.shows![lang])}>
-      {@render onward?.()}
-    </Prompt>
+    <ScenarioPrompt kind="question" text={runner!.resolveAliases(asked.text[lang])}>
+      <button type="button" class="now" onclick={answer}>{runner!.resolveAliases(asked.button[lang])}</button>
+    </ScenarioPrompt>
+  {:else if interactive}
+    <ScenarioPrompt
+      kind="won"
+      title={scenario.title?.[lang]}
+      text={runner!.resolveAliases(scenario.resultText![lang])}
+    >
+      {@render nextButtons?.()}
+    </ScenarioPrompt>
   {:else}
-    <Prompt kind="problem" text={performance!.named(scene.shows![lang])}>
+    <ScenarioPrompt kind="problem" text={runner!.resolveAliases(scenario.resultText![lang])}>
       <button type="button" onclick={replay}>{m.replay}</button>
-    </Prompt>
+    </ScenarioPrompt>
   {/if}
 {/snippet}
 
-{#snippet more()}
+{#snippet menuItems()}
   <p class="row">
     <button
       type="button"
-      onclick={async () => download('story.star', await director.scenario(), 'text/plain')}
+      onclick={async () => download('story.star', await controller.exportScenario(), 'text/plain')}
     >
       {m.save}
     </button>
@@ -239,28 +246,32 @@
     class="row"
     onsubmit={(e) => {
       e.preventDefault();
-      void director.restart(servers, seed);
+      void controller.restart(servers, seed);
     }}
   >
     <button type="submit">{m.restart}</button>
     <label>{m.servers} <input type="number" min="1" max="7" required bind:value={servers}></label>
     <label>{m.seed} <input type="number" min="1" max="999999" required bind:value={seed}></label>
   </form>
-  {#if director.meanings.length > 0}
+  {#if controller.meanings.length > 0}
     <details>
       <summary>{m.variables}</summary>
-      {#each director.meanings as meaning (meaning.name)}
-        <Question {m} {meaning} onanswer={(option) => director.answer(meaning.name, option)} />
+      {#each controller.meanings as meaning (meaning.name)}
+        <VariablePicker
+          {m}
+          {meaning}
+          onanswer={(option) => controller.assignVariable(meaning.name, option)}
+        />
       {/each}
     </details>
   {/if}
 {/snippet}
 
 {#snippet body(state: ClusterState, n: number)}
-  {#if testLine && !director.script}
+  {#if testLine && !controller.scenarioRequest}
     <p class="test">{m.testLine} <code>{testLine}</code></p>
   {/if}
-  <Servers
+  <ServerDetails
     {model}
     run={model.run}
     variables={model.variables}
@@ -269,7 +280,7 @@
     at={n}
     {selected}
     {selectedMessage}
-    ongo={go}
+    ongo={goToRecord}
   />
 {/snippet}
 
@@ -280,9 +291,9 @@
   onkeydowncapture={noteTouch}
   role="group"
   aria-label={m.label}
-  inert={director.busy > 0 || director.error !== ''}
+  inert={controller.pendingChanges > 0 || controller.error !== ''}
   data-test={test?.name}
-  data-scene={performance?.state}
+  data-scene={runner?.state}
   data-aim={aim}
 >
   <div class="notes" aria-live="polite">
@@ -295,10 +306,17 @@
         {#if step >= 0}
           {@render link(step)}
         {:else}
-          <button type="button" class="link" onclick={() => go(model.countAt(t) - 1)}>{m.showIt}</button>
+          <button type="button" class="link" onclick={() => goToRecord(model.countAt(t) - 1)}>
+            {m.showIt}
+          </button>
         {/if}
       </p>
-    {:else if !test && !director.script && !trouble && version > 0 && director.time > 1e9 && !has(Kind.Send)}
+    {:else if !test &&
+      !controller.scenarioRequest &&
+      !trouble &&
+      version > 0 &&
+      controller.time > 1e9 &&
+      !has(Kind.Send)}
       <p>{m.quiet}</p>
     {:else if difference === null}
       <p class="same">{m.same}</p>
@@ -306,47 +324,51 @@
     {#if trouble}
       <p class="trouble">
         {#if failure?.time === trouble.t}
-          {withStageNames(failure.message[lang])}
+          {shortenServerNames(failure.message[lang])}
           {#if failure.property === 'Durable Term' && !has(Kind.Save)}
             <b>{m.needsDisk}</b>
           {/if}
         {:else}
-          {describe(messages(lang), model, model.record(trouble.at)!, trouble.at)}
+          {describeRecord(playerMessages(lang), model, model.record(trouble.at)!, trouble.at)}
         {/if}
         {@render link(culprit)}
       </p>
     {/if}
     {#if question}
       <div class="question">
-        <Question {m} meaning={question} onanswer={(option) => director.answer(question.name, option)} />
+        <VariablePicker
+          {m}
+          meaning={question}
+          onanswer={(option) => controller.assignVariable(question.name, option)}
+        />
       </div>
     {/if}
   </div>
-  <Bench
-    bind:this={bench}
+  <InteractivePlayer
+    bind:this={player}
     {session}
     {lang}
     details={opened}
-    undoes={!calm}
-    {offers}
-    {before}
-    {more}
-    begin={show.begin}
-    rests={!test && director.time >= (stop < Infinity ? stop : 0)}
+    showUndo={!calm}
+    {quickActions}
+    {leadingTools}
+    {menuItems}
+    startTime={activeRun.startTime}
+    pauseWhenIdle={!test && controller.time >= (stop < Infinity ? stop : 0)}
     until={stop}
-    news={speaks ? news : undefined}
+    customCaption={speaks ? news : undefined}
     onact={noteGesture}
     locked={test !== undefined}
-    view={model.witness.size > 0 ? 'clients' : 'logs'}
-    panel={{ label: runTexts(lang).servers, body }}
+    view={model.violatingOperations.size > 0 ? 'clients' : 'logs'}
+    panel={{ label: reportMessages(lang).servers, body }}
     bind:playing
     bind:selected
     bind:selectedMessage
     onpick={pick}
-    onshow={(n, time) => {
+    onplayhead={(n, time) => {
       at = n;
-      director.time = time;
-      if (!test) void engine.follow(time);
+      controller.time = time;
+      if (!test) void engine.prepareForActionAt(time);
     }}
   />
 </div>

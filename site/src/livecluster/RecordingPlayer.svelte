@@ -1,30 +1,30 @@
 <script lang="ts">
-  // Plays the recording of a scene once, and then shows its result as ProgramStage does.
+  // Plays the recording of a scene once, and then shows its result as ProgramPlayer does.
   // Put it into {#key recording}.
   import { type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import Player from '../player/Player.svelte';
   import { Kind } from '../player/trace.ts';
-  import { stageMessages } from './messages.ts';
+  import { type GuidedScenario, resolveAliases } from './guidedScenario.svelte.ts';
+  import { liveClusterMessages } from './messages.ts';
   import { ProgramModel } from './model.ts';
-  import Prompt from './ScenarioPrompt.svelte';
   import type { Recording } from './recording.ts';
-  import { type Scene, withCast } from './guidedScenario.svelte.ts';
+  import ScenarioPrompt from './ScenarioPrompt.svelte';
   import './livecluster.css';
 
   interface Props {
     lang: Lang;
-    scene: Scene;
+    scenario: GuidedScenario;
     recording: Recording;
     /** Shown above the picture. */
     tools: Snippet;
   }
-  let { lang, scene, recording, tools }: Props = $props();
+  let { lang, scenario, recording, tools }: Props = $props();
 
   /** How long a run without messages plays, in real ms. The player's own pace would skip its timers. */
   const SILENT_RUN = 5000;
 
-  const m = $derived(stageMessages(lang));
+  const m = $derived(liveClusterMessages(lang));
   // svelte-ignore state_referenced_locally
   const { cast, begin, end, records } = recording;
   const model = new ProgramModel(cast.length, 0);
@@ -75,9 +75,9 @@
 </script>
 
 {#snippet result()}
-  <Prompt kind="problem" text={withCast(scene.shows![lang], cast)}>
+  <ScenarioPrompt kind="problem" text={resolveAliases(scenario.resultText![lang], cast)}>
     <button type="button" onclick={play}>{m.replay}</button>
-  </Prompt>
+  </ScenarioPrompt>
 {/snippet}
 
 <div class="recorded-stage calm" bind:clientWidth={width}>
@@ -88,7 +88,7 @@
     fill
     details={false}
     until={end}
-    news={showsResult ? result : undefined}
+    customCaption={showsResult ? result : undefined}
     bind:playing
     bind:time
     bind:at

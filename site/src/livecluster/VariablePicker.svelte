@@ -1,10 +1,10 @@
 <script lang="ts">
   // Asks which of the learner's variables has a meaning.
   import type { Meaning } from '../grader/api.ts';
-  import type { StageMessages } from './messages.ts';
+  import type { LiveClusterMessages } from './messages.ts';
 
   interface Props {
-    m: StageMessages;
+    m: LiveClusterMessages;
     meaning: Meaning;
     onanswer: (option: string) => void;
   }

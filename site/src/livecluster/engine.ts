@@ -1,7 +1,7 @@
 // The learner's program as the engine of a LiveSession. The Go side is grader/internal/explore/livecluster.
 
-import { ActionError, type Engine, type News } from '../cluster/api.ts';
-import { readScript } from '../cluster/session.ts';
+import { ActionError, type ClusterUpdate, type Engine } from '../cluster/api.ts';
+import { parseScript } from '../cluster/session.ts';
 import { type Decoded, type Failure, type Footage, GraderError, type Story } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
@@ -13,8 +13,8 @@ const BUDGET = 12;
 const REST = 100;
 
 /** Asks the stage in a worker for something other than records. */
-export const ask = <T>(worker: GraderWorker, call: object): Promise<T> =>
-  worker.json<T>('stage', JSON.stringify(call));
+export const callLiveCluster = <T>(worker: GraderWorker, call: object): Promise<T> =>
+  worker.callJson<T>('stage', JSON.stringify(call));
 
 export class ProgramEngine implements Engine {
   ended = false;
@@ -38,39 +38,39 @@ export class ProgramEngine implements Engine {
   }
 
   /** Begins a story. Its records come from a time on. */
-  play(story: Story, from = 0): Promise<News> {
+  startScenario(story: Story, from = 0): Promise<ClusterUpdate> {
     this.story = story;
     return this.call({ op: 'play', story, from });
   }
 
   /** Begins one of the runs that the worker has opened. It has variables from a time on. */
-  watch(run: number, from: number, until: number): Promise<News> {
+  startTest(run: number, from: number, until: number): Promise<ClusterUpdate> {
     return this.call({ op: 'watch', run, from, until });
   }
 
-  async create(script: string, from: number): Promise<News> {
-    const { actions, until } = readScript(script);
-    await this.play({ ...this.story, gestures: actions }, from);
+  async create(script: string, from: number): Promise<ClusterUpdate> {
+    const { actions, until } = parseScript(script);
+    await this.startScenario({ ...this.story, gestures: actions }, from);
     return this.advance(until, 0);
   }
 
-  rewind(t: number): Promise<News> {
+  rewind(t: number): Promise<ClusterUpdate> {
     const gestures = this.story.gestures.filter((g) => g.at <= t);
-    return this.prioritize(this.play({ ...this.story, gestures }, Math.floor(t) + 1));
+    return this.prioritize(this.startScenario({ ...this.story, gestures }, Math.floor(t) + 1));
   }
 
-  async act(action: string): Promise<{ line: string; news: News }> {
+  async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
     const { line, ...news } = await this.prioritize(this.call({ op: 'act', line: action }));
     this.story = { ...this.story, gestures: [...this.story.gestures, { at: news.now, line }] };
     return { line, news };
   }
 
-  advance(t: number, budget = BUDGET): Promise<News> {
+  advance(t: number, budget = BUDGET): Promise<ClusterUpdate> {
     return this.call({ op: 'advance', until: Math.ceil(t), budget });
   }
 
   /** Prepares for a gesture at the moment shown, so that it doesn't have to repeat the whole story. */
-  async follow(t: number): Promise<void> {
+  async prepareForActionAt(t: number): Promise<void> {
     this.shown = Math.floor(t);
     if (this.following) return;
     this.following = true;
@@ -78,7 +78,8 @@ export class ProgramEngine implements Engine {
       for (let reached = -1; reached !== this.shown && !this.closed; ) {
         if (this.urgent === 0) {
           const until = this.shown;
-          if (!(await ask<boolean>(this.worker, { op: 'follow', until, budget: BUDGET }))) continue;
+          if (!(await callLiveCluster<boolean>(this.worker, { op: 'follow', until, budget: BUDGET })))
+            continue;
           reached = until;
         }
         await new Promise((done) => setTimeout(done, REST));
@@ -104,11 +105,11 @@ export class ProgramEngine implements Engine {
     return call.finally(() => setTimeout(() => this.urgent--, REST));
   }
 
-  private async call(call: object): Promise<News & { line: string }> {
+  private async call(call: object): Promise<ClusterUpdate & { line: string }> {
     const flights = new Float64Array(0);
     if (this.closed) return { records: [], now: this.now, flights, line: '' };
     const answer = await this.worker
-      .object<{ footage: string; decoded: string; records: Uint8Array; line: string }>(
+      .callObject<{ footage: string; decoded: string; records: Uint8Array; line: string }>(
         'stage',
         JSON.stringify(call),
       )

@@ -9,44 +9,44 @@ import type { ProgramModel } from './model.ts';
 
 /** Gestures and texts call a scene's servers $A, $B and so on. At first, $A is S0, and #A is 0. */
 const NAMES = ['A', 'B', 'C', 'D', 'E'] as const;
-export type Name = (typeof NAMES)[number];
+export type ServerAlias = (typeof NAMES)[number];
 
 /** The cluster at one moment. */
-export interface View extends Record<Name, NodeState> {
+export interface ScenarioState extends Record<ServerAlias, NodeState> {
   all: NodeState[];
   /** Virtual ns. */
   now: number;
   /** Virtual ms since the last cue. */
-  waited: number;
+  elapsedMs: number;
   /** The messages that a server has got since the last cue. */
-  got(name: Name): { method: string; entries: number }[];
+  received(name: ServerAlias): { method: string; entries: number }[];
   /** The size of the state on a server's disk, in bytes. */
-  saved(name: Name): number;
+  savedBytes(name: ServerAlias): number;
   /** Reports whether a message is in flight between two servers. */
-  flies(from: Name, to: Name): boolean;
+  hasMessageInFlight(from: ServerAlias, to: ServerAlias): boolean;
 }
 
-export type Cue =
-  | { until(v: View): boolean }
+export type Instruction =
+  | { until(v: ScenarioState): boolean }
   /** Waits for a server, and gives it a name. Servers with earlier names keep theirs. */
-  | { find: Name; who(n: NodeState, v: View): boolean }
+  | { find: ServerAlias; who(n: NodeState, v: ScenarioState): boolean }
   /** Gestures, one on each line. With `ask`, the learner makes them. */
-  | { do: string; ask?: Ask };
+  | { do: string; ask?: ActionPrompt };
 
-export interface Ask {
-  say: Text;
+export interface ActionPrompt {
+  text: Text;
   button: Text;
 }
 
-export interface Scene {
+export interface GuidedScenario {
   servers: number;
-  cues: Cue[];
+  instructions: Instruction[];
   /** What holds after the last cue. */
-  shows?: Text;
+  resultText?: Text;
   /** The headline for a learner who has got there. */
   title?: Text;
   /** It plays from its start, instead of opening at its first question or its result. */
-  plays?: boolean;
+  autoplay?: boolean;
 }
 
 /** Virtual ns that a cue may take. */
@@ -55,77 +55,83 @@ const PATIENCE = 2e9;
 const STRIDE = 25e6;
 
 /** Replaces $A with the name of the first server of a cast, #A with its number, and so on. */
-export function withCast(text: string, cast: readonly number[]): string {
+export function resolveAliases(text: string, cast: readonly number[]): string {
   return text.replace(
     /([$#])([A-E])/g,
-    (_, sign, name: Name) => `${sign === '$' ? 'S' : ''}${cast[NAMES.indexOf(name)]}`,
+    (_, sign, name: ServerAlias) => `${sign === '$' ? 'S' : ''}${cast[NAMES.indexOf(name)]}`,
   );
 }
 
 /** One run of a scene. */
-export class Performance {
-  readonly scene: Scene;
+export class ScenarioRunner {
+  readonly scenario: GuidedScenario;
   /** The learner makes the gestures that have an `ask`. */
-  readonly asks: boolean;
+  readonly interactive: boolean;
   /** `missed`: the cluster has gone another way. `left`: the learner has. */
   state = $state<'running' | 'asking' | 'done' | 'missed' | 'left'>('running');
   /** The moment of the open question or of the result, ns. */
-  stop = $state(0);
+  pauseTime = $state(0);
   /** The moment of the first `ask`. What comes before it only prepares the scene. */
-  begin: number | undefined;
+  firstPromptTime: number | undefined;
   /** The servers that have the names $A, $B and so on. */
-  readonly cast: number[];
+  readonly serverMapping: number[];
   private next = $state(0);
   private now = 0;
   private readonly session: LiveSession;
   private readonly model: ProgramModel;
 
-  constructor(scene: Scene, asks: boolean, session: LiveSession, model: ProgramModel) {
-    this.scene = scene;
-    this.asks = asks;
+  constructor(scene: GuidedScenario, asks: boolean, session: LiveSession, model: ProgramModel) {
+    this.scenario = scene;
+    this.interactive = asks;
     this.session = session;
     this.model = model;
-    this.cast = Array.from({ length: scene.servers }, (_, i) => i);
+    this.serverMapping = Array.from({ length: scene.servers }, (_, i) => i);
   }
 
   /** The open question, and its gestures. */
-  get question(): (Ask & { lines: string }) | undefined {
-    const cue = this.state === 'asking' ? this.scene.cues[this.next] : undefined;
-    return cue && 'do' in cue && cue.ask ? { ...cue.ask, lines: this.named(cue.do) } : undefined;
+  get pendingPrompt(): (ActionPrompt & { lines: string }) | undefined {
+    const instruction = this.state === 'asking' ? this.scenario.instructions[this.next] : undefined;
+    return instruction && 'do' in instruction && instruction.ask
+      ? { ...instruction.ask, lines: this.resolveAliases(instruction.do) }
+      : undefined;
   }
 
   /** Replaces $A and the others with the names on the stage. */
-  named(text: string): string {
-    return withCast(text, this.cast);
+  resolveAliases(text: string): string {
+    return resolveAliases(text, this.serverMapping);
   }
 
   /** Follows the cues up to the next question, or to the end. */
   async run(): Promise<void> {
     this.state = 'running';
-    for (let cue: Cue | undefined; (cue = this.scene.cues[this.next]); this.next++) {
-      if ('do' in cue) {
-        if (cue.ask) this.begin ??= this.now;
-        if (cue.ask && this.asks) return this.rest('asking');
-        await this.act(this.named(cue.do));
-      } else if (!(await this.wait(cue))) return this.rest('missed');
+    for (
+      let instruction: Instruction | undefined;
+      (instruction = this.scenario.instructions[this.next]);
+      this.next++
+    ) {
+      if ('do' in instruction) {
+        if (instruction.ask) this.firstPromptTime ??= this.now;
+        if (instruction.ask && this.interactive) return this.rest('asking');
+        await this.act(this.resolveAliases(instruction.do));
+      } else if (!(await this.wait(instruction))) return this.rest('missed');
     }
     this.rest('done');
   }
 
   /** Makes the gestures of the open question, and goes on. */
-  async answer(): Promise<void> {
-    const { question } = this;
-    if (!question) return;
+  async acceptPrompt(): Promise<void> {
+    const { pendingPrompt } = this;
+    if (!pendingPrompt) return;
     this.state = 'running';
-    await this.act(question.lines);
+    await this.act(pendingPrompt.lines);
     this.next++;
     await this.run();
   }
 
   /** Notes a gesture that the learner has made by hand. It may answer the open question. */
-  async noteGesture(): Promise<void> {
-    const lines = this.question?.lines.split('\n') ?? [];
-    const made = this.session.actions.filter((a) => a.at >= this.stop).slice(-lines.length);
+  async onUserAction(): Promise<void> {
+    const lines = this.pendingPrompt?.lines.split('\n') ?? [];
+    const made = this.session.actions.filter((a) => a.at >= this.pauseTime).slice(-lines.length);
     if (lines.length === 0 || made.map((a) => a.line).join() !== lines.join()) {
       this.state = 'left';
       return;
@@ -135,14 +141,14 @@ export class Performance {
     await this.run();
   }
 
-  private rest(state: Performance['state']): void {
-    this.session.seal();
-    this.stop = this.now;
+  private rest(state: ScenarioRunner['state']): void {
+    this.session.freezeActions();
+    this.pauseTime = this.now;
     this.state = state;
   }
 
-  private server(name: Name): number {
-    return this.cast[NAMES.indexOf(name)]!;
+  private server(name: ServerAlias): number {
+    return this.serverMapping[NAMES.indexOf(name)]!;
   }
 
   private async act(lines: string): Promise<void> {
@@ -150,12 +156,12 @@ export class Performance {
   }
 
   /** Goes from one moment to the next until a cue holds. Returns false if that takes too long. */
-  private async wait(cue: Exclude<Cue, { do: string }>): Promise<boolean> {
+  private async wait(instruction: Exclude<Instruction, { do: string }>): Promise<boolean> {
     const { model, session } = this;
     const since = this.now;
     for (;;) {
       const at = model.countAt(this.now);
-      if (this.holds(cue, this.view(model.stateAfter(at), since))) return true;
+      if (this.holds(instruction, this.view(model.stateAfter(at), since))) return true;
       while (at === model.count && model.end < since + PATIENCE && !session.ended)
         await session.runTo(model.end + STRIDE);
       const t = model.record(at)?.t ?? Infinity;
@@ -164,33 +170,35 @@ export class Performance {
     }
   }
 
-  private holds(cue: Exclude<Cue, { do: string }>, v: View): boolean {
-    if ('until' in cue) return cue.until(v);
-    const { cast } = this;
-    const place = NAMES.indexOf(cue.find);
-    const found = v.all.findIndex((n, i) => i >= place && cue.who(n, v));
-    if (found >= 0) [cast[place], cast[found]] = [cast[found]!, cast[place]!];
+  private holds(instruction: Exclude<Instruction, { do: string }>, v: ScenarioState): boolean {
+    if ('until' in instruction) return instruction.until(v);
+    const { serverMapping } = this;
+    const place = NAMES.indexOf(instruction.find);
+    const found = v.all.findIndex((n, i) => i >= place && instruction.who(n, v));
+    if (found >= 0)
+      [serverMapping[place], serverMapping[found]] = [serverMapping[found]!, serverMapping[place]!];
     return found >= 0;
   }
 
-  private view(state: ClusterState, since: number): View {
+  private view(state: ClusterState, since: number): ScenarioState {
     const { model, now } = this;
-    const all = this.cast.map((i) => state.nodes[i]!);
+    const all = this.serverMapping.map((i) => state.nodes[i]!);
     return {
-      ...(Object.fromEntries(all.map((n, i) => [NAMES[i], n])) as Record<Name, NodeState>),
+      ...(Object.fromEntries(all.map((n, i) => [NAMES[i], n])) as Record<ServerAlias, NodeState>),
       all,
       now,
-      waited: (now - since) / 1e6,
-      got: (name) =>
+      elapsedMs: (now - since) / 1e6,
+      received: (name) =>
         model.records
           .slice(model.countAt(since), state.at)
           .filter((r) => r.kind === Kind.Receive && r.node === this.server(name))
           .map((r) => {
             const sent = model.records.findIndex((s) => s.kind === Kind.Send && s.id === r.id);
-            return { method: r.name, entries: model.run.gist(sent).entryTerms?.length ?? 0 };
+            return { method: r.name, entries: model.run.summarizeMessage(sent).entryTerms?.length ?? 0 };
           }),
-      saved: (name) => model.record(model.run.saved(this.server(name), state.at))?.data.length ?? 0,
-      flies: (from, to) =>
+      savedBytes: (name) =>
+        model.record(model.run.lastSaveBefore(this.server(name), state.at))?.data.length ?? 0,
+      hasMessageInFlight: (from, to) =>
         [...state.flights.values()].some((f) => f.from === this.server(from) && f.to === this.server(to)),
     };
   }

@@ -38,9 +38,9 @@ const en = {
   } as Record<string, string>,
 };
 
-export type StageMessages = typeof en;
+export type LiveClusterMessages = typeof en;
 
-const zh: StageMessages = {
+const zh: LiveClusterMessages = {
   label: '运行你的代码的集群',
   loading: '正在启动你的服务器…',
   failed: (why) => `集群已停止：${why}`,
@@ -76,4 +76,4 @@ const zh: StageMessages = {
   },
 };
 
-export const stageMessages = (lang: Lang): StageMessages => (lang === 'zh' ? zh : en);
+export const liveClusterMessages = (lang: Lang): LiveClusterMessages => (lang === 'zh' ? zh : en);

@@ -1,9 +1,9 @@
 // A run of the learner's program: a Model that also knows variables, and the code behind each step.
 
 import type { Plain, ServerStep, Span } from '../base/go.d.ts';
-import { beatAfter } from '../player/playback.ts';
+import { type ClientOperation, DecodedRun } from '../player/decodedRun.ts';
 import { type Mark, type MarkKind, Model } from '../player/model.ts';
-import { type ClientOperation, Run } from '../player/decodedRun.ts';
+import { nextEventIndex } from '../player/playback.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
 import { Variables } from '../player/variables.ts';
 
@@ -15,23 +15,23 @@ export interface ProgramRecord extends TraceRecord {
 }
 
 /** What to light up in the editor. */
-export interface Spotlight {
+export interface CodeHighlight {
   spans: Span[];
   /** For the margin. */
   notes: { file: string; line: number; text: string }[];
   /** The line that matters most. */
   main: Span;
   /** The lines have a mistake. */
-  wrong?: boolean;
+  isError?: boolean;
 }
 
 export class ProgramModel extends Model {
-  declare readonly run: Run;
+  declare readonly run: DecodedRun;
   readonly variables = new Variables({ fields: [], values: [], memory: [], disk: [] });
 
   constructor(servers: number, clients: number, witness: readonly ClientOperation[] = []) {
-    super(servers, clients, new Run({ values: [], at: {} }, []), true, witness);
-    this.drawn = true;
+    super(servers, clients, new DecodedRun({ values: [], at: {} }, []), true, witness);
+    this.hasInferredState = true;
   }
 
   override record(at: number): ProgramRecord | undefined {
@@ -43,38 +43,38 @@ export class ProgramModel extends Model {
     super.append(records, end);
   }
 
-  override cutTo(keep: number, end: number): void {
-    super.cutTo(keep, end);
-    this.variables.cutTo(keep);
-    this.run.cutTo(keep);
+  override truncate(keep: number, end: number): void {
+    super.truncate(keep, end);
+    this.variables.truncate(keep);
+    this.run.truncate(keep);
   }
 
   private read(records: readonly ProgramRecord[], first: number): void {
     for (const [i, r] of records.entries()) {
       const at = first + i;
-      this.run.take(r, r.values ?? []);
-      if (r.kind === Kind.Crash || r.kind === Kind.Fault) this.variables.stop(r.node, at);
+      this.run.addRecord(r, r.values ?? []);
+      if (r.kind === Kind.Crash || r.kind === Kind.Fault) this.variables.clearMemory(r.node, at);
       for (const c of r.step?.changes ?? []) this.variables.set(r.node, c.field, c.after, at);
       for (const [field, value] of Object.entries(r.step?.saved ?? {}))
-        this.variables.save(r.node, field, value, at);
+        this.variables.setOnDisk(r.node, field, value, at);
     }
   }
 
   /** The record of the step that handles a message after record `at`, or -1. */
-  handling(message: number, at: number): number {
+  findHandlerStep(message: number, at: number): number {
     for (let i = at; i < this.count; i++) if (this.record(i)?.step?.message === message) return i;
     return -1;
   }
 
   /** The record of the last step up to record `at` that has code to show, or -1. Server -1 is any. */
-  stepUpTo(at: number, server: number, since: number): number {
+  findLastStep(at: number, server: number, since: number): number {
     for (let i = at; (this.record(i)?.t ?? -1) >= since; i--)
-      if ((server < 0 || this.record(i)!.node === server) && this.spotlight(i)) return i;
+      if ((server < 0 || this.record(i)!.node === server) && this.highlightAt(i)) return i;
     return -1;
   }
 
   /** The record of the last step in which a line has changed a variable, or -1. Server -1 is any. */
-  lastChange(server: number): number {
+  findLastChange(server: number): number {
     const found = this.records.findLastIndex(
       (r: ProgramRecord) => (server < 0 || r.node === server) && r.step?.changes?.some((c) => c.line),
     );
@@ -86,12 +86,12 @@ export class ProgramModel extends Model {
     const r = this.record(at);
     if (!r) return;
     if (!this.markAt(at))
-      this.marks.splice(beatAfter(this.marks, at), 0, { at, t: r.t, kind: 'difference', node: r.node });
+      this.marks.splice(nextEventIndex(this.marks, at), 0, { at, t: r.t, kind: 'difference', node: r.node });
     this.markAt(at)!.differs = true;
   }
 
   /** The code of the step at a record; with a field, the line that has changed it matters most. */
-  spotlight(at: number, field = ''): Spotlight | undefined {
+  highlightAt(at: number, field = ''): CodeHighlight | undefined {
     const { handler, ran = {}, changes = [] } = this.record(at)?.step ?? {};
     const inside = (l: Span | undefined): boolean =>
       l !== undefined && l.file === handler?.file && handler.from <= l.from && l.from <= handler.to;
@@ -118,7 +118,7 @@ const tail = (value: string): string => (value.length > 24 ? `…${value.slice(-
 /** The events that the program decides. */
 const OWN: readonly MarkKind[] = ['campaign', 'vote', 'elected', 'committed', 'client', 'fault', 'broken'];
 /** ns. Each reading of the clock takes time, so harmless edits move events a little. */
-export const SAME_MOMENT = 1e5;
+export const TIME_TOLERANCE_NS = 1e5;
 
 /** The first event up to a time that only one of two runs has; both if they happen at the same moment. */
 export function firstDifference(
@@ -136,8 +136,8 @@ export function firstDifference(
   for (let i = 0; i < Math.max(before.length, after.length); i++) {
     const [a, b] = [before[i], after[i]];
     const later = (b?.t ?? Infinity) - (a?.t ?? Infinity);
-    if (later > SAME_MOMENT) return { old: a, now: undefined };
-    if (later < -SAME_MOMENT) return { old: undefined, now: b };
+    if (later > TIME_TOLERANCE_NS) return { old: a, now: undefined };
+    if (later < -TIME_TOLERANCE_NS) return { old: undefined, now: b };
     if (what(old, a!) !== what(now, b!)) return { old: a, now: b };
   }
   return undefined;

@@ -2,14 +2,20 @@
   // The clients' operations up to the moment shown, each with the stretch of
   // time in which it took effect, so that one sees which ones overlap. Those that
   // show together how a property broke are marked, and the others quiet.
-  import { milliseconds, nodeName, OPERATION, operationText, show } from './describe.ts';
-  import { WITNESS } from './format.ts';
-  import type { Messages } from './messages.ts';
+  import {
+    formatBytes,
+    formatMilliseconds,
+    MAX_OPERATION_LENGTH,
+    nodeName,
+    operationText,
+  } from './describe.ts';
+  import { VIOLATION_MARKER } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { Model, PastOperation } from './model.ts';
   import { Kind } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
     t: number;
     /** Records that happened up to the moment shown. */
@@ -17,10 +23,10 @@
     version: number;
     selected: number;
     /** Only those that show how the property broke. */
-    only: boolean;
+    onlyViolating: boolean;
     ongo: (record: number) => void;
   }
-  let { m, model, t, at, version, selected, only, ongo }: Props = $props();
+  let { m, model, t, at, version, selected, onlyViolating, ongo }: Props = $props();
 
   const MOST = 40;
   /** The last ones, and of those before them the marked ones; how many are left out before each. */
@@ -31,8 +37,8 @@
     for (let i = model.history.length - 1; i >= 0; i--) {
       const o = model.history[i]!;
       if (o.from >= at || (selected >= model.servers && o.client !== selected)) continue;
-      if (model.witness.has(o.id) || (!only && seen < MOST)) list.push({ o, hidden: 0 });
-      else if (!only && list.length > 0) list.at(-1)!.hidden++;
+      if (model.violatingOperations.has(o.id) || (!onlyViolating && seen < MOST)) list.push({ o, hidden: 0 });
+      else if (!onlyViolating && list.length > 0) list.at(-1)!.hidden++;
       seen++;
     }
     return list.reverse();
@@ -76,31 +82,37 @@
   <ol bind:this={list} tabindex="0" aria-label={m.history}>
     {#each shown as { o, hidden } (o.id)}
       {@const open = o.to >= at}
-      {@const witness = model.witness.has(o.id)}
-      {#if hidden > 0 && model.witness.size > 0}
+      {@const witness = model.violatingOperations.has(o.id)}
+      {#if hidden > 0 && model.violatingOperations.size > 0}
         <li class="hidden">⋮ {m.hidden(hidden)}</li>
       {/if}
       <li
         class:broken={broken.has(o.id)}
         class:witness
-        class:quiet={model.witness.size > 0 && !witness}
+        class:quiet={model.violatingOperations.size > 0 && !witness}
         data-operation={o.id}
       >
         <button type="button" onclick={() => ongo(open ? o.from : o.to)}>
           <span class="who"
             >{nodeName(model, o.client)}{#if witness}
-              {' '}<span class="sign" role="img" aria-label={m.witnessOf} title={m.witnessOf}>{WITNESS}</span>
+              {' '}<span class="sign" role="img" aria-label={m.witnessOf} title={m.witnessOf}
+                >{VIOLATION_MARKER}</span
+              >
             {/if}</span
           >
           <span class="what"
-            >{operationText(model, o, OPERATION)}
+            >{operationText(model, o, MAX_OPERATION_LENGTH)}
             <b
-              >{open ? `… ${m.operationOpen}` : `→ ${show(o.result!, OPERATION) || m.emptyValue}`}</b
+              >{open
+                ? `… ${m.operationOpen}`
+                : `→ ${formatBytes(o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
             >{broken.has(o.id) ? ' ✸' : ''}</span
           >
           <time
             >{m.timeValue(
-              open ? `${milliseconds(o.invoked)}–` : `${milliseconds(o.invoked)}–${milliseconds(o.returned)}`,
+              open
+                ? `${formatMilliseconds(o.invoked)}–`
+                : `${formatMilliseconds(o.invoked)}–${formatMilliseconds(o.returned)}`,
             )}</time
           >
           <span class="bar" aria-hidden="true"

@@ -2,27 +2,34 @@
   // The cluster at one moment: its nodes on a plate, with water between those that can't
   // talk, and the messages on their way. The stage does not know the clock.
   import { type Snippet, untrack } from 'svelte';
-  import Card from './NodeCard.svelte';
-  import { messageText, nodeName, noteText, operationText, show } from './describe.ts';
-  import Flying from './MessageIcon.svelte';
-  import Group from './ServerGroup.svelte';
+  import DeferredRender from './DeferredRender.svelte';
+  import { formatBytes, messageText, nodeName, noteText, operationText } from './describe.ts';
   import { groupName, groupNumber } from './groups.ts';
-  import Later from './DeferredRender.svelte';
-  import { LOW, layout, NARROW, type Place, panelAt, way } from './layout.ts';
-  import type { Messages } from './messages.ts';
-  import { type ClusterState, type Flight, type Model, type NodeState, timerLeft } from './model.ts';
-  import Server from './ServerIcon.svelte';
+  import {
+    COMPACT_HEIGHT,
+    COMPACT_WIDTH,
+    computeLayout,
+    messagePath,
+    type Point,
+    positionPopover,
+  } from './layout.ts';
+  import MessageIcon from './MessageIcon.svelte';
+  import type { PlayerMessages } from './messages.ts';
+  import { type ClusterState, type InFlightMessage, type Model, type NodeState, timerLeft } from './model.ts';
+  import NodeCard from './NodeCard.svelte';
+  import ServerGroup from './ServerGroup.svelte';
+  import ServerIcon from './ServerIcon.svelte';
   import { talliesOf } from './tallies.ts';
   import { Kind, Role } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
     state: ClusterState;
     t: number;
     /** Virtual ns during which a lost message is still shown. */
-    ghost: number;
-    still: boolean;
+    lostMessageNs: number;
+    reducedMotion: boolean;
     /** Time stands: what is under way can be reached with the keyboard. */
     paused: boolean;
     selected: number;
@@ -32,7 +39,7 @@
     onmessage: (id: number) => void;
     /** A node was dragged onto another, or a line was drawn across the ground. */
     ondrag?: ((from: number, to: number) => void) | undefined;
-    onslice?: ((groups: [number[], number[]]) => void) | undefined;
+    onpartition?: ((groups: [number[], number[]]) => void) | undefined;
     /** Room at the top for what stands over the stage, px. */
     inset?: number;
     /** What can be done to the selected node or message: shown next to it. */
@@ -43,8 +50,8 @@
     model,
     state: cluster,
     t,
-    ghost,
-    still,
+    lostMessageNs,
+    reducedMotion,
     paused,
     selected,
     selectedMessage,
@@ -52,7 +59,7 @@
     onserver,
     onmessage,
     ondrag,
-    onslice,
+    onpartition,
     inset = 0,
     actions,
   }: Props = $props();
@@ -71,13 +78,15 @@
   const cuts = $derived(cluster.cut.join(''));
   const l = $derived.by(() => {
     void cuts;
-    return layout(
+    return computeLayout(
       servers,
       model.clients,
       untrack(() => cluster.cut),
       width,
       height,
-      inset > 0 && (width < NARROW || height < LOW) ? inset + (width < NARROW ? 24 : 12) : inset,
+      inset > 0 && (width < COMPACT_WIDTH || height < COMPACT_HEIGHT)
+        ? inset + (width < COMPACT_WIDTH ? 24 : 12)
+        : inset,
       model.groupSize,
     );
   });
@@ -86,13 +95,14 @@
   const first = $derived(selectedMessage > 0 ? undefined : cluster.flights.values().next().value);
 
   /** Where a message is on its way, and where it was shortly before. */
-  function place(f: Flight): { at: Place; trail: Place } {
+  function place(f: InFlightMessage): { at: Point; trail: Point } {
     void cluster; // an action may have changed when the message arrives
-    const fate = model.fate(f.id, t);
+    const fate = model.nextDelivery(f.id, t);
     let part = 0.5;
-    if (!still) part = fate ? (t - f.sent) / Math.max(1, fate.t - f.sent) : Math.min(0.9, (t - f.sent) / 2e7);
+    if (!reducedMotion)
+      part = fate ? (t - f.sent) / Math.max(1, fate.t - f.sent) : Math.min(0.9, (t - f.sent) / 2e7);
     part = Math.min(1, Math.max(0, part));
-    const path = way(l, f.from, f.to, servers);
+    const path = messagePath(l, f.from, f.to, servers);
     const at = path(part);
     const from = path(Math.max(0, part - 0.2));
     return { at, trail: { x: Math.round(from.x - at.x), y: Math.round(from.y - at.y) } };
@@ -100,12 +110,12 @@
 
   // A message that is lost as it is sent is never under way. Its cross marks the spot.
   const lost = $derived.by(() => {
-    const list: { p: Place; from: Place; at: number }[] = [];
+    const list: { p: Point; from: Point; at: number }[] = [];
     for (let at = cluster.at - 1; at >= model.first && list.length < 30; at--) {
       const r = model.record(at)!;
-      if (r.t < t - ghost) break;
-      if (r.kind !== Kind.Drop || !l.places[r.node] || !l.places[r.peer]) continue;
-      const path = way(l, r.node, r.peer, servers);
+      if (r.t < t - lostMessageNs) break;
+      if (r.kind !== Kind.Drop || !l.positions[r.node] || !l.positions[r.peer]) continue;
+      const path = messagePath(l, r.node, r.peer, servers);
       list.push({ p: path(0.4), from: path(0), at });
     }
     return list;
@@ -113,23 +123,23 @@
 
   /** A link goes around the servers in between, which would look connected otherwise. */
   function link(from: number, to: number): string {
-    const path = way(l, from, to, servers);
+    const path = messagePath(l, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
-    return [l.places[from]!, ...between, l.places[to]!].map((p) => `${p.x},${p.y}`).join(' ');
+    return [l.positions[from]!, ...between, l.positions[to]!].map((p) => `${p.x},${p.y}`).join(' ');
   }
 
   function label(i: number, n: NodeState): string {
     const name = nodeName(model, i);
     if (i >= servers) return `${name}: ${operation(i)}`;
     const role =
-      n.life === 0
+      n.incarnation === 0
         ? m.notStarted
         : n.up
           ? (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running
           : m.down;
     const parts = [`${name}: ${role}`];
     if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));
-    if (n.seen || n.term > 0) parts.push(`${m.term} ${n.term}`);
+    if (n.observed || n.term > 0) parts.push(`${m.term} ${n.term}`);
     if (n.up && n.full) {
       if (n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
       parts.push(m.entries(n.base + n.log.length, n.commit));
@@ -141,28 +151,28 @@
     let text = '';
     for (const o of cluster.operations.values()) {
       if (o.client !== client) continue;
-      text = `${operationText(model, o)} ${o.result ? `→ ${show(o.result) || '∅'}` : '…'}`;
+      text = `${operationText(model, o)} ${o.result ? `→ ${formatBytes(o.result) || '∅'}` : '…'}`;
     }
     return text;
   }
 
   function short(client: number): string {
     const text = operation(client);
-    return text.length <= l.clientText ? text : `${text.slice(0, l.clientText - 1)}…`;
+    return text.length <= l.clientTextLength ? text : `${text.slice(0, l.clientTextLength - 1)}…`;
   }
 
   // Dragging: from a node to another one, or across the ground between them.
-  let drag = $state<{ from: number; start: Place; now: Place } | null>(null);
+  let drag = $state<{ from: number; start: Point; now: Point } | null>(null);
 
-  function point(e: PointerEvent): Place {
+  function point(e: PointerEvent): Point {
     const box = svg!.getBoundingClientRect();
     return { x: e.clientX - box.left, y: e.clientY - box.top };
   }
-  const nodeAt = (p: Place): number =>
-    l.places.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < l.radius + 8);
+  const nodeAt = (p: Point): number =>
+    l.positions.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < l.radius + 8);
   /** Messages may overlap, so the nearest one counts, not the top one. */
-  function messageAt(p: Place): number {
-    const far = ({ at }: { at: Place }): number => Math.hypot(at.x - p.x, at.y - p.y);
+  function messageAt(p: Point): number {
+    const far = ({ at }: { at: Point }): number => Math.hypot(at.x - p.x, at.y - p.y);
     return [...cluster.flights.values()].sort((a, b) => far(place(a)) - far(place(b)))[0]?.id ?? 0;
   }
   /** What was under the pointer when it went down: it may move on before the pointer is up again. */
@@ -206,10 +216,10 @@
       return;
     }
     // A line across the ground divides the nodes into those on either side.
-    const side = (q: Place) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
+    const side = (q: Point) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
     const groups: [number[], number[]] = [[], []];
-    for (const [i, q] of l.places.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
-    if (groups[0].length > 0 && groups[1].length > 0) onslice?.(groups);
+    for (const [i, q] of l.positions.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
+    if (groups[0].length > 0 && groups[1].length > 0) onpartition?.(groups);
   }
 
   /** Clicks without a pointer come from tools that help people. */
@@ -229,14 +239,14 @@
   /** Where the selection is. A node's place outlasts a record, so the slow search below isn't repeated. */
   const anchor = $derived.by(() => {
     const f = cluster.flights.get(selectedMessage);
-    return f ? place(f).at : l.places[selected];
+    return f ? place(f).at : l.positions[selected];
   });
   /** Where the actions stand: next to what is selected, inside the stage. */
   const pop = $derived.by(() => {
     if (!anchor) return null;
     const box = popBox?.[0];
     const size = { x: Math.min(box?.inlineSize ?? 200, width), y: box?.blockSize ?? 48 };
-    return panelAt(l, anchor, size, model.servers);
+    return positionPopover(l, anchor, size, model.servers);
   });
 </script>
 
@@ -249,9 +259,9 @@
   onpointermove={drag ? move : undefined}
 />
 
-<div class="stage" class:still bind:contentRect={room}>
+<div class="stage" class:still={reducedMotion} bind:contentRect={room}>
   {#if width > 0 && height > 0}
-    <Later>
+    <DeferredRender>
       <svg
         bind:this={svg}
         {width}
@@ -274,37 +284,37 @@
             <path d="M0 0L8 4L0 8z" class="arrow-head" />
           </marker>
         </defs>
-        {#key l.plate}
-          {@const { x, y, width: w, height: h } = l.plate}
-          {@const r = l.areas.length > 0 ? 22 : Math.min(width < NARROW ? 30 : 44, w / 2, h / 2)}
+        {#key l.bounds}
+          {@const { x, y, width: w, height: h } = l.bounds}
+          {@const r = l.groupAreas.length > 0 ? 22 : Math.min(width < COMPACT_WIDTH ? 30 : 44, w / 2, h / 2)}
           <clipPath id="{uid}-land"><rect {x} {y} width={w} height={h + 6} rx={r} /></clipPath>
           <rect class="lip" {x} y={y + 6} width={w} height={h} rx={r} />
           <rect class="plate" {x} {y} width={w} height={h} rx={r} />
         {/key}
-        {#each l.areas as area, i (i)}
-          <Group {m} {area} index={i} step={model.run?.shardsBefore(cluster.at)} />
+        {#each l.groupAreas as area, i (i)}
+          <ServerGroup {m} {area} index={i} shardState={model.run?.shardsBefore(cluster.at)} />
         {/each}
-        {#if l.channels.length > 0}
-          <g clip-path="url(#{uid}-land)" style:--wide="{width < NARROW ? 12 : 20}px">
+        {#if l.partitionBorders.length > 0}
+          <g clip-path="url(#{uid}-land)" style:--wide="{width < COMPACT_WIDTH ? 12 : 20}px">
             {#each ['shore', 'channel'] as kind (kind)}
-              {#each l.channels as [a, b], i (i)}
+              {#each l.partitionBorders as [a, b], i (i)}
                 <line class={kind} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
               {/each}
             {/each}
             {#each ['pier', 'bridge'] as kind (kind)}
-              {#each l.bridges as [i, j] (`${i}-${j}`)}
+              {#each l.crossBorderLinks as [i, j] (`${i}-${j}`)}
                 <polyline class={kind} points={link(i, j)} />
               {/each}
             {/each}
           </g>
         {/if}
-        {#each l.gaps as [i, j] (`${i}-${j}`)}
-          {@const middle = way(l, i, j, servers)(0.5)}
+        {#each l.cutLinks as [i, j] (`${i}-${j}`)}
+          {@const middle = messagePath(l, i, j, servers)(0.5)}
           <polyline class="gap" points={link(i, j)} />
           <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />
         {/each}
-        {#each l.arrows as [i, j] (`${i}-${j}`)}
-          {@const path = way(l, i, j, servers)}
+        {#each l.oneWayLinks as [i, j] (`${i}-${j}`)}
+          {@const path = messagePath(l, i, j, servers)}
           <line
             class="arrow"
             x1={path(0.2).x}
@@ -316,7 +326,7 @@
         {/each}
 
         {#each cluster.nodes as n, i (i)}
-          {@const p = l.places[i]!}
+          {@const p = l.positions[i]!}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <g
             class="node"
@@ -336,8 +346,8 @@
             onkeydown={(e) => press(e, () => onserver(i))}
           >
             {#if i < servers}
-              <Later>
-                <Server
+              <DeferredRender>
+                <ServerIcon
                   {m}
                   node={n}
                   name={nodeName(model, i)}
@@ -348,7 +358,7 @@
                   note={noteText(m, model, n)}
                   {follow}
                 />
-              </Later>
+              </DeferredRender>
             {:else}
               <rect class="body" x="-23" y="-17" width="46" height="34" rx="8" />
               <text class="name" y="6">{nodeName(model, i)}</text>
@@ -357,9 +367,9 @@
           </g>
           {#if cards[i]?.length}
             <g transform="translate({p.x} {p.y})">
-              <Card
+              <NodeCard
                 lines={cards[i]}
-                room={[p.x - l.plate.x, l.plate.x + l.plate.width - p.x]}
+                edgeDistances={[p.x - l.bounds.x, l.bounds.x + l.bounds.width - p.x]}
                 radius={i < servers ? l.radius : 21}
                 small={l.radius < 25}
               />
@@ -384,23 +394,23 @@
               transform="translate({p.at.x} {p.at.y})"
               data-message={f.id}
               role="button"
-              tabindex={(still || paused) && (selectedMessage === f.id || f === first) ? 0 : -1}
+              tabindex={(reducedMotion || paused) && (selectedMessage === f.id || f === first) ? 0 : -1}
               aria-label="{nodeName(model, f.from)} → {nodeName(model, f.to)} {messageText(
                 f.method,
                 f.body,
-                model.run?.brief(f.record),
+                model.run?.formatPayload(f.record),
               )}"
               onclick={(e) => click(e, () => onmessage(f.id))}
               onkeydown={(e) => press(e, () => onmessage(f.id))}
             >
               <circle class="hit" r="22" />
-              <Flying
+              <MessageIcon
                 {m}
                 flight={f}
                 client={f.from >= servers || f.to >= servers}
-                gist={model.run?.gist(f.record)}
+                summary={model.run?.summarizeMessage(f.record)}
                 trail={p.trail}
-                room={[p.at.x, width - p.at.x]}
+                edgeDistances={[p.at.x, width - p.at.x]}
               />
             </g>
           {/each}
@@ -409,13 +419,13 @@
           <line class="slice" x1={drag.start.x} y1={drag.start.y} x2={drag.now.x} y2={drag.now.y} />
         {/if}
       </svg>
-    </Later>
+    </DeferredRender>
     {#if actions && pop}
-      <Later>
+      <DeferredRender>
         <div class="pop" style:left="{pop.x}px" style:top="{pop.y}px" bind:borderBoxSize={popBox}>
           {@render actions()}
         </div>
-      </Later>
+      </DeferredRender>
     {/if}
   {/if}
 </div>

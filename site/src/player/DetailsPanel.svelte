@@ -1,26 +1,26 @@
 <script lang="ts">
   // What the stage has no room for, in tabs: logs, space-time, events, clients.
   import type { Snippet } from 'svelte';
+  import ClientHistory from './ClientHistory.svelte';
   import EventList from './EventList.svelte';
-  import { WITNESS } from './format.ts';
-  import History from './ClientHistory.svelte';
+  import { VIOLATION_MARKER } from './format.ts';
   import Legend from './Legend.svelte';
   import LogTable from './LogTable.svelte';
-  import type { Messages } from './messages.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
   import ShardTable from './ShardTable.svelte';
   import SpaceTime from './SpaceTime.svelte';
-  import type { View } from './view.ts';
+  import type { PanelTab } from './view.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
     state: ClusterState;
     time: number;
     at: number;
     version: number;
     selected: number;
-    view: View;
+    view: PanelTab;
     follow: { index: number; term: number } | null;
     followTerm: number;
     /** Shown instead of the logs, which a student's servers do not show. */
@@ -28,7 +28,7 @@
     ongo: (record: number) => void;
     onseek: (t: number) => void;
     /** Goes to the operation that shows how a property broke, next before or after. */
-    onwitness: (step: 1 | -1) => void;
+    onjumpviolating: (step: 1 | -1) => void;
   }
   let {
     m,
@@ -44,13 +44,13 @@
     panel,
     ongo,
     onseek,
-    onwitness,
+    onjumpviolating,
   }: Props = $props();
 
   const uid = $props.id();
   let root: HTMLElement;
   /** Of the clients' operations only those that show how the property broke. */
-  let only = $state(false);
+  let onlyViolating = $state(false);
   /** log10 of the space-time diagram's width in ms. */
   let zoom = $state(2.8);
 
@@ -60,7 +60,7 @@
   const hasShards = $derived((model.run?.shards.length ?? 0) > 0);
   const views = $derived([
     ['logs', panel?.label ?? m.logs],
-    ...(model.drawn ? [['entries', m.logs] as const] : []),
+    ...(model.hasInferredState ? [['entries', m.logs] as const] : []),
     ['spacetime', m.spaceTime],
     ['events', m.events],
     ...(model.clients > 0 ? [['clients', m.history] as const] : []),
@@ -69,7 +69,7 @@
 
   /** Shows all operations of the witness in the diagram, at the moment of the last one. */
   function fit(): void {
-    const all = [...model.witness.values()];
+    const all = [...model.violatingOperations.values()];
     const last = model.marks.findLast((k) => k.kind === 'witness');
     if (!last) return;
     const from = Math.min(...all.map((o) => o.call));
@@ -124,11 +124,11 @@
       <button type="button" onclick={() => (followTerm = termToFollow)}>{m.followTerm(termToFollow)}</button>
     </p>
   {/if}
-  {#if model.witness.size > 0 && (view === 'clients' || view === 'spacetime')}
+  {#if model.violatingOperations.size > 0 && (view === 'clients' || view === 'spacetime')}
     <p class="following witness-bar">
-      <span>{WITNESS} {m.witness}</span>
-      <button type="button" aria-pressed={only} onclick={() => (only = !only)}>
-        {m.witnessOnly(model.witness.size)}
+      <span>{VIOLATION_MARKER} {m.witness}</span>
+      <button type="button" aria-pressed={onlyViolating} onclick={() => (onlyViolating = !onlyViolating)}>
+        {m.witnessOnly(model.violatingOperations.size)}
       </button>
       {#if view === 'spacetime'}
         <button type="button" onclick={fit}>{m.witnessFit}</button>
@@ -137,12 +137,17 @@
         type="button"
         aria-label={m.witnessBefore}
         title={m.witnessBefore}
-        onclick={() => onwitness(-1)}
+        onclick={() => onjumpviolating(-1)}
       >
-        ← {WITNESS}
+        ← {VIOLATION_MARKER}
       </button>
-      <button type="button" aria-label={m.witnessAfter} title={m.witnessAfter} onclick={() => onwitness(1)}>
-        {WITNESS} →
+      <button
+        type="button"
+        aria-label={m.witnessAfter}
+        title={m.witnessAfter}
+        onclick={() => onjumpviolating(1)}
+      >
+        {VIOLATION_MARKER} →
       </button>
     </p>
   {/if}
@@ -161,11 +166,22 @@
         }}
       />
     {:else if view === 'spacetime'}
-      <SpaceTime {m} {model} t={time} {version} {selected} {follow} {followTerm} {only} bind:zoom {onseek} />
+      <SpaceTime
+        {m}
+        {model}
+        t={time}
+        {version}
+        {selected}
+        {follow}
+        {followTerm}
+        {onlyViolating}
+        bind:zoom
+        {onseek}
+      />
     {:else if view === 'clients'}
-      <History {m} {model} t={time} {at} {version} {selected} {only} {ongo} />
+      <ClientHistory {m} {model} t={time} {at} {version} {selected} {onlyViolating} {ongo} />
     {:else if view === 'shards'}
-      <ShardTable {m} step={model.run?.shardsBefore(at)} served={model.groupSize > 0} />
+      <ShardTable {m} shardState={model.run?.shardsBefore(at)} served={model.groupSize > 0} />
     {:else}
       <EventList {m} {model} {at} {version} {selected} {follow} {followTerm} {ongo} />
     {/if}

@@ -1,13 +1,13 @@
 <script lang="ts">
   // The events around the moment shown, as sentences; a click goes there.
-  import { describe, milliseconds, nodeName, termOf, touchesEntry } from './describe.ts';
-  import { WITNESS } from './format.ts';
-  import type { Messages } from './messages.ts';
+  import { describeRecord, formatMilliseconds, nodeName, termOf, touchesEntry } from './describe.ts';
+  import { VIOLATION_MARKER } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { Model } from './model.ts';
   import { Kind } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
     /** Records that happened up to the moment shown. */
     at: number;
@@ -104,8 +104,10 @@
           class={mark?.kind ?? ''}
           onclick={() => ongo(i)}
         >
-          <time>{milliseconds(r.t)}</time>
-          <span>{mark?.kind === 'witness' ? `${WITNESS} ` : ''}{describe(m, model, r, i)}</span>
+          <time>{formatMilliseconds(r.t)}</time>
+          <span
+            >{mark?.kind === 'witness' ? `${VIOLATION_MARKER} ` : ''}{describeRecord(m, model, r, i)}</span
+          >
         </button>
       </li>
     {/each}

@@ -3,12 +3,12 @@
   // coding pages show it.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import Activity from './GoroutineActivity.svelte';
-  import { messages } from './messages.ts';
   import type { Failure } from './decodedRun.ts';
-  import { runTexts } from './reportMessages.ts';
-  import StepText from './TimelineEventText.svelte';
-  import Witness from './ViolatingOperations.svelte';
+  import GoroutineActivity from './GoroutineActivity.svelte';
+  import { playerMessages } from './messages.ts';
+  import { reportMessages } from './reportMessages.ts';
+  import TimelineEventText from './TimelineEventText.svelte';
+  import ViolatingOperations from './ViolatingOperations.svelte';
 
   interface Props {
     lang: Lang;
@@ -16,9 +16,9 @@
     /** The run in the player, with the steps that led to the failure. */
     run?: Snippet | undefined;
     /** The steps that led to the failure, unless `run` has them. */
-    story?: Snippet | undefined;
+    timeline?: Snippet | undefined;
     /** Shown after the run and the hints. */
-    more?: Snippet | undefined;
+    footer?: Snippet | undefined;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
     /** Shows what a server does at a time. */
@@ -28,12 +28,23 @@
     /** The line to look at, if the failure names none: "raft/raft.go:12". */
     line?: string | undefined;
     /** The line that has last changed a variable, if there is no better one. */
-    last?: string | undefined;
+    lastChangeLine?: string | undefined;
   }
-  let { lang, failure: f, run, story, more, ongo, onmoment, searching = false, line, last }: Props = $props();
+  let {
+    lang,
+    failure: f,
+    run,
+    timeline,
+    footer,
+    ongo,
+    onmoment,
+    searching = false,
+    line,
+    lastChangeLine,
+  }: Props = $props();
 
-  const w = $derived(runTexts(lang));
-  const m = $derived(messages(lang));
+  const w = $derived(reportMessages(lang));
+  const m = $derived(playerMessages(lang));
   const hints = $derived(f.hints ?? []);
   // svelte-ignore state_referenced_locally
   let hinted = $state(f.unfinished ? 1 : 0); // what to write next gives nothing away
@@ -42,7 +53,7 @@
   /** The short name of a server or a client. */
   const nodeOf = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
   /** The line of the student's code that was running: "raft/raft.go:12". */
-  const code = $derived(f.cause?.lines ? undefined : f.code || line || last);
+  const code = $derived(f.cause?.lines ? undefined : f.code || line || lastChangeLine);
   /** The search may turn to another server. */
   const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
   const at = $derived(/^(.+):(\d+)$/.exec(code ?? ''));
@@ -67,14 +78,14 @@
       </p>
       {#each lines as l (l)}
         <p class="line" class:short={ongo} title={[l.text, l.role[lang]].filter(Boolean).join(' // ')}>
-          {@render place(l.file, l.line)}
+          {@render sourceLink(l.file, l.line)}
           <code>{l.text}</code>
           <span class="quiet">{l.role[lang]}</span>
         </p>
       {/each}
       {#each f.cause.others ?? [] as other (other)}
         {#each other.lines?.slice(0, 1) ?? [] as l (l)}
-          <p class="line" title={other.what?.[lang]}>{w.sameStep} {@render place(l.file, l.line)}</p>
+          <p class="line" title={other.what?.[lang]}>{w.sameStep} {@render sourceLink(l.file, l.line)}</p>
         {/each}
       {/each}
     </div>
@@ -90,7 +101,7 @@
   {/each}
   <p class="actions">
     {#if at}
-      <span> {f.code || line ? w.code : w.lastRan}: {@render place(at[1]!, Number(at[2]))} </span>
+      <span> {f.code || line ? w.code : w.lastRan}: {@render sourceLink(at[1]!, Number(at[2]))} </span>
     {/if}
     {#if hinted < hints.length}
       <button type="button" onclick={() => hinted++}>{w.nextHint}</button>
@@ -106,13 +117,19 @@
     {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
     · {w.kinds[f.kind]} · {w.atTime(seconds(f.time))}{f.server >= 0 ? ` · ${nodeOf(f.server)}` : ''}
   </p>
-  {#if story || activity.length > 0}
+  {#if timeline || activity.length > 0}
     <div class="columns">
-      {#if story}
-        <div>{@render story()}</div>
+      {#if timeline}
+        <div>{@render timeline()}</div>
       {/if}
       {#each activity as a (a.node)}
-        <Activity {lang} activity={a} name={nodeOf(a.node)} open={f.cause?.kind !== 'wrong'} {place} />
+        <GoroutineActivity
+          {lang}
+          activity={a}
+          name={nodeOf(a.node)}
+          open={f.cause?.kind !== 'wrong'}
+          {sourceLink}
+        />
       {/each}
     </div>
   {/if}
@@ -121,18 +138,18 @@
   {:else}
     <ol>
       {#each f.steps ?? [] as s, i (i)}
-        <li><small>{seconds(s.time)} s</small> <StepText {lang} step={s} /></li>
+        <li><small>{seconds(s.time)} s</small> <TimelineEventText {lang} step={s} /></li>
       {/each}
     </ol>
     {#if f.history}
-      <Witness {m} history={f.history} />
+      <ViolatingOperations {m} history={f.history} />
     {/if}
     {#if f.test}
       <p>{w.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
     {/if}
   {/if}
 
-  {@render more?.()}
+  {@render footer?.()}
   {#if f.expected || f.found}
     <dl>
       {#if f.expected}
@@ -169,7 +186,7 @@
   {/if}
 </div>
 
-{#snippet place(file: string, n: number)}
+{#snippet sourceLink(file: string, n: number)}
   {#if ongo}
     <button type="button" class="link place" onclick={() => ongo(file, n)}>{file}:{n}</button>
   {:else}

@@ -2,7 +2,7 @@
   // What led to a failure: each step leads to its moment in the player.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
-  import StepText from './TimelineEventText.svelte';
+  import TimelineEventText from './TimelineEventText.svelte';
 
   interface Props {
     lang: Lang;
@@ -20,7 +20,7 @@
     <li>
       <button type="button" aria-current={i === now ? 'step' : undefined} onclick={() => ongo(s)}>
         <small>{(s.time / 1e9).toFixed(3)} s</small>
-        <StepText {lang} step={s} />
+        <TimelineEventText {lang} step={s} />
       </button>
     </li>
   {/each}

@@ -3,7 +3,7 @@
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
-  import { runTexts } from './reportMessages.ts';
+  import { reportMessages } from './reportMessages.ts';
 
   interface Props {
     lang: Lang;
@@ -12,10 +12,10 @@
     name: string;
     open: boolean;
     /** Shows a file and a line. */
-    place: Snippet<[string, number]>;
+    sourceLink: Snippet<[string, number]>;
   }
-  let { lang, activity: a, name, open, place }: Props = $props();
-  const w = $derived(runTexts(lang));
+  let { lang, activity: a, name, open, sourceLink }: Props = $props();
+  const w = $derived(reportMessages(lang));
 </script>
 
 <div class="activity">
@@ -26,7 +26,7 @@
         <p><b>{path.count}×</b> {path.title[lang]}</p>
         <ul>
           {#each path.lines as l (l)}
-            <li>{@render place(l.file, l.line)} <code>{l.text}</code> <span>{l.values}</span></li>
+            <li>{@render sourceLink(l.file, l.line)} <code>{l.text}</code> <span>{l.values}</span></li>
           {/each}
           {#if path.sends}
             <li>{path.sends[lang]}</li>
@@ -40,7 +40,8 @@
       <summary>{w.waits(name)}</summary>
       {#each a.waits as wait (wait)}
         <p title={wait.at.text}>
-          <b>{wait.count}×</b> {wait.function} {@render place(wait.at.file, wait.at.line)} {wait.state[lang]}
+          <b>{wait.count}×</b> {wait.function} {@render sourceLink(wait.at.file, wait.at.line)}
+          {wait.state[lang]}
         </p>
       {/each}
     </details>

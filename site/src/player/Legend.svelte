@@ -1,15 +1,15 @@
 <script lang="ts">
   // Explains the signs that are on the stage at the moment shown.
-  import { WITNESS } from './format.ts';
-  import type { Messages } from './messages.ts';
+  import { VIOLATION_MARKER } from './format.ts';
+  import { type LegendItem, visibleLegendItems } from './legendItems.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
-  import { type Sign, signsOn } from './legendItems.ts';
   import { Role } from './trace.ts';
 
-  let { m, model, state: cluster }: { m: Messages; model: Model; state: ClusterState } = $props();
+  let { m, model, state: cluster }: { m: PlayerMessages; model: Model; state: ClusterState } = $props();
 
   const groups = $derived(model.groupSize > 0);
-  const names: Record<Sign, string | undefined> = $derived({
+  const names: Record<LegendItem, string | undefined> = $derived({
     follower: m.roles[Role.Follower],
     leader: m.roles[Role.Leader],
     candidate: m.roles[Role.Candidate],
@@ -25,7 +25,7 @@
 </script>
 
 <ul class="legend t3" aria-label={m.legend}>
-  {#each signsOn(model, cluster) as sign (sign)}
+  {#each visibleLegendItems(model, cluster) as sign (sign)}
     <li>
       <svg viewBox="-13 -13 26 26" aria-hidden="true">
         {#if sign === 'follower' || sign === 'down'}
@@ -61,8 +61,8 @@
     {/each}
     <li class="long">{m.fromZeroInGroup}</li>
   {/if}
-  {#if model.witness.size > 0}
-    <li class="long">{WITNESS} {m.witnessOf}</li>
+  {#if model.violatingOperations.size > 0}
+    <li class="long">{VIOLATION_MARKER} {m.witnessOf}</li>
   {/if}
 </ul>
 

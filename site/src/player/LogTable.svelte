@@ -1,14 +1,14 @@
 <script lang="ts">
   // The logs of all servers side by side, index by index.
-  import { nodeName, showEntry } from './describe.ts';
-  import { onTermColour, termColour } from './format.ts';
-  import { islands } from './layout.ts';
-  import type { Messages } from './messages.ts';
+  import { formatEntry, nodeName } from './describe.ts';
+  import { termColour, termTextColour } from './format.ts';
+  import { findPartitions } from './layout.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
   import { Role } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
     state: ClusterState;
     follow: { index: number; term: number } | null;
@@ -32,7 +32,7 @@
     for (let i = end; i > 0 && shown.size < fit; i--) shown.add(i);
     return [...shown].filter((i) => i > 0).sort((a, b) => a - b);
   });
-  const groups = $derived(islands(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1));
+  const groups = $derived(findPartitions(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1));
 
   /** The leader that a group follows: the one with the highest term. */
   function leaderOf(group: number[]): number {
@@ -87,17 +87,17 @@
                       class:open={!committed}
                       class:followed
                       style:--term={termColour(e.term)}
-                      style:--on-term={onTermColour(e.term)}
+                      style:--on-term={termTextColour(e.term)}
                       aria-pressed={followed}
-                      aria-label="{m.entry(index, e.term, showEntry(e.data))}, {applied
+                      aria-label="{m.entry(index, e.term, formatEntry(e.data))}, {applied
                         ? m.entryApplied
                         : committed
                           ? m.entryCommitted
                           : m.entryOpen}"
-                      title={m.entry(index, e.term, showEntry(e.data))}
+                      title={m.entry(index, e.term, formatEntry(e.data))}
                       onclick={() => onfollow(followed ? null : { index, term: e.term })}
                     >
-                      <b>{e.term}</b> <span>{showEntry(e.data) || '∅'}</span>
+                      <b>{e.term}</b> <span>{formatEntry(e.data) || '∅'}</span>
                     </button>
                   {:else if index <= n.base}
                     <span class="gone" title={m.compacted(n.base)}>≡</span>

@@ -1,38 +1,38 @@
 <script lang="ts">
+  import type { MessageSummary } from './decodedRun.ts';
   // A message on its way looks like what it becomes when it arrives: an entry is a
   // cell, a vote a dot, a heartbeat a ring that refills a timer. A client speaks words.
-  import { show } from './describe.ts';
-  import { messageLetter, termTone } from './format.ts';
-  import type { Messages } from './messages.ts';
-  import type { Flight } from './model.ts';
+  import { formatBytes } from './describe.ts';
+  import { messageLetter, termColourIndex } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
+  import type { InFlightMessage } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
-  import type { Gist } from './decodedRun.ts';
   import { MsgKind } from './trace.ts';
 
   interface Props {
-    m: Messages;
-    flight: Flight;
+    m: PlayerMessages;
+    flight: InFlightMessage;
     /** A client sends or gets it. */
     client: boolean;
     /** What a student's message says. */
-    gist: Gist | undefined;
+    summary: MessageSummary | undefined;
     /** Where it came from, relative to where it is. */
     trail: { x: number; y: number };
     /** The distances to the left and right edge of the stage, which words don't cross. */
-    room: [number, number];
+    edgeDistances: [number, number];
   }
-  let { m, flight: f, client, gist, trail, room }: Props = $props();
+  let { m, flight: f, client, summary, trail, edgeDistances }: Props = $props();
 
-  const body = $derived(gist ? null : decodeRaftMessage(f.method, f.body));
+  const body = $derived(summary ? null : decodeRaftMessage(f.method, f.body));
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
-  const term = $derived(body?.term ?? gist?.term ?? 0);
+  const term = $derived(body?.term ?? summary?.term ?? 0);
   const snapshot = $derived(!reply && f.method.endsWith('InstallSnapshot'));
   const words = $derived.by(() => {
     if (snapshot) return m.snapshot;
     if (body || (!client && f.body.length > 12)) return '';
     // What a student's servers send is binary.
     const short = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
-    const text = short ? show(f.body) : f.method;
+    const text = short ? formatBytes(f.body) : f.method;
 
     // The lessons' messages begin with a serial number. Numbers and names alone don't say what is asked.
     if (f.method === 'Reply') return text.replace(/^\d+ /, '').slice(0, 14);
@@ -40,11 +40,11 @@
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
   });
   const sign = $derived.by(() => {
-    if (client || snapshot || (words && !gist)) return 'word';
-    if (gist?.entryTerms) return gist.entryTerms.length > 0 ? 'entry' : 'heartbeat';
-    if (gist && reply) {
-      if (gist.yes === undefined) return 'letter';
-      return gist.yes ? (/vote/i.test(f.method) ? 'vote' : 'written') : 'refusal';
+    if (client || snapshot || (words && !summary)) return 'word';
+    if (summary?.entryTerms) return summary.entryTerms.length > 0 ? 'entry' : 'heartbeat';
+    if (summary && reply) {
+      if (summary.accepted === undefined) return 'letter';
+      return summary.accepted ? (/vote/i.test(f.method) ? 'vote' : 'written') : 'refusal';
     }
     if (body?.reject) return 'refusal';
     if (/vote/i.test(f.method)) return reply ? 'vote' : 'ballot';
@@ -54,16 +54,16 @@
   });
 </script>
 
-<g class="t{termTone(term)} {sign}">
+<g class="t{termColourIndex(term)} {sign}">
   <path class="trail" d="M0 0L{trail.x} {trail.y}" />
   {#if sign === 'word'}
     {@const w = Math.max(26, words.length * 7.4 + 14)}
-    {@const x = Math.max(0, w / 2 - room[0]) - Math.max(0, w / 2 - room[1])}
+    {@const x = Math.max(0, w / 2 - edgeDistances[0]) - Math.max(0, w / 2 - edgeDistances[1])}
     <rect class="pill" x={x - w / 2} y="-11" width={w} height="22" rx="11" />
     <text {x} y="4.5">{words || '✓'}</text>
   {:else if sign === 'entry'}
     <rect class="open" x="-8.5" y="-10" width="17" height="20" rx="3" />
-    <text y="4.5">{gist?.letter || (body ?? gist)?.entryTerms?.at(-1) || ''}</text>
+    <text y="4.5">{summary?.letter || (body ?? summary)?.entryTerms?.at(-1) || ''}</text>
   {:else if sign === 'vote'}
     <circle class="full" r="7" />
   {:else if sign === 'written'}

@@ -5,11 +5,11 @@
   interface Props {
     lines: CardLine[];
     /** The node's distance from the left and the right edge of the plate, px. */
-    room: [number, number];
+    edgeDistances: [number, number];
     radius: number;
     small: boolean;
   }
-  let { lines, room, radius, small }: Props = $props();
+  let { lines, edgeDistances, radius, small }: Props = $props();
 
   const ROW = 36;
   const PADDING = 7;
@@ -27,7 +27,7 @@
     const w = width * scale;
     const h = height * scale;
     const gap = radius + 9;
-    const [left, right] = room;
+    const [left, right] = edgeDistances;
     const onLeft = left < right - 1;
 
     // Messages fly through the middle, so the card stands on the outer side, or else above the node.

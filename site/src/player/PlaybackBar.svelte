@@ -1,47 +1,47 @@
 <script lang="ts">
   // Below the stage: what has just happened, the transport, and the run's beats.
   import type { Snippet } from 'svelte';
-  import { caption } from './playback.ts';
-  import { milliseconds, nodeName } from './describe.ts';
-  import { termTone } from './format.ts';
-  import Later from './DeferredRender.svelte';
-  import type { Messages } from './messages.ts';
+  import DeferredRender from './DeferredRender.svelte';
+  import { formatMilliseconds, nodeName } from './describe.ts';
+  import { termColourIndex } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { Mark, MarkKind, Model } from './model.ts';
+  import { eventCaption } from './playback.ts';
   import { Kind } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
-    beats: readonly Mark[];
+    keyEvents: readonly Mark[];
     /** How many of them have happened. */
-    happened: number;
+    pastEventCount: number;
     time: number;
     playing: boolean;
     pace: string;
     /** Shown instead of the last beat's caption. */
-    said: string;
+    statusText: string;
     /** Shown instead of any caption. */
-    news?: Snippet | undefined;
+    customCaption?: Snippet | undefined;
     /** Kinds of beats that this run can have. */
-    jumps: readonly MarkKind[];
+    jumpKinds: readonly MarkKind[];
     onplay: () => void;
     onstep: (by: 1 | -1) => void;
     /** Goes to the beat with this number; -1: to the start. */
-    ongo: (beat: number) => void;
+    ongo: (keyEvent: number) => void;
     onjump: (kind: MarkKind) => void;
     onpace: (pace: string) => void;
   }
   let {
     m,
     model,
-    beats,
-    happened,
+    keyEvents,
+    pastEventCount,
     time,
     playing,
     pace,
-    said,
-    news,
-    jumps,
+    statusText,
+    customCaption,
+    jumpKinds,
     onplay,
     onstep,
     ongo,
@@ -54,14 +54,14 @@
   let help = $state(false);
   let more = $state(false);
 
-  const last = $derived(beats[happened - 1]);
-  const text = $derived(last ? caption(m, model, last) : { what: m.begin, why: '' });
+  const last = $derived(keyEvents[pastEventCount - 1]);
+  const text = $derived(last ? eventCaption(m, model, last) : { what: m.begin, why: '' });
 
   const stop = $derived(/[\p{L}\p{N}”)]$/u.test(text.what) ? m.stop : '');
 
   const PACES = ['slow', 'normal', 'fast', '0.1', '1', '10'];
   const EDGE = 10;
-  const step = $derived(Math.max(0, Math.min(110, (width - 2 * EDGE) / Math.max(1, beats.length))));
+  const step = $derived(Math.max(0, Math.min(110, (width - 2 * EDGE) / Math.max(1, keyEvents.length))));
   const x = (i: number): number => EDGE + step * (i + 0.5);
 
   /** A label near either end moves inwards, so that it isn't cut off. */
@@ -83,10 +83,10 @@
   const labels = $derived.by(() => {
     const room = 92;
     const shown: number[] = [];
-    const order = beats
-      .flatMap((k, i) => (i === happened - 1 || LABELLED.includes(k.kind) ? [i] : []))
-      .filter((i) => Math.abs(i - happened + 1) * step < width);
-    order.sort((a, b) => Math.abs(a - happened + 1) - Math.abs(b - happened + 1));
+    const order = keyEvents
+      .flatMap((k, i) => (i === pastEventCount - 1 || LABELLED.includes(k.kind) ? [i] : []))
+      .filter((i) => Math.abs(i - pastEventCount + 1) * step < width);
+    order.sort((a, b) => Math.abs(a - pastEventCount + 1) - Math.abs(b - pastEventCount + 1));
     for (const i of order.slice(0, 60)) {
       if (shown.every((j) => Math.abs(labelX(i) - labelX(j)) >= room)) shown.push(i);
     }
@@ -105,7 +105,7 @@
   /** Reigns: from an election to the next one, or until the leader stops leading. Groups have a leader each: there, configurations. */
   const reigns = $derived.by(() => {
     const list: { from: number; to: number; term: number; name: string }[] = [];
-    for (const [i, k] of beats.entries()) {
+    for (const [i, k] of keyEvents.entries()) {
       if (model.groupSize > 0) {
         if (k.kind !== 'configuration') continue;
         const last = list.at(-1);
@@ -122,7 +122,7 @@
       if (
         open &&
         open.to < 0 &&
-        (k.kind === 'elected' || (model.reigns.get(beats[open.from]!.at) ?? Infinity) <= k.at)
+        (k.kind === 'elected' || (model.leadershipEnds.get(keyEvents[open.from]!.at) ?? Infinity) <= k.at)
       ) {
         open.to = i;
       }
@@ -133,13 +133,13 @@
   });
 </script>
 
-<div class="dock" class:with-news={news}>
-  {#if news}
-    {@render news()}
+<div class="dock" class:with-news={customCaption}>
+  {#if customCaption}
+    {@render customCaption()}
   {:else}
     <p class="caption" aria-live="polite" aria-atomic="true">
-      {#if said}
-        {said}
+      {#if statusText}
+        {statusText}
       {:else if last?.kind === 'broken'}
         <span class="violation"><b>{text.what}{m.stop}</b> {text.why}</span>
       {:else}
@@ -168,21 +168,21 @@
   </div>
   <div class="time" bind:contentRect={room}>
     {#if width > 0}
-      <Later>
+      <DeferredRender>
         <svg {width} height="62" aria-hidden="true">
-          {#if happened > 0}
+          {#if pastEventCount > 0}
             <rect
               class="now"
-              x={x(happened - 1) - Math.min(40, step / 2)}
+              x={x(pastEventCount - 1) - Math.min(40, step / 2)}
               width={Math.min(80, step)}
               height="62"
               rx="5"
             />
           {/if}
           {#each reigns as r (r.from)}
-            {@const end = x(r.to < 0 ? beats.length - 0.5 : r.to)}
-            {@const until = Math.min(end, x(happened - 1))}
-            <g class="reign t{termTone(r.term)}">
+            {@const end = x(r.to < 0 ? keyEvents.length - 0.5 : r.to)}
+            {@const until = Math.min(end, x(pastEventCount - 1))}
+            <g class="reign t{termColourIndex(r.term)}">
               <rect
                 class="later"
                 x={x(r.from)}
@@ -200,11 +200,11 @@
             </g>
           {/each}
           <path class="axis" d="M{EDGE} 34H{width - EDGE}" />
-          {#each beats as k, i (k.at)}
+          {#each keyEvents as k, i (k.at)}
             {#if step >= 3 || i % Math.ceil(3 / step) === 0}
               <circle
                 class="mark {k.kind}"
-                class:ahead={i >= happened}
+                class:ahead={i >= pastEventCount}
                 class:differs={k.differs}
                 cx={x(i)}
                 cy="34"
@@ -213,28 +213,34 @@
             {/if}
           {/each}
           {#each labels as i (i)}
-            <text class="what" class:on={i === happened - 1} class:ahead={i >= happened} x={labelX(i)} y="54">
-              {name(beats[i]!)}
+            <text
+              class="what"
+              class:on={i === pastEventCount - 1}
+              class:ahead={i >= pastEventCount}
+              x={labelX(i)}
+              y="54"
+            >
+              {name(keyEvents[i]!)}
             </text>
           {/each}
         </svg>
-      </Later>
+      </DeferredRender>
     {/if}
     <input
       type="range"
       aria-label={m.time}
-      aria-valuetext={m.timeValue(milliseconds(time))}
+      aria-valuetext={m.timeValue(formatMilliseconds(time))}
       min="0"
-      max={beats.length}
-      value={happened}
+      max={keyEvents.length}
+      value={pastEventCount}
       style:left="{EDGE - 8 - step / 2}px"
-      style:width="{step * beats.length + 16}px"
+      style:width="{step * keyEvents.length + 16}px"
       oninput={(e) => ongo(Number(e.currentTarget.value) - 1)}
     >
   </div>
   <details class="more" bind:open={more}>
     <summary title={m.more}>
-      <span class="clock">{milliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
+      <span class="clock">{formatMilliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
       ><span class="sr">{m.more}</span>
     </summary>
     {#if more}
@@ -258,7 +264,7 @@
           }}
         >
           <option value="" disabled>{m.jumpTo}</option>
-          {#each jumps as kind (kind)}
+          {#each jumpKinds as kind (kind)}
             <option value={kind}>{m.marks[kind]}</option>
           {/each}
         </select>

@@ -3,21 +3,21 @@
   // the panel. The parts know one moment each; only the player knows the clock.
   import { onMount, type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { beatAfter, beatsOf, caption, Pacer } from './playback.ts';
-  import Dock from './PlaybackBar.svelte';
-  import { describe, messageText, nodeName } from './describe.ts';
-  import Later from './DeferredRender.svelte';
-  import { messages } from './messages.ts';
+  import ClusterView from './ClusterView.svelte';
+  import DeferredRender from './DeferredRender.svelte';
+  import DetailsPanel from './DetailsPanel.svelte';
+  import { describeRecord, messageText, nodeName } from './describe.ts';
+  import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
-  import Panel from './DetailsPanel.svelte';
-  import Stage from './ClusterView.svelte';
+  import PlaybackBar from './PlaybackBar.svelte';
+  import { eventCaption, keyEventsOf, nextEventIndex, Pacer } from './playback.ts';
   import { Role } from './trace.ts';
-  import type { Picked, View } from './view.ts';
+  import type { PanelTab, PickedItem } from './view.ts';
   import './tokens.css';
   import './player.css';
 
   /** What makes a live cluster go on. Both append to the model. */
-  export interface Live {
+  export interface LiveSource {
     /** Runs the cluster up to virtual time t, or as far as it gets in a frame. */
     advance(t: number): Promise<void>;
     /** It goes no further. */
@@ -27,35 +27,35 @@
   interface Props {
     model: Model;
     lang: Lang;
-    live?: Live | undefined;
+    live?: LiveSource | undefined;
     playing?: boolean;
     /** Stops once nothing more happens. */
-    rests?: boolean;
+    pauseWhenIdle?: boolean;
     /** Plays up to this moment, ns. */
     until?: number;
     /** On the way there, it doesn't stop at each event. */
-    hurries?: boolean;
+    fastForward?: boolean;
     /** The moment shown, ns. */
     time?: number;
     /** How many records have happened at the moment shown. */
     at?: number;
     /** Nothing that was ever shown lies ahead of the moment shown. */
-    present?: boolean;
+    atLatest?: boolean;
     selected?: number;
     selectedMessage?: number;
     ondrag?: ((from: number, to: number) => void) | undefined;
-    onslice?: ((groups: [number[], number[]]) => void) | undefined;
-    onpick?: ((picked: Picked) => void) | undefined;
+    onpartition?: ((groups: [number[], number[]]) => void) | undefined;
+    onpick?: ((picked: PickedItem) => void) | undefined;
     /** What can be done to what is selected. */
     actions?: Snippet | undefined;
     /** Shown over the stage, at its top. */
     tools?: Snippet | undefined;
     /** Shown instead of a caption. */
-    news?: Snippet | undefined;
+    customCaption?: Snippet | undefined;
     /** Shown instead of the logs, which a student's servers do not show: with a name, from the state after the first `at` records. */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
     /** Opens with this view in the panel. */
-    view?: View;
+    view?: PanelTab;
     /** Fills its container. Otherwise the player has a height of its choice. */
     fill?: boolean;
     /** The panel is shown. */
@@ -66,20 +66,20 @@
     lang,
     live,
     playing = $bindable(false),
-    rests = false,
+    pauseWhenIdle = false,
     until = Infinity,
-    hurries = false,
+    fastForward = false,
     time = $bindable(0),
     at = $bindable(0),
-    present = $bindable(true),
+    atLatest = $bindable(true),
     selected = $bindable(-1),
     selectedMessage = $bindable(0),
     ondrag,
-    onslice,
+    onpartition,
     onpick,
     actions,
     tools,
-    news,
+    customCaption,
     panel,
     view = $bindable('logs'),
     fill = false,
@@ -91,15 +91,15 @@
     if (panel && selectedMessage > 0) view = 'logs';
   });
 
-  const m = $derived(messages(lang));
+  const m = $derived(playerMessages(lang));
   let version = $state(0);
   let follow = $state<{ index: number; term: number } | null>(null);
   let followTerm = $state(0);
-  let still = $state(false);
+  let reducedMotion = $state(false);
   /** How it plays: beat by beat, or to scale, as virtual seconds a second. */
   let pace = $state('normal');
   /** Said in the dock instead of the last beat. */
-  let said = $state('');
+  let statusText = $state('');
   /** The latest moment that was shown. */
   // svelte-ignore state_referenced_locally
   let reached = $state(model.end);
@@ -112,7 +112,7 @@
 
   const rewritten = $derived.by(() => {
     void version;
-    return model.rewritten;
+    return model.rewriteCount;
   });
   /** While an action forks the history, `at` can be past the last record. */
   const known = $derived.by(() => {
@@ -124,19 +124,21 @@
     void rewritten;
     return model.stateAfter(known);
   });
-  const beats = $derived.by(() => {
+  const keyEvents = $derived.by(() => {
     void version;
-    return beatsOf(model);
+    return keyEventsOf(model);
   });
-  const happened = $derived(beatAfter(beats, at));
+  const pastEventCount = $derived(nextEventIndex(keyEvents, at));
   /** How many beats were shown. */
-  const shown = $derived(live ? Math.max(happened, beatAfter(beats, model.countAt(reached))) : beats.length);
+  const shown = $derived(
+    live ? Math.max(pastEventCount, nextEventIndex(keyEvents, model.countAt(reached))) : keyEvents.length,
+  );
   const seen = $derived.by(() => {
     void rewritten;
-    return untrack(() => beats).slice(0, shown); // what is ahead of them may change
+    return untrack(() => keyEvents).slice(0, shown); // what is ahead of them may change
   });
   /** The moment of a failure, unless the page tells it. */
-  const broken = $derived(model.drawn ? undefined : seen.find((k) => k.kind === 'broken'));
+  const broken = $derived(model.hasInferredState ? undefined : seen.find((k) => k.kind === 'broken'));
 
   /** The stage's inset for one row of tools, and the greatest height of such a row, px. */
   const INSET = 30;
@@ -152,26 +154,26 @@
     if (time > reached) reached = time;
   });
   $effect(() => {
-    present = time >= reached;
+    atLatest = time >= reached;
   });
 
   export function seek(t: number): void {
     onpick?.({ message: 0 });
     time = Math.min(Math.max(t, model.start), Math.max(model.end, 0));
     at = model.countAt(time);
-    said = '';
+    statusText = '';
     pacer.reset();
   }
 
   /** Shows the moment after record number i. */
-  export function go(i: number): void {
+  export function goToRecord(i: number): void {
     const r = model.record(i);
     if (!r) return;
     version = model.version;
     playing = false;
     at = i + 1;
     time = r.t;
-    said = model.markAt(i) ? '' : describe(m, model, r, i);
+    statusText = model.markAt(i) ? '' : describeRecord(m, model, r, i);
     pacer.reset();
     rested = false;
     onpick?.({ record: i });
@@ -183,7 +185,7 @@
   /** Goes to a failure. If news hides the caption, this also opens or closes the reason below the banner. */
   function showFailure(failure: Mark): void {
     const wasOpen = reasonAt === at;
-    go(failure.at);
+    goToRecord(failure.at);
     reasonAt = wasOpen ? -1 : at;
   }
 
@@ -193,12 +195,12 @@
     at = Math.min(at, model.count);
     time = Math.min(time, model.end);
     reached = time;
-    said = '';
+    statusText = '';
     pacer.reset();
   }
 
   /** Plays on, unless the viewer has paused. */
-  export function wake(): void {
+  export function resumeIfIdle(): void {
     if (rested) playing = true;
     rounds = 0;
   }
@@ -207,18 +209,18 @@
   async function jump(step: 1 | -1, wanted: (k: Mark) => boolean = () => true): Promise<void> {
     playing = false;
     const find = (): Mark | undefined => {
-      const all = beatsOf(model);
-      const i = beatAfter(all, at);
+      const all = keyEventsOf(model);
+      const i = nextEventIndex(all, at);
       return step > 0 ? all.slice(i).find(wanted) : all.slice(0, Math.max(0, i - 1)).findLast(wanted);
     };
-    const limit = time + (model.drawn ? 5e9 : 30e9); // a student's servers take much longer
+    const limit = time + (model.hasInferredState ? 5e9 : 30e9); // a student's servers take much longer
     let mark = find();
     while (!mark && step > 0 && live && grows() && model.end < limit) {
       await live.advance(model.end + 2e8);
       mark = find();
     }
     version = model.version;
-    if (mark) go(mark.at);
+    if (mark) goToRecord(mark.at);
     else if (step < 0) seek(model.start);
     else if (live) seek(model.end);
   }
@@ -228,7 +230,7 @@
     while (step > 0 && at >= model.count && live && grows() && model.end < time + 10e9)
       await live.advance(model.end + 1e7);
     version = model.version;
-    go(step > 0 ? at : Math.max(model.first, at - 2));
+    goToRecord(step > 0 ? at : Math.max(model.first, at - 2));
   }
 
   function selectServer(i: number): void {
@@ -250,8 +252,8 @@
     const all = [...cluster.flights.values()];
     const f = all[(all.findIndex((g) => g.id === selectedMessage) + 1) % Math.max(1, all.length)];
     selectMessage(f?.id ?? 0);
-    said = f
-      ? `${nodeName(model, f.from)} → ${nodeName(model, f.to)} ${messageText(f.method, f.body, model.run?.brief(f.record))}`
+    statusText = f
+      ? `${nodeName(model, f.from)} → ${nodeName(model, f.to)} ${messageText(f.method, f.body, model.run?.formatPayload(f.record))}`
       : m.noMessages;
   }
 
@@ -259,12 +261,12 @@
     if (!playing && !grows() && at >= model.count) seek(model.start);
     playing = !playing;
     rested = false;
-    if (playing) said = '';
+    if (playing) statusText = '';
   }
 
   onMount(() => {
     const query = matchMedia('(prefers-reduced-motion: reduce)');
-    const onchange = () => (still = query.matches);
+    const onchange = () => (reducedMotion = query.matches);
     onchange();
     query.addEventListener('change', onchange);
     return () => query.removeEventListener('change', onchange);
@@ -294,7 +296,7 @@
   /** Moves the moment shown on by ms of real time. */
   function move(ms: number): void {
     const stop = time < until ? until : Infinity;
-    const scale = Math.max(hurries && stop < Infinity ? 1 : 0, Number(pace) || 0);
+    const scale = Math.max(fastForward && stop < Infinity ? 1 : 0, Number(pace) || 0);
     if (scale > 0) {
       pacer.reset();
       const due = Math.min(time + ms * 1e6 * scale, stop);
@@ -305,7 +307,7 @@
       return;
     }
     pacer.pace = { slow: 0.5, fast: 4 }[pace] ?? 1;
-    if (!pacer.ready(model, beats, at, time, grows())) {
+    if (!pacer.planNext(model, keyEvents, at, time, grows())) {
       if (grows()) ahead(model.end + 1e8);
       else playing = false;
       return;
@@ -316,13 +318,13 @@
       const terms = cluster.nodes.map((n) => (n.up && n.full && n.role === Role.Leader ? n.term : 0));
       const newest = Math.max(...terms);
       const leader = nodeName(model, terms.indexOf(newest));
-      said = newest === 0 ? '' : model.graded ? m.leads(leader, newest) : m.idle(leader);
+      statusText = newest === 0 ? '' : model.graded ? m.leads(leader, newest) : m.idle(leader);
     } else {
-      said = '';
+      statusText = '';
       rounds = 0;
     }
     const before = at;
-    const next = pacer.move(model, at, time, ms);
+    const next = pacer.advance(model, at, time, ms);
     if (next.time > stop) {
       pacer.reset();
       time = stop;
@@ -330,13 +332,13 @@
       return;
     }
     ({ at, time } = next);
-    const beat = beats[beatAfter(beats, at) - 1];
-    if (at > before && beat && beat.at >= before) {
-      const { what, why } = caption(m, model, beat);
-      pacer.read(what.length + (beat.kind === 'broken' ? why.length : 0));
+    const keyEvent = keyEvents[nextEventIndex(keyEvents, at) - 1];
+    if (at > before && keyEvent && keyEvent.at >= before) {
+      const { what, why } = eventCaption(m, model, keyEvent);
+      pacer.waitForCaption(what.length + (keyEvent.kind === 'broken' ? why.length : 0));
     }
     // Without a leader, a long timeout may still run out.
-    if (rests && idle && !pacer.idle && (said !== '' || ++rounds > 1)) {
+    if (pauseWhenIdle && idle && !pacer.idle && (statusText !== '' || ++rounds > 1)) {
       playing = false;
       rested = true;
     }
@@ -386,9 +388,9 @@
     'client',
     'request',
   ];
-  const jumps = $derived<MarkKind[]>([
+  const jumpKinds = $derived<MarkKind[]>([
     ...JUMPS,
-    ...(model.witness.size > 0 ? ['witness' as const] : []),
+    ...(model.violatingOperations.size > 0 ? ['witness' as const] : []),
     ...(model.run ? ['fault' as const, 'note' as const] : []),
     ...(model.run?.shards.length ? ['configuration' as const] : []),
   ]);
@@ -406,13 +408,13 @@
     onkeydown={key}
   >
     <div class="scene">
-      <Stage
+      <ClusterView
         {m}
         {model}
         state={cluster}
         t={time}
-        ghost={4e7}
-        {still}
+        lostMessageNs={4e7}
+        {reducedMotion}
         paused={!playing}
         {selected}
         {selectedMessage}
@@ -422,27 +424,27 @@
         onserver={(i) => selectServer(selected === i ? -1 : i)}
         onmessage={(id) => selectMessage(selectedMessage === id ? 0 : id)}
         {ondrag}
-        {onslice}
+        {onpartition}
       />
       <div class="over" bind:contentRect={overlay}>
         {@render tools?.()}
         {#if broken}
-          {@const { what, why } = caption(m, model, broken)}
+          {@const { what, why } = eventCaption(m, model, broken)}
           <p class="broken" role="alert">
             <button type="button" onclick={() => showFailure(broken)}>
               ✸
               <span>{m.brokenBanner(what, Math.round((model.failedAt ?? broken.t) / 1e6))}</span>
             </button>
           </p>
-          {#if news && reasonAt === at}
+          {#if customCaption && reasonAt === at}
             <p class="reason" role="status"><b>{what}{m.stop}</b> {why}</p>
           {/if}
         {/if}
       </div>
     </div>
     {#if details}
-      <Later>
-        <Panel
+      <DeferredRender>
+        <DetailsPanel
           {m}
           {model}
           state={cluster}
@@ -454,31 +456,31 @@
           bind:follow
           bind:followTerm
           {panel}
-          ongo={go}
+          ongo={goToRecord}
           onseek={(t) => {
             playing = false;
             seek(t);
           }}
-          onwitness={(step) => void jump(step, (k) => k.kind === 'witness')}
+          onjumpviolating={(step) => void jump(step, (k) => k.kind === 'witness')}
         />
-      </Later>
+      </DeferredRender>
     {/if}
-    <Dock
+    <PlaybackBar
       {m}
       {model}
-      beats={seen}
-      {happened}
+      keyEvents={seen}
+      {pastEventCount}
       {time}
       {playing}
       {pace}
-      {said}
-      {news}
-      {jumps}
+      {statusText}
+      {customCaption}
+      {jumpKinds}
       onplay={play}
       onstep={(by) => void jump(by)}
       ongo={(i) => {
         playing = false;
-        if (seen[i]) go(seen[i].at);
+        if (seen[i]) goToRecord(seen[i].at);
         else seek(model.start);
       }}
       onjump={(kind) => void jump(1, (k) => k.kind === kind || (kind === 'client' && k.kind === 'witness'))}

@@ -1,23 +1,23 @@
 <script lang="ts">
   import type { Lang } from '../base/lang.ts';
-  import { causeMoment } from './cause.ts';
+  import { locateCause } from './cause.ts';
+  import type { DecodedRun, RunInfo } from './decodedRun.ts';
   // One run of a test on a student's servers: the verdict, the player, and what
   // the servers saved and printed, the test's source, the clients' history.
-  import { milliseconds, nodeName } from './describe.ts';
-  import Failure from './FailureDetails.svelte';
-  import { messages } from './messages.ts';
+  import { formatMilliseconds, nodeName } from './describe.ts';
+  import FailureDetails from './FailureDetails.svelte';
+  import FailureTimeline from './FailureTimeline.svelte';
+  import { playerMessages } from './messages.ts';
   import type { Model } from './model.ts';
-  import type { Run, RunInfo } from './decodedRun.ts';
-  import { runTexts } from './reportMessages.ts';
-  import Steps from './FailureTimeline.svelte';
+  import { reportMessages } from './reportMessages.ts';
   import StudentPlayer from './StudentPlayer.svelte';
+  import ViolatingOperations from './ViolatingOperations.svelte';
   import { Variables } from './variables.ts';
-  import type { View } from './view.ts';
-  import Witness from './ViolatingOperations.svelte';
+  import type { PanelTab } from './view.ts';
 
   interface Props {
     model: Model;
-    run: Run;
+    run: DecodedRun;
     info: RunInfo;
     lang: Lang;
   }
@@ -25,19 +25,19 @@
 
   // svelte-ignore state_referenced_locally
   let lang = $state(first);
-  const w = $derived(runTexts(lang));
-  const m = $derived(messages(lang));
+  const w = $derived(reportMessages(lang));
+  const m = $derived(playerMessages(lang));
   // svelte-ignore state_referenced_locally
   const broken = model.marks.find((k) => k.kind === 'broken');
   const failure = $derived(info.failure);
   // svelte-ignore state_referenced_locally
   const asked = info.questions?.[0];
   // svelte-ignore state_referenced_locally
-  const cause = failure && causeMoment(model, failure);
+  const cause = failure && locateCause(model, failure);
   let time = $state(asked?.time ?? cause?.time ?? broken?.t ?? 0);
   let at = $state((asked?.record ?? cause?.record ?? broken?.at ?? -1) + 1);
   // svelte-ignore state_referenced_locally
-  let view = $state<View>(asked ? 'logs' : failure?.history ? 'clients' : 'events');
+  let view = $state<PanelTab>(asked ? 'logs' : failure?.history ? 'clients' : 'events');
   // svelte-ignore state_referenced_locally
   let selected = $state(cause?.server ?? failure?.server ?? -1);
   let player: StudentPlayer | undefined = $state();
@@ -46,11 +46,11 @@
 
   $effect.pre(() => {
     model.failedAt = failure?.time;
-    model.message = failure?.message[lang] ?? '';
+    model.failureMessage = failure?.message[lang] ?? '';
     document.documentElement.lang = lang;
   });
 
-  const here = $derived(run.line(at));
+  const here = $derived(run.testLineBefore(at));
   const source = $derived(here ? (info.sources[here.file] ?? '') : '');
   const AROUND = 14;
   const lines = $derived.by(() => {
@@ -71,9 +71,9 @@
   const ROWS = 12;
   let all = $state(false);
   const history = $derived.by(() => {
-    if (all) return run.asked;
+    if (all) return run.proposals;
     // Only a leader takes a command: those that were refused are for the whole list.
-    const taken = run.asked.filter((a) => !a.refused);
+    const taken = run.proposals.filter((a) => !a.refused);
     const i = taken.findIndex((a) => a.t > time);
     const end = i < 0 ? taken.length : Math.min(taken.length, i + ROWS / 3);
     return taken.slice(Math.max(0, end - ROWS), end);
@@ -111,7 +111,9 @@
       <ol class="chain">
         {#each info.questions as q (q.record)}
           <li>
-            <button type="button" onclick={() => player?.go(q.record)}>{milliseconds(q.time)} ms</button>
+            <button type="button" onclick={() => player?.goToRecord(q.record)}>
+              {formatMilliseconds(q.time)} ms
+            </button>
             <details>
               <summary>{q.ask[lang]}</summary>
               {#each q.answer as a, i (i)}
@@ -125,13 +127,13 @@
   {/if}
 
   {#if failure}
-    <Failure
+    <FailureDetails
       {lang}
       {failure}
       run={play}
-      story={failure.steps ? story : undefined}
-      {more}
-      onmoment={(t, server) => player?.go(model.momentOf(t, server))}
+      timeline={failure.steps ? story : undefined}
+      {footer}
+      onmoment={(t, server) => player?.goToRecord(model.findRecordAt(t, server))}
     />
   {:else}
     {@render play()}
@@ -147,10 +149,10 @@
       >{#each lines as l (l.n)}<span class:now={l.n === here?.line}><i>{String(l.n).padStart(4)}</i> {l.text}
 </span>{/each}</pre>
     </section>
-    {#if run.asked.length > 0 || model.history.length === 0}
+    {#if run.proposals.length > 0 || model.history.length === 0}
       <section aria-label={w.history}>
         <h2>{w.history}</h2>
-        {#if run.asked.length === 0}
+        {#if run.proposals.length === 0}
           <p>{w.noHistory}</p>
         {:else}
           <div class="frame">
@@ -168,7 +170,9 @@
                 {#each history as a (a.record)}
                   <tr class:future={a.t > time}>
                     <td>
-                      <button type="button" onclick={() => player?.go(a.record)}>{milliseconds(a.t)}</button>
+                      <button type="button" onclick={() => player?.goToRecord(a.record)}>
+                        {formatMilliseconds(a.t)}
+                      </button>
                     </td>
                     <td><code>{a.command}</code></td>
                     <td>{nodeName(model, a.node)}</td>
@@ -185,9 +189,9 @@
                           type="button"
                           class:bad={p.index !== a.answer?.index}
                           class:future={p.t > time}
-                          onclick={() => player?.go(p.record)}
+                          onclick={() => player?.goToRecord(p.record)}
                         >
-                          {nodeName(model, p.node)} {milliseconds(p.t)}{p.index !== a.answer?.index
+                          {nodeName(model, p.node)} {formatMilliseconds(p.t)}{p.index !== a.answer?.index
                             ? ` ${w.otherIndex(p.index)}`
                             : ''}
                         </button>{' '}
@@ -198,9 +202,9 @@
               </tbody>
             </table>
           </div>
-          {#if run.asked.length > history.length || all}
+          {#if run.proposals.length > history.length || all}
             <p>
-              <label><input type="checkbox" bind:checked={all}> {w.all} ({run.asked.length})</label>
+              <label><input type="checkbox" bind:checked={all}> {w.all} ({run.proposals.length})</label>
             </p>
           {/if}
         {/if}
@@ -233,15 +237,25 @@
     bind:selected
   />
   {#if failure?.history}
-    <Witness {m} history={failure.history} {model} ongo={(record) => player?.go(record)} />
+    <ViolatingOperations
+      {m}
+      history={failure.history}
+      {model}
+      ongo={(record) => player?.goToRecord(record)}
+    />
   {/if}
 {/snippet}
 
 {#snippet story()}
-  <Steps {lang} steps={failure!.steps!} {time} ongo={(s) => player?.go(model.momentOf(s.time, s.server))} />
+  <FailureTimeline
+    {lang}
+    steps={failure!.steps!}
+    {time}
+    ongo={(s) => player?.goToRecord(model.findRecordAt(s.time, s.server))}
+  />
 {/snippet}
 
-{#snippet more()}
+{#snippet footer()}
   {#if info.moreHints}
     <p><i>{w.moreHints((failure?.hints?.length ?? 0) + 1)}</i></p>
   {/if}

@@ -1,11 +1,11 @@
 <script lang="ts">
   import type { Lang } from '../base/lang.ts';
+  import type { DecodedRun } from './decodedRun.ts';
   // What a student's servers hold at a moment, as far as the run shows it: the
   // message that is selected, what each server saved, and what servers and clients printed and noted.
-  import { milliseconds, nodeName, show } from './describe.ts';
+  import { formatBytes, formatMilliseconds, nodeName } from './describe.ts';
   import type { ClusterState, Model } from './model.ts';
-  import type { Run } from './decodedRun.ts';
-  import { runTexts } from './reportMessages.ts';
+  import { reportMessages } from './reportMessages.ts';
   import { isReply, Kind, Role } from './trace.ts';
   import ValueTree from './ValueTree.svelte';
   import VariablesTable from './VariablesTable.svelte';
@@ -13,7 +13,7 @@
 
   interface Props {
     model: Model;
-    run: Run;
+    run: DecodedRun;
     lang: Lang;
     state: ClusterState;
     /** How many records have happened. */
@@ -25,7 +25,7 @@
     ongo: (record: number, field?: string) => void;
   }
   let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
-  const w = $derived(runTexts(lang));
+  const w = $derived(reportMessages(lang));
 
   function sentBy(id: number): number {
     for (let i = at - 1; i >= model.first; i--) {
@@ -59,17 +59,17 @@
   {/if}
   {#each state.nodes as node, i (i)}
     {@const client = i >= model.servers}
-    {@const printed = run.printed(i, at, selected === i ? 40 : 4)}
+    {@const printed = run.lastPrintsBefore(i, at, selected === i ? 40 : 4)}
     {@const servesSelected = !client && selected >= model.servers}
     {@const wanted = selected < 0 || selected === i || servesSelected}
     {@const silentClient = client && printed.length === 0}
     {#if wanted && !silentClient}
-      {@const save = run.saved(i, at)}
+      {@const save = run.lastSaveBefore(i, at)}
       <section class="card">
         <h3>
           {nodeName(model, i)}
           <small
-            >{node.up ? w.up : w.down}{node.seen
+            >{node.up ? w.up : w.down}{node.observed
               ? `, ${node.role === Role.Leader ? w.leader : w.term} ${node.term}`
               : ''}{model.history.length === 0 || node.applied > 0
               ? `, ${w.applied} ${node.applied}`
@@ -79,7 +79,7 @@
         {#if !client}
           <h4>
             {w.disk}{#if save >= 0}
-              {' '}<small>{w.diskAt(milliseconds(model.record(save)!.t))}</small>
+              {' '}<small>{w.diskAt(formatMilliseconds(model.record(save)!.t))}</small>
             {/if}
           </h4>
           {#if save < 0}
@@ -102,7 +102,7 @@
           <p>{w.noOutput}</p>
         {:else}
           <pre
-          >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{milliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${show(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
+          >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
 </span>{/each}</pre>
         {/if}
       </section>

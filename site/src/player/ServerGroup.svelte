@@ -3,17 +3,17 @@
   import type { ShardStep } from '../base/go.d.ts';
   import { groupName, groupNumber, groupText, shardsOf } from './groups.ts';
   import type { Box } from './layout.ts';
-  import type { Messages } from './messages.ts';
+  import type { PlayerMessages } from './messages.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     area: Box;
     /** Its place among the groups. */
     index: number;
     /** Where the shards are, if that is known. */
-    step: ShardStep | undefined;
+    shardState: ShardStep | undefined;
   }
-  let { m, area, index, step }: Props = $props();
+  let { m, area, index, shardState }: Props = $props();
 
   const number = $derived(groupNumber(index));
   /** px that a shard takes at most. */
@@ -21,12 +21,12 @@
   /** A number of two digits needs more. */
   const share = (shard: number): number => (shard > 9 ? 1.5 : 1);
   const shards = $derived.by(() => {
-    if (!step || number === 0) return [];
+    if (!shardState || number === 0) return [];
     // There is room for all shards in one group.
-    const all = step.groups.reduce((sum, _, shard) => sum + share(shard), 0);
+    const all = shardState.groups.reduce((sum, _, shard) => sum + share(shard), 0);
     const unit = (area.width - 20) / all;
     let x = 0;
-    return shardsOf(step, number).map((s) => {
+    return shardsOf(shardState, number).map((s) => {
       const wide = Math.min(WIDEST, unit * share(s.shard));
       x += wide;
       return { ...s, wide, x: x - wide };
@@ -34,12 +34,12 @@
   });
 </script>
 
-<g role="img" aria-label={groupText(m, number, step)} data-group={number}>
+<g role="img" aria-label={groupText(m, number, shardState)} data-group={number}>
   <rect class="area" x={area.x} y={area.y} width={area.width} height={area.height} rx="14" />
   <g transform="translate({area.x + 10} {area.y})" aria-hidden="true">
     <text class="name" y="18">{groupName(m, number)}</text>
-    {#if number === 0 && step}
-      <text y="36">{m.configuration(step.config)}</text>
+    {#if number === 0 && shardState}
+      <text y="36">{m.configuration(shardState.config)}</text>
     {/if}
     {#each shards as { shard, part, x, wide } (shard)}
       <g class="shard {part}" data-shard={shard} transform="translate({x} 25)">

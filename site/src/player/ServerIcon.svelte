@@ -1,15 +1,15 @@
 <script lang="ts">
   // One server on the stage: its shape is the role, its fill the term, the arc what
   // is left of the election timer. Below it: votes or copies, the log's end, a value.
-  import { show, showEntry } from './describe.ts';
-  import { termTone } from './format.ts';
-  import { LOG_CELLS, logCell } from './layout.ts';
-  import type { Messages } from './messages.ts';
+  import { formatBytes, formatEntry } from './describe.ts';
+  import { termColourIndex } from './format.ts';
+  import { logCellSize, MAX_LOG_CELLS } from './layout.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { NodeState } from './model.ts';
   import { Role } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     node: NodeState;
     name: string;
     radius: number;
@@ -32,7 +32,7 @@
     radius: r,
     timer,
     tallies,
-    capacity = LOG_CELLS,
+    capacity = MAX_LOG_CELLS,
     simple = false,
     note,
     follow,
@@ -54,7 +54,7 @@
   const timed = $derived(n.up && !leads && !(stands && simple) && n.deadline - n.armedAt < HOUR);
   /** The commit index is not on the disk, so a crash loses it. */
   const commit = $derived(n.up || simple ? n.commit : 0);
-  const cell = $derived(logCell(r));
+  const cell = $derived(logCellSize(r));
   const tail = $derived.by(() => {
     const from = Math.max(0, n.log.length - capacity);
     return n.log.slice(from).map((e, i) => {
@@ -62,7 +62,7 @@
       return {
         index,
         term: e.term,
-        name: NAME.test(showEntry(e.data)) ? showEntry(e.data) : e.term || '?',
+        name: NAME.test(formatEntry(e.data)) ? formatEntry(e.data) : e.term || '?',
         open: index > commit,
         followed: follow !== null && follow.index === index && follow.term === e.term,
       };
@@ -72,7 +72,7 @@
   const covered = $derived(n.base > 0 && SNAPSHOT + tail.length <= capacity ? SNAPSHOT : 0);
   const cells = $derived(covered + tail.length);
   /** What its key/value store says about itself: x = 3. A crash deletes the store. */
-  const value = $derived(n.up && n.note === 'value' ? show(n.noteData) : '');
+  const value = $derived(n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
   const below = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
 
   /** Returns the width of the first tallies in dots, with a space after each. */
@@ -92,7 +92,7 @@
     <path class="timer" d={arc(timer)} />
   {/if}
 {/if}
-<g class="token t{termTone(n.up ? n.term : 0)}" class:down={!n.up} class:none={n.term === 0}>
+<g class="token t{termColourIndex(n.up ? n.term : 0)}" class:down={!n.up} class:none={n.term === 0}>
   {#if leads || stands}
     <path
       class="body"
@@ -114,7 +114,7 @@
 </g>
 {#each tallies as tally, k (k)}
   <g
-    class="tally t{termTone(n.term)}"
+    class="tally t{termColourIndex(n.term)}"
     transform="translate({(dots(k) + 1 - dots(tallies.length) / 2) * 11} {r + (timed ? 15 : 13)})"
     aria-hidden="true"
   >
@@ -135,7 +135,7 @@
   {/if}
   {#each tail as e, k (e.index)}
     <g
-      class="entry t{termTone(e.term)}"
+      class="entry t{termColourIndex(e.term)}"
       class:open={e.open}
       class:followed={e.followed}
       data-term={e.term}

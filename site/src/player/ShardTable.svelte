@@ -1,22 +1,22 @@
 <script lang="ts">
   // The group that each shard belongs to, and the groups that serve it at the moment shown.
   import type { ShardStep } from '../base/go.d.ts';
-  import type { Messages } from './messages.ts';
+  import type { PlayerMessages } from './messages.ts';
 
   interface Props {
-    m: Messages;
-    step: ShardStep | undefined;
+    m: PlayerMessages;
+    shardState: ShardStep | undefined;
     /** There are groups that could serve them. */
     served: boolean;
   }
-  let { m, step, served }: Props = $props();
+  let { m, shardState, served }: Props = $props();
 
   const name = (group: number): string => (group > 0 ? m.group(group) : m.noGroup);
 </script>
 
 <table>
   <caption>
-    {m.configuration(step?.config ?? 0)}
+    {m.configuration(shardState?.config ?? 0)}
   </caption>
   <thead>
     <tr>
@@ -28,8 +28,8 @@
     </tr>
   </thead>
   <tbody>
-    {#each step?.groups as group, shard (shard)}
-      {@const serving = step!.serving[shard]!}
+    {#each shardState?.groups as group, shard (shard)}
+      {@const serving = shardState!.serving[shard]!}
       <tr class:moving={served && String(serving) !== String(group || '')}>
         <th scope="row">{shard}</th>
         <td>{name(group)}</td>

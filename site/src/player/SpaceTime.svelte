@@ -2,15 +2,15 @@
   // The space-time diagram: a line for each node, time to the right, a stroke
   // for each message. Drawn on a canvas, since there may be thousands; the
   // event list tells the same to those who cannot see it.
-  import { milliseconds, nodeName, operationText, show } from './describe.ts';
-  import { messageLetter, termTone, WITNESS } from './format.ts';
-  import type { Messages } from './messages.ts';
+  import { formatBytes, formatMilliseconds, nodeName, operationText } from './describe.ts';
+  import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { Model } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
   import { isReply, Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     model: Model;
     t: number;
     version: number;
@@ -18,7 +18,7 @@
     follow: { index: number; term: number } | null;
     followTerm: number;
     /** Of the clients' operations only those that show how the property broke. */
-    only: boolean;
+    onlyViolating: boolean;
     /** log10 of the width in ms. */
     zoom: number;
     onseek: (t: number) => void;
@@ -31,7 +31,7 @@
     selected,
     follow,
     followTerm,
-    only,
+    onlyViolating,
     zoom = $bindable(),
     onseek,
   }: Props = $props();
@@ -103,7 +103,7 @@
       const r = rows[node];
       if (!r) return;
       if (r.up) {
-        c.strokeStyle = r.term > 0 ? colour(`--t${termTone(r.term)}`) : ink;
+        c.strokeStyle = r.term > 0 ? colour(`--t${termColourIndex(r.term)}`) : ink;
         c.lineWidth =
           r.role === Role.Leader ? 7 : r.role === Role.Candidate || r.role === Role.PreCandidate ? 4 : 2;
         c.setLineDash(r.role === Role.Candidate || r.role === Role.PreCandidate ? [5, 3] : []);
@@ -127,7 +127,7 @@
         (followTerm > 0 && !strong) ||
         (selected >= 0 && f.from !== selected && to !== selected);
       c.globalAlpha = dim ? 0.15 : 1;
-      c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termTone(term)}`) : ink;
+      c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termColourIndex(term)}`) : ink;
       c.lineWidth = strong ? 3 : 1.2;
       c.setLineDash(f.reply || f.method.endsWith('Reply') ? [4, 3] : []);
       let x1 = x(at);
@@ -159,13 +159,13 @@
     // What each client waits for, as a bar from its request to its answer.
     for (const o of model.history) {
       if (o.invoked > until || Math.min(o.returned, model.end) < from) continue;
-      const witness = model.witness.has(o.id);
-      if (only && !witness) continue;
+      const witness = model.violatingOperations.has(o.id);
+      if (onlyViolating && !witness) continue;
       const x0 = Math.max(LEFT, x(o.invoked));
       const w = Math.max(2, x(Math.min(o.returned, model.end, until)) - x0);
       const row = y(o.client);
       const otherSelected = selected >= 0 && selected !== o.client;
-      const outsideWitness = model.witness.size > 0 && !witness;
+      const outsideWitness = model.violatingOperations.size > 0 && !witness;
       c.globalAlpha = otherSelected || outsideWitness ? 0.35 : 1;
       c.fillStyle = colour('--rl-sunk');
       c.strokeStyle = witness ? colour('--rl-witness') : accent;
@@ -181,7 +181,7 @@
       c.fillStyle = ink;
       c.textAlign = 'start';
       c.fillText(
-        `${operationText(model, o)}${o.result ? ` → ${show(o.result) || m.emptyValue}` : ''}`,
+        `${operationText(model, o)}${o.result ? ` → ${formatBytes(o.result) || m.emptyValue}` : ''}`,
         x0 + 4,
         row + 13,
       );
@@ -190,7 +190,7 @@
         c.fillStyle = colour('--rl-witness');
         c.font = '13px sans-serif';
         c.textAlign = 'center';
-        c.fillText(WITNESS, x0 + w / 2, row - 11);
+        c.fillText(VIOLATION_MARKER, x0 + w / 2, row - 11);
         c.font = '12px sans-serif';
       }
       c.globalAlpha = 1;
@@ -285,7 +285,7 @@
 
   $effect(() => {
     void version;
-    void [t, width, selected, follow, followTerm, only, size, height];
+    void [t, width, selected, follow, followTerm, onlyViolating, size, height];
     if (!canvas) return;
     const scale = devicePixelRatio || 1;
     canvas.width = size * scale;
@@ -311,7 +311,7 @@
     max="4.5"
     step="0.05"
     bind:value={zoom}
-    aria-valuetext={m.timeValue(milliseconds(width))}
+    aria-valuetext={m.timeValue(formatMilliseconds(width))}
   >
   <output>{m.timeValue((width / 1e6).toFixed(0))}</output>
 </label>

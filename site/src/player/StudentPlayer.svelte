@@ -3,22 +3,22 @@
   // once that is decoded.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import type { DecodedRun } from './decodedRun.ts';
   import type { ClusterState, Model } from './model.ts';
   import Player from './Player.svelte';
-  import type { Run } from './decodedRun.ts';
-  import { runTexts } from './reportMessages.ts';
-  import Servers from './ServerDetails.svelte';
+  import { reportMessages } from './reportMessages.ts';
+  import ServerDetails from './ServerDetails.svelte';
   import type { Variables } from './variables.ts';
-  import type { View } from './view.ts';
+  import type { PanelTab } from './view.ts';
 
   interface Props {
     model: Model;
-    run: Run | undefined;
+    run: DecodedRun | undefined;
     variables: Variables | undefined;
     lang: Lang;
     time: number;
     at: number;
-    view: View;
+    view: PanelTab;
     selected?: number;
     /** Fills its container. */
     fill?: boolean;
@@ -49,8 +49,8 @@
   });
 
   /** Shows the moment after a record. */
-  export function go(record: number): void {
-    player?.go(record);
+  export function goToRecord(record: number): void {
+    player?.goToRecord(record);
   }
 </script>
 
@@ -68,13 +68,23 @@
       bind:view
       bind:selected
       bind:selectedMessage
-      panel={run && { label: runTexts(lang).servers, body: servers }}
+      panel={run && { label: reportMessages(lang).servers, body: servers }}
     />
   {/key}
 {/key}
 
 {#snippet servers(state: ClusterState, n: number)}
   {#if run}
-    <Servers {model} {run} {variables} {lang} {state} at={n} {selected} {selectedMessage} ongo={go} />
+    <ServerDetails
+      {model}
+      {run}
+      {variables}
+      {lang}
+      {state}
+      at={n}
+      {selected}
+      {selectedMessage}
+      ongo={goToRecord}
+    />
   {/if}
 {/snippet}

@@ -2,7 +2,7 @@
   // A step that led to a failure, with its lines and what it has changed.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
-  import { runTexts } from './reportMessages.ts';
+  import { reportMessages } from './reportMessages.ts';
 
   interface Props {
     lang: Lang;
@@ -10,7 +10,7 @@
   }
   let { lang, step }: Props = $props();
   const code = $derived(
-    [step.code, step.built && runTexts(lang).builtAt(step.built), step.changes].filter(Boolean),
+    [step.code, step.built && reportMessages(lang).builtAt(step.built), step.changes].filter(Boolean),
   );
 </script>
 

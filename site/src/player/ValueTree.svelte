@@ -1,6 +1,6 @@
 <script lang="ts">
   // A decoded value, field by field.
-  import { brief, type Plain } from './decodedRun.ts';
+  import { formatValue, type Plain } from './decodedRun.ts';
   import ValueTree from './ValueTree.svelte';
 
   interface Props {
@@ -37,7 +37,7 @@
   </div>
   <div class="in">
     {#each value.m as [k, v], i (i)}
-      <ValueTree name={brief(k, 40)} value={v} depth={depth + 1} />
+      <ValueTree name={formatValue(k, 40)} value={v} depth={depth + 1} />
     {/each}
   </div>
 {:else}
@@ -52,7 +52,7 @@
         <div class="row"><i>… {value.n - value.e.length}</i></div>
       {/if}
       {#each value.e as v, i (i)}
-        <div class="row"><b>[{value.n - value.e.length + i}]</b> <span>{brief(v)}</span></div>
+        <div class="row"><b>[{value.n - value.e.length + i}]</b> <span>{formatValue(v)}</span></div>
       {/each}
     </div>
   {/if}

@@ -3,7 +3,7 @@
   // The student's variables on all servers at a moment. Each leads to the event that set it.
   import { nodeName } from './describe.ts';
   import type { Model } from './model.ts';
-  import { runTexts } from './reportMessages.ts';
+  import { reportMessages } from './reportMessages.ts';
   import { Kind, type TraceRecord } from './trace.ts';
   import type { Variables } from './variables.ts';
 
@@ -18,7 +18,7 @@
   }
   let { model, variables, lang, at, ongo }: Props = $props();
 
-  const w = $derived(runTexts(lang));
+  const w = $derived(reportMessages(lang));
   const now = $derived(model.record(at - 1)?.t);
   /** A step changes its variables at once, but its Save is a later record. That is in time if no message leaves first. */
   const settled = $derived.by(() => {
@@ -30,7 +30,7 @@
   });
   const { order, main } = $derived.by(() => {
     void at; // a live run gets more fields
-    return { order: variables.order, main: variables.main };
+    return { order: variables.orderedFields, main: variables.raftFields };
   });
   /** In a service, other variables matter as much as Raft's. */
   const folds = $derived(model.clients === 0 && main.length > 0 && main.length < order.length);

@@ -1,14 +1,14 @@
 <script lang="ts">
+  import type { ClientOperation } from './decodedRun.ts';
   // The smallest part of what clients did and were told that shows how a property
   // broke: a row for each operation, with the stretch of time in which it took effect.
-  import { milliseconds } from './describe.ts';
-  import { WITNESS } from './format.ts';
-  import type { Messages } from './messages.ts';
+  import { formatMilliseconds } from './describe.ts';
+  import { VIOLATION_MARKER } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
   import type { Model } from './model.ts';
-  import type { ClientOperation } from './decodedRun.ts';
 
   interface Props {
-    m: Messages;
+    m: PlayerMessages;
     history: readonly ClientOperation[];
     /** With the run itself the times lead to their moments. */
     model?: Model | undefined;
@@ -27,10 +27,10 @@
 {#snippet moment(t: number, record: number, label: string)}
   {#if ongo && record >= 0}
     <button type="button" aria-label={label} title={label} onclick={() => ongo(record)}>
-      {milliseconds(t)}
+      {formatMilliseconds(t)}
     </button>
   {:else}
-    {milliseconds(t)}
+    {formatMilliseconds(t)}
   {/if}
 {/snippet}
 
@@ -40,7 +40,7 @@
     {#each history as o (o.id)}
       {@const r = records.get(o.id)}
       <li class:last={o.id === last} data-operation={o.id}>
-        <span class="who"><span class="sign" aria-hidden="true">{WITNESS}</span> {o.client}</span>
+        <span class="who"><span class="sign" aria-hidden="true">{VIOLATION_MARKER}</span> {o.client}</span>
         <span class="what"
           >{o.operation}
           {#if o.return < 0}
@@ -52,12 +52,15 @@
           {/if}</span
         >
         <span class="time"
-          >{@render moment(o.call, r?.from ?? -1, m.toCall(o.client, milliseconds(o.call)))}–{#if o.return >=
-            0}
+          >{@render moment(
+            o.call,
+            r?.from ?? -1,
+            m.toCall(o.client, formatMilliseconds(o.call)),
+          )}–{#if o.return >= 0}
             {@render moment(
               o.return,
               r && r.to < Infinity ? r.to : -1,
-              m.toReturn(o.client, milliseconds(o.return)),
+              m.toReturn(o.client, formatMilliseconds(o.return)),
             )}
           {/if} {m.ms}</span
         >

@@ -1,5 +1,5 @@
-import type { Model } from './model.ts';
 import type { Failure } from './decodedRun.ts';
+import type { Model } from './model.ts';
 
 interface Moment {
   time: number;
@@ -8,7 +8,7 @@ interface Moment {
 }
 
 /** The moment of a failure's cause. For a stall without one, it is that of the report's last step. */
-export function causeMoment(model: Model, f: Failure): Moment | undefined {
+export function locateCause(model: Model, f: Failure): Moment | undefined {
   const target = f.cause ?? (f.kind === 'liveness' ? f.steps?.findLast((s) => s.server >= 0) : undefined);
   // A wrong answer shows only once all of its operations have returned.
   if (!target || f.history) return undefined;

@@ -8,7 +8,7 @@ export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/
  * The operations that a trace names as those that show what broke. A trace comes
  * from anybody: what is no such list, or tells an operation twice, is none.
  */
-export function historyIn(header: TraceHeader): ClientOperation[] {
+export function parseViolatingOperations(header: TraceHeader): ClientOperation[] {
   let list: unknown;
   try {
     list = JSON.parse(header.extra?.['history'] ?? '[]');
@@ -26,7 +26,7 @@ export function historyIn(header: TraceHeader): ClientOperation[] {
 }
 
 /** A command that the test asked a server to replicate, and what became of it. */
-export interface Asked {
+export interface Proposal {
   record: number;
   t: number;
   node: number;
@@ -40,22 +40,22 @@ export interface Asked {
 const LONGEST = 120;
 
 /** One value on one short line. */
-export function brief(v: Plain, most = LONGEST): string {
+export function formatValue(v: Plain, most = LONGEST): string {
   const s = whole(v, most);
   return s.length > most ? `${s.slice(0, most - 1)}…` : s;
 }
 
 function whole(v: Plain, most: number): string {
   if (typeof v === 'string') return v;
-  if ('f' in v) return `{${v.f.map(([name, x]) => `${name}: ${brief(x, most / 2)}`).join(', ')}}`;
-  if ('m' in v) return `{${v.m.map(([k, x]) => `${brief(k, 30)}: ${brief(x, 30)}`).join(', ')}}`;
+  if ('f' in v) return `{${v.f.map(([name, x]) => `${name}: ${formatValue(x, most / 2)}`).join(', ')}}`;
+  if ('m' in v) return `{${v.m.map(([k, x]) => `${formatValue(k, 30)}: ${formatValue(x, 30)}`).join(', ')}}`;
   if (v.n === 0) return '[]';
-  const s = v.n > v.e.length ? '' : `[${v.e.map((x) => brief(x, most)).join(', ')}]`;
+  const s = v.n > v.e.length ? '' : `[${v.e.map((x) => formatValue(x, most)).join(', ')}]`;
   return s && s.length <= most ? s : `[${v.n}×]`;
 }
 
 /** Numbers of records, in order; the last one before record `at`. */
-export function before(list: readonly number[], at: number): number {
+export function lastIndexBefore(list: readonly number[], at: number): number {
   let lo = 0;
   let hi = list.length;
   while (lo < hi) {
@@ -69,10 +69,10 @@ export function before(list: readonly number[], at: number): number {
 const utf8 = new TextDecoder();
 
 /** What the stage draws of a student's message. */
-export interface Gist {
+export interface MessageSummary {
   term: number;
   /** Whether a reply agrees. */
-  yes: boolean | undefined;
+  accepted: boolean | undefined;
   entryTerms: number[] | undefined;
   /** The last entry's command, if it is one letter. A log's cell shows that instead of the term. */
   letter: string | undefined;
@@ -81,13 +81,13 @@ export interface Gist {
 const fieldOf = (v: Plain | undefined, name: RegExp): Plain | undefined =>
   typeof v === 'object' && 'f' in v ? v.f.find(([field]) => name.test(field))?.[1] : undefined;
 
-export class Run {
-  readonly asked: Asked[] = [];
+export class DecodedRun {
+  readonly proposals: Proposal[] = [];
   private records: TraceRecord[] = [];
   /** By record. */
   private decoded: Plain[][] = [];
-  private requests = new Map<number, Asked>();
-  private commands = new Map<string, Asked>();
+  private requests = new Map<number, Proposal>();
+  private commands = new Map<string, Proposal>();
   private saves = new Map<number, number[]>();
   private prints = new Map<number, number[]>();
   private lines: number[] = [];
@@ -98,7 +98,7 @@ export class Run {
   constructor(decoded: Decoded, records: readonly TraceRecord[]) {
     this.setShards(decoded.shards ?? []);
     for (const [at, r] of records.entries())
-      this.take(
+      this.addRecord(
         r,
         (decoded.at[at] ?? []).map((i) => decoded.values[i]!),
       );
@@ -110,17 +110,17 @@ export class Run {
   }
 
   /** Forgets every record from number `keep` on. */
-  cutTo(keep: number): void {
+  truncate(keep: number): void {
     const records = this.records.splice(0).slice(0, keep);
     const decoded = this.decoded.splice(0);
-    this.asked.length = this.lines.length = 0;
+    this.proposals.length = this.lines.length = 0;
     for (const map of [this.saves, this.prints, this.requests, this.commands]) map.clear();
     this.setShards(this.shards.filter((s) => s.at < keep));
-    for (const [at, r] of records.entries()) this.take(r, decoded[at]!);
+    for (const [at, r] of records.entries()) this.addRecord(r, decoded[at]!);
   }
 
   /** Adds the next record, and what it carries. */
-  take(r: TraceRecord, values: Plain[]): void {
+  addRecord(r: TraceRecord, values: Plain[]): void {
     const { records, requests, commands } = this;
     const at = records.push(r) - 1;
     this.decoded.push(values);
@@ -144,17 +144,17 @@ export class Run {
       case Kind.Request: {
         if (r.name !== 'start') break;
         const command = utf8.decode(r.data);
-        const a: Asked = {
+        const a: Proposal = {
           record: at,
           t: r.t,
           node: r.node,
-          command: this.brief(at) || command,
+          command: this.formatPayload(at) || command,
           answer: null,
           refused: false,
           applied: [],
         };
         requests.set(r.id, a);
-        this.asked.push(a);
+        this.proposals.push(a);
         break;
       }
       case Kind.Respond: {
@@ -177,9 +177,9 @@ export class Run {
     return this.decoded[at] ?? [];
   }
 
-  brief(at: number): string {
+  formatPayload(at: number): string {
     const all = this.values(at);
-    return brief(all.length === 1 ? all[0]! : { n: all.length, e: all }).replace(/^\[\]$/, '');
+    return formatValue(all.length === 1 ? all[0]! : { n: all.length, e: all }).replace(/^\[\]$/, '');
   }
 
   /** The field called Term of a message, or 0: it only chooses a colour. */
@@ -188,7 +188,7 @@ export class Run {
   }
 
   /** What a message says, as far as its fields have the paper's names. */
-  gist(at: number): Gist {
+  summarizeMessage(at: number): MessageSummary {
     const v = this.values(at)[0];
     const yes = fieldOf(v, /^((vote)?granted|success)$/i);
     const list = fieldOf(v, /^entries$/i);
@@ -196,29 +196,29 @@ export class Run {
     const command = fieldOf(entries?.at(-1), /^command$/i);
     return {
       term: this.termOf(at),
-      yes: yes === undefined ? undefined : yes === 'true',
+      accepted: yes === undefined ? undefined : yes === 'true',
       entryTerms: entries?.map((e) => Number(fieldOf(e, /^term$/i)) || 0),
       letter: typeof command === 'string' ? /^"(\p{L})"$/u.exec(command)?.[1] : undefined,
     };
   }
 
   /** The number of the last Save of a server before record `at`, or -1. */
-  saved(node: number, at: number): number {
+  lastSaveBefore(node: number, at: number): number {
     const list = this.saves.get(node) ?? [];
-    const i = before(list, at);
+    const i = lastIndexBefore(list, at);
     return i < 0 ? -1 : list[i]!;
   }
 
   /** The numbers of the last `n` prints and notes of a server before record `at`. */
-  printed(node: number, at: number, n: number): number[] {
+  lastPrintsBefore(node: number, at: number, n: number): number[] {
     const list = this.prints.get(node) ?? [];
-    const i = before(list, at) + 1;
+    const i = lastIndexBefore(list, at) + 1;
     return list.slice(Math.max(0, i - n), i);
   }
 
   /** Where the shards are before record `at`. */
   shardsBefore(at: number): ShardStep | undefined {
-    return this.shards[before(this.shardRecords, at)];
+    return this.shards[lastIndexBefore(this.shardRecords, at)];
   }
 
   /** The configuration that record `at` is the first to show. */
@@ -228,8 +228,8 @@ export class Run {
   }
 
   /** The test's line before record `at`: its file and number. */
-  line(at: number): { file: string; line: number } | null {
-    const i = before(this.lines, at);
+  testLineBefore(at: number): { file: string; line: number } | null {
+    const i = lastIndexBefore(this.lines, at);
     if (i < 0) return null;
     const [file, line] = this.records[this.lines[i]!]!.name.split(':');
     return { file: file ?? '', line: Number(line) };

@@ -1,10 +1,10 @@
 // Records as sentences: for the event list and for screen readers.
 
-import { moves } from './groups.ts';
-import type { Messages } from './messages.ts';
+import { describeShardMoves } from './groups.ts';
+import type { PlayerMessages } from './messages.ts';
 import type { Model, NodeState } from './model.ts';
-import { plain } from './simplifyMessage.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
+import { simplifyMessage } from './simplifyMessage.ts';
 import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
@@ -12,10 +12,10 @@ const LONGEST = 40;
 /** So much of a print has room below its server. */
 const PRINT = 22;
 /** What a client asks and is told is shown at more length: the values are what matters. */
-export const OPERATION = 160;
+export const MAX_OPERATION_LENGTH = 160;
 
 /** Bytes as a short text: as they are if they are text, else in hex. */
-export function show(b: Uint8Array, most = LONGEST): string {
+export function formatBytes(b: Uint8Array, most = LONGEST): string {
   let s: string;
   try {
     s = utf8.decode(b);
@@ -28,8 +28,8 @@ export function show(b: Uint8Array, most = LONGEST): string {
 }
 
 /** An entry's command, without the mark of the client that asked for it. */
-export function showEntry(b: Uint8Array, most = LONGEST): string {
-  return show(b, most).replace(/ #C\d+\.\d+$/, '');
+export function formatEntry(b: Uint8Array, most = LONGEST): string {
+  return formatBytes(b, most).replace(/ #C\d+\.\d+$/, '');
 }
 
 type Naming = Pick<Model, 'servers' | 'graded' | 'firstServer'>;
@@ -41,18 +41,18 @@ export function nodeName(model: Naming, node: number): string {
 }
 
 /** What a server has last printed, or what one without a role says about itself. */
-export function noteText(m: Messages, model: Naming, n: NodeState): string {
+export function noteText(m: PlayerMessages, model: Naming, n: NodeState): string {
   if (n.up && n.printed.length > 0) {
     const line = new TextDecoder().decode(n.printed).trim().split('\n').at(-1)!;
     const text = line.replace(/^\d{4}\/\d\d\/\d\d [\d:.]+ /, ''); // package log's prefix
     return text.length > PRINT ? `${text.slice(0, PRINT - 1)}…` : text;
   }
   if (!n.up || !n.note || n.role !== Role.Unknown) return '';
-  return m.notes[n.note]?.(show(n.noteData), nodeName(model, 0)) ?? (model.graded ? '' : n.note);
+  return m.notes[n.note]?.(formatBytes(n.noteData), nodeName(model, 0)) ?? (model.graded ? '' : n.note);
 }
 
 /** A link's new state, as grader/sim writes it: "delay 80000-250000us loss 0.1". */
-function linkText(m: Messages, state: string): string {
+function linkText(m: PlayerMessages, state: string): string {
   return state
     .replace(/(\d+)-(\d+)us/g, (_, lo: string, hi: string) => `${Number(lo) / 1000}–${Number(hi) / 1000} ms`)
     .replace(/[a-z]+(?= [\d.])/g, (word) => m.link[word] ?? word);
@@ -64,10 +64,12 @@ export function operationText(
   o: { name: string; argument: Uint8Array },
   most = LONGEST,
 ): string {
-  return model.graded ? show(o.argument, most) : `${o.name} ${show(o.argument, most)}`.trimEnd();
+  return model.graded
+    ? formatBytes(o.argument, most)
+    : `${o.name} ${formatBytes(o.argument, most)}`.trimEnd();
 }
 
-export function milliseconds(t: number): string {
+export function formatMilliseconds(t: number): string {
   return (t / 1e6).toFixed(t < 1e9 ? 2 : 1);
 }
 
@@ -75,7 +77,7 @@ export function milliseconds(t: number): string {
 export function messageText(method: string, body: Uint8Array, fields = ''): string {
   if (fields) return `${method} ${fields}`;
   const m = decodeRaftMessage(method, body);
-  if (!m) return body.length > 0 && body.length <= LONGEST ? `${method} ${show(body)}` : method;
+  if (!m) return body.length > 0 && body.length <= LONGEST ? `${method} ${formatBytes(body)}` : method;
   const no = m.reject ? ' ✗' : '';
   switch (method) {
     case 'AppendEntries': {
@@ -129,26 +131,33 @@ export function touchesEntry(r: TraceRecord, index: number, term: number): boole
 const unquoted = (value = ''): string => value.replace(/^"(.*)"$/, '$1');
 
 /** Returns the headline of a violation, and the sentence that explains it. */
-export function violationText(m: Messages, model: Model, r: TraceRecord): { what: string; why: string } {
+export function violationText(
+  m: PlayerMessages,
+  model: Model,
+  r: TraceRecord,
+): { what: string; why: string } {
   const what = m.violated(r.name);
   if (!r.name) return { what, why: m.whichProperty };
 
   // In a graded run, the record has no term or index. The grader's message has the details.
   const name = (node: number): string => (node >= 0 ? nodeName(model, node) : '');
   const reason = model.graded
-    ? model.message
+    ? model.failureMessage
     : m.broken[r.name]?.(name(r.node), name(r.peer), r.index, r.term);
-  return { what, why: reason ? plain(reason) : '' };
+  return { what, why: reason ? simplifyMessage(reason) : '' };
 }
 
 /** One record as a sentence. `at` is its number, for what its mark says. */
-export function describe(m: Messages, model: Model, r: TraceRecord, at: number): string {
+export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, at: number): string {
   const n = r.node >= 0 ? nodeName(model, r.node) : '';
   const peer = r.peer >= 0 ? nodeName(model, r.peer) : '';
   const say = m.say;
   const configuration = model.run?.configurationAt(at);
   if (configuration)
-    return say.configuration(configuration.config, moves(m, configuration, model.run?.shardsBefore(at)));
+    return say.configuration(
+      configuration.config,
+      describeShardMoves(m, configuration, model.run?.shardsBefore(at)),
+    );
   switch (r.kind) {
     case Kind.Boot:
       return say.boot(n, r.id);
@@ -160,29 +169,33 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
       return say.callFailed(n, peer, r.name);
     case Kind.Request:
       return r.name === 'start'
-        ? say.propose(n, unquoted(model.run?.brief(at)) || show(r.data))
-        : say.request(n, r.name, show(r.data));
+        ? say.propose(n, unquoted(model.run?.formatPayload(at)) || formatBytes(r.data))
+        : say.request(n, r.name, formatBytes(r.data));
     case Kind.Send:
       return say.send(
         n,
         peer,
-        messageText(isReply(r) && model.run ? `${r.name} reply` : r.name, r.data, model.run?.brief(at)),
+        messageText(
+          isReply(r) && model.run ? `${r.name} reply` : r.name,
+          r.data,
+          model.run?.formatPayload(at),
+        ),
       );
     case Kind.Save:
     case Kind.WriteAhead:
       return say.save(n);
     case Kind.Apply:
-      return say.apply(n, r.index, model.run?.brief(at) || showEntry(r.data));
+      return say.apply(n, r.index, model.run?.formatPayload(at) || formatEntry(r.data));
     case Kind.ApplySnapshot:
       return say.applySnapshot(n, r.index);
     case Kind.Respond:
-      return model.graded && !model.starts.has(r.id)
+      return model.graded && !model.startCallIds.has(r.id)
         ? say.answers(n)
         : model.run && !r.flag
           ? say.refused(n, '')
           : r.flag
             ? say.accepted(n, r.index, r.term)
-            : say.refused(n, show(r.data));
+            : say.refused(n, formatBytes(r.data));
     case Kind.Observe: {
       const st = r.status!;
       switch (model.markAt(at)?.kind) {
@@ -202,9 +215,12 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
     case Kind.LogCompact:
       return say.logCompact(n, r.index);
     case Kind.Print:
-      return say.print(n, show(r.data));
+      return say.print(n, formatBytes(r.data));
     case Kind.Note:
-      return say.note(n, m.notes[r.name]?.(show(r.data), nodeName(model, 0)) ?? `${r.name} ${show(r.data)}`);
+      return say.note(
+        n,
+        m.notes[r.name]?.(formatBytes(r.data), nodeName(model, 0)) ?? `${r.name} ${formatBytes(r.data)}`,
+      );
     case Kind.Busy:
       return say.busy(n);
     case Kind.Fault:
@@ -232,9 +248,9 @@ export function describe(m: Messages, model: Model, r: TraceRecord, at: number):
     case Kind.Line:
       return say.line(r.name, model.lines[r.name] ?? '');
     case Kind.Invoke:
-      return say.invoke(peer, operationText(model, { name: r.name, argument: r.data }, OPERATION));
+      return say.invoke(peer, operationText(model, { name: r.name, argument: r.data }, MAX_OPERATION_LENGTH));
     case Kind.Return:
-      return say.returned(peer, show(r.data, OPERATION));
+      return say.returned(peer, formatBytes(r.data, MAX_OPERATION_LENGTH));
     case Kind.Violation: {
       const { what, why } = violationText(m, model, r);
       return `${what}${m.stop} ${why}`.trimEnd();

@@ -1,10 +1,10 @@
 // The page that `grade view` writes: shows the run that stands in it.
 import { mount } from 'svelte';
 import { type Lang, langOf } from '../base/lang.ts';
+import { DecodedRun, type RunInfo } from './decodedRun.ts';
 import { Model } from './model.ts';
 import Report from './Report.svelte';
-import { Run, type RunInfo } from './decodedRun.ts';
-import { runTexts } from './reportMessages.ts';
+import { reportMessages } from './reportMessages.ts';
 import { decodeTrace, TraceError } from './trace.ts';
 
 /** What stands in the page under an id: base64 of gzip. */
@@ -19,8 +19,8 @@ async function unpack(id: string): Promise<Uint8Array> {
 async function show(place: HTMLElement, lang: Lang): Promise<void> {
   const info = JSON.parse(new TextDecoder().decode(await unpack('raftlab-run'))) as RunInfo;
   const { header, records } = decodeTrace(await unpack('raftlab-trace'));
-  const run = new Run(info, records);
-  const model = Model.of(header, records, run, true, info.failure?.history);
+  const run = new DecodedRun(info, records);
+  const model = Model.fromTrace(header, records, run, true, info.failure?.history);
   place.textContent = '';
   mount(Report, { target: place, props: { model, run, info, lang } });
 }
@@ -35,7 +35,7 @@ if (place && document.getElementById('raftlab-trace')?.textContent?.trim()) {
   dark.addEventListener('change', theme);
   theme();
   if (typeof DecompressionStream === 'undefined') {
-    place.textContent = runTexts(lang).oldBrowser;
+    place.textContent = reportMessages(lang).oldBrowser;
   } else {
     show(place, lang).catch((e: unknown) => {
       place.textContent = e instanceof TraceError ? `trace: ${e.message}` : String(e);

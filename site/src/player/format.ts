@@ -4,21 +4,21 @@ const COLOURS = 8;
 const LIGHT_TEXT_ON = new Set([1, 4, 7, 8]);
 
 /** The number of a term's colour: after 8 comes 1 again. 0: no term. */
-export function termTone(term: number): number {
+export function termColourIndex(term: number): number {
   return term > 0 ? ((term - 1) % COLOURS) + 1 : 0;
 }
 
 export function termColour(term: number): string {
-  return `var(--t${termTone(term) || 1})`;
+  return `var(--t${termColourIndex(term) || 1})`;
 }
 
 /** The text colour that reads best on the term's colour. */
-export function onTermColour(term: number): string {
-  return LIGHT_TEXT_ON.has(termTone(term)) ? 'var(--on-dark)' : 'var(--on-light)';
+export function termTextColour(term: number): string {
+  return LIGHT_TEXT_ON.has(termColourIndex(term)) ? 'var(--on-dark)' : 'var(--on-light)';
 }
 
 /** Stands at an operation that belongs to the smallest history that shows how a property broke. */
-export const WITNESS = '◆';
+export const VIOLATION_MARKER = '◆';
 
 /** A message's letter in the space-time diagram. */
 export function messageLetter(method: string, entries: number): string {

@@ -1,5 +1,5 @@
 // Where groups of servers stand, if there are several.
-import type { Box, Place } from './layout.ts';
+import type { Box, Point } from './layout.ts';
 
 const GAP = 8;
 /** The height of a group's name and its shards. */
@@ -9,7 +9,7 @@ const APART = 110;
 const LOWER = 56;
 
 /** Divides the room above the clients: two rows, the first of which may have one area less. */
-export function areas({ x, y, width, height }: Box, n: number): Box[] {
+export function layOutGroups({ x, y, width, height }: Box, n: number): Box[] {
   const rows = n > 2 ? [Math.floor(n / 2), Math.ceil(n / 2)] : [n];
   const high = (height - 2 * GAP) / rows.length;
   return rows.flatMap((inRow, row) => {
@@ -24,7 +24,7 @@ export function areas({ x, y, width, height }: Box, n: number): Box[] {
 }
 
 /** Places a group's servers below its name and its shards, every second one lower if there is room. */
-export function inArea({ x, y, width, height }: Box, radius: number, n: number): Place[] {
+export function layOutGroupServers({ x, y, width, height }: Box, radius: number, n: number): Point[] {
   const top = y + HEAD + radius + 8;
   const lower = Math.max(0, Math.min(y + height - radius - 8 - top, LOWER));
   const apart = Math.min((width - 2 * radius - 24) / Math.max(1, n - 1), APART);

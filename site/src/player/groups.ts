@@ -1,6 +1,6 @@
 // Runs with several groups of servers, each with its own Raft: a controller, and groups with shards.
 import type { ShardStep } from '../base/go.d.ts';
-import type { Messages } from './messages.ts';
+import type { PlayerMessages } from './messages.ts';
 
 /** The number of the first group with shards, as the tests' messages call it. The controller is group 0. */
 const FIRST = 100;
@@ -10,16 +10,16 @@ export function groupNumber(index: number): number {
   return index === 0 ? 0 : FIRST - 1 + index;
 }
 
-export function groupName(m: Messages, group: number): string {
+export function groupName(m: PlayerMessages, group: number): string {
   return group === 0 ? m.controller : m.group(group);
 }
 
 /** What a group has to do with a shard: it serves it, should serve it, or serves another group's. */
-export type Part = 'serves' | 'waits' | 'extra';
+export type ShardStatus = 'serves' | 'waits' | 'extra';
 
 /** The shards that a group serves or should serve. */
-export function shardsOf(step: ShardStep, group: number): { shard: number; part: Part }[] {
-  return step.groups.flatMap((owner, shard): { shard: number; part: Part }[] => {
+export function shardsOf(step: ShardStep, group: number): { shard: number; part: ShardStatus }[] {
+  return step.groups.flatMap((owner, shard): { shard: number; part: ShardStatus }[] => {
     const serves = step.serving[shard]!.includes(group);
     if (owner === group) return [{ shard, part: serves ? 'serves' : 'waits' }];
     return serves ? [{ shard, part: 'extra' }] : [];
@@ -27,7 +27,7 @@ export function shardsOf(step: ShardStep, group: number): { shard: number; part:
 }
 
 /** A group and its shards as text. */
-export function groupText(m: Messages, group: number, step: ShardStep | undefined): string {
+export function groupText(m: PlayerMessages, group: number, step: ShardStep | undefined): string {
   if (group === 0) return [m.controller, ...(step ? [m.configuration(step.config)] : [])].join(', ');
   const all = step ? shardsOf(step, group) : [];
   const parts = (['serves', 'waits', 'extra'] as const).flatMap((part) => {
@@ -38,7 +38,7 @@ export function groupText(m: Messages, group: number, step: ShardStep | undefine
 }
 
 /** What a configuration changes: "shards 3 4 → group 101". */
-export function moves(m: Messages, now: ShardStep, old: ShardStep | undefined): string {
+export function describeShardMoves(m: PlayerMessages, now: ShardStep, old: ShardStep | undefined): string {
   const to = new Map<number, number[]>();
   for (const [shard, group] of now.groups.entries())
     if (group !== (old?.groups[shard] ?? 0)) to.set(group, [...(to.get(group) ?? []), shard]);

@@ -1,14 +1,14 @@
 // Where everything stands on the stage. All nodes stand on one plate. When links are cut, servers stay
 // in place, and water divides the land of those that can't talk.
 
-import { areas, inArea } from './groupLayout.ts';
+import { layOutGroupServers, layOutGroups } from './groupLayout.ts';
 
-export interface Place {
+export interface Point {
   x: number;
   y: number;
 }
 
-export interface Box extends Place {
+export interface Box extends Point {
   width: number;
   height: number;
 }
@@ -18,34 +18,34 @@ export interface Layout {
   height: number;
   /** A server's radius, px. */
   radius: number;
-  plate: Box;
+  bounds: Box;
   /** The areas of the groups of servers, if there are several groups. */
-  areas: Box[];
+  groupAreas: Box[];
   /** By node: servers, then clients. */
-  places: Place[];
+  positions: Point[];
   /** How many log entries have room below a server. */
   logCells: number;
   /** How many characters have room below a client. */
-  clientText: number;
+  clientTextLength: number;
   /** Water on the plate, from one place to another. */
-  channels: [Place, Place][];
+  partitionBorders: [Point, Point][];
   /** Nodes that can talk, although others have their land between them. */
-  bridges: [number, number][];
+  crossBorderLinks: [number, number][];
   /** Links that are cut, from one node to another, although they are connected through other servers. */
-  gaps: [number, number][];
+  cutLinks: [number, number][];
   /** Links that still work in one direction. */
-  arrows: [number, number][];
+  oneWayLinks: [number, number][];
   /** Ways of messages that were already looked for, by nodes. */
-  ways: Map<string, Way>;
+  pathCache: Map<string, MessagePath>;
 }
 
 /** A place for each part of a way, from 0 to 1. */
-type Way = (part: number) => Place;
+type MessagePath = (part: number) => Point;
 
 /** Below this width, px, everything is smaller. */
-export const NARROW = 480;
+export const COMPACT_WIDTH = 480;
 /** So it is below this height. */
-export const LOW = 380;
+export const COMPACT_HEIGHT = 380;
 /** Room above a server for its crown, and below it for its log and value; for small ones, too. */
 const ABOVE = { large: 26, small: 8 };
 const BELOW = { large: 56, small: 42 };
@@ -60,19 +60,19 @@ const GAP = 26;
 const OUTSIDE = 40;
 
 /** The most entries that are drawn below a server. */
-export const LOG_CELLS = 6;
+export const MAX_LOG_CELLS = 6;
 /** The election timer's ring is this much wider than its server, px. */
 const TIMER = 7;
 
 /** Returns the size of a log entry below a server, and the distance from one entry to the next, px. */
-export const logCell = (radius: number): { w: number; h: number; step: number } =>
+export const logCellSize = (radius: number): { w: number; h: number; step: number } =>
   radius < 25 ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 };
 
 /** Returns how far below a server another one must stand to be clear of its tally, log and value. */
 const rowHeight = (radius: number): number => 2 * radius + TIMER + BELOW[radius < 25 ? 'small' : 'large'];
 
 /** Returns how many entries each log can show without touching another server or its log. */
-function cellsThatFit(servers: Place[], radius: number): number {
+function cellsThatFit(servers: Point[], radius: number): number {
   const widths = servers.flatMap((a, i) =>
     servers.slice(0, i).map((b) => {
       if (Math.abs(a.y - b.y) >= rowHeight(radius) - 1) return Infinity;
@@ -80,12 +80,12 @@ function cellsThatFit(servers: Place[], radius: number): number {
       return Math.min(apart - 2, 2 * (apart - radius - TIMER));
     }),
   );
-  const cells = Math.floor(Math.min(...widths) / logCell(radius).step);
-  return Math.max(2, Math.min(LOG_CELLS, cells));
+  const cells = Math.floor(Math.min(...widths) / logCellSize(radius).step);
+  return Math.max(2, Math.min(MAX_LOG_CELLS, cells));
 }
 
 /** Groups of servers that are connected, directly or not, by links that work both ways. */
-export function islands(servers: number, cut: (from: number, to: number) => boolean): number[][] {
+export function findPartitions(servers: number, cut: (from: number, to: number) => boolean): number[][] {
   return groups(servers, (i, j) => !cut(i, j) && !cut(j, i));
 }
 
@@ -110,7 +110,7 @@ function groups(n: number, joined: (i: number, j: number) => boolean): number[][
 }
 
 /** Lays the stage out for the room there is. */
-export function layout(
+export function computeLayout(
   servers: number,
   clients: number,
   cuts: Uint8Array,
@@ -121,7 +121,7 @@ export function layout(
   /** The servers are in groups of this size; 0: one group. */
   groupSize = 0,
 ): Layout {
-  const narrow = width < NARROW || height < LOW;
+  const narrow = width < COMPACT_WIDTH || height < COMPACT_HEIGHT;
   const radius = narrow || servers > 7 ? 21 : servers > 5 ? 27 : 33;
   const pad = narrow ? 8 : GAP;
   const plate = {
@@ -133,8 +133,10 @@ export function layout(
   const grouped = groupSize > 0;
   const rows = clientRows(plate, clients, grouped ? CLOSE_CLIENTS : CLIENT_GAP);
   const places = settle(plate, radius, grouped ? 0 : servers, clients, rows);
-  const all = grouped ? areas({ ...plate, height: plate.height - rows.height }, servers / groupSize) : [];
-  if (grouped) places.unshift(...all.flatMap((area) => inArea(area, radius, groupSize)));
+  const all = grouped
+    ? layOutGroups({ ...plate, height: plate.height - rows.height }, servers / groupSize)
+    : [];
+  if (grouped) places.unshift(...all.flatMap((area) => layOutGroupServers(area, radius, groupSize)));
   else if (!onlyClientsCut(servers, places.length, cuts)) visit(plate, radius, servers, places, cuts);
   const clientText = grouped ? Math.min(22, Math.floor(rows.apart / CHARACTER)) : clients > 6 ? 10 : 22;
   const water = divide(servers, places, cuts, plate, grouped);
@@ -143,13 +145,13 @@ export function layout(
     width,
     height,
     radius,
-    plate,
-    areas: all,
-    places,
+    bounds: plate,
+    groupAreas: all,
+    positions: places,
     logCells,
-    clientText,
+    clientTextLength: clientText,
     ...water,
-    ways: new Map(),
+    pathCache: new Map(),
   };
 }
 
@@ -165,9 +167,9 @@ function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boole
 }
 
 /** Moves clients next to a server that they can talk to, if they stand near one that they can't. */
-function visit(plate: Box, radius: number, servers: number, places: Place[], cuts: Uint8Array): void {
+function visit(plate: Box, radius: number, servers: number, places: Point[], cuts: Uint8Array): void {
   const n = places.length;
-  const apart = (a: Place, b: Place): number => Math.hypot(a.x - b.x, a.y - b.y);
+  const apart = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y);
   const all = places.slice(0, servers);
   for (let c = servers; c < n; c++) {
     const reach = all.filter((_, s) => !cuts[c * n + s] && !cuts[s * n + c]);
@@ -189,17 +191,22 @@ function visit(plate: Box, radius: number, servers: number, places: Place[], cut
 /** Finds the water between nodes that can't talk, and the links over it. */
 function divide(
   servers: number,
-  places: Place[],
+  places: Point[],
   cuts: Uint8Array,
   plate: Box,
   grouped: boolean,
-): Pick<Layout, 'channels' | 'bridges' | 'gaps' | 'arrows'> {
+): Pick<Layout, 'partitionBorders' | 'crossBorderLinks' | 'cutLinks' | 'oneWayLinks'> {
   const n = places.length;
-  const found: ReturnType<typeof divide> = { channels: [], bridges: [], gaps: [], arrows: [] };
+  const found: ReturnType<typeof divide> = {
+    partitionBorders: [],
+    crossBorderLinks: [],
+    cutLinks: [],
+    oneWayLinks: [],
+  };
   if (!cuts.includes(1)) return found;
   const cut = (from: number, to: number): boolean => cuts[from * n + to] === 1;
   const linked = (i: number, j: number): boolean => !cut(i, j) && !cut(j, i);
-  const home = new Map(islands(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
+  const home = new Map(findPartitions(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
   /** The servers that a client can talk to. */
   const reach = (c: number): number[] => [...home.keys()].filter((s) => linked(c, s));
   const talk = (i: number, j: number): boolean => {
@@ -221,7 +228,7 @@ function divide(
       const line = a < b && border(sites, a, b, plate);
       if (!line) continue;
       if (talk(i, j)) joined.add(`${a} ${b}`).add(`${b} ${a}`);
-      else found.channels.push(line);
+      else found.partitionBorders.push(line);
     }
 
   const far = ([i, j]: [number, number]): number =>
@@ -236,8 +243,8 @@ function divide(
       ),
     );
     const nearest = over.sort((a, b) => far(a) - far(b))[0];
-    const built = found.bridges.some(([i, j]) => i === nearest?.[1] && j === nearest[0]);
-    if (nearest && !built) found.bridges.push(nearest);
+    const built = found.crossBorderLinks.some(([i, j]) => i === nearest?.[1] && j === nearest[0]);
+    if (nearest && !built) found.crossBorderLinks.push(nearest);
   }
 
   const known = new Set<string>();
@@ -245,16 +252,16 @@ function divide(
     for (let j = 0; j < n; j++) {
       if (i === j || (i >= servers && j >= servers)) continue;
       if (i < servers && j < servers && talk(i, j)) {
-        if (cut(i, j) && (i < j || !cut(j, i))) found.gaps.push([i, j]);
-        if (!cut(i, j) && cut(j, i)) found.arrows.push([i, j]);
+        if (cut(i, j) && (i < j || !cut(j, i))) found.cutLinks.push([i, j]);
+        if (!cut(i, j) && cut(j, i)) found.oneWayLinks.push([i, j]);
       } else if (i >= servers && cut(i, j) && cut(j, i)) {
         // Water can't part a client from a distant server on an island that it reaches.
         const reachesIsland = reach(i).some((s) => talk(s, j));
         const water = owners.includes(i) && border(sites, owners.indexOf(i), j, plate);
-        if (reachesIsland && !water && !grouped) found.gaps.push([i, j]);
+        if (reachesIsland && !water && !grouped) found.cutLinks.push([i, j]);
       } else if (!cut(i, j) && cut(j, i)) {
         const link = `${home.get(i) ?? `C${i}`} ${home.get(j) ?? `C${j}`}`;
-        if (!known.has(link)) found.arrows.push([i, j]);
+        if (!known.has(link)) found.oneWayLinks.push([i, j]);
         known.add(link);
       }
     }
@@ -262,7 +269,7 @@ function divide(
 }
 
 /** The line between the land of two nodes: it is nearer to them than to any other. Null if they don't meet. */
-function border(sites: Place[], i: number, j: number, plate: Box): [Place, Place] | null {
+function border(sites: Point[], i: number, j: number, plate: Box): [Point, Point] | null {
   const a = sites[i]!;
   const b = sites[j]!;
   const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
@@ -284,7 +291,7 @@ function border(sites: Place[], i: number, j: number, plate: Box): [Place, Place
   keep(-1, 0, OUTSIDE - plate.x);
   keep(0, 1, plate.y + plate.height + OUTSIDE);
   keep(0, -1, OUTSIDE - plate.y);
-  const at = (part: number): Place => ({ x: middle.x + part * along.x, y: middle.y + part * along.y });
+  const at = (part: number): Point => ({ x: middle.x + part * along.x, y: middle.y + part * along.y });
   return (to - from) * Math.hypot(along.x, along.y) > 2 ? [at(from), at(to)] : null;
 }
 
@@ -310,7 +317,7 @@ function settle(
   n: number,
   clients: number,
   { perRow, step, height: strip }: Rows,
-): Place[] {
+): Point[] {
   const cx = x + width / 2;
   const size = radius < 25 ? 'small' : 'large';
   const top = y + radius + ABOVE[size];
@@ -326,10 +333,10 @@ function settle(
   });
   // On a low plate, a ring's sides come too close. There, the servers stand evenly from left to right,
   // in two rows, so that nobody covers what stands below another one.
-  const close = (a: Place, b: Place): boolean => Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER);
+  const close = (a: Point, b: Point): boolean => Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER);
   const serversTouch = n > 1 && places.some((p, i) => close(p, places[(i + 1) % n]!));
   // With more than five servers, two rows have no more room for the logs than a ring.
-  const logsTouch = n <= 5 && cellsThatFit(places, radius) < LOG_CELLS;
+  const logsTouch = n <= 5 && cellsThatFit(places, radius) < MAX_LOG_CELLS;
   // In a flat triangle, the link between the lower servers crosses the value of the upper one.
   const flat = n === 3 && places[1]!.y - places[0]!.y < rowHeight(radius);
   if (serversTouch || logsTouch || flat) {
@@ -355,10 +362,10 @@ function settle(
  * The middle of a panel of this size next to a place: it covers as little as possible of the nodes, their
  * logs and their values. What stands at the place itself stays visible, whatever else that covers.
  */
-export function panelAt(l: Layout, near: Place, size: Place, servers: number): Place {
+export function positionPopover(l: Layout, near: Point, size: Point, servers: number): Point {
   const { x: w, y: h } = size;
   const below = BELOW[l.radius < 25 ? 'small' : 'large'];
-  const taken = l.places.map(({ x, y }, i) =>
+  const taken = l.positions.map(({ x, y }, i) =>
     i < servers
       ? { x, y: y + below / 2 - 4, width: 2 * l.radius + 16, height: 2 * l.radius + below + 8 }
       : { x, y: y + 8, width: 96, height: 44 },
@@ -366,7 +373,11 @@ export function panelAt(l: Layout, near: Place, size: Place, servers: number): P
   const common = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
   let best = { x: 0, y: 0, cost: Number.POSITIVE_INFINITY };
   for (let x = w / 2 + 4; x <= Math.max(w / 2 + 4, l.width - w / 2 - 4); x += 6)
-    for (let y = l.plate.y + h / 2 + 4; y <= Math.max(l.plate.y + h / 2 + 4, l.height - h / 2 - 4); y += 6) {
+    for (
+      let y = l.bounds.y + h / 2 + 4;
+      y <= Math.max(l.bounds.y + h / 2 + 4, l.height - h / 2 - 4);
+      y += 6
+    ) {
       const gap = Math.hypot(
         Math.max(0, Math.abs(x - near.x) - w / 2 - l.radius),
         Math.max(0, Math.abs(y - near.y) - h / 2 - l.radius),
@@ -383,16 +394,16 @@ export function panelAt(l: Layout, near: Place, size: Place, servers: number): P
 const BENDS = [8, 40, -40, 72, -72, 104, -104, 136, -136, 168, -168];
 
 /** The way of a message from rim to rim, past the servers in between. */
-export function way(l: Layout, from: number, to: number, servers: number): Way {
+export function messagePath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const key = `${from} ${to}`;
-  const known = l.ways.get(key) ?? findWay(l, from, to, servers);
-  l.ways.set(key, known);
+  const known = l.pathCache.get(key) ?? findWay(l, from, to, servers);
+  l.pathCache.set(key, known);
   return known;
 }
 
-function findWay(l: Layout, from: number, to: number, servers: number): Way {
-  const a = l.places[from]!;
-  const b = l.places[to]!;
+function findWay(l: Layout, from: number, to: number, servers: number): MessagePath {
+  const a = l.positions[from]!;
+  const b = l.positions[to]!;
   const dx = b.x - a.x;
   const dy = b.y - a.y;
   const d = Math.hypot(dx, dy) || 1;
@@ -400,13 +411,13 @@ function findWay(l: Layout, from: number, to: number, servers: number): Way {
   const start = Math.min(room(from), d / 3) / d;
   const end = 1 - Math.min(room(to), d / 3) / d;
   const bent =
-    (by: number): Way =>
+    (by: number): MessagePath =>
     (part) => {
       const s = start + (end - start) * part;
       const bend = Math.sin(Math.PI * s) * by;
       return { x: a.x + dx * s - (dy / d) * bend, y: a.y + dy * s + (dx / d) * bend };
     };
-  const others = l.places.slice(0, servers).filter((p) => p !== a && p !== b);
+  const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
   let best = bent(BENDS[0]!);
   let most = -1;
   for (const by of BENDS) {
@@ -419,7 +430,7 @@ function findWay(l: Layout, from: number, to: number, servers: number): Way {
 }
 
 /** The distance from a way to the nearest of some places. */
-function clearance(path: Way, places: Place[]): number {
+function clearance(path: MessagePath, places: Point[]): number {
   let least = Number.POSITIVE_INFINITY;
   for (let part = 0; part <= 1; part += 1 / 16) {
     const { x, y } = path(part);

@@ -1,9 +1,9 @@
 // Which signs the legend has to explain.
-import type { ClusterState, Flight, Model } from './model.ts';
+import type { ClusterState, InFlightMessage, Model } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Role } from './trace.ts';
 
-export type Sign =
+export type LegendItem =
   | 'follower'
   | 'leader'
   | 'committed'
@@ -20,16 +20,17 @@ export type Sign =
  * Returns the signs on the stage, the lasting ones first. Heartbeats count as long as there is a leader,
  * and votes during the whole election, so that the legend doesn't flicker with each message.
  */
-export function signsOn(model: Model, state: ClusterState): Sign[] {
+export function visibleLegendItems(model: Model, state: ClusterState): LegendItem[] {
   const servers = state.nodes.slice(0, model.servers);
   const flights = [...state.flights.values()];
   const has = (role: number): boolean => servers.some((s) => s.up && s.role === role);
-  const refuses = (f: Flight): boolean =>
-    model.run?.gist(f.record)?.yes === false || decodeRaftMessage(f.method, f.body)?.reject === true;
+  const refuses = (f: InFlightMessage): boolean =>
+    model.run?.summarizeMessage(f.record)?.accepted === false ||
+    decodeRaftMessage(f.method, f.body)?.reject === true;
   const election =
     has(Role.Candidate) || has(Role.PreCandidate) || flights.some((f) => /vote/i.test(f.method));
 
-  const shown: Record<Sign, boolean> = {
+  const shown: Record<LegendItem, boolean> = {
     follower: has(Role.Follower),
     leader: has(Role.Leader),
     committed: servers.some((s) => s.up && s.commit > s.base),
@@ -42,5 +43,5 @@ export function signsOn(model: Model, state: ClusterState): Sign[] {
     vote: election,
     refusal: flights.some(refuses),
   };
-  return (Object.keys(shown) as Sign[]).filter((sign) => shown[sign]);
+  return (Object.keys(shown) as LegendItem[]).filter((sign) => shown[sign]);
 }

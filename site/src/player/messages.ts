@@ -2,8 +2,8 @@
 // English has, with the same parameters: the compiler checks it.
 
 import type { Lang } from '../base/lang.ts';
-import { SETTINGS, settingText } from './settingMessages.ts';
-import { VIOLATIONS } from './violations.ts';
+import { SETTING_MESSAGES, settingText } from './settingMessages.ts';
+import { VIOLATION_HEADLINES } from './violations.ts';
 
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;
 
@@ -161,7 +161,7 @@ const en = {
   window: 'Width in time',
   /** The headline for a broken property. In the clinic it has no name, because the learner has to find it. */
   violated: (name: string) =>
-    VIOLATIONS[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
+    VIOLATION_HEADLINES[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
   violatedProperty: 'Violated property: ',
   whichProperty: 'Which one?',
   brokenBanner: (headline: string, ms: number) => `${headline}, at ${ms} ms`,
@@ -285,15 +285,15 @@ const en = {
     line: (where: string, data: string) => `${where} ${data}`,
     invoke: (c: string, what: string) => `${c} asks: ${what}`,
     returned: (c: string, data: string) => `${c} gets: ${data || '(empty)'}`,
-    setting: (action: string) => settingText(SETTINGS.en, action),
+    setting: (action: string) => settingText(SETTING_MESSAGES.en, action),
     configuration: (n: number, moves: string) => `Configuration ${n}: ${moves || 'no shard moves'}`,
     other: (kind: number) => `record of kind ${kind}`,
   },
 };
 
-export type Messages = typeof en;
+export type PlayerMessages = typeof en;
 
-const zh: Messages = {
+const zh: PlayerMessages = {
   player: '集群播放器',
   play: '播放',
   pause: '暂停',
@@ -439,7 +439,7 @@ const zh: Messages = {
   votedFor: (name) => `投票：${name}`,
   waitsToCrash: '即将崩溃',
   window: '时间宽度',
-  violated: (name) => VIOLATIONS[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
+  violated: (name) => VIOLATION_HEADLINES[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
   violatedProperty: '被破坏的性质：',
   whichProperty: '是哪一条？',
   brokenBanner: (headline, ms) => `${ms} 毫秒：${headline}`,
@@ -559,14 +559,14 @@ const zh: Messages = {
     line: (where, data) => `${where} ${data}`,
     invoke: (c, what) => `${c} 请求：${what}`,
     returned: (c, data) => `${c} 得到：${data || '（空）'}`,
-    setting: (action) => settingText(SETTINGS.zh, action),
+    setting: (action) => settingText(SETTING_MESSAGES.zh, action),
     configuration: (n, moves) => `配置 ${n}：${moves || '没有分片移动'}`,
     other: (kind) => `第 ${kind} 类记录`,
   },
 };
 
-const catalogue: Record<Lang, Messages> = { en, zh };
+const catalogue: Record<Lang, PlayerMessages> = { en, zh };
 
-export function messages(lang: Lang): Messages {
+export function playerMessages(lang: Lang): PlayerMessages {
   return catalogue[lang];
 }

@@ -6,18 +6,18 @@
 // are replaced, never changed: copies share them, and what did not change is not
 // drawn again.
 
+import type { ClientOperation, DecodedRun } from './decodedRun.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
-import type { ClientOperation, Run } from './decodedRun.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type NodeState = Readonly<{
   up: boolean;
   /** Booted for the n-th time; 0 before the first boot. */
-  life: number;
+  incarnation: number;
   /** Kind of fault that ended the last life, 'loop' for a busy loop, or ''. */
   fault: string;
   /** Something was observed of this life. */
-  seen: boolean;
+  observed: boolean;
   term: number;
   role: number;
   full: boolean;
@@ -43,7 +43,7 @@ export type NodeState = Readonly<{
 }>;
 
 /** A message under way. */
-export type Flight = Readonly<{
+export type InFlightMessage = Readonly<{
   id: number;
   from: number;
   to: number;
@@ -88,7 +88,7 @@ export interface ClusterState {
   match: Uint32Array;
   /** The last term in which a vote has reached a candidate: granted[candidate * n + voter]. */
   granted: Uint32Array;
-  flights: Map<number, Flight>;
+  flights: Map<number, InFlightMessage>;
   /** The operations under way and the last one of each client. */
   operations: Map<number, Operation>;
   violations: number;
@@ -140,9 +140,9 @@ const NOTHING = new Uint8Array(0);
 export function newNode(): NodeState {
   return {
     up: false,
-    life: 0,
+    incarnation: 0,
     fault: '',
-    seen: false,
+    observed: false,
     term: 0,
     role: Role.Unknown,
     full: false,
@@ -210,7 +210,7 @@ function change(s: ClusterState, node: number, to: Partial<NodeState>): void {
 }
 
 /** Notes what a server of the core learns from a reply that it receives. */
-function noteReply(s: ClusterState, f: Flight): void {
+function noteReply(s: ClusterState, f: InFlightMessage): void {
   if (f.method !== 'AppendEntriesReply' && f.method !== 'RequestVoteReply') return;
   const body = decodeRaftMessage(f.method, f.body);
   if (!body || body.reject || body.term !== s.nodes[f.to]!.term) return;
@@ -221,14 +221,14 @@ function noteReply(s: ClusterState, f: Flight): void {
 }
 
 /** Applies the next record to the state. */
-export function apply(s: ClusterState, r: TraceRecord): void {
+export function applyRecord(s: ClusterState, r: TraceRecord): void {
   s.at++;
   s.t = r.t;
   const n = s.nodes[r.node];
   switch (r.kind) {
     case Kind.Boot:
       // The boot step itself shows the log that it found on the disk.
-      change(s, r.node, { ...newNode(), up: true, life: r.id });
+      change(s, r.node, { ...newNode(), up: true, incarnation: r.id });
       break;
     case Kind.Crash:
     case Kind.Fault:
@@ -253,7 +253,7 @@ export function apply(s: ClusterState, r: TraceRecord): void {
         if (role === Role.Leader && n.role !== Role.Leader) {
           s.match.fill(0, r.node * s.nodes.length, (r.node + 1) * s.nodes.length);
         }
-        change(s, r.node, { seen: true, term, role, full });
+        change(s, r.node, { observed: true, term, role, full });
         if (full) change(s, r.node, { vote, lead, commit, applied });
         if (full && deadline !== n.deadline) change(s, r.node, { deadline, armedAt: r.t });
       }
@@ -346,7 +346,7 @@ function memberSizes(command: Uint8Array): number[] | undefined {
 }
 
 /** When the copies of a message arrive or are lost. */
-interface Fate {
+interface Delivery {
   t: number;
   lost: boolean;
 }
@@ -360,36 +360,36 @@ export class Model {
   readonly clients: number;
   version = 0;
   /** Counts the changes to what had happened before: it went another way, or is forgotten. */
-  rewritten = 0;
+  rewriteCount = 0;
   records: TraceRecord[] = [];
   marks: Mark[] = [];
   /** For the record of each election, the record with which that leader stopped leading. */
-  readonly reigns = new Map<number, number>();
+  readonly leadershipEnds = new Map<number, number>();
   /** The clients' operations, in the order of their invocation. */
   history: PastOperation[] = [];
   /** The requests, by ID, that are calls of Start: only those can be refused. */
-  readonly starts = new Set<number>();
+  readonly startCallIds = new Set<number>();
   /** The moment up to which the run is known; later than the last record. */
   end = 0;
   /** Number of the first record that is still kept. */
   first = 0;
   /** What a student's servers sent, saved and were asked for, decoded. */
-  readonly run: Run | undefined;
+  readonly run: DecodedRun | undefined;
   /** A test's run of a student's servers. */
   readonly graded: boolean;
   /** The number in the first server's name: 0, like a program's `me`, or 1 in a script without `fromZero`. */
   firstServer: number;
   /** The records have the roles, votes and logs of a student's servers, as those of the core do. */
-  drawn = false;
+  hasInferredState = false;
   /** Why a graded run failed, in the reader's language. */
-  message = '';
+  failureMessage = '';
   /** When the test gave up. After a stall, the run goes on for a moment to look for a deadlock. */
   failedAt: number | undefined;
   /**
    * Whether the usual explanation of such an event (Messages.why) is true at time t. A student's
    * server may do anything, and in a live cluster rules can be switched off.
    */
-  explains: (kind: MarkKind, t: number) => boolean = (kind) => !this.graded || kind === 'crash';
+  explanationApplies: (kind: MarkKind, t: number) => boolean = (kind) => !this.graded || kind === 'crash';
   /** Returns the card that the stage draws next to a node at time t. Only lessons have cards. */
   card: (node: number, state: ClusterState, t: number) => CardLine[] = () => [];
   /** The text of the test's lines, by file:line. */
@@ -399,12 +399,12 @@ export class Model {
   /** How many servers, from the first one on, are members at the start. */
   initialMembers: number;
   /** The operations, by ID, that show together how a property broke; set before the records come. */
-  readonly witness: ReadonlyMap<number, ClientOperation>;
+  readonly violatingOperations: ReadonlyMap<number, ClientOperation>;
 
   private frames: ClusterState[] = [];
   private head: ClusterState;
   private cursor: ClusterState;
-  private fates = new Map<number, Fate[]>();
+  private fates = new Map<number, Delivery[]>();
   private expected = new Map<number, number>();
   private commit = 0;
   /** The changes of the members that were applied. A snapshot hides their entries. */
@@ -413,12 +413,12 @@ export class Model {
   constructor(
     servers: number,
     clients: number,
-    run?: Run,
+    run?: DecodedRun,
     graded = run !== undefined,
     witness: readonly ClientOperation[] = [],
   ) {
     this.run = run;
-    this.witness = new Map(witness.map((o) => [o.id, o]));
+    this.violatingOperations = new Map(witness.map((o) => [o.id, o]));
     this.graded = graded;
     this.firstServer = graded ? 0 : 1;
     this.servers = servers;
@@ -430,10 +430,10 @@ export class Model {
   }
 
   /** The whole run of a trace. */
-  static of(
+  static fromTrace(
     header: TraceHeader,
     records: readonly TraceRecord[],
-    run: Run | undefined,
+    run: DecodedRun | undefined,
     graded: boolean,
     witness?: readonly ClientOperation[],
   ): Model {
@@ -467,10 +467,10 @@ export class Model {
       this.noteMembers(r);
       const led = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
-      apply(this.head, r);
+      applyRecord(this.head, r);
       if (led && this.head.nodes[r.node]!.role !== Role.Leader) {
         const election = this.marks.findLast((k) => k.kind === 'elected' && k.node === r.node);
-        if (election) this.reigns.set(election.at, this.count - 1);
+        if (election) this.leadershipEnds.set(election.at, this.count - 1);
       }
       if (this.head.at % KEYFRAME === 0) this.frames.push(copyState(this.head));
     }
@@ -480,7 +480,7 @@ export class Model {
   }
 
   /** Tells when messages that are under way now will arrive: [id, t, id, t, ...]. */
-  expect(pairs: ArrayLike<number>): void {
+  setExpectedArrivals(pairs: ArrayLike<number>): void {
     this.expected.clear();
     for (let i = 0; i + 1 < pairs.length; i += 2) {
       const id = pairs[i]!;
@@ -493,7 +493,7 @@ export class Model {
     this.first = 0;
     this.records = [];
     this.marks = [];
-    this.reigns.clear();
+    this.leadershipEnds.clear();
     this.history = [];
     this.memberChanges = [];
     this.head = newState(this.nodes);
@@ -503,24 +503,24 @@ export class Model {
     this.expected.clear();
     this.commit = 0;
     this.end = 0;
-    this.rewritten++;
+    this.rewriteCount++;
     this.version++;
   }
 
   /** Removes every record after time t: the history forks there. */
-  cutAfter(t: number): void {
+  truncateAfter(t: number): void {
     const keep = this.countAt(t);
-    this.cutTo(keep, t);
+    this.truncate(keep, t);
   }
 
   /** Removes every record from number `keep` on. */
-  cutTo(keep: number, end: number): void {
+  truncate(keep: number, end: number): void {
     const state = this.stateAfter(keep);
     this.records.length = keep - this.first;
     this.frames = this.frames.filter((f) => f.at <= keep);
     this.marks = this.marks.filter((m) => m.at < keep);
     this.memberChanges = this.memberChanges.filter((c) => c.at < keep);
-    for (const [from, to] of this.reigns) if (to >= keep) this.reigns.delete(from);
+    for (const [from, to] of this.leadershipEnds) if (to >= keep) this.leadershipEnds.delete(from);
     this.history = this.history.filter((o) => o.from < keep);
     for (const o of this.history)
       if (o.to >= keep) Object.assign(o, { to: Infinity, result: null, returned: Infinity });
@@ -531,7 +531,7 @@ export class Model {
     this.expected.clear();
     this.commit = Math.max(0, ...state.nodes.map((n) => n.commit));
     this.end = end;
-    this.rewritten++;
+    this.rewriteCount++;
     this.version++;
   }
 
@@ -548,7 +548,7 @@ export class Model {
   }
 
   /** The last record of a server at a moment, or of anybody if the server is -1; -1: none. */
-  momentOf(time: number, server: number): number {
+  findRecordAt(time: number, server: number): number {
     for (let at = this.count - 1; at >= this.first; at--) {
       const r = this.record(at)!;
       if (r.t < time) break;
@@ -564,7 +564,7 @@ export class Model {
       const frame = this.frameBefore(want);
       if (this.cursor.at > want || frame.at > this.cursor.at) this.cursor = copyState(frame);
     }
-    while (this.cursor.at < want) apply(this.cursor, this.record(this.cursor.at)!);
+    while (this.cursor.at < want) applyRecord(this.cursor, this.record(this.cursor.at)!);
     return copyState(this.cursor);
   }
 
@@ -583,7 +583,7 @@ export class Model {
    * When the copy of message `id` that is next to come after time t arrives or
    * is lost. Unknown (in a live cluster's future): null.
    */
-  fate(id: number, t: number): Fate | null {
+  nextDelivery(id: number, t: number): Delivery | null {
     const fates = this.fates.get(id);
     if (fates) for (const f of fates) if (f.t > t) return f;
     const e = this.expected.get(id);
@@ -640,11 +640,11 @@ export class Model {
         const st = r.status!;
         const before = this.head.nodes[r.node];
         if (!before) break;
-        const news = !before.seen || before.role !== st.role || before.term !== st.term;
+        const news = !before.observed || before.role !== st.role || before.term !== st.term;
         if (news && st.role === Role.Leader) this.mark('elected', r);
         else if (news && st.role === Role.Candidate) this.mark('campaign', r);
         else if (
-          (before.full || !this.drawn) &&
+          (before.full || !this.hasInferredState) &&
           st.full &&
           st.vote >= 0 &&
           st.vote < this.servers &&
@@ -679,10 +679,10 @@ export class Model {
         if (r.node < this.servers && r.name !== 'tune') this.mark('request', r);
         break;
       case Kind.Invoke:
-        this.mark(this.witness.has(r.id) ? 'witness' : 'client', r);
+        this.mark(this.violatingOperations.has(r.id) ? 'witness' : 'client', r);
         break;
       case Kind.Return:
-        this.mark((this.witness.get(r.id)?.return ?? -1) >= 0 ? 'witness' : 'client', r);
+        this.mark((this.violatingOperations.get(r.id)?.return ?? -1) >= 0 ? 'witness' : 'client', r);
         break;
       case Kind.Busy:
       case Kind.Fault:
@@ -694,13 +694,13 @@ export class Model {
       // A lesson's toy servers note each step that they take.
       case Kind.Print:
       case Kind.Note:
-        if (this.run && !this.drawn) this.mark('note', r);
+        if (this.run && !this.hasInferredState) this.mark('note', r);
         break;
     }
   }
 
   private noteOperation(r: TraceRecord): void {
-    if (r.kind === Kind.Request && r.name === 'start') this.starts.add(r.id);
+    if (r.kind === Kind.Request && r.name === 'start') this.startCallIds.add(r.id);
     if (r.kind === Kind.Invoke) {
       this.history.push({
         id: r.id,
@@ -738,7 +738,7 @@ export class Model {
     this.fates.clear();
     for (const r of this.records) this.noteFate(r);
     if (this.cursor.at < this.first) this.cursor = copyState(frame);
-    this.rewritten++;
+    this.rewriteCount++;
   }
 
   /** The first moment that can be shown. */

@@ -1,9 +1,9 @@
 // Playback is paced by events, not by the clock. A beat is an event worth a sentence.
 // Its messages take a second however long they really took, and idle time is skipped.
 
-import { describe, nodeName, showEntry, violationText } from './describe.ts';
-import { islands } from './layout.ts';
-import type { Messages } from './messages.ts';
+import { describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
+import { findPartitions } from './layout.ts';
+import type { PlayerMessages } from './messages.ts';
 import type { Mark, MarkKind, Model } from './model.ts';
 import { Kind } from './trace.ts';
 
@@ -13,53 +13,53 @@ const HOLD = 1400;
 const HOLD_PER_CHARACTER = 45;
 const SKIP = 600;
 /** Virtual ns that an idle cluster runs before it is shown idling. */
-export const LOOK = 1.5e9;
+export const LOOKAHEAD_NS = 1.5e9;
 
 /** The beats of a run: its marks, with those of one cause joined. */
-export function beatsOf(model: Model): Mark[] {
-  const beats: Mark[] = [];
+export function keyEventsOf(model: Model): Mark[] {
+  const keyEvents: Mark[] = [];
   for (const k of model.marks) {
-    const last = beats.at(-1);
+    const last = keyEvents.at(-1);
     if (last && last.kind === 'network' && k.kind === 'network' && last.t === k.t)
-      beats[beats.length - 1] = k;
-    else beats.push(k);
+      keyEvents[keyEvents.length - 1] = k;
+    else keyEvents.push(k);
   }
-  return beats;
+  return keyEvents;
 }
 
 /** Index of the first beat that has not happened after the first `at` records. */
-export function beatAfter(beats: readonly Mark[], at: number): number {
+export function nextEventIndex(keyEvents: readonly Mark[], at: number): number {
   let lo = 0;
-  let hi = beats.length;
+  let hi = keyEvents.length;
   while (lo < hi) {
     const mid = (lo + hi) >> 1;
-    if (beats[mid]!.at < at) lo = mid + 1;
+    if (keyEvents[mid]!.at < at) lo = mid + 1;
     else hi = mid;
   }
   return lo;
 }
 
 /** What happened, and why, if there is a word to say about it. */
-export function caption(m: Messages, model: Model, beat: Mark): { what: string; why: string } {
-  const r = model.record(beat.at);
+export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): { what: string; why: string } {
+  const r = model.record(keyEvent.at);
   if (!r) return { what: '', why: '' };
   if (r.kind === Kind.Violation) return violationText(m, model, r);
 
-  const why = (model.explains(beat.kind, beat.t) && m.why[beat.kind]) || '';
-  if (beat.kind === 'network' && r.kind !== Kind.Link) {
-    const s = model.stateAfter(beat.at + 1);
-    const groups = islands(model.servers, (a, b) => s.cut[a * model.nodes + b] === 1);
+  const why = (model.explanationApplies(keyEvent.kind, keyEvent.t) && m.why[keyEvent.kind]) || '';
+  if (keyEvent.kind === 'network' && r.kind !== Kind.Link) {
+    const s = model.stateAfter(keyEvent.at + 1);
+    const groups = findPartitions(model.servers, (a, b) => s.cut[a * model.nodes + b] === 1);
     const names = groups.map((g) => g.map((i) => nodeName(model, i)).join(' '));
     if (groups.length > 1) return { what: m.divided(names.join(' | ')), why };
     if (!s.cut.includes(1)) return { what: m.healed, why: '' };
   }
-  if (beat.kind === 'committed') {
-    const n = model.stateAfter(beat.at + 1).nodes[r.node]!;
+  if (keyEvent.kind === 'committed') {
+    const n = model.stateAfter(keyEvent.at + 1).nodes[r.node]!;
     const entry = n.log[n.commit - n.base - 1];
     if (entry && (entry.data.length > 0 || !model.graded))
-      return { what: m.say.safe(showEntry(entry.data)), why };
+      return { what: m.say.safe(formatEntry(entry.data)), why };
   }
-  return { what: describe(m, model, r, beat.at), why };
+  return { what: describeRecord(m, model, r, keyEvent.at), why };
 }
 
 interface Plan {
@@ -87,13 +87,13 @@ export class Pacer {
   }
 
   /** Whether it knows what comes next. Without `more`, the run ends where it is known to end. */
-  ready(model: Model, beats: readonly Mark[], at: number, time: number, more: boolean): boolean {
-    this.plan ??= this.next(model, beats, at, time, more);
+  planNext(model: Model, keyEvents: readonly Mark[], at: number, time: number, more: boolean): boolean {
+    this.plan ??= this.next(model, keyEvents, at, time, more);
     return this.plan !== null;
   }
 
   /** Moves on by ms of real time. */
-  move(model: Model, at: number, time: number, ms: number): { at: number; time: number } {
+  advance(model: Model, at: number, time: number, ms: number): { at: number; time: number } {
     const plan = this.plan!;
     let left = ms * this.pace;
     let t = time;
@@ -115,22 +115,29 @@ export class Pacer {
     return { time: t, at: Math.max(at, reached) };
   }
 
-  private next(model: Model, beats: readonly Mark[], at: number, time: number, more: boolean): Plan | null {
-    const beat = beats[beatAfter(beats, at)] ?? null;
-    if (!beat) return more && model.end < time + LOOK ? null : idle(model, at, time);
+  private next(
+    model: Model,
+    keyEvents: readonly Mark[],
+    at: number,
+    time: number,
+    more: boolean,
+  ): Plan | null {
+    const keyEvent = keyEvents[nextEventIndex(keyEvents, at)] ?? null;
+    if (!keyEvent) return more && model.end < time + LOOKAHEAD_NS ? null : idle(model, at, time);
     // What happens again and again gets quicker.
-    const again = 1 + 0.6 * this.recent.filter((k) => k === beat.kind).length;
-    this.recent = [...this.recent.slice(-7), beat.kind];
-    const sent = cause(model, beat);
+    const again = 1 + 0.6 * this.recent.filter((k) => k === keyEvent.kind).length;
+    this.recent = [...this.recent.slice(-7), keyEvent.kind];
+    const sent = cause(model, keyEvent);
     const parts = [];
     if (sent > time) parts.push({ to: sent, ms: skip(sent - time) });
-    const flight = sent < 0 ? 0 : (FLIGHT * (beat.t - Math.max(sent, time))) / Math.max(1, beat.t - sent);
-    parts.push({ to: beat.t, ms: sent < 0 ? skip(beat.t - time) : flight / again });
-    return { parts, beat, hold: HOLD / again };
+    const flight =
+      sent < 0 ? 0 : (FLIGHT * (keyEvent.t - Math.max(sent, time))) / Math.max(1, keyEvent.t - sent);
+    parts.push({ to: keyEvent.t, ms: sent < 0 ? skip(keyEvent.t - time) : flight / again });
+    return { parts, beat: keyEvent, hold: HOLD / again };
   }
 
   /** Holds a beat long enough to read its caption. */
-  read(characters: number): void {
+  waitForCaption(characters: number): void {
     if (!this.plan || this.plan.parts.length > 0) return;
     const least = (characters * HOLD_PER_CHARACTER * this.plan.hold) / HOLD;
     this.plan.hold = Math.max(this.plan.hold, least);
@@ -142,13 +149,13 @@ function skip(virtual: number): number {
 }
 
 /** When the message was sent that made the beat happen; -1 if none did. */
-function cause(model: Model, beat: Mark): number {
+function cause(model: Model, keyEvent: Mark): number {
   let id = 0;
-  for (let i = beat.at; i >= model.first; i--) {
+  for (let i = keyEvent.at; i >= model.first; i--) {
     const r = model.record(i)!;
     if (id === 0) {
-      if (r.t !== beat.t) return -1;
-      if (r.kind === Kind.Receive && (r.node === beat.node || beat.node < 0)) id = r.id;
+      if (r.t !== keyEvent.t) return -1;
+      if (r.kind === Kind.Receive && (r.node === keyEvent.node || keyEvent.node < 0)) id = r.id;
     } else if (r.kind === Kind.Send && r.id === id) return r.t;
   }
   return -1;
@@ -160,7 +167,7 @@ function idle(model: Model, at: number, time: number): Plan | null {
   for (let i = at; i < model.count; i++) {
     const r = model.record(i)!;
     if (r.kind !== Kind.Send || r.t <= time) continue;
-    const arrives = model.fate(r.id, r.t)?.t ?? r.t;
+    const arrives = model.nextDelivery(r.id, r.t)?.t ?? r.t;
     const parts = [
       { to: r.t, ms: skip(r.t - time) },
       { to: arrives, ms: FLIGHT },

@@ -75,9 +75,9 @@ const en = {
   oldBrowser: 'This page needs a browser of 2023 or later (DecompressionStream).',
 };
 
-export type RunTexts = typeof en;
+export type ReportMessages = typeof en;
 
-const zh: RunTexts = {
+const zh: ReportMessages = {
   passed: '通过',
   failed: '未通过',
   kinds: { safety: '安全性', liveness: '活性', budget: '开销', fault: '故障', engine: '评分程序自身的故障' },
@@ -145,6 +145,6 @@ const zh: RunTexts = {
   oldBrowser: '此页面需要 2023 年或更新的浏览器（DecompressionStream）。',
 };
 
-export function runTexts(lang: Lang): RunTexts {
+export function reportMessages(lang: Lang): ReportMessages {
   return lang === 'zh' ? zh : en;
 }

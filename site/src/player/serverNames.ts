@@ -2,7 +2,7 @@
 
 import type { Lang } from '../base/lang.ts';
 
-export function withStageNames(sentence: string): string {
+export function shortenServerNames(sentence: string): string {
   const named = (numbers: string): string => numbers.replace(/\d+/g, 'S$&');
   return sentence
     .replace(/(?:servers |服务器 ?)\[([\d ]+)\]/gi, (_, list: string) => named(list).replaceAll(' ', ', '))
@@ -14,8 +14,8 @@ export function withStageNames(sentence: string): string {
 }
 
 /** Returns a copy of a result of the grader, in which each text of a language has the stage's names. */
-export function allWithStageNames<T>(result: T, lang: Lang): T {
+export function shortenServerNamesDeep<T>(result: T, lang: Lang): T {
   return JSON.parse(JSON.stringify(result), (key, value) =>
-    key === lang && typeof value === 'string' ? withStageNames(value) : value,
+    key === lang && typeof value === 'string' ? shortenServerNames(value) : value,
   );
 }

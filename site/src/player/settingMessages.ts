@@ -78,7 +78,7 @@ const zh: typeof en = {
   colon: '：',
 };
 
-export const SETTINGS = { en, zh };
+export const SETTING_MESSAGES = { en, zh };
 
 /** Turns an action such as "set electionMs 110 150" into "Election timeout: 110–150 ms". */
 export function settingText(m: typeof en, action: string): string {

@@ -240,7 +240,7 @@ export class RecordDecoder {
   }
 
   /** Bytes taken in that belong to no record yet: after the end, the hash. */
-  get left(): Uint8Array {
+  get remainingBytes(): Uint8Array {
     return this.rest;
   }
 
@@ -337,10 +337,10 @@ export function decodeTrace(b: Uint8Array): Trace {
   }
   const decoder = new RecordDecoder();
   const records = decoder.push(b.subarray(head.p));
-  if (!decoder.ended || decoder.left.length !== HASH_BYTES) {
+  if (!decoder.ended || decoder.remainingBytes.length !== HASH_BYTES) {
     throw new TraceError('cut-short', `it ends after ${records.length} records`);
   }
-  return { header, records, hash: hex(decoder.left) };
+  return { header, records, hash: toHex(decoder.remainingBytes) };
 }
 
 /** Says whether the records are those that the file's hash was made of. */
@@ -350,10 +350,10 @@ export async function traceIsIntact(b: Uint8Array): Promise<boolean> {
   head.bytes();
   const body = b.slice(head.p, b.length - HASH_BYTES - 1);
   const sum = new Uint8Array(await crypto.subtle.digest('SHA-256', body));
-  return hex(sum) === hex(b.subarray(b.length - HASH_BYTES));
+  return toHex(sum) === toHex(b.subarray(b.length - HASH_BYTES));
 }
 
-export function hex(b: Uint8Array): string {
+export function toHex(b: Uint8Array): string {
   let s = '';
   for (const byte of b) s += byte.toString(16).padStart(2, '0');
   return s;

@@ -1,6 +1,6 @@
 // What a student's variables held during a run.
 import type { VariablesInfo } from '../base/go.d.ts';
-import { before } from './decodedRun.ts';
+import { lastIndexBefore } from './decodedRun.ts';
 
 export type { VariablesInfo } from '../base/go.d.ts';
 
@@ -58,11 +58,12 @@ export class Variables {
 
     this.fields = [...fields];
     for (const [at, server, field, value] of memory) this.set(server, fields[field]!, text(field, value), at);
-    for (const [at, server, field, value] of disk) this.save(server, fields[field]!, text(field, value), at);
+    for (const [at, server, field, value] of disk)
+      this.setOnDisk(server, fields[field]!, text(field, value), at);
   }
 
   /** Numbers of the fields that look like Raft's state. A core one counts even if it never changes, which may be the bug. */
-  get main(): number[] {
+  get raftFields(): number[] {
     const changing = [...this.changing].sort((a, b) => a - b);
     const name = (field: number): string => this.fields[field]!.split('.').at(-1)!;
     return [
@@ -75,9 +76,9 @@ export class Variables {
   }
 
   /** Numbers of all fields: first the main ones, then the others that change. */
-  get order(): number[] {
+  get orderedFields(): number[] {
     const all = [...this.fields.keys()];
-    return [...new Set([...this.main, ...all.filter((field) => this.changing.has(field)), ...all])];
+    return [...new Set([...this.raftFields, ...all.filter((field) => this.changing.has(field)), ...all])];
   }
 
   /** Notes a value that holds after record `at`. */
@@ -89,28 +90,28 @@ export class Variables {
   }
 
   /** Notes a value on the disk. */
-  save(server: number, name: string, value: string, at: number): void {
+  setOnDisk(server: number, name: string, value: string, at: number): void {
     if (this.fields.includes(name)) add(this.disk, server, this.fields.indexOf(name), value, at);
   }
 
   /** Notes that a server has lost its memory. */
-  stop(server: number, at: number): void {
+  clearMemory(server: number, at: number): void {
     for (const name of this.fields) this.set(server, name, '', at);
   }
 
   /** Forgets every record from number `keep` on. */
-  cutTo(keep: number): void {
+  truncate(keep: number): void {
     for (const t of [this.memory, this.disk].flat(2))
-      t.values.length = t.records.length = before(t.records, keep) + 1;
+      t.values.length = t.records.length = lastIndexBefore(t.records, keep) + 1;
   }
 
   /** A variable after the first `at` records. */
   cell(server: number, field: number, at: number): Cell {
     const memory = this.memory[server]?.[field];
-    const i = memory ? before(memory.records, at) : -1;
+    const i = memory ? lastIndexBefore(memory.records, at) : -1;
     const value = memory?.values[i] ?? '';
     const disk = this.disk[server]?.[field];
-    const saved = disk?.values[before(disk.records, at)] ?? '';
+    const saved = disk?.values[lastIndexBefore(disk.records, at)] ?? '';
     return {
       value,
       old: memory?.values[i - 1] ?? '',

@@ -6,7 +6,7 @@
 // steps' checks, which report related mistakes under the same name. The failure's message has the details.
 import type { Lang } from '../base/lang.ts';
 
-export const VIOLATIONS: Record<string, Record<Lang, string>> = {
+export const VIOLATION_HEADLINES: Record<string, Record<Lang, string>> = {
   'Election Safety': { en: 'Election Safety is violated', zh: '选举安全性（Election Safety）被破坏' },
   'State Machine Safety': {
     en: 'State Machine Safety is violated',

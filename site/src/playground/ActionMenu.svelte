@@ -2,12 +2,12 @@
   // What can be done to the selected server, client or message. It stands next to it:
   // the usual actions at once, the others behind "…".
   import type { LiveSession } from '../cluster/session.ts';
-  import { messageText, nodeName, show } from '../player/describe.ts';
+  import { formatBytes, messageText, nodeName } from '../player/describe.ts';
   import type { ClusterState } from '../player/model.ts';
-  import { actionText, type BenchMessages, offerText } from './messages.ts';
+  import { actionButtonText, actionText, type PlaygroundMessages } from './messages.ts';
 
   interface Props {
-    m: BenchMessages;
+    m: PlaygroundMessages;
     session: LiveSession;
     state: ClusterState;
     settings: ReadonlyMap<string, string[]>;
@@ -15,13 +15,13 @@
     selected: number;
     selectedMessage: number;
     /** The action that leads on, if it is about what is selected: the others wait behind "…". */
-    next: string;
-    /** Actions that get their own button; see Bench. */
-    offers: readonly string[];
+    suggestedAction: string;
+    /** Actions that get their own button; see InteractivePlayer. */
+    quickActions: readonly string[];
     /** A server can only crash and restart. */
-    plain: boolean;
+    minimalControls: boolean;
     /** The rarer actions are shown, too. */
-    more: boolean;
+    expanded: boolean;
     act: (line: string) => Promise<void>;
   }
   let {
@@ -32,10 +32,10 @@
     time,
     selected,
     selectedMessage,
-    next,
-    offers,
-    plain,
-    more = $bindable(),
+    suggestedAction,
+    quickActions,
+    minimalControls,
+    expanded = $bindable(),
     act,
   }: Props = $props();
 
@@ -48,14 +48,14 @@
   let pause = $state(100);
 
   const model = $derived(session.model);
-  const kind = $derived(session.head.kind);
+  const kind = $derived(session.initialScript.kind);
   const name = (i: number): string => nodeName(model, i);
   const me = $derived(name(selected));
   const node = $derived(cluster.nodes[selected]);
   /** The next action has a button here anyway. */
-  const usual = $derived(next === `crash ${me}` || next === `restart ${me}`);
+  const usual = $derived(suggestedAction === `crash ${me}` || suggestedAction === `restart ${me}`);
   const offered = $derived.by(() => {
-    const lines = offers.flatMap((line) => {
+    const lines = quickActions.flatMap((line) => {
       const [verb, on, ...rest] = line.split(' ');
       if (on !== (selected < model.servers ? '*' : me)) return [];
       return node?.up || selected >= model.servers ? [[verb, me, ...rest].join(' ')] : [];
@@ -126,10 +126,10 @@
 {#snippet opener()}
   <button
     type="button"
-    aria-expanded={more}
+    aria-expanded={expanded}
     aria-label={m.more}
     title={m.more}
-    onclick={() => (more = !more)}
+    onclick={() => (expanded = !expanded)}
   >
     ⋯
   </button>
@@ -145,15 +145,17 @@
 
 {#snippet own()}
   {#each offered as line (line)}
-    <button type="button" onclick={() => act(line)}>{offerText(m, line)}</button>
+    <button type="button" onclick={() => act(line)}>{actionButtonText(m, line)}</button>
   {/each}
 {/snippet}
 
 <div class="actions" data-panel="target">
-  {#if next && !(more && usual)}
-    <button type="button" class="now" onclick={() => act(next)}>{actionText(m, next)}</button>
+  {#if suggestedAction && !(expanded && usual)}
+    <button type="button" class="now" onclick={() => act(suggestedAction)}>
+      {actionText(m, suggestedAction)}
+    </button>
   {/if}
-  {#if next && !more}
+  {#if suggestedAction && !expanded}
     {@render opener()}
   {:else if selectedMessage > 0}
     {#if flight}
@@ -180,7 +182,7 @@
     {/if}
     {#if operations.includes('get') || operations.includes('read')}
       {@render opener()}
-      {#if more}
+      {#if expanded}
         {#each operations.slice(offered.length === 0 ? 2 : 0) as op (op)}
           <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
         {/each}
@@ -212,9 +214,9 @@
       {/if}
     {/if}
     {#if underWay}
-      <span class="hint">{m.waits(`${underWay.name} ${show(underWay.argument)}`)}</span>
+      <span class="hint">{m.waits(`${underWay.name} ${formatBytes(underWay.argument)}`)}</span>
     {/if}
-  {:else if plain}
+  {:else if minimalControls}
     {@render power()}
   {:else}
     {@render power()}
@@ -226,7 +228,7 @@
     {/if}
     {@render own()}
     {@render opener()}
-    {#if more}
+    {#if expanded}
       {@const plainRaft = kind === 'raft' || (kind === 'program' && model.clients === 0)}
       {#if plainRaft && node?.up}
         {#if kind === 'raft' && !offered.includes(`timeOut ${me}`)}

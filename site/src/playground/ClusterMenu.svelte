@@ -3,37 +3,37 @@
   // settings, the watched properties, and what was done.
   import type { Snippet } from 'svelte';
   import type { LiveSession } from '../cluster/session.ts';
-  import { milliseconds, nodeName } from '../player/describe.ts';
-  import type { Messages } from '../player/messages.ts';
+  import { formatMilliseconds, nodeName } from '../player/describe.ts';
+  import type { PlayerMessages } from '../player/messages.ts';
   import { Kind } from '../player/trace.ts';
-  import { actionText, type BenchMessages } from './messages.ts';
+  import { actionText, type PlaygroundMessages } from './messages.ts';
   import Settings from './Settings.svelte';
 
   interface Props {
-    m: BenchMessages;
-    pm: Messages;
+    m: PlaygroundMessages;
+    pm: PlayerMessages;
     session: LiveSession;
     settings: ReadonlyMap<string, string[]>;
     /** Changes with the session. */
     version: number;
     act: (line: string) => Promise<void>;
-    divide: (groups: [number[], number[]]) => void;
+    partition: (groups: [number[], number[]]) => void;
     onseek: (t: number) => void;
-    more?: Snippet | undefined;
+    menuItems?: Snippet | undefined;
   }
-  let { m, pm, session, settings, version, act, divide, onseek, more }: Props = $props();
+  let { m, pm, session, settings, version, act, partition, onseek, menuItems }: Props = $props();
 
   let from = $state(0);
   let to = $state(1);
   let side = $state<boolean[]>([]);
 
   const model = $derived(session.model);
-  const kind = $derived(session.head.kind);
+  const kind = $derived(session.initialScript.kind);
   const name = (i: number): string => nodeName(model, i);
   const nodes = $derived(Array.from({ length: model.nodes }, (_, i) => i));
   const done = $derived.by(() => {
     void version;
-    return session.ownActions;
+    return session.userActions;
   });
 
   const FIGURE3 = [
@@ -64,7 +64,7 @@
   <summary aria-label={m.tools} title={m.tools}>⋯</summary>
   {#if open}
     <div class="sheet">
-      {@render more?.()}
+      {@render menuItems?.()}
       {#if kind !== 'program'}
         <details>
           <summary>{m.settings}</summary>
@@ -81,7 +81,7 @@
           {/each}
           <button
             type="button"
-            onclick={() => divide([nodes.filter((i) => side[i]), nodes.filter((i) => !side[i])])}
+            onclick={() => partition([nodes.filter((i) => side[i]), nodes.filter((i) => !side[i])])}
           >
             {m.split}
           </button>
@@ -120,7 +120,7 @@
               {@const when = broken.get(p)}
               <li class:bad={when !== undefined}>
                 {when === undefined ? '✓' : '✸'} {pm.properties[p] ?? p}:
-                {when === undefined ? m.holds : m.broke(milliseconds(when))}
+                {when === undefined ? m.holds : m.broke(formatMilliseconds(when))}
               </li>
             {/each}
           </ul>
@@ -134,7 +134,7 @@
           <ol class="history">
             {#each done.slice(-HISTORY) as a, i (i)}
               <li>
-                <button type="button" onclick={() => onseek(a.at)}>{milliseconds(a.at)} {m.ms}</button>
+                <button type="button" onclick={() => onseek(a.at)}>{formatMilliseconds(a.at)} {m.ms}</button>
                 {actionText(m, a.line)}
               </li>
             {/each}

@@ -4,68 +4,68 @@
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { ActionError } from '../cluster/api.ts';
-  import type { Done, LiveSession } from '../cluster/session.ts';
+  import type { LiveSession, TimedAction } from '../cluster/session.ts';
   import { nodeName } from '../player/describe.ts';
-  import { messages } from '../player/messages.ts';
+  import { playerMessages } from '../player/messages.ts';
   import Player from '../player/Player.svelte';
-  import type { Picked, View } from '../player/view.ts';
-  import Actions from './ActionMenu.svelte';
+  import type { PanelTab, PickedItem } from '../player/view.ts';
+  import ActionMenu from './ActionMenu.svelte';
+  import ClusterMenu from './ClusterMenu.svelte';
   import { MenuFocus } from './focus.ts';
-  import Menu from './ClusterMenu.svelte';
-  import { actionText, benchMessages } from './messages.ts';
-  import { subjectOf, withNames } from './suggestedAction.ts';
+  import { actionText, playgroundMessages } from './messages.ts';
+  import { resolveRoles, targetNodeOf } from './suggestedAction.ts';
 
   interface Props {
     session: LiveSession;
     lang: Lang;
     playing?: boolean;
     /** Shows this moment first, ns, instead of the present. */
-    begin?: number | undefined;
+    startTime?: number | undefined;
     /** The panel with logs and events is shown. */
     details?: boolean;
     /** It stops once nothing more happens, until the next action. */
-    rests?: boolean;
+    pauseWhenIdle?: boolean;
     /** Nothing can be done to the cluster. Of the tools, only `before` is shown. */
     locked?: boolean;
     /** Servers can only crash and restart, and no tools are shown. */
-    plain?: boolean;
+    minimalControls?: boolean;
     /** The tools include Undo and Redo. */
-    undoes?: boolean;
+    showUndo?: boolean;
     /** See Player for these. */
     panel?: ComponentProps<typeof Player>['panel'];
-    view?: View;
+    view?: PanelTab;
     selected?: number;
     selectedMessage?: number;
-    onpick?: ((picked: Picked) => void) | undefined;
+    onpick?: ((picked: PickedItem) => void) | undefined;
     /** The learner has done an action. */
     onact?: (() => void) | undefined;
     /** It plays up to this moment, ns. */
     until?: number;
     /** On the way there, it doesn't stop at each event. */
-    hurries?: boolean;
+    fastForward?: boolean;
     /** The action that leads on, as in a script: it is offered in yellow. */
-    next?: string;
+    suggestedAction?: string;
     /** Actions that get their own button, as in a script. A * stands for the selected server. */
-    offers?: readonly string[];
+    quickActions?: readonly string[];
     /** Shown instead of a caption. */
-    news?: Snippet | undefined;
+    customCaption?: Snippet | undefined;
     /** Shown before the tools. */
-    before?: Snippet | undefined;
+    leadingTools?: Snippet | undefined;
     /** Shown in the menu. */
-    more?: Snippet | undefined;
+    menuItems?: Snippet | undefined;
     /** The moment shown has changed: so many records have happened. */
-    onshow?: ((at: number, time: number) => void) | undefined;
+    onplayhead?: ((at: number, time: number) => void) | undefined;
   }
   let {
     session,
     lang,
     playing = $bindable(false),
-    begin,
+    startTime,
     details = true,
-    rests = false,
+    pauseWhenIdle = false,
     locked = false,
-    plain = false,
-    undoes = true,
+    minimalControls = false,
+    showUndo = true,
     panel,
     view = 'logs',
     selected = $bindable(-1),
@@ -73,27 +73,27 @@
     onpick,
     onact,
     until = Infinity,
-    hurries = false,
-    next = '',
-    offers = [],
-    news,
-    before,
-    more,
-    onshow,
+    fastForward = false,
+    suggestedAction = '',
+    quickActions = [],
+    customCaption,
+    leadingTools,
+    menuItems,
+    onplayhead,
   }: Props = $props();
 
-  const m = $derived(benchMessages(lang));
-  const pm = $derived(messages(lang));
+  const m = $derived(playgroundMessages(lang));
+  const pm = $derived(playerMessages(lang));
   const model = $derived(session.model);
 
   let player: Player | undefined = $state();
   let root: HTMLElement | null = null;
   const focus = new MenuFocus();
   // svelte-ignore state_referenced_locally
-  let time = $state(begin ?? session.model.end);
+  let time = $state(startTime ?? session.model.end);
   // svelte-ignore state_referenced_locally
-  let at = $state(begin === undefined ? session.model.count : session.model.countAt(begin));
-  let present = $state(true);
+  let at = $state(startTime === undefined ? session.model.count : session.model.countAt(startTime));
+  let atLatest = $state(true);
 
   let said = $state('');
   let refused = $state(false);
@@ -101,12 +101,12 @@
   let rarer = $state(false);
   let version = $state(0);
 
-  onMount(() => session.watch(() => version++));
+  onMount(() => session.subscribe(() => version++));
 
   const name = (i: number): string => nodeName(model, i);
   const rewritten = $derived.by(() => {
     void version;
-    return model.rewritten;
+    return model.rewriteCount;
   });
   /** While an action forks the history, the player can be past the last record. */
   const known = $derived.by(() => {
@@ -123,18 +123,18 @@
   });
   const undoable = $derived.by(() => {
     void version;
-    return session.undoable;
+    return session.canUndo;
   });
   const redoable = $derived.by(() => {
     void version;
-    return session.redoable;
+    return session.canRedo;
   });
 
-  $effect(() => onshow?.(at, time));
+  $effect(() => onplayhead?.(at, time));
 
   // The next action opens at the server or client that it is about, and closes there.
-  const target = $derived(subjectOf(next, frame, model));
-  const line = $derived(withNames(next, frame, model));
+  const target = $derived(targetNodeOf(suggestedAction, frame, model));
+  const line = $derived(resolveRoles(suggestedAction, frame, model));
   let invited = -1;
   $effect(() => {
     if (target >= 0) selectedMessage = 0;
@@ -147,8 +147,8 @@
   });
 
   /** Shows the moment after a record. */
-  export function go(record: number): void {
-    player?.go(record);
+  export function goToRecord(record: number): void {
+    player?.goToRecord(record);
   }
 
   /** Pauses at a moment, ns, and takes it as the present. */
@@ -172,17 +172,17 @@
       at = model.countAt(time);
       said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
       refused = false;
-      player?.wake();
+      player?.resumeIfIdle();
       // The actions would hide what follows. They stay for the keyboard, and with their forms open.
       if (pointed && !rarer) {
         selected = -1;
         selectedMessage = 0;
       }
       onact?.();
-      onshow?.(at, time); // an action need not change the moment shown
+      onplayhead?.(at, time); // an action need not change the moment shown
     } catch (e) {
       if (!(e instanceof ActionError)) throw e;
-      said = e.nobody ? m.nobody : m.actionFailed(e.message);
+      said = e.isUnresolvedName ? m.nobody : m.actionFailed(e.message);
       refused = true;
     } finally {
       underWay = '';
@@ -201,7 +201,7 @@
   }
 
   /** Shows the moment at which an action was undone or done again. */
-  function showMoment(action: Done | undefined, say: (line: string) => string): void {
+  function showMoment(action: TimedAction | undefined, say: (line: string) => string): void {
     if (!action) return;
     time = Math.min(action.at, model.end);
     at = model.countAt(time);
@@ -217,7 +217,7 @@
 
   function keys(e: KeyboardEvent): void {
     pointed = false;
-    focus.key(e, root!);
+    focus.onKey(e, root!);
     const key = e.key.toLowerCase();
     const typing = (e.target as HTMLElement).closest('input:not([type=range], [type=checkbox]), select');
     if (!(e.ctrlKey || e.metaKey) || !'zy'.includes(key) || typing) return;
@@ -227,7 +227,7 @@
 </script>
 
 {#snippet actions()}
-  <Actions
+  <ActionMenu
     {m}
     {session}
     state={frame}
@@ -235,22 +235,22 @@
     {time}
     {selected}
     {selectedMessage}
-    next={selected === target && selectedMessage === 0 ? line : ''}
-    {offers}
-    {plain}
-    bind:more={rarer}
+    suggestedAction={selected === target && selectedMessage === 0 ? line : ''}
+    {quickActions}
+    {minimalControls}
+    bind:expanded={rarer}
     {act}
   />
 {/snippet}
 
 {#snippet own()}
-  <div class="tools">{@render before?.()}</div>
+  <div class="tools">{@render leadingTools?.()}</div>
 {/snippet}
 
 {#snippet tools()}
   <div class="tools" role="group" aria-label={m.tools}>
-    {@render before?.()}
-    {#if undoes}
+    {@render leadingTools?.()}
+    {#if showUndo}
       <!-- Not disabled: that would take the focus away from the button. -->
       <button type="button" aria-disabled={!undoable} onclick={undo} title="{m.undo} (Ctrl+Z)">
         ↶ <span>{m.undo}</span>
@@ -265,27 +265,27 @@
         ↷
       </button>
     {/if}
-    {#if next && target < 0}
+    {#if suggestedAction && target < 0}
       <button type="button" class="now" onclick={() => act(line)}>{actionText(m, line)}</button>
     {/if}
     {#if frame.cut.includes(1)}
       <button type="button" onclick={() => act('healAll')}>{m.healAll}</button>
     {/if}
-    <Menu
+    <ClusterMenu
       {m}
       {pm}
       {session}
       {settings}
       {version}
       {act}
-      {divide}
-      {more}
+      partition={divide}
+      {menuItems}
       onseek={(t) => {
         playing = false;
         player?.seek(t);
       }}
     />
-    {#if !present && begin === undefined}
+    {#if !atLatest && startTime === undefined}
       <p class="fork">{m.forks}</p>
     {/if}
     <p class="said" class:refused role="status">{said}</p>
@@ -301,27 +301,27 @@
     live={session}
     fill
     {details}
-    {rests}
+    {pauseWhenIdle}
     {panel}
     {view}
     {onpick}
     {until}
-    {hurries}
+    {fastForward}
     bind:playing
     bind:time
     bind:at
-    bind:present
+    bind:atLatest
     bind:selected
     bind:selectedMessage
     ondrag={(a, b) => {
-      if (plain) return;
+      if (minimalControls) return;
       const cut = frame.cut[a * model.nodes + b] === 1;
       void act(`${cut ? 'heal' : 'cut'} ${name(a)} ${name(b)}`);
     }}
-    onslice={plain ? undefined : divide}
+    onpartition={minimalControls ? undefined : divide}
     actions={locked ? undefined : actions}
-    {news}
-    tools={plain ? undefined : locked ? own : tools}
+    {customCaption}
+    tools={minimalControls ? undefined : locked ? own : tools}
   />
 </div>
 

@@ -3,20 +3,25 @@
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
-  import { actorOf, LiveSession, runActions } from '../cluster/session.ts';
-  import { decodeLink, ENGINE, encodeLink, LinkError } from '../cluster/share.ts';
-  import { fetchRun, fromText, keepRun, SCRIPT_TYPE, shortId, toText } from '../cluster/short.ts';
-  import Bench from './InteractivePlayer.svelte';
-  import { benchMessages } from './messages.ts';
+  import { asActionTarget, LiveSession, runActions } from '../cluster/session.ts';
+  import { decodeLink, ENGINE_VERSION, encodeLink, LinkError } from '../cluster/share.ts';
+  import { fetchRun, parseRun, SCRIPT_TYPE, serializeRun, shortId, uploadRun } from '../cluster/short.ts';
+  import InteractivePlayer from './InteractivePlayer.svelte';
+  import { playgroundMessages } from './messages.ts';
   import { loadRun, saveRun } from './savedRun.ts';
-  import { emptyCluster, OPENING, OPENING_END, type Prepared } from './scenarios.ts';
+  import {
+    emptyClusterScript,
+    INITIAL_SCRIPT,
+    INITIAL_SCRIPT_END,
+    type PresetScenario,
+  } from './scenarios.ts';
 
   interface Props {
     lang: Lang;
-    scenarios: Prepared[];
+    scenarios: PresetScenario[];
   }
   let { lang, scenarios }: Props = $props();
-  const m = $derived(benchMessages(lang));
+  const m = $derived(playgroundMessages(lang));
   /** ns before its first action at which a scenario is shown. */
   const LEAD = 3e8;
   /** A saved run ends at most this many ns after its last action. Replaying hours of heartbeats is slow. */
@@ -31,7 +36,7 @@
   let failure = $state('');
   let runs = $state(true);
   /** Where the player begins, ns; the present if undefined. */
-  let begin = $state<number | undefined>(undefined);
+  let startTime = $state<number | undefined>(undefined);
   let scenario = $state(-1);
   /** The moment shown, ns. */
   let time = $state(0);
@@ -45,13 +50,13 @@
   ): Promise<boolean> {
     try {
       const created = await LiveSession.create(script);
-      begin = await prepare?.(created);
+      startTime = await prepare?.(created);
       session?.close();
       session = created;
       watchActions(created);
-      servers = created.head.servers;
-      clients = created.head.clients;
-      seed = Number(created.head.seed);
+      servers = created.initialScript.servers;
+      clients = created.initialScript.clients;
+      seed = Number(created.initialScript.seed);
       untouched = false;
       failure = '';
       return true;
@@ -74,9 +79,9 @@
     scenario = i;
 
     const chosen = scenarios[i];
-    await open(chosen?.script ?? OPENING, async (created) => {
-      await runActions(actorOf(created), chosen?.actions ?? []);
-      created.seal();
+    await open(chosen?.script ?? INITIAL_SCRIPT, async (created) => {
+      await runActions(asActionTarget(created), chosen?.actions ?? []);
+      created.freezeActions();
       // A scenario has happened already. It is shown from just before its first action.
       return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD);
     });
@@ -87,13 +92,13 @@
     dropLink();
     runs = true;
     scenario = -1;
-    await open(emptyCluster(servers, clients, Math.max(0, Math.floor(seed || 0))));
+    await open(emptyClusterScript(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
 
   function save(): boolean {
     if (!session) return false;
 
-    const given = session.actions.length - session.ownActions.length;
+    const given = session.actions.length - session.userActions.length;
     const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + LONGEST_IDLE);
     return saveRun({
       script: session.scriptUntil(until),
@@ -113,7 +118,7 @@
     runs = saved.playing;
     scenario = saved.scenario;
     const opened = await open(saved.script, async (created) => {
-      created.seal(saved.given);
+      created.freezeActions(saved.given);
       return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
     untouched = saved.untouched;
@@ -124,7 +129,7 @@
   /** Saves the run after each action, undo and redo. */
   function watchActions(watched: LiveSession): void {
     let last = watched.actions.at(-1);
-    watched.watch(() => {
+    watched.subscribe(() => {
       if (watched.actions.at(-1) === last) return;
       last = watched.actions.at(-1);
       untouched = false;
@@ -137,10 +142,10 @@
 
   async function share(): Promise<void> {
     if (!session) return;
-    const shared = { engine: ENGINE, ...(await session.identity()) };
+    const shared = { engine: ENGINE_VERSION, ...(await session.hashAndScript()) };
     // The address bar has the link that carries the run and never ends.
     history.replaceState(null, '', `#${await encodeLink(shared)}`);
-    const kept = await keepRun(SCRIPT_TYPE, toText(shared));
+    const kept = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
     let copied = true;
     try {
       await navigator.clipboard.writeText(kept?.link ?? location.href);
@@ -160,15 +165,15 @@
       const shared =
         id === null
           ? await decodeLink(fragment)
-          : fromText(new TextDecoder().decode((await fetchRun(id)).bytes));
+          : parseRun(new TextDecoder().decode((await fetchRun(id)).bytes));
       if (!shared) return false;
       runs = false;
       short = '';
       scenario = -1;
       if (!(await open(shared.script))) throw new LinkError('broken');
-      const { hash } = await session!.identity();
+      const { hash } = await session!.hashAndScript();
       notice = hash.startsWith(shared.hash)
-        ? shared.engine === ENGINE
+        ? shared.engine === ENGINE_VERSION
           ? m.fromLink
           : m.differs
         : m.differsHash;
@@ -206,7 +211,7 @@
   </p>
 {/snippet}
 
-{#snippet more()}
+{#snippet menuItems()}
   <form
     class="row"
     onsubmit={(e) => {
@@ -221,7 +226,7 @@
   </form>
 {/snippet}
 
-{#snippet before()}
+{#snippet leadingTools()}
   <label class="scenario">
     <span>{m.scenario}</span>
     <select
@@ -251,15 +256,15 @@
     <p class="notice" role="alert">{failure}</p>
   {:else if session}
     {#key session}
-      <Bench
+      <InteractivePlayer
         {session}
         {lang}
         bind:playing={runs}
-        {begin}
-        {before}
-        {more}
-        onshow={(_, t) => (time = t)}
-        news={untouched && time >= OPENING_END ? instruction : undefined}
+        {startTime}
+        {leadingTools}
+        {menuItems}
+        onplayhead={(_, t) => (time = t)}
+        customCaption={untouched && time >= INITIAL_SCRIPT_END ? instruction : undefined}
       />
     {/key}
   {:else}

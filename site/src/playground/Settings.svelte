@@ -1,9 +1,9 @@
 <script lang="ts">
   // The sliders and switches of a running cluster's configuration.
-  import type { BenchMessages } from './messages.ts';
+  import type { PlaygroundMessages } from './messages.ts';
 
   interface Props {
-    m: BenchMessages;
+    m: PlaygroundMessages;
     kind: string;
     servers: number;
     clients: number;

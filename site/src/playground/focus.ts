@@ -8,7 +8,7 @@ export class MenuFocus {
   private entered = false;
 
   /** Handles a key that was pressed in `root`. Tab leads into the menu, and Escape out of it. */
-  key(e: KeyboardEvent, root: Element): void {
+  onKey(e: KeyboardEvent, root: Element): void {
     const owner = root.querySelector<SVGElement>(SELECTED);
     const controls = [...root.querySelectorAll<HTMLElement>(CONTROLS)];
     if (!owner || !controls[0]) return;

@@ -1,7 +1,7 @@
 // Texts of the panel under a live cluster and of the playground.
 
 import type { Lang } from '../base/lang.ts';
-import { SETTINGS, settingText } from '../player/settingMessages.ts';
+import { SETTING_MESSAGES, settingText } from '../player/settingMessages.ts';
 
 const en = {
   loading: 'Starting the cluster…',
@@ -103,7 +103,7 @@ const en = {
   } as Record<string, string>,
   forks: 'You are in the past: what you do now begins another history here. Undo brings this one back.',
   settings: 'Settings',
-  ...SETTINGS.en,
+  ...SETTING_MESSAGES.en,
   least: 'least',
   most: 'most',
   properties: 'Properties watched',
@@ -141,9 +141,9 @@ const en = {
   nothingDone: 'Nothing yet.',
 };
 
-export type BenchMessages = typeof en;
+export type PlaygroundMessages = typeof en;
 
-const zh: BenchMessages = {
+const zh: PlaygroundMessages = {
   loading: '正在启动集群……',
   opening: '集群正在启动。你可以让服务器崩溃、断开链路、回到过去，并分享你的发现。',
   noWasm: '这个浏览器不支持 WebAssembly，或者已被关闭。文字可以阅读，但无法显示运行中的集群。',
@@ -232,7 +232,7 @@ const zh: BenchMessages = {
   roles: { leader: '领导者', oldLeader: '旧领导者', follower: '一个跟随者', down: '一台已崩溃的服务器' },
   forks: '你在过去：现在的操作会从这里开始另一段历史。撤销可以回到现在这一段。',
   settings: '设置',
-  ...SETTINGS.zh,
+  ...SETTING_MESSAGES.zh,
   least: '最小',
   most: '最大',
   properties: '正在监视的性质',
@@ -265,19 +265,19 @@ const zh: BenchMessages = {
   nothingDone: '还没有。',
 };
 
-export function benchMessages(lang: Lang): BenchMessages {
+export function playgroundMessages(lang: Lang): PlaygroundMessages {
   return lang === 'zh' ? zh : en;
 }
 
 /** An action's line in the reader's language. */
-export function actionText(m: BenchMessages, line: string): string {
+export function actionText(m: PlaygroundMessages, line: string): string {
   if (line.startsWith('c.')) return m.phrases.test(line);
   const text = words(m, line);
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** An action in words, next to the node that it is about. */
-export function offerText(m: BenchMessages, line: string): string {
+export function actionButtonText(m: PlaygroundMessages, line: string): string {
   const [verb, , ...rest] = line.split(' ');
   if (verb === 'timeOut') return m.timeOut;
   if (verb === 'propose')
@@ -291,14 +291,14 @@ export function offerText(m: BenchMessages, line: string): string {
 }
 
 /** An action in words, also where it names servers by their roles. */
-export function plainAction(m: BenchMessages, line: string): string {
+export function actionTextWithRoles(m: PlaygroundMessages, line: string): string {
   return actionText(m, line).replace(
     /\b(leader|oldLeader|follower|down)\d*\b/g,
     (role, kind: string) => m.roles[kind] ?? role,
   );
 }
 
-function words(m: BenchMessages, line: string): string {
+function words(m: PlaygroundMessages, line: string): string {
   const [, both, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
   if (both) return `${both === 'cut' ? m.isolate : m.healOne} ${node}`;
   const [verb = '', ...rest] = line.split(' ');
@@ -321,7 +321,7 @@ function words(m: BenchMessages, line: string): string {
       if (/leader|rest/.test(line)) return m.divideNetwork;
       return `${m.verbs[verb]} ${(rest[0] ?? '').split('/').join(' | ')}`;
     case 'crash': {
-      const point = rest.slice(1).join(' ') as keyof BenchMessages['crashPoints'];
+      const point = rest.slice(1).join(' ') as keyof PlaygroundMessages['crashPoints'];
       return m.phrases.crash(subject, m.crashPoints[point] ?? point);
     }
     case 'delayMessage':

@@ -28,7 +28,7 @@ export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, stri
 ];
 
 /** A scenario as the page hands it to the playground. */
-export interface Prepared {
+export interface PresetScenario {
   title: string;
   /** The cluster, as the head of a script. */
   script: string;
@@ -36,16 +36,16 @@ export interface Prepared {
 }
 
 /** Returns the script of an empty cluster. PreVote is off, because the Raft paper doesn't have it. */
-export const emptyCluster = (servers: number, clients: number, seed: number): string =>
+export const emptyClusterScript = (servers: number, clients: number, seed: number): string =>
   `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\n`;
 
 /** The time at which the visitor gets the first cluster, ns. */
-export const OPENING_END = 500e6;
+export const INITIAL_SCRIPT_END = 500e6;
 
 /** The first cluster: S0 leads, and every server has committed three entries. */
-export const OPENING = `${emptyCluster(5, 1, 1)}at 100000000 timeOut S0
+export const INITIAL_SCRIPT = `${emptyClusterScript(5, 1, 1)}at 100000000 timeOut S0
 at 200000000 propose S0 1 a
 at 270000000 propose S0 1 b
 at 340000000 propose S0 1 c
-until ${OPENING_END}
+until ${INITIAL_SCRIPT_END}
 `;

@@ -1,28 +1,28 @@
 // The action that a learner is invited to do next.
 
-import type { Done } from '../cluster/session.ts';
+import type { TimedAction } from '../cluster/session.ts';
 import { nodeName } from '../player/describe.ts';
 import { type ClusterState, leadersOf, type Model } from '../player/model.ts';
 
 /** The node that an action is about, or -1. */
-export function subjectOf(line: string, state: ClusterState, model: Model): number {
+export function targetNodeOf(line: string, state: ClusterState, model: Model): number {
   const name = line
     .split(/[ ,/]/)
     .slice(1)
     .find((word) => word !== 'all');
-  return nodeOf(name ?? '', state, model);
+  return resolveNode(name ?? '', state, model);
 }
 
 /** An action with the servers' names in the place of their roles. */
-export function withNames(line: string, state: ClusterState, model: Model): string {
+export function resolveRoles(line: string, state: ClusterState, model: Model): string {
   return line.replace(/\b(leader|oldLeader|follower\d+|down\d+)\b/g, (role) => {
-    const node = nodeOf(role, state, model);
+    const node = resolveNode(role, state, model);
     return node < 0 ? role : nodeName(model, node);
   });
 }
 
 /** The node with this name or role at a moment, or -1. */
-export function nodeOf(name: string, state: ClusterState, model: Model): number {
+export function resolveNode(name: string, state: ClusterState, model: Model): number {
   const { servers } = model;
   const [, kind, number] = /^(\D+)(\d*)$/.exec(name) ?? [];
   const n = Number(number || 1) - 1;
@@ -48,7 +48,11 @@ export function nodeOf(name: string, state: ClusterState, model: Model): number 
 }
 
 /** How many of a solution's actions were done, in their order. Others may have come in between. */
-export function followed(solution: readonly { line: string }[], done: readonly Done[], model: Model): number {
+export function countCompletedActions(
+  solution: readonly { line: string }[],
+  done: readonly TimedAction[],
+  model: Model,
+): number {
   let n = 0;
   for (const { at, line } of done) {
     const wanted = solution[n]?.line;
@@ -68,11 +72,11 @@ function alike(wanted: string[], done: string[], state: ClusterState, model: Mod
   if (wanted[0] === 'client') return same(1) && same(2);
   return wanted.slice(1, 3).every((name, i) => {
     if (!/^(leader|oldLeader|follower\d+|down\d+)$/.test(name)) return !/^[SC]\d/.test(name) || same(i + 1);
-    const node = nodeOf(done[i + 1] ?? '', state, model);
+    const node = resolveNode(done[i + 1] ?? '', state, model);
     // One follower is as good as another.
     const up = state.nodes[node]?.up;
     if (name.startsWith('down')) return up === false;
-    if (name.startsWith('follower')) return up === true && node !== nodeOf('leader', state, model);
-    return node === nodeOf(name, state, model);
+    if (name.startsWith('follower')) return up === true && node !== resolveNode('leader', state, model);
+    return node === resolveNode(name, state, model);
   });
 }

@@ -2,12 +2,12 @@
   // The same questions before and after the lessons. Only the second time explains them.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import { type QuizScore, today } from '../lesson/progress.ts';
+  import StorageWarning from '../lesson/StorageWarning.svelte';
   import type { Question } from '../lesson/scenarios.ts';
-  import { inline } from '../lesson/inlineMarkdown.ts';
-  import NotKept from '../lesson/StorageWarning.svelte';
-  import { type Score, today } from '../lesson/progress.ts';
-  import { shuffled } from '../lesson/shuffle.ts';
-  import { page } from '../lesson/state.svelte.ts';
+  import { shuffledIndexes } from '../lesson/shuffle.ts';
+  import { lessonState } from '../lesson/state.svelte.ts';
   import { quizMessages } from './messages.ts';
 
   interface Props {
@@ -23,11 +23,11 @@
   let ready = $state(false);
   let answering = $state(false);
   let picked = $state<Record<string, number>>({});
-  const quiz = $derived(page.all.quiz);
+  const quiz = $derived(lessonState.progressData.quiz);
   const when = $derived(quiz.before ? 'after' : 'before');
 
   onMount(() => {
-    const forget = page.recall();
+    const forget = lessonState.watchProgress();
     ready = true;
     answering = !quiz.before;
     return forget;
@@ -36,7 +36,9 @@
   function finish(e: Event): void {
     e.preventDefault();
     const right = questions.filter((q) => q.choices[picked[q.id] ?? -1]?.correct).map((q) => q.id);
-    page.learn({ quiz: { [when]: { day: today(), right, of: questions.length } satisfies Score } });
+    lessonState.mergeProgress({
+      quiz: { [when]: { day: today(), right, of: questions.length } satisfies QuizScore },
+    });
     answering = false;
     scrollTo(0, 0);
   }
@@ -48,7 +50,7 @@
 </script>
 
 <div class="quiz not-content" data-quiz={ready ? (answering ? when : 'done') : undefined}>
-  <NotKept {lang} />
+  <StorageWarning {lang} />
   {#if answering}
     <form onsubmit={finish}>
       <h2>{m[when]}</h2>
@@ -56,14 +58,14 @@
         {#each questions as q, n (q.id)}
           <li>
             <fieldset>
-              <legend>{n + 1}. {@html inline(q.prompt[lang])}</legend>
-              {#each [...shuffled(q.choices.length, q.id), -1] as i (i)}
+              <legend>{n + 1}. {@html renderInlineMarkdown(q.prompt[lang])}</legend>
+              {#each [...shuffledIndexes(q.choices.length, q.id), -1] as i (i)}
                 <label>
                   <input type="radio" name={q.id} value={i} bind:group={picked[q.id]}>
                   {#if i < 0}
                     {m.unsure}
                   {:else}
-                    {@html inline(q.choices[i]!.text[lang])}
+                    {@html renderInlineMarkdown(q.choices[i]!.text[lang])}
                   {/if}
                 </label>
               {/each}
@@ -95,9 +97,10 @@
             {@const answer = q.choices.find((c) => c.correct)!}
             <tr>
               <td>
-                {@html inline(q.prompt[lang])}
-                <br><strong>{@html inline(answer.text[lang])}</strong>
-                {@html inline(answer.why[lang])} <a href={q.href}>{m.lesson(Number(q.lesson.slice(0, 2)))}</a>
+                {@html renderInlineMarkdown(q.prompt[lang])}
+                <br><strong>{@html renderInlineMarkdown(answer.text[lang])}</strong>
+                {@html renderInlineMarkdown(answer.why[lang])}
+                <a href={q.href}>{m.lesson(Number(q.lesson.slice(0, 2)))}</a>
               </td>
               {#each [quiz.before, quiz.after] as s (s)}
                 <td>{s.right.includes(q.id) ? `✓ ${m.right}` : `✗ ${m.wrong}`}</td>

@@ -2,13 +2,13 @@
   // The questions that are due today, one at a time.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import NotKept from '../lesson/StorageWarning.svelte';
   import { today } from '../lesson/progress.ts';
   import Question from '../lesson/Question.svelte';
-  import { page } from '../lesson/state.svelte.ts';
+  import StorageWarning from '../lesson/StorageWarning.svelte';
+  import { lessonState } from '../lesson/state.svelte.ts';
   import type { Card } from './deck.ts';
   import { reviewMessages } from './messages.ts';
-  import { answer, due } from './schedule.ts';
+  import { dueCards, nextReviewState } from './schedule.ts';
 
   let { lang, cards }: { lang: Lang; cards: Record<string, Card> } = $props();
 
@@ -23,7 +23,7 @@
   let right = $state<boolean[]>([]);
   const id = $derived(queue?.[at]);
 
-  const dueNow = (): string[] => due(page.all, Object.keys(cards), today());
+  const dueNow = (): string[] => dueCards(lessonState.progressData, Object.keys(cards), today());
   const rest = $derived(queue ? dueNow() : []);
 
   function start(): void {
@@ -33,7 +33,7 @@
   }
 
   onMount(() => {
-    const forget = page.recall();
+    const forget = lessonState.watchProgress();
     start();
     return forget;
   });
@@ -41,12 +41,14 @@
   function answered(correct: boolean): void {
     if (right.length > at) return;
     right.push(correct);
-    page.learn({ answered: { [id!]: answer(page.all.answered[id!], correct, today()) } });
+    lessonState.mergeProgress({
+      answered: { [id!]: nextReviewState(lessonState.progressData.answered[id!], correct, today()) },
+    });
   }
 </script>
 
 <div class="review not-content" data-left={queue && queue.length - at}>
-  <NotKept {lang} />
+  <StorageWarning {lang} />
   {#if !queue}
     <p>{m.loading}</p>
   {:else if id}
@@ -54,7 +56,7 @@
     <p>{m.left(queue.length - at)}</p>
     <h2>{card.title}</h2>
     {#key id}
-      <Question lesson={id.split('/')[0]!} question={card.question} {lang} again onanswer={answered} />
+      <Question lesson={id.split('/')[0]!} question={card.question} {lang} isReview onanswer={answered} />
     {/key}
     {#if right.length > at}
       <p class="row">
@@ -66,7 +68,7 @@
     <p role="status">{queue.length > 0 ? m.finished(right.filter(Boolean).length, queue.length) : m.none}</p>
     {#if rest.length > 0}
       <button type="button" class="btn main" onclick={start}>{m.more(rest.length)}</button>
-    {:else if page.done.size === 0}
+    {:else if lessonState.done.size === 0}
       <p>{m.begin}</p>
     {/if}
   {/if}

@@ -2,9 +2,9 @@
 import { getCollection } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
-import { snippet } from '../clinic/cases.ts';
-import { clinicMessages } from '../clinic/messages.ts';
+import { reindent } from '../clinic/cases.ts';
 import { CASES } from '../clinic/loadCases.ts';
+import { clinicMessages } from '../clinic/messages.ts';
 import type { Question, Text } from '../lesson/scenarios.ts';
 
 export interface Card {
@@ -15,7 +15,7 @@ export interface Card {
 }
 
 /** The cards by their names in the learner's progress. */
-export async function deck(lang: Lang): Promise<Record<string, Card>> {
+export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
   const cards: Record<string, Card> = {};
   // The page needs one language only.
   const text = (t: Text | string): Text => {
@@ -57,9 +57,9 @@ export async function deck(lang: Lang): Promise<Record<string, Card>> {
       href: href(lang, `clinic/${name}/`),
       question: question(
         name,
-        `${c.story[lang]} ${m.recall}\n\`${snippet(c.broken)}\``,
+        `${c.story[lang]} ${m.recall}\n\`${reindent(c.broken)}\``,
         c.fixes.map((f) => ({
-          text: text(`\`${snippet(f.code)}\``),
+          text: text(`\`${reindent(f.code)}\``),
           correct: f.correct ?? false,
           why: f.why,
         })),

@@ -1,7 +1,7 @@
 // Counts the questions that are due, for the menu of every page.
 import { href } from '../base/i18n.ts';
 import { ProgressStore, today } from '../lesson/progress.ts';
-import { due } from './schedule.ts';
+import { dueCards } from './schedule.ts';
 
 /** Returns the names of the review's cards, or none if they can't be loaded. */
 async function loadCards(): Promise<string[]> {
@@ -13,20 +13,20 @@ async function loadCards(): Promise<string[]> {
 }
 
 /** Reports the count now, and whenever another page may have changed it. */
-export function watchDue(report: (count: number) => void): void {
+export function watchDueCount(report: (count: number) => void): void {
   const store = new ProgressStore(() => localStorage);
   let cards: string[] = [];
   const count = async (): Promise<void> => {
     store.load();
-    const mayBeDue = due(store.all, [...store.all.done], today()).length > 0;
+    const mayBeDue = dueCards(store.all, [...store.all.done], today()).length > 0;
     if (mayBeDue && cards.length === 0) cards = await loadCards();
-    report(due(store.all, cards, today()).length);
+    report(dueCards(store.all, cards, today()).length);
   };
   void count();
   addEventListener('pageshow', (e) => {
     if (e.persisted) void count();
   });
   addEventListener('storage', (e) => {
-    if (ProgressStore.concerns(e.key)) void count();
+    if (ProgressStore.ownsKey(e.key)) void count();
   });
 }

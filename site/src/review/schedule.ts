@@ -1,5 +1,5 @@
 // When a question comes back.
-import type { Answered, Kept } from '../lesson/progress.ts';
+import type { ProgressData, ReviewState } from '../lesson/progress.ts';
 
 /** Days until the next review, by how often in a row the question was answered correctly. */
 const DAYS = [1, 3, 7, 21];
@@ -8,7 +8,11 @@ const DAYS = [1, 3, 7, 21];
  * The questions that are due on a day, those that have waited longest first. `cards` names everything that
  * the review can ask. Challenges and code are done too, but have no question.
  */
-export function due({ done, answered }: Kept, cards: readonly string[], today: string): string[] {
+export function dueCards(
+  { done, answered }: ProgressData,
+  cards: readonly string[],
+  today: string,
+): string[] {
   const day = (id: string): string => {
     const [last, reviews] = answered[id] ?? ['2000-01-01', 0];
     const days = DAYS[reviews];
@@ -20,6 +24,6 @@ export function due({ done, answered }: Kept, cards: readonly string[], today: s
 }
 
 /** A question was answered again. After a mistake, it starts over. */
-export function answer(before: Answered | undefined, right: boolean, today: string): Answered {
+export function nextReviewState(before: ReviewState | undefined, right: boolean, today: string): ReviewState {
   return [today, right ? (before?.[1] ?? 0) + 1 : 0];
 }

@@ -2,8 +2,8 @@
   // The menu with everything about the learner's folder: drafts, zips and working code.
   import type { Lang } from '../base/lang.ts';
   import type { Drafts } from '../workbench/drafts.svelte.ts';
-  import Menu from '../workbench/EditorMenu.svelte';
-  import { stepMessages } from './messages.ts';
+  import EditorMenu from '../workbench/EditorMenu.svelte';
+  import { exerciseMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
@@ -16,7 +16,7 @@
   }
   let { lang, drafts, onchoose, onsave, onopen, onfresh }: Props = $props();
 
-  const t = $derived(stepMessages(lang));
+  const t = $derived(exerciseMessages(lang));
   let picker: HTMLInputElement;
 
   function take(): void {
@@ -26,14 +26,14 @@
   }
 </script>
 
-<Menu label={t.menu}>
-  {#if drafts.all.length > (drafts.received ? 0 : 1)}
+<EditorMenu label={t.menu}>
+  {#if drafts.all.length > (drafts.sharedFiles ? 0 : 1)}
     <select
       aria-label={t.draft}
-      value={drafts.received ? -1 : drafts.at}
+      value={drafts.sharedFiles ? -1 : drafts.activeIndex}
       onchange={({ currentTarget: { value } }) => onchoose(Number(value))}
     >
-      {#if drafts.received}
+      {#if drafts.sharedFiles}
         <option value={-1} disabled>{t.fromLink}</option>
       {/if}
       {#each drafts.all as _, i (i)}
@@ -46,5 +46,5 @@
   {/if}
   <button type="button" onclick={onsave}>{t.save}</button>
   <button type="button" onclick={() => picker.click()}>{t.open}</button>
-</Menu>
+</EditorMenu>
 <input type="file" accept=".zip" hidden bind:this={picker} onchange={take}>

@@ -2,11 +2,11 @@
   // What the learner's Raft has survived in an exam.
   import type { Lang } from '../base/lang.ts';
   import type { Result } from '../grader/api.ts';
-  import { stepMessages } from './messages.ts';
+  import { exerciseMessages } from './messages.ts';
 
   let { lang, result }: { lang: Lang; result: Result } = $props();
 
-  const t = $derived(stepMessages(lang));
+  const t = $derived(exerciseMessages(lang));
   const tests = $derived(result.parts.flatMap((p) => p.tests));
   const runs = $derived(tests.flatMap((test) => test.runs));
   const figures = $derived([

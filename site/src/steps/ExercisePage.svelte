@@ -2,56 +2,70 @@
   // One step at a time: its task, its gap in the editor with the verdict below, and the learner's cluster.
   import { onMount, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { inline } from '../lesson/inlineMarkdown.ts';
-  import type { Stop } from '../lesson/curriculum.ts';
-  import Desk from '../workbench/CodingLayout.svelte';
+  import type { CourseItem } from '../lesson/curriculum.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
-  import { isGiven } from '../workbench/folder.ts';
+  import EditorPane from '../workbench/EditorPane.svelte';
+  import { isProvidedFile } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
-  import { GOALS } from '../workbench/labs.ts';
+  import { PART_TITLES } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
-  import Writing from '../workbench/EditorPane.svelte';
-  import Files from './DraftMenu.svelte';
+  import DraftMenu from './DraftMenu.svelte';
+  import ExamSummary from './ExamSummary.svelte';
+  import ExerciseText from './ExerciseText.svelte';
+  import ExerciseVerdict from './ExerciseVerdict.svelte';
+  import type { Exercise, ExerciseSet } from './exercises.ts';
   import Finale from './Finale.svelte';
-  import { LATER, stepAt } from './folder.ts';
-  import { focusOn } from './gapExtension.ts';
-  import { stepMessages } from './messages.ts';
-  import Survived from './ExamSummary.svelte';
-  import { Stepper } from './pageState.svelte.ts';
-  import type { Path, Step } from './exercises.ts';
-  import Task from './ExerciseText.svelte';
-  import Verdict from './ExerciseVerdict.svelte';
+  import { findExerciseAt, STUBS_FILE } from './folder.ts';
+  import { gapExtension } from './gapExtension.ts';
+  import { exerciseMessages } from './messages.ts';
+  import { ExercisePageState } from './pageState.svelte.ts';
 
-  let { lang, path, route }: { lang: Lang; path: Path; route: Stop[] } = $props();
+  let { lang, exerciseSet, curriculum }: { lang: Lang; exerciseSet: ExerciseSet; curriculum: CourseItem[] } =
+    $props();
   const m = $derived(codeMessages(lang));
-  const t = $derived(stepMessages(lang));
+  const t = $derived(exerciseMessages(lang));
 
-  let desk: Desk;
+  let layout: CodingLayout;
   let result: HTMLElement;
 
   // svelte-ignore state_referenced_locally
-  const stepper = new Stepper(lang, path, route, {
-    showPane: (pane) => desk.show(pane),
+  const pageState = new ExercisePageState(lang, exerciseSet, curriculum, {
+    showPane: (pane) => layout.showPane(pane),
     showResult: () => result.scrollIntoView({ block: 'nearest' }),
   });
-  const { bench, drafts, stops, last } = stepper;
-  const { downloads, grading } = bench;
-  const { stop, step, exam, earlier, skipped, next, finale, hasFinale, focused } = $derived(stepper);
-  const { checked, fresh, passed, suspects, script, resting, sceneless } = $derived(stepper);
-  const { number } = $derived(step);
+  const { workbench, drafts, items, lastItem } = pageState;
+  const { downloads, grading } = workbench;
+  const {
+    item,
+    exercise,
+    isExam,
+    earlierExercises,
+    firstSkipped,
+    nextLink,
+    showingFinale,
+    hasFinale,
+    focusedExercise,
+  } = $derived(pageState);
+  const { lastCheck, checkIsCurrent, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
+    $derived(pageState);
+  const { number } = $derived(exercise);
 
-  const startFresh = $derived(step.solution && earlier.length > 0 ? () => stepper.startFresh() : undefined);
+  const startFresh = $derived(
+    exercise.solution && earlierExercises.length > 0 ? () => pageState.startFresh() : undefined,
+  );
   const listed = $derived(
     [
-      ...stops.map((s) => ({ name: s.name, title: titleOf(s) })),
+      ...items.map((s) => ({ name: s.name, title: titleOf(s) })),
       ...(hasFinale ? [{ name: 'finale', title: t.finale }] : []),
     ].map((s) => ({ ...s, href: `#${s.name}` })),
   );
 
-  function titleOf(s: Stop): string {
-    const label = s.kind === 'exam' ? s.label + t.colon : `${s.step}. `;
-    return (stepper.isDone(s) ? '✓ ' : '') + label + s.title;
+  function titleOf(s: CourseItem): string {
+    const label = s.kind === 'exam' ? s.label + t.colon : `${s.exerciseNumber}. `;
+    return (pageState.isDone(s) ? '✓ ' : '') + label + s.title;
   }
 
   /** Moves the keyboard focus between two selectors. If the learner has put it elsewhere, it stays there. */
@@ -62,16 +76,17 @@
   }
 
   onMount(() => {
-    stepper.noteLabParts();
-    void stepper.openAddress();
+    pageState.migrateLabProgress();
+    void pageState.openFromUrl();
   });
   // The finale is nothing without its cluster, so it starts on phones too.
   $effect(() => {
-    if (finale && downloads.deferred) untrack(() => bench.fetchCompiler());
+    if (showingFinale && downloads.compilerDeferred) untrack(() => workbench.fetchCompiler());
   });
   // The search for data races would delay the scene that follows a pass, so it starts after that.
   $effect(() => {
-    if (passed && (stepper.acting || sceneless)) untrack(() => grading.findRaces(grading.verdict!));
+    if (passed && (pageState.interactiveRunner || noSuccessScenario))
+      untrack(() => grading.findRaces(grading.verdict!));
   });
   // After a pass, the keyboard focus goes to "Next", also from the editor.
   $effect(() => {
@@ -79,150 +94,155 @@
   });
   // A scene's question takes the focus. Its button disappears once it is pressed, so the focus then moves on.
   $effect(() => {
-    if (!(passed || finale)) return;
-    if (resting?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
-    else if (resting || (passed && sceneless)) void moveFocus('body, .finale > .text', ':is(a, button).now');
+    if (!(passed || showingFinale)) return;
+    if (pausedRunner?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
+    else if (pausedRunner || (passed && noSuccessScenario))
+      void moveFocus('body, .finale > .text', ':is(a, button).now');
   });
   $effect(() => {
-    if (!focused) return;
-    const refused = () => (stepper.notice = stepper.wholeFile ? t.keepMarks : t.onlyGap);
+    if (!focusedExercise) return;
+    const refused = () => (pageState.notice = pageState.wholeFile ? t.keepMarks : t.onlyGap);
     const focus = {
-      step: focused.number,
-      folded: !stepper.wholeFile,
+      exerciseNumber: focusedExercise.number,
+      folded: !pageState.wholeFile,
       hidden: t.hidden,
-      unfold: () => (stepper.wholeFile = true),
+      unfold: () => (pageState.wholeFile = true),
       refused,
     };
-    untrack(() => bench.editor.extend(focusOn(focus)));
+    untrack(() => workbench.editor.setExtension(gapExtension(focus)));
   });
   $effect(() => {
-    const [{ director }, now] = [bench, script];
-    if (now) untrack(() => director?.direct(now, drafts.files));
+    const [{ controller }, now] = [workbench, scenarioRequest];
+    if (now) untrack(() => controller?.playGuidedScenario(now, drafts.files));
   });
 </script>
 
 <svelte:head>
-  <title>{finale ? (drafts.received ? t.theirRaft : t.built) : t.title} | raftlab</title>
+  <title>{showingFinale ? (drafts.sharedFiles ? t.theirRaft : t.built) : t.title} | raftlab</title>
 </svelte:head>
 <svelte:window
-  onhashchange={() => stepper.openAddress()}
+  onhashchange={() => pageState.openFromUrl()}
   onstorage={(e) => {
-    if (Drafts.concerns(e.key)) stepper.reloadDrafts();
+    if (Drafts.ownsKey(e.key)) pageState.reloadDrafts();
   }}
 />
 
-<Desk
-  bind:this={desk}
+<CodingLayout
+  bind:this={layout}
   {lang}
-  class={['stepper', { finale }]}
-  data={{ ended: grading.ended }}
-  stops={finale && drafts.received ? [] : listed}
-  kind={t.step}
-  at={finale ? 'finale' : stop.name}
-  onopen={(name) => stepper.openNamed(name)}
-  without={finale ? 'write' : undefined}
-  text={finale ? ending : task}
+  class={['stepper', { finale: showingFinale }]}
+  data={{ ended: grading.endedCount }}
+  navItems={showingFinale && drafts.sharedFiles ? [] : listed}
+  itemLabel={t.step}
+  currentItem={showingFinale ? 'finale' : item.name}
+  onopen={(name) => pageState.openNamed(name)}
+  hiddenPane={showingFinale ? 'write' : undefined}
+  text={showingFinale ? ending : task}
   write={code}
 >
   {#snippet cluster()}
     <LiveCluster
       {lang}
-      {bench}
+      {workbench}
       files={drafts.files}
-      waits={grading.stage !== ''}
-      retries={finale}
-      preview={stepper.preview}
-      fixed={script?.asks}
-      onward={passed ? undefined : onward}
+      suspended={grading.phase !== ''}
+      showRetry={showingFinale}
+      preview={pageState.preview}
+      fixed={scenarioRequest?.interactive}
+      nextButtons={passed ? undefined : onward}
     />
   {/snippet}
-</Desk>
+</CodingLayout>
 
 {#snippet onward()}
-  {#if finale}
-    <button type="button" onclick={() => stepper.playFinale()}>{t.again}</button>
+  {#if showingFinale}
+    <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
-    <a class="btn next" class:now={!stepper.hasQuestions} href={next.href}>{t.next(next.label)}</a>
+    <a class="btn next" class:now={!pageState.hasPendingPrompts} href={nextLink.href}
+      >{t.next(nextLink.label)}</a
+    >
   {/if}
 {/snippet}
 
 {#snippet ending()}
-  {#if drafts.unsaved}
+  {#if drafts.storageFailed}
     <p class="told bad">{m.notSaved}</p>
   {/if}
-  {#key drafts.received}
+  {#key drafts.sharedFiles}
     <Finale
       {lang}
-      {path}
+      {exerciseSet}
       files={drafts.files}
-      draft={drafts.at}
-      received={drafts.received !== undefined}
-      {resting}
-      open={stepper.openExams}
-      code="#{stops[0]!.name}"
-      onsave={() => stepper.saveZip()}
-      onown={() => stepper.openOwn()}
+      draft={drafts.activeIndex}
+      isShared={drafts.sharedFiles !== undefined}
+      {pausedRunner}
+      openExams={pageState.openExams}
+      codeHref="#{items[0]!.name}"
+      onsave={() => pageState.saveZip()}
+      onown={() => pageState.openOwnDraft()}
     />
   {/key}
 {/snippet}
 
 <!-- A task's text refers to its problem. -->
-{#snippet formerProblem(of: Step)}
-  <p class="former">{t.before}{@html inline(of.problem)}</p>
+{#snippet formerProblem(of: Exercise)}
+  <p class="former">{t.before}{@html renderInlineMarkdown(of.problem)}</p>
 {/snippet}
 
 {#snippet task()}
   <p class="kind">
-    {exam ? stop.label : t.stepOf(number, path.steps.length)}{stepper.isDone(stop) ? ' ✓' : ''}
+    {isExam ? item.label : t.stepOf(number, exerciseSet.steps.length)}{pageState.isDone(item) ? ' ✓' : ''}
   </p>
-  <h2>{stop.title}</h2>
-  {#if skipped}
+  <h2>{item.title}</h2>
+  {#if firstSkipped}
     <p class="skipped">
-      {t.skipped} <a href="#{skipped.name}">{skipped.number}. {skipped.title}</a>
+      {t.skipped} <a href="#{firstSkipped.name}">{firstSkipped.number}. {firstSkipped.title}</a>
       {#if startFresh}
         <button type="button" class="link" onclick={startFresh}>{t.fresh}</button>
       {/if}
     </p>
   {/if}
-  {#if exam && focused && (suspects.length > 0 || checked?.blamed?.step)}
-    <h3>{focused.number}. {focused.title}</h3>
-    {@render formerProblem(focused)}
-    {#key focused}
-      <Task {lang} step={focused} />
+  {#if isExam && focusedExercise && (suspects.length > 0 || lastCheck?.blamed?.exercise)}
+    <h3>{focusedExercise.number}. {focusedExercise.title}</h3>
+    {@render formerProblem(focusedExercise)}
+    {#key focusedExercise}
+      <ExerciseText {lang} exercise={focusedExercise} />
     {/key}
-  {:else if exam}
+  {:else if isExam}
     {#if passed}
       <p>{t.examOver}</p>
-    {:else if stop === last && hasFinale && !checked && !grading.stage}
+    {:else if item === lastItem && hasFinale && !lastCheck && !grading.phase}
       <p>{t.examTask}</p>
       <p>{@render onward()}</p>
     {:else}
       <p><b>{t.examProblem}</b>{t.examTask}</p>
     {/if}
     <p class="kind">{t.examParts}</p>
-    {#each stepper.parts as part (part)}
+    {#each pageState.parts as part (part)}
       <p>
-        <a href="../code/{part}/" target="_blank" rel="noopener" title={t.newTab}>{GOALS[part]![lang]}</a>
+        <a href="../code/{part}/" target="_blank" rel="noopener" title={t.newTab}
+          >{PART_TITLES[part]![lang]}</a
+        >
       </p>
     {/each}
   {:else}
-    {#if script?.asks}
-      {@render formerProblem(step)}
+    {#if scenarioRequest?.interactive}
+      {@render formerProblem(exercise)}
     {:else}
-      <p class="problem">{@html inline(step.problem)}</p>
+      <p class="problem">{@html renderInlineMarkdown(exercise.problem)}</p>
     {/if}
-    {#key step}
-      <Task {lang} {step} />
+    {#key exercise}
+      <ExerciseText {lang} {exercise} />
     {/key}
   {/if}
-  {#if earlier.length > 0}
+  {#if earlierExercises.length > 0}
     <details class="rules">
       <summary>{t.rules}</summary>
       <ol>
-        {#each earlier as s (s.name)}
+        {#each earlierExercises as s (s.name)}
           <li>
-            {@html inline(s.rule)}
-            <button type="button" class="link" onclick={() => stepper.showGap(s, true)}>
+            {@html renderInlineMarkdown(s.rule)}
+            <button type="button" class="link" onclick={() => pageState.showGap(s, true)}>
               {s.file.replace('raft/', '')}
             </button>
           </li>
@@ -234,80 +254,84 @@
 {/snippet}
 
 {#snippet code()}
-  <Writing {bench} label={passed ? '' : t.check}>
+  <EditorPane {workbench} label={passed ? '' : t.check}>
     {#snippet origin({ file = '', line = 0 })}
-      {@const of = stepAt(path.steps, drafts.files, file, line)}
-      {#if of && (exam || of !== step)}
+      {@const of = findExerciseAt(exerciseSet.steps, drafts.files, file, line)}
+      {#if of && (isExam || of !== exercise)}
         <a class="origin" href="#{of.name}">{t.errorIn(of.number, of.title)}</a>
       {/if}
     {/snippet}
     {#snippet bar()}
-      <select aria-label={m.file} value={bench.shown} onchange={(e) => bench.show(e.currentTarget.value)}>
+      <select
+        aria-label={m.file}
+        value={workbench.activeFile}
+        onchange={(e) => workbench.showFile(e.currentTarget.value)}
+      >
         {#each Object.keys(drafts.files).filter(
-          (f) => f === bench.shown || (!isGiven(f) && f !== LATER),
+          (f) => f === workbench.activeFile || (!isProvidedFile(f) && f !== STUBS_FILE),
         ) as file (file)}
           <option value={file}>{file.replace('raft/', '')}</option>
         {/each}
       </select>
-      {#if !exam && (focused !== step || bench.shown !== step.file)}
-        <button type="button" class="link" onclick={() => stepper.showGap(step, true)}>
+      {#if !isExam && (focusedExercise !== exercise || workbench.activeFile !== exercise.file)}
+        <button type="button" class="link" onclick={() => pageState.showGap(exercise, true)}>
           {t.back(number)}
         </button>
       {/if}
-      <label class="aside"><input type="checkbox" bind:checked={stepper.wholeFile}> {t.whole}</label>
-      <Files
+      <label class="aside"><input type="checkbox" bind:checked={pageState.wholeFile}> {t.whole}</label>
+      <DraftMenu
         {lang}
         {drafts}
-        onchoose={(draft) => stepper.chooseDraft(draft)}
-        onsave={() => stepper.saveZip()}
-        onopen={(zip) => stepper.openZip(zip)}
+        onchoose={(draft) => pageState.chooseDraft(draft)}
+        onsave={() => pageState.saveZip()}
+        onopen={(zip) => pageState.openZip(zip)}
         onfresh={startFresh}
       />
     {/snippet}
     <div role="status" bind:this={result}>
-      {#if drafts.received}
+      {#if drafts.sharedFiles}
         <p class="told">
           {t.received}
-          <button type="button" class="link" onclick={() => stepper.openOwn()}>{t.ownCode}</button>
+          <button type="button" class="link" onclick={() => pageState.openOwnDraft()}>{t.ownCode}</button>
         </p>
       {/if}
-      {#if drafts.unsaved}
+      {#if drafts.storageFailed}
         <p class="told bad">{m.notSaved}</p>
       {/if}
-      {#if stepper.notice}
-        <p class="told">{stepper.notice}</p>
+      {#if pageState.notice}
+        <p class="told">{pageState.notice}</p>
       {/if}
-      {#if checked?.blamed}
-        {@const { blamed } = checked}
-        <Verdict
+      {#if lastCheck?.blamed}
+        {@const { blamed } = lastCheck}
+        <ExerciseVerdict
           {lang}
           {blamed}
-          steps={path.steps}
-          open={exam ? 0 : number}
-          searching={checked.searching ?? false}
-          old={!fresh}
+          exercises={exerciseSet.steps}
+          currentNumber={isExam ? 0 : number}
+          searching={lastCheck.searching ?? false}
+          stale={!checkIsCurrent}
           {suspects}
-          {focused}
-          ongo={(of, line) => stepper.showGap(of, true, line)}
-          onwatch={blamed.cluster && (() => stepper.watch(blamed.cluster!))}
+          focused={focusedExercise}
+          ongo={(of, line) => pageState.showGap(of, true, line)}
+          onwatch={blamed.cluster && (() => pageState.showFailedRun(blamed.cluster!))}
         />
       {:else if passed}
         <div class="card passed">
-          <h2>{drafts.received ? t.receivedPassed : exam ? t.examPassed : t.passed(number)}</h2>
+          <h2>{drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}</h2>
           <p class="onward">
             {@render onward()}
-            {#if !exam && !sceneless && resting?.state !== 'done'}
+            {#if !isExam && !noSuccessScenario && pausedRunner?.state !== 'done'}
               {t.tryIt}
             {/if}
           </p>
-          {#if exam}
-            <Survived {lang} result={checked!.result!} />
+          {#if isExam}
+            <ExamSummary {lang} result={lastCheck!.result!} />
           {/if}
         </div>
-        <Races {lang} check={grading.races} ongo={(file, line) => stepper.showLine(file, line)} />
+        <Races {lang} check={grading.races} ongo={(file, line) => pageState.showLine(file, line)} />
       {/if}
     </div>
-  </Writing>
+  </EditorPane>
 {/snippet}
 
 <style>

@@ -2,19 +2,19 @@
   // A step's text, and its help, which the learner uncovers piece by piece.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { inline } from '../lesson/inlineMarkdown.ts';
-  import { stepMessages } from './messages.ts';
-  import type { Step } from './exercises.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import type { Exercise } from './exercises.ts';
+  import { exerciseMessages } from './messages.ts';
 
-  let { lang, step }: { lang: Lang; step: Step } = $props();
+  let { lang, exercise }: { lang: Lang; exercise: Exercise } = $props();
 
-  const t = $derived(stepMessages(lang));
+  const t = $derived(exerciseMessages(lang));
   const dedent = (code: string): string => code.replace(new RegExp(`^${/^\s*/.exec(code)![0]}`, 'gm'), '');
   const help = $derived(
     [
-      ...step.hints.map((text, i) => ({ name: t.hint(i + 1), text, code: false })),
-      { name: t.pseudocode, text: step.pseudocode, code: true },
-      { name: t.solution, text: step.solution, code: true },
+      ...exercise.hints.map((text, i) => ({ name: t.hint(i + 1), text, code: false })),
+      { name: t.pseudocode, text: exercise.pseudocode, code: true },
+      { name: t.solution, text: exercise.solution, code: true },
     ].filter((h) => h.text),
   );
   let shown = $state(0);
@@ -30,15 +30,15 @@
   }
 </script>
 
-{#each step.task.split(/\n\n+/) as block (block)}
+{#each exercise.task.split(/\n\n+/) as block (block)}
   {#if block.startsWith('- ')}
     <ul>
       {#each block.slice(2).split('\n- ') as item (item)}
-        <li>{@html inline(item)}</li>
+        <li>{@html renderInlineMarkdown(item)}</li>
       {/each}
     </ul>
   {:else}
-    <p>{@html inline(block)}</p>
+    <p>{@html renderInlineMarkdown(block)}</p>
   {/if}
 {/each}
 {#each help.slice(0, shown) as { name, text, code } (name)}
@@ -47,7 +47,7 @@
     {#if code}
       <pre>{dedent(text)}</pre>
     {:else}
-      <p>{@html inline(text)}</p>
+      <p>{@html renderInlineMarkdown(text)}</p>
     {/if}
   </section>
 {/each}
@@ -56,8 +56,8 @@
     <button type="button" class="btn" onclick={more}>{help[shown]!.name}</button>
   {/if}
   <!-- Leaving this page would end the compiler, which takes long to start. -->
-  <a href="../lessons/{step.lesson}/" target="_blank" rel="noopener" title={t.newTab}
-    >{t.explained(Number(step.lesson.slice(0, 2)))} <span aria-hidden="true">↗</span></a
+  <a href="../lessons/{exercise.lesson}/" target="_blank" rel="noopener" title={t.newTab}
+    >{t.explained(Number(exercise.lesson.slice(0, 2)))} <span aria-hidden="true">↗</span></a
   >
 </p>
 

@@ -1,65 +1,76 @@
 <script lang="ts">
   import type { Lang } from '../base/lang.ts';
   // Says why a check has failed, and where.
-  import { inline } from '../lesson/inlineMarkdown.ts';
-  import { plain } from '../player/simplifyMessage.ts';
-  import { stepMessages } from './messages.ts';
-  import type { Step } from './exercises.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import { simplifyMessage } from '../player/simplifyMessage.ts';
   import type { Blame } from './blame.ts';
+  import type { Exercise } from './exercises.ts';
+  import { exerciseMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
     blamed: Blame;
-    steps: Step[];
+    exercises: Exercise[];
     /** The number of the open step, or 0 in an exam. */
-    open: number;
+    currentNumber: number;
     /** The steps to look at after a failed exam, and the one in the editor. */
-    suspects: Step[];
-    focused: Step | undefined;
+    suspects: Exercise[];
+    focused: Exercise | undefined;
     /** The cause may still come. */
     searching: boolean;
     /** The code was edited since. */
-    old: boolean;
+    stale: boolean;
     /** Opens a step's gap, perhaps at a line. */
-    ongo: (step: Step, line?: number) => void;
+    ongo: (step: Exercise, line?: number) => void;
     onwatch: (() => void) | undefined;
   }
-  let { lang, blamed, steps, open, suspects, focused, searching, old, ongo, onwatch }: Props = $props();
+  let { lang, blamed, exercises, currentNumber, suspects, focused, searching, stale, ongo, onwatch }: Props =
+    $props();
 
-  const t = $derived(stepMessages(lang));
-  const { step, kind, failure, lines } = $derived(blamed);
+  const t = $derived(exerciseMessages(lang));
+  const { exercise, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
   /** The checks can't tell a mistake in this step from one in the blamed step. */
-  const other = $derived(kind === 'wrong' ? steps.find((s) => s.number === step?.sameFunction) : undefined);
-  const named = $derived([step, other].filter((s) => s !== undefined));
+  const other = $derived(
+    kind === 'wrong' ? exercises.find((s) => s.number === exercise?.sameFunction) : undefined,
+  );
+  const named = $derived([exercise, other].filter((s) => s !== undefined));
   const head = $derived.by(() => {
-    if (!step && suspects[0]) return t.lookAt(suspects[0].number);
-    if (!step) return searching ? t.searching : t.fails;
-    if (unwritten) return t.unwritten(step.number);
-    if (kind === 'probable') return t.probablyIn(step.number);
-    if (other) return t.mistakeInEither(step.number, other.number);
-    return step.number === open ? t.notYet(step.number) : t.mistakeIn(step.number);
+    if (!exercise && suspects[0]) return t.lookAt(suspects[0].number);
+    if (!exercise) return searching ? t.searching : t.fails;
+    if (unwritten) return t.unwritten(exercise.number);
+    if (kind === 'probable') return t.probablyIn(exercise.number);
+    if (other) return t.mistakeInEither(exercise.number, other.number);
+    return exercise.number === currentNumber ? t.notYet(exercise.number) : t.mistakeIn(exercise.number);
   });
   /** The message is about a prepared state, not about the cluster on the stage. */
   const prepared = $derived(kind === 'wrong' || blamed.shared);
   /** Without a line, the cause may describe code that is right. */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
   /** The lab's hints are about a whole Raft, so only an exam offers them. */
-  const hints = $derived(open === 0 && !prepared && !unwritten ? (failure.hints ?? []) : []);
+  const hints = $derived(currentNumber === 0 && !prepared && !unwritten ? (failure.hints ?? []) : []);
   let hinted = $state(0);
 </script>
 
-<div class="card failed" class:wrong={!unwritten && !old} aria-busy={searching} data-step={step?.number}>
+<div
+  class="card failed"
+  class:wrong={!unwritten && !stale}
+  aria-busy={searching}
+  data-step={exercise?.number}
+>
   <h2>{head}</h2>
   {#if unwritten}
-    <p>{t.writeIt(step!.number)}</p>
+    <p>{t.writeIt(exercise!.number)}</p>
   {:else}
-    <p>{prepared ? t.tried : ''}{plain(failure.message[lang])} {cause ? plain(cause[lang]) : ''}</p>
+    <p>
+      {prepared ? t.tried : ''}{simplifyMessage(failure.message[lang])}
+      {cause ? simplifyMessage(cause[lang]) : ''}
+    </p>
   {/if}
-  {#if lines.length > 0 && !old}
+  {#if lines.length > 0 && !stale}
     <p class="line">
       {#each lines as { line, role } (line)}
-        <button type="button" class="link" onclick={() => ongo(step!, line)}>{t.line(line)}</button>{role
+        <button type="button" class="link" onclick={() => ongo(exercise!, line)}>{t.line(line)}</button>{role
           ? t.role(role[lang])
           : ''}{t.stop}
       {/each}
@@ -75,23 +86,23 @@
       {/each}
     </p>
     {#if focused}
-      <p class="rule"><b>{t.ruleOf(focused.number)}</b>{@html inline(focused.rule)}</p>
+      <p class="rule"><b>{t.ruleOf(focused.number)}</b>{@html renderInlineMarkdown(focused.rule)}</p>
     {/if}
-  {:else if step && !unwritten}
+  {:else if exercise && !unwritten}
     {#each named as s (s.name)}
-      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b>{@html inline(s.rule)}</p>
+      <p class="rule"><b>{other ? t.ruleOf(s.number) : t.rule}</b>{@html renderInlineMarkdown(s.rule)}</p>
     {/each}
-  {:else if !step && !searching}
-    <p class="rule">{open === 0 ? t.unsureInExam : t.unsure}</p>
+  {:else if !exercise && !searching}
+    <p class="rule">{currentNumber === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
   {#each hints.slice(0, hinted) as hint, i (i)}
-    <p class="hint" {@attach (p) => p.scrollIntoView({ block: 'nearest' })}>{plain(hint[lang])}</p>
+    <p class="hint" {@attach (p) => p.scrollIntoView({ block: 'nearest' })}>{simplifyMessage(hint[lang])}</p>
   {/each}
   <p class="links">
     {#if hinted < hints.length}
       <button type="button" class="link" onclick={() => hinted++}>{t.nextHint}</button>
     {/if}
-    {#each named.filter((s) => s.number !== open && !suspects.includes(s)) as s (s.name)}
+    {#each named.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
       <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
     {/each}
     {#if onwatch}

@@ -2,50 +2,55 @@
   // The text of the finale, for the learner who has written the Raft or for a visitor with their link.
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import type { Stop } from '../lesson/curriculum.ts';
-  import type { Performance } from '../livecluster/guidedScenario.svelte.ts';
-  import { gapOf } from './folder.ts';
-  import { toLink } from './link.ts';
-  import { stepMessages } from './messages.ts';
-  import { FINALE } from './scenarios.ts';
-  import type { Path } from './exercises.ts';
+  import type { CourseItem } from '../lesson/curriculum.ts';
+  import type { ScenarioRunner } from '../livecluster/guidedScenario.svelte.ts';
+  import type { ExerciseSet } from './exercises.ts';
+  import { findGap } from './folder.ts';
+  import { encodeFolderLink } from './link.ts';
+  import { exerciseMessages } from './messages.ts';
+  import { FINALE_SCENARIO } from './scenarios.ts';
 
   interface Props {
     lang: Lang;
-    path: Path;
+    exerciseSet: ExerciseSet;
     files: Files;
     /** The number of the draft that has these files. */
     draft: number;
     /** The code is someone else's. */
-    received: boolean;
+    isShared: boolean;
     /** The finale's scene, while it waits at a question or at its end. */
-    resting: Performance | undefined;
+    pausedRunner: ScenarioRunner | undefined;
     /** The exams that the learner has left out. */
-    open: Stop[];
+    openExams: CourseItem[];
     /** The address of the code in the editor. */
-    code: string;
+    codeHref: string;
     onsave: () => void;
     /** The visitor wants to write their own Raft. */
     onown: () => void;
   }
-  let { lang, path, files, draft, received, resting, open, code, onsave, onown }: Props = $props();
+  let { lang, exerciseSet, files, draft, isShared, pausedRunner, openExams, codeHref, onsave, onown }: Props =
+    $props();
 
-  const t = $derived(stepMessages(lang));
-  const lines = $derived(path.steps.flatMap((s) => gapOf(s, files)?.code.match(/\S.*/g) ?? []).length);
-  const questions = FINALE.cues.flatMap((cue) => ('do' in cue && cue.ask ? [cue.ask.say] : []));
+  const t = $derived(exerciseMessages(lang));
+  const lines = $derived(
+    exerciseSet.steps.flatMap((s) => findGap(s, files)?.code.match(/\S.*/g) ?? []).length,
+  );
+  const questions = FINALE_SCENARIO.instructions.flatMap((instruction) =>
+    'do' in instruction && instruction.ask ? [instruction.ask.text] : [],
+  );
   /** A trial is survived when the next question comes. The last one has two questions. */
   let survived = $state(0);
   $effect(() => {
-    if (resting?.state === 'done') survived = t.trials.length;
-    else if (resting?.question)
-      survived = Math.min(questions.indexOf(resting.question.say), t.trials.length - 1);
+    if (pausedRunner?.state === 'done') survived = t.trials.length;
+    else if (pausedRunner?.pendingPrompt)
+      survived = Math.min(questions.indexOf(pausedRunner.pendingPrompt.text), t.trials.length - 1);
   });
   const over = $derived(survived === t.trials.length);
   let link = $state('');
   let told = $state('');
 
   async function share(): Promise<void> {
-    const fragment = await toLink(path.skeleton, files);
+    const fragment = await encodeFolderLink(exerciseSet.skeleton, files);
     if (!fragment) {
       told = t.tooLong;
       return;
@@ -60,9 +65,9 @@
 </script>
 
 <header>
-  <p class="kind">{received ? t.fromLink : t.finale}</p>
-  <h2>{received ? t.theirRaft : t.built}</h2>
-  <p>{received ? t.whatRaftIs : t.underFire(lines)}</p>
+  <p class="kind">{isShared ? t.fromLink : t.finale}</p>
+  <h2>{isShared ? t.theirRaft : t.built}</h2>
+  <p>{isShared ? t.whatRaftIs : t.underFire(lines)}</p>
 </header>
 <ol class="trials">
   {#each t.trials as trial, i (trial)}
@@ -73,10 +78,10 @@
   {/each}
 </ol>
 <p class="row">
-  {#if !received}
+  {#if !isShared}
     <button type="button" class="btn" class:now={over && !told} onclick={share}>{t.share}</button>
   {/if}
-  <a href={code}>{t.readCode}</a>
+  <a href={codeHref}>{t.readCode}</a>
   <button type="button" class="link" onclick={onsave}>{t.download}</button>
 </p>
 <p role="status">
@@ -86,9 +91,9 @@
   {told}
 </p>
 <div class="card">
-  {#if received}
+  {#if isShared}
     <h3>{t.yourTurn}</h3>
-    <p>{t.invitation(path.steps.length)}</p>
+    <p>{t.invitation(exerciseSet.steps.length)}</p>
     <p class="row">
       <button type="button" class="btn" class:now={over} onclick={onown}>{t.writeOwn}</button>
       <a href="../">{t.learnFirst}</a>
@@ -101,7 +106,7 @@
     </p>
   {/if}
 </div>
-{#each received ? [] : open as exam (exam.name)}
+{#each isShared ? [] : openExams as exam (exam.name)}
   <p>{t.openExam}<a href="#{exam.name}">{exam.title}</a></p>
 {/each}
 

@@ -1,11 +1,11 @@
 // Asks Go which step has the mistake, and puts the answer into words. The rules are in internal/blame.
 import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
-import { plain } from '../player/simplifyMessage.ts';
-import { stepMessages } from './messages.ts';
-import type { Path, Step } from './exercises.ts';
+import { simplifyMessage } from '../player/simplifyMessage.ts';
+import type { Exercise, ExerciseSet } from './exercises.ts';
+import { exerciseMessages } from './messages.ts';
 
 /** A run that has failed, with its number among the runs of a check. */
-export interface Failed {
+export interface FailedRun {
   index: number;
   test: string;
   failure: Failure;
@@ -15,9 +15,9 @@ export interface Blame {
   /** Its message is the verdict. */
   failure: Failure;
   /** The first failure of a whole cluster. Only that can be watched, and can have a cause. */
-  cluster: Failed | undefined;
+  cluster: FailedRun | undefined;
   /** Missing if we aren't sure. */
-  step?: Step;
+  exercise?: Exercise;
   kind: BlameAnswer['kind'];
   /** The failure is from a step's own check, but another step shares its function. */
   shared?: true;
@@ -26,12 +26,12 @@ export interface Blame {
 }
 
 /** A check that has failed. */
-export interface Check {
+export interface FailedCheck {
   files: Files;
   /** All steps, of which the first `upTo` were checked. */
-  steps: Step[];
+  steps: Exercise[];
   upTo: number;
-  failed: Failed[];
+  failed: FailedRun[];
   /** The failure of `Blame.cluster`, once the search for its cause has ended. */
   explained?: Failure;
 }
@@ -39,7 +39,7 @@ export interface Check {
 /** Leaves out the events and hints, which are long and name no step. */
 const clues = ({ message, code, cause }: Failure) => ({ message, code, cause });
 
-export function questionOf({ failed, explained, ...rest }: Check): BlameQuestion {
+export function toBlameQuestion({ failed, explained, ...rest }: FailedCheck): BlameQuestion {
   return {
     ...rest,
     failed: failed.map(({ test, failure }) => {
@@ -50,26 +50,26 @@ export function questionOf({ failed, explained, ...rest }: Check): BlameQuestion
   };
 }
 
-export function blameOf({ steps, failed, explained }: Check, answer: BlameAnswer): Blame {
+export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answer: BlameAnswer): Blame {
   const { kind, lines, shared } = answer;
   const step = steps[answer.step - 1];
   const failure = answer.byCause ? explained! : failed[answer.shown]!.failure;
-  const blamed = { failure, cluster: failed[answer.cluster], kind, lines, ...(step && { step }) };
+  const blamed = { failure, cluster: failed[answer.cluster], kind, lines, ...(step && { exercise: step }) };
   if (!shared) return blamed;
   const message = {
-    en: stepMessages('en').checkBoth(plain(failure.message.en), ...shared),
-    zh: stepMessages('zh').checkBoth(plain(failure.message.zh), ...shared),
+    en: exerciseMessages('en').checkBoth(simplifyMessage(failure.message.en), ...shared),
+    zh: exerciseMessages('zh').checkBoth(simplifyMessage(failure.message.zh), ...shared),
   };
   return { ...blamed, failure: { ...failure, message }, shared: true };
 }
 
 /** Returns the steps to look at after a failed exam, the likeliest first. A step's own check leaves no doubt. */
-export function suspectsOf(
-  { steps, suspects }: Path,
+export function findSuspects(
+  { steps, suspects }: ExerciseSet,
   upTo: number,
-  { step, kind, shared, failure }: Blame,
-): Step[] {
+  { exercise, kind, shared, failure }: Blame,
+): Exercise[] {
   if (kind !== 'probable' || shared) return [];
   const related = (suspects[failure.property] ?? []).filter((n) => n <= upTo);
-  return [...new Set(step ? [step.number, ...related] : related)].map((n) => steps[n - 1]!);
+  return [...new Set(exercise ? [exercise.number, ...related] : related)].map((n) => steps[n - 1]!);
 }

@@ -1,7 +1,7 @@
 // The steps, as cmd/grade/internal/steps/sitedata prints them.
 import type { Files } from '../grader/api.ts';
 
-export interface Step {
+export interface Exercise {
   number: number;
   name: string;
   lesson: string;
@@ -36,8 +36,8 @@ interface Piece {
   needed: number;
 }
 
-export interface Path {
-  steps: Step[];
+export interface ExerciseSet {
+  steps: Exercise[];
   pieces: Piece[];
   /** The folder without the program. */
   skeleton: Files;
@@ -46,7 +46,7 @@ export interface Path {
 }
 
 /** A step's own check calls its function on prepared states, so no other function can break it. */
-export const isOwn = (test: string): boolean => test.startsWith('own/');
+export const isUnitTest = (test: string): boolean => test.startsWith('own/');
 
-export const LAB = 'raft-steps';
-export const STEP_FILE = 'raft-step.txt';
+export const EXERCISE_LAB = 'raft-steps';
+export const CURRENT_EXERCISE_FILE = 'raft-step.txt';

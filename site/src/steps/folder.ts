@@ -1,16 +1,16 @@
 // A learner's folder grows with the steps. cmd/grade/internal/steps/folder.go does the same in the terminal.
 import type { Files } from '../grader/api.ts';
-import type { Path, Step } from './exercises.ts';
+import type { Exercise, ExerciseSet } from './exercises.ts';
 
 /** Has the parts of later steps that the program needs to compile. The last step removes it. */
-export const LATER = 'raft/later.go';
+export const STUBS_FILE = 'raft/later.go';
 
 const declared = (code: string): string[] =>
   [...code.matchAll(/^[ \t]*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
 
-/** Adds the code that the steps up to a number bring. Except in LATER, it only appends. */
-export function grown(path: Path, old: Files, number: number): Files {
-  const { [LATER]: before, ...files } = old;
+/** Adds the code that the steps up to a number bring. Except in STUBS_FILE, it only appends. */
+export function addCodeUpTo(path: ExerciseSet, old: Files, number: number): Files {
+  const { [STUBS_FILE]: before, ...files } = old;
   if (before === undefined) return old;
   const n = Math.max(number, Number(/^.* steps after (\d+)/.exec(before)?.[1] ?? 0));
   const names = Object.keys(files).flatMap((f) => (/^raft\/[^/]+\.go$/.test(f) ? declared(files[f]!) : []));
@@ -25,13 +25,13 @@ export function grown(path: Path, old: Files, number: number): Files {
     .map((pkg) => `\nimport "${pkg}"\n`)
     .join('');
   if (n < path.steps.length)
-    files[LATER] =
+    files[STUBS_FILE] =
       `// Code generated for the steps after ${n}. DO NOT EDIT.\n\npackage raft\n${imports}${later}`;
   return files;
 }
 
 /** Where the code in a step's gap starts and ends. One pattern for both marks would take quadratic time. */
-function span({ number }: Step, text: string): { from: number; to: number } | undefined {
+function span({ number }: Exercise, text: string): { from: number; to: number } | undefined {
   const mark = new RegExp(`// STEP ${number}:[^\n]*\n?`).exec(text);
   if (!mark) return undefined;
   const from = mark.index + mark[0].length;
@@ -42,8 +42,8 @@ function span({ number }: Step, text: string): { from: number; to: number } | un
 }
 
 /** A folder in which the first steps are solved, and the next one is open. */
-export function solvedFolder(path: Path, solved: number): Files {
-  const files = grown(path, { ...path.skeleton, [LATER]: '' }, solved + 1);
+export function solvedFolder(path: ExerciseSet, solved: number): Files {
+  const files = addCodeUpTo(path, { ...path.skeleton, [STUBS_FILE]: '' }, solved + 1);
   for (const s of path.steps.slice(0, solved)) {
     const text = files[s.file]!;
     const { from, to } = span(s, text)!;
@@ -53,7 +53,10 @@ export function solvedFolder(path: Path, solved: number): Files {
 }
 
 /** The code in a step's gap, and the lines of its marks, unless the learner has removed one. */
-export function gapOf(step: Step, files: Files): { code: string; first: number; last: number } | undefined {
+export function findGap(
+  step: Exercise,
+  files: Files,
+): { code: string; first: number; last: number } | undefined {
   const text = files[step.file] ?? '';
   const gap = span(step, text);
   if (!gap) return undefined;
@@ -63,16 +66,16 @@ export function gapOf(step: Step, files: Files): { code: string; first: number; 
 }
 
 /** Whether a step's gap is empty, or still as the learner has found it. */
-export function untouched(step: Step, files: Files): boolean {
-  const code = gapOf(step, files)?.code.trim();
+export function isUntouched(step: Exercise, files: Files): boolean {
+  const code = findGap(step, files)?.code.trim();
   return code === '' || code === step.given.trim();
 }
 
 /** Gives each empty gap of the steps a line to type in. */
-export function withRoom(steps: Step[], old: Files): Files {
+export function padEmptyGaps(steps: Exercise[], old: Files): Files {
   const files = { ...old };
   for (const s of steps)
-    if (gapOf(s, files)?.code === '')
+    if (findGap(s, files)?.code === '')
       files[s.file] = files[s.file]!.replace(new RegExp(`^([ \\t]*)// END ${s.number}\\b`, 'm'), '$1\n$&');
   return files;
 }
@@ -81,13 +84,18 @@ export function withRoom(steps: Step[], old: Files): Files {
  * Returns the step whose code has probably caused an error in a line. An error such as "missing return" is
  * outside the gap, so the nearest edited gap in the same function counts too.
  */
-export function stepAt(steps: Step[], files: Files, file: string, line: number): Step | undefined {
+export function findExerciseAt(
+  steps: Exercise[],
+  files: Files,
+  file: string,
+  line: number,
+): Exercise | undefined {
   const lines = (files[file] ?? '').split('\n');
   const declarationOf = (n: number): number =>
     lines.slice(0, n).findLastIndex((l) => /^(func|type) /.test(l));
 
   const candidates = steps.flatMap((step) => {
-    const gap = step.file === file ? gapOf(step, files) : undefined;
+    const gap = step.file === file ? findGap(step, files) : undefined;
     if (!gap || gap.code.trim() === step.given.trim()) return [];
     if (declarationOf(gap.first) !== declarationOf(line)) return [];
     return [{ step, distance: Math.max(0, gap.first - line, line - gap.last) }];

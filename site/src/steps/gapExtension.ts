@@ -4,8 +4,8 @@ import { isolateHistory } from '@codemirror/commands';
 import { EditorState, type Extension, type Range, type Text, type Transaction } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, keymap, WidgetType } from '@codemirror/view';
 
-export interface Focus {
-  step: number;
+export interface GapOptions {
+  exerciseNumber: number;
   /** Other functions are hidden, and only gaps can be edited. */
   folded: boolean;
   /** The text for a number of hidden lines. */
@@ -62,10 +62,10 @@ class Fold extends WidgetType {
   }
 }
 
-function decorate({ doc, selection }: EditorState, focus: Focus): DecorationSet {
+function decorate({ doc, selection }: EditorState, focus: GapOptions): DecorationSet {
   const all: Range<Decoration>[] = [];
   const gaps = gapsOf(doc);
-  const gap = gaps.get(focus.step);
+  const gap = gaps.get(focus.exerciseNumber);
   const style = (n: number, name: string) =>
     all.push(Decoration.line({ class: name }).range(doc.line(n).from));
   for (const { first, last } of gaps.values()) for (const n of [first, last]) style(n, 'cm-mark');
@@ -91,7 +91,7 @@ function decorate({ doc, selection }: EditorState, focus: Focus): DecorationSet 
   }
   // The empty gap of a later step would look like a second place to write in.
   for (const [step, { first, last }] of gaps) {
-    const later = step > focus.step && open.some((d) => d.first < first && last < d.last);
+    const later = step > focus.exerciseNumber && open.some((d) => d.first < first && last < d.last);
     if (!later || first === inside?.first) continue;
     if (doc.sliceString(doc.line(first).to, doc.line(last).from).trim()) continue;
     const end = doc.line(last + 1).text === '' && cursor !== last + 1 ? last + 1 : last;
@@ -106,12 +106,12 @@ const inner = (doc: Text, { first, last }: Lines) => ({
   to: doc.line(last).from - 1,
 });
 
-function allowed(tr: Transaction, { step, folded }: Focus): boolean {
+function allowed(tr: Transaction, { exerciseNumber, folded }: GapOptions): boolean {
   // The page's own changes are formatting and fixes. A completion may add an import.
   if (!tr.docChanged || tr.annotation(isolateHistory) || tr.isUserEvent('input.complete')) return true;
   const { doc } = tr.startState;
   const gaps = gapsOf(doc);
-  if (!folded || !gaps.has(step)) {
+  if (!folded || !gaps.has(exerciseNumber)) {
     const kept = gapsOf(tr.newDoc);
     return [...gaps.keys()].every((n) => kept.has(n));
   }
@@ -145,9 +145,9 @@ const look = EditorView.theme({
   },
 });
 
-export function focusOn(focus: Focus): Extension {
+export function gapExtension(focus: GapOptions): Extension {
   const selectGap = (view: EditorView): boolean => {
-    const gap = focus.folded && gapsOf(view.state.doc).get(focus.step);
+    const gap = focus.folded && gapsOf(view.state.doc).get(focus.exerciseNumber);
     if (!gap) return false;
     const { from, to } = inner(view.state.doc, gap);
     view.dispatch({ selection: { anchor: from, head: to } });

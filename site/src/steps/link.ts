@@ -1,7 +1,7 @@
 // A folder as a link. The link carries the files that differ from the skeleton.
 import { decodeCodeLink, encodeCodeLink } from '../cluster/share.ts';
 import type { Files } from '../grader/api.ts';
-import { accept, FolderError } from '../workbench/folder.ts';
+import { FolderError, validateFolder } from '../workbench/folder.ts';
 
 /** The most code that a link may carry. A finished Raft has about 17 KB in 650 lines. */
 export const LINK_LIMIT = { kb: 200, lines: 5000 };
@@ -12,17 +12,17 @@ function fits(files: Files): boolean {
 }
 
 /** Returns the fragment for a folder, or null if the folder doesn't fit into a link. */
-export async function toLink(skeleton: Files, folder: Files): Promise<string | null> {
+export async function encodeFolderLink(skeleton: Files, folder: Files): Promise<string | null> {
   const files = Object.fromEntries(Object.entries(folder).filter(([name, text]) => skeleton[name] !== text));
   return fits(files) ? encodeCodeLink(files) : null;
 }
 
 /** Returns the folder in a fragment, or null if it carries no code. Throws if it is damaged or too large. */
-export async function fromLink(skeleton: Files, fragment: string): Promise<Files | null> {
+export async function decodeFolderLink(skeleton: Files, fragment: string): Promise<Files | null> {
   const files = await decodeCodeLink(fragment);
   if (!files) return null;
   // The editor would convert the line ends, and that would count as the learner's edit.
   for (const [name, text] of Object.entries(files)) files[name] = text.replace(/\r\n?/g, '\n');
   if (!fits(files)) throw new FolderError('too-large');
-  return accept({ ...skeleton, ...files });
+  return validateFolder({ ...skeleton, ...files });
 }

@@ -2,21 +2,21 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Lang } from '../base/lang.ts';
-import type { Path } from './exercises.ts';
+import type { ExerciseSet } from './exercises.ts';
 
 const PROGRAM = 'github.com/raftlab/raftlab/cmd/grade/internal/steps/sitedata';
 
 /** Many pages need the steps, so the program runs once for each set of arguments. */
 const outputs = new Map<string, Promise<{ stdout: string }>>();
 
-export async function loadPath(
+export async function loadExercises(
   lang: Lang,
   solutions = process.env['SITE_SOLUTIONS'] !== 'no',
-): Promise<Path> {
+): Promise<ExerciseSet> {
   const args = ['run', PROGRAM, `-lang=${lang}`, `-solutions=${solutions}`];
   const key = args.join(' ');
   const env = { ...process.env, GOTOOLCHAIN: 'local' };
   const output = outputs.get(key) ?? promisify(execFile)('go', args, { env });
   outputs.set(key, output);
-  return JSON.parse((await output).stdout) as Path;
+  return JSON.parse((await output).stdout) as ExerciseSet;
 }

@@ -226,4 +226,4 @@ const zh: typeof en = {
   ownCode: '回到自己的代码',
 };
 
-export const stepMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
+export const exerciseMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);

@@ -3,24 +3,43 @@
 import { tick } from 'svelte';
 import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
-import { persist } from '../base/persist.ts';
+import { requestPersistentStorage } from '../base/persist.ts';
 import type { Edit, Files, Result } from '../grader/api.ts';
+import {
+  type CourseItem,
+  finishedItems,
+  idsForPassedItems,
+  nextItem,
+  passedInLabId,
+} from '../lesson/curriculum.ts';
 import { ProgressStore } from '../lesson/progress.ts';
-import { finished, inLab, nextOf, type Stop, stopsPassed } from '../lesson/curriculum.ts';
-import type { Script } from '../livecluster/controller.svelte.ts';
+import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
-import { gapOf, grown, LATER, solvedFolder, untouched, withRoom } from './folder.ts';
-import { fromLink, LINK_LIMIT } from './link.ts';
-import { stepMessages } from './messages.ts';
+import {
+  type Blame,
+  type FailedCheck,
+  type FailedRun,
+  findSuspects,
+  fromBlameAnswer,
+  toBlameQuestion,
+} from './blame.ts';
+import {
+  CURRENT_EXERCISE_FILE,
+  EXERCISE_LAB,
+  type Exercise,
+  type ExerciseSet,
+  isUnitTest,
+} from './exercises.ts';
+import { addCodeUpTo, findGap, isUntouched, padEmptyGaps, STUBS_FILE, solvedFolder } from './folder.ts';
+import { decodeFolderLink, LINK_LIMIT } from './link.ts';
+import { exerciseMessages } from './messages.ts';
 import { recordingUrl } from './recordings.ts';
-import { EXAMS, FINALE, IDLE, STEPS } from './scenarios.ts';
-import { isOwn, LAB, type Path, STEP_FILE, type Step } from './exercises.ts';
-import { type Blame, blameOf, type Check, type Failed, questionOf, suspectsOf } from './blame.ts';
+import { EXAM_SCENARIOS, EXERCISE_SCENARIOS, FINALE_SCENARIO, IDLE_SCENARIO } from './scenarios.ts';
 
-/** The parts of the page that a Stepper brings into view. */
+/** The parts of the page that a ExercisePageState brings into view. */
 export interface Layout {
   showPane(pane: 'text' | 'cluster'): void;
   showResult(): void;
@@ -35,180 +54,191 @@ interface Checked {
   result?: Result;
 }
 
-export class Stepper {
+export class ExercisePageState {
   readonly drafts: Drafts;
-  readonly bench: Workbench;
+  readonly workbench: Workbench;
   /** The steps and exams, in order. */
-  readonly stops: Stop[];
-  readonly last: Stop;
+  readonly items: CourseItem[];
+  readonly lastItem: CourseItem;
 
   /** The open step or exam. */
-  stop: Stop;
+  item: CourseItem;
   /** The finale has the page. Behind it, the last exam is open. */
-  finale = $state(false);
+  showingFinale = $state(false);
   /** The step whose gap the editor shows. After a failed check, it may be an earlier one. */
-  focused = $state.raw<Step>();
+  focusedExercise = $state.raw<Exercise>();
   /** The editor shows the whole file, and not only the function with the gap. */
   wholeFile = $state(false);
   /** A message below the editor, or ''. */
   notice = $state('');
   /** The scene that the cluster plays. */
-  script = $state.raw<Script>();
+  scenarioRequest = $state.raw<ScenarioRequest>();
   /** The last check of the open stop. */
-  checked = $state.raw<Checked>();
+  lastCheck = $state.raw<Checked>();
 
   private readonly lang: Lang;
-  private readonly t: ReturnType<typeof stepMessages>;
-  private readonly path: Path;
+  private readonly t: ReturnType<typeof exerciseMessages>;
+  private readonly exerciseSet: ExerciseSet;
   /** All stops, including the lessons. */
-  private readonly route: Stop[];
+  private readonly curriculum: CourseItem[];
   private readonly layout: Layout;
   private readonly progress = new ProgressStore(() => localStorage);
   private done = $state.raw(this.progress.all.done);
 
-  constructor(lang: Lang, path: Path, route: Stop[], layout: Layout) {
+  constructor(lang: Lang, path: ExerciseSet, route: CourseItem[], layout: Layout) {
     this.lang = lang;
-    this.t = stepMessages(lang);
-    this.path = path;
-    this.route = route;
+    this.t = exerciseMessages(lang);
+    this.exerciseSet = path;
+    this.curriculum = route;
     this.layout = layout;
 
-    this.stops = route.filter((s) => s.step);
-    this.last = this.stops.at(-1)!;
-    this.stop = $state.raw(this.stops[0]!);
+    this.items = route.filter((s) => s.exerciseNumber);
+    this.lastItem = this.items.at(-1)!;
+    this.item = $state.raw(this.items[0]!);
 
     this.drafts = new Drafts(solvedFolder(path, 0));
-    this.bench = new Workbench({
+    this.workbench = new Workbench({
       lang,
-      source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: LAB, raft: '' }),
+      source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
       write: (file, text) => this.write(file, text),
       run: () => void this.check(),
-      tell: (text) => (this.notice = text),
+      showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
-      change: (edits) => this.change(edits),
-      staged: true,
+      applyEdits: (edits) => this.change(edits),
+      hasLiveCluster: true,
     });
   }
 
   // The open stop
 
-  readonly exam = $derived.by(() => this.stop.kind === 'exam');
+  readonly isExam = $derived.by(() => this.item.kind === 'exam');
   /** The open step, or the last one before the open exam. */
-  readonly step = $derived.by(() => this.stepOf(this.stop));
+  readonly exercise = $derived.by(() => this.stepOf(this.item));
   /** The steps whose code the open stop builds on. */
-  readonly earlier = $derived.by(() => (this.exam ? this.soFar : this.soFar.slice(0, -1)));
+  readonly earlierExercises = $derived.by(() => (this.isExam ? this.soFar : this.soFar.slice(0, -1)));
   /** The first earlier step that isn't written. */
-  readonly skipped = $derived.by(() =>
-    this.earlier.find((s) => untouched(s, this.drafts.files) && !this.done.has(`steps/${s.name}`)),
+  readonly firstSkipped = $derived.by(() =>
+    this.earlierExercises.find((s) => isUntouched(s, this.drafts.files) && !this.done.has(`steps/${s.name}`)),
   );
-  private readonly soFar = $derived.by(() => this.path.steps.slice(0, this.step.number));
+  private readonly soFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
 
   /** Where a passed stop leads. That is a lesson only for a learner who reads them. */
-  readonly next = $derived.by(() => {
-    const { route, stops, stop } = this;
-    if (stop === this.last) return { label: this.t.finale, href: '#finale' };
+  readonly nextLink = $derived.by(() => {
+    const { curriculum, items, item } = this;
+    if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
 
-    const following = route[route.indexOf(stop) + 1];
-    if (following?.kind === 'lesson' && nextOf(route, this.done, stop) === following) return following;
+    const following = curriculum[curriculum.indexOf(item) + 1];
+    if (following?.kind === 'lesson' && nextItem(curriculum, this.done, item) === following) return following;
 
-    const { label, name } = stops[stops.indexOf(stop) + 1]!;
+    const { label, name } = items[items.indexOf(item) + 1]!;
     return { label, href: `#${name}` };
   });
 
   /** The lab's parts that an exam runs. The last exam also runs those of the exams that were left out. */
   readonly parts = $derived.by(() => {
-    const exams = this.stop === this.last ? [...this.openExams, this.stop] : [this.stop];
+    const exams = this.item === this.lastItem ? [...this.openExams, this.item] : [this.item];
     return [...new Set(exams)].flatMap((s) => this.stepOf(s).exam);
   });
 
-  private stepOf(stop: Stop): Step {
-    return this.path.steps[stop.step! - 1]!;
+  private stepOf(stop: CourseItem): Exercise {
+    return this.exerciseSet.steps[stop.exerciseNumber! - 1]!;
   }
 
   // Progress
 
-  private readonly finishedStops = $derived.by(() => finished(this.route, this.done));
-  readonly openExams = $derived.by(() => this.stops.filter((s) => s.kind === 'exam' && !this.isDone(s)));
+  private readonly finishedStops = $derived.by(() => finishedItems(this.curriculum, this.done));
+  readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
   readonly hasFinale = $derived.by(
-    () => this.drafts.received !== undefined || this.stops.slice(-2).every((s) => this.isDone(s)),
+    () => this.drafts.sharedFiles !== undefined || this.items.slice(-2).every((s) => this.isDone(s)),
   );
 
-  isDone(stop: Stop): boolean {
+  isDone(stop: CourseItem): boolean {
     return this.finishedStops.has(stop);
   }
 
   /** Stores that a stop has passed. Its check has covered the steps before it, too. */
-  private savePass(stop: Stop): void {
-    const { stops, progress } = this;
-    const upTo = stops.slice(0, stops.indexOf(stop) + 1);
-    const covered = upTo.filter((s) => s.kind === 'step' || s === stop || stop === this.last);
+  private savePass(stop: CourseItem): void {
+    const { items, progress } = this;
+    const upTo = items.slice(0, items.indexOf(stop) + 1);
+    const covered = upTo.filter((s) => s.kind === 'step' || s === stop || stop === this.lastItem);
 
     progress.load();
-    progress.add(stopsPassed(covered, stops, progress.all.done));
+    progress.add(idsForPassedItems(covered, items, progress.all.done));
     this.done = progress.all.done;
-    persist();
+    requestPersistentStorage();
   }
 
   /** Older progress doesn't say whether a part was passed in the lab or in an exam, but an exam needs the code. */
-  noteLabParts(): void {
-    const written = (s: Step): boolean =>
-      this.drafts.all.some((files) => gapOf(s, files) && !untouched(s, files));
-    if (!this.path.steps.some(written)) return; // the progress may come from another browser
+  migrateLabProgress(): void {
+    const written = (s: Exercise): boolean =>
+      this.drafts.all.some((files) => findGap(s, files) && !isUntouched(s, files));
+    if (!this.exerciseSet.steps.some(written)) return; // the progress may come from another browser
 
-    const ids = this.stops
+    const ids = this.items
       .filter((s) => s.kind === 'exam' && !written(this.stepOf(s)))
-      .flatMap((s) => s.ids.filter((id) => this.done.has(id) && !this.done.has(inLab(id))));
+      .flatMap((s) => s.ids.filter((id) => this.done.has(id) && !this.done.has(passedInLabId(id))));
     if (ids.length === 0) return;
 
-    this.progress.add(new Set(ids.map(inLab)));
+    this.progress.add(new Set(ids.map(passedInLabId)));
     this.done = this.progress.all.done;
   }
 
   // The cluster
 
-  private readonly problem = $derived.by(() => (this.exam ? IDLE : STEPS[this.stop.name]!.problem));
+  private readonly problem = $derived.by(() =>
+    this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
+  );
   readonly preview = $derived.by(() =>
-    this.exam ? undefined : { scene: this.problem, url: recordingUrl(this.stop.name) },
+    this.isExam ? undefined : { scenario: this.problem, url: recordingUrl(this.item.name) },
   );
   /** The scene that follows a pass. The last exam has none. */
   private readonly reward = $derived.by(() =>
-    this.exam ? EXAMS[this.stop.name] : STEPS[this.stop.name]!.repaired,
+    this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
   );
 
   /** The scene in which the learner acts, once it is on the stage. */
-  readonly acting = $derived.by(() => {
-    const performance = this.bench.director?.show?.performance;
-    return performance?.asks && performance.scene === this.script?.scene ? performance : undefined;
+  readonly interactiveRunner = $derived.by(() => {
+    const runner = this.workbench.controller?.activeRun?.runner;
+    return runner?.interactive && runner.scenario === this.scenarioRequest?.scenario ? runner : undefined;
   });
 
   /** That scene, while it waits at a question or at its end. */
-  readonly resting = $derived.by(() => {
-    const { acting } = this;
-    if (acting?.state !== 'asking' && acting?.state !== 'done') return undefined;
+  readonly pausedRunner = $derived.by(() => {
+    const { interactiveRunner } = this;
+    if (interactiveRunner?.state !== 'asking' && interactiveRunner?.state !== 'done') return undefined;
 
-    const { busy, time } = this.bench.director!;
-    return !busy && time >= acting.stop ? acting : undefined;
+    const { pendingChanges, time } = this.workbench.controller!;
+    return !pendingChanges && time >= interactiveRunner.pauseTime ? interactiveRunner : undefined;
   });
 
   /** There is no scene to follow a pass, or it won't reach its end. */
-  readonly sceneless = $derived.by(() => {
-    const state = this.acting?.state;
-    return !this.reward || state === 'missed' || state === 'left' || Boolean(this.bench.director?.error);
+  readonly noSuccessScenario = $derived.by(() => {
+    const state = this.interactiveRunner?.state;
+    return (
+      !this.reward || state === 'missed' || state === 'left' || Boolean(this.workbench.controller?.error)
+    );
   });
 
   /** The scene that follows a pass has something left for the learner to do. */
-  readonly hasQuestions = $derived.by(
-    () => !this.sceneless && this.resting?.state !== 'done' && this.reward!.cues.some((cue) => 'ask' in cue),
+  readonly hasPendingPrompts = $derived.by(
+    () =>
+      !this.noSuccessScenario &&
+      this.pausedRunner?.state !== 'done' &&
+      this.reward!.instructions.some((instruction) => 'ask' in instruction),
   );
 
   playFinale(): void {
-    this.script = { scene: FINALE, asks: true };
+    this.scenarioRequest = { scenario: FINALE_SCENARIO, interactive: true };
   }
 
   /** Puts a failed run of the last check on the stage. */
-  watch({ index, test }: Failed): void {
-    const verdict = this.bench.grading.verdict!;
-    void this.bench.director?.watch(verdict, { name: test, index, outcome: verdict.outcomes[index]! });
+  showFailedRun({ index, test }: FailedRun): void {
+    const verdict = this.workbench.grading.verdict!;
+    void this.workbench.controller?.showTest(verdict, {
+      name: test,
+      index,
+      outcome: verdict.outcomes[index]!,
+    });
     this.layout.showPane('cluster');
   }
 
@@ -217,13 +247,13 @@ export class Stepper {
   private write(file: string, text: string): void {
     if (text === this.drafts.files[file]) return;
 
-    if (file === LATER) {
+    if (file === STUBS_FILE) {
       this.notice = this.t.later;
-      queueMicrotask(() => this.bench.show(file));
+      queueMicrotask(() => this.workbench.showFile(file));
       return;
     }
 
-    this.notice = this.drafts.received ? this.t.added : '';
+    this.notice = this.drafts.sharedFiles ? this.t.added : '';
     this.drafts.write(file, text);
   }
 
@@ -231,15 +261,15 @@ export class Stepper {
     const file = edits[0]?.file;
     if (!file) return;
 
-    this.bench.show(file);
-    this.bench.editor.change(edits.filter((e) => e.file === file));
+    this.workbench.showFile(file);
+    this.workbench.editor.applyEdits(edits.filter((e) => e.file === file));
   }
 
   private goTo(file: string, line: number, focus: boolean): void {
     if (!(file in this.drafts.files)) return;
 
-    this.bench.show(file);
-    this.bench.editor.go(line, focus);
+    this.workbench.showFile(file);
+    this.workbench.editor.goToLine(line, focus);
   }
 
   /** Shows a line that may be outside the gap. */
@@ -249,70 +279,73 @@ export class Stepper {
     this.goTo(file, line, true);
   }
 
-  showGap(step: Step, focus = false, line?: number): void {
-    const gap = gapOf(step, this.drafts.files);
+  showGap(step: Exercise, focus = false, line?: number): void {
+    const gap = findGap(step, this.drafts.files);
     if (!gap) this.notice = this.t.noMarks(step.number, step.file);
 
-    this.focused = step;
-    this.bench.show(step.file);
-    this.bench.editor.go(line ?? (gap ? gap.last - 1 : 1), focus, 'end');
+    this.focusedExercise = step;
+    this.workbench.showFile(step.file);
+    this.workbench.editor.goToLine(line ?? (gap ? gap.last - 1 : 1), focus, 'end');
   }
 
   // Navigation
 
   /** Opens the stop or the shared code that the address names. */
-  async openAddress(): Promise<void> {
+  async openFromUrl(): Promise<void> {
     const hash = location.hash.slice(1);
     this.openNamed(hash);
 
     try {
-      const files = await fromLink(this.path.skeleton, hash);
+      const files = await decodeFolderLink(this.exerciseSet.skeleton, hash);
       if (!files) return;
-      this.drafts.received = files;
+      this.drafts.sharedFiles = files;
       this.openFinale(hash);
     } catch (e) {
-      this.open(this.stop);
-      const tooLarge = e instanceof FolderError && e.trouble === 'too-large';
+      this.open(this.item);
+      const tooLarge = e instanceof FolderError && e.code === 'too-large';
       this.notice = tooLarge ? this.t.largeLink(LINK_LIMIT) : this.t.badLink;
     }
   }
 
   /** Opens the stop of that name, or else the one after the last that is done. */
   openNamed(name: string): void {
-    const stop = this.stops.find((s) => s.name === name) ?? nextOf(this.stops, this.done);
+    const stop = this.items.find((s) => s.name === name) ?? nextItem(this.items, this.done);
     if (stop && name !== 'finale') this.open(stop);
     else this.openFinale();
   }
 
-  private open(stop: Stop): void {
-    this.stop = stop;
+  private open(stop: CourseItem): void {
+    this.item = stop;
     this.notice = '';
-    this.checked = undefined;
+    this.lastCheck = undefined;
     this.wholeFile = false;
-    this.finale = false;
+    this.showingFinale = false;
     history.replaceState(null, '', `#${stop.name}`);
 
-    const { bench, drafts, step, reward } = this;
+    const { workbench, drafts, exercise, reward } = this;
     this.readDraft();
-    bench.point(undefined, false);
-    this.showGap(step);
+    workbench.highlight(undefined, false);
+    this.showGap(exercise);
 
-    const repaired = (this.isDone(stop) || drafts.received) && !untouched(step, drafts.files);
-    this.script = repaired && reward ? { scene: reward, asks: true } : { scene: this.problem, asks: false };
+    const repaired = (this.isDone(stop) || drafts.sharedFiles) && !isUntouched(exercise, drafts.files);
+    this.scenarioRequest =
+      repaired && reward
+        ? { scenario: reward, interactive: true }
+        : { scenario: this.problem, interactive: false };
     this.layout.showPane('text');
-    bench.checker.soon(0);
+    workbench.checker.schedule(0);
   }
 
   /** A link's address stays, so that the visitor can reload it or pass it on. */
   private openFinale(address = 'finale'): void {
-    this.openDraft(this.last);
+    this.openDraft(this.lastItem);
     if (!this.hasFinale) return;
-    if (!this.drafts.received && untouched(this.step, this.drafts.files)) {
+    if (!this.drafts.sharedFiles && isUntouched(this.exercise, this.drafts.files)) {
       this.notice = this.t.noFinale;
       return;
     }
 
-    this.finale = true;
+    this.showingFinale = true;
     history.replaceState(null, '', `#${address}`);
     this.playFinale();
   }
@@ -320,120 +353,124 @@ export class Stepper {
   // Drafts
 
   private readDraft(): void {
-    this.drafts.open((files) => withRoom(this.soFar, grown(this.path, files, this.step.number)));
-    this.bench.editor.keep(this.drafts.files);
+    this.drafts.open((files) =>
+      padEmptyGaps(this.soFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number)),
+    );
+    this.workbench.editor.retainFiles(this.drafts.files);
   }
 
   /** Shows the changes that another tab has stored. */
   reloadDrafts(): void {
     this.drafts.read();
     this.readDraft();
-    this.bench.show(this.bench.shown);
-    this.bench.checker.soon();
+    this.workbench.showFile(this.workbench.activeFile);
+    this.workbench.checker.schedule();
   }
 
   /** Opens a stop after the draft has changed. Undo must not bring back the other draft's text. */
-  private openDraft(stop: Stop): void {
-    this.bench.editor.keep({});
+  private openDraft(stop: CourseItem): void {
+    this.workbench.editor.retainFiles({});
     this.open(stop);
   }
 
-  chooseDraft(draft: number, stop = this.stop): void {
+  chooseDraft(draft: number, stop = this.item): void {
     this.drafts.choose(draft);
     this.openDraft(stop);
   }
 
   /** Returns from shared code to the learner's own. */
-  openOwn(): void {
-    this.chooseDraft(this.drafts.at, nextOf(this.stops, this.done));
+  openOwnDraft(): void {
+    this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.done));
   }
 
-  private addDraft(files: Files, stop: Stop): void {
+  private addDraft(files: Files, stop: CourseItem): void {
     this.drafts.add(files);
     this.openDraft(stop);
-    if (this.drafts.at > 0) this.notice = this.t.added;
+    if (this.drafts.activeIndex > 0) this.notice = this.t.added;
   }
 
   /** Adds a draft in which the earlier steps are solved. */
   startFresh(): void {
-    this.addDraft(solvedFolder(this.path, this.earlier.length), this.stop);
+    this.addDraft(solvedFolder(this.exerciseSet, this.earlierExercises.length), this.item);
   }
 
   async openZip(zip: File): Promise<void> {
     try {
       if (zip.size > 64 << 20) throw new FolderError('too-large');
-      const { [STEP_FILE]: at, ...files } = fromZip(new Uint8Array(await zip.arrayBuffer()));
-      this.addDraft(files, this.stops.find((s) => s.step === Number(at)) ?? this.stop);
+      const { [CURRENT_EXERCISE_FILE]: at, ...files } = fromZip(new Uint8Array(await zip.arrayBuffer()));
+      this.addDraft(files, this.items.find((s) => s.exerciseNumber === Number(at)) ?? this.item);
     } catch (e) {
-      this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.trouble] : String(e);
+      this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.code] : String(e);
     }
   }
 
   saveZip(): void {
-    const files = { ...this.drafts.files, [STEP_FILE]: `${this.step.number}\n` };
+    const files = { ...this.drafts.files, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
     download('raft.zip', toZip(files), 'application/zip');
   }
 
   // The check
 
   /** The code hasn't changed since the last check. */
-  readonly fresh = $derived.by(() => this.checked?.files === this.drafts.files);
-  readonly passed = $derived.by(() => this.fresh && !this.checked?.blamed);
+  readonly checkIsCurrent = $derived.by(() => this.lastCheck?.files === this.drafts.files);
+  readonly passed = $derived.by(() => this.checkIsCurrent && !this.lastCheck?.blamed);
   /** The steps to look at after a failed exam. */
   readonly suspects = $derived.by(() =>
-    this.exam && this.checked?.blamed ? suspectsOf(this.path, this.step.number, this.checked.blamed) : [],
+    this.isExam && this.lastCheck?.blamed
+      ? findSuspects(this.exerciseSet, this.exercise.number, this.lastCheck.blamed)
+      : [],
   );
 
   private async check(): Promise<void> {
-    const { bench, drafts } = this;
-    const { grading } = bench;
-    if (!bench.downloads.studio || grading.stage) return;
+    const { workbench, drafts } = this;
+    const { grading } = workbench;
+    if (!workbench.downloads.workerPool || grading.phase) return;
 
     // Formatting is an edit, which would make a draft of someone else's code.
-    const written = drafts.received ? [] : this.soFar.filter((s) => !untouched(s, drafts.files));
-    await bench.tidy([...new Set(written.map((s) => s.file))]);
-    if (grading.stage) return;
+    const written = drafts.sharedFiles ? [] : this.soFar.filter((s) => !isUntouched(s, drafts.files));
+    await workbench.formatFiles([...new Set(written.map((s) => s.file))]);
+    if (grading.phase) return;
 
     // The learner may edit, or open another stop, while the tests run.
-    const { files, received } = drafts;
-    const { stop } = this;
+    const { files, sharedFiles } = drafts;
+    const { item } = this;
     this.notice = '';
-    this.checked = undefined;
+    this.lastCheck = undefined;
     await this.runTests(files);
 
     const { verdict, runs } = grading;
     if (!verdict) return;
 
     if (verdict.result.status === 'passed') {
-      if (!received) this.savePass(stop);
-      if (stop === this.stop && !this.finale) await this.celebrate(files, verdict.result);
-    } else if (stop === this.stop) {
+      if (!sharedFiles) this.savePass(item);
+      if (item === this.item && !this.showingFinale) await this.celebrate(files, verdict.result);
+    } else if (item === this.item) {
       const failed = verdict.outcomes.flatMap(({ failure }, index) =>
         failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
       );
-      const check = { files, steps: this.path.steps, upTo: this.step.number, failed };
+      const check = { files, steps: this.exerciseSet.steps, upTo: this.exercise.number, failed };
       await this.explain(check).catch((e) => (this.notice = String(e)));
     }
   }
 
   private async runTests(files: Files): Promise<void> {
-    const { bench, lang, exam, parts } = this;
+    const { workbench, lang, isExam, parts } = this;
 
     // An exam starts with the steps' own checks, because only they can name a step for sure.
-    const tests = this.soFar.flatMap((s) => s.tests).filter((test) => !exam || isOwn(test));
-    await bench.grade({ lang, seed: 1, lab: LAB, run: `^(${tests.join('|')})$` }, { files });
+    const tests = this.soFar.flatMap((s) => s.tests).filter((test) => !isExam || isUnitTest(test));
+    await workbench.grade({ lang, seed: 1, lab: EXERCISE_LAB, run: `^(${tests.join('|')})$` }, { files });
 
-    if (exam && bench.grading.verdict?.result.status === 'passed')
-      await bench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
+    if (isExam && workbench.grading.verdict?.result.status === 'passed')
+      await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
   }
 
   private async celebrate(files: Files, result: Result): Promise<void> {
-    this.checked = { files, result };
-    if (!this.fresh) return;
+    this.lastCheck = { files, result };
+    if (!this.checkIsCurrent) return;
 
-    this.bench.point(undefined, false);
+    this.workbench.highlight(undefined, false);
     if (this.reward) {
-      this.script = { scene: this.reward, asks: true };
+      this.scenarioRequest = { scenario: this.reward, interactive: true };
       this.layout.showPane('cluster');
     } else {
       await tick();
@@ -442,20 +479,21 @@ export class Stepper {
   }
 
   /** Shows which step has the mistake: at once, and again when the cause is known. */
-  private async explain(check: Check): Promise<void> {
+  private async explain(check: FailedCheck): Promise<void> {
     const { files } = check;
-    const { stop } = this;
-    const { verdict } = this.bench.grading;
+    const { item } = this;
+    const { verdict } = this.workbench.grading;
     const blamed = await this.blame(check);
     // Meanwhile, the learner may have opened another stop or started another check.
-    if (this.finale || stop !== this.stop || verdict !== this.bench.grading.verdict) return;
+    if (this.showingFinale || item !== this.item || verdict !== this.workbench.grading.verdict) return;
 
-    if (this.script?.asks) this.script = { scene: this.problem, asks: false };
+    if (this.scenarioRequest?.interactive)
+      this.scenarioRequest = { scenario: this.problem, interactive: false };
     const run = blamed.cluster;
     const preliminary = { files, blamed, searching: run !== undefined };
-    this.checked = preliminary;
+    this.lastCheck = preliminary;
     await tick(); // the verdict takes room from the editor
-    if (this.checked !== preliminary) return;
+    if (this.lastCheck !== preliminary) return;
 
     this.markMistake(blamed);
     this.layout.showResult();
@@ -463,22 +501,22 @@ export class Stepper {
 
     const explained = (await verdict!.withCause(run.index)) ?? run.failure;
     const withCause = await this.blame({ ...check, explained });
-    if (this.checked !== preliminary) return;
+    if (this.lastCheck !== preliminary) return;
 
-    this.checked = { files, blamed: withCause };
+    this.lastCheck = { files, blamed: withCause };
     if (withCause.lines.length > 0) this.markMistake(withCause);
   }
 
-  private async blame(check: Check): Promise<Blame> {
-    return blameOf(check, await this.bench.downloads.studio!.blame(questionOf(check)));
+  private async blame(check: FailedCheck): Promise<Blame> {
+    return fromBlameAnswer(check, await this.workbench.downloads.workerPool!.blame(toBlameQuestion(check)));
   }
 
   private markMistake(blamed: Blame): void {
-    const step = blamed.step ?? this.suspects[0];
-    if (!step || !this.fresh) return;
+    const step = blamed.exercise ?? this.suspects[0];
+    if (!step || !this.checkIsCurrent) return;
 
     const spans = blamed.lines.map(({ line }) => ({ file: step.file, from: line, to: line }));
-    this.bench.point(spans[0] && { spans, notes: [], main: spans[0], wrong: true }, false);
+    this.workbench.highlight(spans[0] && { spans, notes: [], main: spans[0], isError: true }, false);
     this.showGap(step, false, spans[0]?.from);
   }
 }

@@ -2,100 +2,114 @@
 // also if later steps are written. tests/long/steps.test.ts plays them all.
 
 import type { Text } from '../grader/api.ts';
-import { showEntry } from '../player/describe.ts';
+import type {
+  GuidedScenario,
+  Instruction,
+  ScenarioState,
+  ServerAlias,
+} from '../livecluster/guidedScenario.svelte.ts';
+import { formatEntry } from '../player/describe.ts';
 import type { NodeState } from '../player/model.ts';
 import { Role } from '../player/trace.ts';
-import type { Cue, Name, Scene, View } from '../livecluster/guidedScenario.svelte.ts';
 
 const text = (en: string, zh: string): Text => ({ en, zh });
 
 const leads = (n: NodeState): boolean => n.up && n.role === Role.Leader;
 const stands = (n: NodeState): boolean => n.up && n.role === Role.Candidate;
 /** A server's commands, such as "ab". */
-const log = (n: NodeState): string => n.log.map((e) => showEntry(e.data)).join('');
+const log = (n: NodeState): string => n.log.map((e) => formatEntry(e.data)).join('');
 /** Reports whether a server has got a kind of message since the last cue. */
-const got = (v: View, name: Name, method: string): boolean =>
-  v.got(name).some((m) => m.method.includes(method));
+const got = (v: ScenarioState, name: ServerAlias, method: string): boolean =>
+  v.received(name).some((m) => m.method.includes(method));
 /** Counts the requests without entries that a server has got since the last cue. */
-const heartbeats = (v: View, name: Name): number =>
-  v.got(name).filter((m) => m.method.includes('AppendEntries') && m.entries === 0).length;
+const heartbeats = (v: ScenarioState, name: ServerAlias): number =>
+  v.received(name).filter((m) => m.method.includes('AppendEntries') && m.entries === 0).length;
 
-const until = (holds: (v: View) => boolean): Cue => ({ until: holds });
+const until = (holds: (v: ScenarioState) => boolean): Instruction => ({ until: holds });
 /** Waits for a few heartbeats. */
-const still = (holds: (v: View) => boolean): Cue => until((v) => v.waited > 300 && holds(v));
-const leader = (name: Name): Cue => ({ find: name, who: leads });
-const committed = (name: Name, index: number): Cue => until((v) => v[name].commit >= index);
-const everywhere = (index: number): Cue => until((v) => v.all.every((n) => !n.up || n.commit >= index));
-const logs = (commands: string): Cue => until((v) => v.all.every((n) => n.up && log(n) === commands));
+const still = (holds: (v: ScenarioState) => boolean): Instruction =>
+  until((v) => v.elapsedMs > 300 && holds(v));
+const leader = (name: ServerAlias): Instruction => ({ find: name, who: leads });
+const committed = (name: ServerAlias, index: number): Instruction => until((v) => v[name].commit >= index);
+const everywhere = (index: number): Instruction =>
+  until((v) => v.all.every((n) => !n.up || n.commit >= index));
+const logs = (commands: string): Instruction => until((v) => v.all.every((n) => n.up && log(n) === commands));
 /** The first leader outlasts every timeout. */
-const staysLeader = until((v) => v.waited > 700 && leads(v.A) && !got(v, 'B', 'RequestVote'));
+const staysLeader = until((v) => v.elapsedMs > 700 && leads(v.A) && !got(v, 'B', 'RequestVote'));
 
 /** Gestures, with the label of their button. */
-interface Gesture {
+interface LabeledAction {
   do: string;
   button: Text;
 }
-const gesture = (lines: string, en: string, zh: string): Gesture => ({ do: lines, button: text(en, zh) });
-const heal = gesture('healAll', 'Heal the network', '恢复网络');
-const crash = (x: Name) => gesture(`crash $${x}`, `Crash $${x}`, `让 $${x} 崩溃`);
-const restart = (x: Name) => gesture(`restart $${x}`, `Restart $${x}`, `重启 $${x}`);
-const isolate = (x: Name) => gesture(`cut $${x} all\ncut all $${x}`, `Cut off $${x}`, `隔离 $${x}`);
-const connect = (x: Name, y: Name) =>
-  gesture(`heal $${x} $${y}\nheal $${y} $${x}`, `Connect $${x} and $${y}`, `连通 $${x} 和 $${y}`);
-const propose = (x: Name, commands: string) =>
-  gesture(
+const action = (lines: string, en: string, zh: string): LabeledAction => ({
+  do: lines,
+  button: text(en, zh),
+});
+const heal = action('healAll', 'Heal the network', '恢复网络');
+const crash = (x: ServerAlias) => action(`crash $${x}`, `Crash $${x}`, `让 $${x} 崩溃`);
+const restart = (x: ServerAlias) => action(`restart $${x}`, `Restart $${x}`, `重启 $${x}`);
+const isolate = (x: ServerAlias) => action(`cut $${x} all\ncut all $${x}`, `Cut off $${x}`, `隔离 $${x}`);
+const connect = (x: ServerAlias, y: ServerAlias) =>
+  action(`heal $${x} $${y}\nheal $${y} $${x}`, `Connect $${x} and $${y}`, `连通 $${x} 和 $${y}`);
+const propose = (x: ServerAlias, commands: string) =>
+  action(
     [...commands].map((c) => `propose $${x} 1 ${c}`).join('\n'),
     `Propose ${[...commands].join(', ')}`,
     `提议 ${[...commands].join('、')}`,
   );
 const each = (verb: string, names: string): string => [...names].map((x) => `${verb} $${x}`).join('\n');
-const powerOff = (names: string) => gesture(each('crash', names), 'Cut the power', '断电');
-const powerOn = (names: string) => gesture(each('restart', names), 'Turn the power on', '恢复供电');
-const split = gesture('partition $B,$C/$A,$D,$E', 'Split the network', '制造网络分区');
-const swapLeaders = gesture(
-  'crash $A\nheal $B $C\nheal $C $B',
-  'Crash $A, connect $B',
-  '让 $A 崩溃，连上 $B',
-);
-const snapshot = gesture('c.snapshot(#A)', 'Take a snapshot', '生成快照');
+const powerOff = (names: string) => action(each('crash', names), 'Cut the power', '断电');
+const powerOn = (names: string) => action(each('restart', names), 'Turn the power on', '恢复供电');
+const split = action('partition $B,$C/$A,$D,$E', 'Split the network', '制造网络分区');
+const swapLeaders = action('crash $A\nheal $B $C\nheal $C $B', 'Crash $A, connect $B', '让 $A 崩溃，连上 $B');
+const snapshot = action('c.snapshot(#A)', 'Take a snapshot', '生成快照');
 
-const ask = ({ do: lines, button }: Gesture, en: string, zh: string): Cue => ({
+const ask = ({ do: lines, button }: LabeledAction, en: string, zh: string): Instruction => ({
   do: lines,
-  ask: { say: text(en, zh), button },
+  ask: { text: text(en, zh), button },
 });
 
 /** One situation with two endings. */
-interface Plot {
-  setup: Cue[];
+interface ScenarioPair {
+  setup: Instruction[];
   /** How it ends before the step, and the sentence for that. */
-  fails: Cue[];
+  fails: Instruction[];
   problem: Text;
   /** How it ends after the step. */
-  works: Cue[];
+  works: Instruction[];
   title: Text;
   success: Text;
 }
 
-function step({ setup, fails, problem, works, title, success }: Plot): { problem: Scene; repaired: Scene } {
-  const plays = !setup.some((cue) => 'ask' in cue);
+function exercise({ setup, fails, problem, works, title, success }: ScenarioPair): {
+  problem: GuidedScenario;
+  repaired: GuidedScenario;
+} {
+  const plays = !setup.some((instruction) => 'ask' in instruction);
   return {
-    problem: { servers: 3, cues: [...setup, ...fails], shows: problem },
-    repaired: { servers: 3, cues: [...setup, ...works], shows: success, title, plays },
+    problem: { servers: 3, instructions: [...setup, ...fails], resultText: problem },
+    repaired: { servers: 3, instructions: [...setup, ...works], resultText: success, title, autoplay: plays },
   };
 }
 
 /** All servers have set their timers. */
 const started = until((v) => v.all.every((n) => n.deadline < Infinity));
 /** $A leads, and the others have heard from it. */
-const settled: Cue[] = [leader('A'), until((v) => v.waited > 50)];
-const withoutC: Cue[] = [started, crash('C')];
-const oneCommand: Cue[] = [
+const settled: Instruction[] = [leader('A'), until((v) => v.elapsedMs > 50)];
+const withoutC: Instruction[] = [started, crash('C')];
+const oneCommand: Instruction[] = [
   ...settled,
   ask(propose('A', 'a'), '$A leads. Give it a command.', '$A 是领导者。给它一条命令。'),
 ];
 /** $B replaces $A. A new leader assumes that all servers have its log. */
-const handOver: Cue[] = [{ do: 'cut $A $B' }, until((v) => stands(v.B)), heal, until((v) => leads(v.B))];
-const missedEntry: Cue[] = [
+const handOver: Instruction[] = [
+  { do: 'cut $A $B' },
+  until((v) => stands(v.B)),
+  heal,
+  until((v) => leads(v.B)),
+];
+const missedEntry: Instruction[] = [
   ...withoutC,
   ...settled,
   propose('A', 'a'),
@@ -103,14 +117,14 @@ const missedEntry: Cue[] = [
   ...handOver,
   crash('A'),
   propose('B', 'b'),
-  until((v) => v.waited > 50),
+  until((v) => v.elapsedMs > 50),
   ask(
     restart('C'),
     '$C was down, and has missed “a” and “b”. Bring it back.',
     '$C 宕机期间错过了“a”和“b”。让它回来。',
   ),
 ];
-const powerCut: Cue[] = [
+const powerCut: Instruction[] = [
   ...settled,
   propose('A', 'ab'),
   everywhere(2),
@@ -126,11 +140,11 @@ const powerBack = ask(
   'The faded entries were in memory, which is gone. Start the servers again.',
   '变淡的条目原本在内存里，而内存已经清空。重新启动服务器。',
 );
-const amnesia: Cue[] = [
+const amnesia: Instruction[] = [
   powerBack,
-  until((v) => v.waited > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
+  until((v) => v.elapsedMs > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
 ];
-const missedSnapshot: Cue[] = [
+const missedSnapshot: Instruction[] = [
   ...withoutC,
   ...settled,
   propose('A', 'abc'),
@@ -141,10 +155,10 @@ const missedSnapshot: Cue[] = [
 ];
 
 /** By the step's name. */
-export const STEPS: Record<string, ReturnType<typeof step>> = {
-  candidate: step({
+export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
+  candidate: exercise({
     setup: [started],
-    fails: [until((v) => v.waited > 200 && v.all.every((n) => n.term === 0 && !stands(n)))],
+    fails: [until((v) => v.elapsedMs > 200 && v.all.every((n) => n.term === 0 && !stands(n)))],
     problem: text(
       'Each ring is a server’s timer. The timers run out, and nothing happens.',
       '每个圆环是一台服务器的计时器。计时器到期了，却什么也没有发生。',
@@ -153,7 +167,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     title: text('Your servers run for election', '你的服务器开始竞选了'),
     success: text('$A’s timer has run out, and it is now a candidate.', '$A 的计时器到期了，它成了候选人。'),
   }),
-  timer: step({
+  timer: exercise({
     setup: [started],
     fails: [
       until((v) =>
@@ -174,9 +188,9 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     title: text('One server goes first', '有一台服务器抢先了'),
     success: text('$A has timed out, while $B and $C are still waiting.', '$A 已经超时，$B 和 $C 还在等待。'),
   }),
-  ask: step({
+  ask: exercise({
     setup: [started, { find: 'A', who: stands }],
-    fails: [until((v) => v.waited > 20 && v.got('B').length + v.got('C').length === 0)],
+    fails: [until((v) => v.elapsedMs > 20 && v.received('B').length + v.received('C').length === 0)],
     problem: text(
       '$A is a candidate, but it sends no message. It has only its own vote.',
       '$A 成了候选人，却没有发送消息，只有自己的一票。',
@@ -185,7 +199,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     title: text('Your candidates ask for votes', '你的候选人开始拉票了'),
     success: text('$A’s request has reached both $B and $C.', '$A 的请求到达了 $B 和 $C。'),
   }),
-  term: step({
+  term: exercise({
     setup: [
       ...withoutC,
       { find: 'A', who: (n) => n.term >= 3 || leads(n) },
@@ -196,7 +210,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
         '$C 宕机了，还停在任期 0。让它回来。',
       ),
     ],
-    fails: [until((v) => v.got('C').length > 0 && v.C.term === 0)],
+    fails: [until((v) => v.received('C').length > 0 && v.C.term === 0)],
     problem: text(
       '$C gets a request from a later term, and stays in term 0.',
       '$C 收到了更晚任期的请求，却仍停在任期 0。',
@@ -208,9 +222,11 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '只用了一条消息，$C 就进入了新任期。',
     ),
   }),
-  count: step({
+  count: exercise({
     setup: [started, { find: 'A', who: stands }],
-    fails: [until((v) => v.waited > 30 && v.waited < 100 && v.got('A').length >= 2 && stands(v.A))],
+    fails: [
+      until((v) => v.elapsedMs > 30 && v.elapsedMs < 100 && v.received('A').length >= 2 && stands(v.A)),
+    ],
     problem: text(
       'Both servers have said yes, but $A is still a candidate.',
       '另外两台都同意了，$A 却仍是候选人。',
@@ -222,13 +238,13 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$A 数到了多数票，成了你的第一个领导者。',
     ),
   }),
-  vote: step({
+  vote: exercise({
     setup: [
       started,
       { find: 'A', who: (n, v) => v.all.every((o) => n.deadline <= o.deadline) },
       { find: 'B', who: (n, v) => n.deadline <= Math.min(v.B.deadline, v.C.deadline) },
       ask(
-        gesture('cut $A $B\ncut $B $A', 'Cut the link', '切断连接'),
+        action('cut $A $B\ncut $B $A', 'Cut the link', '切断连接'),
         'Last time, this gave two leaders. Cut the link between $A and $B again.',
         '上次这样做选出了两个领导者。再次切断 $A 和 $B 的连接。',
       ),
@@ -241,7 +257,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     works: [
       leader('A'),
       { find: 'B', who: (n, v) => stands(n) && n.term === v.A.term },
-      until((v) => v.waited > 30 && leads(v.A) && stands(v.B) && v.A.term === v.B.term),
+      until((v) => v.elapsedMs > 30 && leads(v.A) && stands(v.B) && v.A.term === v.B.term),
     ],
     title: text('One vote in each term', '每个任期只投一票'),
     success: text(
@@ -249,13 +265,13 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$C 同意了 $A，拒绝了 $B。这次只有一个领导者。',
     ),
   }),
-  late: step({
+  late: exercise({
     setup: [
       ...withoutC,
       { find: 'A', who: stands },
-      until((v) => v.flies('B', 'A')),
+      until((v) => v.hasMessageInFlight('B', 'A')),
       ask(
-        gesture('delay $B $A #1 650\ncrash $B', 'Delay the vote', '延迟这张选票'),
+        action('delay $B $A #1 650\ncrash $B', 'Delay the vote', '延迟这张选票'),
         '$B has voted for $A. Delay that vote, while $B goes down.',
         '$B 投票给了 $A。延迟这张选票，同时让 $B 宕机。',
       ),
@@ -266,8 +282,8 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '这张选票属于更早的任期，$A 却算上它当选了。',
     ),
     works: [
-      until((v) => v.got('A').length > 0 && v.A.term > v.B.term),
-      until((v) => v.waited > 5 && stands(v.A)),
+      until((v) => v.received('A').length > 0 && v.A.term > v.B.term),
+      until((v) => v.elapsedMs > 5 && stands(v.A)),
     ],
     title: text('Late votes no longer count', '迟到的选票不再算数'),
     success: text(
@@ -275,7 +291,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '这张选票属于更早的任期，$A 没有理会它。',
     ),
   }),
-  heartbeat: step({
+  heartbeat: exercise({
     setup: [leader('A')],
     fails: [
       {
@@ -291,8 +307,8 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     title: text('Your leader sends heartbeats', '你的领导者在发送心跳'),
     success: text('$A keeps telling $B and $C that it is alive.', '$A 不断告诉 $B 和 $C 自己还活着。'),
   }),
-  follow: step({
-    setup: [leader('A'), until((v) => v.got('B').length > 0 && v.got('C').length > 0)],
+  follow: exercise({
+    setup: [leader('A'), until((v) => v.received('B').length > 0 && v.received('C').length > 0)],
     fails: [{ find: 'B', who: stands }],
     problem: text(
       'The heartbeats have reached $B, but its timer ran out anyway.',
@@ -305,9 +321,9 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '每次心跳都会重置计时器，所以没有谁再和 $A 竞选。',
     ),
   }),
-  start: step({
+  start: exercise({
     setup: oneCommand,
-    fails: [until((v) => v.waited > 50 && log(v.A) === '')],
+    fails: [until((v) => v.elapsedMs > 50 && log(v.A) === '')],
     problem: text(
       '$A leads and was given the command, but its log stays empty.',
       '$A 是领导者，也收到了命令，日志却还是空的。',
@@ -316,20 +332,20 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
     title: text('Your leader takes commands', '你的领导者接受命令了'),
     success: text('“a” is the first entry in $A’s log.', '“a”成了 $A 日志里的第一个条目。'),
   }),
-  send: step({
+  send: exercise({
     setup: oneCommand,
-    fails: [still((v) => log(v.A) === 'a' && v.got('B').every((m) => m.entries === 0))],
+    fails: [still((v) => log(v.A) === 'a' && v.received('B').every((m) => m.entries === 0))],
     problem: text(
       '“a” is in $A’s log, but its heartbeats don’t carry it.',
       '“a”进了 $A 的日志，心跳却没有带上它。',
     ),
-    works: [until((v) => [v.got('B'), v.got('C')].every((all) => all.some((m) => m.entries > 0)))],
+    works: [until((v) => [v.received('B'), v.received('C')].every((all) => all.some((m) => m.entries > 0)))],
     title: text('The entry travels', '条目发出去了'),
     success: text('$A’s requests have carried “a” to $B and $C.', '$A 的请求把“a”带给了 $B 和 $C。'),
   }),
-  store: step({
+  store: exercise({
     setup: oneCommand,
-    fails: [until((v) => v.waited > 50 && v.got('B').some((m) => m.entries > 0) && log(v.B) === '')],
+    fails: [until((v) => v.elapsedMs > 50 && v.received('B').some((m) => m.entries > 0) && log(v.B) === '')],
     problem: text('“a” has reached $B, but its log is still empty.', '“a”到达了 $B，它的日志却还是空的。'),
     works: [logs('a')],
     title: text('Every log has the entry', '每份日志都有了这个条目'),
@@ -338,9 +354,13 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$B 和 $C 留下了“a”，三份日志完全相同。',
     ),
   }),
-  confirm: step({
+  confirm: exercise({
     setup: [...oneCommand, until((v) => v.all.every((n) => log(n) === 'a'))],
-    fails: [until((v) => v.got('B').filter((m) => m.entries > 0).length >= 2 && v.flies('A', 'B'))],
+    fails: [
+      until(
+        (v) => v.received('B').filter((m) => m.entries > 0).length >= 2 && v.hasMessageInFlight('A', 'B'),
+      ),
+    ],
     problem: text(
       'All servers have “a”, but $A sends it again with every heartbeat.',
       '所有服务器都有了“a”，$A 却在每次心跳里重发它。',
@@ -352,7 +372,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$A 知道“a”已经送到，不再重发。',
     ),
   }),
-  commit: step({
+  commit: exercise({
     setup: oneCommand,
     fails: [still((v) => v.all.every((n) => log(n) === 'a' && n.commit === 0))],
     problem: text(
@@ -366,7 +386,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '多数派有了“a”，$A 提交了它，方框变成了实心。',
     ),
   }),
-  learn: step({
+  learn: exercise({
     setup: oneCommand,
     fails: [still((v) => v.A.commit === 1 && v.B.commit + v.C.commit === 0)],
     problem: text(
@@ -380,12 +400,12 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$B 和 $C 得知了提交，三个方框都是实心的。',
     ),
   }),
-  apply: step({
+  apply: exercise({
     setup: [
       ...oneCommand,
       everywhere(1),
       ask(
-        gesture('c.pause_apply(#A)\npropose $A 1 b\npropose $A 1 c', 'Stall the service', '让服务卡住'),
+        action('c.pause_apply(#A)\npropose $A 1 b\npropose $A 1 c', 'Stall the service', '让服务卡住'),
         'All have committed “a”. Now make the service on $A stall, while “b” and “c” come in.',
         '大家都提交了“a”。现在让 $A 上的服务卡住，同时送来“b”和“c”。',
       ),
@@ -402,20 +422,25 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '服务卡住了，$A 却仍是领导者，还提交了“b”和“c”。',
     ),
   }),
-  match: step({
+  match: exercise({
     setup: missedEntry,
     fails: [until((v) => log(v.C) === 'b')],
     problem: text('$C has put “b” where the others have “a”.', '别人存放“a”的位置，$C 却放了“b”。'),
-    works: [until((v) => v.got('C').some((m) => m.entries > 0) && v.flies('C', 'B') && log(v.C) === '')],
+    works: [
+      until(
+        (v) =>
+          v.received('C').some((m) => m.entries > 0) && v.hasMessageInFlight('C', 'B') && log(v.C) === '',
+      ),
+    ],
     title: text('Your followers notice a hole', '你的跟随者能发现空缺了'),
     success: text(
       '$C lacks “a”, so it refuses to put “b” in its place.',
       '$C 缺少“a”，所以拒绝把“b”放到它的位置上。',
     ),
   }),
-  retry: step({
+  retry: exercise({
     setup: missedEntry,
-    fails: [until((v) => v.got('C').length >= 4 && log(v.C) === '')],
+    fails: [until((v) => v.received('C').length >= 4 && log(v.C) === '')],
     problem: text(
       '$C refuses “b”, and $B keeps sending it. “a” never comes.',
       '$C 拒绝了“b”，$B 却一直重发它。“a”始终没有发来。',
@@ -427,7 +452,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$B 回退后重试，现在 $C 有了“a”和“b”。',
     ),
   }),
-  conflict: step({
+  conflict: exercise({
     setup: [
       ...settled,
       ask(isolate('A'), '$A leads. Cut it off from the others.', '$A 是领导者。把它和其他服务器隔开。'),
@@ -457,7 +482,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$A 丢掉了未提交的“a”，三台服务器都有了“b”。',
     ),
   }),
-  restrict: step({
+  restrict: exercise({
     setup: [
       ...settled,
       isolate('C'),
@@ -490,35 +515,35 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '没有“a”，$C 就无法当选。这个条目保住了，$C 也有了它。',
     ),
   }),
-  save: step({
+  save: exercise({
     setup: powerCut,
-    fails: [...amnesia, until((v) => v.saved('A') === 0)],
+    fails: [...amnesia, until((v) => v.savedBytes('A') === 0)],
     problem: text(
       'After the power cut, all logs are empty. “a” and “b” are lost.',
       '断电之后，所有日志都空了。“a”和“b”丢了。',
     ),
-    works: [until((v) => v.saved('A') > 0 && v.saved('B') > 0 && v.saved('C') > 0)],
+    works: [until((v) => v.savedBytes('A') > 0 && v.savedBytes('B') > 0 && v.savedBytes('C') > 0)],
     title: text('Your servers write to their disks', '你的服务器会写磁盘了'),
     success: text(
       'The power is off, but all three have saved their state in time.',
       '电断了，但三台服务器都已及时保存了状态。',
     ),
   }),
-  restore: step({
+  restore: exercise({
     setup: powerCut,
-    fails: [...amnesia, until((v) => v.saved('A') > 0)],
+    fails: [...amnesia, until((v) => v.savedBytes('A') > 0)],
     problem: text(
       'The servers start with empty logs, because they don’t read their disks.',
       '服务器没有读取磁盘，所以启动后日志是空的。',
     ),
-    works: [powerBack, until((v) => v.waited > 50 && v.all.every((n) => n.up && log(n) === 'ab'))],
+    works: [powerBack, until((v) => v.elapsedMs > 50 && v.all.every((n) => n.up && log(n) === 'ab'))],
     title: text('Your servers remember', '你的服务器有记忆了'),
     success: text(
       'All three have read “a” and “b” back from their disks.',
       '三台服务器都从磁盘读回了“a”和“b”。',
     ),
   }),
-  figure8: step({
+  figure8: exercise({
     setup: [
       ...settled,
       isolate('A'),
@@ -526,7 +551,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       leader('B'),
       isolate('B'),
       propose('B', 'b'),
-      until((v) => v.waited > 20),
+      until((v) => v.elapsedMs > 20),
       ask(
         connect('A', 'C'),
         '$A and $B each took a command while they were cut off. Let $A reach $C.',
@@ -562,29 +587,29 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '$B 在 $C 上替换了“a”。这是安全的，因为“a”从未被提交。',
     ),
   }),
-  skip: step({
+  skip: exercise({
     setup: [
       ...withoutC,
       ...settled,
       propose('A', 'abcdefghijklmnopqrst'),
       everywhere(20),
       ...handOver,
-      until((v) => v.waited > 50),
+      until((v) => v.elapsedMs > 50),
       ask(restart('C'), '$C has missed 20 entries. Bring it back.', '$C 错过了 20 个条目。让它回来。'),
     ],
-    fails: [until((v) => v.got('C').length >= 20 && log(v.C) === ''), committed('C', 20)],
+    fails: [until((v) => v.received('C').length >= 20 && log(v.C) === ''), committed('C', 20)],
     problem: text(
       '$C has caught up, but $B needed more than 20 requests for that.',
       '$C 追上了，但 $B 为此发了 20 多个请求。',
     ),
-    works: [until((v) => v.C.commit === 20 && v.got('C').length < 10)],
+    works: [until((v) => v.C.commit === 20 && v.received('C').length < 10)],
     title: text('Your leader repairs logs quickly', '你的领导者能快速修复日志了'),
     success: text(
       'A few requests were enough to give $C all 20 entries.',
       '只用了几个请求，$C 就拿到了全部 20 个条目。',
     ),
   }),
-  snapshot: step({
+  snapshot: exercise({
     setup: [
       ...settled,
       propose('A', 'abcdef'),
@@ -595,7 +620,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
         '$A 上的服务执行了六条命令。让它生成快照。',
       ),
     ],
-    fails: [until((v) => v.waited > 100 && v.A.log.length === 6)],
+    fails: [until((v) => v.elapsedMs > 100 && v.A.log.length === 6)],
     problem: text(
       '$A ignores the snapshot, and keeps all six entries.',
       '$A 没有理会快照，六个条目全都还在。',
@@ -607,7 +632,7 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
       '在 $A 上，一个快照取代了全部六个条目。',
     ),
   }),
-  install: step({
+  install: exercise({
     setup: missedSnapshot,
     fails: [still((v) => got(v, 'C', 'Snapshot') && v.C.base === 0 && v.C.commit === 0)],
     problem: text(
@@ -621,13 +646,13 @@ export const STEPS: Record<string, ReturnType<typeof step>> = {
 };
 
 /** The cluster before an exam is passed. */
-export const IDLE: Scene = { servers: 5, cues: [started] };
+export const IDLE_SCENARIO: GuidedScenario = { servers: 5, instructions: [started] };
 
 /** What the learner tries after an exam. The last one leads to the finale instead. */
-export const EXAMS: Record<string, Scene> = {
+export const EXAM_SCENARIOS: Record<string, GuidedScenario> = {
   'exam-election': {
     servers: 5,
-    cues: [
+    instructions: [
       ...settled,
       ask(crash('A'), 'Your five servers have a leader. Crash it.', '你的五台服务器有了领导者。让它崩溃。'),
       leader('B'),
@@ -635,14 +660,14 @@ export const EXAMS: Record<string, Scene> = {
       leader('C'),
     ],
     title: text('Your cluster survives two crashes', '你的集群挺过了两次崩溃'),
-    shows: text(
+    resultText: text(
       'Three of five are still a majority, and have elected $C.',
       '五台中的三台仍是多数派，它们选出了 $C。',
     ),
   },
   'exam-agreement': {
     servers: 5,
-    cues: [
+    instructions: [
       ...settled,
       propose('A', 'a'),
       everywhere(1),
@@ -659,21 +684,27 @@ export const EXAMS: Record<string, Scene> = {
       everywhere(2),
     ],
     title: text('Your servers agree', '你的服务器达成了一致'),
-    shows: text('The leader has changed, and all five have the same log.', '领导者换了，五份日志依然相同。'),
+    resultText: text(
+      'The leader has changed, and all five have the same log.',
+      '领导者换了，五份日志依然相同。',
+    ),
   },
   'exam-persistence': {
     servers: 3,
-    cues: [...powerCut, powerBack, leader('A'), propose('A', 'c'), logs('abc'), everywhere(3)],
+    instructions: [...powerCut, powerBack, leader('A'), propose('A', 'c'), logs('abc'), everywhere(3)],
     title: text('Your cluster survives a power cut', '你的集群挺过了断电'),
-    shows: text('It has kept “a” and “b”, and has gone on with “c”.', '它保住了“a”和“b”，又接着提交了“c”。'),
+    resultText: text(
+      'It has kept “a” and “b”, and has gone on with “c”.',
+      '它保住了“a”和“b”，又接着提交了“c”。',
+    ),
   },
 };
 
 /** Visitors with a link see it too, so it doesn't say whose Raft this is. */
-export const FINALE: Scene = {
+export const FINALE_SCENARIO: GuidedScenario = {
   servers: 5,
-  plays: true,
-  cues: [
+  autoplay: true,
+  instructions: [
     ...settled,
     propose('A', 'a'),
     everywhere(1),
@@ -711,7 +742,7 @@ export const FINALE: Scene = {
     until((v) => v.all.every((n) => log(n) === 'abcd' && n.commit === 4)),
   ],
   title: text('Nothing was lost', '什么都没有丢'),
-  shows: text(
+  resultText: text(
     'This Raft has survived a crash, a split network and a power cut. All five servers have all four commands.',
     '这个 Raft 挺过了崩溃、网络分区和断电。五台服务器都有全部四条命令。',
   ),

@@ -11,19 +11,31 @@
     data: Record<string, string | number>;
     lang: Lang;
     /** The places of this kind, in order, and the word for one of them. */
-    stops: { name: string; href: string; title: string }[];
-    kind: string;
+    navItems: { name: string; href: string; title: string }[];
+    itemLabel: string;
     /** The name of the open one. */
-    at: string;
+    currentItem: string;
     /** Opens a stop without following its link. */
     onopen?: (name: string) => void;
     /** A pane that is hidden. It keeps its state. */
-    without?: 'write' | 'cluster' | undefined;
+    hiddenPane?: 'write' | 'cluster' | undefined;
     text: Snippet;
     write: Snippet;
     cluster: Snippet;
   }
-  let { lang, stops, kind, at, onopen, without, text, write, cluster, class: name, data }: Props = $props();
+  let {
+    lang,
+    navItems,
+    itemLabel,
+    currentItem,
+    onopen,
+    hiddenPane,
+    text,
+    write,
+    cluster,
+    class: name,
+    data,
+  }: Props = $props();
 
   // These aren't in messages.ts, because the clinic loads that file only with its editor.
   const TEXTS = {
@@ -41,20 +53,22 @@
     },
   };
   const m = $derived(TEXTS[lang]);
-  const [before, after] = $derived([-1, 1].map((by) => stops[stops.findIndex((s) => s.name === at) + by]));
+  const [before, after] = $derived(
+    [-1, 1].map((by) => navItems[navItems.findIndex((s) => s.name === currentItem) + by]),
+  );
   /** With little room, the text and the cluster take turns. */
   let pane = $state<'text' | 'cluster'>('text');
-  let desk: HTMLElement;
+  let layout: HTMLElement;
   let words: HTMLElement;
 
   $effect(() => {
-    Object.assign(desk.dataset, data);
+    Object.assign(layout.dataset, data);
   });
 
   /** Brings a pane into view. */
-  export function show(wanted: typeof pane): void {
+  export function showPane(wanted: typeof pane): void {
     pane = wanted;
-    desk.scrollTo(0, 0);
+    layout.scrollTo(0, 0);
     if (wanted !== 'text') return;
     words.scrollTo(0, 0);
     // The link that has led here is about to go, so the new text gets the keyboard focus.
@@ -63,22 +77,22 @@
   }
 
   function open(index: number): void {
-    if (onopen) onopen(stops[index]!.name);
-    else location.assign(stops[index]!.href);
+    if (onopen) onopen(navItems[index]!.name);
+    else location.assign(navItems[index]!.href);
   }
 </script>
 
-<div class={['desk', name]} data-pane={pane} data-without={without} bind:this={desk}>
-  {#if stops.length > 0}
+<div class={['desk', name]} data-pane={pane} data-without={hiddenPane} bind:this={layout}>
+  {#if navItems.length > 0}
     <nav class="stops" aria-label="{m.previous} / {m.following}">
       <a class="btn" href={before?.href} aria-label={before && m.previous}>←</a>
       <select
-        aria-label={kind}
+        aria-label={itemLabel}
         autocomplete="off"
-        value={at}
+        value={currentItem}
         onchange={(e) => open(e.currentTarget.selectedIndex)}
       >
-        {#each stops as s (s.name)}
+        {#each navItems as s (s.name)}
           <option value={s.name}>{s.title}</option>
         {/each}
       </select>

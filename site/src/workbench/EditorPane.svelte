@@ -7,7 +7,7 @@
   import type { Workbench } from './workbench.svelte.ts';
 
   interface Props {
-    bench: Workbench;
+    workbench: Workbench;
     /** The button's text, or '' if there is nothing left to test. */
     label: string;
     /** Above the editor. */
@@ -19,12 +19,12 @@
     /** The result. */
     children: Snippet;
   }
-  let { bench, label, bar, options, origin, children }: Props = $props();
+  let { workbench, label, bar, options, origin, children }: Props = $props();
 
-  const { page, downloads, grading, checker, lacks } = $derived(bench);
-  const m = $derived(codeMessages(page.lang));
+  const { host, downloads, grading, checker, missingFeatures } = $derived(workbench);
+  const m = $derived(codeMessages(host.lang));
   let place: HTMLElement;
-  onMount(() => bench.mount(place));
+  onMount(() => workbench.mount(place));
 
   let button: HTMLElement | undefined = $state();
 
@@ -36,13 +36,13 @@
 <div class="bar">{@render bar()}</div>
 <div class="editor" bind:this={place}></div>
 <Problems
-  lang={page.lang}
+  lang={host.lang}
   problems={checker.problems}
   findings={checker.findings}
-  fixes={page.change ? checker.fixes : []}
+  fixes={host.applyEdits ? checker.fixes : []}
   {origin}
-  onfix={(fix) => page.change?.(fix.edits)}
-  ongo={(file, line) => (page.goTo ? page.goTo(file, line, true) : bench.editor.go(line))}
+  onfix={(fix) => host.applyEdits?.(fix.edits)}
+  ongo={(file, line) => (host.goTo ? host.goTo(file, line, true) : workbench.editor.goToLine(line))}
 />
 {#if label}
   <div class="runbar">
@@ -51,16 +51,16 @@
       bind:this={button}
       type="button"
       class="btn"
-      class:main={!grading.stage}
-      title={grading.stage ? undefined : m.runTitle}
-      disabled={!downloads.studio}
-      onclick={() => (grading.stage ? downloads.studio!.cancel() : page.run())}
+      class:main={!grading.phase}
+      title={grading.phase ? undefined : m.runTitle}
+      disabled={!downloads.workerPool}
+      onclick={() => (grading.phase ? downloads.workerPool!.cancel() : host.run())}
     >
-      {grading.stage ? m.cancel : label}
+      {grading.phase ? m.cancel : label}
     </button>
-    {#if grading.stage}
-      <progress max={grading.total || 1} value={grading.done} aria-label={m.stageCheck}></progress>
-      <span>{grading.doing}</span>
+    {#if grading.phase}
+      <progress max={grading.total || 1} value={grading.done} aria-label={m.phaseCheck}></progress>
+      <span>{grading.statusText}</span>
     {:else if options}
       {@render options()}
     {:else}
@@ -69,20 +69,20 @@
   </div>
 {/if}
 <div class="result">
-  {#if lacks.length > 0}
-    <p class="told bad" role="alert">{m.missing(lacks.join(', '))}</p>
+  {#if missingFeatures.length > 0}
+    <p class="told bad" role="alert">{m.missing(missingFeatures.join(', '))}</p>
   {:else if downloads.error}
     <p class="told bad" role="alert">
       {downloads.error}
-      <button type="button" class="link" onclick={() => bench.load()}>{m.retry}</button>
+      <button type="button" class="link" onclick={() => workbench.load()}>{m.retry}</button>
     </p>
   {/if}
-  {#if grading.trouble &&
-    (grading.trouble.problems.length === 0 || grading.graded?.version === page.source().version)}
-    {@const { head, text, problems } = grading.trouble}
+  {#if grading.error &&
+    (grading.error.problems.length === 0 || grading.graded?.version === host.source().version)}
+    {@const { title, text, problems } = grading.error}
     <div class="told bad refused" role="alert">
-      <b>{head}</b>
-      {#each [text, ...problems.filter((p) => !p.line).map((p) => p.reason[page.lang])] as line, i (i)}
+      <b>{title}</b>
+      {#each [text, ...problems.filter((p) => !p.line).map((p) => p.reason[host.lang])] as line, i (i)}
         <p>{line}</p>
       {/each}
     </div>

@@ -3,89 +3,92 @@
   import { type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { type Files, GraderError } from '../grader/api.ts';
-  import { Cancelled } from '../grader/workerClient.ts';
-  import { stageMessages } from '../livecluster/messages.ts';
-  import type { Spotlight } from '../livecluster/model.ts';
-  import ProgramStage from '../livecluster/ProgramPlayer.svelte';
-  import RecordedStage from '../livecluster/RecordingPlayer.svelte';
+  import { CancelledError } from '../grader/workerClient.ts';
+  import type { GuidedScenario } from '../livecluster/guidedScenario.svelte.ts';
+  import { liveClusterMessages } from '../livecluster/messages.ts';
+  import type { CodeHighlight } from '../livecluster/model.ts';
+  import ProgramPlayer from '../livecluster/ProgramPlayer.svelte';
+  import RecordingPlayer from '../livecluster/RecordingPlayer.svelte';
   import { fetchRecording } from '../livecluster/recording.ts';
-  import type { Scene } from '../livecluster/guidedScenario.svelte.ts';
-  import type { Checked } from './checker.svelte.ts';
+  import type { SourceSnapshot } from './checker.svelte.ts';
   import { codeMessages } from './messages.ts';
   import type { Workbench } from './workbench.svelte.ts';
 
   interface Props {
     lang: Lang;
-    bench: Workbench;
+    workbench: Workbench;
     /** What is in the editor. */
     files: Files;
     /** Nothing is compiled meanwhile. */
-    waits: boolean;
+    suspended: boolean;
     /** Offers to repeat a failed download, for a page that hides the editor. */
-    retries?: boolean;
-    /** See ProgramStage. */
-    onward?: Snippet | undefined;
+    showRetry?: boolean;
+    /** See ProgramPlayer. */
+    nextButtons?: Snippet | undefined;
     /** A recorded scene, which plays until the learner's code runs. */
-    preview?: { scene: Scene; url: string } | undefined;
+    preview?: { scenario: GuidedScenario; url: string } | undefined;
     /** The learner has already fixed the problem that the preview shows. */
     fixed?: boolean | undefined;
   }
-  let { lang, bench, files, waits, retries = false, onward, preview, fixed }: Props = $props();
+  let { lang, workbench, files, suspended, showRetry = false, nextButtons, preview, fixed }: Props = $props();
 
-  const { director, downloads, checker } = $derived(bench);
+  const { controller, downloads, checker } = $derived(workbench);
   const m = $derived(codeMessages(lang));
-  const show = $derived(director?.show);
-  let stage: ProgramStage | undefined = $state();
-  let compiled = $state.raw<Checked>();
+  const activeRun = $derived(controller?.activeRun);
+  let player: ProgramPlayer | undefined = $state();
+  let compiled = $state.raw<SourceSnapshot>();
   let compiling = $state(false);
 
   const due = $derived.by(() => {
-    const { clean } = checker;
+    const { lastValidSource } = checker;
     const known =
-      clean?.files === compiled?.files && clean?.lab === compiled?.lab && clean?.raft === compiled?.raft;
-    return clean?.files === files && !known ? clean : undefined;
+      lastValidSource?.files === compiled?.files &&
+      lastValidSource?.lab === compiled?.lab &&
+      lastValidSource?.raft === compiled?.raft;
+    return lastValidSource?.files === files && !known ? lastValidSource : undefined;
   });
   $effect(() => {
     const source = due;
-    if (!source || !director || !downloads.compiler || waits || compiling) return;
+    if (!source || !controller || !downloads.compilerReady || suspended || compiling) return;
     untrack(() => void compile(source));
   });
 
   /** The compiler and the tests need the processor. */
-  const yields = $derived(compiling || waits);
+  const yields = $derived(compiling || suspended);
   $effect(() => {
-    if (yields) untrack(() => stage?.pause());
+    if (yields) untrack(() => player?.pause());
   });
 
-  async function compile(source: Checked): Promise<void> {
+  async function compile(source: SourceSnapshot): Promise<void> {
     compiling = true;
     try {
-      const built = await downloads.studio!.build(source.files, source.lab, source.raft, lang);
+      const built = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
       if (source.files !== files) return;
       compiled = source;
-      await director!.load(built);
+      await controller!.loadProgram(built);
     } catch (e) {
-      if (e instanceof Cancelled || source.files !== files) return;
+      if (e instanceof CancelledError || source.files !== files) return;
       compiled = source;
-      if (e instanceof GraderError && e.failed.problems) checker.show(e.failed.problems);
-      else director!.error = e instanceof Error ? e.message : String(e);
+      if (e instanceof GraderError && e.response.problems) checker.setProblems(e.response.problems);
+      else controller!.error = e instanceof Error ? e.message : String(e);
     } finally {
       compiling = false;
     }
   }
 
   const status = $derived.by(() => {
-    if (director?.error) return stageMessages(lang).failed(director.error);
-    if (director?.busy) return stageMessages(lang).loading;
+    if (controller?.error) return liveClusterMessages(lang).failed(controller.error);
+    if (controller?.pendingChanges) return liveClusterMessages(lang).loading;
 
-    if (compiling) return `${m.stageCompile}…`;
+    if (compiling) return `${m.phaseCompile}…`;
     return checker.problems.length > 0 ? m.clusterWaits : '';
   });
 
   /** Leaves out the lines of files that were edited since. */
-  function light(all: Spotlight | undefined, asked: boolean): void {
-    const same = ({ file }: { file: string }): boolean => show?.built.order.files?.[file] === files[file];
-    bench.point(
+  function light(all: CodeHighlight | undefined, asked: boolean): void {
+    const same = ({ file }: { file: string }): boolean =>
+      activeRun?.program.options.files?.[file] === files[file];
+    workbench.highlight(
       all && same(all.main)
         ? { ...all, spans: all.spans.filter(same), notes: all.notes.filter(same) }
         : undefined,
@@ -94,25 +97,25 @@
   }
 
   /** Shows the moment after a record. */
-  export function go(record: number): void {
-    stage?.go(record);
+  export function goToRecord(record: number): void {
+    player?.goToRecord(record);
   }
 </script>
 
 <div
   class="live"
-  data-shows={director?.shows ?? 0}
-  data-busy={Boolean(due || compiling || director?.busy)}
-  data-current={show?.built.order.files === files}
+  data-shows={controller?.runCount ?? 0}
+  data-busy={Boolean(due || compiling || controller?.pendingChanges)}
+  data-current={activeRun?.program.options.files === files}
 >
-  {#if director && show}
-    {#key show}
-      <ProgramStage bind:this={stage} {director} {show} {lang} {onward} onlight={light} />
+  {#if controller && activeRun}
+    {#key activeRun}
+      <ProgramPlayer bind:this={player} {controller} {activeRun} {lang} {nextButtons} onhighlight={light} />
     {/key}
   {:else if preview}
     {#key preview}
       {#await fetchRecording(preview.url) then recording}
-        <RecordedStage {lang} scene={preview.scene} {recording} tools={previewNote} />
+        <RecordingPlayer {lang} scenario={preview.scenario} {recording} tools={previewNote} />
       {:catch}
         {@render empty()}
       {/await}
@@ -120,7 +123,7 @@
   {:else}
     {@render empty()}
   {/if}
-  {#if status && (show || !preview)}
+  {#if status && (activeRun || !preview)}
     <p class="status">{status}</p>
   {/if}
 </div>
@@ -128,10 +131,12 @@
 {#snippet previewNote()}
   <p class="preview">
     <b>{fixed ? m.beforeFix : m.recording}</b>
-    {#if downloads.deferred && !downloads.compiler}
-      <button type="button" onclick={() => bench.fetchCompiler()}>{m.runOwn(downloads.sizes!.tools)}</button>
-    {:else if bench.lacks.length === 0 && !downloads.error}
-      {bench.loading || status || m.ownSoon}
+    {#if downloads.compilerDeferred && !downloads.compilerReady}
+      <button type="button" onclick={() => workbench.fetchCompiler()}>
+        {m.runOwn(downloads.sizes!.tools)}
+      </button>
+    {:else if workbench.missingFeatures.length === 0 && !downloads.error}
+      {workbench.downloadStatus || status || m.ownSoon}
     {/if}
   </p>
 {/snippet}
@@ -139,23 +144,27 @@
 {#snippet empty()}
   <div class="empty actions">
     <p class="ghosts" aria-hidden="true"><span>S0</span><span>S1</span><span>S2</span></p>
-    <p>{bench.lacks.length > 0 ? m.missing(bench.lacks.join(', ')) : downloads.error || m.clusterSoon}</p>
+    <p>
+      {workbench.missingFeatures.length > 0
+        ? m.missing(workbench.missingFeatures.join(', '))
+        : downloads.error || m.clusterSoon}
+    </p>
     {#if downloads.fetching}
       <progress
         max={downloads.fetching.total}
         value={downloads.fetching.done}
-        aria-label={bench.loading}
+        aria-label={workbench.downloadStatus}
       ></progress>
-      <small>{bench.loading}</small>
+      <small>{workbench.downloadStatus}</small>
     {/if}
-    {#if downloads.error && retries}
-      <button type="button" class="btn" onclick={() => bench.load()}>{m.retry}</button>
-    {:else if downloads.deferred && !downloads.compiler}
-      <button type="button" class="btn" onclick={() => bench.fetchCompiler()}>
+    {#if downloads.error && showRetry}
+      <button type="button" class="btn" onclick={() => workbench.load()}>{m.retry}</button>
+    {:else if downloads.compilerDeferred && !downloads.compilerReady}
+      <button type="button" class="btn" onclick={() => workbench.fetchCompiler()}>
         {m.startCluster}
       </button>
     {/if}
-    {#if downloads.sizes && !downloads.compiler}
+    {#if downloads.sizes && !downloads.compilerReady}
       <small>{m.downloadNote(downloads.sizes.editor, downloads.sizes.tools)}</small>
     {/if}
   </div>

@@ -3,7 +3,7 @@
   import type { Lang } from '../base/lang.ts';
   import type { RaceCheck, RacePlace } from '../grader/api.ts';
   import { codeMessages } from './messages.ts';
-  import Place from './SourceLink.svelte';
+  import SourceLink from './SourceLink.svelte';
 
   interface Props {
     lang: Lang;
@@ -23,7 +23,7 @@
     <p class="places">
       {label}
       {#each list as p (p)}
-        <Place place="{p.file}:{p.line}" {ongo} />
+        <SourceLink position="{p.file}:{p.line}" {ongo} />
       {/each}
     </p>
   {/if}
@@ -36,7 +36,7 @@
       {#each race.accesses ?? [] as a (a)}
         <div class="access">
           <p class="places">
-            <Place place="{a.at.file}:{a.at.line}" {ongo} />
+            <SourceLink position="{a.at.file}:{a.at.line}" {ongo} />
             {a.near ? m.raceNear : ''}
             <code>{a.text}</code>
           </p>

@@ -1,17 +1,17 @@
 <script lang="ts">
   // A place in the learner's code. One with a line, such as raft/raft.go:12, leads into the editor.
   interface Props {
-    place: string;
+    position: string;
     ongo: (file: string, line: number) => void;
   }
-  let { place, ongo }: Props = $props();
-  const at = $derived(/^(.+):(\d+)$/.exec(place));
+  let { position, ongo }: Props = $props();
+  const at = $derived(/^(.+):(\d+)$/.exec(position));
 </script>
 
 {#if at}
-  <button type="button" onclick={() => ongo(at[1]!, Number(at[2]))}>{place}</button>
+  <button type="button" onclick={() => ongo(at[1]!, Number(at[2]))}>{position}</button>
 {:else}
-  <code>{place}</code>
+  <code>{position}</code>
 {/if}
 
 <style>

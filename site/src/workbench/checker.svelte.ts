@@ -1,8 +1,8 @@
 // Finds problems while the learner types.
 
 import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
-import { Cancelled } from '../grader/workerClient.ts';
-import type { Studio } from './workerPool.ts';
+import { CancelledError } from '../grader/workerClient.ts';
+import type { WorkerPool } from './workerPool.ts';
 
 /** Real ms without a key before the types are checked. */
 const PAUSE = 80;
@@ -10,7 +10,7 @@ const PAUSE = 80;
 const LONG_PAUSE = 700;
 
 /** What is checked: a folder as a server of a lab, on the Raft of that name. */
-export interface Checked {
+export interface SourceSnapshot {
   files: Files;
   version: number;
   lab: string;
@@ -24,9 +24,9 @@ export class Checker {
   /** What the lab's checks suspect. Only code that compiles has findings. */
   findings = $state.raw<Finding[]>([]);
   /** The last folder in which the check has found no problem. */
-  clean = $state.raw<Checked>();
-  studio: Studio | undefined;
-  private readonly source: () => Checked;
+  lastValidSource = $state.raw<SourceSnapshot>();
+  workerPool: WorkerPool | undefined;
+  private readonly source: () => SourceSnapshot;
   private readonly changed: () => void;
   private readonly failed: (e: unknown) => void;
   /** The page shows findings. */
@@ -37,7 +37,12 @@ export class Checker {
   /** The text changed during a check. */
   private stale = false;
 
-  constructor(source: () => Checked, changed: () => void, failed: (e: unknown) => void, vets: boolean) {
+  constructor(
+    source: () => SourceSnapshot,
+    changed: () => void,
+    failed: (e: unknown) => void,
+    vets: boolean,
+  ) {
     this.vets = vets;
     this.source = source;
     this.changed = changed;
@@ -45,21 +50,21 @@ export class Checker {
   }
 
   /** Checks after the next pause. */
-  soon(pause = PAUSE): void {
+  schedule(pause = PAUSE): void {
     clearTimeout(this.timer);
     clearTimeout(this.vetTimer);
     this.timer = setTimeout(() => void this.check(), pause);
   }
 
   /** Shows the problems that the compiler found. */
-  show(problems: Problem[]): void {
+  setProblems(problems: Problem[]): void {
     this.problems = problems;
     if (problems.length) this.findings = [];
     this.changed();
   }
 
   private async check(): Promise<void> {
-    if (!this.studio) return;
+    if (!this.workerPool) return;
     if (this.checking) {
       this.stale = true;
       return;
@@ -70,17 +75,17 @@ export class Checker {
         this.stale = false;
         const source = this.source();
         const { files, lab, raft } = source;
-        const problems = await this.studio.check(files, lab, raft);
-        const fixes = problems.length ? await this.studio.fixes(files) : [];
+        const problems = await this.workerPool.check(files, lab, raft);
+        const fixes = problems.length ? await this.workerPool.fixes(files) : [];
         if (this.stale) continue;
         this.fixes = fixes;
-        if (problems.length === 0) this.clean = source;
-        this.show(problems);
+        if (problems.length === 0) this.lastValidSource = source;
+        this.setProblems(problems);
         clearTimeout(this.vetTimer);
         if (problems.length === 0) this.vetTimer = setTimeout(() => void this.vet(), LONG_PAUSE);
       } while (this.stale);
     } catch (e) {
-      if (!(e instanceof Cancelled)) this.failed(e);
+      if (!(e instanceof CancelledError)) this.failed(e);
     } finally {
       this.checking = false;
     }
@@ -88,10 +93,10 @@ export class Checker {
 
   private async vet(): Promise<void> {
     const { files, version, lab, raft } = this.source();
-    const findings = this.vets ? await this.studio!.vet(files, lab, raft).catch(() => []) : [];
+    const findings = this.vets ? await this.workerPool!.vet(files, lab, raft).catch(() => []) : [];
     if (this.source().version !== version) return;
     this.findings = findings;
     this.changed();
-    void this.studio!.ahead(files, lab, raft);
+    void this.workerPool!.precompile(files, lab, raft);
   }
 }

@@ -1,9 +1,9 @@
 // A Web Worker that compiles and links.
 
 import { Toolchain, ToolError } from '../../../wasm/toolchain/toolchain.mjs';
-import type { Command, Manifest } from '../grader/api.ts';
+import type { BuildCommand, Manifest } from '../grader/api.ts';
 
-export type Call =
+export type WorkerRequest =
   | {
       id: number;
       op: 'start';
@@ -12,12 +12,12 @@ export type Call =
       packs: Record<string, Uint8Array>;
     }
   | { id: number; op: 'pack'; name: string; bytes: Uint8Array }
-  | { id: number; op: 'build'; commands: Command[] };
+  | { id: number; op: 'build'; commands: BuildCommand[] };
 
 let toolchain: Toolchain;
 const packs: Record<string, Uint8Array> = {};
 
-self.onmessage = (e: MessageEvent<Call>) => {
+self.onmessage = (e: MessageEvent<WorkerRequest>) => {
   const c = e.data;
   try {
     let answer: unknown = null;

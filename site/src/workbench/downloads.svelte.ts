@@ -1,21 +1,21 @@
 // Fetches what the coding pages need: first the editor's part, then the compiler.
 
-import { LoadError, loadStock, mb, sizes } from '../grader/load.ts';
-import { Cancelled } from '../grader/workerClient.ts';
-import type { Checked } from './checker.svelte.ts';
+import { fetchSizes, formatMegabytes, LoadError, loadEditorAssets } from '../grader/load.ts';
+import { CancelledError } from '../grader/workerClient.ts';
+import type { SourceSnapshot } from './checker.svelte.ts';
 import type { CodeMessages } from './messages.ts';
-import { Studio } from './workerPool.ts';
+import { WorkerPool } from './workerPool.ts';
 
 export class Downloads {
-  studio = $state.raw<Studio>();
+  workerPool = $state.raw<WorkerPool>();
   /** How much there is to fetch. */
   sizes = $state.raw<{ editor: string; tools: string }>();
   fetching = $state.raw<{ what: 'editor' | 'tools'; done: number; total: number }>();
   error = $state('');
   /** The compiler comes only when it is asked for. */
-  deferred = $state(false);
+  compilerDeferred = $state(false);
   /** The compiler is here. */
-  compiler = $state(false);
+  compilerReady = $state(false);
   /** The compiler runs once unseen, so that the browser has fast code for it. */
   warming = $state(false);
   private readonly m: () => CodeMessages;
@@ -25,55 +25,65 @@ export class Downloads {
   }
 
   /** Opens the studio, calls ready, and fetches the compiler. */
-  async load(ready: (studio: Studio) => Promise<void>, source: () => Checked, lang: string): Promise<void> {
+  async load(
+    ready: (workerPool: WorkerPool) => Promise<void>,
+    source: () => SourceSnapshot,
+    lang: string,
+  ): Promise<void> {
     this.error = '';
     try {
       await this.measure();
-      await loadStock((done, total) => {
+      await loadEditorAssets((done, total) => {
         this.fetching = { what: 'editor', done, total };
       });
-      this.studio = await Studio.open(() => undefined);
+      this.workerPool = await WorkerPool.open(() => undefined);
       this.fetching = undefined;
-      await ready(this.studio);
+      await ready(this.workerPool);
       // Phones fetch the compiler when it is needed, because it is large.
-      this.deferred = matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
-      if (!this.deferred) await this.loadCompiler(this.studio, source, lang);
+      this.compilerDeferred = matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
+      if (!this.compilerDeferred) await this.loadCompiler(this.workerPool, source, lang);
     } catch (e) {
       this.fail(e);
     }
   }
 
   /** Fetches the compiler where load has left it out. */
-  fetchCompiler(source: () => Checked, lang: string): Promise<void> {
-    this.deferred = false;
-    return this.loadCompiler(this.studio!, source, lang).catch((e: unknown) => this.fail(e));
+  fetchCompiler(source: () => SourceSnapshot, lang: string): Promise<void> {
+    this.compilerDeferred = false;
+    return this.loadCompiler(this.workerPool!, source, lang).catch((e: unknown) => this.fail(e));
   }
 
   private fail(e: unknown): void {
     this.fetching = undefined;
     if (e instanceof LoadError) this.error = this.m().loadFailed(e.file);
-    else if (!(e instanceof Cancelled)) this.error = String(e instanceof Error ? e.message : e);
+    else if (!(e instanceof CancelledError)) this.error = String(e instanceof Error ? e.message : e);
   }
 
   private async measure(): Promise<void> {
-    const { files } = await sizes();
+    const { files } = await fetchSizes();
     const sum = (names: RegExp): string =>
-      mb(Object.entries(files).reduce((n, [name, size]) => (names.test(name) ? n + size.packed : n), 0));
+      formatMegabytes(
+        Object.entries(files).reduce((n, [name, size]) => (names.test(name) ? n + size.packed : n), 0),
+      );
     this.sizes = {
       editor: sum(/^(grader\.wasm|go\/export)/),
       tools: sum(/^go\/(compile|link|objects|kit)/),
     };
   }
 
-  private async loadCompiler(studio: Studio, source: () => Checked, lang: string): Promise<void> {
-    await studio.loadTools((done, total) => {
+  private async loadCompiler(
+    workerPool: WorkerPool,
+    source: () => SourceSnapshot,
+    lang: string,
+  ): Promise<void> {
+    await workerPool.loadCompiler((done, total) => {
       this.fetching = { what: 'tools', done, total };
     });
     this.fetching = undefined;
-    this.compiler = true;
+    this.compilerReady = true;
     this.warming = true;
     const { files, lab, raft } = source();
-    await studio.warm(files, lab, raft, lang).finally(() => {
+    await workerPool.warmUp(files, lab, raft, lang).finally(() => {
       this.warming = false;
     });
   }

@@ -5,14 +5,14 @@ const KEY = 'raftlab-steps';
 
 export class Drafts {
   all = $state.raw<Files[]>([]);
-  at = $state(0);
+  activeIndex = $state(0);
   /** The open draft. What a step adds is stored only with the next edit, so looking ahead changes nothing. */
   files = $state.raw<Files>({});
   /** Someone else's code. It is open instead of a draft, and becomes one only with the first edit. */
-  received = $state.raw<Files>();
+  sharedFiles = $state.raw<Files>();
   version = $state(0);
   /** The browser refuses to store. */
-  unsaved = $state(false);
+  storageFailed = $state(false);
   private readonly start: Files;
 
   constructor(start: Files) {
@@ -20,22 +20,22 @@ export class Drafts {
     this.read();
     this.attempt(() => {
       const at = Number(localStorage.getItem(KEY));
-      if (this.all[at]) this.at = at;
+      if (this.all[at]) this.activeIndex = at;
     });
   }
 
   open(grow: (files: Files) => Files): void {
-    this.files = grow(this.received ?? this.all[this.at] ?? this.start);
+    this.files = grow(this.sharedFiles ?? this.all[this.activeIndex] ?? this.start);
     this.version++;
   }
 
-  static concerns(key: string | null): boolean {
+  static ownsKey(key: string | null): boolean {
     return key?.startsWith(`${KEY}/`) ?? false;
   }
 
   /** Reads what this tab or another one has stored. */
   read(): void {
-    if (this.unsaved) return;
+    if (this.storageFailed) return;
     this.attempt(() => {
       const all: Files[] = [];
       for (let text: string | null; (text = localStorage.getItem(`${KEY}/${all.length}`)) !== null; )
@@ -60,36 +60,36 @@ export class Drafts {
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
     const files = { ...this.files, [file]: text };
-    if (this.received) this.add(files);
+    if (this.sharedFiles) this.add(files);
     else this.put(files);
   }
 
   add(files: Files): void {
     // A new visitor keeps an empty draft to start from.
-    if (this.received && this.all.length === 0) this.put(this.start);
+    if (this.sharedFiles && this.all.length === 0) this.put(this.start);
     this.choose(this.all.length);
     this.put(files);
   }
 
   choose(at: number): void {
-    this.at = at;
-    this.received = undefined;
+    this.activeIndex = at;
+    this.sharedFiles = undefined;
     this.version++;
     this.attempt(() => localStorage.setItem(KEY, String(at)));
   }
 
   private put(files: Files): void {
     this.files = files;
-    this.all = Object.assign([...this.all], { [this.at]: files });
+    this.all = Object.assign([...this.all], { [this.activeIndex]: files });
     this.version++;
-    this.attempt(() => localStorage.setItem(`${KEY}/${this.at}`, JSON.stringify(files)));
+    this.attempt(() => localStorage.setItem(`${KEY}/${this.activeIndex}`, JSON.stringify(files)));
   }
 
   private attempt(work: () => void): void {
     try {
       work();
     } catch {
-      this.unsaved = true;
+      this.storageFailed = true;
     }
   }
 }

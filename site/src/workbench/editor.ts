@@ -27,10 +27,10 @@ import {
 import { tags } from '@lezer/highlight';
 import type { Lang } from '../base/lang.ts';
 import type { Edit, Files, Finding, Fix, Problem } from '../grader/api.ts';
-import type { Spotlight } from '../livecluster/model.ts';
-import { changes, units } from './offsets.ts';
-import { type Help, help } from './languageFeatures.ts';
-import { shine, spotlight } from './lineHighlight.ts';
+import type { CodeHighlight } from '../livecluster/model.ts';
+import { type LanguageHooks, languageFeatures } from './languageFeatures.ts';
+import { highlightEffect, lineHighlight } from './lineHighlight.ts';
+import { toEditorChanges, toUtf16Offset } from './offsets.ts';
 
 // All colours have enough contrast on tinted lines too.
 const light = HighlightStyle.define([
@@ -124,7 +124,7 @@ const scrollAlone = EditorView.scrollHandler.of((view, { head }) => {
 export const fixesOf = (p: Problem, fixes: readonly Fix[]): Fix[] =>
   fixes.filter((f) => f.file === p.file && f.line === p.line && f.col === p.col);
 
-export interface Hooks extends Help {
+export interface EditorHooks extends LanguageHooks {
   /** A file's text has changed. */
   changed(path: string, text: string): void;
   format(): void;
@@ -136,7 +136,7 @@ export class Editor {
   readonly view: EditorView;
   private path = '';
   private readonly states = new Map<string, EditorState>();
-  private readonly hooks: Hooks;
+  private readonly hooks: EditorHooks;
   private readonly theme = new Compartment();
   private readonly merge = new Compartment();
   private readonly extra = new Compartment();
@@ -145,7 +145,7 @@ export class Editor {
   private original: string | null = null;
   private readonly label: string;
 
-  constructor(place: HTMLElement, label: string, hooks: Hooks) {
+  constructor(place: HTMLElement, label: string, hooks: EditorHooks) {
     this.hooks = hooks;
     this.label = label;
     this.view = new EditorView({ parent: place });
@@ -157,7 +157,7 @@ export class Editor {
   }
 
   /** Adds an extension to all files. It replaces the one that was added before. */
-  extend(extension: Extension): void {
+  setExtension(extension: Extension): void {
     this.extension = extension;
     this.view.dispatch({ effects: this.extra.reconfigure(extension) });
   }
@@ -167,7 +167,7 @@ export class Editor {
       this.extra.of([]),
       lineNumbers(),
       EditorView.lineWrapping,
-      spotlight,
+      lineHighlight,
       highlightActiveLineGutter(),
       lintGutter(),
       history(),
@@ -181,7 +181,7 @@ export class Editor {
       keepCursor,
       scrollAlone,
       indentUnit.of('\t'),
-      path.endsWith('.go') ? [go(), help(this.hooks)] : [],
+      path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
         {
           key: 'Mod-Enter',
@@ -250,18 +250,18 @@ export class Editor {
       state = EditorState.create({ doc: text, extensions: this.extensions(path) });
     this.view.setState(state);
     this.recolour();
-    this.extend(this.extension);
-    if (this.original !== null) this.compare(this.original);
+    this.setExtension(this.extension);
+    if (this.original !== null) this.showDiff(this.original);
   }
 
   /** Forgets files that are gone. */
-  keep(files: Files): void {
+  retainFiles(files: Files): void {
     for (const p of this.states.keys()) if (!(p in files)) this.states.delete(p);
     if (!(this.path in files)) this.path = '';
   }
 
   /** Shows what differs from a text, or with null no longer. */
-  compare(original: string | null): void {
+  showDiff(original: string | null): void {
     this.original = original;
     this.view.dispatch({
       effects: this.merge.reconfigure(
@@ -283,25 +283,25 @@ export class Editor {
   }
 
   /** The word at a position, or ''. */
-  word(at: number): string {
+  wordAt(at: number): string {
     const word = this.view.state.wordAt(at);
     return word ? this.view.state.sliceDoc(word.from, word.to) : '';
   }
 
   /** Changes the text, as one step of undo. */
-  change(edits: readonly Edit[]): void {
+  applyEdits(edits: readonly Edit[]): void {
     this.view.dispatch({
-      changes: changes(this.view.state.doc.toString(), edits),
+      changes: toEditorChanges(this.view.state.doc.toString(), edits),
       annotations: isolateHistory.of('full'),
     });
   }
 
   /** Marks the problems and findings of the file shown. */
-  mark(problems: Problem[], findings: Finding[], fixes: Fix[], lang: Lang): void {
+  showDiagnostics(problems: Problem[], findings: Finding[], fixes: Fix[], lang: Lang): void {
     const { doc } = this.view.state;
     const place = (at: number, col: number): { from: number; to: number } => {
       const line = doc.line(at);
-      const from = line.from + Math.min(units(line.text, col - 1), line.length);
+      const from = line.from + Math.min(toUtf16Offset(line.text, col - 1), line.length);
       const word = /^[\p{L}\p{N}_]+/u.exec(line.text.slice(from - line.from))?.[0].length ?? 1;
       return { from, to: Math.min(from + Math.max(word, 1), line.to) };
     };
@@ -334,11 +334,11 @@ export class Editor {
   }
 
   /** Lights up lines of the file shown, or none. */
-  light(light: Spotlight | undefined): void {
-    this.view.dispatch({ effects: shine(light, this.path, this.view.state.doc) });
+  setHighlight(light: CodeHighlight | undefined): void {
+    this.view.dispatch({ effects: highlightEffect(light, this.path, this.view.state.doc) });
   }
 
-  go(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
+  goToLine(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
     const at = doc.line(Math.min(Math.max(line, 1), doc.lines));
     this.view.dispatch({

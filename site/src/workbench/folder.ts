@@ -8,19 +8,19 @@ export const MAX_SIZE = 4 << 20;
 const MAX_FILES = 200;
 
 /** Whether a file is one that nobody edits: the lab's framework, tests and texts. */
-export const isGiven = (name: string): boolean =>
+export const isProvidedFile = (name: string): boolean =>
   /(^|\/)(labrpc|labgob|raftapi|kvapi|tester1?|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
     name,
   );
 
 /** Why files could not be taken, for messages.ts. */
-export type Trouble = 'not-a-zip' | 'too-many' | 'too-large' | 'no-go' | 'bad-name';
+export type FolderErrorCode = 'not-a-zip' | 'too-many' | 'too-large' | 'no-go' | 'bad-name';
 
 export class FolderError extends Error {
-  readonly trouble: Trouble;
-  constructor(trouble: Trouble) {
+  readonly code: FolderErrorCode;
+  constructor(trouble: FolderErrorCode) {
     super(trouble);
-    this.trouble = trouble;
+    this.code = trouble;
   }
 }
 
@@ -31,7 +31,7 @@ function kept(path: string): boolean {
   return /\.(go|md|txt)$/.test(path) || parts.at(-1) === 'go.mod';
 }
 
-export function validPath(path: string): boolean {
+export function isValidPath(path: string): boolean {
   return (
     path.length < 200 &&
     path.split('/').every((p) => p !== '' && p !== '.' && p !== '..' && !/[\\:*?"<>|\p{Cc}]/u.test(p))
@@ -47,10 +47,10 @@ function hoist(files: Files): Files {
 }
 
 /** Checks a folder that comes from outside. */
-export function accept(files: Files): Files {
+export function validateFolder(files: Files): Files {
   const names = Object.keys(files);
   if (names.length > MAX_FILES) throw new FolderError('too-many');
-  if (names.some((n) => !validPath(n))) throw new FolderError('bad-name');
+  if (names.some((n) => !isValidPath(n))) throw new FolderError('bad-name');
   if (!names.some((n) => n.endsWith('.go'))) throw new FolderError('no-go');
   if (Object.values(files).reduce((n, t) => n + t.length, 0) > MAX_SIZE) throw new FolderError('too-large');
   return hoist(files);
@@ -74,7 +74,7 @@ export function fromZip(bytes: Uint8Array): Files {
     throw new FolderError('not-a-zip');
   }
   for (const [name, data] of Object.entries(unpacked)) files[name] = strFromU8(data);
-  return accept(files);
+  return validateFolder(files);
 }
 
 /** The folder as a zip that unpacks to what `grade` takes. */

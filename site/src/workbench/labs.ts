@@ -3,7 +3,7 @@
 
 import type { Files, Text } from '../grader/api.ts';
 
-export const LABS: Record<string, Text> = {
+export const LAB_TITLES: Record<string, Text> = {
   raft: { en: 'Raft', zh: 'Raft' },
   kv: { en: 'Key/value service', zh: '键值服务' },
   lock: { en: 'Lock', zh: '锁' },
@@ -14,14 +14,14 @@ export const LABS: Record<string, Text> = {
 };
 
 /** The parts of the labs that have pages here, in the order of the lab and of its handout. No two labs have a part of one name. */
-export const PARTS: Record<string, readonly string[]> = {
+export const LAB_PARTS: Record<string, readonly string[]> = {
   raft: ['election', 'agreement', 'persistence', 'partition', 'compaction'],
   kv: ['service', 'faults', 'snapshots'],
   lock: ['lock', 'leases'],
 };
 
 /** What a learner achieves in each part. */
-export const GOALS: Record<string, Text> = {
+export const PART_TITLES: Record<string, Text> = {
   election: { en: 'Elect a leader', zh: '选出领导者' },
   agreement: { en: 'Replicate the log', zh: '复制日志' },
   persistence: { en: 'Survive crashes', zh: '崩溃后恢复' },
@@ -35,7 +35,7 @@ export const GOALS: Record<string, Text> = {
 };
 
 /** The file that a lab begins with. */
-export const MAIN: Record<string, string> = {
+export const MAIN_FILES: Record<string, string> = {
   raft: 'raft/raft.go',
   kv: 'kv/server.go',
   lock: 'lock/lock.go',
@@ -47,11 +47,11 @@ export type Packages = Record<string, string[]>;
 /** Reads them from each lab.star while the site is built, because a page needs them before it has the grader. */
 export function readPackages(labFile: (lab: string) => string): Packages {
   const of = (lab: string) => JSON.parse(/^ +packages = (\[.*\]),$/m.exec(labFile(lab))![1]!) as string[];
-  return Object.fromEntries(Object.keys(LABS).map((lab) => [lab, of(lab)]));
+  return Object.fromEntries(Object.keys(LAB_TITLES).map((lab) => [lab, of(lab)]));
 }
 
 /** The labs to offer for a folder: it has their own package, and those of the labs below them. The grader checks the rest. */
-export function labsOf(files: Files, packages: Packages): string[] {
+export function availableLabs(files: Files, packages: Packages): string[] {
   const folders = Object.keys(files).map((n) => /([^/]+?)1?\/[^/]+(?<!_test)\.go$/.exec(n)?.[1]);
   const missing = Object.values(packages)
     .map(([own]) => own)

@@ -10,36 +10,36 @@ import {
 } from '@codemirror/autocomplete';
 import type { Extension } from '@codemirror/state';
 import { EditorView, hoverTooltip, keymap } from '@codemirror/view';
-import type { Answers } from '../grader/api.ts';
-import { bytes, changes, units } from './offsets.ts';
+import type { EditorResponses } from '../grader/api.ts';
+import { toEditorChanges, toUtf8Offset, toUtf16Offset } from './offsets.ts';
 
 /** Asks about a position in the text shown; undefined if nobody can answer. */
-export type Ask = <Q extends keyof Answers>(
+export type LanguageQuery = <Q extends keyof EditorResponses>(
   question: Q,
   text: string,
   at: number,
   name?: string,
-) => Promise<Answers[Q] | undefined>;
+) => Promise<EditorResponses[Q] | undefined>;
 
-export interface Help {
-  ask: Ask;
+export interface LanguageHooks {
+  query: LanguageQuery;
   /** Shows where the thing at a position is declared. */
-  define(at: number): void;
+  goToDefinition(at: number): void;
   /** Gives the thing at a position another name. */
   rename(at: number): void;
 }
 
 const ICONS: Record<string, string> = { field: 'property', package: 'namespace' };
 
-export function help({ ask, define, rename }: Help): Extension {
+export function languageFeatures({ query, goToDefinition, rename }: LanguageHooks): Extension {
   const complete = async (c: CompletionContext): Promise<CompletionResult | null> => {
     const text = c.state.doc.toString();
     if (!c.explicit && !/[\p{L}\p{N}_."/]/u.test(text[c.pos - 1] ?? '')) return null;
-    const found = await ask('complete', text, bytes(text, c.pos));
+    const found = await query('complete', text, toUtf8Offset(text, c.pos));
     // A list that opens after the editor has lost the focus would stay open.
     if (!found?.items || c.view?.hasFocus === false) return null;
     return {
-      from: units(text, found.from),
+      from: toUtf16Offset(text, found.from),
       validFor: /^[\p{L}\p{N}_]*$/u,
       options: found.items.map((i): Completion => {
         const { import: add } = i;
@@ -54,7 +54,7 @@ export function help({ ask, define, rename }: Help): Extension {
               view.dispatch(
                 insertCompletionText(view.state, i.name, from, to),
                 { annotations: pickedCompletion.of(picked) },
-                { changes: changes(text, [add]) }, // it stands above what was typed since
+                { changes: toEditorChanges(text, [add]) }, // it stands above what was typed since
               );
             },
           }),
@@ -68,11 +68,11 @@ export function help({ ask, define, rename }: Help): Extension {
     hoverTooltip(
       async (view, pos) => {
         const text = view.state.doc.toString();
-        const found = await ask('hover', text, bytes(text, pos));
+        const found = await query('hover', text, toUtf8Offset(text, pos));
         if (!found) return null;
         return {
-          pos: units(text, found.from),
-          end: units(text, found.to),
+          pos: toUtf16Offset(text, found.from),
+          end: toUtf16Offset(text, found.to),
           create: () => {
             const dom = document.createElement('div');
             dom.className = 'cm-meaning';
@@ -89,7 +89,7 @@ export function help({ ask, define, rename }: Help): Extension {
       {
         key: 'F12',
         run: (view) => {
-          define(view.state.selection.main.head);
+          goToDefinition(view.state.selection.main.head);
           return true;
         },
       },
@@ -104,7 +104,7 @@ export function help({ ask, define, rename }: Help): Extension {
     EditorView.domEventHandlers({
       mousedown: (e, view) => {
         const at = e.button === 0 && (e.ctrlKey || e.metaKey) ? view.posAtCoords(e) : null;
-        if (at !== null) define(at);
+        if (at !== null) goToDefinition(at);
         return at !== null;
       },
     }),

@@ -2,7 +2,7 @@
 
 import { type Range, StateEffect, StateField, type Text } from '@codemirror/state';
 import { Decoration, type DecorationSet, EditorView, WidgetType } from '@codemirror/view';
-import type { Spotlight } from '../livecluster/model.ts';
+import type { CodeHighlight } from '../livecluster/model.ts';
 
 class Note extends WidgetType {
   private readonly text: string;
@@ -17,7 +17,7 @@ class Note extends WidgetType {
 
 const set = StateEffect.define<DecorationSet>();
 
-export const spotlight = [
+export const lineHighlight = [
   StateField.define<DecorationSet>({
     create: () => Decoration.none,
     update: (old, tr) => tr.effects.find((e) => e.is(set))?.value ?? (tr.docChanged ? Decoration.none : old),
@@ -42,14 +42,18 @@ export const spotlight = [
 ];
 
 /** Lights up what belongs to one file. */
-export function shine(light: Spotlight | undefined, file: string, doc: Text): StateEffect<DecorationSet> {
+export function highlightEffect(
+  light: CodeHighlight | undefined,
+  file: string,
+  doc: Text,
+): StateEffect<DecorationSet> {
   const notes = light?.notes.filter((n) => n.file === file && n.line <= doc.lines) ?? [];
   const lines = new Set(notes.map((n) => n.line));
   for (const s of light?.spans ?? [])
     for (let n = s.from; s.file === file && n <= Math.min(s.to, doc.lines); n++) lines.add(n);
 
   const marks: Range<Decoration>[] = [...lines].map((n) =>
-    Decoration.line({ class: light?.wrong ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
+    Decoration.line({ class: light?.isError ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
   );
   for (const { line, text } of notes)
     marks.push(Decoration.widget({ widget: new Note(text), side: 1 }).range(doc.line(line).to));

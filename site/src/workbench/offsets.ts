@@ -3,7 +3,7 @@
 import type { Edit } from '../grader/api.ts';
 
 /** Turns a number of UTF-8 bytes at the beginning of text into UTF-16 units. */
-export function units(text: string, bytes: number): number {
+export function toUtf16Offset(text: string, bytes: number): number {
   let i = 0;
   for (let n = 0; i < text.length && n < bytes; ) {
     const c = text.codePointAt(i)!;
@@ -14,20 +14,20 @@ export function units(text: string, bytes: number): number {
 }
 
 /** The other way round. */
-export const bytes = (text: string, end: number): number =>
+export const toUtf8Offset = (text: string, end: number): number =>
   new TextEncoder().encode(text.slice(0, end)).length;
 
 /** Edits of a text, as the editor counts. */
-export const changes = (
+export const toEditorChanges = (
   text: string,
   edits: readonly Edit[],
 ): { from: number; to: number; insert: string }[] =>
-  edits.map((e) => ({ from: units(text, e.from), to: units(text, e.to), insert: e.text }));
+  edits.map((e) => ({ from: toUtf16Offset(text, e.from), to: toUtf16Offset(text, e.to), insert: e.text }));
 
 /** The text after edits that do not overlap. */
-export function applied(text: string, edits: readonly Edit[]): string {
+export function applyEdits(text: string, edits: readonly Edit[]): string {
   let out = text;
-  for (const c of changes(text, edits).sort((a, b) => b.from - a.from))
+  for (const c of toEditorChanges(text, edits).sort((a, b) => b.from - a.from))
     out = out.slice(0, c.from) + c.insert + out.slice(c.to);
   return out;
 }

@@ -1,19 +1,19 @@
 // Checks, compiles and grades: the workers behind the coding pages.
 
 import {
-  type Answers,
   type BlameAnswer,
   type BlameQuestion,
-  type Built,
-  type Command,
+  type BuildCommand,
+  type CompiledProgram,
   type Counterexample,
+  type EditorResponses,
   type Failure,
   type Files,
   type Finding,
   type Fix,
   GraderError,
+  type GradingOptions,
   type Lab,
-  type Order,
   type Outcome,
   type Problem,
   type RaceCheck,
@@ -23,36 +23,36 @@ import {
 } from '../grader/api.ts';
 import { GraderWorker } from '../grader/grader.ts';
 import {
+  type CompilerAssets,
+  type EditorAssets,
+  loadCompilerAssets,
   loadDocs,
+  loadEditorAssets,
   loadPack,
-  loadStock,
-  loadTools,
-  type Progress,
-  type Stock,
-  type Tools,
+  type ProgressCallback,
 } from '../grader/load.ts';
-import { Cancelled, Refused, Remote } from '../grader/workerClient.ts';
+import { CancelledError, CompileError, WorkerClient } from '../grader/workerClient.ts';
 import { codeMessages } from './messages.ts';
 
 /** What a grading tells while it runs. */
-export interface Watch {
-  stage(stage: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
-  progress(done: number, total: number): void;
-  runs(runs: Run[]): void;
-  outcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
+export interface GradingListener {
+  onPhase(stage: 'wait' | 'download' | 'check' | 'compile' | 'prepare' | 'run' | 'hunt' | 'shrink'): void;
+  onProgress(done: number, total: number): void;
+  onRuns(runs: Run[]): void;
+  onOutcome(index: number, outcome: Outcome, trace: Uint8Array | undefined): void;
   /** Gets a function that looks for causes while the other tests go on. */
-  explainer?(withCause: EarlyCause): void;
+  onCauseFinder?(withCause: EarlyCauseFinder): void;
 }
 
 /** Like `Verdict.withCause`, but returns nothing for a run that has to wait for the verdict. */
-export type EarlyCause = (run: number) => Promise<Failure | undefined> | undefined;
+export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | undefined;
 
 /** Each search before the verdict takes time from the tests. */
 const EARLY_SEARCHES = 2;
 
-const quiet = { stage: () => undefined, progress: () => undefined };
+const quiet = { onPhase: () => undefined, onProgress: () => undefined };
 
-export interface Verdict extends Built {
+export interface Verdict extends CompiledProgram {
   result: Result;
   outcomes: Outcome[];
   /** The failure of a run with its cause, which takes further runs. Never rejects. */
@@ -64,12 +64,15 @@ export interface Verdict extends Built {
 }
 
 /** What is to be graded: a folder, or a module compiled elsewhere. */
-export type Subject = { files: Files } | { wasm: Uint8Array };
+export type GradingInput = { files: Files } | { wasm: Uint8Array };
 
-export type Choice = Pick<Order, 'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'scenario' | 'lang'>;
+export type TestSelection = Pick<
+  GradingOptions,
+  'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'scenario' | 'lang'
+>;
 
 /** What a hunt has come to. */
-export interface Hunted {
+export interface HuntResult {
   /** How many scenarios have run, from the first one on. */
   scenarios: number;
   found?: Counterexample;
@@ -81,7 +84,7 @@ const HUNT = 60_000;
 /** A server that is ready to run in the first worker. */
 interface Opened {
   wasm: Uint8Array;
-  order: Order;
+  order: GradingOptions;
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
@@ -89,8 +92,8 @@ interface Opened {
   next: number[];
 }
 
-export class Studio {
-  private readonly stock: Stock;
+export class WorkerPool {
+  private readonly stock: EditorAssets;
   private readonly editor: GraderWorker;
   private readonly graders: GraderWorker[] = [];
   /** Remembers the causes of earlier gradings. It has a separate worker, so that it delays no grading. */
@@ -99,8 +102,8 @@ export class Studio {
   /** Looks for data races. A grading ends it if it is busy. */
   private racer: GraderWorker | undefined;
   private racing = false;
-  private compiler: Remote | undefined;
-  private tools: Promise<Tools> | undefined;
+  private compiler: WorkerClient | undefined;
+  private tools: Promise<CompilerAssets> | undefined;
   private readonly extra = new Map<string, Uint8Array>();
   private compilerReady: Promise<unknown> = Promise.resolve();
   private running = false;
@@ -109,97 +112,97 @@ export class Studio {
   /** Workers that a grading may use. */
   private readonly width: number;
 
-  private constructor(stock: Stock) {
+  private constructor(stock: EditorAssets) {
     this.stock = stock;
     this.editor = new GraderWorker(stock, stock);
     this.width = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
   }
 
   /** Fetches what is needed to write. */
-  static async open(progress: Progress): Promise<Studio> {
-    const studio = new Studio(await loadStock(progress));
+  static async open(progress: ProgressCallback): Promise<WorkerPool> {
+    const workerPool = new WorkerPool(await loadEditorAssets(progress));
     // Without the comments of the standard library, all else still works.
     void loadDocs()
-      .then((text) => studio.editor.json('docs', text))
+      .then((text) => workerPool.editor.callJson('docs', text))
       .catch(() => undefined);
-    return studio;
+    return workerPool;
   }
 
-  get go(): string {
+  get goVersion(): string {
     return this.stock.manifest.go;
   }
 
   lab(name: string): Promise<Lab> {
-    return this.editor.json<Lab>('lab', name);
+    return this.editor.callJson<Lab>('lab', name);
   }
 
   /** What is wrong with a folder, as far as the types tell. */
   async check(files: Files, lab: string, raft: string): Promise<Problem[]> {
     try {
-      await this.editor.json('check', JSON.stringify(files), lab, raft);
+      await this.editor.callJson('check', JSON.stringify(files), lab, raft);
       return [];
     } catch (e) {
-      if (e instanceof GraderError && e.failed.problems) return e.failed.problems;
+      if (e instanceof GraderError && e.response.problems) return e.response.problems;
       throw e;
     }
   }
 
   /** What would remove unused imports and variables, and add missing imports. */
   fixes(files: Files): Promise<Fix[]> {
-    return this.editor.json<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
+    return this.editor.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
   }
 
   /** Answers a question about a position, in bytes. */
-  ask<Q extends keyof Answers>(
+  query<Q extends keyof EditorResponses>(
     op: Q,
     files: Files,
     file: string,
     at: number,
     name?: string,
-  ): Promise<Answers[Q]> {
-    return this.editor.json<Answers[Q]>('ask', JSON.stringify({ op, files, file, at, name }));
+  ): Promise<EditorResponses[Q]> {
+    return this.editor.callJson<EditorResponses[Q]>('ask', JSON.stringify({ op, files, file, at, name }));
   }
 
   /** What the lab's checks suspect in a folder that compiles. */
   async vet(files: Files, lab: string, raft: string): Promise<Finding[]> {
-    return (await this.editor.json<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft))
+    return (await this.editor.callJson<{ findings: Finding[] }>('vet', JSON.stringify(files), lab, raft))
       .findings;
   }
 
   /** Which step has the mistake. The editor's worker answers, because the others may be looking for a cause. */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
-    return this.editor.json<BlameAnswer>('blame', JSON.stringify(question));
+    return this.editor.callJson<BlameAnswer>('blame', JSON.stringify(question));
   }
 
   /** A new worker, which the caller has to end. */
-  worker(): GraderWorker {
+  createWorker(): GraderWorker {
     return new GraderWorker(this.stock, this.stock);
   }
 
   /** Compiles a folder for the stage; see compile. */
-  async build(files: Files, lab: string, raft: string, lang: string): Promise<Built> {
+  async build(files: Files, lab: string, raft: string, lang: string): Promise<CompiledProgram> {
     return {
       wasm: await this.compile(files, lab, raft, quiet),
-      order: { go: this.go, files, lab, raft, lang },
+      options: { go: this.goVersion, files, lab, raft, lang },
     };
   }
 
   /** gofmt; throws a GraderError with the place if the text does not parse. */
   async format(text: string): Promise<string> {
-    return (await this.editor.json<{ text: string }>('format', text)).text;
+    return (await this.editor.callJson<{ text: string }>('format', text)).text;
   }
 
   /** Fetches the compiler and the linker, once. */
-  loadTools(progress: Progress): Promise<Tools> {
-    return (this.tools ??= loadTools(this.stock, progress).catch((e: unknown) => {
+  loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
+    return (this.tools ??= loadCompilerAssets(this.stock, progress).catch((e: unknown) => {
       this.tools = undefined;
       throw e;
     }));
   }
 
-  private async startCompiler(tools: Tools): Promise<Remote> {
+  private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
     if (!this.compiler) {
-      this.compiler = new Remote(
+      this.compiler = new WorkerClient(
         new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
       );
       const packs = { ...tools.packs, ...Object.fromEntries(this.extra) };
@@ -222,52 +225,52 @@ export class Studio {
     files: Files,
     lab: string,
     raft: string,
-    watch: Pick<Watch, 'stage' | 'progress'>,
+    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<Uint8Array> {
     const { cancelled } = this;
-    watch.stage('download');
-    const tools = await this.loadTools(watch.progress);
-    watch.stage('check');
-    const { commands } = await this.editor.object<{ commands: Command[] }>(
+    watch.onPhase('download');
+    const tools = await this.loadCompiler(watch.onProgress);
+    watch.onPhase('check');
+    const { commands } = await this.editor.callObject<{ commands: BuildCommand[] }>(
       'plan',
       JSON.stringify(files),
       lab,
       raft,
     );
-    if (cancelled !== this.cancelled) throw new Cancelled('ended');
+    if (cancelled !== this.cancelled) throw new CancelledError('ended');
     const compiler = await this.startCompiler(tools);
     for (const imp of commands.at(-1)!.imports) {
       const pack = this.stock.manifest.objects[imp]?.file;
       if (pack && !(pack in tools.packs) && !this.extra.has(pack)) {
-        watch.stage('download');
-        const bytes = await loadPack(this.stock, pack, watch.progress);
+        watch.onPhase('download');
+        const bytes = await loadPack(this.stock, pack, watch.onProgress);
         this.extra.set(pack, bytes);
         await compiler.call({ op: 'pack', name: pack, bytes });
       }
     }
-    watch.stage('compile');
+    watch.onPhase('compile');
     try {
       return await compiler.call<Uint8Array>({ op: 'build', commands }, (p) =>
-        watch.progress(p.done, p.total),
+        watch.onProgress(p.done, p.total),
       );
     } catch (e) {
-      if (e instanceof Refused) await this.editor.json('explain', e.output);
+      if (e instanceof CompileError) await this.editor.callJson('explain', e.output);
       throw e;
     }
   }
 
   /** Grades. */
-  grade(subject: Subject, choice: Choice, watch: Watch): Promise<Verdict> {
+  grade(subject: GradingInput, choice: TestSelection, watch: GradingListener): Promise<Verdict> {
     return this.alone(() => this.doGrade(subject, choice, watch));
   }
 
   /** Runs random scenarios from an index on, until one fails or a minute is over. */
   hunt(
-    subject: Subject,
-    choice: Choice,
+    subject: GradingInput,
+    choice: TestSelection,
     from: number,
-    watch: Pick<Watch, 'stage' | 'progress'>,
-  ): Promise<Hunted> {
+    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+  ): Promise<HuntResult> {
     return this.alone(() => this.doHunt(subject, choice, from, watch));
   }
 
@@ -284,19 +287,19 @@ export class Studio {
   }
 
   private async open(
-    subject: Subject,
-    choice: Choice,
-    watch: Pick<Watch, 'stage' | 'progress'>,
+    subject: GradingInput,
+    choice: TestSelection,
+    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<Opened> {
     const first = this.grader(0); // starts while the compiler works
     const wasm =
       'wasm' in subject
         ? subject.wasm
         : await this.compile(subject.files, choice.lab ?? '', choice.raft ?? '', watch);
-    watch.stage('prepare');
-    const order: Order = {
+    watch.onPhase('prepare');
+    const order: GradingOptions = {
       ...choice,
-      go: 'files' in subject ? this.go : '',
+      go: 'files' in subject ? this.goVersion : '',
       ...('files' in subject ? { files: subject.files } : {}),
     };
     const { module: hash, runs, order: next, compiled: module } = await first.open(order, wasm);
@@ -311,13 +314,13 @@ export class Studio {
   }
 
   private async doHunt(
-    subject: Subject,
-    choice: Choice,
+    subject: GradingInput,
+    choice: TestSelection,
     from: number,
-    watch: Pick<Watch, 'stage' | 'progress'>,
-  ): Promise<Hunted> {
+    watch: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+  ): Promise<HuntResult> {
     const opened = await this.open(subject, choice, watch);
-    watch.stage('hunt');
+    watch.onPhase('hunt');
     const end = performance.now() + HUNT;
     let next = from;
     let done = from;
@@ -328,55 +331,59 @@ export class Studio {
       while (!shrinking && performance.now() < end) {
         const r = await g.hunt(next++, (runs) => {
           shrinking = true;
-          watch.stage('shrink');
-          watch.progress(runs, 0);
+          watch.onPhase('shrink');
+          watch.onProgress(runs, 0);
         });
         // All scenarios before the one that failed have run, so every machine finds the same.
         if (r.found && (!found || r.found.scenario < found.scenario)) ({ found } = r);
         done++;
-        if (!shrinking) watch.progress(done, 0);
+        if (!shrinking) watch.onProgress(done, 0);
       }
     };
     await Promise.all(Array.from({ length: this.width }, (_, n) => work(n)));
     return { scenarios: done, ...(found && { found }) };
   }
 
-  private async doGrade(subject: Subject, choice: Choice, watch: Watch): Promise<Verdict> {
+  private async doGrade(
+    subject: GradingInput,
+    choice: TestSelection,
+    watch: GradingListener,
+  ): Promise<Verdict> {
     const opened = await this.open(subject, choice, watch);
-    watch.runs(opened.runs);
-    watch.stage('run');
+    watch.onRuns(opened.runs);
+    watch.onPhase('run');
     const texts: string[] = []; // seeds can be larger than JavaScript's whole numbers
     const outcomes: Outcome[] = new Array<Outcome>(opened.runs.length);
     const first = this.grader(0);
     const causes = new Map<number, Promise<Failure | undefined>>();
     const find = async (i: number): Promise<Failure | undefined> =>
-      first.order === opened.order ? first.json<Failure>('cause', i, texts[i]) : undefined;
+      first.options === opened.order ? first.callJson<Failure>('cause', i, texts[i]) : undefined;
     const withCause = (i: number): Promise<Failure | undefined> => {
       const cause = causes.get(i) ?? find(i).catch(() => undefined);
       causes.set(i, cause);
       return cause;
     };
-    watch.explainer?.((i) => {
+    watch.onCauseFinder?.((i) => {
       // If some code isn't written yet, another run may find a gap that has to be filled first.
       const certain = !outcomes[i]?.failure?.unfinished;
       return certain && (causes.has(i) || causes.size < EARLY_SEARCHES) ? withCause(i) : undefined;
     });
     let done = 0;
-    watch.progress(0, opened.runs.length);
+    watch.onProgress(0, opened.runs.length);
     const work = async (n: number): Promise<void> => {
       const g = await this.ready(n, opened);
       for (let i = opened.next.shift(); i !== undefined; i = opened.next.shift()) {
-        const r = await g.object<{ outcome: string; trace?: Uint8Array }>('run', i);
+        const r = await g.callObject<{ outcome: string; trace?: Uint8Array }>('run', i);
         texts[i] = r.outcome;
         const outcome = JSON.parse(r.outcome) as Outcome;
         outcomes[i] = outcome;
-        watch.outcome(i, outcome, r.trace);
-        watch.progress(++done, outcomes.length);
+        watch.onOutcome(i, outcome, r.trace);
+        watch.onProgress(++done, outcomes.length);
       }
     };
     const width = Math.min(this.width, outcomes.length);
     await Promise.all(Array.from({ length: width }, (_, n) => work(n)));
-    const result = await this.grader(0).json<Result>('result', `[${texts.join()}]`);
+    const result = await this.grader(0).callJson<Result>('result', `[${texts.join()}]`);
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
@@ -386,7 +393,7 @@ export class Studio {
       races: () => (races ??= this.races(opened, `[${texts.join()}]`)),
       withCause,
       wasm: opened.wasm,
-      order: opened.order,
+      options: opened.order,
     };
   }
 
@@ -394,9 +401,9 @@ export class Studio {
   private review({ order, wasm, hash, module }: Opened, outcomes: string): Promise<Review | undefined> {
     const work = async (): Promise<Review | undefined> => {
       if (order.scenario) return undefined;
-      const g = (this.reviewer ??= this.worker());
+      const g = (this.reviewer ??= this.createWorker());
       await g.open(order, wasm, { hash, module });
-      return g.json<Review>('review', outcomes, order.lang);
+      return g.callJson<Review>('review', outcomes, order.lang);
     };
     const review = this.reviews.then(work).catch(() => undefined);
     this.reviews = review;
@@ -405,13 +412,13 @@ export class Studio {
 
   private async races({ order, wasm, hash, module }: Opened, outcomes: string): Promise<RaceCheck> {
     if (this.running || order.scenario || !order.files) return { races: [] };
-    const g = (this.racer ??= this.worker());
+    const g = (this.racer ??= this.createWorker());
     this.racing = true;
     try {
       await g.open(order, wasm, { hash, module });
-      return await g.json<RaceCheck>('races', outcomes);
+      return await g.callJson<RaceCheck>('races', outcomes);
     } catch (e) {
-      if (e instanceof Cancelled) return { races: [] };
+      if (e instanceof CancelledError) return { races: [] };
       this.endRacer();
       return { races: [], unchecked: { en: codeMessages('en').racesOff, zh: codeMessages('zh').racesOff } };
     } finally {
@@ -420,29 +427,29 @@ export class Studio {
   }
 
   private endRacer(): void {
-    this.racer?.remote.end();
+    this.racer?.client.terminate();
     this.racer = undefined;
   }
 
   private grader(n: number): GraderWorker {
-    return (this.graders[n] ??= this.worker());
+    return (this.graders[n] ??= this.createWorker());
   }
 
   /**
    * Compiles and runs once, unseen, so that the browser has made fast code by
    * the time somebody waits for it.
    */
-  async warm(files: Files, lab: string, raft: string, lang: string): Promise<void> {
+  async warmUp(files: Files, lab: string, raft: string, lang: string): Promise<void> {
     try {
-      const { wasm, order } = await this.build(files, lab, raft, lang);
-      if (!this.running) await this.grader(0).open({ ...order, seeds: 1 }, wasm);
+      const { wasm, options } = await this.build(files, lab, raft, lang);
+      if (!this.running) await this.grader(0).open({ ...options, seeds: 1 }, wasm);
     } catch (e) {
-      if (!(e instanceof Cancelled || e instanceof GraderError)) throw e;
+      if (!(e instanceof CancelledError || e instanceof GraderError)) throw e;
     }
   }
 
   /** Compiles what will probably be run next, unless the compiler is busy or not here. */
-  async ahead(files: Files, lab: string, raft: string): Promise<void> {
+  async precompile(files: Files, lab: string, raft: string): Promise<void> {
     if (!this.compiler || this.running) return;
     await this.compile(files, lab, raft, quiet).catch(() => undefined); // Run tells what is wrong
   }
@@ -450,16 +457,16 @@ export class Studio {
   /** Ends what is under way: pending calls get Cancelled. */
   cancel(): void {
     this.cancelled++;
-    for (const g of this.graders) g.remote.end();
+    for (const g of this.graders) g.client.terminate();
     this.graders.length = 0;
-    this.compiler?.end();
+    this.compiler?.terminate();
     this.compiler = undefined;
   }
 
   close(): void {
     this.cancel();
-    this.editor.remote.end();
-    this.reviewer?.remote.end();
+    this.editor.client.terminate();
+    this.reviewer?.client.terminate();
     this.endRacer();
   }
 }

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { openSite } from '../browser/browser.ts';
-import { folder, openCoding, restaged, root } from '../browser/coding.ts';
+import { openCoding, readFolder, root, waitForNewRun } from '../browser/coding.ts';
 import { setPace } from '../browser/playground.ts';
 
 const row = (what: string, value: string, goal = ''): void =>
@@ -12,7 +12,7 @@ const row = (what: string, value: string, goal = ''): void =>
 const median = (all: number[]): number => all.toSorted((a, b) => a - b)[all.length >> 1]!;
 
 const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
-const { page } = await openCoding(site, 'code/election/', folder(`${root}grader/testdata/correct`));
+const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
 const system = await site.context.browser()!.newBrowserCDPSession();
 
 /** MB that the page's process has in memory, with its workers. It needs Linux. */
@@ -40,7 +40,7 @@ async function gesture(name: string): Promise<number> {
 async function edit(n: number): Promise<number> {
   await page.locator('.cm-content').press('Control+End');
   const begin = performance.now();
-  await restaged(page, () => page.keyboard.insertText(`\nfunc init() { time.Sleep(-${n + 1}) }`));
+  await waitForNewRun(page, () => page.keyboard.insertText(`\nfunc init() { time.Sleep(-${n + 1}) }`));
   await page.locator('.clock').evaluate(async (clock) => {
     for (const was = clock.textContent; clock.textContent === was; ) await new Promise(requestAnimationFrame);
   });

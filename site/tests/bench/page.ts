@@ -6,10 +6,10 @@ import { cpus, loadavg, tmpdir } from 'node:os';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { serve } from '../../scripts/serve.mjs';
 import { EXECUTABLE, FLAGS } from '../browser/browser.ts';
-import { folder, keep, ready, root } from '../browser/coding.ts';
-import { noteFirstMovement } from '../browser/steps.ts';
+import { readFolder, root, storeFolder, waitForCompiler } from '../browser/coding.ts';
+import { recordFirstMovement } from '../browser/steps.ts';
 
-const correct = folder(`${root}grader/testdata/correct`);
+const correct = readFolder(`${root}grader/testdata/correct`);
 const lines = Object.entries(correct)
   .filter(([n]) => n.endsWith('.go'))
   .reduce((n, [, t]) => n + t.split('\n').length - 1, 0);
@@ -66,7 +66,7 @@ const s = (n: number): string => `${n.toFixed(2)} s`;
 
 const newcomer = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
 await visit(newcomer, 'allow', async (page) => {
-  await page.addInitScript(noteFirstMovement);
+  await page.addInitScript(recordFirstMovement);
   await page.goto(`${server.url}steps/`);
   const moved = await page.locator('html[data-moved]').getAttribute('data-moved');
   row('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
@@ -116,7 +116,7 @@ for (const workers of ['block', 'allow'] as const) {
   try {
     await visit(profile, workers, async (page) => {
       await page.goto(`${server.url}licenses-none`); // an origin to keep files for
-      await keep(page, correct);
+      await storeFolder(page, correct);
       row(
         `first visit, ${how}: one can type`,
         s(
@@ -127,7 +127,7 @@ for (const workers of ['block', 'allow'] as const) {
         ),
       );
       row('  the checker is here', s(await time(() => page.locator('.coding[data-ready=yes]').waitFor())));
-      row('  the compiler is here and warm', s(await time(() => ready(page))));
+      row('  the compiler is here and warm', s(await time(() => waitForCompiler(page))));
       const first = await grade(page, 'election/initial');
       row('  one test, the first Run ever', s(first.seconds), 'at most 6 s');
       for (let i = 0; i < 3; i++) {
@@ -142,7 +142,7 @@ for (const workers of ['block', 'allow'] as const) {
         // The worker is there now, and keeps what the page has fetched.
         await page.evaluate(() => navigator.serviceWorker.ready);
         await page.reload();
-        await ready(page);
+        await waitForCompiler(page);
         return;
       }
       for (let i = 0; i < 2; i++) {
@@ -192,7 +192,7 @@ for (const workers of ['block', 'allow'] as const) {
       });
       const wait = await time(async () => {
         await page.goto(address);
-        await ready(page);
+        await waitForCompiler(page);
       });
       row(`second visit, ${how}: compiler here and warm`, s(wait), `${mb(fetched)} fetched`);
       row(

@@ -15,7 +15,7 @@ interface Axe {
 }
 
 /** The serious and critical violations. `rules` limits the check to some rules, `where` to a part of the page. */
-export async function violations(
+export async function findAxeViolations(
   page: Page,
   { rules, where }: { rules?: string[]; where?: string } = {},
 ): Promise<string[]> {
@@ -38,7 +38,7 @@ export async function violations(
 }
 
 /** What is wider than the window: '' if nothing is. */
-export function tooWide(page: Page): Promise<string> {
+export function findOverflow(page: Page): Promise<string> {
   return page.evaluate(() => {
     const w = innerWidth;
     if (document.documentElement.scrollWidth <= w) return '';

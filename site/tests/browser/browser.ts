@@ -36,7 +36,7 @@ const QUICK = '--js-flags=--wasm-tiering-budget=1000000000';
 /** ms. Generous: even on a busy machine, only a hang takes this long. HANGS=20000 fails sooner. */
 const HANGS = Number(process.env['HANGS'] ?? 240_000);
 /** The variable in which tests/setup.ts hands on the addresses of what it started. */
-export const SHARED = 'SHARED_SERVERS';
+export const SHARED_SERVERS_ENV = 'SHARED_SERVERS';
 const dist = fileURLToPath(new URL('../../dist', import.meta.url));
 
 export interface Site {
@@ -63,7 +63,10 @@ export function serveSite({ quick = false } = {}): ReturnType<typeof serve> {
 
 /** Opens a fresh profile, on the built site or on a server that runs at an address. */
 export async function openSite(options: BrowserContextOptions = {}, at?: string): Promise<Site> {
-  const shared = JSON.parse(process.env[SHARED] ?? 'null') as { browser: string; site: string } | null;
+  const shared = JSON.parse(process.env[SHARED_SERVERS_ENV] ?? 'null') as {
+    browser: string;
+    site: string;
+  } | null;
   const own = shared ? null : await launchChromium();
   const server = at ? null : shared ? null : await serveSite();
   const url = at ?? shared?.site ?? server!.url;
@@ -101,7 +104,7 @@ export async function openEmpty(site: Site): Promise<{ page: Page; errors: strin
 }
 
 /** What the page saves as a file when something is done. */
-export async function saved(
+export async function captureDownload(
   page: Page,
   act: () => Promise<unknown>,
 ): Promise<{ name: string; bytes: Buffer }> {

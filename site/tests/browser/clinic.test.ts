@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
-import { caseOf, diagnose } from './clinic.ts';
-import { TOOLCHAIN, withhold } from './coding.ts';
+import { diagnose, readCase } from './clinic.ts';
+import { stallRequests, TOOLCHAIN } from './coding.ts';
 
 let site: Site;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
-  await withhold(site, TOOLCHAIN);
+  await stallRequests(site, TOOLCHAIN);
 });
 after(async () => {
   await site?.close();
@@ -18,7 +18,7 @@ after(async () => {
 test('a learner names the property, finds the moment, and chooses a change', async () => {
   const name = '14-longer-is-not-newer';
   const { page, errors } = await diagnose(site, 'zh', name);
-  const fix = caseOf(name).fixes.find((f) => f.correct)!;
+  const fix = readCase(name).fixes.find((f) => f.correct)!;
   const first = fix.code.split('\n')[0]!.trim();
   await page.locator('.repair .cm-line', { hasText: first }).waitFor();
 

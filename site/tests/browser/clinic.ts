@@ -6,7 +6,7 @@ import type { Case } from '../../src/clinic/cases.ts';
 import { clinicMessages } from '../../src/clinic/messages.ts';
 import { openEmpty, type Site } from './browser.ts';
 
-export const caseOf = (name: string): Case =>
+export const readCase = (name: string): Case =>
   JSON.parse(
     readFileSync(new URL(`../../../labs/clinic/cases/${name}.json`, import.meta.url), 'utf8'),
   ) as Case;
@@ -34,7 +34,7 @@ export async function diagnose(
   for (let i = 0; (await moment.locator('.right').count()) === 0; i++)
     await moment.locator('input').nth(i).check();
 
-  const fix = caseOf(name).fixes.findIndex((f) => f.correct);
+  const fix = readCase(name).fixes.findIndex((f) => f.correct);
   await page.getByRole('button', { name: clinicMessages(lang).change(fix + 1) }).click();
   await page.waitForSelector('.repair .cm-line');
   return opened;

@@ -4,8 +4,19 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import type { Locator } from 'playwright-core';
 import { GRADE } from '../tools.ts';
-import { saved } from './browser.ts';
-import { folder, openFile, PART_1, paste, restaged, root, run, stepTo, txtar, use } from './coding.ts';
+import { captureDownload } from './browser.ts';
+import {
+  importFiles,
+  openFile,
+  PART_1,
+  readFolder,
+  readTxtar,
+  replaceCode,
+  root,
+  runTests,
+  stepTo,
+  waitForNewRun,
+} from './coding.ts';
 import { button, cli, page } from './coding-page.ts';
 
 const leader = () => page.locator('.node.leader');
@@ -25,7 +36,7 @@ async function inView(what: Locator): Promise<void> {
 
 /** Writes a correct part 1, crashes the first leader, and stops when the next one is elected. */
 async function replaceTheLeader(): Promise<void> {
-  await paste(page, PART_1);
+  await replaceCode(page, PART_1);
   await stepTo(page, /leader/);
   await leader().click();
   await button('Crash').click();
@@ -41,7 +52,7 @@ test('the editor opens at the first TODO, next to the skeleton’s five servers'
 });
 
 test('a correct part 1 elects a leader, and another one after a crash', async () => {
-  await paste(page, PART_1);
+  await replaceCode(page, PART_1);
   await page.locator('.node.candidate', { hasText: 'I stand in term 1' }).waitFor();
   await stepTo(page, /leader/);
   const first = await leader().getAttribute('data-node');
@@ -77,11 +88,14 @@ test('a message leads to its handler, and a variable to its last change', async 
 
 test('after an edit the story plays again, and one click leads from its difference to the code', async () => {
   await replaceTheLeader();
-  await paste(page, `${PART_1}\n// A harmless edit.\n`);
+  await replaceCode(page, `${PART_1}\n// A harmless edit.\n`);
   await page.locator('.notes .same').waitFor();
   await page.locator('.node.down').waitFor();
 
-  await paste(page, PART_1.replace(VOTE, 'rf.votedFor = rf.me').replace('Granted = true', 'Granted = false'));
+  await replaceCode(
+    page,
+    PART_1.replace(VOTE, 'rf.votedFor = rf.me').replace('Granted = true', 'Granted = false'),
+  );
   assert.match(await page.locator('.notes .difference').innerText(), /No longer: S\d votes for S\d/);
   await page.locator('.notes .difference button').click();
   assert.match(await activeLine(), /rf\.votedFor = rf\.me\s*votedFor: -1 → \d/);
@@ -96,7 +110,7 @@ for (const [fault, says] of [
 ] as const) {
   test(`${fault} stops one server and shows its line; grade replay agrees`, async () => {
     const code = PART_1.replace(VOTE, `if rf.me == 2 { ${fault} }\n${VOTE}`);
-    await paste(page, code);
+    await replaceCode(page, code);
     await page.locator('.raftlab-player').press('Home');
     await stepTo(page, /^S2 (fails|is stuck)/);
     // The others go on. A busy loop is noticed only after they have elected a leader.
@@ -107,9 +121,9 @@ for (const [fault, says] of [
     assert.ok((await activeLine()).includes(fault));
 
     await page.locator('.tools .menu > summary').click();
-    const story = (await saved(page, () => button('Save as a test').click())).bytes.toString();
+    const story = (await captureDownload(page, () => button('Save as a test').click())).bytes.toString();
     const dir = cli.folder({
-      ...txtar(`${root}labs/raft/skeleton.txtar`),
+      ...readTxtar(`${root}labs/raft/skeleton.txtar`),
       'raft/raft.go': code,
       'story.star': story,
     });
@@ -123,8 +137,8 @@ for (const [fault, says] of [
 }
 
 test('the simplest failure fits on the screen, at the moment that its text describes', async () => {
-  await paste(page, PART_1.replace(VOTE, `return\n${VOTE}`));
-  await restaged(page, () => run(page));
+  await replaceCode(page, PART_1.replace(VOTE, `return\n${VOTE}`));
+  await waitForNewRun(page, () => runTests(page));
   assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
   for (const what of ['.failure h2', '.failure .place', '.live .stage'])
     await inView(page.locator(what).first());
@@ -135,8 +149,8 @@ test('the simplest failure fits on the screen, at the moment that its text descr
 
 test('a result has the count, the cause and one button, and folds the rest', async () => {
   await page.locator('.runbar select.what').selectOption('election/initial');
-  await paste(page, PART_1.replace(VOTE, `return\n${VOTE}`));
-  await restaged(page, () => button('Run').click());
+  await replaceCode(page, PART_1.replace(VOTE, `return\n${VOTE}`));
+  await waitForNewRun(page, () => button('Run').click());
   await page.locator('.failure[aria-busy=false] .cause').waitFor();
 
   const result = page.locator('.result');
@@ -151,45 +165,45 @@ test('a result has the count, the cause and one button, and folds the rest', asy
 
 test('a test that passes opens too, and the learner takes over', async () => {
   const odd = Object.fromEntries(
-    Object.entries(folder(`${root}grader/testdata/correct`)).map(([name, text]) => [
+    Object.entries(readFolder(`${root}grader/testdata/correct`)).map(([name, text]) => [
       name,
       text.replace(/(rf\.|\t)log\b(?!\.)/g, '$1buch'),
     ]),
   );
-  await restaged(page, () => use(page, odd));
+  await waitForNewRun(page, () => importFiles(page, odd));
   await page.locator('.runbar select.what').selectOption('agreement/basic');
-  await restaged(page, async () => assert.match(await run(page), /PASSED/));
+  await waitForNewRun(page, async () => assert.match(await runTests(page), /PASSED/));
   // A vote that is saved in its own step doesn't count as missing from the disk.
   await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('.raftlab-player').press('Home');
   await stepTo(page, /votes for/);
   assert.doesNotMatch(await page.locator('.servers table').first().innerText(), /disk:/);
   await stepTo(page, /commit/);
-  await restaged(page, () => button('Take over from here').click());
+  await waitForNewRun(page, () => button('Take over from here').click());
   assert.equal(await page.locator('.notes .difference').count(), 0);
 
   // No field is called log, so the stage asks instead of guessing.
   assert.equal(await page.locator('.node .entry').count(), 0);
-  await restaged(page, () => page.getByLabel('Which field is the log?').selectOption('buch'));
+  await waitForNewRun(page, () => page.getByLabel('Which field is the log?').selectOption('buch'));
   await leader().click();
   await button('Propose a').click();
   await leader().locator('.entry:not(.open)', { hasText: 'a' }).waitFor();
   await openFile(page, 'raft/raft.go');
-  await paste(page, `${odd['raft/raft.go']}\n`);
+  await replaceCode(page, `${odd['raft/raft.go']}\n`);
   await leader().locator('.entry', { hasText: 'a' }).waitFor();
   assert.equal(await page.locator('.question').count(), 0, 'it asks only once');
 });
 
 test('the clients of a service take operations', async () => {
-  await use(page, {
-    ...folder(`${root}grader/testdata/correct`),
-    ...folder(`${root}grader/testdata/correct-kv`),
+  await importFiles(page, {
+    ...readFolder(`${root}grader/testdata/correct`),
+    ...readFolder(`${root}grader/testdata/correct-kv`),
   });
   for (const [lab, operation, answer] of [
     ['kv', 'append', /→ OK/],
     ['lock', 'acquire', /→ .*\d/],
   ] as const) {
-    await restaged(page, () => page.locator('select.lab').selectOption(lab));
+    await waitForNewRun(page, () => page.locator('select.lab').selectOption(lab));
     await stepTo(page, /leader/);
     await page.locator('.node.client').first().click();
     await button(operation).click();

@@ -3,29 +3,29 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { split, withImports } from '../../src/clinic/serverSource.ts';
-import { LONGEST } from '../../src/cluster/share.ts';
+import { extractBuggyFunction, withImports } from '../../src/clinic/serverSource.ts';
+import { MAX_LINK_LENGTH } from '../../src/cluster/share.ts';
 import type { Result } from '../../src/grader/api.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { verdict } from '../unit/graders.ts';
-import { openSite, saved } from './browser.ts';
-import { caseOf } from './clinic.ts';
+import { comparableResult } from '../unit/graders.ts';
+import { captureDownload, openSite } from './browser.ts';
+import { readCase } from './clinic.ts';
 import {
-  explainsAs,
-  folder,
-  fromMenu,
-  kept,
+  assertSameExplanation,
+  clickMenuItem,
+  importFiles,
   openFile,
   openReport,
-  planted,
+  readFolder,
   root,
-  run,
-  use,
+  runTests,
+  waitForSave,
+  withPlantedBug,
 } from './coding.ts';
 import { button, cli, page, site } from './coding-page.ts';
 
-const correct = folder(`${root}grader/testdata/correct`);
+const correct = readFolder(`${root}grader/testdata/correct`);
 
 beforeEach(async () => {
   await page.locator('.files > summary').click();
@@ -41,7 +41,7 @@ async function choose(test: string): Promise<void> {
 async function submission(): Promise<
   Result & { format: number; files: Record<string, string>; text: string }
 > {
-  const { bytes } = await saved(page, () => button('Save the submission').click());
+  const { bytes } = await captureDownload(page, () => button('Save the submission').click());
   return {
     ...(JSON.parse(bytes.toString()) as Result & { format: number; files: Record<string, string> }),
     text: bytes.toString(),
@@ -49,9 +49,9 @@ async function submission(): Promise<
 }
 
 test('the correct server passes, and the command verifies the submission', async () => {
-  await use(page, correct);
+  await importFiles(page, correct);
   await choose('election/initial');
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
   await page.locator('.tests summary').click();
   assert.match(await page.locator('li[data-test="election/initial"]').innerText(), /ok/);
   const s = await submission();
@@ -64,21 +64,21 @@ test('the correct server passes, and the command verifies the submission', async
 });
 
 test('a wasteful server passes with advice', async () => {
-  await use(page, planted(correct, 'retry-at-once').files);
+  await importFiles(page, withPlantedBug(correct, 'retry-at-once').files);
   await choose('agreement/lossy_link');
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
   assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
 });
 
 test('data races come after the verdict, and are those that the command finds', async () => {
-  const { files } = planted(
-    planted(correct, 'getstate-without-lock', 'races').files,
+  const { files } = withPlantedBug(
+    withPlantedBug(correct, 'getstate-without-lock', 'races').files,
     'log-shared-with-rpc',
     'races',
   );
-  await use(page, files);
+  await importFiles(page, files);
   await choose('agreement/old_leader');
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
   await page.locator('.races[aria-busy=false]').waitFor();
   const shown = await page.locator('.races details').allTextContents();
   const found = cli.json(cli.folder(files), 'agreement/old_leader').parts[0]!.tests[0]!.races!;
@@ -96,48 +96,48 @@ test('data races come after the verdict, and are those that the command finds', 
 
 test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
-  await use(page, planted(correct, 'vote-not-saved').files);
+  await importFiles(page, withPlantedBug(correct, 'vote-not-saved').files);
   await choose('election/heartbeats');
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
   await page.locator('.advice button', { hasText: 'raft/election.go' }).click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
 
-  await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
-  assert.match(await run(page), /FAILED 1 test broke/);
+  await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
+  assert.match(await runTests(page), /FAILED 1 test broke/);
   assert.match(
     await change(),
     /from [\d.]+ to 0 points\s+new raft\/replication\.go:\d+ Server \d starts an election/,
   );
-  await use(page, correct);
-  assert.match(await run(page), /PASSED 1 more test passes, none broke/);
+  await importFiles(page, correct);
+  assert.match(await runTests(page), /PASSED 1 more test passes, none broke/);
   const before = (await submission()).text;
   assert.match(await change(), /no longer seen AppendEntries Server \d starts an election/);
   assert.equal((await submission()).text, before, 'the comparison changes no result');
 });
 
 test('a violation without harm is advice, with its line', async () => {
-  await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
+  await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
   await choose('election/initial');
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
   await page.locator('.advice button', { hasText: 'raft/replication.go' }).waitFor();
   assert.match(await page.locator('.advice').innerText(), /although nothing failed.*Expected: /);
 });
 
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
-  const { files } = planted(correct, 'vote-not-saved');
-  await use(page, files);
+  const { files } = withPlantedBug(correct, 'vote-not-saved');
+  await importFiles(page, files);
   await choose('election/initial');
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
   assert.match(await page.locator('.advice').innerText(), /vote.*did no harm in this run/);
   await choose('persistence/two_candidates');
-  assert.match(await run(page), /FAILED/);
+  assert.match(await runTests(page), /FAILED/);
   // The module, the runs and every word are those of the command.
   const mine = await submission();
   const theirs = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
-  assert.deepEqual(verdict(mine), verdict(theirs));
+  assert.deepEqual(comparableResult(mine), comparableResult(theirs));
 
   // The cause follows the verdict, and its lines lead into the editor.
-  await explainsAs(page, theirs);
+  await assertSameExplanation(page, theirs);
   const failure = page.locator('.failure');
   await page.locator('.cm-activeLine.cm-wrong', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.doesNotMatch(await page.locator('.result').innerText(), /\.star|virtual time|compiled in/);
@@ -166,7 +166,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await button('Share this run').click();
   const link = (await page.getAttribute('a.short', 'href'))!;
   assert.match(link, /\/run\/#t1\.[\w-]+$/);
-  assert.ok(link.length < LONGEST);
+  assert.ok(link.length < MAX_LINK_LENGTH);
   assert.match(await page.locator('.share [role=status]').innerText(), /^The link .*carries the whole run/);
   const other = await openSite({ serviceWorkers: 'block' });
   try {
@@ -210,7 +210,7 @@ async function shows(at: Page, hash: string, property: string): Promise<void> {
 }
 
 test('the first cause appears while the other tests go on', async () => {
-  await use(page, planted(correct, 'heartbeat-resets-no-timer').files);
+  await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
   await choose('all');
   await button('Run').click();
   await page.locator('.failure .cause .place', { hasText: 'raft/replication.go' }).first().waitFor();
@@ -220,13 +220,17 @@ test('the first cause appears while the other tests go on', async () => {
 });
 
 test('a service stands on the grader’s own Raft; its failing run does not fit into a link and becomes a file', async () => {
-  const service = planted(folder(`${root}grader/testdata/correct-kv`), 'put-version-ignored', 'bugs-kv');
+  const service = withPlantedBug(
+    readFolder(`${root}grader/testdata/correct-kv`),
+    'put-version-ignored',
+    'bugs-kv',
+  );
   // Without a Raft. With this go.mod, the page has what the kit compiles to.
-  await use(page, { ...service.files, 'go.mod': correct['go.mod']! });
+  await importFiles(page, { ...service.files, 'go.mod': correct['go.mod']! });
   await page.locator('select.lab').selectOption('kv');
   await page.locator('select.raft').selectOption('reference');
   await choose('service/concurrent');
-  assert.match(await run(page), /FAILED[\s\S]*on the grader’s own Raft/);
+  assert.match(await runTests(page), /FAILED[\s\S]*on the grader’s own Raft/);
 
   // The operations that show the failure are marked among all operations.
   const failure = page.locator('.failure').first();
@@ -241,7 +245,7 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
   assert.ok((await page.locator('[role=tabpanel] li.quiet').count()) > 0);
   await page.getByRole('button', { name: 'Details' }).click();
 
-  const file = await saved(page, () => button('Share this run').click());
+  const file = await captureDownload(page, () => button('Share this run').click());
   assert.match(file.name, /^service-concurrent-\d+\.trace$/);
   assert.match(await page.locator('.share [role=status]').innerText(), /does not fit into a link/);
   const { hash } = decodeTrace(file.bytes);
@@ -279,35 +283,35 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
 });
 
 test('a repaired function of the bug clinic fits into the correct server', async () => {
-  const c = caseOf('14-longer-is-not-newer');
-  const { server, code } = split(c, correct);
+  const c = readCase('14-longer-is-not-newer');
+  const { server, code } = extractBuggyFunction(c, correct);
   const fixed = code.replace(c.broken, () => c.fixes.find((f) => f.correct)!.code);
-  await use(page, { ...server, 'raft/x.go': withImports(server, fixed) });
+  await importFiles(page, { ...server, 'raft/x.go': withImports(server, fixed) });
   await choose(c.test);
-  assert.match(await run(page), /PASSED/);
+  assert.match(await runTests(page), /PASSED/);
 });
 
 test('errors stand on their lines while one types; Run says the same', async () => {
-  await use(page, { ...correct, 'raft/x.go': 'package raft\n\nfunc three() int {\n\treturn 3\n}\n' });
+  await importFiles(page, { ...correct, 'raft/x.go': 'package raft\n\nfunc three() int {\n\treturn 3\n}\n' });
   await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'return 3' }).click();
   await page.keyboard.press('End');
   await page.keyboard.type(' + "x"');
   await page.locator('.cm-line:has(.cm-lintRange-error)', { hasText: 'return 3 + "x"' }).waitFor();
   await page.locator('.list', { hasText: 'raft/x.go:4' }).waitFor();
-  assert.match(await run(page), /Does not compile/);
+  assert.match(await runTests(page), /Does not compile/);
   for (const [src, want] of [
     ['package raft\n\nfunc f( {\n', /x\.go:3[\s\S]*syntax error/],
     ['package raft\n\nimport "net"\n', /import "net" is not allowed/],
   ] as const) {
-    await use(page, { ...correct, 'raft/x.go': src });
+    await importFiles(page, { ...correct, 'raft/x.go': src });
     await page.locator('.list', { hasText: want }).waitFor();
   }
 });
 
 test('the editor completes, explains, finds, fixes and renames', async () => {
   const src = 'package raft\n\nimport "time"\n\nfunc (rf *Raft) x() {\n\trf.\n}\n';
-  await use(page, { ...correct, 'raft/x.go': src });
+  await importFiles(page, { ...correct, 'raft/x.go': src });
   await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'rf.' }).click();
   await page.keyboard.press('End');
@@ -338,39 +342,39 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
 });
 
 test('a hunt finds a scenario in which the server fails; after the fix, the scenario passes', async () => {
-  await use(page, startingWith('panic("no")', correct));
+  await importFiles(page, startingWith('panic("no")', correct));
   await button('Find more bugs').click();
   await page.locator('.verdict[data-status=failed]').waitFor();
   await openReport(page);
   assert.match(await page.locator('.result').innerText(), /failure in scenario 0[\s\S]*No Panic/);
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'found');
-  await use(page, correct);
-  assert.match(await run(page), /PASSED/);
+  await importFiles(page, correct);
+  assert.match(await runTests(page), /PASSED/);
 });
 
 test('gofmt, compare, start over and its undo, zip', async () => {
-  await use(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
+  await importFiles(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
   await openFile(page, 'raft/x.go');
-  await fromMenu(page, 'Format');
+  await clickMenuItem(page, 'Format');
   await page.locator('.cm-line', { hasText: 'var x = 1' }).waitFor();
-  await fromMenu(page, 'Compare with the skeleton');
+  await clickMenuItem(page, 'Compare with the skeleton');
   await page.locator('.cm-changedLine, .cm-insertedLine').first().waitFor();
-  await fromMenu(page, 'Compare with the skeleton');
-  await fromMenu(page, 'Start over');
+  await clickMenuItem(page, 'Compare with the skeleton');
+  await clickMenuItem(page, 'Start over');
   await page.locator('select.file', { hasText: 'labrpc/labrpc.go' }).waitFor();
-  await kept(page);
+  await waitForSave(page);
   await button('Undo').click();
-  const { bytes } = await saved(page, () => fromMenu(page, 'Save as zip'));
+  const { bytes } = await captureDownload(page, () => clickMenuItem(page, 'Save as zip'));
   assert.deepEqual(fromZip(bytes), { ...correct, 'raft/x.go': 'package raft\n\nvar x = 1\n' });
 });
 
 test('Cancel ends a run at once; in the next one an endless loop ends by itself', async () => {
-  await use(page, startingWith('for {\n\t}', correct));
+  await importFiles(page, startingWith('for {\n\t}', correct));
   await choose('election/initial');
   await button('Run').click();
   await button('Cancel').click();
   await page.locator('.told', { hasText: 'Cancelled' }).waitFor();
-  assert.match(await run(page), /FAILED/);
+  assert.match(await runTests(page), /FAILED/);
   assert.match(await page.locator('.failure').first().innerText(), /No Busy Loop/);
 });
 

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
-import { withStageNames } from '../../src/player/serverNames.ts';
+import { shortenServerNames } from '../../src/player/serverNames.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 import { openEmpty, type Site } from './browser.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** A folder's files. */
-export function folder(dir: string): Record<string, string> {
+export function readFolder(dir: string): Record<string, string> {
   const files: Record<string, string> = {};
   for (const f of readdirSync(dir, { recursive: true }) as string[]) {
     if (statSync(join(dir, f)).isFile()) files[f.replaceAll('\\', '/')] = readFileSync(join(dir, f), 'utf8');
@@ -21,7 +21,7 @@ export function folder(dir: string): Record<string, string> {
 }
 
 /** Puts a folder in the place of the learner's, as the page itself keeps it; open the page afterwards. */
-export async function keep(page: Page, files: Record<string, string>): Promise<void> {
+export async function storeFolder(page: Page, files: Record<string, string>): Promise<void> {
   await page.evaluate(
     (given) =>
       new Promise<void>((done, fail) => {
@@ -49,7 +49,7 @@ export async function openCoding(
   files: Record<string, string>,
 ): Promise<{ page: Page; errors: string[] }> {
   const opened = await openEmpty(site);
-  await keep(opened.page, files);
+  await storeFolder(opened.page, files);
   await opened.page.goto(site.url + path);
   return opened;
 }
@@ -60,17 +60,17 @@ export const TOOLCHAIN = /\/toolchain\//;
 export const COMPILER = /\/toolchain\/go\/(compile|link|objects|kit)/;
 
 /** Files that are asked for never arrive, as on a slow line. */
-export async function withhold(site: Site, files: RegExp): Promise<void> {
+export async function stallRequests(site: Site, files: RegExp): Promise<void> {
   await site.context.route(files, () => undefined);
 }
 
 /** Waits until the compiler is here and warm. */
-export async function ready(page: Page): Promise<void> {
+export async function waitForCompiler(page: Page): Promise<void> {
   await page.locator('.coding[data-tools=yes]').waitFor();
 }
 
 /** Waits until the browser has kept what was typed. */
-export async function kept(page: Page): Promise<void> {
+export async function waitForSave(page: Page): Promise<void> {
   await page.locator('.coding[data-saving=""]').waitFor();
 }
 
@@ -90,7 +90,7 @@ async function counted(page: Page, name: 'version' | 'ended', act: () => Promise
 }
 
 /** Opens a zip of other files, without loading everything anew. */
-export async function use(page: Page, files: Record<string, string>): Promise<void> {
+export async function importFiles(page: Page, files: Record<string, string>): Promise<void> {
   const zip = { name: 'raft.zip', mimeType: 'application/zip', buffer: Buffer.from(toZip(files)) };
   await counted(page, 'version', () => page.locator('input[type=file]').setInputFiles(zip));
 }
@@ -100,7 +100,7 @@ export async function openFile(page: Page, name: string): Promise<void> {
 }
 
 /** Presses a button in the menu above the editor. */
-export async function fromMenu(page: Page, name: string): Promise<void> {
+export async function clickMenuItem(page: Page, name: string): Promise<void> {
   await page.locator('.files > summary').click();
   await page.locator('.files').getByRole('button', { name, exact: true }).click();
 }
@@ -119,21 +119,21 @@ export async function openReport(page: Page): Promise<void> {
 }
 
 /** Drops a module compiled elsewhere and waits for its verdict. */
-export async function drop(page: Page, file: string): Promise<string> {
+export async function dropModule(page: Page, file: string): Promise<string> {
   await counted(page, 'ended', () => page.locator('input[type=file]').setInputFiles(file));
   await openReport(page);
   return outcome(page);
 }
 
 /** Presses Run, opens the full report, and returns the verdict's text or the complaint's. */
-export async function run(page: Page): Promise<string> {
+export async function runTests(page: Page): Promise<string> {
   await counted(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
   await openReport(page);
   return outcome(page);
 }
 
 /** Asserts that the page shows the cause, lines and hints that the command has found for a single test. */
-export async function explainsAs(page: Page, command: Result): Promise<void> {
+export async function assertSameExplanation(page: Page, command: Result): Promise<void> {
   const {
     cause,
     conclusion,
@@ -146,7 +146,7 @@ export async function explainsAs(page: Page, command: Result): Promise<void> {
   while ((await next.count()) > 0) await next.click();
   const text = (await shown.textContent())!;
   for (const want of [cause?.title, conclusion, ...hints])
-    if (want) assert.ok(text.includes(withStageNames(want.en)), `${want.en} in ${text}`);
+    if (want) assert.ok(text.includes(shortenServerNames(want.en)), `${want.en} in ${text}`);
   for (const want of steps.flatMap((s) => [s.code, s.built, s.changes]))
     if (want) assert.ok(text.includes(want), `${want} in ${text}`);
   assert.deepEqual(
@@ -156,7 +156,7 @@ export async function explainsAs(page: Page, command: Result): Promise<void> {
 }
 
 /** The files of an archive in txtar's form. */
-export function txtar(file: string): Record<string, string> {
+export function readTxtar(file: string): Record<string, string> {
   const pieces = readFileSync(file, 'utf8').split(/^-- (.+) --\n/m);
   return Object.fromEntries(
     Array.from({ length: (pieces.length - 1) / 2 }, (_, i) => [pieces[2 * i + 1]!, pieces[2 * i + 2]!]),
@@ -164,7 +164,7 @@ export function txtar(file: string): Record<string, string> {
 }
 
 /** The correct server with a planted bug; see grader/corpus. */
-export function planted(
+export function withPlantedBug(
   correct: Record<string, string>,
   bug: string,
   from = 'bugs',
@@ -191,7 +191,7 @@ export function planted(
 export const PART_1 = readFileSync(`${root}site/tests/fixtures/part-1.go.txt`, 'utf8');
 
 /** Does something and waits until the stage has a new show. */
-export async function restaged(page: Page, act: () => Promise<unknown>): Promise<void> {
+export async function waitForNewRun(page: Page, act: () => Promise<unknown>): Promise<void> {
   const before = await page.locator('.live').getAttribute('data-shows');
   await act();
   await page
@@ -201,8 +201,8 @@ export async function restaged(page: Page, act: () => Promise<unknown>): Promise
 }
 
 /** Replaces the text in the editor, and waits until the cluster runs it. */
-export function paste(page: Page, text: string): Promise<void> {
-  return restaged(page, () =>
+export function replaceCode(page: Page, text: string): Promise<void> {
+  return waitForNewRun(page, () =>
     page
       .locator('.cm-content')
       .press('Control+a')

@@ -4,26 +4,26 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { tooWide, violations } from './accessibility.ts';
-import { openEmpty, openSite, type Site, saved } from './browser.ts';
+import { findAxeViolations, findOverflow } from './accessibility.ts';
+import { captureDownload, openEmpty, openSite, type Site } from './browser.ts';
 import {
   COMPILER,
-  folder,
-  fromMenu,
-  kept,
+  clickMenuItem,
+  importFiles,
   openCoding,
   openFile,
+  readFolder,
   root,
+  stallRequests,
   TOOLCHAIN,
-  use,
-  withhold,
+  waitForSave,
 } from './coding.ts';
 import { PHONE } from './pages.ts';
 
 let site: Site;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
-  await withhold(site, TOOLCHAIN);
+  await stallRequests(site, TOOLCHAIN);
 });
 after(async () => {
   await site?.close();
@@ -31,7 +31,7 @@ after(async () => {
 
 /** Puts the cursor at the beginning, once the page shows what was kept. */
 async function begin(page: Page): Promise<void> {
-  await kept(page);
+  await waitForSave(page);
   await page.locator('.cm-content').click();
   await page.keyboard.press('Control+Home');
 }
@@ -83,7 +83,7 @@ test('a slow disk is not another tab, and loses nothing', async () => {
     await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))); // the page saves at once
   }
   await release.evaluate((done) => done());
-  await kept(page);
+  await waitForSave(page);
   assert.equal(await page.locator('.told.bad').count(), 0);
   await page.keyboard.type('// third');
   await page.reload();
@@ -115,7 +115,7 @@ test('a page that was left, and came back, does not lose what it saved then', as
   assert.match(await page.evaluate(() => Object.values(localStorage).join()), /\/\/ older/);
   await full(false);
   await page.keyboard.type('// newer');
-  await kept(page);
+  await waitForSave(page);
   await nothingWrong(page);
   await page.reload();
   await line(page, '// older// newer');
@@ -135,12 +135,12 @@ test('two tabs show the same files, and lose nothing when both write', async () 
   await other.keyboard.type('// other');
   await line(mine, '// other');
   await Promise.all([mine.keyboard.type('// mine'), other.keyboard.type('// more')]);
-  await kept(mine);
-  await kept(other);
+  await waitForSave(mine);
+  await waitForSave(other);
   await mine.close();
   await other.reload();
-  await kept(other);
-  const { bytes } = await saved(other, () => fromMenu(other, 'Save as zip'));
+  await waitForSave(other);
+  const { bytes } = await captureDownload(other, () => clickMenuItem(other, 'Save as zip'));
   const all = Object.values(fromZip(bytes)).join();
   assert.match(all, /\/\/ mine/);
   assert.match(all, /\/\/ more/);
@@ -188,13 +188,13 @@ test('the page speaks Chinese, fits a phone, and is accessible', async () => {
     await page.getByRole('button', { name: '运行', exact: true }).waitFor();
     assert.ok((await page.locator('.editor').boundingBox())!.y < PHONE.height - 150, 'the editor is in view');
     await page.locator('.coding[data-ready=yes]').waitFor();
-    await use(page, {
-      ...folder(`${root}grader/testdata/correct`),
+    await importFiles(page, {
+      ...readFolder(`${root}grader/testdata/correct`),
       'raft/x.go': 'package raft\n\nimport "net"\n',
     });
     await page.locator('.list', { hasText: /raft\/x\.go:3[\s\S]*不(允许|能)/ }).waitFor();
-    assert.deepEqual(await violations(page), []);
-    assert.equal(await tooWide(page), '');
+    assert.deepEqual(await findAxeViolations(page), []);
+    assert.equal(await findOverflow(page), '');
     assert.deepEqual(
       asked.filter((url) => COMPILER.test(url)),
       [],

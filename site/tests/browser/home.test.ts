@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Page } from 'playwright-core';
-import { encodeProgress, nothing } from '../../src/lesson/progress.ts';
+import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
 import { RELEASED } from '../released/released.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
-import { TOOLCHAIN, withhold } from './coding.ts';
+import { stallRequests, TOOLCHAIN } from './coding.ts';
 
 let site: Site;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
-  await withhold(site, TOOLCHAIN);
+  await stallRequests(site, TOOLCHAIN);
 });
 after(async () => {
   await site?.close();
@@ -28,7 +28,7 @@ async function having(texts: Record<string, string>): Promise<Page> {
 }
 
 const progress = (...ids: string[]) => ({
-  'raftlab-progress': encodeProgress({ ...nothing(), done: new Set(ids) }),
+  'raftlab-progress': encodeProgress({ ...emptyProgress(), done: new Set(ids) }),
 });
 
 /** Opens the home page, and returns where its main button leads. */

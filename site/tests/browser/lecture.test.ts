@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
-import { pagesOnPaper } from './lessons.ts';
+import { countPrintedPages } from './lessons.ts';
 
 let site: Site;
 before(async () => {
@@ -44,7 +44,7 @@ test('one key shows the next part, solves a task or answers a question', async (
   assert.equal(await page.locator(question).isVisible(), false);
   await page.keyboard.press('Escape');
   await page.locator(question).waitFor();
-  assert.equal(await pagesOnPaper(page), 1);
+  assert.equal(await countPrintedPages(page), 1);
   assert.deepEqual(errors, []);
   await page.close();
 });

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
-import { lessonOf } from '../unit/course.ts';
-import { openEmpty, openSite, type Site, saved } from './browser.ts';
-import { askForHelp, over, pressOffers, ready, study } from './lessons.ts';
+import { readLesson } from '../unit/course.ts';
+import { captureDownload, openEmpty, openSite, type Site } from './browser.ts';
+import { askForHelp, completeLesson, openPageWith, pressQuickActions, waitForTaskEnd } from './lessons.ts';
 import { setPace } from './playground.ts';
 
 let site: Site;
@@ -18,16 +18,16 @@ after(async () => {
 });
 
 test('each solution reaches its goal, each question is answered', () =>
-  study(site, 'en', '04-replicated-log'));
+  completeLesson(site, 'en', '04-replicated-log'));
 
 test('a solution that is shown keeps the time between its first actions', () =>
-  study(site, 'en', '11-reads'));
+  completeLesson(site, 'en', '11-reads'));
 
 test('a learner who asks for help gets one action at a time, and time stands meanwhile', () =>
   askForHelp(site, '10-divergence', ['keep-the-unknown'], 2000));
 
 test('pressing what the page offers solves nothing', async () => {
-  assert.deepEqual(await pressOffers(site, '12-snapshots'), []);
+  assert.deepEqual(await pressQuickActions(site, '12-snapshots'), []);
 });
 
 test('a first-time visitor causes and explains an election within ten clicks, without scrolling', async () => {
@@ -110,7 +110,7 @@ test('a near miss is explained, and the learner goes back', async () => {
   await page.locator('.node.leader').waitFor({ state: 'detached' });
   await timeOut(0);
   await timeOut(1);
-  await over(page, 'two-candidates');
+  await waitForTaskEnd(page, 'two-candidates');
   assert.deepEqual(errors, []);
   await page.close();
 });
@@ -140,7 +140,7 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   await act(1, 'Time out');
   await task.locator('.steps .next', { hasText: 'Propose c' }).waitFor();
   await act(1, 'Propose c');
-  await over(page, 'keep-the-unknown');
+  await waitForTaskEnd(page, 'keep-the-unknown');
   assert.deepEqual(errors, []);
   await page.close();
 });
@@ -149,7 +149,7 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
 async function beginTask(lesson: string, id: string): Promise<{ page: Page; task: Locator }> {
   const { page } = await site.open(`lessons/${lesson}/#task-${id}`);
   const task = page.locator(`[data-task=${id}]`);
-  await ready(page, `[data-task=${id}]`);
+  await openPageWith(page, `[data-task=${id}]`);
   await task.locator('.choice').first().click();
   await page.waitForSelector(`[data-of=${id}][data-cluster=on]`);
   await setPace(page, '1');
@@ -173,14 +173,14 @@ test('a double click on “Go back” undoes only the mistake', async () => {
   });
   await task.locator('.setback').waitFor({ state: 'detached' });
   for (let i = 0; i < 2; i++) await press(page, 4, 'Time out');
-  await over(page, 'figure-eight');
+  await waitForTaskEnd(page, 'figure-eight');
   await page.close();
 });
 
 test('“Heal its links” also heals the link from a server to a client', async () => {
   const { page } = await beginTask('13-exactly-once', 'paid-twice');
   for (const server of [1, 2, 0]) await press(page, server, 'Heal its links');
-  await over(page, 'paid-twice');
+  await waitForTaskEnd(page, 'paid-twice');
   await page.close();
 });
 
@@ -215,7 +215,7 @@ test('the menu changes the members', async () => {
   await menu.locator('> summary').click();
   await menu.getByText('Settings', { exact: true }).click();
   await menu.getByRole('combobox', { name: 'Members' }).selectOption('3');
-  await over(page, 'removed-and-angry');
+  await waitForTaskEnd(page, 'removed-and-angry');
   await page.close();
 });
 
@@ -225,7 +225,7 @@ test('a learner solves a task with the keyboard alone, and the focus leads the w
   t.after(() => fresh.close());
   const { page, errors } = await fresh.open('lessons/06-terms-and-elections/');
   const id = 'two-candidates';
-  await ready(page, `[data-task="${id}"]`);
+  await openPageWith(page, `[data-task="${id}"]`);
   await page.waitForSelector(`[data-of="${id}"][data-cluster=on] .raftlab-player`);
   await setPace(page, '1');
   await page.locator(`[data-task="${id}"] .choice`).first().press('Enter');
@@ -257,7 +257,7 @@ test('a server’s long menu closes once its item is ticked', async () => {
 test('a played solution ends when one does something oneself', async () => {
   const { page, errors } = await site.open('lessons/03-majority/');
   const box = '[data-task="two-sides"]';
-  await ready(page, box);
+  await openPageWith(page, box);
   await page.locator(`${box} summary`).click();
   await page.locator(box).getByRole('button', { name: 'Show me' }).click();
   await page.waitForSelector('[data-of="two-sides"][data-cluster=on] .node');
@@ -282,7 +282,7 @@ test('progress leaves as a file and comes back; other files are refused and noth
   await page.reload();
   await page.waitForSelector('[data-keep][data-ready]');
   const mine = (
-    await saved(page, () => page.getByRole('button', { name: 'Export as a file' }).click())
+    await captureDownload(page, () => page.getByRole('button', { name: 'Export as a file' }).click())
   ).bytes.toString();
   assert.match(mine, /03-majority\/why-odd/);
 
@@ -324,8 +324,8 @@ test('storage refused: the page says so and counts in memory', async () => {
   });
   await page.goto(`${site.url}lessons/03-majority/`);
   await page.waitForSelector('text=This browser stores nothing for this page');
-  await ready(page, '[data-question=why-odd]');
-  const right = lessonOf('03-majority')
+  await openPageWith(page, '[data-question=why-odd]');
+  const right = readLesson('03-majority')
     .questions.find((q) => q.id === 'why-odd')!
     .choices.findIndex((c) => c.correct);
   const order = (await page.getAttribute('[data-question=why-odd]', 'data-order'))!.split(',').map(Number);
@@ -345,7 +345,7 @@ test('no WebAssembly: a message, and the text stays', async () => {
   assert.match((await page.textContent('.lesson-stage [role=alert]')) ?? '', /WebAssembly/);
   await page.locator('.lesson-scene.open .words p').last().waitFor();
   assert.equal(await page.locator('.sentence:visible').count(), 4);
-  await ready(page, '.figure16');
+  await openPageWith(page, '.figure16');
   await page.waitForSelector('.figure16 [role=alert]');
   await page.close();
 });
@@ -354,9 +354,9 @@ test('no JavaScript: text, tasks and questions can be read', async () => {
   const other = await openSite({ javaScriptEnabled: false });
   try {
     const { page } = await other.open('zh/lessons/03-majority/');
-    for (const t of lessonOf('03-majority').tasks)
+    for (const t of readLesson('03-majority').tasks)
       assert.ok(await page.getByText(t.title.zh).first().isVisible(), t.title.zh);
-    for (const q of lessonOf('03-majority').questions)
+    for (const q of readLesson('03-majority').questions)
       assert.ok(await page.getByText(q.choices[0]!.text.zh).first().isVisible());
   } finally {
     await other.close();
@@ -372,7 +372,7 @@ test('Figure 16 computes itself in sight, and takes ranges of one’s own', asyn
         Number(document.querySelectorAll('.figure16 tbody tr')[n]?.querySelector('td')?.textContent) >= 10,
       row,
     );
-  await ready(page, '.figure16');
+  await openPageWith(page, '.figure16');
   await trials(5);
   await figure.getByRole('button', { name: 'Stop' }).click();
   await page.waitForSelector('.figure16[data-state=stopped]');

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import type { Locator, Page } from 'playwright-core';
 import { lessonMessages } from '../../src/lesson/messages.ts';
-import { lessonOf } from '../unit/course.ts';
+import { readLesson } from '../unit/course.ts';
 import { openEmpty, type Site } from './browser.ts';
 import { setPace } from './playground.ts';
 
 /** Goes through the open page's story with "Next", if it has one, and makes its predictions. */
-export async function hearStory(page: Page): Promise<void> {
+export async function playStory(page: Page): Promise<void> {
   const story = page.locator('.lesson-scene.open .narration');
   if ((await story.count()) === 0) return;
   await story.and(page.locator('[data-ready]')).waitFor();
@@ -23,14 +23,14 @@ export async function hearStory(page: Page): Promise<void> {
 }
 
 /** Opens the scene of a task or question, and waits until it answers. */
-export async function ready(page: Page, selector: string): Promise<void> {
+export async function openPageWith(page: Page, selector: string): Promise<void> {
   await page.waitForSelector('.scenes[data-ready]');
   const scene = await page.locator(selector).evaluate((e) => {
     const all = [...document.querySelectorAll('[data-scene]')];
     return all.indexOf(e.closest('[data-scene]')!);
   });
   if (scene >= 0) await page.locator('.scenes li a').nth(scene).click();
-  await hearStory(page);
+  await playStory(page);
   while (!(await page.locator(selector).isVisible())) {
     const before = page.locator('.lesson-scene.open .task:not([data-over])').first();
     const id = await before.getAttribute('data-task');
@@ -41,30 +41,30 @@ export async function ready(page: Page, selector: string): Promise<void> {
 }
 
 /** Waits until the task is solved, or its solution was watched. */
-export const over = (page: Page, id: string): Promise<unknown> =>
+export const waitForTaskEnd = (page: Page, id: string): Promise<unknown> =>
   page.waitForSelector(`[data-task="${id}"][data-over]`);
 
 /** Watches the solution of each task of a lesson, and answers each question, wrongly first. */
-export async function study(site: Site, lang: 'en' | 'zh', name: string): Promise<void> {
+export async function completeLesson(site: Site, lang: 'en' | 'zh', name: string): Promise<void> {
   const m = lessonMessages(lang);
-  const lesson = lessonOf(name);
+  const lesson = readLesson(name);
   const { page, errors } = await openEmpty(site);
   await page.evaluate(() => localStorage.clear());
   await page.goto(`${site.url}${lang === 'zh' ? 'zh/' : ''}lessons/${name}/`);
   for (const task of lesson.tasks) {
-    await ready(page, `[data-task="${task.id}"]`);
+    await openPageWith(page, `[data-task="${task.id}"]`);
     assert.ok((await page.textContent(`#task-${task.id}`))!.includes(task.title[lang]));
     await page.locator(`[data-task="${task.id}"] summary`).click();
     await page.locator(`[data-task="${task.id}"]`).getByRole('button', { name: m.showSolution }).click();
     await page.waitForSelector(`[data-of="${task.id}"][data-cluster=on]`);
     await setPace(page, '10');
-    await over(page, task.id);
+    await waitForTaskEnd(page, task.id);
     assert.equal(await page.locator(`[data-task="${task.id}"].done`).count(), 0, 'watching is not solving');
     assert.doesNotMatch(await page.innerText(`[data-task="${task.id}"]`), /`/);
   }
   for (const q of lesson.questions) {
     const box = `[data-question="${q.id}"]`;
-    await ready(page, box);
+    await openPageWith(page, box);
     const order = (await page.getAttribute(box, 'data-order'))!.split(',').map(Number);
     const input = (choice: number) => page.locator(`${box} input`).nth(order.indexOf(choice));
     const several = q.choices.filter((c) => c.correct).length > 1;
@@ -90,7 +90,7 @@ export async function study(site: Site, lang: 'en' | 'zh', name: string): Promis
 async function start(page: Page, id: string): Promise<Locator> {
   const box = `[data-task="${id}"]`;
   const task = page.locator(box);
-  await ready(page, box);
+  await openPageWith(page, box);
   await task.locator('.choice').or(task.locator('.main')).first().click();
   await page.waitForSelector(`[data-of="${id}"][data-cluster=on]`);
   return task;
@@ -98,7 +98,7 @@ async function start(page: Page, id: string): Promise<Locator> {
 
 /** Opens a challenge, and leaves its cluster waiting. */
 async function openChallenge(page: Page, id: string): Promise<Locator> {
-  await ready(page, `[data-task="${id}"]`);
+  await openPageWith(page, `[data-task="${id}"]`);
   await page.waitForSelector(`[data-of="${id}"][data-cluster=on]`);
   return page.locator(`[data-task="${id}"]`);
 }
@@ -119,7 +119,7 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
   const { page, errors } = await site.open(`lessons/${name}/`);
   for (const id of ids) {
     // A challenge's solution can fail if it starts at another moment, such as just before a heartbeat.
-    const { challenge } = lessonOf(name).tasks.find((t) => t.id === id)!;
+    const { challenge } = readLesson(name).tasks.find((t) => t.id === id)!;
     const task = await (challenge ? openChallenge(page, id) : start(page, id));
     const gaveUp = await watchFor(task, lessonMessages('en').stuck);
     await task.locator('summary').click();
@@ -149,9 +149,9 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
  * Presses, for each task of a lesson, all buttons that the cluster shows at once, a few times. It never
  * selects a server or asks for help. Returns the tasks that this has solved.
  */
-export async function pressOffers(site: Site, name: string): Promise<string[]> {
+export async function pressQuickActions(site: Site, name: string): Promise<string[]> {
   const { page, errors } = await site.open(`lessons/${name}/`);
-  for (const { id } of lessonOf(name).tasks) {
+  for (const { id } of readLesson(name).tasks) {
     await start(page, id);
     await setPace(page, '10');
     for (let round = 0; round < 8; round++) {
@@ -170,6 +170,6 @@ export async function pressOffers(site: Site, name: string): Promise<string[]> {
 }
 
 /** How many pages a printer would need. */
-export async function pagesOnPaper(page: Page): Promise<number> {
+export async function countPrintedPages(page: Page): Promise<number> {
   return (await page.pdf({ format: 'A4' })).toString('latin1').match(/\/Type\s*\/Page\b/g)!.length;
 }

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { headersOf, readHeaders } from '../../scripts/headers.mjs';
+import { headersOf, parseHeadersFile } from '../../scripts/headers.mjs';
 import { openSite } from './browser.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -92,7 +92,7 @@ after(async () => {
 });
 
 test('nginx sends the headers, the types and the compressed copies', { skip }, async () => {
-  const all = readHeaders(readFileSync(join(dist, '_headers'), 'utf8'));
+  const all = parseHeadersFile(readFileSync(join(dist, '_headers'), 'utf8'));
   const asset = `_astro/${readdirSync(join(dist, '_astro')).find((f) => f.endsWith('.js'))!}`;
   for (const [path, status, type] of [
     ['', 200, 'text/html'],

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { REPOSITORY, repositoryFile } from '../../src/base/project.ts';
-import { tooWide, violations } from './accessibility.ts';
+import { REPOSITORY, repositoryFileUrl } from '../../src/base/project.ts';
+import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite, pageWeight, type Site } from './browser.ts';
-import { alive, HEAVIEST, PHONE } from './pages.ts';
+import { MAX_PAGE_BYTES, PHONE, waitForHydration } from './pages.ts';
 
 let site: Site;
 before(async () => {
@@ -29,14 +29,14 @@ for (const [path, theme, device] of [
 ] as const) {
   test(`/${path}: accessible in the ${theme} theme on a ${device}; no error`, async () => {
     const { page, errors } = await site.open(path);
-    await alive(page, path);
+    await waitForHydration(page, path);
     await page.evaluate((t) => {
       document.documentElement.dataset['theme'] = t;
     }, theme);
     if (device === 'phone') await page.setViewportSize(PHONE);
-    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await findAxeViolations(page), []);
     await page.setViewportSize(PHONE);
-    assert.equal(await tooWide(page), '');
+    assert.equal(await findOverflow(page), '');
     assert.deepEqual(errors, []);
     await page.close();
   });
@@ -52,7 +52,7 @@ test('an address without a page leads on', async () => {
 
 test('a page without its wasm is light, and its text comes first', async () => {
   const { bytes, html } = await pageWeight('lessons/07-timeouts/');
-  assert.ok(bytes < HEAVIEST, `${bytes} bytes`);
+  assert.ok(bytes < MAX_PAGE_BYTES, `${bytes} bytes`);
   // The text is in the page itself, whatever is loaded after it.
   assert.ok(html.includes('</h1>'));
 });
@@ -75,10 +75,10 @@ test('the links to the repository name its files, and the preview image exists',
   for (const path of ['', 'zh/lessons/', 'clinic/']) {
     const { page } = await site.open(path);
     await page.waitForSelector(`footer a[href="${REPOSITORY}"]`);
-    const links = await page.locator(`a[href^="${repositoryFile('')}"]`).all();
+    const links = await page.locator(`a[href^="${repositoryFileUrl('')}"]`).all();
     assert.ok(links.length >= 3);
     for (const link of links) {
-      const file = (await link.getAttribute('href'))!.slice(repositoryFile('').length);
+      const file = (await link.getAttribute('href'))!.slice(repositoryFileUrl('').length);
       assert.ok(existsSync(new URL(file, root)), file);
     }
 

@@ -2,12 +2,21 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { decodeLink, ENGINE, encodeLink } from '../../src/cluster/share.ts';
-import { native } from '../unit/engine.ts';
-import { tooWide } from './accessibility.ts';
+import { decodeLink, ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
+import { runNative } from '../unit/engine.ts';
+import { findOverflow } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
 import { PHONE } from './pages.ts';
-import { follow, hash, jump, player, script, selectServer, setPace, start } from './playground.ts';
+import {
+  hash,
+  jumpToEvent,
+  openLink,
+  player,
+  script,
+  selectServer,
+  setPace,
+  startLink,
+} from './playground.ts';
 
 let site: Site;
 let page: Page;
@@ -22,14 +31,14 @@ after(async () => {
 
 // A shared run stands still when it opens: so nothing here depends on how far the
 // cluster has played by itself.
-beforeEach(() => follow(page, start));
+beforeEach(() => openLink(page, startLink));
 afterEach(() => {
   assert.deepEqual(errors.splice(0), []);
 });
 
 /** Lets the cluster run to its next leader, and pauses there. */
 async function toLeader(): Promise<number> {
-  await jump(page, 'elected');
+  await jumpToEvent(page, 'elected');
   return Number(await page.getAttribute('.node.leader', 'data-node'));
 }
 
@@ -187,7 +196,7 @@ test('settings change while it runs, and a property breaks without persistence',
   assert.equal(await page.getByText('is asked: tune').count(), 0);
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
-  await jump(page, 'committed');
+  await jumpToEvent(page, 'committed');
   // All of them forget: the next leader lacks what was committed.
   for (let n = 0; n < 5; n++) {
     await select(n);
@@ -216,7 +225,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   await page.keyboard.press('Space');
   await page.waitForSelector('button[aria-label="Play"]');
   const caption = (): Promise<string | null> => page.textContent('.caption');
-  await jump(page, 'elected');
+  await jumpToEvent(page, 'elected');
   const [t, said] = [await clock(), await caption()];
   assert.match(said!, /S\d is elected leader of term 1/);
   await page.focus(player);
@@ -324,12 +333,12 @@ test('acting in the past begins another history; undo brings the first one back,
   assert.notEqual(other, lead);
   await page.getByRole('button', { name: 'Undo' }).click();
   await saysNow('Undone: crash');
-  await jump(page, 'elected');
+  await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${lead}"].leader`);
   assert.equal(await page.textContent('.clock'), end);
   await page.getByRole('button', { name: 'Redo' }).click();
   await saysNow('Done again: crash');
-  await jump(page, 'elected');
+  await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${other}"].leader`);
   await menu('Your actions (1)');
   assert.match((await page.textContent('.history'))!, /ms crash S\d/i);
@@ -361,7 +370,7 @@ test('following an entry and a term', async () => {
   const lead = await toLeader();
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
-  await jump(page, 'committed');
+  await jumpToEvent(page, 'committed');
   await page.locator('td button[aria-label*="entry 1"]').first().click();
   await page.waitForSelector('.following:has-text("Following entry 1")');
   await page.focus(player);
@@ -406,8 +415,8 @@ test('a share link replays to the hash of a native run', async () => {
   await page.waitForFunction(() => location.hash !== '');
   const link = new URL(page.url()).hash;
   const shared = (await decodeLink(link.slice(1)))!;
-  assert.equal(native(shared.script).hash.slice(0, 16), shared.hash);
-  await follow(page, link);
+  assert.equal(runNative(shared.script).hash.slice(0, 16), shared.hash);
+  await openLink(page, link);
   await page.waitForSelector('.notice:has-text("replays exactly")');
   assert.equal(await page.locator('.node.down').count(), 1);
 });
@@ -424,13 +433,17 @@ test('one and nine servers', async () => {
 
 test('a long log scrolls inside its panel', async () => {
   const log = `at 1000000000 propose leader 30 x\nuntil 2000000000\n`;
-  await follow(
+  await openLink(
     page,
-    await encodeLink({ engine: ENGINE, hash, script: script.replace(/until.*\n/, log).replace('5', '7') }),
+    await encodeLink({
+      engine: ENGINE_VERSION,
+      hash,
+      script: script.replace(/until.*\n/, log).replace('5', '7'),
+    }),
   );
   await page.locator('.side th', { hasText: '30' }).first().waitFor({ state: 'attached' });
   await page.setViewportSize(PHONE);
-  assert.equal(await tooWide(page), '');
+  assert.equal(await findOverflow(page), '');
 });
 
 test('offline after the first visit', async () => {
@@ -452,7 +465,7 @@ test('a new cluster counts from S0, and a link without fromZero from S1', async 
   const { page: fresh } = await site.open('playground/');
   const first = fresh.locator('[data-node="0"] .name');
   assert.equal(await first.textContent(), 'S0');
-  await follow(fresh, start);
+  await openLink(fresh, startLink);
   assert.equal(await first.textContent(), 'S1');
   await fresh.close();
 });

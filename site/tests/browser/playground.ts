@@ -1,16 +1,16 @@
 // What the tests of the playground share.
 import type { Page } from 'playwright-core';
-import { ENGINE, encodeLink } from '../../src/cluster/share.ts';
-import { native } from '../unit/engine.ts';
+import { ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
+import { runNative } from '../unit/engine.ts';
 
 export const player = '.raftlab-player';
 export const script = 'raftlab-cluster 1\nkind raft\nservers 5\nclients 1\nseed 1\nuntil 1000000\n';
-export const { hash } = native(script);
+export const { hash } = runNative(script);
 /** A link to a cluster at its beginning. */
-export const start = await encodeLink({ engine: ENGINE, hash, script });
+export const startLink = await encodeLink({ engine: ENGINE_VERSION, hash, script });
 
 /** Opens a link in the page that is there, and waits for its cluster. */
-export async function follow(page: Page, link: string): Promise<void> {
+export async function openLink(page: Page, link: string): Promise<void> {
   await page.waitForSelector(player);
   await page.evaluate(
     ([to, old]) => {
@@ -30,7 +30,7 @@ const showMenu = (page: Page, open: boolean): Promise<void> =>
   }, open);
 
 /** Goes to the next event of a kind, to which the cluster runs if it has to. */
-export async function jump(page: Page, kind: string): Promise<void> {
+export async function jumpToEvent(page: Page, kind: string): Promise<void> {
   const before = await page.textContent('.clock');
   await showMenu(page, true);
   await page.locator('select.jump').selectOption(kind, { force: true });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { ClientOperation } from '../../src/player/decodedRun.ts';
-import { violations } from './accessibility.ts';
+import { findAxeViolations } from './accessibility.ts';
 import { root } from './coding.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
@@ -108,7 +108,7 @@ test('a stall has its steps, paths and waits on the first screen', async () => {
   assert.doesNotMatch(await page.innerText('[role=tabpanel]'), /dump/);
   await page.setViewportSize(PHONE);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
-  assert.deepEqual(await violations(page, { where: '.columns' }), []);
+  assert.deepEqual(await findAxeViolations(page, { where: '.columns' }), []);
   assert.deepEqual(errors, []);
   await page.close();
 });
@@ -221,7 +221,7 @@ test('the marks speak Chinese, fit a phone, keep every client in the picture, an
   });
   assert.equal(outside, 0);
   await page.click('[data-view=clients]');
-  assert.deepEqual(await violations(page, { where: '.report' }), []);
+  assert.deepEqual(await findAxeViolations(page, { where: '.report' }), []);
   assert.deepEqual(errors, []);
   await page.close();
 });

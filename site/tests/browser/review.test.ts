@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
+import { decodeProgress, emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
 import type { Question } from '../../src/lesson/scenarios.ts';
-import { decodeProgress, encodeProgress, nothing } from '../../src/lesson/progress.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
 
 let site: Site;
@@ -19,7 +19,7 @@ test('what was solved is due, and an answer sends it away until later', async ()
   const done = new Set(['03-majority/why-odd', '02-split-brain/go-on-alone', 'clinic/04-forgotten-vote']);
   await page.evaluate(
     (p) => localStorage.setItem('raftlab-progress', p),
-    encodeProgress({ ...nothing(), done }),
+    encodeProgress({ ...emptyProgress(), done }),
   );
   await page.goto(`${site.url}zh/review/`);
   for (const left of [3, 2, 1]) {

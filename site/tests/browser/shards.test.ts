@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { violations } from './accessibility.ts';
+import { findAxeViolations } from './accessibility.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 
@@ -120,7 +120,7 @@ test('on a phone and in Chinese, nothing hangs over an edge, and everything has 
     }),
   );
   assert.deepEqual(outside, []);
-  assert.deepEqual(await violations(page, { where: '.report' }), []);
+  assert.deepEqual(await findAxeViolations(page, { where: '.report' }), []);
   assert.deepEqual(errors, []);
   await page.close();
 });

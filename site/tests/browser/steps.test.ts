@@ -7,32 +7,32 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
-import { nextOf } from '../../src/lesson/curriculum.ts';
-import { grown, solvedFolder } from '../../src/steps/folder.ts';
-import { toLink } from '../../src/steps/link.ts';
-import { loadPath } from '../../src/steps/load.ts';
+import { nextItem } from '../../src/lesson/curriculum.ts';
+import { addCodeUpTo, solvedFolder } from '../../src/steps/folder.ts';
+import { encodeFolderLink } from '../../src/steps/link.ts';
+import { loadExercises } from '../../src/steps/load.ts';
 import { fromZip, toZip } from '../../src/workbench/folder.ts';
 import { GRADE } from '../tools.ts';
-import { violations } from './accessibility.ts';
+import { findAxeViolations } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
-import { folder, stepTo, TOOLCHAIN } from './coding.ts';
-import { noteFirstMovement, onSteps } from './steps.ts';
+import { readFolder, stepTo, TOOLCHAIN } from './coding.ts';
+import { exercisePage, recordFirstMovement } from './steps.ts';
 
 test('a build without solutions contains none', async () => {
-  const without = JSON.stringify(await loadPath('en', false));
-  for (const { name, solution } of (await loadPath('en', true)).steps)
+  const without = JSON.stringify(await loadExercises('en', false));
+  for (const { name, solution } of (await loadExercises('en', true)).steps)
     assert.ok(!without.includes(JSON.stringify(solution).slice(1, -1)), name);
 });
 
 test('the page and the terminal have the same code at each step', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'steps-'));
   t.after(() => rmSync(dir, { recursive: true }));
-  const path = await loadPath('zh', true);
+  const path = await loadExercises('zh', true);
   for (const { number, name } of path.steps) {
     execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
-    const terminal = folder(join(dir, name));
+    const terminal = readFolder(join(dir, name));
     assert.deepEqual({ ...terminal, ...solvedFolder(path, number - 1) }, terminal);
-    assert.deepEqual(grown(path, terminal, 1), terminal);
+    assert.deepEqual(addCodeUpTo(path, terminal, 1), terminal);
   }
 });
 
@@ -49,7 +49,7 @@ test('Continue leads to no step that lacks the code before it', () => {
     ['s2 e1', 's3'],
     ['l1 s1 l2 s2 e1 s3 l3', undefined],
   ])
-    assert.equal(nextOf(route, new Set(done!.split(' ')))?.ids[0], next, done!);
+    assert.equal(nextItem(route, new Set(done!.split(' ')))?.ids[0], next, done!);
 });
 
 test('a step plays its problem before the compiler has loaded, and the learner can type', async (t) => {
@@ -58,14 +58,14 @@ test('a step plays its problem before the compiler has loaded, and the learner c
   let deliver = (): void => {};
   const delivery = new Promise<void>((resolve) => (deliver = resolve));
   await site.context.route(TOOLCHAIN, (route) => delivery.then(() => route.continue()));
-  await site.context.addInitScript(noteFirstMovement);
+  await site.context.addInitScript(recordFirstMovement);
 
   const { page, errors } = await site.open('steps/');
-  const steps = onSteps(page);
+  const steps = exercisePage(page);
   await page.locator('html[data-moved]').waitFor();
   await page.locator('.recorded-stage .prompt', { hasText: 'nothing happens' }).waitFor();
   await steps.write('// early');
-  assert.deepEqual(await violations(page), []);
+  assert.deepEqual(await findAxeViolations(page), []);
 
   await steps.open('vote');
   await page.locator('.recorded-stage .prompt', { hasText: /S\d and S\d now lead/ }).waitFor();
@@ -89,14 +89,14 @@ describe('a learner on a laptop', () => {
   let site: Site;
   let page: Page;
   let errors: string[];
-  let steps: ReturnType<typeof onSteps>;
+  let steps: ReturnType<typeof exercisePage>;
   const own = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
   const verdict = () => page.locator('.failed h2').innerText();
 
   beforeEach(async () => {
     site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
     ({ page, errors } = await site.open('steps/#candidate'));
-    steps = onSteps(page);
+    steps = exercisePage(page);
   });
   afterEach(async () => {
     await site.close();
@@ -195,7 +195,7 @@ describe('a learner on a laptop', () => {
     assert.equal(await page.getByRole('link', { name: 'Next: ' }).count(), 1);
     await page.locator('a:focus', { hasText: 'Next: Step 2' }).waitFor();
     assert.match((await steps.files())['raft/election.go']!, /\n\trf.currentTerm \+= 1\n\trf.role/, 'gofmt');
-    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await findAxeViolations(page), []);
     await page.locator('.passed').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
     await page.locator('.text:focus').waitFor();
@@ -208,7 +208,7 @@ describe('a learner on a laptop', () => {
     await steps.open('vote');
     await page.getByText('haven’t written yet: 2. Wait').waitFor();
     await steps.fromWorkingCode();
-    const { steps: all } = await loadPath('en', true);
+    const { steps: all } = await loadExercises('en', true);
     await steps.write(all[5]!.solution);
     await steps.open('term');
     await steps.write(all[3]!.solution.replace('term >', 'term >='));
@@ -275,7 +275,7 @@ describe('a learner on a laptop', () => {
     await steps.open('restrict');
     await steps.fromWorkingCode();
     execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
-    const terminal = fromZip(toZip(folder(dir)));
+    const terminal = fromZip(toZip(readFolder(dir)));
     assert.deepEqual(await steps.files(), terminal);
 
     const buffer = Buffer.from(toZip({ ...terminal, 'raft-step.txt': '9\r\n' }));
@@ -301,13 +301,13 @@ describe('a learner on a laptop', () => {
 });
 
 describe('a visitor with a link', async () => {
-  const path = await loadPath('en', true);
+  const path = await loadExercises('en', true);
   const theirs = solvedFolder(path, path.steps.length);
-  const link = await toLink(path.skeleton, theirs);
+  const link = await encodeFolderLink(path.skeleton, theirs);
   let site: Site;
   let page: Page;
   let errors: string[];
-  let steps: ReturnType<typeof onSteps>;
+  let steps: ReturnType<typeof exercisePage>;
   const notice = () => page.getByText('This is someone else’s code');
   async function readCode(): Promise<void> {
     await page.getByRole('link', { name: 'Read the code' }).click();
@@ -319,7 +319,7 @@ describe('a visitor with a link', async () => {
   beforeEach(async () => {
     site = await openSite({ serviceWorkers: 'block' });
     ({ page, errors } = await site.open(`steps/#${link}`));
-    steps = onSteps(page);
+    steps = exercisePage(page);
   });
   afterEach(async () => {
     await site.close();
@@ -331,7 +331,7 @@ describe('a visitor with a link', async () => {
     await page.reload();
     await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
     assert.doesNotMatch(await page.locator('.stepper').innerText(), /Check|Exam|You have built/);
-    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await findAxeViolations(page), []);
     await steps.press('Write your own Raft');
     await page.waitForURL(/#candidate$/);
   });

@@ -1,9 +1,9 @@
 // What a learner does on the English page of the steps.
 import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { saved } from './browser.ts';
+import { captureDownload } from './browser.ts';
 
-export function onSteps(page: Page) {
+export function exercisePage(page: Page) {
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   const menu = () => page.getByLabel('Drafts and files').click();
   const fromMenu = (name: string) => menu().then(() => press(name));
@@ -12,7 +12,7 @@ export function onSteps(page: Page) {
     open: (name: string) => page.getByLabel('Step', { exact: true }).selectOption(name),
     draft: (n: number) => menu().then(() => page.getByLabel('Draft', { exact: true }).selectOption(`${n}`)),
     fromWorkingCode: () => fromMenu('Start here from working code'),
-    files: async () => fromZip((await saved(page, () => fromMenu('Save as zip'))).bytes),
+    files: async () => fromZip((await captureDownload(page, () => fromMenu('Save as zip'))).bytes),
     /** What the browser has stored about drafts, by key. */
     stored: (): Promise<Record<string, string>> =>
       page.evaluate(() =>
@@ -54,7 +54,7 @@ export function onSteps(page: Page) {
 }
 
 /** Runs in a page. When a server's timer first moves, it sets data-moved on the root to the ms since the visit began. */
-export function noteFirstMovement(): void {
+export function recordFirstMovement(): void {
   let first: string | undefined;
   const look = (): void => {
     const timer = document.querySelector('.live .node .timer')?.outerHTML;

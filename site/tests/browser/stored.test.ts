@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { ENGINE } from '../../src/cluster/share.ts';
+import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/grader/api.ts';
-import { LATER } from '../../src/steps/folder.ts';
+import { STUBS_FILE } from '../../src/steps/folder.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
 import {
   draftsOf,
@@ -12,17 +12,17 @@ import {
   progressOf,
   RELEASED,
   type Released,
+  readSavedZip,
   savedFile,
-  unzipped,
 } from '../released/released.ts';
-import { openEmpty, openSite, type Site, saved } from './browser.ts';
-import { fromMenu, kept, openFile, TOOLCHAIN, withhold } from './coding.ts';
-import { onSteps } from './steps.ts';
+import { captureDownload, openEmpty, openSite, type Site } from './browser.ts';
+import { clickMenuItem, openFile, stallRequests, TOOLCHAIN, waitForSave } from './coding.ts';
+import { exercisePage } from './steps.ts';
 
 let site: Site;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
-  await withhold(site, TOOLCHAIN);
+  await stallRequests(site, TOOLCHAIN);
 });
 after(async () => {
   await site?.close();
@@ -102,7 +102,7 @@ const press = (page: Page, name: string): Promise<void> =>
 
 /** All files of the folder that the page has open. */
 const openFiles = async (page: Page): Promise<Files> =>
-  fromZip((await saved(page, () => fromMenu(page, 'Save as zip'))).bytes);
+  fromZip((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
 
 const releases = new Map(RELEASED);
 
@@ -125,7 +125,7 @@ for (const [release, r] of RELEASED) {
       .filter(([key]) => key.startsWith('raftlab-code'))
       .map(([, text]) => (JSON.parse(text) as { files: Files }).files);
     const page = await stored(storageOf(r));
-    await kept(page);
+    await waitForSave(page);
     assert.deepEqual(await openFiles(page), Object.assign({}, r.indexedDB.folders['raft']!.files, ...notes));
     await page.close();
   });
@@ -175,7 +175,7 @@ for (const [release, shows] of Object.entries(SHOWS)) {
         buffer: Buffer.from(r.progressFile),
       });
       await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
-      const { bytes } = await saved(page, () => press(page, 'Export as a file'));
+      const { bytes } = await captureDownload(page, () => press(page, 'Export as a file'));
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
       assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
       await page.goto(`${site.url}steps/`);
@@ -188,16 +188,16 @@ for (const [release, shows] of Object.entries(SHOWS)) {
       await page.locator('.cm-content').waitFor();
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
       await page.waitForURL(/#install$/);
-      assert.deepEqual(await onSteps(page).files(), unzipped(`${release}/step-26.zip`));
+      assert.deepEqual(await exercisePage(page).files(), readSavedZip(`${release}/step-26.zip`));
       await page.close();
     });
 
     test('the zip of the labs opens whole', async () => {
       const page = await stored({ folders: {} });
-      await kept(page);
+      await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
       await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
-      assert.deepEqual(await openFiles(page), unzipped(`${release}/lab.zip`));
+      assert.deepEqual(await openFiles(page), readSavedZip(`${release}/lab.zip`));
       await page.close();
     });
 
@@ -206,7 +206,7 @@ for (const [release, shows] of Object.entries(SHOWS)) {
       // Another engine may give another run, and the page says so.
       assert.match(
         await page.locator('.playground > .notice').first().innerText(),
-        r.links.playground.includes(`#r1.${ENGINE}.`) ? /replays exactly/ : /made by another version/,
+        r.links.playground.includes(`#r1.${ENGINE_VERSION}.`) ? /replays exactly/ : /made by another version/,
       );
       assert.match((await page.locator('.node.down .name').textContent())!, shows.crashed);
       assert.deepEqual(errors, []);
@@ -256,16 +256,16 @@ describe('release 47a1d1d5', () => {
   });
 
   test('both drafts of the steps open whole', async () => {
-    const [complete, { [LATER]: _, ...begun } = {}] = draftsOf(r);
+    const [complete, { [STUBS_FILE]: _, ...begun } = {}] = draftsOf(r);
     const page = await stored(storageOf(r), 'steps/#install');
     await line(page, '// STEP 26');
-    assert.deepEqual(await onSteps(page).files(), { ...complete, 'raft-step.txt': '26\n' });
+    assert.deepEqual(await exercisePage(page).files(), { ...complete, 'raft-step.txt': '26\n' });
 
     await page.getByLabel('Step', { exact: true }).selectOption('term');
-    await onSteps(page).draft(1);
+    await exercisePage(page).draft(1);
     await line(page, 'fmt.Println("seeTerm"');
-    // The page generates LATER, so a release may change it.
-    const { [LATER]: later, ...now } = await onSteps(page).files();
+    // The page generates STUBS_FILE, so a release may change it.
+    const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
     assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);
     await page.close();
@@ -279,7 +279,7 @@ describe('release 40a43ab2', () => {
     const page = await stored(storageOf(r), 'steps/#install');
     await showsFinishedSteps(page, SHOWS['40a43ab2'].finished);
     await line(page, '// STEP 26');
-    assert.deepEqual(await onSteps(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
+    assert.deepEqual(await exercisePage(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
     await page.close();
   });
 
@@ -300,7 +300,7 @@ describe('release 40a43ab2', () => {
       }
       await page.getByText('now runs on the Raft from your steps').waitFor();
       assert.deepEqual(raft(await openFiles(page)), raft(draftsOf(r)[0]!));
-      await kept(page);
+      await waitForSave(page);
       await page.close();
     }
   });
@@ -316,8 +316,8 @@ describe('release 40a43ab2', () => {
     await page.getByRole('link', { name: 'Read the code' }).click();
     await page.getByText('This is someone else’s code').waitFor();
     assert.deepEqual(
-      learnersCode(await onSteps(page).files()),
-      learnersCode(unzipped('40a43ab2/step-26.zip')),
+      learnersCode(await exercisePage(page).files()),
+      learnersCode(readSavedZip('40a43ab2/step-26.zip')),
     );
     await page.close();
   });
@@ -328,7 +328,7 @@ test('fields of a later release stay', async () => {
   const page = await stored({ folders: { raft, other: 'x' } });
   await line(page, '// theirs');
   await write(page, '// mine ');
-  await kept(page);
+  await waitForSave(page);
   const { raft: now, other } = await folders(page);
   const { history, revision, files } = now as typeof raft;
   assert.deepEqual(
@@ -358,9 +358,9 @@ test('a later format is never overwritten', async () => {
 test('what is broken is set aside, and notes of others stay', async () => {
   const broken = { files: { 'raft/raft.go': 7 }, revision: 3 };
   const page = await stored({ folders: { raft: broken }, localStorage: { 'raftlab-code': '{"mine":' } });
-  await kept(page);
+  await waitForSave(page);
   await write(page, '// mine ');
-  await kept(page);
+  await waitForSave(page);
   const now = await folders(page);
   assert.deepEqual(now['raft-broken'], broken);
   assert.match(JSON.stringify(now['raft']), /\/\/ mine/);

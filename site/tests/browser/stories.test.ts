@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { idsOf } from '../../src/lesson/scenarios.ts';
-import { encodeProgress, nothing } from '../../src/lesson/progress.ts';
-import { lessonOf } from '../unit/course.ts';
+import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
+import { requiredIds } from '../../src/lesson/scenarios.ts';
+import { readLesson } from '../unit/course.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
-import { hearStory, over } from './lessons.ts';
+import { playStory, waitForTaskEnd } from './lessons.ts';
 import { PHONE } from './pages.ts';
 import { setPace } from './playground.ts';
 
@@ -36,7 +36,7 @@ async function open(
       localStorage.clear();
       localStorage.setItem('raftlab-progress', progress);
     },
-    encodeProgress({ ...nothing(), done: new Set(done) }),
+    encodeProgress({ ...emptyProgress(), done: new Set(done) }),
   );
   await page.emulateMedia({ reducedMotion: still ? 'reduce' : 'no-preference' });
   await page.goto(`${site.url}lessons/${path}`);
@@ -84,7 +84,7 @@ test('the arrow keys move through a story, which is announced, and names light u
 test('on a phone, the last sentence and the prediction are in view, and “Next” stops there', async (t) => {
   const page = await open(t, FIGURE_8);
   await page.setViewportSize(PHONE);
-  await hearStory(page);
+  await playStory(page);
   assert.match(await page.innerText('.subtitle'), /S4 still has c/);
   await page.waitForFunction(() => {
     const [prediction, text] = ['.open .prediction', '.lesson > .text'].map((s) =>
@@ -103,7 +103,7 @@ test('on a phone, the last sentence and the prediction are in view, and “Next�
 
 test('skipping a task ends the reminder', async (t) => {
   const page = await open(t, '10-divergence/#task-figure-eight');
-  await hearStory(page);
+  await playStory(page);
   await page.click('.scenes .next');
   await page.getByText('is still open').waitFor();
   await page.click('.open .task .skip');
@@ -132,7 +132,7 @@ test('a learner takes over in the middle of a story, returns, and solves the tas
   await page.waitForSelector('[data-name=S1]:not(.down)');
   assert.match(await page.innerText('.subtitle'), /The network splits/);
 
-  await hearStory(page);
+  await playStory(page);
   await press(page, 'Yes.');
   await act(page, 'S4', 'Restart');
   await page.waitForSelector('[data-name=S4]:not(.down)');
@@ -144,7 +144,7 @@ test('a learner takes over in the middle of a story, returns, and solves the tas
   await page.waitForSelector('[data-name=S4]:not(.down)');
   await setPace(page, '1');
   for (let i = 0; i < 2; i++) await act(page, 'S4', 'Time out');
-  await over(page, 'figure-eight');
+  await waitForTaskEnd(page, 'figure-eight');
 });
 
 test('a learner who lets the moment for the first action pass is told so', async (t) => {
@@ -179,7 +179,7 @@ test('a learner who returns to an open checklist has the tools for it', async (t
   const page = await open(t, '10-divergence/#task-three-histories');
   await press(page, 'It merges all entries.');
   for (const n of [1, 0]) await page.locator('.scenes li a').nth(n).click();
-  await hearStory(page);
+  await playStory(page);
   await page.getByRole('button', { name: 'Heal all links' }).waitFor();
 });
 
@@ -195,7 +195,7 @@ test('a learner who acts before the opening of a task is told to start again', a
 
 test('“Skip to content” keeps the page, and “Let the cluster run” keeps the focus', async (t) => {
   const page = await open(t, '10-divergence/#scene-10');
-  await hearStory(page);
+  await playStory(page);
   await page.getByRole('link', { name: 'Skip to content' }).press('Enter');
   await press(page, 'Let the cluster run');
   await page.waitForSelector('.transport .play:focus');
@@ -219,7 +219,7 @@ test('lesson 0 moves at once, and offers only what its task needs', async (t) =>
 });
 
 test('a link to a deleted page opens the summary, and a finished lesson looks finished', async (t) => {
-  const done = idsOf(lessonOf('10-divergence')).map((id) => `10-divergence/${id}`);
+  const done = requiredIds(readLesson('10-divergence')).map((id) => `10-divergence/${id}`);
   const page = await open(t, '10-divergence/#scene-7', { done });
   await page.getByText('You have finished this lesson').waitFor();
   assert.equal(await page.locator('.scenes li a:not(.done, .optional)').count(), 0);

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
-import { folder, openCoding, openFile, ready, root, run } from './coding.ts';
-import { study } from './lessons.ts';
+import { openCoding, openFile, readFolder, root, runTests, waitForCompiler } from './coding.ts';
+import { completeLesson } from './lessons.ts';
 
 let site: Site;
 before(async () => {
@@ -11,14 +11,14 @@ before(async () => {
 });
 after(() => site?.close());
 
-test('the tour solves a lesson', () => study(site, 'en', '00-crash-the-leader'));
+test('the tour solves a lesson', () => completeLesson(site, 'en', '00-crash-the-leader'));
 
 test('the tour compiles a bug, and sees its line', async () => {
-  const bug = folder(`${root}grader/testdata/example-bug`);
+  const bug = readFolder(`${root}grader/testdata/example-bug`);
   const { page, errors } = await openCoding(site, 'code/persistence/', bug);
-  await ready(page);
+  await waitForCompiler(page);
   await page.locator('.runbar select.what').selectOption('persistence/two_candidates');
-  assert.match(await run(page), /FAILED/);
+  assert.match(await runTests(page), /FAILED/);
 
   const failure = page.locator('.failure[aria-busy=false]');
   assert.match(await failure.innerText(), /Election Safety/);

@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import type { Failure } from '../../src/grader/api.ts';
 import { Cli } from '../unit/graders.ts';
 import { openSite, type Site } from './browser.ts';
-import { folder, planted, root, txtar } from './coding.ts';
+import { readFolder, readTxtar, root, withPlantedBug } from './coding.ts';
 
 /** For a single run, the command looks deeper, which takes long. */
 const SEEDS = '2';
@@ -40,10 +40,10 @@ export class Views {
   /** The same for a bug planted into the correct service; returns the failure as `grade --json` tells it. */
   writeService(bug: string, lab: string, test: string): Failure {
     const service = {
-      ...folder(`${root}grader/testdata/correct`),
-      ...folder(`${root}grader/testdata/correct-kv`),
+      ...readFolder(`${root}grader/testdata/correct`),
+      ...readFolder(`${root}grader/testdata/correct-kv`),
     };
-    const student = this.cli.folder(planted(service, bug, 'bugs-kv').files);
+    const student = this.cli.folder(withPlantedBug(service, bug, 'bugs-kv').files);
     const args = ['--lab', lab, '--run', `^${test}$`];
     this.write(bug, student, ...args);
     return this.cli
@@ -60,11 +60,11 @@ export class Views {
   ): void {
     const years = `${root}grader/testdata/years`;
     const checkout = {
-      ...txtar(`${years}/course/2024.txtar`),
-      ...txtar(`${years}/2024.txtar`),
-      ...txtar(`${root}grader/testdata/shardkv/2024.txtar`),
+      ...readTxtar(`${years}/course/2024.txtar`),
+      ...readTxtar(`${years}/2024.txtar`),
+      ...readTxtar(`${root}grader/testdata/shardkv/2024.txtar`),
     };
-    const student = this.cli.folder(change(planted(checkout, bug, 'bugs-shardkv').files));
+    const student = this.cli.folder(change(withPlantedBug(checkout, bug, 'bugs-shardkv').files));
     this.write(bug, student, '--lab', 'shardkv', '--raft', 'reference', '--run', `^${test}$`);
   }
 

@@ -4,8 +4,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BUDGET, buildWorker, modules, out, start, workerSize } from '../../scripts/edge.mjs';
-import { sample, send } from './worker.ts';
+import {
+  buildWorker,
+  MAX_WORKER_BYTES,
+  outDir,
+  startEdge,
+  workerModules,
+  workerSize,
+} from '../../scripts/edge.mjs';
+import { sampleRun, send } from './worker.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 200);
 const MOST = 2;
@@ -18,14 +25,14 @@ const hello = new Miniflare({
   cf: false,
   telemetry: { enabled: false },
   compatibilityDate: '2026-07-01',
-  modules: modules(folder, 'worker.mjs') as never,
+  modules: workerModules(folder, 'worker.mjs') as never,
   modulesRoot: folder,
 });
 const open = { simple: { limit: 1_000_000, period: 60 as const } };
-const edge = await start({
+const edge = await startEdge({
   limits: { WRITES: { namespace_id: '1', ...open }, READS: { namespace_id: '2', ...open } },
 });
-const run = sample().run;
+const run = sampleRun().run;
 const { id, link } = (await (await send(edge.url, run)).json()) as { id: string; link: string };
 const routes: Record<string, () => Promise<Response>> = {
   'hello world': () => fetch(helloURL),
@@ -57,11 +64,11 @@ for (const [name, list] of times) {
       .padStart(6)} ms, ${ratio.toFixed(2)} times hello world in pairs (p50)`,
   );
 }
-const size = workerSize(`${out}/worker`);
+const size = workerSize(`${outDir}/worker`);
 console.log(
-  `the Worker: ${(size / 1e6).toFixed(2)} MB gzip, at most ${BUDGET / 1e6}; hello world ${(workerSize(folder) / 1e6).toFixed(2)}; slowest dynamic route ${worst.toFixed(2)} times hello world, at most ${MOST}`,
+  `the Worker: ${(size / 1e6).toFixed(2)} MB gzip, at most ${MAX_WORKER_BYTES / 1e6}; hello world ${(workerSize(folder) / 1e6).toFixed(2)}; slowest dynamic route ${worst.toFixed(2)} times hello world, at most ${MOST}`,
 );
 await edge.close();
 await hello.dispose();
 rmSync(join(folder, '..'), { recursive: true });
-process.exit(worst <= MOST && size <= BUDGET ? 0 : 1);
+process.exit(worst <= MOST && size <= MAX_WORKER_BYTES ? 0 : 1);

@@ -3,17 +3,17 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { modules, out, start } from '../../scripts/edge.mjs';
-import { headersOf, readHeaders } from '../../scripts/headers.mjs';
-import { ENGINE } from '../../src/cluster/share.ts';
+import { outDir, startEdge, workerModules } from '../../scripts/edge.mjs';
+import { headersOf, parseHeadersFile } from '../../scripts/headers.mjs';
+import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import {
   type Edge,
+  openStore,
   SCRIPT,
   SCRIPT_TYPE,
   type Sent,
-  sample,
+  sampleRun,
   send,
-  store,
   TRACE_TYPE,
   withoutGo,
 } from './worker.ts';
@@ -23,16 +23,16 @@ const many = {
   READS: { namespace_id: '2', simple: { limit: 10_000, period: 60 as const } },
 };
 let edge: Edge;
-const good = sample();
+const good = sampleRun();
 before(async () => {
-  edge = await start({ limits: many });
+  edge = await startEdge({ limits: many });
 });
 after(async () => {
   await edge?.close();
 });
 
 const keys = async (e: Edge = edge): Promise<{ name: string; expiration?: number }[]> =>
-  (await (await store(e)).list()).keys;
+  (await (await openStore(e)).list()).keys;
 const get = (path: string, init: RequestInit = {}): Promise<Response> =>
   fetch(edge.url + path, { redirect: 'manual', ...init });
 
@@ -110,9 +110,9 @@ test('what says the same has the same link', async () => {
 });
 
 test('a run that is shared again is kept anew', async () => {
-  const run = sample(SCRIPT.replace('seed 7', 'seed 8')).run;
+  const run = sampleRun(SCRIPT.replace('seed 7', 'seed 8')).run;
   const { id } = (await (await send(edge.url, run)).json()) as { id: string };
-  const kv = await store(edge);
+  const kv = await openStore(edge);
   await kv.put(id, (await kv.get(id))!, { expirationTtl: 3600 });
   assert.equal((await send(edge.url, run)).status, 201);
   const key = (await keys()).find((k) => k.name === id)!;
@@ -172,7 +172,7 @@ const changed = (b: Uint8Array, at: number, to: number): Uint8Array => {
 test('bad input of each kind is told what was expected, and nothing of it is kept', async () => {
   const before = await keys();
   const hash = 'a'.repeat(64);
-  const text = (script: string, head = `raftlab-run 1\nengine ${ENGINE}\nhash ${hash}\n`): string =>
+  const text = (script: string, head = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n`): string =>
     head + script;
   const T: Sent = { type: TRACE_TYPE };
   const cases: [string, string | Uint8Array, Sent, number, string, RegExp][] = [
@@ -201,7 +201,14 @@ test('bad input of each kind is told what was expected, and nothing of it is kep
     ['nothing', '', {}, 422, 'content', /line 1: expected "raftlab-run 1"/],
     ['html as a run', '<script>alert(1)</script>', {}, 422, 'content', /line 1/],
     ['another version', good.run.replace('raftlab-run 1', 'raftlab-run 2'), {}, 422, 'content', /line 1/],
-    ['another engine', good.run.replace(`engine ${ENGINE}`, 'engine 0'), {}, 422, 'content', /line 2/],
+    [
+      'another engine',
+      good.run.replace(`engine ${ENGINE_VERSION}`, 'engine 0'),
+      {},
+      422,
+      'content',
+      /line 2/,
+    ],
     ['no hash', good.run.replace(/hash .*\n/, ''), {}, 422, 'content', /line 3/],
     ['a short hash', good.run.replace(/hash .*\n/, 'hash abc\n'), {}, 422, 'content', /line 3/],
     ['no script', text(''), {}, 422, 'content', /expected raftlab-cluster 1/],
@@ -341,7 +348,7 @@ test('unknown fields of a trace’s header say nothing, and are not kept', async
 
 test('size limits, with and without a length before', async () => {
   const before = await keys();
-  const big = `raftlab-run 1\nengine ${ENGINE}\nhash ${'a'.repeat(64)}\nraftlab-cluster 1\n${'set loss 0.1\n'.repeat(22_000)}`;
+  const big = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${'a'.repeat(64)}\nraftlab-cluster 1\n${'set loss 0.1\n'.repeat(22_000)}`;
   await refused(await send(edge.url, big), 413, 'size', /262144/);
   await refused(
     await send(edge.url, Buffer.alloc((1 << 20) + 1), { type: TRACE_TYPE }),
@@ -378,7 +385,7 @@ test('size limits, with and without a length before', async () => {
 });
 
 test('a trace of nearly 1 MB is kept', async () => {
-  const long = sample(
+  const long = sampleRun(
     SCRIPT.replace('until 2000000000', 'until 60000000000').replace('servers 3', 'servers 5'),
   );
   assert.ok(long.trace.length > 500_000 && long.trace.length < 1 << 20, `${long.trace.length} bytes`);
@@ -388,7 +395,7 @@ test('a trace of nearly 1 MB is kept', async () => {
 test('a client that sends too many requests in a minute is told to wait', async () => {
   // Two a minute: however slow the machine is, a third request comes within that time.
   const two = { simple: { limit: 2, period: 60 as const } };
-  const strict = await start({
+  const strict = await startEdge({
     limits: { WRITES: { namespace_id: '1', ...two }, READS: { namespace_id: '2', ...two } },
   });
   try {
@@ -415,8 +422,8 @@ test('a client that sends too many requests in a minute is told to wait', async 
 });
 
 test('files come from the platform with the headers of _headers', async () => {
-  const all = readHeaders(readFileSync(`${out}/site/_headers`, 'utf8'));
-  const asset = `_astro/${readdirSync(`${out}/site/_astro`).find((f) => f.endsWith('.js'))!}`;
+  const all = parseHeadersFile(readFileSync(`${outDir}/site/_headers`, 'utf8'));
+  const asset = `_astro/${readdirSync(`${outDir}/site/_astro`).find((f) => f.endsWith('.js'))!}`;
   for (const path of [
     '',
     'playground/',
@@ -498,11 +505,11 @@ test('when Go cannot start, or dies over a request, the answer is 503 "busy", at
       ),
     ],
   ] as const) {
-    const worker = modules(`${out}/worker`).map((m) =>
+    const worker = workerModules(`${outDir}/worker`).map((m) =>
       m.type === 'CompiledWasm' ? { ...m, contents: Buffer.from(module) } : m,
     );
     let said = '';
-    const broken = await start({
+    const broken = await startEdge({
       worker,
       stdio: (stdout, stderr) => {
         for (const s of [stdout, stderr])

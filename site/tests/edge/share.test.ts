@@ -1,19 +1,19 @@
 // A share link made in one browser opens in another, and replays to the same hash.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { start } from '../../scripts/edge.mjs';
-import { fromText } from '../../src/cluster/short.ts';
+import { startEdge } from '../../scripts/edge.mjs';
+import { parseRun } from '../../src/cluster/short.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { openSite, type Site } from '../browser/browser.ts';
-import { COMPILER, drop, folder, planted, root, withhold } from '../browser/coding.ts';
+import { COMPILER, dropModule, readFolder, root, stallRequests, withPlantedBug } from '../browser/coding.ts';
 import { selectServer } from '../browser/playground.ts';
-import { native } from '../unit/engine.ts';
+import { runNative } from '../unit/engine.ts';
 import { Cli } from '../unit/graders.ts';
 
-let edge: Awaited<ReturnType<typeof start>>;
+let edge: Awaited<ReturnType<typeof startEdge>>;
 const open: Site[] = [];
 before(async () => {
-  edge = await start();
+  edge = await startEdge();
 });
 after(async () => {
   for (const s of open) await s.close();
@@ -45,8 +45,8 @@ test('made here, opened elsewhere', async () => {
   assert.deepEqual(errors, [], 'nothing breaks the policy');
 
   const kept = await (await fetch(`${edge.url}api/runs/${link.split('/').at(-1)!}`)).text();
-  const shared = fromText(kept);
-  assert.equal(native(shared.script).hash, shared.hash, 'the hash of a native run');
+  const shared = parseRun(kept);
+  assert.equal(runNative(shared.script).hash, shared.hash, 'the hash of a native run');
 
   const other = await fresh('zh-CN');
   for (const [path, lang] of [
@@ -75,17 +75,17 @@ test('made here, opened elsewhere', async () => {
 });
 
 test('a failing test, shared where it was graded, opens elsewhere as the same run', async () => {
-  const { files } = planted(folder(`${root}grader/testdata/correct`), 'vote-not-saved');
+  const { files } = withPlantedBug(readFolder(`${root}grader/testdata/correct`), 'vote-not-saved');
   const cli = new Cli();
   after(() => cli.close());
   const dir = cli.folder(files);
   // Compiled by the command, so that the page needs no compiler.
   cli.build(dir);
   const maker = await fresh();
-  await withhold(maker, COMPILER);
+  await stallRequests(maker, COMPILER);
   const { page, errors } = await maker.open('code/election/');
   await page.locator('.runbar select').selectOption('persistence/two_candidates'); // the lab is here
-  assert.match(await drop(page, `${dir}/server.wasm`), /FAILED/);
+  assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.getByRole('button', { name: 'Share this run' }).click();
   await page.waitForSelector('a.short');
   const link = (await page.getAttribute('a.short', 'href'))!;

@@ -1,16 +1,16 @@
 // What to send to the Worker, and what it keeps.
-import { modules, out, start } from '../../scripts/edge.mjs';
-import { ENGINE } from '../../src/cluster/share.ts';
+import { outDir, startEdge, workerModules } from '../../scripts/edge.mjs';
+import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import { SCRIPT_TYPE, TRACE_TYPE } from '../../src/cluster/short.ts';
-import { native } from '../unit/engine.ts';
+import { runNative } from '../unit/engine.ts';
 
 export const SCRIPT =
   'raftlab-cluster 1\nkind raft\nservers 3\nclients 1\nseed 7\nset loss 0.05\nat 900000000 crash S1\nat 900000000 propose S2 2 x y\nuntil 2000000000\n';
 
 /** A run by its script and by its trace, with the hash that a native run has. */
-export function sample(script = SCRIPT): { run: string; hash: string; trace: Uint8Array } {
-  const { hash, trace } = native(script);
-  return { run: `raftlab-run 1\nengine ${ENGINE}\nhash ${hash}\n${script}`, hash, trace };
+export function sampleRun(script = SCRIPT): { run: string; hash: string; trace: Uint8Array } {
+  const { hash, trace } = runNative(script);
+  return { run: `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n${script}`, hash, trace };
 }
 
 export interface Sent {
@@ -32,7 +32,7 @@ export function send(
   });
 }
 
-export type Edge = Awaited<ReturnType<typeof start>>;
+export type Edge = Awaited<ReturnType<typeof startEdge>>;
 
 /**
  * Starts the Worker's entry as it is, with a module in Go's place that says when it is
@@ -42,13 +42,13 @@ export async function withoutGo(): Promise<{
   ask: (path: string, init?: RequestInit) => Promise<number>;
   close: () => Promise<void>;
 }> {
-  const entry = modules(`${out}/worker`).filter((m) => m.path.endsWith('/entry.mjs'));
-  const edge = await start({
+  const entry = workerModules(`${outDir}/worker`).filter((m) => m.path.endsWith('/entry.mjs'));
+  const edge = await startEdge({
     worker: [
       ...entry,
       {
         type: 'ESModule',
-        path: `${out}/worker/worker.mjs`,
+        path: `${outDir}/worker/worker.mjs`,
         contents:
           'globalThis.Go = class { async run() {} }; export default { fetch: async () => new Response("Go is asked", { status: 418 }) }',
       },
@@ -70,7 +70,7 @@ export interface Store {
   get(key: string): Promise<string | null>;
   put(key: string, value: string, options: { expirationTtl: number }): Promise<void>;
 }
-export const store = async (e: Edge): Promise<Store> =>
+export const openStore = async (e: Edge): Promise<Store> =>
   (await e.mf.getKVNamespace('RUNS')) as unknown as Store;
 
 export { SCRIPT_TYPE, TRACE_TYPE };

@@ -6,9 +6,18 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
-import { openSite, type Site, saved } from '../browser/browser.ts';
-import { explainsAs, folder, fromMenu, planted, ready, root, run, use } from '../browser/coding.ts';
-import { Cli, verdict } from '../unit/graders.ts';
+import { captureDownload, openSite, type Site } from '../browser/browser.ts';
+import {
+  assertSameExplanation,
+  clickMenuItem,
+  importFiles,
+  readFolder,
+  root,
+  runTests,
+  waitForCompiler,
+  withPlantedBug,
+} from '../browser/coding.ts';
+import { Cli, comparableResult } from '../unit/graders.ts';
 
 const BUGS = [
   'vote-not-saved',
@@ -34,7 +43,7 @@ const BUGS = [
   'snapshot-loses-term',
   'cut-without-offset',
 ];
-const correct = folder(`${root}grader/testdata/correct`);
+const correct = readFolder(`${root}grader/testdata/correct`);
 
 const SERVICE_BUGS = [
   ['kv', 'no-duplicate-detection'],
@@ -50,7 +59,7 @@ const SERVICE_BUGS = [
   ['lock', 'unlock-by-non-holder'],
   ['lock', 'waits-without-pause'],
 ] as const;
-const service = { ...correct, ...folder(`${root}grader/testdata/correct-kv`) };
+const service = { ...correct, ...readFolder(`${root}grader/testdata/correct-kv`) };
 
 let site: Site;
 let page: Page;
@@ -60,8 +69,8 @@ before(async () => {
   site = await openSite({ serviceWorkers: 'block', acceptDownloads: true });
   ({ page } = await site.open('code/election/'));
   page.setDefaultTimeout(300_000); // a whole suite
-  await ready(page);
-  await fromMenu(page, 'Hide the cluster');
+  await waitForCompiler(page);
+  await clickMenuItem(page, 'Hide the cluster');
 });
 after(async () => {
   await site?.close();
@@ -75,22 +84,24 @@ async function inPage(
   lab = 'raft',
   seed = '1',
 ): Promise<Result> {
-  await use(page, files);
+  await importFiles(page, files);
   if ((await page.locator('select.lab').count()) > 0) await page.locator('select.lab').selectOption(lab);
   await page.locator('.runbar select.what').selectOption(what);
   await page.locator('.files > summary').click();
   await page.getByLabel('First seed').fill(seed);
   await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2'); // for a single run, the command looks deeper
   await page.keyboard.press('Escape');
-  await run(page);
-  const file = await saved(page, () => page.getByRole('button', { name: 'Save the submission' }).click());
+  await runTests(page);
+  const file = await captureDownload(page, () =>
+    page.getByRole('button', { name: 'Save the submission' }).click(),
+  );
   return JSON.parse(file.bytes.toString()) as Result;
 }
 
 test('the correct server, the whole suite', async () => {
   const mine = await inPage(correct, 'all');
   assert.equal(mine.points, mine.max);
-  assert.deepEqual(verdict(mine), verdict(cli.json(cli.folder(correct))));
+  assert.deepEqual(comparableResult(mine), comparableResult(cli.json(cli.folder(correct))));
 });
 
 const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
@@ -100,7 +111,7 @@ async function findsBug(base: Record<string, string>, from: string, bug: string,
   const [, result, name, seed, property] =
     new RegExp(`^${from}/${bug} +(fails|advice) +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
   assert.ok(name && seed, `the table has no test for ${bug}`);
-  const { files } = planted(base, bug, from);
+  const { files } = withPlantedBug(base, bug, from);
   const mine = await inPage(files, name, lab, seed);
   const [found] = mine.parts.flatMap((p) => p.tests);
   assert.equal((result === 'fails' ? found?.failure : found?.runs[0]?.harmless?.[0])?.property, property);
@@ -115,8 +126,8 @@ async function findsBug(base: Record<string, string>, from: string, bug: string,
     '--seeds',
     '2',
   );
-  assert.deepEqual(verdict(mine), verdict(theirs));
-  if (result === 'fails') await explainsAs(page, theirs);
+  assert.deepEqual(comparableResult(mine), comparableResult(theirs));
+  if (result === 'fails') await assertSameExplanation(page, theirs);
 }
 
 for (const bug of BUGS) test(bug, () => findsBug(correct, 'bugs', bug, 'raft'));
@@ -126,7 +137,7 @@ for (const lab of ['kv', 'lock']) {
     const mine = await inPage(service, 'all', lab);
     assert.equal(mine.lab, lab);
     assert.equal(mine.points, mine.max);
-    assert.deepEqual(verdict(mine), verdict(cli.json(cli.folder(service), '--lab', lab)));
+    assert.deepEqual(comparableResult(mine), comparableResult(cli.json(cli.folder(service), '--lab', lab)));
   });
 }
 

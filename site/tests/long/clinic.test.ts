@@ -3,32 +3,32 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { split, withImports } from '../../src/clinic/serverSource.ts';
+import { extractBuggyFunction, withImports } from '../../src/clinic/serverSource.ts';
 import { openSite, type Site } from '../browser/browser.ts';
-import { caseOf, diagnose, solve } from '../browser/clinic.ts';
-import { root, TOOLCHAIN, txtar, withhold } from '../browser/coding.ts';
-import { StudioInNode } from '../unit/graders.ts';
+import { diagnose, readCase, solve } from '../browser/clinic.ts';
+import { readTxtar, root, stallRequests, TOOLCHAIN } from '../browser/coding.ts';
+import { NodeGrader } from '../unit/graders.ts';
 
 let site: Site;
-let studio: StudioInNode;
+let studio: NodeGrader;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
-  await withhold(site, TOOLCHAIN);
-  studio = await StudioInNode.load();
+  await stallRequests(site, TOOLCHAIN);
+  studio = await NodeGrader.load();
 });
 after(async () => {
   await site?.close();
 });
 
-const correct = txtar(`${root}labs/clinic/server/server.txtar`);
+const correct = readTxtar(`${root}labs/clinic/server/server.txtar`);
 const cases = readdirSync(`${root}labs/clinic/cases`)
   .filter((f) => /^\d/.test(f))
   .map((f) => f.replace('.json', ''));
 
 for (const name of cases) {
   test(`${name}: the diagnosis leads to a repair that passes`, async () => {
-    const c = caseOf(name);
-    const { server, code } = split(c, correct);
+    const c = readCase(name);
+    const { server, code } = extractBuggyFunction(c, correct);
     const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
     for (const lang of ['en', 'zh'] as const) {
       const { page, errors } = await diagnose(site, lang, name);

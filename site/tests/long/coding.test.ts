@@ -4,11 +4,21 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { openSite, type Site, saved, serveSite } from '../browser/browser.ts';
-import { drop, folder, openCoding, openFile, planted, ready, root, run, use } from '../browser/coding.ts';
+import { captureDownload, openSite, type Site, serveSite } from '../browser/browser.ts';
+import {
+  dropModule,
+  importFiles,
+  openCoding,
+  openFile,
+  readFolder,
+  root,
+  runTests,
+  waitForCompiler,
+  withPlantedBug,
+} from '../browser/coding.ts';
 import { Cli } from '../unit/graders.ts';
 
-const correct = folder(`${root}grader/testdata/correct`);
+const correct = readFolder(`${root}grader/testdata/correct`);
 const cli = new Cli();
 let site: Site;
 let page: Page;
@@ -16,7 +26,7 @@ let errors: string[];
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
   ({ page, errors } = await openCoding(site, 'code/election/', correct));
-  await ready(page);
+  await waitForCompiler(page);
 });
 after(async () => {
   await site?.close();
@@ -30,20 +40,20 @@ async function choose(test: string): Promise<void> {
 test('a memory bomb ends, and the page goes on', async () => {
   const make = correct['raft/raft.go']!;
   const start = make.indexOf('{\n', make.indexOf('\nfunc Make(')) + 2;
-  await use(page, {
+  await importFiles(page, {
     ...correct,
     'raft/raft.go': `${make.slice(0, start)}\tvar x [][]byte\n\tfor {\n\t\tx = append(x, make([]byte, 1<<20))\n\t}\n${make.slice(start)}`,
   });
   await choose('election/initial');
-  assert.match(await run(page), /FAILED/);
+  assert.match(await runTests(page), /FAILED/);
   assert.match(await page.locator('.failure').first().innerText(), /Memory/i);
 });
 
 test('a run opens in which a message was doubled, and lost twice', async () => {
-  const dir = cli.folder(planted(correct, 'election-quorum-too-small').files);
+  const dir = cli.folder(withPlantedBug(correct, 'election-quorum-too-small').files);
   cli.build(dir);
   await choose('election/bad_network');
-  assert.match(await drop(page, `${dir}/server.wasm`), /FAILED/);
+  assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.locator('[data-test="election/bad_network"] .node').first().waitFor();
   assert.deepEqual(
     errors.filter((e) => /each_key/.test(e)),
@@ -52,9 +62,9 @@ test('a run opens in which a message was doubled, and lost twice', async () => {
 });
 
 test('after a panic, the editor is at its line, and the step before it has the variables', async () => {
-  await use(page, planted(correct, 'short-log-panics').files);
+  await importFiles(page, withPlantedBug(correct, 'short-log-panics').files);
   await choose('agreement/backup');
-  assert.match(await run(page), /FAILED/);
+  assert.match(await runTests(page), /FAILED/);
   const line = (await page.locator('.failure .place').first().innerText()).split(':')[1];
   await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
   const server = Number(
@@ -72,12 +82,12 @@ test('after a panic, the editor is at its line, and the step before it has the v
 });
 
 test('closing in the midst of a compilation loses nothing', async () => {
-  await use(page, { ...correct, 'raft/x.go': 'package raft\n\nvar kept = 1\n\nvar _ = kept\n' });
+  await importFiles(page, { ...correct, 'raft/x.go': 'package raft\n\nvar kept = 1\n\nvar _ = kept\n' });
   await page.getByRole('button', { name: 'Run', exact: true }).click();
   await page.reload();
   await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'var kept = 1' }).waitFor();
-  await ready(page);
+  await waitForCompiler(page);
 });
 
 test('on the grader’s own Raft the skeleton of a service fails and the correct one passes', async () => {
@@ -90,11 +100,13 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
     // On the learner's Raft it does not compile.
     await p.locator('select.raft').selectOption('reference');
     await p.locator('.problems', { hasText: 'No errors' }).waitFor();
-    assert.match(await run(p), /FAILED[\s\S]*on the grader’s own Raft/);
-    await use(p, folder(`${root}grader/testdata/correct-kv`));
+    assert.match(await runTests(p), /FAILED[\s\S]*on the grader’s own Raft/);
+    await importFiles(p, readFolder(`${root}grader/testdata/correct-kv`));
     await p.locator('.runbar select.what').selectOption('service/basic');
-    assert.match(await run(p), /PASSED/);
-    const { bytes } = await saved(p, () => p.getByRole('button', { name: 'Save the submission' }).click());
+    assert.match(await runTests(p), /PASSED/);
+    const { bytes } = await captureDownload(p, () =>
+      p.getByRole('button', { name: 'Save the submission' }).click(),
+    );
     const file = `${cli.folder({})}/submission.json`;
     writeFileSync(file, bytes);
     assert.match(cli.run('batch', 'verify', file), /every trace hash agrees/);
@@ -110,7 +122,7 @@ test('after the first visit it works offline', async () => {
   try {
     const { page: p } = await openCoding(kept, 'code/election/', correct);
 
-    await ready(p);
+    await waitForCompiler(p);
     // The worker keeps the big files in its own time.
     while (
       !(await p.evaluate(async () =>
@@ -123,9 +135,9 @@ test('after the first visit it works offline', async () => {
     server.close();
     await kept.context.setOffline(true);
     await p.reload();
-    await ready(p);
+    await waitForCompiler(p);
     await p.locator('.runbar select.what').selectOption('election/initial');
-    assert.match(await run(p), /PASSED/);
+    assert.match(await runTests(p), /PASSED/);
   } finally {
     await kept.close();
     server.close();

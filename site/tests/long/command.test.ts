@@ -2,12 +2,12 @@
 // the same verdicts, the same hashes. `npm run compare` runs this file alone, and prints the hashes.
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { Failed, Result } from '../../src/grader/api.ts';
-import { folder, planted, txtar } from '../browser/coding.ts';
+import type { ErrorResponse, Result } from '../../src/grader/api.ts';
+import { readFolder, readTxtar, withPlantedBug } from '../browser/coding.ts';
 import { root } from '../unit/engine.ts';
-import { Cli, StudioInNode, verdict } from '../unit/graders.ts';
+import { Cli, comparableResult, NodeGrader } from '../unit/graders.ts';
 
-const correct = folder(`${root}grader/testdata/correct`);
+const correct = readFolder(`${root}grader/testdata/correct`);
 /** The correct server in the folder src of a checkout of the course of 2025. */
 const mit2025 = {
   ...Object.fromEntries(
@@ -23,16 +23,16 @@ const mit2025 = {
 
 /** Compares two results, and prints what they agree on. */
 function same(what: string, page: Result, command: Result): void {
-  assert.deepEqual(verdict(page), verdict(command));
+  assert.deepEqual(comparableResult(page), comparableResult(command));
   console.log(`${what}: both ${page.status}, ${page.points}/${page.max}, hash ${page.hash.slice(0, 16)}`);
 }
 
 describe('the page against the command', () => {
-  let studio: StudioInNode;
+  let studio: NodeGrader;
   let cli: Cli;
   before(async () => {
     cli = new Cli();
-    studio = await StudioInNode.load();
+    studio = await NodeGrader.load();
   });
   after(() => cli.close());
 
@@ -71,7 +71,7 @@ describe('the page against the command', () => {
 
   // bugs.test.ts compares the other ways to fail, and the services on the learner's Raft.
   it('a panic: the same verdict, and the same words', () => {
-    const { files, part } = planted(correct, 'short-log-panics');
+    const { files, part } = withPlantedBug(correct, 'short-log-panics');
     const mine = studio.grade(studio.compile(files), {
       go: studio.manifest.go,
       files,
@@ -86,7 +86,7 @@ describe('the page against the command', () => {
   const course = {
     ...mit2025,
     ...Object.fromEntries(
-      Object.entries(txtar(`${root}grader/testdata/kvraft/2025.txtar`)).map(([n, text]) => [
+      Object.entries(readTxtar(`${root}grader/testdata/kvraft/2025.txtar`)).map(([n, text]) => [
         n.replace(/^src\//, ''),
         text,
       ]),
@@ -108,7 +108,7 @@ describe('the page against the command', () => {
   });
 
   // A folder that has no Raft: the service stands on the grader's own.
-  const without = folder(`${root}grader/testdata/correct-kv`);
+  const without = readFolder(`${root}grader/testdata/correct-kv`);
   for (const [lab, name, files, run, status] of [
     [
       'kv',
@@ -120,7 +120,7 @@ describe('the page against the command', () => {
     [
       'kv',
       'a service that answers reads on its own',
-      planted(without, 'read-from-leaders-map', 'bugs-kv').files,
+      withPlantedBug(without, 'read-from-leaders-map', 'bugs-kv').files,
       '^faults/',
       'failed',
     ],
@@ -159,7 +159,8 @@ describe('the page against the command', () => {
     const files = { ...correct, 'raft/x.go': 'package raft\n\nfunc f() int {\n\treturn "three"\n}\n' };
     const plan = studio.api.plan(JSON.stringify(files));
     assert.ok(typeof plan !== 'string');
-    const problems = (text: string): Failed['problems'] => (JSON.parse(text) as Failed).problems;
+    const problems = (text: string): ErrorResponse['problems'] =>
+      (JSON.parse(text) as ErrorResponse).problems;
     let output = '';
     try {
       studio.toolchain.build(plan.commands);

@@ -2,19 +2,21 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
-import { BUDGET, dist, out, workerSize } from '../../scripts/edge.mjs';
+import { dist, MAX_WORKER_BYTES, outDir, workerSize } from '../../scripts/edge.mjs';
 import { withoutGo } from '../edge/worker.ts';
 
 test('no file of the site, and nothing that is no route, passes through Go', async () => {
   const { ask, close } = await withoutGo();
   try {
     for (const path of ['api/runs', 'api/x', 's/x']) assert.equal(await ask(path), 418, path);
-    const files = readdirSync(`${out}/site`, { recursive: true, withFileTypes: true })
+    const files = readdirSync(`${outDir}/site`, { recursive: true, withFileTypes: true })
       .filter((f) => f.isFile())
-      .map((f) => `${f.parentPath}/${f.name}`.slice(`${out}/site/`.length));
+      .map((f) => `${f.parentPath}/${f.name}`.slice(`${outDir}/site/`.length));
     assert.ok(files.length > 150, `${files.length} files`);
     for (const f of files) {
-      const status = await ask(f, { method: statSync(`${out}/site/${f}`).size > 1 << 20 ? 'HEAD' : 'GET' });
+      const status = await ask(f, {
+        method: statSync(`${outDir}/site/${f}`).size > 1 << 20 ? 'HEAD' : 'GET',
+      });
       // The platform keeps _headers to itself and leads a page's file to its folder.
       assert.ok(
         f === '_headers'
@@ -43,9 +45,9 @@ test('no file of the site, and nothing that is no route, passes through Go', asy
 });
 
 test('the Worker weighs no more than its budget, the files are no more and no larger than Cloudflare takes', () => {
-  const size = workerSize(`${out}/worker`);
-  assert.ok(size <= BUDGET, `${size} bytes`);
-  const files = readdirSync(`${out}/site`, { recursive: true, withFileTypes: true }).filter((f) =>
+  const size = workerSize(`${outDir}/worker`);
+  assert.ok(size <= MAX_WORKER_BYTES, `${size} bytes`);
+  const files = readdirSync(`${outDir}/site`, { recursive: true, withFileTypes: true }).filter((f) =>
     f.isFile(),
   );
   assert.ok(files.length <= 20_000, `${files.length} files`);
@@ -56,7 +58,7 @@ test('the Worker weighs no more than its budget, the files are no more and no la
   }
   const read = (folder: string): Pieces =>
     JSON.parse(readFileSync(`${folder}/toolchain/go/manifest.json`, 'utf8')) as Pieces;
-  const [whole, cut] = [read(dist), read(`${out}/site`)];
+  const [whole, cut] = [read(dist), read(`${outDir}/site`)];
   assert.ok(
     Object.values(cut.files).some((f) => f.parts.length > 1),
     'something is cut',
@@ -64,6 +66,6 @@ test('the Worker weighs no more than its budget, the files are no more and no la
   for (const [name, { parts }] of Object.entries(cut.files)) {
     const together = (folder: string, names: string[]): Buffer =>
       Buffer.concat(names.map((p) => readFileSync(`${folder}/toolchain/go/${p}`)));
-    assert.ok(together(`${out}/site`, parts).equals(together(dist, whole.files[name]!.parts)), name);
+    assert.ok(together(`${outDir}/site`, parts).equals(together(dist, whole.files[name]!.parts)), name);
   }
 });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { serve } from '../../scripts/serve.mjs';
-import { folder, root } from '../browser/coding.ts';
+import { readFolder, root } from '../browser/coding.ts';
 import { Cli } from '../unit/graders.ts';
 
 const firefox = [process.env['FIREFOX'], '/usr/bin/firefox-esr', '/usr/bin/firefox'].find(
@@ -115,7 +115,7 @@ class Firefox {
 
 test('Firefox runs the live cluster, and grades as the command does', async () => {
   assert.ok(firefox, 'Firefox is missing: run `sh .ci/firefox`, or set FIREFOX to its path');
-  const correct = folder(`${root}grader/testdata/correct`);
+  const correct = readFolder(`${root}grader/testdata/correct`);
   const cli = new Cli();
   const server = await serve(fileURLToPath(new URL('../../dist', import.meta.url)));
   const browser = await Firefox.start();

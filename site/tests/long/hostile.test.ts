@@ -10,15 +10,15 @@ import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { start } from '../../scripts/edge.mjs';
-import { SCRIPT_TYPE, sample, send, store, TRACE_TYPE } from '../edge/worker.ts';
+import { startEdge } from '../../scripts/edge.mjs';
+import { openStore, SCRIPT_TYPE, sampleRun, send, TRACE_TYPE } from '../edge/worker.ts';
 
 const COUNT = 1000;
 const AT_ONCE = 4;
 /** ms. Generous: even on a busy machine, only a hang takes this long. */
 const HANGS = 600_000;
-const good = sample();
-let edge: Awaited<ReturnType<typeof start>>;
+const good = sampleRun();
+let edge: Awaited<ReturnType<typeof startEdge>>;
 let control: import('miniflare').Miniflare;
 let controlURL: URL;
 // Connections are used again, as browsers do: a request that is answered too
@@ -34,7 +34,7 @@ const silent = (...streams: import('node:stream').Readable[]): void => {
 before(async () => {
   const open = { simple: { limit: 1_000_000, period: 60 as const } };
   // Only so that every request reaches the readers: routes.test.ts tests the limits.
-  edge = await start({
+  edge = await startEdge({
     stdio: silent,
     limits: { WRITES: { namespace_id: '1', ...open }, READS: { namespace_id: '2', ...open } },
   });
@@ -433,7 +433,7 @@ test(`${COUNT} hostile requests: no 5xx, nothing kept`, async (t) => {
         .join(', ')}`,
     );
   assert.deepEqual(wrong, []);
-  assert.deepEqual((await (await store(edge)).list()).keys, [], 'nothing is kept');
+  assert.deepEqual((await (await openStore(edge)).list()).keys, [], 'nothing is kept');
   // What is good is still taken: the refusals above are of this Worker, alive.
   const alive = await send(edge.url, good.run);
   assert.equal(alive.status, 201);

@@ -3,8 +3,14 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { openSite, type Site } from '../browser/browser.ts';
-import { askForHelp, pagesOnPaper, pressOffers, ready, study } from '../browser/lessons.ts';
-import { lessonOf } from '../unit/course.ts';
+import {
+  askForHelp,
+  completeLesson,
+  countPrintedPages,
+  openPageWith,
+  pressQuickActions,
+} from '../browser/lessons.ts';
+import { readLesson } from '../unit/course.ts';
 
 let site: Site;
 before(async () => {
@@ -20,7 +26,7 @@ for (const lang of ['en', 'zh'] as const) {
       // A page that a failed test leaves open would write its progress back.
       const fresh = await openSite({ serviceWorkers: 'block' });
       t.after(() => fresh.close());
-      await study(fresh, lang, name);
+      await completeLesson(fresh, lang, name);
     });
   }
 }
@@ -31,12 +37,12 @@ describe('what learners do', { concurrency: 2 }, () => {
       askForHelp(
         site,
         name,
-        lessonOf(name).tasks.map((t) => t.id),
+        readLesson(name).tasks.map((t) => t.id),
       ));
     test(`${name}: pressing what the page offers at once solves nothing`, async () => {
       const fresh = await openSite({ serviceWorkers: 'block' }); // without the progress of other tests
       try {
-        assert.deepEqual(await pressOffers(fresh, name), []);
+        assert.deepEqual(await pressQuickActions(fresh, name), []);
       } finally {
         await fresh.close();
       }
@@ -48,7 +54,7 @@ test('the summary of each lesson fits on one page', async () => {
   for (const lang of ['', 'zh/']) {
     for (const name of lessonNames() as string[]) {
       const { page } = await site.open(`${lang}lessons/${name}/`);
-      assert.equal(await pagesOnPaper(page), 1, lang + name);
+      assert.equal(await countPrintedPages(page), 1, lang + name);
       await page.close();
     }
   }
@@ -56,7 +62,7 @@ test('the summary of each lesson fits on one page', async () => {
 
 test('Figure 16 agrees with the paper', async () => {
   const { page, errors } = await site.open('lessons/07-timeouts/');
-  await ready(page, '.figure16');
+  await openPageWith(page, '.figure16');
   await page.waitForSelector('.figure16[data-state=done]');
   // The paper: 41 s, 1199, 287, 141, 146, 171 ms.
   for (const [row, least, most] of [

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { decodeTrace, Kind } from '../../src/player/trace.ts';
-import { folder, root } from '../browser/coding.ts';
-import { Cli, StudioInNode } from '../unit/graders.ts';
+import { readFolder, root } from '../browser/coding.ts';
+import { Cli, NodeGrader } from '../unit/graders.ts';
 
 test('the page computes what native Go computes', async (t) => {
   const cli = new Cli();
@@ -16,9 +16,9 @@ test('the page computes what native Go computes', async (t) => {
     encoding: 'utf8',
   });
   const native = JSON.parse(written) as string[];
-  const files = folder(dir);
+  const files = readFolder(dir);
 
-  const studio = await StudioInNode.load();
+  const studio = await NodeGrader.load();
   const order = { go: studio.manifest.go, files, run: '^election/initial$', seeds: 1 };
   const opened = studio.api.open(JSON.stringify(order), studio.compile(files));
   // Each server runs one program. None of them becomes leader, so the run fails and has a trace.

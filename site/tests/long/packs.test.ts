@@ -1,12 +1,12 @@
 // Cloudflare doesn't compress the toolchain's packs, so the page loads copies that are compressed.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { start } from '../../scripts/edge.mjs';
+import { startEdge } from '../../scripts/edge.mjs';
 import { openSite } from '../browser/browser.ts';
-import { folder, openCoding, ready, root, run } from '../browser/coding.ts';
+import { openCoding, readFolder, root, runTests, waitForCompiler } from '../browser/coding.ts';
 
 test('a coding page loads only compressed packs, and works offline with them', async () => {
-  const edge = await start();
+  const edge = await startEdge();
   const site = await openSite({}, edge.url);
   try {
     const packs: string[] = [];
@@ -14,10 +14,10 @@ test('a coding page loads only compressed packs, and works offline with them', a
       const name = new URL(r.url()).pathname.split('/').at(-1)!;
       if (/\.(pack|part)/.test(name)) packs.push(name);
     });
-    const { page } = await openCoding(site, 'code/election/', folder(`${root}grader/testdata/correct`));
+    const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
     await page.evaluate(() => navigator.serviceWorker.ready);
     await page.reload();
-    await ready(page);
+    await waitForCompiler(page);
     await page.waitForFunction(async (count) => {
       for (const name of await caches.keys())
         if (/big/.test(name) && (await (await caches.open(name)).keys()).length >= count) return true;
@@ -25,9 +25,9 @@ test('a coding page loads only compressed packs, and works offline with them', a
     }, new Set(packs).size + 4); // also sizes.json, manifest.json and two modules
     await site.context.setOffline(true);
     await page.reload();
-    await ready(page);
+    await waitForCompiler(page);
     await page.locator('.runbar select.what').selectOption('election/initial');
-    assert.match(await run(page), /PASSED/);
+    assert.match(await runTests(page), /PASSED/);
     assert.ok(packs.length >= 6, packs.join());
     assert.deepEqual(
       packs.filter((name) => !name.endsWith('.gz')),

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { tooWide, violations } from '../browser/accessibility.ts';
+import { findAxeViolations, findOverflow } from '../browser/accessibility.ts';
 import { openSite, pageWeight, type Site } from '../browser/browser.ts';
-import { alive, HEAVIEST, PHONE } from '../browser/pages.ts';
+import { MAX_PAGE_BYTES, PHONE, waitForHydration } from '../browser/pages.ts';
 
 const paths = [
   '',
@@ -30,19 +30,21 @@ after(async () => {
 for (const path of paths) {
   test(`/${path}: accessible in light and dark, on a desktop and a phone; no error`, async () => {
     const { page, errors } = await site.open(path);
-    await alive(page, path);
-    assert.deepEqual(await violations(page), [], 'desktop, light');
+    await waitForHydration(page, path);
+    assert.deepEqual(await findAxeViolations(page), [], 'desktop, light');
     await page.evaluate(() => {
       document.documentElement.dataset['theme'] = 'dark';
     });
-    assert.deepEqual(await violations(page, { rules: ['color-contrast'] }), [], 'desktop, dark');
+    assert.deepEqual(await findAxeViolations(page, { rules: ['color-contrast'] }), [], 'desktop, dark');
     await page.setViewportSize(PHONE);
     assert.deepEqual(
-      await violations(page, { rules: ['scrollable-region-focusable', 'target-size', 'color-contrast'] }),
+      await findAxeViolations(page, {
+        rules: ['scrollable-region-focusable', 'target-size', 'color-contrast'],
+      }),
       [],
       'phone, dark',
     );
-    assert.equal(await tooWide(page), '');
+    assert.equal(await findOverflow(page), '');
     assert.deepEqual(errors, []);
     await page.close();
   });
@@ -52,6 +54,6 @@ test('pages without their wasm are light', async () => {
   for (const path of ['playground/', 'zh/lessons/10-divergence/', 'clinic/07-everybody-or-nobody/']) {
     const { bytes, files } = await pageWeight(path);
     console.log(`${path}: ${bytes} bytes without wasm, in ${files} files`);
-    assert.ok(bytes < HEAVIEST, `${path}: ${bytes} bytes`);
+    assert.ok(bytes < MAX_PAGE_BYTES, `${path}: ${bytes} bytes`);
   }
 });

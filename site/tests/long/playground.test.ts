@@ -1,9 +1,9 @@
 // The playground where something is missing or damaged.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { ENGINE, encodeLink } from '../../src/cluster/share.ts';
+import { ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
 import { openSite, type Site } from '../browser/browser.ts';
-import { follow, hash, script, start } from '../browser/playground.ts';
+import { hash, openLink, script, startLink } from '../browser/playground.ts';
 
 let site: Site;
 before(async () => {
@@ -17,19 +17,22 @@ test('a link that cannot be kept says so, and a cluster is there all the same', 
   const links: [string, string][] = [
     ['r1.1.0123456789abcdef.AAAA', 'damaged'],
     ['r9.what', 'newer version'],
-    [await encodeLink({ engine: ENGINE, hash, script: 'nonsense' }), 'damaged'],
-    [await encodeLink({ engine: ENGINE, hash, script: script.replace('cluster 1', 'cluster 2') }), 'damaged'],
-    [await encodeLink({ engine: ENGINE, hash, script: `${script}at 5 crash S9\n` }), 'damaged'],
-    [start, 'replays exactly'],
+    [await encodeLink({ engine: ENGINE_VERSION, hash, script: 'nonsense' }), 'damaged'],
+    [
+      await encodeLink({ engine: ENGINE_VERSION, hash, script: script.replace('cluster 1', 'cluster 2') }),
+      'damaged',
+    ],
+    [await encodeLink({ engine: ENGINE_VERSION, hash, script: `${script}at 5 crash S9\n` }), 'damaged'],
+    [startLink, 'replays exactly'],
     [await encodeLink({ engine: '0', hash, script }), 'another version'],
     [
-      await encodeLink({ engine: ENGINE, hash: '0123456789abcdef', script }),
+      await encodeLink({ engine: ENGINE_VERSION, hash: '0123456789abcdef', script }),
       'differs from the one that was shared',
     ],
   ];
   const { page, errors } = await site.open('playground/');
   for (const [link, text] of links) {
-    await follow(page, link);
+    await openLink(page, link);
     await page.waitForSelector(`.notice:has-text("${text}")`);
   }
   assert.deepEqual(errors, []);

@@ -1,5 +1,5 @@
 // As tests/setup.ts, with a Chromium that optimizes: whole suites are graded here.
-import { start } from '../setup.ts';
+import { startSharedServers } from '../setup.ts';
 
 export { globalTeardown } from '../setup.ts';
-export const globalSetup = (): Promise<void> => start({ quick: false });
+export const globalSetup = (): Promise<void> => startSharedServers({ quick: false });

@@ -3,23 +3,23 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { solvedFolder } from '../../src/steps/folder.ts';
-import { toLink } from '../../src/steps/link.ts';
-import { loadPath } from '../../src/steps/load.ts';
-import { EXAMS, STEPS } from '../../src/steps/scenarios.ts';
+import { encodeFolderLink } from '../../src/steps/link.ts';
+import { loadExercises } from '../../src/steps/load.ts';
+import { EXAM_SCENARIOS, EXERCISE_SCENARIOS } from '../../src/steps/scenarios.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { openSite, type Site, saved } from '../browser/browser.ts';
-import { onSteps } from '../browser/steps.ts';
+import { captureDownload, openSite, type Site } from '../browser/browser.ts';
+import { exercisePage } from '../browser/steps.ts';
 
-const path = await loadPath('en', true);
+const path = await loadExercises('en', true);
 let site: Site;
 let page: Page;
 let errors: string[];
-let steps: ReturnType<typeof onSteps>;
+let steps: ReturnType<typeof exercisePage>;
 
 beforeEach(async () => {
   site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
   ({ page, errors } = await site.open('steps/'));
-  steps = onSteps(page);
+  steps = exercisePage(page);
 });
 afterEach(async () => {
   await site.close();
@@ -28,7 +28,7 @@ afterEach(async () => {
 
 async function endsWell(name: string): Promise<void> {
   assert.notEqual(await steps.scene(), 'missed', name);
-  assert.equal(await steps.act(), (STEPS[name]?.repaired ?? EXAMS[name]!).title!.en);
+  assert.equal(await steps.act(), (EXERCISE_SCENARIOS[name]?.repaired ?? EXAM_SCENARIOS[name]!).title!.en);
 }
 
 test('each step’s solution ends its problem, and its check shows the repair', async () => {
@@ -44,9 +44,11 @@ test('each step’s solution ends its problem, and its check shows the repair', 
 });
 
 test('each scene also ends well when all later steps are written', async () => {
-  await page.goto(`${site.url}steps/#${await toLink(path.skeleton, solvedFolder(path, path.steps.length))}`);
+  await page.goto(
+    `${site.url}steps/#${await encodeFolderLink(path.skeleton, solvedFolder(path, path.steps.length))}`,
+  );
   await page.getByRole('link', { name: 'Read the code' }).click();
-  for (const name of [...Object.keys(STEPS), ...Object.keys(EXAMS)]) {
+  for (const name of [...Object.keys(EXERCISE_SCENARIOS), ...Object.keys(EXAM_SCENARIOS)]) {
     await steps.open(name);
     await endsWell(name);
   }
@@ -120,5 +122,5 @@ test('the finished Raft survives everything, and its link runs the same code', a
   await page.getByRole('link', { name: 'This link' }).click();
   await page.getByText('Can you break this Raft?').waitFor();
   await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
-  assert.deepEqual(fromZip((await saved(page, () => steps.press('Download it'))).bytes), files);
+  assert.deepEqual(fromZip((await captureDownload(page, () => steps.press('Download it'))).bytes), files);
 });

@@ -1,20 +1,20 @@
 // The short link of a cluster's trace, kept by the Worker in workerd.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { start } from '../../scripts/edge.mjs';
+import { startEdge } from '../../scripts/edge.mjs';
 import { openSite } from '../browser/browser.ts';
-import { type Edge, sample, send, TRACE_TYPE } from '../edge/worker.ts';
+import { type Edge, sampleRun, send, TRACE_TYPE } from '../edge/worker.ts';
 
 let edge: Edge;
 before(async () => {
-  edge = await start();
+  edge = await startEdge();
 });
 after(async () => {
   await edge?.close();
 });
 
 test('the link of a trace opens the player; a file of the visitor’s does as well', async () => {
-  const { trace } = sample();
+  const { trace } = sampleRun();
   const { link } = (await (await send(edge.url, trace, { type: TRACE_TYPE })).json()) as { link: string };
   const site = await openSite({ locale: 'en' }, edge.url);
   after(() => site.close());

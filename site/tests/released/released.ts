@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { strFromU8, unzipSync } from 'fflate';
-import type { Saved } from '../../src/code/store.ts';
+import type { SavedFolder } from '../../src/code/store.ts';
 import type { Files } from '../../src/grader/api.ts';
 
 export interface Released {
@@ -13,7 +13,7 @@ export interface Released {
   sessionStorage?: Record<string, string>;
   /** The names of the service worker's caches. They hold nothing of the learner's, so no test reads them. */
   caches?: string[];
-  indexedDB: { name: string; folders: Record<string, Saved> };
+  indexedDB: { name: string; folders: Record<string, SavedFolder> };
   /** `code` is the link of "Share your Raft". */
   links: { playground: string; run: string; code?: string };
   progressFile: string;
@@ -53,7 +53,7 @@ export function progressOf(r: Released): {
 }
 
 /** The text files of a saved zip, read without the code under test. */
-export const unzipped = (name: string): Files =>
+export const readSavedZip = (name: string): Files =>
   Object.fromEntries(
     Object.entries(unzipSync(readFileSync(savedFile(name)))).map(([file, data]) => [file, strFromU8(data)]),
   );

@@ -10,19 +10,19 @@ test('neither drawing nor preparing the next gesture interrupts a gesture', asyn
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const log: string[] = [];
   const worker = {
-    json: async () => log.push('follow') > 0,
-    async object(_: string, call: string) {
+    callJson: async () => log.push('follow') > 0,
+    async callObject(_: string, call: string) {
       const { op, line, until = 5 } = JSON.parse(call) as { op: string; line?: string; until?: number };
       log.push(op);
       await setImmediate();
-      if (op === 'play') void engine.follow(6); // the player draws a frame meanwhile
+      if (op === 'play') void engine.prepareForActionAt(6); // the player draws a frame meanwhile
       const footage = JSON.stringify({ now: until, servers: 3, clients: 0 });
       return { footage, decoded: '{}', records: new Uint8Array(0), line };
     },
   };
   const engine: ProgramEngine = new ProgramEngine(worker as unknown as GraderWorker);
   const session = new LiveSession(engine, 'kind program', await engine.advance(9), engine.model);
-  session.watch(() => {
+  session.subscribe(() => {
     if (log.at(-1) !== 'draw') log.push('draw');
   });
 

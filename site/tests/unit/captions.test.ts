@@ -2,26 +2,26 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { modelOf, readScript } from '../../src/cluster/session.ts';
-import { caption } from '../../src/player/playback.ts';
-import { describe } from '../../src/player/describe.ts';
-import { messages } from '../../src/player/messages.ts';
+import { createModel, parseScript } from '../../src/cluster/session.ts';
+import { describeRecord } from '../../src/player/describe.ts';
+import { visibleLegendItems } from '../../src/player/legendItems.ts';
+import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
-import { signsOn } from '../../src/player/legendItems.ts';
+import { eventCaption } from '../../src/player/playback.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
 import { Kind, type TraceRecord } from '../../src/player/trace.ts';
-import { VIOLATIONS } from '../../src/player/violations.ts';
-import { actionText, benchMessages } from '../../src/playground/messages.ts';
-import { OPENING } from '../../src/playground/scenarios.ts';
+import { VIOLATION_HEADLINES } from '../../src/player/violations.ts';
+import { actionText, playgroundMessages } from '../../src/playground/messages.ts';
+import { INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
 import { Engine, root } from './engine.ts';
 
 const engine = await Engine.load();
 
 /** Runs the playground's opening, then the actions, and then 100 ms more. */
 async function run(...actions: string[]) {
-  const model = modelOf(readScript(OPENING));
+  const model = createModel(parseScript(INITIAL_SCRIPT));
   engine.onrecords = (records, now) => model.append(records, now);
-  engine.create(OPENING);
+  engine.create(INITIAL_SCRIPT);
   for (const action of actions) await engine.act(action);
   await engine.runTo(engine.now + 100e6);
   return { model, state: model.stateAfter(model.count) };
@@ -30,7 +30,7 @@ async function run(...actions: string[]) {
 test('each property of the grader has a headline', () => {
   const source = readFileSync(`${root}grader/check/property.go`, 'utf8');
   const names = [...source.matchAll(/ Property = "(.+?)"/g)].map((match) => match[1]);
-  assert.deepEqual(Object.keys(VIOLATIONS).sort(), [...names, 'Fresh Reads'].sort());
+  assert.deepEqual(Object.keys(VIOLATION_HEADLINES).sort(), [...names, 'Fresh Reads'].sort());
 });
 
 test('a violation says what went wrong, with the whole reason', () => {
@@ -42,21 +42,21 @@ test('a violation says what went wrong, with the whole reason', () => {
     ['en', '', 'a spoiler', 'A property is violated. Which one?'],
   ] as const) {
     const model = new Model(3, 0, undefined, true);
-    model.message = message;
+    model.failureMessage = message;
     const record = { kind: Kind.Violation, name, node: -1, peer: -1 } as TraceRecord;
-    assert.equal(describe(messages(lang), model, record, 0), wanted);
+    assert.equal(describeRecord(playerMessages(lang), model, record, 0), wanted);
   }
 });
 
 test('a new setting is told in words', async () => {
   const { model } = await run('set electionMs 110 150');
   const mark = model.marks.findLast((k) => k.kind === 'phase')!;
-  assert.equal(caption(messages('en'), model, mark).what, 'Election timeout: 110–150 ms');
-  assert.equal(caption(messages('zh'), model, mark).what, '选举超时：110–150 毫秒');
+  assert.equal(eventCaption(playerMessages('en'), model, mark).what, 'Election timeout: 110–150 ms');
+  assert.equal(eventCaption(playerMessages('zh'), model, mark).what, '选举超时：110–150 毫秒');
 });
 
 test('the Chinese status line is a sentence', () => {
-  const m = benchMessages('zh');
+  const m = playgroundMessages('zh');
   assert.equal(m.done(actionText(m, 'propose S0 1 left')), '已向 S0 提议命令 left');
   assert.equal(m.done(actionText(m, 'crash S1 save')), '已让 S1 在下一次写磁盘之后崩溃');
 });
@@ -73,9 +73,14 @@ test('the dots count only the replies that have arrived', async () => {
 
 test('the legend has only the signs that are on the stage', async () => {
   const calm = await run();
-  assert.deepEqual(signsOn(calm.model, calm.state), ['follower', 'leader', 'committed', 'heartbeat']);
+  assert.deepEqual(visibleLegendItems(calm.model, calm.state), [
+    'follower',
+    'leader',
+    'committed',
+    'heartbeat',
+  ]);
 
   const election = await run('crash S0', 'cut all S1', 'timeOut S1');
-  const signs = signsOn(election.model, election.state);
+  const signs = visibleLegendItems(election.model, election.state);
   assert.deepEqual(signs, ['follower', 'committed', 'down', 'uncommitted', 'candidate', 'ballot', 'vote']);
 });

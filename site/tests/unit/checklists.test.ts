@@ -2,14 +2,14 @@
 // refuse what they forbid.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { solutionOf, type Task } from '../../src/lesson/scenarios.ts';
-import { changesLinks, kindOf } from '../../src/lesson/actionPatterns.ts';
+import { actionKind, changesLinks } from '../../src/lesson/actionPatterns.ts';
+import { solutionActions, type Task } from '../../src/lesson/scenarios.ts';
 import { nodeName } from '../../src/player/describe.ts';
-import { layout } from '../../src/player/layout.ts';
+import { computeLayout } from '../../src/player/layout.ts';
 import { SHORT } from '../tools.ts';
-import { namesIn, TASKS } from './course.ts';
+import { nodeNamesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
-import { Learner } from './learner.ts';
+import { SimulatedLearner } from './learner.ts';
 
 const engine = await Engine.load();
 const CHECKLISTS = TASKS.filter(({ task }) => !task.challenge);
@@ -33,24 +33,24 @@ test('an item names one action, and checks each server, client and value that it
     for (const { say, advice: _advice, miss: _miss, ...step } of task.goal.steps) {
       const item = `${name}: ${say.en}`;
       const kinds = Object.keys(VERBS).filter((kind) => VERBS[kind]!.test(say.en));
-      assert.deepEqual(kinds, step.do ? [kindOf(step.do)] : [], item);
+      assert.deepEqual(kinds, step.do ? [actionKind(step.do)] : [], item);
       assert.doesNotMatch(
         say.en,
         /\b(and|then) (let|make|crash|restart|cut|heal|propose|change|wait|watch)\b/,
         item,
       );
-      assert.deepEqual(namesIn(say.zh), namesIn(say.en), item);
+      assert.deepEqual(nodeNamesIn(say.zh), nodeNamesIn(say.en), item);
 
       const checked = JSON.stringify(step);
       for (const [, value] of say.en.matchAll(/`(.+?)`/g))
         assert.match(checked, RegExp(`[ "]${value}"`), item);
       if (step.do) {
-        for (const node of namesIn(step.do)) assert.ok(say.en.includes(node), item);
+        for (const node of nodeNamesIn(step.do)) assert.ok(say.en.includes(node), item);
       }
       // A violation has no server or client. "Before C1 asks again" is checked by a miss.
       if (step.event === 'violated') continue;
       const subject = say.en.replace(/ before .*|S0 or S1/, '');
-      for (const node of namesIn(subject)) assert.ok(checked.includes(node), item);
+      for (const node of nodeNamesIn(subject)) assert.ok(checked.includes(node), item);
     }
   }
 });
@@ -66,36 +66,36 @@ const HASTY: Habit = { thinksMs: 0, picks: 0 };
 const SLOW: Habit = { thinksMs: 3210, picks: -1 };
 
 /** Does what the open item says, without a look at the solution, until the task is solved or lost. */
-async function followList(learner: Learner, { thinksMs, picks }: Habit): Promise<void> {
+async function followList(learner: SimulatedLearner, { thinksMs, picks }: Habit): Promise<void> {
   const { goal } = learner;
   for (let actions = 0; actions < 50; actions++) {
-    await learner.watch();
-    if (goal.solved || goal.setback?.final) return;
-    if (!goal.open!.pause) await learner.runTo(learner.now + thinksMs * 1e6);
+    await learner.waitForGoal();
+    if (goal.solved || goal.mistake?.final) return;
+    if (!goal.currentSubgoal!.pause) await learner.runTo(learner.now + thinksMs * 1e6);
 
-    const line = goal.choices
+    const line = goal.acceptedActions
       .at(picks)
       ?.replace(/\d+\.\.\d+/g, (range) => range.split('..').at(picks)!)
       .replace(/^(propose \S+)(.*)/, (_, head: string, value: string) => `${head} 1${value || ' v'}`)
       .replace(/^client \S+ put \S+$/, '$& x 1');
     // A client may still be busy, or a server may still be starting.
-    const done = line !== undefined && (await learner.attempt(line));
+    const done = line !== undefined && (await learner.tryAction(line));
     if (!done || line.startsWith('restart')) await learner.runTo(learner.now + 100e6);
   }
 }
 
 /** Plays the solution up to just before its action number i. */
-async function playUpTo(learner: Learner, task: Task, i: number): Promise<void> {
-  const actions = solutionOf(task);
+async function playUpTo(learner: SimulatedLearner, task: Task, i: number): Promise<void> {
+  const actions = solutionActions(task);
   await learner.play([...actions.slice(0, i).map((a) => `${a.at} ${a.line}`), `${actions[i]!.at} wait`]);
 }
 
 /** Returns each action that differs from a line in one server or client. In a cut, two may trade places. */
-function swaps(line: string, { model }: Learner): { line: string; was: string; is: string }[] {
+function swaps(line: string, { model }: SimulatedLearner): { line: string; was: string; is: string }[] {
   const servers = Array.from({ length: model.servers }, (_, i) => `S${i}`);
   const clients = Array.from({ length: model.clients }, (_, i) => `C${i + 1}`);
   const sideOf = (name: string): number => line.split('/').findIndex((side) => side.includes(name));
-  return namesIn(line).flatMap((was) =>
+  return nodeNamesIn(line).flatMap((was) =>
     (was.startsWith('S') ? servers : clients)
       .filter((is) => is !== was && !(line.startsWith('partition') && sideOf(is) === sideOf(was)))
       .map((is) => ({ was, is, line: line.replace(/[SC]\d/g, (n) => ({ [was]: is, [is]: was })[n] ?? n) })),
@@ -110,8 +110,8 @@ function rulesOut(item: string, was: string, is: string, leaders: string[]): boo
 }
 
 for (const { name, lesson, task } of CHECKLISTS) {
-  const open = (): Promise<Learner> => Learner.open(engine, lesson, task);
-  const actions = solutionOf(task);
+  const open = (): Promise<SimulatedLearner> => SimulatedLearner.open(engine, lesson, task);
+  const actions = solutionActions(task);
 
   test(`${name}: following the list solves it`, { skip: SHORT }, async () => {
     for (const habit of [HASTY, SLOW]) {
@@ -126,18 +126,18 @@ for (const { name, lesson, task } of CHECKLISTS) {
       const learner = await open();
       const { goal } = learner;
       await playUpTo(learner, task, i);
-      const item = goal.progress;
+      const item = goal.completedSubgoals;
       for (const { at, line } of actions.slice(i + 1)) {
         await learner.runTo(at * 1e6);
-        await learner.attempt(line);
+        await learner.tryAction(line);
       }
-      await learner.watch();
+      await learner.waitForGoal();
 
       const report = `without ${left.line}: ${learner.report}`;
       // The same action may come again later, and then ticks this item instead of the later one.
       const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
-      assert.ok(repeated ? !goal.solved : goal.progress === item, report);
-      assert.ok(goal.setback || goal.choices.length > 0, `a silent dead end ${report}`);
+      assert.ok(repeated ? !goal.solved : goal.completedSubgoals === item, report);
+      assert.ok(goal.mistake || goal.acceptedActions.length > 0, `a silent dead end ${report}`);
     }
   });
 
@@ -145,19 +145,19 @@ for (const { name, lesson, task } of CHECKLISTS) {
     for (const [i, action] of actions.entries()) {
       const reference = await open();
       await playUpTo(reference, task, i);
-      const item = reference.goal.progress;
+      const item = reference.goal.completedSubgoals;
       const words = task.goal.steps[item]!.say.en;
-      const leaders = ['leader', 'oldLeader'].map((role) => reference.named(role));
+      const leaders = ['leader', 'oldLeader'].map((role) => reference.resolveRoles(role));
 
-      for (const { line, was, is } of swaps(reference.named(action.line), reference)) {
+      for (const { line, was, is } of swaps(reference.resolveRoles(action.line), reference)) {
         const learner = await open();
         const { goal } = learner;
         await playUpTo(learner, task, i);
-        if (!(await learner.attempt(line))) continue;
+        if (!(await learner.tryAction(line))) continue;
 
-        if (rulesOut(words, was, is, leaders)) assert.equal(goal.progress, item, learner.report);
-        if (goal.setback && goal.setback.kind !== 'partialCut') {
-          assert.ok(goal.setback.keep <= i, `going back keeps the mistake: ${learner.report}`);
+        if (rulesOut(words, was, is, leaders)) assert.equal(goal.completedSubgoals, item, learner.report);
+        if (goal.mistake && goal.mistake.kind !== 'partialCut') {
+          assert.ok(goal.mistake.actionsToKeep <= i, `going back keeps the mistake: ${learner.report}`);
           continue;
         }
         // Without a complaint, the rest of the list has to work.
@@ -171,16 +171,23 @@ for (const { name, lesson, task } of CHECKLISTS) {
     const learner = await open();
     for (const { at, line } of actions) {
       await learner.play([`${at} ${line}`]);
-      const kind = learner.goal.setback?.kind;
+      const kind = learner.goal.mistake?.kind;
       assert.ok(!kind || (kind === 'partialCut' && changesLinks(line)), learner.report);
     }
   });
 }
 
 /** Whether a straight line on a stage of this size can divide the nodes as a partition does. */
-function drawable(partition: string, { model }: Learner, width: number, height: number): boolean {
-  const { places } = layout(model.servers, model.clients, new Uint8Array(model.nodes ** 2), width, height, 0);
-  const nodes = places.map((place, i) => ({ ...place, name: nodeName(model, i) }));
+function drawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
+  const { positions } = computeLayout(
+    model.servers,
+    model.clients,
+    new Uint8Array(model.nodes ** 2),
+    width,
+    height,
+    0,
+  );
+  const nodes = positions.map((place, i) => ({ ...place, name: nodeName(model, i) }));
   const first = partition.split('/')[0]!;
   const one = nodes.filter(({ name }) => first.includes(name));
   const other = nodes.filter(
@@ -195,13 +202,13 @@ function drawable(partition: string, { model }: Learner, width: number, height: 
 test('one line across the stage makes each partition that a list asks for', { skip: SHORT }, async () => {
   const impossible: string[] = [];
   for (const { name, lesson, task } of CHECKLISTS) {
-    for (const [i, { line }] of solutionOf(task).entries()) {
+    for (const [i, { line }] of solutionActions(task).entries()) {
       if (!line.startsWith('partition')) continue;
-      const learner = await Learner.open(engine, lesson, task);
+      const learner = await SimulatedLearner.open(engine, lesson, task);
       await playUpTo(learner, task, i);
       const fits = (wanted: string): boolean =>
         drawable(wanted, learner, 900, 560) && drawable(wanted, learner, 390, 250);
-      if (!learner.goal.choices.some(fits)) impossible.push(name);
+      if (!learner.goal.acceptedActions.some(fits)) impossible.push(name);
     }
   }
   assert.deepEqual(impossible, []);
@@ -220,39 +227,39 @@ const BANS: [RegExp, string][] = [
 test('a challenge is lost by what it forbids, and forbids nothing in secret', { skip: SHORT }, async () => {
   for (const { name, lesson, task } of CHALLENGES) {
     const bans = BANS.filter(([words]) => words.test(task.text.en));
-    const announced = bans.map(([, lines]) => kindOf(lines.split('; ').at(-1)!));
+    const announced = bans.map(([, lines]) => actionKind(lines.split('; ').at(-1)!));
     if (/messages alone/.test(task.text.en)) announced.push('message');
     for (const kind of task.goal.forbids ?? []) assert.ok(announced.includes(kind), `${name}: ${kind}`);
 
     for (const [, lines] of bans) {
-      const learner = await Learner.open(engine, lesson, task);
+      const learner = await SimulatedLearner.open(engine, lesson, task);
       await learner.play(lines.split('; ').map((line) => `0 ${line}`));
-      assert.ok(learner.goal.setback?.final, `${name}: ${learner.report}`);
+      assert.ok(learner.goal.mistake?.final, `${name}: ${learner.report}`);
     }
   }
 });
 
 test('a challenge needs each action of its solution', { skip: SHORT }, async () => {
   for (const { name, lesson, task } of CHALLENGES) {
-    const actions = solutionOf(task);
+    const actions = solutionActions(task);
     for (const left of actions) {
-      const learner = await Learner.open(engine, lesson, task);
+      const learner = await SimulatedLearner.open(engine, lesson, task);
       for (const { at, line } of actions.filter((a) => a !== left)) {
         await learner.runTo(at * 1e6);
-        await learner.attempt(line);
+        await learner.tryAction(line);
       }
-      await learner.watch(15_000);
+      await learner.waitForGoal(15_000);
       assert.ok(!learner.goal.solved, `${name} without ${left.line}`);
     }
   }
 });
 
 /** Plays actions in a task, and lets the learner watch. */
-async function tried(name: string, actions: string[]): Promise<Learner> {
+async function tried(name: string, actions: string[]): Promise<SimulatedLearner> {
   const { lesson, task } = TASKS.find((t) => t.name === name)!;
-  const learner = await Learner.open(engine, lesson, task);
+  const learner = await SimulatedLearner.open(engine, lesson, task);
   await learner.play(actions);
-  await learner.watch();
+  await learner.waitForGoal();
   return learner;
 }
 
@@ -260,8 +267,12 @@ for (const { name, task } of TASKS) {
   for (const { actions, ...want } of task.mistakes ?? []) {
     test(`${name}: the page explains ${actions.join('; ')}`, { skip: SHORT }, async () => {
       const { goal, report } = await tried(name, actions);
-      const { kind, final, keep } = goal.setback ?? {};
-      assert.deepEqual({ ticks: goal.progress, setback: kind, lost: final, keeps: keep }, want, report);
+      const { kind, final, actionsToKeep } = goal.mistake ?? {};
+      assert.deepEqual(
+        { ticks: goal.completedSubgoals, setback: kind, lost: final, keeps: actionsToKeep },
+        want,
+        report,
+      );
     });
   }
 }

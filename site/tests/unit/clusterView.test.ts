@@ -8,21 +8,23 @@ import { gunzipSync } from 'node:zlib';
 import './svelte.ts';
 import type { Component } from 'svelte';
 import { render } from 'svelte/server';
-import { readScript, runActions } from '../../src/cluster/session.ts';
-import { scenarioOf, scriptOf, timed } from '../../src/lesson/scenarios.ts';
+import { parseScript, runActions } from '../../src/cluster/session.ts';
+import { parseTimedAction, scenarioOf, scriptOf } from '../../src/lesson/scenarios.ts';
+import { DecodedRun, type Plain, type RunInfo } from '../../src/player/decodedRun.ts';
 import { noteText } from '../../src/player/describe.ts';
-import { messages } from '../../src/player/messages.ts';
+import { playerMessages } from '../../src/player/messages.ts';
 import { Model, type NodeState, newNode } from '../../src/player/model.ts';
-import { type Plain, Run, type RunInfo } from '../../src/player/decodedRun.ts';
 import { decodeTrace, Kind, MsgKind, type TraceRecord } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
 import { REPLAY } from '../tools.ts';
 import { TASKS } from './course.ts';
 import { Engine, root } from './engine.ts';
 
-const m = messages('en');
+const m = playerMessages('en');
 const engine = await Engine.load();
-const { default: Server } = (await import('../../src/player/ServerIcon.svelte')) as { default: Component };
+const { default: ServerIcon } = (await import('../../src/player/ServerIcon.svelte')) as {
+  default: Component;
+};
 
 /** toys.State */
 interface State {
@@ -48,7 +50,7 @@ interface Shown {
 function shown(node: NodeState): Shown {
   const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
   const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [], note, follow: null };
-  const html = render(Server, { props }).body.replace(/<!--.*?-->/g, '');
+  const html = render(ServerIcon, { props }).body.replace(/<!--.*?-->/g, '');
   const text = (name: string): string =>
     new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
   return {
@@ -76,7 +78,7 @@ function right(s: State | null, log: Shown['log']): Shown[] {
 for (const { name, lesson, task } of TASKS) {
   test(name, async () => {
     const scenario = scenarioOf(lesson, task);
-    const { servers, clients } = readScript(scriptOf(scenario));
+    const { servers, clients } = parseScript(scriptOf(scenario));
     const model = new Model(servers, clients);
     engine.now = 0;
     engine.onrecords = (records, now) => model.append(records, now);
@@ -97,7 +99,7 @@ for (const { name, lesson, task } of TASKS) {
           await engine.act(line);
         },
       },
-      [...(scenario.actions ?? []), ...task.solution].map(timed),
+      [...(scenario.actions ?? []), ...task.solution].map(parseTimedAction),
     );
     await engine.runTo(engine.now + 2e9);
     look();
@@ -121,7 +123,7 @@ test('a snapshot stands before the entries, while the row has room for it', () =
     const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
     const node = { ...newNode(), up: true, base, log };
     const props = { m, node, name: '', radius: 33, timer: 0, tallies: [], note: '', follow: null };
-    const cells = render(Server, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
+    const cells = render(ServerIcon, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
     return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
   }
   assert.equal(row(0, 'a'), 'a 0');
@@ -131,11 +133,20 @@ test('a snapshot stands before the entries, while the row has room for it', () =
 });
 
 test('a snapshot on its way is called a snapshot, and its reply is not', async () => {
-  const { default: Flying } = (await import('../../src/player/MessageIcon.svelte')) as { default: Component };
+  const { default: MessageIcon } = (await import('../../src/player/MessageIcon.svelte')) as {
+    default: Component;
+  };
   function named(method: string, kind: number): boolean {
     const flight = { method, kind, body: new Uint8Array(40), copies: 1 };
-    const props = { m, flight, client: false, gist: undefined, trail: { x: 0, y: 0 }, room: [99, 99] };
-    return render(Flying, { props }).body.includes('>snapshot<');
+    const props = {
+      m,
+      flight,
+      client: false,
+      summary: undefined,
+      trail: { x: 0, y: 0 },
+      edgeDistances: [99, 99],
+    };
+    return render(MessageIcon, { props }).body.includes('>snapshot<');
   }
   assert.ok(named('InstallSnapshot', MsgKind.OneWay) && named('Raft.InstallSnapshot', MsgKind.Call));
   assert.ok(!named('InstallSnapshotReply', MsgKind.OneWay) && !named('Raft.InstallSnapshot', MsgKind.Reply));
@@ -145,7 +156,9 @@ test('an entry on its way has the letter of its cell', () => {
   function letter(...commands: Plain[]): string | undefined {
     const e = commands.map((c): Plain => ({ f: [['Command', c]] }));
     const values: Plain[] = [{ f: [['Entries', { n: e.length, e }]] }];
-    return new Run({ values, at: { 0: [0] } }, [{ kind: Kind.Send } as TraceRecord]).gist(0).letter;
+    return new DecodedRun({ values, at: { 0: [0] } }, [{ kind: Kind.Send } as TraceRecord]).summarizeMessage(
+      0,
+    ).letter;
   }
   assert.equal(letter('"a"', '"b"'), 'b');
   for (const command of ['"ab"', '7', { f: [] }]) assert.equal(letter(command), undefined);
@@ -161,7 +174,7 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
       gunzipSync(readFileSync(`${root}labs/clinic/runs/${file}`)).toString(),
     ) as RunInfo & { trace: string };
     const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
-    const model = new Model(header.servers, header.clients ?? 0, new Run(info, records));
+    const model = new Model(header.servers, header.clients ?? 0, new DecodedRun(info, records));
     model.append(records);
     const held = new Variables(info.variables!);
     const [term, role] = ['currentTerm', 'role'].map((name) => held.fields.indexOf(name)) as [number, number];

@@ -3,28 +3,28 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
-import type { Failed } from '../../src/grader/api.ts';
-import { units } from '../../src/workbench/offsets.ts';
-import { accept, FolderError, fromZip, toZip, validPath } from '../../src/workbench/folder.ts';
-import { labsOf, readPackages } from '../../src/workbench/labs.ts';
-import { folder, planted } from '../browser/coding.ts';
+import type { ErrorResponse } from '../../src/grader/api.ts';
+import { FolderError, fromZip, isValidPath, toZip, validateFolder } from '../../src/workbench/folder.ts';
+import { availableLabs, readPackages } from '../../src/workbench/labs.ts';
+import { toUtf16Offset } from '../../src/workbench/offsets.ts';
+import { readFolder, withPlantedBug } from '../browser/coding.ts';
 import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { Cli, StudioInNode, verdict } from './graders.ts';
+import { Cli, comparableResult, NodeGrader } from './graders.ts';
 
-const correct = folder(`${root}grader/testdata/correct`);
+const correct = readFolder(`${root}grader/testdata/correct`);
 
 describe('the grader in the page', { skip: SHORT }, () => {
-  let studio: StudioInNode;
+  let studio: NodeGrader;
   const cli = new Cli();
   before(async () => {
-    studio = await StudioInNode.load();
+    studio = await NodeGrader.load();
   });
   after(() => cli.close());
 
   it('what only a Raft of one’s own has is told', () => {
     const files = {
-      ...folder(`${root}grader/testdata/correct-kv`),
+      ...readFolder(`${root}grader/testdata/correct-kv`),
       'kv/more.go': 'package kv\n\nimport "raftlab.example/lab/raft"\n\nvar _ = raft.Extra\n',
     };
     const f = failed(studio.api.check(JSON.stringify(files), 'kv', 'reference'));
@@ -32,8 +32,8 @@ describe('the grader in the page', { skip: SHORT }, () => {
     assert.match(failed(studio.api.check(JSON.stringify(files), 'kv', 'nonsense')).error, /raft is one of/);
   });
 
-  const failed = (text: string): Failed => JSON.parse(text) as Failed;
-  const check = (more: Record<string, string>): Failed =>
+  const failed = (text: string): ErrorResponse => JSON.parse(text) as ErrorResponse;
+  const check = (more: Record<string, string>): ErrorResponse =>
     failed(studio.api.check(JSON.stringify({ ...correct, ...more })));
 
   it('errors are found without compiling, at their places', () => {
@@ -55,7 +55,7 @@ describe('the grader in the page', { skip: SHORT }, () => {
       (JSON.parse(studio.api.vet(JSON.stringify(files))) as { findings: { check: string; file: string }[] })
         .findings;
     assert.deepEqual(found(correct), []);
-    const { files } = planted(correct, 'lock-held-during-call');
+    const { files } = withPlantedBug(correct, 'lock-held-during-call');
     assert.ok(
       found(files).some((f) => f.check === 'lockacross' && f.file.startsWith('raft/')),
       JSON.stringify(found(files)),
@@ -89,7 +89,10 @@ func init() {
     const dir = cli.folder(files);
     const order = { go: studio.manifest.go, files, lang: 'en', run: '^election/initial$', seeds: 1 } as const;
     const mine = studio.grade(cli.build(dir), order);
-    assert.deepEqual(verdict(mine), verdict(cli.json(dir, '--run', order.run, '--seeds', '1')));
+    assert.deepEqual(
+      comparableResult(mine),
+      comparableResult(cli.json(dir, '--run', order.run, '--seeds', '1')),
+    );
     assert.equal(mine.status, 'passed');
   });
 
@@ -116,7 +119,7 @@ func init() {
 
 it('a folder is graded as what it holds', () => {
   const packages = readPackages((lab) => readFileSync(`${root}labs/${lab}/lab.star`, 'utf8'));
-  const offered = (files: Record<string, string>) => labsOf(files, packages);
+  const offered = (files: Record<string, string>) => availableLabs(files, packages);
   assert.deepEqual(offered({ 'kvsrv1/server.go': '', 'kvsrv1/lock/lock.go': '' }), [
     'raft',
     'kvsrv',
@@ -124,7 +127,7 @@ it('a folder is graded as what it holds', () => {
   ]);
   assert.deepEqual(offered(correct), ['raft']);
   assert.deepEqual(offered({ ...correct, 'kv/kv_test.go': '', 'lock/lock.go': '' }), ['raft']);
-  assert.deepEqual(offered({ ...correct, ...folder(`${root}grader/testdata/correct-kv`) }), [
+  assert.deepEqual(offered({ ...correct, ...readFolder(`${root}grader/testdata/correct-kv`) }), [
     'raft',
     'kv',
     'lock',
@@ -137,7 +140,7 @@ describe('folders', () => {
     try {
       f();
     } catch (e) {
-      if (e instanceof FolderError) return e.trouble;
+      if (e instanceof FolderError) return e.code;
       throw e;
     }
     return '';
@@ -166,11 +169,11 @@ describe('folders', () => {
       'no-go',
     );
     assert.equal(
-      trouble(() => accept({ '../raft.go': 'package raft\n' })),
+      trouble(() => validateFolder({ '../raft.go': 'package raft\n' })),
       'bad-name',
     );
     assert.equal(
-      trouble(() => accept({ 'raft.go': 'x'.repeat(5 << 20) })),
+      trouble(() => validateFolder({ 'raft.go': 'x'.repeat(5 << 20) })),
       'too-large',
     );
     assert.equal(
@@ -178,20 +181,22 @@ describe('folders', () => {
       'too-large',
     );
     assert.equal(
-      trouble(() => accept(Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`f${i}.go`, ''])))),
+      trouble(() =>
+        validateFolder(Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`f${i}.go`, '']))),
+      ),
       'too-many',
     );
   });
   it('paths stay inside', () => {
     for (const p of ['a/../b.go', '/a.go', 'a//b.go', 'a\\b.go', 'a:b.go', './a.go', ''])
-      assert.equal(validPath(p), false, p);
-    assert.equal(validPath('raft/log.go'), true);
+      assert.equal(isValidPath(p), false, p);
+    assert.equal(isValidPath('raft/log.go'), true);
   });
 });
 
 it('columns count bytes, the editor counts UTF-16', () => {
-  assert.equal(units('x := "日本"; y', 6), 6);
-  assert.equal(units('x := "日本"; y', 12), 8);
-  assert.equal(units('"😀" x', 5), 3);
-  assert.equal(units('ab', 9), 2);
+  assert.equal(toUtf16Offset('x := "日本"; y', 6), 6);
+  assert.equal(toUtf16Offset('x := "日本"; y', 12), 8);
+  assert.equal(toUtf16Offset('"😀" x', 5), 3);
+  assert.equal(toUtf16Offset('ab', 9), 2);
 });

@@ -5,16 +5,16 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { ActionError } from '../../src/cluster/api.ts';
-import type { Actor } from '../../src/cluster/session.ts';
 import { loadEngine } from '../../src/cluster/nodeLoader.ts';
-import type { Engine as Raw } from '../../src/cluster/worker.ts';
+import type { ActionTarget } from '../../src/cluster/session.ts';
+import type { WasmCluster as Raw } from '../../src/cluster/worker.ts';
 import { RecordDecoder, type TraceRecord } from '../../src/player/trace.ts';
 import { REPLAY } from '../tools.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** A cluster that runs on the calling thread. */
-export class Engine implements Actor {
+export class Engine implements ActionTarget {
   now = 0;
   onrecords: (r: TraceRecord[], now: number) => void = () => {};
   private readonly raw: Raw;
@@ -62,7 +62,7 @@ export class Engine implements Actor {
 }
 
 /** Runs a script with the native program; returns the hash and the trace file. */
-export function native(script: string): { hash: string; trace: Uint8Array } {
+export function runNative(script: string): { hash: string; trace: Uint8Array } {
   const dir = mkdtempSync(`${tmpdir()}/raftlab-`);
   try {
     const hash = execFileSync(REPLAY, ['-o', `${dir}/run.trace`], { input: script, encoding: 'utf8' }).trim();

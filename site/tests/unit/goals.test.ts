@@ -1,9 +1,9 @@
 // The goal language of labs/lessons/FORMAT.md, section 5, on records by hand.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readScript } from '../../src/cluster/session.ts';
-import type { Step } from '../../src/lesson/scenarios.ts';
-import { Goal } from '../../src/lesson/goals.ts';
+import { parseScript } from '../../src/cluster/session.ts';
+import { GoalChecker } from '../../src/lesson/goals.ts';
+import type { Subgoal } from '../../src/lesson/scenarios.ts';
 import { Kind, Role, type Status, type TraceRecord } from '../../src/player/trace.ts';
 
 const bytes = (s: string): Uint8Array => new TextEncoder().encode(s);
@@ -74,23 +74,23 @@ const three = [
 
 /** When the goal was reached, ms; null: not. */
 function solved(
-  steps: Step[],
+  steps: Subgoal[],
   records: TraceRecord[],
   until: number,
   servers = 3,
   clients = 1,
 ): number | null {
   const script = `servers ${servers}\nclients ${clients}\nset electionMs 150 300\nset preVote true`;
-  const g = new Goal({ steps }, readScript(script));
+  const g = new GoalChecker({ steps }, parseScript(script));
   // Records come in pieces of any size, and the host pauses where it likes.
   const half = Math.floor(records.length / 2);
-  g.feed(records.slice(0, half));
-  g.feed(records.slice(half));
-  g.settle(until * 1e6);
+  g.addRecords(records.slice(0, half));
+  g.addRecords(records.slice(half));
+  g.advanceTo(until * 1e6);
   return g.solvedAt === null ? null : g.solvedAt / 1e6;
 }
 
-const cases: [string, Step[], TraceRecord[], number, number | null][] = [
+const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'events match in order',
     [{ event: 'crash' }, { event: 'restart' }],

@@ -7,7 +7,15 @@ import { dirname, join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
 import { Toolchain } from '../../../wasm/toolchain/toolchain.mjs';
-import type { Command, Failed, Manifest, Order, Outcome, Result, Run } from '../../src/grader/api.ts';
+import type {
+  BuildCommand,
+  ErrorResponse,
+  GradingOptions,
+  Manifest,
+  Outcome,
+  Result,
+  Run,
+} from '../../src/grader/api.ts';
 import { GRADE, refuseIfShort } from '../tools.ts';
 import { root } from './engine.ts';
 
@@ -19,7 +27,7 @@ interface Api {
   check(files: string, lab?: string, raft?: string): string;
   vet(files: string, lab?: string, raft?: string): string;
   format(text: string): string;
-  plan(files: string, lab?: string, raft?: string): { commands: Command[] } | string;
+  plan(files: string, lab?: string, raft?: string): { commands: BuildCommand[] } | string;
   explain(output: string): string;
   open(order: string, wasm: Uint8Array): string;
   run(i: number): { outcome: string; trace?: Uint8Array } | string;
@@ -29,7 +37,7 @@ interface Api {
 }
 
 /** Starts the grader without the toolchain. */
-export async function graderApi(): Promise<Api> {
+export async function loadGraderApi(): Promise<Api> {
   if (!existsSync(`${folder}grader.wasm`))
     throw new Error('site/public/toolchain is missing: run `npm run toolchain`');
   runInThisContext(readFileSync(`${root}site/public/wasm/wasm_exec.js`, 'utf8'));
@@ -49,7 +57,7 @@ export async function graderApi(): Promise<Api> {
   });
 }
 
-export class StudioInNode {
+export class NodeGrader {
   readonly api: Api;
   readonly toolchain: Toolchain;
   readonly manifest: Manifest;
@@ -74,29 +82,29 @@ export class StudioInNode {
     );
   }
 
-  static async load(): Promise<StudioInNode> {
+  static async load(): Promise<NodeGrader> {
     refuseIfShort();
-    const api = await graderApi();
+    const api = await loadGraderApi();
     const manifest = JSON.parse(readFileSync(`${folder}go/manifest.json`, 'utf8')) as Manifest;
     const exported = readFileSync(`${folder}go/export.pack`);
     api.library(JSON.stringify(manifest), exported);
-    return new StudioInNode(api, manifest, exported);
+    return new NodeGrader(api, manifest, exported);
   }
 
   compile(files: Record<string, string>, lab = '', raft = ''): Uint8Array {
     const plan = this.api.plan(JSON.stringify(files), lab, raft);
-    if (typeof plan === 'string') throw new Error((JSON.parse(plan) as Failed).error);
+    if (typeof plan === 'string') throw new Error((JSON.parse(plan) as ErrorResponse).error);
     return this.toolchain.build(plan.commands);
   }
 
-  grade(wasm: Uint8Array, order: Order): Result {
+  grade(wasm: Uint8Array, order: GradingOptions): Result {
     const opened = JSON.parse(this.api.open(JSON.stringify(order), wasm)) as {
       runs: Run[];
-    } & Partial<Failed>;
+    } & Partial<ErrorResponse>;
     if (opened.error) throw new Error(opened.error);
     const outcomes: Outcome[] = opened.runs.map((_, i) => {
       const r = this.api.run(i);
-      if (typeof r === 'string') throw new Error((JSON.parse(r) as Failed).error);
+      if (typeof r === 'string') throw new Error((JSON.parse(r) as ErrorResponse).error);
       return JSON.parse(r.outcome) as Outcome;
     });
     return JSON.parse(this.api.result(JSON.stringify(outcomes))) as Result;
@@ -148,8 +156,8 @@ export class Cli {
   }
 }
 
-/** What of a Result must be the same everywhere. The page adds causes after its verdict: see explainsAs. */
-export function verdict(r: Result): unknown {
+/** What of a Result must be the same everywhere. The page adds causes after its verdict: see assertSameExplanation. */
+export function comparableResult(r: Result): unknown {
   return {
     status: r.status,
     points: r.points,

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ShardStep } from '../../src/base/go.d.ts';
-import { groupText, moves, shardsOf } from '../../src/player/groups.ts';
-import { layout } from '../../src/player/layout.ts';
-import { messages } from '../../src/player/messages.ts';
+import { DecodedRun } from '../../src/player/decodedRun.ts';
+import { describeShardMoves, groupText, shardsOf } from '../../src/player/groups.ts';
+import { computeLayout } from '../../src/player/layout.ts';
+import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
-import { Run } from '../../src/player/decodedRun.ts';
 import { Kind, type TraceRecord } from '../../src/player/trace.ts';
 
-const en = messages('en');
-const zh = messages('zh');
+const en = playerMessages('en');
+const zh = playerMessages('zh');
 
 /** Shard 2 is about to move from group 100 to group 101, which has shard 3; nobody serves shard 1. */
 const step: ShardStep = {
@@ -41,10 +41,10 @@ test('a group shows what it serves, what it should serve, and what belongs to an
 
 test('a configuration says which shards it moves', () => {
   const before: ShardStep = { ...step, config: 1, groups: [100, 100, 100, 0] };
-  assert.equal(moves(en, step, before), 'shards 2 3 → group 101');
-  assert.equal(moves(en, step, undefined), 'shards 0 1 → group 100; shards 2 3 → group 101');
-  assert.equal(moves(zh, { ...step, groups: [0, 100, 100, 0] }, before), '分片 0 → 无');
-  assert.equal(moves(en, step, step), '');
+  assert.equal(describeShardMoves(en, step, before), 'shards 2 3 → group 101');
+  assert.equal(describeShardMoves(en, step, undefined), 'shards 0 1 → group 100; shards 2 3 → group 101');
+  assert.equal(describeShardMoves(zh, { ...step, groups: [0, 100, 100, 0] }, before), '分片 0 → 无');
+  assert.equal(describeShardMoves(en, step, step), '');
 });
 
 test('each new configuration is an event that can be gone to', () => {
@@ -71,11 +71,11 @@ test('each new configuration is an event that can be gone to', () => {
     { ...step, at: 2, config: 1, serving: [[100], [100], [], []] },
     { ...step, at: 4, config: 2 },
   ];
-  const run = new Run({ values: [], at: {}, shards }, records);
-  const model = Model.of({ servers: 6, clients: 1, groupSize: 3 }, records, run, true);
+  const run = new DecodedRun({ values: [], at: {}, shards }, records);
+  const model = Model.fromTrace({ servers: 6, clients: 1, groupSize: 3 }, records, run, true);
   assert.equal(model.groupSize, 3);
   for (const groupSize of [0, -3, 4, 1.5])
-    assert.equal(Model.of({ servers: 6, clients: 1, groupSize }, [], run, true).groupSize, 0);
+    assert.equal(Model.fromTrace({ servers: 6, clients: 1, groupSize }, [], run, true).groupSize, 0);
   assert.deepEqual(
     model.marks.map((k) => [k.kind, k.at]),
     [
@@ -105,27 +105,27 @@ test('servers of groups stand inside their areas, below the shards, and touch no
       for (const clients of [1, 4, 6, 10]) {
         const servers = groups * 3;
         const nodes = servers + clients;
-        const l = layout(servers, clients, new Uint8Array(nodes * nodes), width, height, inset, 3);
+        const l = computeLayout(servers, clients, new Uint8Array(nodes * nodes), width, height, inset, 3);
         const where = `${width}x${height}, ${groups} groups, ${clients} clients`;
-        assert.equal(l.areas.length, groups);
-        for (const [i, p] of l.places.entries()) {
+        assert.equal(l.groupAreas.length, groups);
+        for (const [i, p] of l.positions.entries()) {
           if (i < servers) {
-            const area = l.areas[Math.floor(i / 3)]!;
+            const area = l.groupAreas[Math.floor(i / 3)]!;
             assert.ok(p.y - l.radius >= area.y + 44, `${where}: S${i} covers the shards`);
             assert.ok(p.y + l.radius <= area.y + area.height, `${where}: S${i} is too low`);
             assert.ok(p.x - l.radius >= area.x, `${where}: S${i} is too far left`);
             assert.ok(p.x + l.radius <= area.x + area.width, `${where}: S${i} is too far right`);
           } else {
-            const lowest = Math.max(...l.areas.map((a) => a.y + a.height));
+            const lowest = Math.max(...l.groupAreas.map((a) => a.y + a.height));
             assert.ok(p.y - 17 >= lowest, `${where}: C${i - servers} stands in a group`);
-            assert.ok(p.x - 23 >= l.plate.x && p.x + 23 <= l.plate.x + l.plate.width, where);
+            assert.ok(p.x - 23 >= l.bounds.x && p.x + 23 <= l.bounds.x + l.bounds.width, where);
           }
-          for (const q of l.places.slice(0, i))
+          for (const q of l.positions.slice(0, i))
             assert.ok(Math.hypot(p.x - q.x, p.y - q.y) >= 42, `${where}: node ${i} touches another one`);
         }
       }
 });
 
 test('a run without groups has no areas', () => {
-  assert.deepEqual(layout(5, 1, new Uint8Array(36), 836, 528, 30).areas, []);
+  assert.deepEqual(computeLayout(5, 1, new Uint8Array(36), 836, 528, 30).groupAreas, []);
 });

@@ -1,8 +1,8 @@
 // The cluster on the home page, with the real engine.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { modelOf, readScript } from '../../src/cluster/session.ts';
-import { Autopilot, captionOf, OPENING, pictureOf } from '../../src/home/heroAnimation.ts';
+import { createModel, parseScript } from '../../src/cluster/session.ts';
+import { Autopilot, captionOf, INITIAL_SCRIPT, lastFrame } from '../../src/home/heroAnimation.ts';
 import { heroMessages } from '../../src/home/messages.ts';
 import type { Model } from '../../src/player/model.ts';
 import { Engine } from './engine.ts';
@@ -11,9 +11,9 @@ const engine = await Engine.load();
 const m = heroMessages('en');
 
 function open(): Model {
-  const model = modelOf(readScript(OPENING));
+  const model = createModel(parseScript(INITIAL_SCRIPT));
   engine.onrecords = (records, now) => model.append(records, now);
-  engine.create(OPENING);
+  engine.create(INITIAL_SCRIPT);
   return model;
 }
 
@@ -22,16 +22,16 @@ async function play(model: Model, frame: number, onlyProposes: boolean): Promise
   const autopilot = new Autopilot();
   const captions = new Set<string>();
   for (const end = engine.now + 10e9; engine.now < end; await engine.runTo(engine.now + frame)) {
-    const picture = pictureOf(model);
+    const picture = lastFrame(model);
     captions.add(captionOf(m, picture).replace(/S\d/, 'S'));
-    const action = autopilot.next(picture, onlyProposes);
+    const action = autopilot.nextAction(picture, onlyProposes);
     if (action) await engine.act(action);
   }
   return [...captions];
 }
 
 test('the opening ends with three terms in the logs, and a command in flight', () => {
-  const { servers, leader, flights } = pictureOf(open());
+  const { servers, leader, flights } = lastFrame(open());
   assert.equal(leader, 0);
   assert.deepEqual(
     servers.map((s) => s.log.map((e) => e.term).join('')),
@@ -49,7 +49,7 @@ test('the autopilot crashes one leader at a time, at any frame rate', async () =
       m.election,
       m.enough('S', 4, 5),
     ]);
-    assert.ok(pictureOf(model).servers.every((s) => s.term > 8 && s.log.length > 20));
+    assert.ok(lastFrame(model).servers.every((s) => s.term > 8 && s.log.length > 20));
   }
 });
 
@@ -57,7 +57,7 @@ test('the autopilot leaves the faults to a visitor, and waits without a majority
   const model = open();
   assert.deepEqual(await play(model, 3e6, true), [m.leads('S')]);
   for (const server of ['S1', 'S2', 'S3']) await engine.act(`crash ${server}`);
-  const { log } = pictureOf(model).servers[0]!;
+  const { log } = lastFrame(model).servers[0]!;
   assert.deepEqual(await play(model, 3e6, true), [m.noMajority]);
-  assert.deepEqual(pictureOf(model).servers[0]!.log, log);
+  assert.deepEqual(lastFrame(model).servers[0]!.log, log);
 });

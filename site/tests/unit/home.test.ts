@@ -1,13 +1,19 @@
 // What the home page counts, and where "Continue" leads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Kept, nothing } from '../../src/lesson/progress.ts';
-import { continueAt, finished, partPassed, type Stop, stopsPassed } from '../../src/lesson/curriculum.ts';
+import {
+  type CourseItem,
+  findContinueTarget,
+  finishedItems,
+  idsForPassedItems,
+  idsForPassedPart,
+} from '../../src/lesson/curriculum.ts';
+import { emptyProgress, type ProgressData } from '../../src/lesson/progress.ts';
 
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 
 /** A lesson has two tasks, such as l1 and l1+. Exam e1 and part p1 are both stored as p1. */
-const stops = (names: string): Stop[] =>
+const stops = (names: string): CourseItem[] =>
   names.split(' ').map((name) => ({
     kind: KINDS[name[0] as 'l'],
     name,
@@ -19,8 +25,13 @@ const stops = (names: string): Stop[] =>
 const route = stops('l1 l2 s1 l3 s2 s3 e1 s4 l4');
 const others = stops('c1 c2 p1 p2');
 
-function next(done: string, place: string, answered: Kept['answered'] = {}): string {
-  const stop = continueAt(route, others, { ...nothing(), done: new Set(done.split(' ')), answered }, place);
+function next(done: string, place: string, answered: ProgressData['answered'] = {}): string {
+  const stop = findContinueTarget(
+    route,
+    others,
+    { ...emptyProgress(), done: new Set(done.split(' ')), answered },
+    place,
+  );
   return typeof stop === 'string' ? stop : stop.name;
 }
 
@@ -54,7 +65,7 @@ test('without a place, the latest work counts, but no review', () => {
 });
 
 test('a step finishes those before it, and a lab finishes no exam', () => {
-  const names = (done: string) => [...finished(route, new Set(done.split(' ')))].map((s) => s.name);
+  const names = (done: string) => [...finishedItems(route, new Set(done.split(' ')))].map((s) => s.name);
   assert.deepEqual(names('l1 s2'), ['s1', 's2']);
   assert.deepEqual(names('p1'), []);
   assert.deepEqual(names('s3 p1'), ['s1', 's2', 's3', 'e1']);
@@ -62,9 +73,13 @@ test('a step finishes those before it, and a lab finishes no exam', () => {
 
 test('an exam finishes the steps before it, but the same part of a lab does not', () => {
   const steps = (...done: string[]) =>
-    [...finished(route, new Set(done))].filter((s) => s.kind === 'step').length;
+    [...finishedItems(route, new Set(done))].filter((s) => s.kind === 'step').length;
   assert.equal(steps('s1', 'p1'), 3);
-  assert.equal(steps('s1', ...partPassed('p1', new Set(['s1']))), 1);
-  assert.equal(steps('s1', 'p1', ...partPassed('p1', new Set(['s1', 'p1']))), 3, 'the exam came first');
-  assert.equal(steps('p1', ...stopsPassed(stops('s1'), route, new Set(['p1']))), 1, 'the lab came first');
+  assert.equal(steps('s1', ...idsForPassedPart('p1', new Set(['s1']))), 1);
+  assert.equal(steps('s1', 'p1', ...idsForPassedPart('p1', new Set(['s1', 'p1']))), 3, 'the exam came first');
+  assert.equal(
+    steps('p1', ...idsForPassedItems(stops('s1'), route, new Set(['p1']))),
+    1,
+    'the lab came first',
+  );
 });

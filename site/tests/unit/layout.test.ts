@@ -1,7 +1,7 @@
 // Where things stand on the stage.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout, logCell, panelAt, way } from '../../src/player/layout.ts';
+import { computeLayout, logCellSize, messagePath, positionPopover } from '../../src/player/layout.ts';
 
 /** Width and height of the stage, and the room at its top: playground, phone, home page, result, lesson on a phone. */
 const STAGES = [
@@ -17,14 +17,14 @@ test('no message flies through a server that it is not for', () => {
     for (let servers = 1; servers <= 9; servers++)
       for (let clients = 1; clients <= 3; clients++) {
         const nodes = servers + clients;
-        const l = layout(servers, clients, new Uint8Array(nodes * nodes), width, height, inset);
+        const l = computeLayout(servers, clients, new Uint8Array(nodes * nodes), width, height, inset);
         for (let from = 0; from < nodes; from++)
           for (let to = 0; to < nodes; to++) {
             if (from === to || (from >= servers && to >= servers)) continue;
-            const path = way(l, from, to, servers);
+            const path = messagePath(l, from, to, servers);
             for (let other = 0; other < servers; other++) {
               if (other === from || other === to) continue;
-              const p = l.places[other]!;
+              const p = l.positions[other]!;
               for (let part = 0; part <= 1; part += 1 / 40) {
                 const { x, y } = path(part);
                 assert.ok(
@@ -41,9 +41,9 @@ test('up to five servers never touch each other', () => {
   for (const [width, height, inset] of STAGES)
     for (let servers = 2; servers <= 5; servers++) {
       const nodes = servers + 1;
-      const l = layout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
-      for (const [i, a] of l.places.slice(0, servers).entries())
-        for (const [j, b] of l.places.slice(0, i).entries())
+      const l = computeLayout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
+      for (const [i, a] of l.positions.slice(0, servers).entries())
+        for (const [j, b] of l.positions.slice(0, i).entries())
           assert.ok(
             Math.hypot(a.x - b.x, a.y - b.y) >= 2 * (l.radius + 7),
             `${width}x${height}, ${servers} servers: S${j + 1} and S${i + 1}`,
@@ -53,14 +53,14 @@ test('up to five servers never touch each other', () => {
 
 test('the button next to a server covers no server and no value', () => {
   for (const [width, height, inset] of STAGES) {
-    const l = layout(5, 1, new Uint8Array(36), width, height, inset);
+    const l = computeLayout(5, 1, new Uint8Array(36), width, height, inset);
     for (let selected = 0; selected < 5; selected++) {
       const [w, h] = [104, 52];
-      const at = panelAt(l, l.places[selected]!, { x: w, y: h }, 5);
+      const at = positionPopover(l, l.positions[selected]!, { x: w, y: h }, 5);
       const name = `${width}x${height}, S${selected + 1}`;
-      const far = Math.hypot(at.x - l.places[selected]!.x, at.y - l.places[selected]!.y);
+      const far = Math.hypot(at.x - l.positions[selected]!.x, at.y - l.positions[selected]!.y);
       assert.ok(far < (width < 480 ? 220 : 120), `${name}: ${far} px away`);
-      for (const [i, p] of l.places.entries()) {
+      for (const [i, p] of l.positions.entries()) {
         const [left, top, bottom] = i < 5 ? [l.radius, l.radius, l.radius + 30] : [40, 12, 26];
         const apart = Math.abs(at.x - p.x) >= w / 2 + left;
         const covers = !apart && at.y + h / 2 > p.y - top && at.y - h / 2 < p.y + bottom;
@@ -79,16 +79,19 @@ test('when links are cut, everything stays in place, and water parts exactly tho
         const cuts = new Uint8Array(nodes * nodes);
         for (let i = 0; i < servers; i++)
           for (let j = 0; j < servers; j++) cuts[i * nodes + j] = side(i) === side(j) ? 0 : 1;
-        const whole = layout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
-        const l = layout(servers, 1, cuts, width, height, inset);
+        const whole = computeLayout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
+        const l = computeLayout(servers, 1, cuts, width, height, inset);
         const what = `${width}x${height}, ${servers} servers, ${left.toString(2)}`;
-        assert.deepEqual(l.places, whole.places, what);
-        assert.deepEqual([whole.channels, whole.bridges, whole.gaps, l.gaps, l.arrows], [[], [], [], [], []]);
-        assert.ok(l.channels.length > 0, what);
-        for (const [i, j] of l.bridges)
+        assert.deepEqual(l.positions, whole.positions, what);
+        assert.deepEqual(
+          [whole.partitionBorders, whole.crossBorderLinks, whole.cutLinks, l.cutLinks, l.oneWayLinks],
+          [[], [], [], [], []],
+        );
+        assert.ok(l.partitionBorders.length > 0, what);
+        for (const [i, j] of l.crossBorderLinks)
           assert.ok(i === servers || j === servers || side(i) === side(j), what);
-        for (const [a, b] of l.channels)
-          for (const p of l.places.slice(0, servers))
+        for (const [a, b] of l.partitionBorders)
+          for (const p of l.positions.slice(0, servers))
             for (let part = 0; part <= 1; part += 1 / 40) {
               const q = { x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part };
               assert.ok(Math.hypot(p.x - q.x, p.y - q.y) > l.radius, `${what}: water under a server`);
@@ -101,39 +104,39 @@ test('a client stands on the land of those it can talk to', () => {
   const side = [0, 1, 1, 0, 1];
   const cuts = Uint8Array.from({ length: 25 }, (_, k) => Number(side[Math.floor(k / 5)] !== side[k % 5]));
   for (const [width, height, inset] of STAGES.filter(([, h]) => h > 300)) {
-    const l = layout(3, 2, cuts, width, height, inset);
-    assert.deepEqual([l.bridges, l.gaps, l.arrows], [[], [], []], `${width}x${height}`);
-    assert.ok(l.channels.length > 0);
+    const l = computeLayout(3, 2, cuts, width, height, inset);
+    assert.deepEqual([l.crossBorderLinks, l.cutLinks, l.oneWayLinks], [[], [], []], `${width}x${height}`);
+    assert.ok(l.partitionBorders.length > 0);
   }
 });
 
 test('a cut in one direction shows which one still works', () => {
   const cuts = new Uint8Array(9);
   cuts[2 * 3 + 1] = 1;
-  const l = layout(3, 0, cuts, ...STAGES[0]);
-  assert.deepEqual([l.gaps, l.arrows], [[[2, 1]], [[1, 2]]]);
+  const l = computeLayout(3, 0, cuts, ...STAGES[0]);
+  assert.deepEqual([l.cutLinks, l.oneWayLinks], [[[2, 1]], [[1, 2]]]);
 });
 
 test('a cut between a client and any one server is drawn', () => {
   for (let server = 0; server < 5; server++) {
     const cuts = new Uint8Array(36);
     cuts[5 * 6 + server] = cuts[server * 6 + 5] = 1;
-    const l = layout(5, 1, cuts, ...STAGES[0]);
-    assert.ok(l.gaps.length + l.channels.length > 0, `S${server}`);
+    const l = computeLayout(5, 1, cuts, ...STAGES[0]);
+    assert.ok(l.cutLinks.length + l.partitionBorders.length > 0, `S${server}`);
   }
 });
 
 test('on a phone, no log of five servers touches another server or log', () => {
   for (const width of [320, 360, 390])
     for (let height = 220; height <= 480; height += 10) {
-      const l = layout(5, 0, new Uint8Array(25), width, height, 54);
-      const { h, step } = logCell(l.radius);
+      const l = computeLayout(5, 0, new Uint8Array(25), width, height, 54);
+      const { h, step } = logCellSize(l.radius);
       const body = { half: l.radius + 7, top: -l.radius - 7, bottom: l.radius + 7 };
       // A tally moves the log down by 14 px.
       const log = { half: (l.logCells * step) / 2, top: l.radius + 10, bottom: l.radius + 24 + h };
 
-      for (const a of l.places)
-        for (const b of l.places.filter((p) => p !== a))
+      for (const a of l.positions)
+        for (const b of l.positions.filter((p) => p !== a))
           for (const other of [body, log]) {
             const apart =
               Math.abs(a.x - b.x) >= log.half + other.half ||
@@ -148,6 +151,6 @@ test('on a phone, no log of five servers touches another server or log', () => {
 test('one client’s cut link doesn’t look as if it cut off the other client', () => {
   const cuts = new Uint8Array(16);
   cuts[2 * 4 + 1] = cuts[1 * 4 + 2] = 1;
-  const l = layout(2, 2, cuts, ...STAGES[0]);
-  assert.deepEqual([l.channels, l.gaps], [[], [[2, 1]]]);
+  const l = computeLayout(2, 2, cuts, ...STAGES[0]);
+  assert.deepEqual([l.partitionBorders, l.cutLinks], [[], [[2, 1]]]);
 });

@@ -1,39 +1,45 @@
 // A learner who tries a task without a page. The goal sees their actions as it does on the page.
 import { ActionError } from '../../src/cluster/api.ts';
-import { type Actor, modelOf, readScript, runActions } from '../../src/cluster/session.ts';
-import { type Lesson, scenarioOf, scriptOf, type Task, timed } from '../../src/lesson/scenarios.ts';
-import { Goal } from '../../src/lesson/goals.ts';
-import { taskOpening } from '../../src/lesson/initialScenario.ts';
+import { type ActionTarget, createModel, parseScript, runActions } from '../../src/cluster/session.ts';
+import { GoalChecker } from '../../src/lesson/goals.ts';
+import { initialTaskScenario } from '../../src/lesson/initialScenario.ts';
+import {
+  type Lesson,
+  parseTimedAction,
+  scenarioOf,
+  scriptOf,
+  type Task,
+} from '../../src/lesson/scenarios.ts';
 import type { Model } from '../../src/player/model.ts';
-import { withNames } from '../../src/playground/suggestedAction.ts';
-import { begin } from './course.ts';
+import { resolveRoles } from '../../src/playground/suggestedAction.ts';
+import { startTask } from './course.ts';
 import type { Engine } from './engine.ts';
 
 const MS = 1e6;
 
-export class Learner implements Actor {
-  readonly goal: Goal;
+export class SimulatedLearner implements ActionTarget {
+  readonly goal: GoalChecker;
   readonly model: Model;
   /** The actions so far, with names instead of roles, and the step that was open before each. */
   readonly done: { line: string; step: number }[] = [];
   private readonly engine: Engine;
 
   private constructor(engine: Engine, lesson: Lesson, task: Task) {
-    const head = readScript(scriptOf(scenarioOf(lesson, task)));
+    const head = parseScript(scriptOf(scenarioOf(lesson, task)));
     this.engine = engine;
-    this.goal = new Goal(
+    this.goal = new GoalChecker(
       task.goal,
       head,
-      timed(taskOpening(lesson, task).actions!.at(-1) ?? '0 wait').at * MS,
+      parseTimedAction(initialTaskScenario(lesson, task).actions!.at(-1) ?? '0 wait').at * MS,
     );
-    this.model = modelOf(head);
+    this.model = createModel(head);
     this.listen();
   }
 
   /** Opens a task. The engine serves this learner from now on. */
-  static async open(engine: Engine, lesson: Lesson, task: Task): Promise<Learner> {
-    const learner = new Learner(engine, lesson, task);
-    await begin(engine, lesson, task);
+  static async open(engine: Engine, lesson: Lesson, task: Task): Promise<SimulatedLearner> {
+    const learner = new SimulatedLearner(engine, lesson, task);
+    await startTask(engine, lesson, task);
     return learner;
   }
 
@@ -43,9 +49,11 @@ export class Learner implements Actor {
 
   /** What a failed test should tell. */
   get report(): string {
-    const { progress, open, setback } = this.goal;
-    const where = open ? `at step ${progress + 1}, ${JSON.stringify(open)}` : 'solved';
-    return `${this.done.map((a) => a.line).join('; ')}: ${where}, setback ${JSON.stringify(setback)}`;
+    const { completedSubgoals, currentSubgoal, mistake } = this.goal;
+    const where = currentSubgoal
+      ? `at step ${completedSubgoals + 1}, ${JSON.stringify(currentSubgoal)}`
+      : 'solved';
+    return `${this.done.map((a) => a.line).join('; ')}: ${where}, setback ${JSON.stringify(mistake)}`;
   }
 
   runTo(t: number): Promise<void> {
@@ -53,17 +61,17 @@ export class Learner implements Actor {
   }
 
   /** Replaces the roles in an action with the names of the servers that have them now. */
-  named(line: string): string {
-    return withNames(line, this.model.stateAfter(this.model.count), this.model);
+  resolveRoles(line: string): string {
+    return resolveRoles(line, this.model.stateAfter(this.model.count), this.model);
   }
 
   async act(action: string): Promise<void> {
     if (action === 'wait') return;
-    const line = this.named(action);
+    const line = this.resolveRoles(action);
     // The goal must get the action before its records, but only if the cluster accepts it.
     this.engine.onrecords = (records, now) => {
-      this.done.push({ line, step: this.goal.progress });
-      this.goal.act(line, now);
+      this.done.push({ line, step: this.goal.completedSubgoals });
+      this.goal.addAction(line, now);
       this.listen();
       this.engine.onrecords(records, now);
     };
@@ -78,12 +86,12 @@ export class Learner implements Actor {
   play(actions: readonly string[], lateMs = 0): Promise<void> {
     return runActions(
       this,
-      actions.map(timed).map((a) => ({ ...a, at: a.at + lateMs })),
+      actions.map(parseTimedAction).map((a) => ({ ...a, at: a.at + lateMs })),
     );
   }
 
   /** Does an action unless the cluster refuses it, and reports whether it was done. */
-  async attempt(line: string): Promise<boolean> {
+  async tryAction(line: string): Promise<boolean> {
     try {
       await this.act(line);
       return true;
@@ -94,18 +102,18 @@ export class Learner implements Actor {
   }
 
   /** Lets time pass until the task is solved or lost, or the list asks for an action. */
-  async watch(limitMs = 40_000): Promise<void> {
+  async waitForGoal(limitMs = 40_000): Promise<void> {
     const { goal } = this;
     const end = this.now + limitMs * MS;
-    while (!goal.solved && !goal.setback?.final && !goal.open!.do && this.now < end)
+    while (!goal.solved && !goal.mistake?.final && !goal.currentSubgoal!.do && this.now < end)
       await this.runTo(this.now + 10 * MS);
   }
 
   private listen(): void {
     this.engine.onrecords = (records, now) => {
       this.model.append(records, now);
-      this.goal.feed(records);
-      this.goal.settle(now);
+      this.goal.addRecords(records);
+      this.goal.advanceTo(now);
     };
   }
 }

@@ -1,11 +1,11 @@
 // Every task of every lesson is solved by its own solution, and by nothing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readScript } from '../../src/cluster/session.ts';
-import { scenarioOf, scriptOf, solutionOf } from '../../src/lesson/scenarios.ts';
+import { parseScript } from '../../src/cluster/session.ts';
+import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
 import { TASKS } from './course.ts';
 import { Engine } from './engine.ts';
-import { Learner } from './learner.ts';
+import { SimulatedLearner } from './learner.ts';
 
 const engine = await Engine.load();
 
@@ -13,28 +13,28 @@ const engine = await Engine.load();
 const MINUTE = 60_000;
 
 for (const { name, lesson, task } of TASKS) {
-  const head = readScript(scriptOf(scenarioOf(lesson, task)));
-  const solve = async (learner: Learner, late: number): Promise<void> => {
+  const head = parseScript(scriptOf(scenarioOf(lesson, task)));
+  const solve = async (learner: SimulatedLearner, late: number): Promise<void> => {
     await learner.play(task.solution, late);
-    await learner.watch(15_000);
+    await learner.waitForGoal(15_000);
     assert.ok(learner.goal.solved, learner.report);
   };
-  test(name, async () => solve(await Learner.open(engine, lesson, task), 0));
+  test(name, async () => solve(await SimulatedLearner.open(engine, lesson, task), 0));
   test(`${name}, by a reader who first waits a minute`, async () => {
-    const learner = await Learner.open(engine, lesson, task);
+    const learner = await SimulatedLearner.open(engine, lesson, task);
     const { goal, model } = learner;
     const opened = model.count;
     await engine.runTo(engine.now + MINUTE * 1e6);
     assert.equal(goal.solved, false, 'waiting has solved it');
     // The page pauses for such a first action. A reader who plays on anyway must not end up stuck in silence.
     if (task.goal.steps[0]!.pause) {
-      await learner.attempt(solutionOf(task)[0]!.line);
-      await learner.watch();
-      assert.ok(goal.solved || goal.setback || goal.choices.length > 0, learner.report);
+      await learner.tryAction(solutionActions(task)[0]!.line);
+      await learner.waitForGoal();
+      assert.ok(goal.solved || goal.mistake || goal.acceptedActions.length > 0, learner.report);
       return;
     }
     // Only a lesson about lost heartbeats says that leaders change by themselves.
-    if (!Number(head.set.get('loss')?.[0]))
+    if (!Number(head.settings.get('loss')?.[0]))
       assert.deepEqual(
         model.marks.filter((k) => k.at >= opened && k.kind === 'campaign'),
         [],
@@ -46,5 +46,5 @@ for (const { name, lesson, task } of TASKS) {
 test('every lesson counts its servers from S0, as the steps do', () => {
   for (const { name, lesson, task } of TASKS)
     for (const scenario of [lesson.scenario, scenarioOf(lesson, task)])
-      assert.equal(readScript(scriptOf(scenario)).firstServer, 0, name);
+      assert.equal(parseScript(scriptOf(scenario)).firstServer, 0, name);
 });

@@ -1,7 +1,9 @@
-import type { Keeper } from '../../src/lesson/progress.ts';
+import type { KeyValueStorage } from '../../src/lesson/progress.ts';
 
 /** A browser's storage, in memory. */
-export function memory(has: Record<string, string> = {}): Keeper & { texts: Map<string, string> } {
+export function memoryStorage(
+  has: Record<string, string> = {},
+): KeyValueStorage & { texts: Map<string, string> } {
   const texts = new Map(Object.entries(has));
   return {
     texts,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout, panelAt } from '../../src/player/layout.ts';
+import { computeLayout, positionPopover } from '../../src/player/layout.ts';
 
 test('on a phone, no menu covers its own server or client', () => {
   // The stages of a lesson and of the playground.
@@ -11,10 +11,17 @@ test('on a phone, no menu covers its own server or client', () => {
   ] as const)
     for (let servers = 1; servers <= 9; servers++)
       for (const clients of [0, 1, 2]) {
-        const l = layout(servers, clients, new Uint8Array((servers + clients) ** 2), width, height, 54);
+        const l = computeLayout(
+          servers,
+          clients,
+          new Uint8Array((servers + clients) ** 2),
+          width,
+          height,
+          54,
+        );
         for (const w of [104, 224, 340])
-          for (const [i, p] of l.places.entries()) {
-            const at = panelAt(l, p, { x: w, y: 56 }, servers);
+          for (const [i, p] of l.positions.entries()) {
+            const at = positionPopover(l, p, { x: w, y: 56 }, servers);
             assert.ok(
               Math.abs(at.x - p.x) >= w / 2 + l.radius || Math.abs(at.y - p.y) >= 28 + l.radius,
               `${width}x${height}, ${servers} servers, ${clients} clients: ${w} px cover node ${i}`,

@@ -1,12 +1,12 @@
 // What two tabs have made of one folder.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { merge } from '../../src/code/merge.ts';
+import { mergeFolders } from '../../src/code/merge.ts';
 
 const before = { a: '1', b: '1', c: '1' };
 
 test('changes of different files come together', () => {
-  assert.deepEqual(merge(before, { a: '2', b: '1', c: '1', d: 'new' }, { a: '1', b: '2' }), {
+  assert.deepEqual(mergeFolders(before, { a: '2', b: '1', c: '1', d: 'new' }, { a: '1', b: '2' }), {
     files: { a: '2', b: '2', d: 'new' },
     copies: [],
   });
@@ -14,16 +14,16 @@ test('changes of different files come together', () => {
 
 test('what both have changed is kept twice', () => {
   const mine = { ...before, a: 'mine', 'a.other.txt': 'older' };
-  assert.deepEqual(merge(before, mine, { ...before, a: 'theirs' }), {
+  assert.deepEqual(mergeFolders(before, mine, { ...before, a: 'theirs' }), {
     files: { ...mine, 'a.other2.txt': 'theirs' },
     copies: ['a.other2.txt'],
   });
-  assert.deepEqual(merge(before, { ...before, a: 'same' }, { ...before, a: 'same' }).copies, []);
+  assert.deepEqual(mergeFolders(before, { ...before, a: 'same' }, { ...before, a: 'same' }).copies, []);
 });
 
 test('a file that one removes and the other changes stays', () => {
   const { a: _, ...removed } = before;
   const changed = { ...before, a: '2' };
-  assert.deepEqual(merge(before, removed, changed).files, changed);
-  assert.deepEqual(merge(before, changed, removed).files, changed);
+  assert.deepEqual(mergeFolders(before, removed, changed).files, changed);
+  assert.deepEqual(mergeFolders(before, changed, removed).files, changed);
 });

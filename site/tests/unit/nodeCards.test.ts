@@ -1,18 +1,18 @@
 // The cards next to the nodes say what the servers really hold.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Drawing } from '../../src/lesson/schema.ts';
-import { Service } from '../../src/lesson/serviceState.ts';
+import type { NodeCardKind } from '../../src/lesson/schema.ts';
+import { ServiceState } from '../../src/lesson/serviceState.ts';
 import { Kind } from '../../src/player/trace.ts';
 import { Engine } from './engine.ts';
-import { type Recording, record, untrue } from './storyClaims.ts';
+import { findFalseClaims, type Recording, recordScenario } from './storyClaims.ts';
 
 const engine = await Engine.load();
 const CLUSTER =
   'kind raft; fromZero; servers 3; clients 2; exact; set electionMs 86400000 86400000; set latencyMs 10 10';
 
-const run = (draws: Drawing[], script: string, actions: string): Promise<Recording> =>
-  record(engine, {
+const run = (draws: NodeCardKind[], script: string, actions: string): Promise<Recording> =>
+  recordScenario(engine, {
     draws,
     script: `${CLUSTER}; ${script}`.split('; '),
     actions: `100 timeOut S0; ${actions}; 3000 wait`.split('; '),
@@ -20,7 +20,7 @@ const run = (draws: Drawing[], script: string, actions: string): Promise<Recordi
 
 const RESTART = '500 client C1 add - x 100; 800 crash S1; 900 restart S1';
 
-const CASES: [Drawing, string, string, Record<number, Record<string, string>>][] = [
+const CASES: [NodeCardKind, string, string, Record<number, Record<string, string>>][] = [
   [
     'start',
     'set preVote false',
@@ -75,10 +75,10 @@ const CASES: [Drawing, string, string, Record<number, Record<string, string>>][]
 
 for (const [drawing, script, actions, moments] of CASES) {
   test(`the card ${drawing}, with ${script}`, async () => {
-    const { factsAt } = await run([drawing], script, actions);
+    const { claimsAt } = await run([drawing], script, actions);
     const forwards = Object.entries(moments);
     for (const [ms, shows] of [...forwards, ...forwards.toReversed()])
-      assert.deepEqual(untrue(shows, factsAt(Number(ms))), [], `at ${ms} ms`);
+      assert.deepEqual(findFalseClaims(shows, claimsAt(Number(ms))), [], `at ${ms} ms`);
   });
 }
 
@@ -91,12 +91,12 @@ test('the page’s copy of the service agrees with each snapshot of a server', a
 
   for (const lease of [0, 500]) {
     const { model } = await run([], `set snapshotEvery 1; set fencing true; set leaseMs ${lease}`, actions);
-    const service = new Service();
+    const service = new ServiceState();
     let compared = 0;
     for (const r of model.records.filter(({ node }) => node === 0)) {
       if (r.kind === Kind.Apply) service.apply(Buffer.from(r.data).toString(), true);
       if (r.kind !== Kind.Save) continue;
-      assert.deepEqual(service, new Service(Buffer.from(r.more).toString()));
+      assert.deepEqual(service, new ServiceState(Buffer.from(r.more).toString()));
       compared++;
     }
     assert.equal(compared, operations.length);

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { beatsOf, Pacer } from '../../src/player/playback.ts';
 import { Model } from '../../src/player/model.ts';
+import { keyEventsOf, Pacer } from '../../src/player/playback.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
-import { native } from './engine.ts';
+import { runNative } from './engine.ts';
 
 test('a round of heartbeats ends when none is under way any more', () => {
   for (let until = 3_000; until < 3_100; until += 7) {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 0\nseed 3\nuntil ${until}000000\n`;
     const model = new Model(5, 0);
-    model.append(decodeTrace(native(script).trace).records);
+    model.append(decodeTrace(runNative(script).trace).records);
     const pacer = new Pacer();
     let time = 2e9;
     let at = model.countAt(time);
-    assert.ok(pacer.ready(model, beatsOf(model), at, time, false) && pacer.idle);
-    while (pacer.idle) ({ at, time } = pacer.move(model, at, time, 16));
+    assert.ok(pacer.planNext(model, keyEventsOf(model), at, time, false) && pacer.idle);
+    while (pacer.idle) ({ at, time } = pacer.advance(model, at, time, 16));
     assert.ok(time > 2.05e9, `${until}: ${time}`);
     assert.equal(model.stateAfter(at).flights.size, 0, `${until}: ${time}`);
   }

@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   decodeProgress,
+  emptyProgress,
   encodeProgress,
-  type Kept,
-  nothing,
+  type ProgressData,
   ProgressError,
   ProgressStore,
 } from '../../src/lesson/progress.ts';
-import { memory } from './memoryStorage.ts';
+import { memoryStorage } from './memoryStorage.ts';
 
 const ids = ['03-majority/two-of-five', '03-majority/why-odd'];
-const done = { ...nothing(), done: new Set(ids) };
+const done = { ...emptyProgress(), done: new Set(ids) };
 
 test('a file comes back as it was', () => {
-  const all: Kept = {
+  const all: ProgressData = {
     ...done,
     answered: { [ids[0]!]: ['2026-12-23', 2] },
     quiz: { before: { day: '2026-12-01', right: ['terms'], of: 12 } },
@@ -60,7 +60,7 @@ const BROKEN = 'raftlab-progress-broken';
 const score = (day: string) => ({ day, right: ['terms'], of: 12 });
 
 test('two tabs lose nothing of each other', () => {
-  const keeper = memory();
+  const keeper = memoryStorage();
   const a = new ProgressStore(() => keeper);
   const b = new ProgressStore(() => keeper);
   a.add(new Set([ids[0]!]));
@@ -69,13 +69,13 @@ test('two tabs lose nothing of each other', () => {
 });
 
 test('two tabs that write at the same moment lose nothing, and come to rest', () => {
-  const keeper = memory();
+  const keeper = memoryStorage();
   const a = new ProgressStore(() => keeper);
   const b = new ProgressStore(() => keeper);
-  a.learn({ ...done, answered: { 'x/a': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
+  a.merge({ ...done, answered: { 'x/a': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
   const first = [...keeper.texts];
   keeper.texts.clear(); // b does not see it yet
-  b.learn({ ...done, answered: { 'x/b': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
+  b.merge({ ...done, answered: { 'x/b': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
   // Each browser process then gets the other's events.
   for (const [key, text] of first) keeper.setItem(key, text);
   b.load();
@@ -88,9 +88,9 @@ test('two tabs that write at the same moment lose nothing, and come to rest', ()
 });
 
 test('a tab of the first release drops the quiz and the reviews, and they come back', () => {
-  const keeper = memory();
+  const keeper = memoryStorage();
   const all = { ...done, answered: { [ids[0]!]: ['2026-12-01', 2] }, quiz: { before: score('2026-12-01') } };
-  new ProgressStore(() => keeper).learn(all as Kept);
+  new ProgressStore(() => keeper).merge(all as ProgressData);
   keeper.setItem(KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
   const now = new ProgressStore(() => keeper).all;
   assert.deepEqual(now.done, new Set([...ids, '01-one-decider/why-one']));
@@ -107,7 +107,7 @@ test('fields of a later release stay, also in a file', () => {
     quiz: { before: { ...score('2026-12-01'), seconds: 90 }, midterm: [1, 2] },
     badges: { first: true },
   };
-  const keeper = memory({ [KEY]: JSON.stringify(later) });
+  const keeper = memoryStorage({ [KEY]: JSON.stringify(later) });
   const store = new ProgressStore(() => keeper);
   store.add(new Set(['01-one-decider/why-one']));
   for (const text of [keeper.getItem(KEY)!, encodeProgress(decodeProgress(encodeProgress(store.all)))]) {
@@ -121,10 +121,10 @@ test('fields of a later release stay, also in a file', () => {
 for (const key of [KEY, COPY]) {
   test(`a later format in ${key} is never overwritten`, () => {
     const text = '{"raftlab":"progress","version":2,"done":{}}';
-    const keeper = memory({ [key]: text });
+    const keeper = memoryStorage({ [key]: text });
     const store = new ProgressStore(() => keeper);
     assert.equal(store.add(new Set(ids)), 2);
-    assert.equal(store.trouble, 'newer');
+    assert.equal(store.storageError, 'newer');
     assert.deepEqual([...keeper.texts], [[key, text]]);
   });
 }
@@ -137,7 +137,7 @@ test('of a broken text the good parts are used, and the rest is set aside', () =
     [encodeProgress(done).slice(0, -12), []],
     ['null', []],
   ] as const) {
-    const keeper = memory({ [KEY]: text });
+    const keeper = memoryStorage({ [KEY]: text });
     const store = new ProgressStore(() => keeper);
     store.add(new Set([ids[1]!]));
     assert.deepEqual(decodeProgress(keeper.getItem(KEY)!).done, new Set([...kept, ids[1]!]));
@@ -149,7 +149,7 @@ test('storage refused: it goes on in memory and says so', () => {
   const s = new ProgressStore(() => {
     throw new Error('denied');
   });
-  assert.equal(s.trouble, 'refused');
+  assert.equal(s.storageError, 'refused');
   assert.equal(s.add(new Set(ids)), 2);
   assert.deepEqual(s.all.done, new Set(ids));
 });
@@ -161,21 +161,21 @@ test('storage full: it goes on in memory and says so', () => {
       throw new Error('quota');
     },
   }));
-  assert.equal(s.trouble, '');
+  assert.equal(s.storageError, '');
   s.add(new Set(ids));
-  assert.equal(s.trouble, 'refused');
+  assert.equal(s.storageError, 'refused');
 });
 
 test('of two devices, the later answer counts, the first quiz before, and the last one after', () => {
-  const keeper = memory();
+  const keeper = memoryStorage();
   const s = new ProgressStore(() => keeper);
-  s.learn({
-    ...nothing(),
+  s.merge({
+    ...emptyProgress(),
     answered: { 'a/b': ['2026-12-05', 2], 'a/c': ['2026-12-05', 2] },
     quiz: { before: score('2026-12-02'), after: score('2026-12-20') },
   });
-  s.learn({
-    ...nothing(),
+  s.merge({
+    ...emptyProgress(),
     answered: { 'a/b': ['2026-12-06', 0], 'a/c': ['2026-12-04', 0] },
     quiz: { before: score('2026-12-01'), after: score('2026-12-19') },
   });

@@ -5,53 +5,59 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Order } from '../../src/grader/api.ts';
+import type { GradingOptions } from '../../src/grader/api.ts';
 import type { GraderWorker } from '../../src/grader/grader.ts';
 import { decodeRecording, encodeRecording, type Recording } from '../../src/livecluster/recording.ts';
+import { EXERCISE_LAB } from '../../src/steps/exercises.ts';
 import { solvedFolder } from '../../src/steps/folder.ts';
-import { loadPath } from '../../src/steps/load.ts';
-import { STEPS } from '../../src/steps/scenarios.ts';
-import { LAB } from '../../src/steps/exercises.ts';
+import { loadExercises } from '../../src/steps/load.ts';
+import { EXERCISE_SCENARIOS } from '../../src/steps/scenarios.ts';
 import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { StudioInNode } from './graders.ts';
+import { NodeGrader } from './graders.ts';
 
 const RUNS = `${root}labs/steps/runs`;
 const UPDATE = process.env['UPDATE'] === '1';
 
 /** Plays a step's problem as the page does, with the grader on this thread. */
-async function record(studio: StudioInNode, name: string, files: Record<string, string>): Promise<Recording> {
-  const { Director } = await import('../../src/livecluster/controller.svelte.ts');
+async function record(studio: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
+  const { ClusterController } = await import('../../src/livecluster/controller.svelte.ts');
   const { api, manifest } = studio;
   const worker = {
-    open: async (order: Order, wasm: Uint8Array) => api.open(JSON.stringify(order), wasm),
-    json: async (_: 'stage', call: string) => JSON.parse(api.stage(call) as string),
-    object: async (_: 'stage', call: string) => api.stage(call),
+    open: async (order: GradingOptions, wasm: Uint8Array) => api.open(JSON.stringify(order), wasm),
+    callJson: async (_: 'stage', call: string) => JSON.parse(api.stage(call) as string),
+    callObject: async (_: 'stage', call: string) => api.stage(call),
   };
 
-  const director = new Director(worker as unknown as GraderWorker, 'en');
-  director.direct({ scene: STEPS[name]!.problem, asks: false }, {});
-  await director.load({
-    wasm: studio.compile(files, LAB),
-    order: { go: manifest.go, files, lab: LAB, lang: 'en' },
+  const controller = new ClusterController(worker as unknown as GraderWorker, 'en');
+  controller.playGuidedScenario({ scenario: EXERCISE_SCENARIOS[name]!.problem, interactive: false }, {});
+  await controller.loadProgram({
+    wasm: studio.compile(files, EXERCISE_LAB),
+    options: { go: manifest.go, files, lab: EXERCISE_LAB, lang: 'en' },
   });
-  assert.equal(director.error, '');
+  assert.equal(controller.error, '');
 
-  const { model, performance, session } = director.show!;
-  const { state, cast, begin = 0, stop } = performance!;
+  const { model, runner, session } = controller.activeRun!;
+  const { state, serverMapping, firstPromptTime = 0, pauseTime } = runner!;
   assert.equal(state, 'done', 'the cluster shows the problem');
 
   // The player needs to know when the last messages arrive.
-  const arrived = stop + 30e6;
+  const arrived = pauseTime + 30e6;
   await session.runTo(arrived);
   // The steps point at lines of code, which the learner's files have elsewhere.
   const records = model.records.slice(0, model.countAt(arrived)).map((r) => ({ ...r, step: undefined }));
-  return { go: /go\d+\.\d+/.exec(manifest.go)![0], cast, begin, end: stop, records };
+  return {
+    go: /go\d+\.\d+/.exec(manifest.go)![0],
+    cast: serverMapping,
+    begin: firstPromptTime,
+    end: pauseTime,
+    records,
+  };
 }
 
 test('each recording is the run that its step has today', { skip: SHORT }, async (t) => {
-  const studio = await StudioInNode.load();
-  const path = await loadPath('en', true);
+  const studio = await NodeGrader.load();
+  const path = await loadExercises('en', true);
 
   for (const { name, number } of path.steps)
     await t.test(name, async (step) => {
@@ -69,7 +75,7 @@ test('each recording is the run that its step has today', { skip: SHORT }, async
 });
 
 test('each step has a recording, made with the Go release in go.mod', () => {
-  const files = Object.keys(STEPS).map((name) => `${name}.run`);
+  const files = Object.keys(EXERCISE_SCENARIOS).map((name) => `${name}.run`);
   assert.deepEqual(readdirSync(RUNS).sort(), files.sort());
 
   const release = /^go (\d+\.\d+)/m.exec(readFileSync(`${root}go.mod`, 'utf8'))![1];

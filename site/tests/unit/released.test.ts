@@ -8,22 +8,29 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { decodeLink, decodeTraceLink } from '../../src/cluster/share.ts';
 import type { Files, Result } from '../../src/grader/api.ts';
-import type { Lesson, Question } from '../../src/lesson/scenarios.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { decodeProgress, ProgressStore } from '../../src/lesson/progress.ts';
+import type { Lesson, Question } from '../../src/lesson/scenarios.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
-import { gapOf, grown } from '../../src/steps/folder.ts';
-import { fromLink } from '../../src/steps/link.ts';
-import { loadPath } from '../../src/steps/load.ts';
-import { LAB } from '../../src/steps/exercises.ts';
-import { PARTS } from '../../src/workbench/labs.ts';
-import { draftsOf, learnersCode, progressOf, RELEASED, savedFile, unzipped } from '../released/released.ts';
+import { EXERCISE_LAB } from '../../src/steps/exercises.ts';
+import { addCodeUpTo, findGap } from '../../src/steps/folder.ts';
+import { decodeFolderLink } from '../../src/steps/link.ts';
+import { loadExercises } from '../../src/steps/load.ts';
+import { LAB_PARTS } from '../../src/workbench/labs.ts';
+import {
+  draftsOf,
+  learnersCode,
+  progressOf,
+  RELEASED,
+  readSavedZip,
+  savedFile,
+} from '../released/released.ts';
 import { GRADE, refuseIfShort, SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { memory } from './memoryStorage.ts';
+import { memoryStorage } from './memoryStorage.ts';
 
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
-const path = await loadPath('en', true);
+const path = await loadExercises('en', true);
 
 /** The names of everything that can be done now, or that a lesson has retired. */
 function ids(): Set<string> {
@@ -33,7 +40,7 @@ function ids(): Set<string> {
     return [...present, ...Object.keys(retired)].map((id) => `${name}/${id}`);
   });
   const cases = readdirSync(`${root}labs/clinic/cases`).map((f) => `clinic/${f.replace('.json', '')}`);
-  const parts = Object.values(PARTS).flatMap((p) => p.map((name) => `code/${name}`));
+  const parts = Object.values(LAB_PARTS).flatMap((p) => p.map((name) => `code/${name}`));
   return new Set([...lessons, ...cases, ...parts, ...path.steps.map((s) => `steps/${s.name}`)]);
 }
 
@@ -55,7 +62,7 @@ for (const [release, r] of RELEASED) {
     const was = progressOf(r);
     const file = decodeProgress(r.progressFile);
     assert.deepEqual([file.done, file.answered, file.quiz], [was.done, was.answered, was.quiz]);
-    const keeper = memory(r.localStorage);
+    const keeper = memoryStorage(r.localStorage);
     new ProgressStore(() => keeper).add(new Set(['03-majority/why-odd']));
     const { all } = new ProgressStore(() => keeper);
     assert.deepEqual(all.done, new Set([...was.done, '03-majority/why-odd']));
@@ -83,14 +90,16 @@ for (const [release, removed] of Object.entries({ '47a1d1d5': [[7], []], '40a43a
       r.steps,
     );
     const withoutGap = (files: Files): number[] =>
-      path.steps.slice(0, 26).flatMap((s) => (gapOf(s, grown(path, files, s.number)) ? [] : [s.number]));
+      path.steps
+        .slice(0, 26)
+        .flatMap((s) => (findGap(s, addCodeUpTo(path, files, s.number)) ? [] : [s.number]));
     assert.deepEqual(draftsOf(r).map(withoutGap), removed);
   });
 }
 
 test('40a43ab2: the link to a finished Raft has all of its code', async () => {
-  const files = await fromLink(path.skeleton, releases.get('40a43ab2')!.links.code!.split('#')[1]!);
-  assert.deepEqual(learnersCode(files!), learnersCode(unzipped('40a43ab2/step-26.zip')));
+  const files = await decodeFolderLink(path.skeleton, releases.get('40a43ab2')!.links.code!.split('#')[1]!);
+  assert.deepEqual(learnersCode(files!), learnersCode(readSavedZip('40a43ab2/step-26.zip')));
 });
 
 /** Writes files into a folder that lasts as long as the test. */
@@ -110,9 +119,17 @@ function grade(...args: string[]): unknown {
 }
 
 test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', { skip: SHORT }, (t) => {
-  const dir = written(t, grown(path, draftsOf(withSteps)[1]!, path.steps.length));
+  const dir = written(t, addCodeUpTo(path, draftsOf(withSteps)[1]!, path.steps.length));
   const tests = path.steps.slice(0, 4).flatMap((s) => s.tests);
-  const result = grade('--lab', LAB, '--run', `^(${tests.join('|')})$`, '--seeds', '1', dir) as Result;
+  const result = grade(
+    '--lab',
+    EXERCISE_LAB,
+    '--run',
+    `^(${tests.join('|')})$`,
+    '--seeds',
+    '1',
+    dir,
+  ) as Result;
   assert.deepEqual(
     result.parts.flatMap((p) => p.tests.map((x) => x.status)),
     tests.map(() => 'passed'),
@@ -120,7 +137,7 @@ test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', {
 });
 
 test('47a1d1d5: the command replays the story on the zip of the steps', { skip: SHORT }, (t) => {
-  const dir = written(t, unzipped('47a1d1d5/step-26.zip'));
+  const dir = written(t, readSavedZip('47a1d1d5/step-26.zip'));
   const { status, runs } = grade('replay', savedFile('47a1d1d5/story.star'), dir) as {
     status: string;
     runs: { virtual: number }[];
@@ -131,7 +148,7 @@ test('47a1d1d5: the command replays the story on the zip of the steps', { skip: 
 
 for (const zip of ['47a1d1d5/lab.zip', '40a43ab2/lab.zip', '40a43ab2/step-26.zip']) {
   test(`the command grades ${zip}`, { skip: SHORT }, (t) => {
-    const dir = written(t, unzipped(zip));
+    const dir = written(t, readSavedZip(zip));
     assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
   });
 }

@@ -1,20 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Answered, nothing } from '../../src/lesson/progress.ts';
-import { answer, due } from '../../src/review/schedule.ts';
+import { emptyProgress, type ReviewState } from '../../src/lesson/progress.ts';
+import { dueCards, nextReviewState } from '../../src/review/schedule.ts';
 
 /** The days on which a question is due, if it was first answered on December 1. */
 function days(results: boolean[]): string[] {
   const id = '03-majority/why-odd';
-  let last: Answered = ['2026-12-01', 0];
+  let last: ReviewState = ['2026-12-01', 0];
   const found: string[] = [];
   for (const day of Array.from({ length: 60 }, (_, i) =>
     new Date(Date.UTC(2026, 11, 1 + i)).toISOString().slice(0, 10),
   )) {
-    if (due({ ...nothing(), done: new Set([id]), answered: { [id]: last } }, [id], day).length === 0)
+    if (
+      dueCards({ ...emptyProgress(), done: new Set([id]), answered: { [id]: last } }, [id], day).length === 0
+    )
       continue;
     found.push(day.slice(5));
-    last = answer(last, results[found.length - 1] ?? true, day);
+    last = nextReviewState(last, results[found.length - 1] ?? true, day);
   }
   return found;
 }
@@ -36,5 +38,5 @@ test('only what is done and has a card comes back', () => {
     'clinic/04-forgotten-vote',
   ]);
   const cards = ['03-majority/why-odd', 'clinic/04-forgotten-vote'];
-  assert.deepEqual(due({ ...nothing(), done }, cards, '2026-12-01'), ['clinic/04-forgotten-vote']);
+  assert.deepEqual(dueCards({ ...emptyProgress(), done }, cards, '2026-12-01'), ['clinic/04-forgotten-vote']);
 });

@@ -10,9 +10,9 @@ import {
   encodeLink,
   encodeTraceLink,
   LinkError,
-  LONGEST,
+  MAX_LINK_LENGTH,
 } from '../../src/cluster/share.ts';
-import { Engine, native } from './engine.ts';
+import { Engine, runNative } from './engine.ts';
 
 const engine = await Engine.load();
 
@@ -42,7 +42,7 @@ test('bad and newer links are told apart', async () => {
 });
 
 test('a link carries a trace that fits, and no other', async () => {
-  const { trace } = native('raftlab-cluster 1\nkind raft\nservers 3\nseed 1\nuntil 1000000000\n');
+  const { trace } = runNative('raftlab-cluster 1\nkind raft\nservers 3\nseed 1\nuntil 1000000000\n');
   const link = (await encodeTraceLink(trace))!;
   assert.deepEqual(await decodeTraceLink(link), trace);
   assert.equal(await decodeTraceLink('s1.tAAAA'), null);
@@ -54,7 +54,7 @@ test('a link carries a trace that fits, and no other', async () => {
   assert.equal(await refused(link.slice(0, -8)), 'broken');
   assert.equal(await refused('t1.%'), 'broken');
   assert.equal(await refused('t2.AAAA'), 'newer');
-  const noise = Uint8Array.from({ length: LONGEST }, (_, i) => (i * i * 2654435761) >>> 13);
+  const noise = Uint8Array.from({ length: MAX_LINK_LENGTH }, (_, i) => (i * i * 2654435761) >>> 13);
   assert.equal(await encodeTraceLink(noise), null);
   assert.equal(
     await encodeTraceLink(new Uint8Array(3 << 20)),
@@ -91,7 +91,7 @@ test('a run in the page’s engine, its script replayed natively: the same hash'
   }
   await engine.runTo(engine.now + 5e9);
   const hash = engine.hash();
-  assert.equal(native(engine.script()).hash, hash);
+  assert.equal(runNative(engine.script()).hash, hash);
   const t = engine.now;
   engine.rewind(2e9, 99);
   assert.equal(engine.now, 2e9);

@@ -9,27 +9,40 @@ import { render } from 'svelte/server';
 import type { Lang } from '../../src/base/lang.ts';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import type { Failure } from '../../src/grader/api.ts';
-import { plain } from '../../src/player/simplifyMessage.ts';
-import { gapOf, grown, LATER, solvedFolder, stepAt, withRoom } from '../../src/steps/folder.ts';
-import { focusOn } from '../../src/steps/gapExtension.ts';
-import { fromLink, toLink } from '../../src/steps/link.ts';
-import { loadPath } from '../../src/steps/load.ts';
-import { type Blame, blameOf, type Check, questionOf, suspectsOf } from '../../src/steps/blame.ts';
+import { simplifyMessage } from '../../src/player/simplifyMessage.ts';
+import {
+  type Blame,
+  type FailedCheck,
+  findSuspects,
+  fromBlameAnswer,
+  toBlameQuestion,
+} from '../../src/steps/blame.ts';
+import {
+  addCodeUpTo,
+  findExerciseAt,
+  findGap,
+  padEmptyGaps,
+  STUBS_FILE,
+  solvedFolder,
+} from '../../src/steps/folder.ts';
+import { gapExtension } from '../../src/steps/gapExtension.ts';
+import { decodeFolderLink, encodeFolderLink } from '../../src/steps/link.ts';
+import { loadExercises } from '../../src/steps/load.ts';
 import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
-import { graderApi } from './graders.ts';
+import { loadGraderApi } from './graders.ts';
 
-const { default: Verdict } = await import('../../src/steps/ExerciseVerdict.svelte');
-const path = await loadPath('en', true);
+const { default: ExerciseVerdict } = await import('../../src/steps/ExerciseVerdict.svelte');
+const path = await loadExercises('en', true);
 const { skeleton, steps } = path;
 const first = steps[0]!;
 
-const api = await graderApi();
-const blame = (check: Check): Blame =>
-  blameOf(check, JSON.parse(api.blame(JSON.stringify(questionOf(check)))));
+const api = await loadGraderApi();
+const blame = (check: FailedCheck): Blame =>
+  fromBlameAnswer(check, JSON.parse(api.blame(JSON.stringify(toBlameQuestion(check)))));
 
 test('a gap lies between the lines of its marks', () => {
-  const gap = (text: string) => gapOf(first, { [first.file]: text });
+  const gap = (text: string) => findGap(first, { [first.file]: text });
   assert.deepEqual(gap('a\n\t// STEP 1: x\n\tb\n\t// END 1\n'), { code: '\tb\n', first: 2, last: 4 });
   assert.deepEqual(gap('// STEP 1:\n \t// END 1'), { code: '', first: 1, last: 2 });
   for (const text of ['// STEP 1: // END 1', '// END 1\n// STEP 1:\n', '// STEP 1:\n// END 10\n'])
@@ -40,9 +53,9 @@ test('a gap lies between the lines of its marks', () => {
 test('a huge file without a gap stays as it is', () => {
   for (const filler of ['\n', ' ', '// STEP 1:', '// STEP 1:\n', 'func (', 'func\n(']) {
     const text = `// STEP 1:\n${filler.repeat(1e6)}`;
-    const files = withRoom([first], grown(path, { [first.file]: text, [LATER]: '' }, 1));
+    const files = padEmptyGaps([first], addCodeUpTo(path, { [first.file]: text, [STUBS_FILE]: '' }, 1));
     assert.ok(files[first.file]!.startsWith(text));
-    assert.equal(gapOf(first, { [first.file]: text }), undefined);
+    assert.equal(findGap(first, { [first.file]: text }), undefined);
   }
 });
 
@@ -50,35 +63,35 @@ test('a link carries a finished Raft, with the line ends of the editor', async (
   const folder = solvedFolder(path, steps.length);
   const windows = { ...folder, [first.file]: folder[first.file]!.replaceAll('\n', '\r\n') };
   for (const files of [folder, windows])
-    assert.deepEqual(await fromLink(skeleton, (await toLink(skeleton, files))!), folder);
-  assert.equal(await fromLink(skeleton, first.name), null);
+    assert.deepEqual(await decodeFolderLink(skeleton, (await encodeFolderLink(skeleton, files))!), folder);
+  assert.equal(await decodeFolderLink(skeleton, first.name), null);
 });
 
 test('a link with too much code is neither made nor opened', async () => {
   for (const text of ['\n'.repeat(5000), 'x'.repeat(200_001), '长'.repeat(70_000)]) {
     const files = { [first.file]: text };
-    assert.equal(await toLink(skeleton, files), null);
-    await assert.rejects(fromLink(skeleton, (await encodeCodeLink(files))!), { trouble: 'too-large' });
+    assert.equal(await encodeFolderLink(skeleton, files), null);
+    await assert.rejects(decodeFolderLink(skeleton, (await encodeCodeLink(files))!), { code: 'too-large' });
   }
 });
 
 test('a verdict names both steps of one function', () => {
   const failure = { message: { en: 'wrong', zh: '不对' } } as Failure;
   function shown(lang: Lang, open: number, kind: Blame['kind'] = 'wrong'): (string | undefined)[] {
-    const blamed = { failure, cluster: undefined, step: steps[open - 1]!, kind, lines: [] };
+    const blamed = { failure, cluster: undefined, exercise: steps[open - 1]!, kind, lines: [] };
     const props = {
       lang,
       blamed,
-      steps,
-      open,
+      exercises: steps,
+      currentNumber: open,
       suspects: [],
       focused: undefined,
       searching: false,
-      old: false,
+      stale: false,
       ongo() {},
       onwatch: undefined,
     };
-    const { body } = render(Verdict, { props });
+    const { body } = render(ExerciseVerdict, { props });
     return [/<h2[^>]*>([^<]*)/, /href="#(\w+)/].map((part) => part.exec(body)?.[1]);
   }
   assert.deepEqual(shown('en', 19), ['The mistake is in step 19, or in step 12 below it', 'store']);
@@ -92,16 +105,18 @@ test('a verdict says that its case was prepared, also if two steps share the fun
   for (const open of [12, 19]) {
     const failed = [{ index: 0, test: 'own/store', failure }];
     const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(path, open) });
-    assert.equal(blamed.step?.number, open);
+    assert.equal(blamed.exercise?.number, open);
     const rest = {
       suspects: [],
       focused: undefined,
       searching: false,
-      old: false,
+      stale: false,
       ongo() {},
       onwatch: undefined,
     };
-    const { body } = render(Verdict, { props: { lang: 'en', blamed, steps, open, ...rest } });
+    const { body } = render(ExerciseVerdict, {
+      props: { lang: 'en', blamed, exercises: steps, currentNumber: open, ...rest },
+    });
     assert.match(body, /We tried this case: S0 is a follower/);
     assert.equal(/Steps 12 and 19 share/.test(body), open === 19);
   }
@@ -111,7 +126,7 @@ test('a verdict shows the cause that has named its step', () => {
   const files = solvedFolder(path, 2);
   const failure = { message: { en: 'no leader', zh: '' } } as Failure;
   const lines = [
-    { file: first.file, line: gapOf(first, files)!.first + 1, role: { en: 'votes', zh: '投票' } },
+    { file: first.file, line: findGap(first, files)!.first + 1, role: { en: 'votes', zh: '投票' } },
   ];
   const explained = { ...failure, cause: { lines } } as Failure;
   const cluster = { index: 7, test: 'steps/timer', failure };
@@ -122,7 +137,7 @@ test('a verdict shows the cause that has named its step', () => {
     cluster,
     kind: 'probable',
     lines,
-    step: first,
+    exercise: first,
   });
 });
 
@@ -132,22 +147,26 @@ test('the grader contains no solutions', () => {
 });
 
 test('sentences use the stage’s names', () => {
-  assert.equal(plain('server 1 and servers [0 2] wait for 5s of virtual time'), 'S1 and S0, S2 wait for 5s.');
-  assert.equal(plain('服务器 1 没有投票'), 'S1 没有投票。');
-  assert.equal(plain('servers 0 and 1 both lead term 1'), 'S0 and S1 both lead term 1.');
-  assert.equal(plain('服务器 0 和 1 都投票给服务器 2'), 'S0 和 S1 都投票给 S2。');
+  assert.equal(
+    simplifyMessage('server 1 and servers [0 2] wait for 5s of virtual time'),
+    'S1 and S0, S2 wait for 5s.',
+  );
+  assert.equal(simplifyMessage('服务器 1 没有投票'), 'S1 没有投票。');
+  assert.equal(simplifyMessage('servers 0 and 1 both lead term 1'), 'S0 and S1 both lead term 1.');
+  assert.equal(simplifyMessage('服务器 0 和 1 都投票给服务器 2'), 'S0 和 S1 都投票给 S2。');
 });
 
 test('an error belongs to the step whose gap or function has it', () => {
   const files = solvedFolder(path, steps.length);
   for (const step of steps) {
-    assert.equal(stepAt(steps, files, step.file, gapOf(step, files)!.first + 1), step);
-    assert.equal(stepAt(steps, files, step.file, 1), undefined);
+    assert.equal(findExerciseAt(steps, files, step.file, findGap(step, files)!.first + 1), step);
+    assert.equal(findExerciseAt(steps, files, step.file, 1), undefined);
   }
 
   // "missing return" is at the end of the function. A gap that wasn't edited can't be its cause.
   const late = steps[6]!;
-  const atEnd = (folder: typeof files) => stepAt(steps, folder, late.file, gapOf(late, folder)!.last + 1);
+  const atEnd = (folder: typeof files) =>
+    findExerciseAt(steps, folder, late.file, findGap(late, folder)!.last + 1);
   assert.equal(atEnd(files), late);
   assert.equal(atEnd(solvedFolder(path, 6)), undefined);
 });
@@ -159,7 +178,7 @@ test('a brace that is missing from any solution gives one error, in that step’
       const broken = solution.slice(0, index) + solution.slice(index + 1);
       const folder = { ...files, [file]: files[file]!.replace(solution, broken) };
       const { problems } = JSON.parse(api.check(JSON.stringify(folder), 'raft-steps'));
-      const gap = gapOf(steps[number - 1]!, folder)!;
+      const gap = findGap(steps[number - 1]!, folder)!;
 
       assert.equal(problems.length, 1, name);
       assert.match(problems[0].reason.en, /never closed/, name);
@@ -169,13 +188,13 @@ test('a brace that is missing from any solution gives one error, in that step’
 
 test('a folded editor shows the gap of another step only if it has code', () => {
   /** The steps whose marks the editor shows in one step, after some steps are solved. */
-  function marks(step: number, solved: number, folded = true): number[] {
-    const doc = withRoom(steps, solvedFolder(path, solved))[steps[step - 1]!.file]!;
-    const extensions = focusOn({ step, folded, hidden: String, unfold() {}, refused() {} });
+  function marks(exerciseNumber: number, solved: number, folded = true): number[] {
+    const doc = padEmptyGaps(steps, solvedFolder(path, solved))[steps[exerciseNumber - 1]!.file]!;
+    const extensions = gapExtension({ exerciseNumber, folded, hidden: String, unfold() {}, refused() {} });
     const state = EditorState.create({
       doc,
       extensions,
-      selection: { anchor: doc.indexOf(`END ${step}\n`) },
+      selection: { anchor: doc.indexOf(`END ${exerciseNumber}\n`) },
     });
     const [decorations] = state.facet(EditorView.decorations) as DecorationSet[];
     return [...doc.matchAll(/STEP (\d+)/g)].flatMap(({ 1: number, index }) => {
@@ -193,11 +212,11 @@ test('a folded editor shows the gap of another step only if it has code', () => 
 test('a failed exam names the steps of its property, after the one that the cause points to', () => {
   const failure = { property: 'Apply Order' } as Failure;
   const named = (upTo: number, more: Partial<Blame> = {}) =>
-    suspectsOf(path, upTo, { failure, cluster: undefined, kind: 'probable', lines: [], ...more }).map(
+    findSuspects(path, upTo, { failure, cluster: undefined, kind: 'probable', lines: [], ...more }).map(
       (s) => s.number,
     );
   assert.deepEqual(named(20), [16]);
   assert.deepEqual(named(26), [16, 26, 25, 22]);
-  assert.deepEqual(named(26, { step: steps[24]! }), [25, 16, 26, 22]);
-  assert.deepEqual(named(26, { step: first, kind: 'wrong' }), []);
+  assert.deepEqual(named(26, { exercise: steps[24]! }), [25, 16, 26, 22]);
+  assert.deepEqual(named(26, { exercise: first, kind: 'wrong' }), []);
 });

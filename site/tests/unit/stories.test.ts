@@ -1,14 +1,19 @@
 // The picture shows what the text says, tasks are short, and released links find their pages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { forPage, scriptEnd, storyBegin, timed } from '../../src/lesson/scenarios.ts';
+import { scoreReferenceSolution } from '../../src/lesson/challengeScore.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { pageAt, pagesOf, sectionsOf } from '../../src/lesson/pages.ts';
-import { ourSolution } from '../../src/lesson/challengeScore.ts';
-import { durationOf, momentAfter, stretchesOf } from '../../src/lesson/storyTiming.ts';
-import { lessonOf, namesIn, read } from './course.ts';
+import { buildPages, findPageByHash, parseSections } from '../../src/lesson/pages.ts';
+import {
+  parseTimedAction,
+  scenarioToScriptEnd,
+  storyStartMs,
+  stripForBrowser,
+} from '../../src/lesson/scenarios.ts';
+import { planSegments, totalDuration, virtualTimeAfter } from '../../src/lesson/storyTiming.ts';
+import { nodeNamesIn, readLabFile, readLesson } from './course.ts';
 import { Engine } from './engine.ts';
-import { record, untrue } from './storyClaims.ts';
+import { findFalseClaims, recordScenario } from './storyClaims.ts';
 
 const engine = await Engine.load();
 const names = lessonNames() as string[];
@@ -17,26 +22,26 @@ const names = lessonNames() as string[];
 const RELEASED_PAGES = [5, 8, 8, 9, 7, 7, 7, 8, 7, 6, 9, 8, 7, 7, 8];
 
 for (const [number, name] of names.entries()) {
-  const lesson = lessonOf(name);
-  const en = sectionsOf(read(`lessons/${name}/en.md`));
-  const zh = sectionsOf(read(`lessons/${name}/zh.md`));
-  const pages = pagesOf(lesson, en, name);
+  const lesson = readLesson(name);
+  const en = parseSections(readLabFile(`lessons/${name}/en.md`));
+  const zh = parseSections(readLabFile(`lessons/${name}/zh.md`));
+  const pages = buildPages(lesson, en, name);
 
   for (const [id, { story = [], shows = {} }] of Object.entries(lesson.scripts ?? {})) {
     test(`${name}: script ${id} shows what it declares`, async () => {
-      const scenario = scriptEnd(lesson, id);
-      const times = scenario.actions!.map((a) => timed(a).at);
+      const scenario = scenarioToScriptEnd(lesson, id);
+      const times = scenario.actions!.map((a) => parseTimedAction(a).at);
       assert.deepEqual(
         times,
         times.toSorted((a, b) => a - b),
         'times must not decrease',
       );
 
-      const { model, factsAt } = await record(engine, scenario);
+      const { model, claimsAt } = await recordScenario(engine, scenario);
       const wrong = story.flatMap((s, i) =>
-        untrue(s.shows ?? {}, factsAt(s.until)).map((line) => `sentence ${i + 1}, ${line}`),
+        findFalseClaims(s.shows ?? {}, claimsAt(s.until)).map((line) => `sentence ${i + 1}, ${line}`),
       );
-      assert.deepEqual([...wrong, ...untrue(shows, factsAt(model.end / 1e6))], []);
+      assert.deepEqual([...wrong, ...findFalseClaims(shows, claimsAt(model.end / 1e6))], []);
       if (story.length > 0)
         assert.equal(model.end, story.at(-1)!.until * 1e6, 'an action had to wait for a role');
     });
@@ -55,16 +60,16 @@ for (const [number, name] of names.entries()) {
 
       for (const [i, { actions = [], until, shows: facts = {} }] of story.entries()) {
         const sentence = english![i]!;
-        const previous = story[i - 1]?.until ?? storyBegin(lesson, id);
+        const previous = story[i - 1]?.until ?? storyStartMs(lesson, id);
         assert.ok(
-          Math.min(until, ...actions.map((a) => timed(a).at)) > previous,
+          Math.min(until, ...actions.map((a) => parseTimedAction(a).at)) > previous,
           `begins too early: ${sentence}`,
         );
-        assert.deepEqual(namesIn(chinese![i]!), namesIn(sentence), sentence);
+        assert.deepEqual(nodeNamesIn(chinese![i]!), nodeNamesIn(sentence), sentence);
 
         const subjects = Object.keys(facts).flatMap((key) => key.split(' '));
         assert.ok(subjects.length > 0, `no facts: ${sentence}`);
-        for (const node of namesIn(sentence))
+        for (const node of nodeNamesIn(sentence))
           assert.ok(subjects.includes(node), `no fact about ${node}: ${sentence}`);
       }
     });
@@ -90,7 +95,7 @@ for (const [number, name] of names.entries()) {
       assert.ok(!task.challenge && parts.indexOf(picture) < parts.findIndex((p) => p.kind === 'task'), title);
       assert.deepEqual(task.scenario, { from: picture.id }, title);
       assert.ok(
-        timed(task.solution[0]!).at >= script.story.at(-1)!.until,
+        parseTimedAction(task.solution[0]!).at >= script.story.at(-1)!.until,
         `${title}: the solution begins too early`,
       );
     }
@@ -103,15 +108,20 @@ for (const [number, name] of names.entries()) {
     assert.equal(new Set(anchors).size, anchors.length, 'an anchor is used twice');
 
     const released = RELEASED_PAGES[number] ?? pages.length;
-    for (let n = 1; n < released; n++) assert.ok(pageAt(pages, `#scene-${n}`) >= 0, `#scene-${n}`);
-    assert.equal(pageAt(pages, `#scene-${released}`), pages.length - 1, 'the summary has lost its anchor');
-    for (const id of Object.keys(lesson.retired ?? {})) assert.ok(pageAt(pages, `#task-${id}`) >= 0, id);
+    for (let n = 1; n < released; n++) assert.ok(findPageByHash(pages, `#scene-${n}`) >= 0, `#scene-${n}`);
+    assert.equal(
+      findPageByHash(pages, `#scene-${released}`),
+      pages.length - 1,
+      'the summary has lost its anchor',
+    );
+    for (const id of Object.keys(lesson.retired ?? {}))
+      assert.ok(findPageByHash(pages, `#task-${id}`) >= 0, id);
   });
 
   test(`${name}: no task needs more than five actions`, () => {
     const long = lesson.tasks.filter((task) => {
       const listed = task.goal.steps.filter((s) => s.do).length;
-      return !task.challenge && Math.max(listed, ourSolution(task).lines.length) > 5;
+      return !task.challenge && Math.max(listed, scoreReferenceSolution(task).lines.length) > 5;
     });
     assert.deepEqual(
       long.map((t) => t.id),
@@ -123,7 +133,7 @@ for (const [number, name] of names.entries()) {
 test('the lessons take at most 345 minutes', () => {
   for (const lang of ['en', 'zh']) {
     const minutes = names.map((name) =>
-      Number(/^minutes: (\d+)$/m.exec(read(`lessons/${name}/${lang}.md`))![1]),
+      Number(/^minutes: (\d+)$/m.exec(readLabFile(`lessons/${name}/${lang}.md`))![1]),
     );
     assert.ok(minutes.reduce((a, b) => a + b) <= 345, minutes.join(' + '));
   }
@@ -131,15 +141,18 @@ test('the lessons take at most 345 minutes', () => {
 
 test('an English page carries no Chinese lesson', () => {
   for (const name of names)
-    assert.doesNotMatch(JSON.stringify(forPage(lessonOf(name), 'en')), /\p{Script=Han}/u);
+    assert.doesNotMatch(JSON.stringify(stripForBrowser(readLesson(name), 'en')), /\p{Script=Han}/u);
 });
 
 test('a false fact is found, also in a cluster without Raft', async () => {
   const script = ['kind lock', 'fromZero', 'servers 2', 'clients 1'];
-  const { factsAt } = await record(engine, { script, actions: ['100 client C1 lock -', '900 wait'] });
+  const { claimsAt } = await recordScenario(engine, {
+    script,
+    actions: ['100 client C1 lock -', '900 wait'],
+  });
   const shows = { 'S0 S1': 'holder C1', C1: 'got granted' };
-  assert.deepEqual(untrue(shows, factsAt(900)), []);
-  assert.equal(untrue(shows, factsAt(50)).length, 3);
+  assert.deepEqual(findFalseClaims(shows, claimsAt(900)), []);
+  assert.equal(findFalseClaims(shows, claimsAt(50)).length, 3);
 });
 
 test('a sentence skips idle time, and gives its messages time at any latency', async () => {
@@ -150,12 +163,15 @@ test('a sentence skips idle time, and gives its messages time at any latency', a
       'set electionMs 600 900',
       `set latencyMs ${latency} ${latency}`,
     ];
-    const { model } = await record(engine, { script, actions: ['9000 propose leader 1 a', '9500 wait'] });
-    const stretches = stretchesOf(model, 3e9, 9.5e9);
+    const { model } = await recordScenario(engine, {
+      script,
+      actions: ['9000 propose leader 1 a', '9500 wait'],
+    });
+    const stretches = planSegments(model, 3e9, 9.5e9);
     const command = stretches.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
 
-    assert.ok(durationOf(stretches.filter((s) => s.to <= 9e9)) <= 2000);
-    assert.ok(durationOf(command) >= 700);
-    assert.equal(momentAfter(stretches, 8001), 9.5e9);
+    assert.ok(totalDuration(stretches.filter((s) => s.to <= 9e9)) <= 2000);
+    assert.ok(totalDuration(command) >= 700);
+    assert.equal(virtualTimeAfter(stretches, 8001), 9.5e9);
   }
 });

@@ -2,21 +2,21 @@
 // page suggests the next one.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Done, modelOf, readScript, runActions } from '../../src/cluster/session.ts';
-import { scenarioOf, scriptOf, solutionOf } from '../../src/lesson/scenarios.ts';
-import { followed, withNames } from '../../src/playground/suggestedAction.ts';
-import { begin, TASKS } from './course.ts';
+import { createModel, parseScript, runActions, type TimedAction } from '../../src/cluster/session.ts';
+import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
+import { countCompletedActions, resolveRoles } from '../../src/playground/suggestedAction.ts';
+import { startTask, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 
 const engine = await Engine.load();
 
 for (const { name, lesson, task } of TASKS) {
   test(name, async () => {
-    const model = modelOf(readScript(scriptOf(scenarioOf(lesson, task))));
+    const model = createModel(parseScript(scriptOf(scenarioOf(lesson, task))));
     engine.onrecords = (records, now) => model.append(records, now);
-    await begin(engine, lesson, task);
-    const solution = solutionOf(task);
-    const done: Done[] = [];
+    await startTask(engine, lesson, task);
+    const solution = solutionActions(task);
+    const done: TimedAction[] = [];
     await runActions(
       {
         get now() {
@@ -24,10 +24,10 @@ for (const { name, lesson, task } of TASKS) {
         },
         runTo: (t) => engine.runTo(t),
         act: async (line) => {
-          const own = withNames(line, model.stateAfter(model.count), model);
+          const own = resolveRoles(line, model.stateAfter(model.count), model);
           await engine.act(own);
           done.push({ at: engine.now, line: own });
-          assert.equal(followed(solution, done, model), done.length, `after ${own}`);
+          assert.equal(countCompletedActions(solution, done, model), done.length, `after ${own}`);
         },
       },
       solution,

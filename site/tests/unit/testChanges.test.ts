@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { gain } from '../../src/code/testChanges.ts';
+import { countTestChanges } from '../../src/code/testChanges.ts';
 import type { Result } from '../../src/grader/api.ts';
 
 test('each test is compared with its last run on the same seeds', () => {
@@ -14,6 +14,10 @@ test('each test is compared with its last run on the same seeds', () => {
     ['ABc', 1, 0, 1],
   ] as const) {
     const tests = [...letters].map((c) => ({ name: c.toLowerCase(), status: c < 'a' ? 'passed' : 'failed' }));
-    assert.deepEqual(gain(earlier, { seed }, { parts: [{ tests }] } as Result), { fixed, broke }, letters);
+    assert.deepEqual(
+      countTestChanges(earlier, { seed }, { parts: [{ tests }] } as Result),
+      { fixed, broke },
+      letters,
+    );
   }
 });

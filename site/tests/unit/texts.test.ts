@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { initialPageScenario } from '../../src/lesson/initialScenario.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { pageOpening } from '../../src/lesson/initialScenario.ts';
-import { pagesOf, sectionsOf } from '../../src/lesson/pages.ts';
-import { EVENTS, lesson, question, STATES, text } from '../../src/lesson/schema.ts';
-import { lessonOf, read } from './course.ts';
+import { buildPages, parseSections } from '../../src/lesson/pages.ts';
+import { EVENT_KEYS, lessonSchema, questionSchema, STATE_KEYS, textSchema } from '../../src/lesson/schema.ts';
+import { readLabFile, readLesson } from './course.ts';
 
 const names = lessonNames() as string[];
 /** A lesson from before stories. */
@@ -16,13 +16,13 @@ const HANDOUTS = ['raft/handout/en.md', 'raft/handout/zh.md'];
 for (const [i, name] of names.entries()) {
   test(`${name}: both texts have everything that lesson.json names`, () => {
     assert.match(name, new RegExp(`^${String(i).padStart(2, '0')}-[a-z0-9-]+$`));
-    const { tasks, questions } = lessonOf(name);
+    const { tasks, questions } = readLesson(name);
     const want = [
       ...tasks.map((t) => `::task{id=${t.id}}`),
       ...questions.map((q) => `::question{id=${q.id}}`),
     ];
     const [en, zh] = ['en', 'zh'].map((lang) => {
-      const page = read(`lessons/${name}/${lang}.md`);
+      const page = readLabFile(`lessons/${name}/${lang}.md`);
       assert.match(page, /^---\ntitle: .+\ndescription: .+\nminutes: [1-9]\d*\n---\n/);
       assert.match(page, /\n## (In short|小结)\n\n(::picture.+\n\n)?(- .+\n){4,}$/);
       const directives = page.split('\n\n').filter((p) => p.startsWith('::'));
@@ -41,10 +41,10 @@ for (const [i, name] of names.entries()) {
 }
 
 test('the quiz asks about lessons that exist', () => {
-  const quiz = JSON.parse(read('lessons/quiz/questions.json')) as { lesson: string }[];
+  const quiz = JSON.parse(readLabFile('lessons/quiz/questions.json')) as { lesson: string }[];
   assert.equal(quiz.length, 12);
   for (const { lesson: about, ...q } of quiz) {
-    question.parse(q);
+    questionSchema.parse(q);
     assert.ok(names.includes(about), about);
   }
 });
@@ -66,13 +66,13 @@ test('a mistake in a lesson is found and named', () => {
   ] as const) {
     const bad = good.replace(old, wrong);
     assert.notEqual(bad, good, old);
-    const { error } = lesson.safeParse(JSON.parse(bad));
+    const { error } = lessonSchema.safeParse(JSON.parse(bad));
     assert.ok(error?.message.includes(message), `${wrong}: ${error?.message}`);
   }
 });
 
 test('a lesson in the first form of lesson.json is read', () => {
-  const now = lesson.parse(JSON.parse(FIXTURE));
+  const now = lessonSchema.parse(JSON.parse(FIXTURE));
   const was = {
     ...now,
     scenario: {
@@ -100,7 +100,7 @@ test('a lesson in the first form of lesson.json is read', () => {
       ],
     })),
   };
-  const { scenario, tasks } = lesson.parse(was);
+  const { scenario, tasks } = lessonSchema.parse(was);
   const head = ['kind raft', 'servers 3', 'clients 1', 'seed 7', 'exact'];
   const times = ['set electionMs 150 300', 'set heartbeatMs 50', 'set latencyMs 10 20'];
   assert.deepEqual(scenario.script, [...head, ...times, 'set reads any', 'load C1 add 300 x 10']);
@@ -122,41 +122,42 @@ test('a lesson in the first form of lesson.json is read', () => {
 
 test('a lesson with `pages` and ::cluster is read', () => {
   const file = JSON.parse(FIXTURE);
-  const old = lesson.parse(file);
-  const pages = pagesOf(old, sectionsOf(`Text\n\n::cluster\n\n${'## Page\n\n'.repeat(5)}`), 'Title');
-  assert.deepEqual(pageOpening(old, pages[4]!).actions, file.pages[5]);
+  const old = lessonSchema.parse(file);
+  const pages = buildPages(old, parseSections(`Text\n\n::cluster\n\n${'## Page\n\n'.repeat(5)}`), 'Title');
+  assert.deepEqual(initialPageScenario(old, pages[4]!).actions, file.pages[5]);
 });
 
 test('the hints are complete', () => {
-  const hints = JSON.parse(read('raft/hints.json')) as Record<string, Record<string, unknown>>;
+  const hints = JSON.parse(readLabFile('raft/hints.json')) as Record<string, Record<string, unknown>>;
   assert.ok(Object.keys(hints).length >= 26);
   for (const [name, h] of Object.entries(hints)) {
     if (name.includes('/')) continue; // a test has only hints, and Go's tests check them
     const texts = [h['title'], h['meaning'], ...(h['hints'] as unknown[])];
     assert.equal(texts.length, 5, name);
-    for (const t of texts) text.parse(t);
+    for (const t of texts) textSchema.parse(t);
     assert.match(String(h['section']), /^§/);
     assert.match(String(h['kind']), /^(safety|liveness|budget|fault)$/);
   }
 });
 
 test('both handouts have the same headings', () => {
-  const [en, zh] = HANDOUTS.map((file) => read(file).match(/^#+ /gm));
+  const [en, zh] = HANDOUTS.map((file) => readLabFile(file).match(/^#+ /gm));
   assert.deepEqual(en, zh);
 });
 
 test('FORMAT.md has a row for each predicate', () => {
-  const rows = read('lessons/FORMAT.md')
+  const rows = readLabFile('lessons/FORMAT.md')
     .match(/^\|[^|]*\|/gm)!
     .join();
-  for (const name of Object.keys({ ...EVENTS, ...STATES })) assert.ok(rows.includes(`\`${name}\``), name);
+  for (const name of Object.keys({ ...EVENT_KEYS, ...STATE_KEYS }))
+    assert.ok(rows.includes(`\`${name}\``), name);
 });
 
 // Markdown does not close an emphasis between a full stop and a Chinese character, nor open one
 // between a character and a quotation mark (CommonMark, 6.2).
 test('each run of asterisks does its work', () => {
   for (const file of [...names.flatMap((n) => [`lessons/${n}/en.md`, `lessons/${n}/zh.md`]), ...HANDOUTS]) {
-    for (const line of read(file).split('\n')) {
+    for (const line of readLabFile(file).split('\n')) {
       if (line.startsWith('    ')) continue;
       const s = line.replace(/`[^`]*`/g, 'x');
       let open = '';

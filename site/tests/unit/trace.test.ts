@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { describe as sentence } from '../../src/player/describe.ts';
-import { messages } from '../../src/player/messages.ts';
+import { parseViolatingOperations } from '../../src/player/decodedRun.ts';
+import { describeRecord as sentence } from '../../src/player/describe.ts';
+import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
 import { decodeRaftMessage } from '../../src/player/raftMessage.ts';
-import { historyIn } from '../../src/player/decodedRun.ts';
 import {
   decodeTrace,
   Kind,
@@ -16,7 +16,7 @@ import {
   type TraceHeader,
   traceIsIntact,
 } from '../../src/player/trace.ts';
-import { native } from './engine.ts';
+import { runNative } from './engine.ts';
 
 const script = `raftlab-cluster 1
 kind raft
@@ -32,7 +32,7 @@ at 3500000000 cut S1 S2
 at 4000000000 client C1 get - x
 until 6000000000
 `;
-const { hash, trace } = native(script);
+const { hash, trace } = runNative(script);
 
 test('a whole trace is read, and its hash is the run’s', async () => {
   const t = decodeTrace(trace);
@@ -128,7 +128,7 @@ test('after a cut the history goes on from there', () => {
   model.append(records);
   const half = records.length >> 1;
   const before = JSON.stringify(model.stateAfter(half).nodes);
-  model.cutTo(half, records[half - 1]!.t);
+  model.truncate(half, records[half - 1]!.t);
   assert.equal(model.count, half);
   assert.equal(JSON.stringify(model.stateAfter(half).nodes), before);
   model.append(records.slice(half));
@@ -156,17 +156,17 @@ test('servers of a test are numbered from 0, its links and violations are told i
   const graded = new Model(3, 0, undefined, true);
   const link = record(Kind.Link, '', 'delay 80000-250000us loss 0.1 late 0.5 200000-2200000us');
   assert.equal(
-    sentence(messages('en'), live, link, 0),
+    sentence(playerMessages('en'), live, link, 0),
     'Link from S3 to S1: delay 80–250 ms loss 0.1 late 0.5 200–2200 ms',
   );
   assert.equal(
-    sentence(messages('zh'), graded, link, 0),
+    sentence(playerMessages('zh'), graded, link, 0),
     '从 S2 到 S0 的链路：延迟 80–250 ms 丢失率 0.1 迟到率 0.5 200–2200 ms',
   );
   const broken = record(Kind.Violation, 'Election Safety', '');
-  assert.match(sentence(messages('en'), live, broken, 0), /S1 and S3 were both leader in term 0/);
-  graded.message = '任期 2 有两个领导者';
-  assert.match(sentence(messages('zh'), graded, broken, 0), /任期 2 有两个领导者/);
+  assert.match(sentence(playerMessages('en'), live, broken, 0), /S1 and S3 were both leader in term 0/);
+  graded.failureMessage = '任期 2 有两个领导者';
+  assert.match(sentence(playerMessages('zh'), graded, broken, 0), /任期 2 有两个领导者/);
 });
 
 test('every record has a sentence in both languages, and the core’s messages are read', () => {
@@ -176,7 +176,7 @@ test('every record has a sentence in both languages, and the core’s messages a
   let core = 0;
   records.forEach((r, i) => {
     for (const lang of ['en', 'zh'] as const) {
-      const s = sentence(messages(lang), model, r, i);
+      const s = sentence(playerMessages(lang), model, r, i);
       assert.ok(s.length > 3 && !s.includes('undefined') && !s.includes('NaN'), s);
     }
     if (r.kind === Kind.Send && r.name === 'AppendEntries') {
@@ -189,7 +189,7 @@ test('every record has a sentence in both languages, and the core’s messages a
 
 test('a jump in a long trace reads few records', () => {
   const { records, header } = decodeTrace(
-    native(script.replace('until 6000000000', 'until 40000000000')).trace,
+    runNative(script.replace('until 6000000000', 'until 40000000000')).trace,
   );
   const model = new Model(header.servers, header.clients);
   model.append(records);
@@ -211,7 +211,7 @@ test('the operations that a trace names are taken only from a list of such', () 
   const line = { id: 3, client: 'C0', call: 5, return: 9, operation: 'Get("a")', result: 'OK' };
   const header = (history: string): TraceHeader => ({ servers: 3, clients: 1, extra: { history } });
   assert.deepEqual(
-    historyIn(header(JSON.stringify([line, { ...line, id: 4, return: -1 }]))).map((o) => o.id),
+    parseViolatingOperations(header(JSON.stringify([line, { ...line, id: 4, return: -1 }]))).map((o) => o.id),
     [3, 4],
   );
   for (const s of [
@@ -224,7 +224,7 @@ test('the operations that a trace names are taken only from a list of such', () 
     JSON.stringify([{ ...line, call: '5' }]),
     JSON.stringify([{ ...line, id: 1e300 }]),
   ]) {
-    assert.deepEqual(historyIn(header(s)), [], s);
+    assert.deepEqual(parseViolatingOperations(header(s)), [], s);
   }
-  assert.deepEqual(historyIn({ servers: 3, clients: 0 }), []);
+  assert.deepEqual(parseViolatingOperations({ servers: 3, clients: 0 }), []);
 });
