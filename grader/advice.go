@@ -17,7 +17,7 @@ func (t *TestResult) Advice() []script.Measurement {
 	var list []script.Measurement
 	for _, run := range t.Runs {
 		for _, m := range run.Budgets {
-			if !wasteful(m) {
+			if !exceedsAdvisoryLimit(m) {
 				continue
 			}
 			if i := slices.IndexFunc(list, func(o script.Measurement) bool { return o.Name == m.Name }); i < 0 {
@@ -30,10 +30,10 @@ func (t *TestResult) Advice() []script.Measurement {
 	return list
 }
 
-func wasteful(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
+func exceedsAdvisoryLimit(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
 
-// harmless converts the violations that a run has survived. A stack gives their lines.
-func (p *Program) harmless(violations []*check.Violation) (list []HarmlessViolation) {
+// harmlessViolations converts the violations that a run has survived. A stack gives their lines.
+func (p *Program) harmlessViolations(violations []*check.Violation) (list []HarmlessViolation) {
 	for _, v := range violations {
 		h := HarmlessViolation{
 			Property: v.Property, Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found,
@@ -55,7 +55,7 @@ func (p *Program) causeInStack(v *check.Violation) *Cause {
 
 // firstAdvice returns what a run fails for in a course that enforces advice, or nil.
 func (run RunResult) firstAdvice() *HarmlessViolation {
-	if i := slices.IndexFunc(run.Budgets, wasteful); i >= 0 {
+	if i := slices.IndexFunc(run.Budgets, exceedsAdvisoryLimit); i >= 0 {
 		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
 		return &HarmlessViolation{
 			Property: v.Property, Time: run.Virtual, Server: -1, Message: v.Message, Expected: v.Expected, Found: v.Found,
@@ -114,8 +114,8 @@ type advisedRun struct {
 	violation *HarmlessViolation
 }
 
-// until returns how far the run has to be repeated.
-func (a advisedRun) until() sim.Time {
+// endTime returns how far the run has to be repeated.
+func (a advisedRun) endTime() sim.Time {
 	switch {
 	case a.step != nil:
 		return a.step.Time
@@ -125,12 +125,12 @@ func (a advisedRun) until() sim.Time {
 	return a.run.Virtual
 }
 
-// records estimates how many records that takes.
-func (a advisedRun) records() float64 {
-	return float64(a.run.Records) * float64(a.until()) / float64(max(1, a.run.Virtual))
+// estimateRecords estimates how many records that takes.
+func (a advisedRun) estimateRecords() float64 {
+	return float64(a.run.Records) * float64(a.endTime()) / float64(max(1, a.run.Virtual))
 }
 
-func (a advisedRun) explained() bool {
+func (a advisedRun) hasCause() bool {
 	if a.violation != nil {
 		return a.violation.Cause != nil
 	}
@@ -149,7 +149,7 @@ func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 		if k, ok := position[kind]; !ok {
 			position[kind] = len(steps)
 			steps = append(steps, a)
-		} else if a.records() < steps[k].records() {
+		} else if a.estimateRecords() < steps[k].estimateRecords() {
 			steps[k] = a
 		}
 	}
@@ -172,11 +172,11 @@ func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 			}
 		}
 	}
-	return slices.DeleteFunc(append(steps, waste...), advisedRun.explained)
+	return slices.DeleteFunc(append(steps, waste...), advisedRun.hasCause)
 }
 
 func wastesMessages(run RunResult) bool {
 	return slices.ContainsFunc(run.Budgets, func(m script.Measurement) bool {
-		return wasteful(m) && (m.Advice == check.RPCBudget || m.Advice == check.ByteBudget)
+		return exceedsAdvisoryLimit(m) && (m.Advice == check.RPCBudget || m.Advice == check.ByteBudget)
 	})
 }

@@ -39,8 +39,8 @@ func runtimeCodeFile(o build.Options, release string) string {
 	return filepath.Join(dir, "runtime", fmt.Sprintf("%.8x.functions", sha256.Sum256([]byte(Version()+" "+release))))
 }
 
-// keepRuntimeCode writes the file unless it is whole. It only saves time, so errors are ignored.
-func keepRuntimeCode(ctx context.Context, o build.Options) {
+// cacheRuntimeCode writes the file unless it is whole. It only saves time, so errors are ignored.
+func cacheRuntimeCode(ctx context.Context, o build.Options) {
 	if o.CacheServer == nil {
 		return
 	}
@@ -86,7 +86,7 @@ func Warm(ctx context.Context, o build.Options) error {
 	if err := build.Warm(ctx, o); err != nil {
 		return err
 	}
-	keepRuntimeCode(ctx, o)
+	cacheRuntimeCode(ctx, o)
 	return nil
 }
 
@@ -100,10 +100,10 @@ func passedKey(t *script.Test, seed uint64) string {
 
 // passedFile returns the file in dir that keeps the program's passedRuns, "" if none does.
 func (p *Program) passedFile(dir string) string {
-	if dir == "" || p.module == nil || thisGrader() == "" {
+	if dir == "" || p.module == nil || executableHash() == "" {
 		return ""
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %s %s", thisGrader(), p.lab.Hash, p.module.Hash, p.raft()))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %s %s", executableHash(), p.lab.Hash, p.module.Hash, p.raft()))
 	return filepath.Join(dir, hex.EncodeToString(sum[:])+".json")
 }
 
@@ -143,9 +143,9 @@ func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	}
 }
 
-// thisGrader returns the SHA-256 of the running command, or "" if it can't be read. The version
+// executableHash returns the SHA-256 of the running command, or "" if it can't be read. The version
 // isn't enough, because all builds during development have the same one.
-var thisGrader = sync.OnceValue(func() string {
+var executableHash = sync.OnceValue(func() string {
 	name, err := os.Executable()
 	if err != nil {
 		return ""

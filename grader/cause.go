@@ -47,8 +47,8 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	return ctx.Err()
 }
 
-// needsTape reports whether a tape can say more about a test's failure.
-func (p *Program) needsTape(t *TestResult) bool {
+// needsRaftTrace reports whether a tape can say more about a test's failure.
+func (p *Program) needsRaftTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
 	if err != nil || f == nil || f.Unfinished || !p.lab.findsCauses() {
@@ -70,8 +70,8 @@ func (f *Failure) hasBadIndex() bool {
 
 func (f *Failure) isDeadlock() bool { return f.Property == string(check.NoDeadlock) }
 
-// explained reports whether the first run has already named the cause. Then a tape only completes the steps.
-func (f *Failure) explained() bool {
+// isExplained reports whether the first run has already named the cause. Then a tape only completes the steps.
+func (f *Failure) isExplained() bool {
 	if f.Cause != nil {
 		return f.Cause.Lines != nil && !f.isDeadlock() // a tape knows when the lock was taken
 	}
@@ -91,9 +91,9 @@ func (f *Failure) symptom() diagnosis.Symptom {
 // maxSymptoms is how many distinct symptoms are examined even if the first one has used up causesCost.
 const maxSymptoms = 12
 
-// bySymptom sorts failed tests so that each symptom comes once before any comes again, and counts the symptoms.
+// sortBySymptom sorts failed tests so that each symptom comes once before any comes again, and counts the symptoms.
 // The first test stays first. The other symptoms begin with the shortest run, which leaves most for the rest.
-func bySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
+func sortBySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 	var rounds [][]*TestResult
 	seen := map[string]int{}
 	for _, t := range failed {
@@ -112,7 +112,7 @@ func bySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 	return slices.Concat(rounds...), len(seen)
 }
 
-// costLimit returns how much the run at position i of bySymptom's order may cost, if those before it have cost spent.
+// costLimit returns how much the run at position i of sortBySymptom's order may cost, if those before it have cost spent.
 // kind is the kind of its failure, and groups the number of its Raft groups.
 func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 	if i == 0 && kind == check.Safety && groups > 1 {
@@ -150,7 +150,7 @@ func (t *TestResult) failingRun() RunResult {
 	return RunResult{}
 }
 
-func (p *Program) needsServiceTape(t *TestResult) bool {
+func (p *Program) needsServiceTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
 	inService := err == nil && f != nil && (test.Clients > 0 || test.Config.Component != "")
@@ -168,7 +168,7 @@ func (f *Failure) noteWrongStep(runs []RunResult) {
 	}
 }
 
-func notFollowed(err error) []i18n.Text {
+func tracingFailedNote(err error) []i18n.Text {
 	return []i18n.Text{i18n.Sprintf("The run could not be followed line by line (%v), so no line is named.",
 		"无法逐行跟踪这次运行（%v），因此没有指出代码行。", err)}
 }

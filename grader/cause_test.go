@@ -15,7 +15,7 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 			Failure: &Failure{Property: property, Seed: 2, Message: i18n.Verbatim(name)},
 		}
 	}
-	sorted, symptoms := bySymptom([]*TestResult{
+	sorted, symptoms := sortBySymptom([]*TestResult{
 		test("a1", "Agreement", 900),
 		test("a2", "Agreement", 1),
 		test("a3", "Agreement", 1),

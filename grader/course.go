@@ -138,8 +138,8 @@ func (p *Program) hasNoDisk() bool {
 	return p.lacks("Persister") || (exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
 }
 
-// wantsPartOf is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
-func (s Spec) wantsPartOf(p *script.Part, e *submission.Edition) bool {
+// wantsPartInYear is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
+func (s Spec) wantsPartInYear(p *script.Part, e *submission.Edition) bool {
 	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool {
 		return strings.EqualFold(name, p.Name) || slices.ContainsFunc(p.Aliases, func(also string) bool {
 			return strings.EqualFold(name, also) && p.AliasInEdition(also, e.Name)
@@ -147,23 +147,23 @@ func (s Spec) wantsPartOf(p *script.Part, e *submission.Edition) bool {
 	})
 }
 
-// matchesOf is matches for a checkout.
-func (s Spec) matchesOf(t *script.Test, e *submission.Edition) bool {
-	if t.Part.Editions == nil || s.matchesOwn(t) {
+// matchesInYear is matches for a checkout.
+func (s Spec) matchesInYear(t *script.Test, e *submission.Edition) bool {
+	if t.Part.Editions == nil || s.matchesOwnName(t) {
 		return true
 	}
 	aliases := slices.DeleteFunc(slices.Clone(t.Part.Aliases), func(also string) bool { return !t.Part.AliasInEdition(also, e.Name) })
 	byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.Match.MatchString(also + "/" + t.Name) })
-	return byAlias || s.namesReplaced(t, aliases) || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
+	return byAlias || s.matchesReplacedTest(t, aliases) || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
 }
 
-// tooEarly reports whether t needs the work of a later part, and was selected only by
+// needsUnselectedPart reports whether t needs the work of a later part, and was selected only by
 // the course's name of its own part.
-func (s Spec) tooEarly(t *script.Test, lab *Lab) bool {
+func (s Spec) needsUnselectedPart(t *script.Test, lab *Lab) bool {
 	if t.RequiresPart == "" {
 		return false
 	}
-	if !s.matchesOwn(t) {
+	if !s.matchesOwnName(t) {
 		return true
 	}
 	if len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool { return strings.EqualFold(name, t.Part.Name) }) {
@@ -175,10 +175,10 @@ func (s Spec) tooEarly(t *script.Test, lab *Lab) bool {
 // courseName returns the part's name in a checkout: "2A" in 2020; "" if it has none.
 func courseName(p *script.Part, e *submission.Edition) string {
 	name := ""
-	for _, also := range p.Aliases {
-		_, some := p.Editions[also]
-		if (some && p.AliasInEdition(also, e.Name)) || (!some && e.Number != "" && strings.HasPrefix(also, e.Number)) {
-			name = also
+	for _, alias := range p.Aliases {
+		_, restricted := p.Editions[alias]
+		if (restricted && p.AliasInEdition(alias, e.Name)) || (!restricted && e.Number != "" && strings.HasPrefix(alias, e.Number)) {
+			name = alias
 		}
 	}
 	return name

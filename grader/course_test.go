@@ -160,7 +160,7 @@ func TestMistakesInACourseTable(t *testing.T) {
 		`{"election": {"except": ["2020"]}}`: `election: expected editions such as 6.5840-2026, found "2020"`,
 		`{"election": {"since": 2020}}`:      `unknown field "since"`,
 	} {
-		var files fs.FS = layers{fstest.MapFS{courseFile: {Data: []byte(table)}}, labs.Raft()}
+		var files fs.FS = overlayFS{fstest.MapFS{courseFile: {Data: []byte(table)}}, labs.Raft()}
 		if _, err := ReadLab(files); err == nil || !strings.Contains(err.Error(), "course.json: ") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: expected an error with %q, found %v", table, want, err)
 		}

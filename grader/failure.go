@@ -17,9 +17,9 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// failure explains why a run failed, and returns the part of Raft that it has missed. A lab
+// newFailure explains why a run failed, and returns the part of Raft that it has missed. A lab
 // that gives no hints away gets no explanation either, only the broken property.
-func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline) (*Failure, timeline.Parts) {
+func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline) (*Failure, timeline.Parts) {
 	v := out.Violation
 	h := p.lab.hints[string(v.Property)]
 	messages := p.messages()
@@ -40,7 +40,7 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 	if v.Property == check.NoDeadlock { // the stack is the dump of a server
 		f.Stack = p.studentStack(host.Dump([]byte(v.Stack)))
 	}
-	f.Code = p.firstLine(v.Stack)
+	f.Code = p.firstStudentLine(v.Stack)
 	f.Prints = events.Prints(v.Time, v.Server, v.Stack)
 	f.Ended = events.Ended(v.Server)
 
@@ -48,9 +48,9 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 	var c *Cause
 	f.analyze(func() {
 		if p.lab.Lab.Hints != 0 {
-			x = events.Explain(v, messages, p.vocabulary())
-			c = p.examine(t, v, events, messages, x)
-			f.EvidenceWithLines = events.Holds(v, p.firstLine)
+			x = events.Explain(v, messages, p.messageSchema())
+			c = p.examineSource(t, v, events, messages, x)
+			f.EvidenceWithLines = events.Holds(v, p.firstStudentLine)
 			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
 			if f.Kind == check.Liveness && !diagnosis.IsUnwritten(c) {
 				p.addWaits(f, x.Stuck, out.Dumps)
@@ -68,11 +68,11 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 		for _, stack := range out.Busy {
 			x.Evidence = append(x.Evidence, i18n.Sprintf(
 				"The loop at %s runs again and again without waiting.",
-				"%s 处的循环反复运行，从不等待。", p.firstLine(stack)))
+				"%s 处的循环反复运行，从不等待。", p.firstStudentLine(stack)))
 		}
 		x.Evidence = slices.Compact(x.Evidence) // each server has the same loop
 	}
-	p.fill(f, x, c)
+	p.fillFailure(f, x, c)
 	if t.Config.Component != "" || (p.lab.Service.Model != "" && f.Kind == check.Fault) {
 		f.Section = "" // the property's section is about Raft
 	}
@@ -82,11 +82,11 @@ func (p *Program) failure(t *script.Test, seed uint64, out *script.Outcome, even
 	return f, x.Missing
 }
 
-// examine returns the unwritten code that explains a failure, or else an evident mistake of a service, or nil. It fits
+// examineSource returns the unwritten code that explains a failure, or else an evident mistake of a service, or nil. It fits
 // the explanation to what it finds.
-func (p *Program) examine(t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation) *Cause {
+func (p *Program) examineSource(t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation) *Cause {
 	s := diagnosis.Setting{
-		Violation: v, Timeline: events, Messages: m, Vocabulary: p.vocabulary(),
+		Violation: v, Timeline: events, Messages: m, Vocabulary: p.messageSchema(),
 		Servers: t.Servers, Clients: t.Clients, Service: p.lab.Service.Model != "", Snapshots: t.Config.MaxRaftState > 0,
 	}
 	for _, f := range p.Sources() {
@@ -131,9 +131,9 @@ func replayCommand(part, test string, seed uint64) string {
 	return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", part, test, seed)
 }
 
-// fill writes an explanation and a cause into a failure, with their hints. A nil x keeps the explanation that
+// fillFailure writes an explanation and a cause into a failure, with their hints. A nil x keeps the explanation that
 // f has, and c may be nil.
-func (p *Program) fill(f *Failure, x *timeline.Explanation, c *Cause) {
+func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x != nil {
 		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, diagnosis.IsUnwritten(c)
 		f.Evidence = append(f.Evidence, x.Evidence...)
@@ -156,13 +156,13 @@ func (p *Program) fill(f *Failure, x *timeline.Explanation, c *Cause) {
 	}
 	hints := diagnosis.Hints(general, x, c)
 	if !hasHint {
-		hints = append(hints, p.whereToLook(x)...)
+		hints = append(hints, p.rpcLocationHint(x)...)
 	}
 	f.Hints = p.lab.limitHints(hints)
 }
 
-// whereToLook returns a hint with the line of code that an explanation is about, or none.
-func (p *Program) whereToLook(x *timeline.Explanation) []i18n.Text {
+// rpcLocationHint returns a hint with the line of code that an explanation is about, or none.
+func (p *Program) rpcLocationHint(x *timeline.Explanation) []i18n.Text {
 	if x.Method == "" || p.rpcLines == nil {
 		return nil
 	}
@@ -200,8 +200,8 @@ var stackArguments = regexp.MustCompile(`(?m)^(\S.*)\((?:0x|\{)[^()\n]*\)\n\t`)
 
 var stackLine = regexp.MustCompile(`([^\s()]+\.go):(\d+)`)
 
-// sources leads from the file names in stack traces to the student's files.
-func (p *Program) sources() map[string]string {
+// sourceMap leads from the file names in stack traces to the student's files.
+func (p *Program) sourceMap() map[string]string {
 	if p.module == nil {
 		return nil
 	}
@@ -213,17 +213,17 @@ func (p *Program) studentStack(stack string) string {
 	stack = stackArguments.ReplaceAllString(stack, "$1(...)\n\t")
 	return stackLine.ReplaceAllStringFunc(stack, func(m string) string {
 		i := strings.LastIndexByte(m, ':')
-		if file, ok := p.sources()[m[:i]]; ok {
+		if file, ok := p.sourceMap()[m[:i]]; ok {
 			return file + m[i:]
 		}
 		return m
 	})
 }
 
-// firstLine returns the first line of the student's own code in a stack, as file:line.
-func (p *Program) firstLine(stack string) string {
+// firstStudentLine returns the first line of the student's own code in a stack, as file:line.
+func (p *Program) firstStudentLine(stack string) string {
 	for _, m := range stackLine.FindAllStringSubmatch(stack, -1) {
-		if file, ok := p.sources()[m[1]]; ok {
+		if file, ok := p.sourceMap()[m[1]]; ok {
 			return file + ":" + m[2]
 		}
 	}

@@ -111,8 +111,8 @@ func (p *Program) Verdict(s Spec, outcomes []*Outcome) (*Result, error) {
 	return p.verdict(pl, outcomes)
 }
 
-// tooMuchWork reports whether the run was stopped because it used up its fuel.
-func (o *Outcome) tooMuchWork() bool {
+// ranOutOfFuel reports whether the run was stopped because it used up its fuel.
+func (o *Outcome) ranOutOfFuel() bool {
 	return o.Failure != nil && o.Failure.Property == string(check.Work)
 }
 
@@ -121,11 +121,11 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	if len(outcomes) != len(pl.runs) {
 		return nil, fmt.Errorf("grader: want the outcomes of %d runs, got %d", len(pl.runs), len(outcomes))
 	}
-	res := p.head()
+	res := p.newResult()
 	res.Seed = pl.spec.Seed
 	res.Seeds = pl.spec.Seeds
 	if p.lab.Lab.Hints != 0 {
-		res.Unread = p.vocabulary().Gaps()
+		res.Unread = p.messageSchema().Gaps()
 	}
 	for _, part := range pl.parts {
 		part.Tests = []TestResult{}
@@ -157,7 +157,7 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 // of the time isn't one. Other tests matter only if they have already paid for the same latent mistake.
 func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestResult, error) {
 	t := pl.tests[i]
-	decisive, _ := pl.decisive(i, outcomes)
+	decisive, _ := pl.decisiveOutcomes(i, outcomes)
 	for k := range t.seeds {
 		seed := pl.runs[t.first+k].seed
 		out := outcomes[t.first+k]
@@ -175,7 +175,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 	for k, out := range decisive {
 		if out.Latent != nil && res.SameMistakeAs != "" {
 			res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Latent.Passed))
-			res.Waived = cmp.Or(res.Waived, waived(out.Failure))
+			res.Waived = cmp.Or(res.Waived, waivedFailure(out.Failure))
 			continue
 		}
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))
@@ -197,8 +197,8 @@ func (t plannedTest) result(s Status) *TestResult {
 	return &TestResult{Name: t.Name, Part: t.Part.Name, Title: t.Title, Status: s, Max: t.Points}
 }
 
-// head returns a Result that says what is graded, still without tests.
-func (p *Program) head() *Result {
+// newResult returns a Result that says what is graded, still without tests.
+func (p *Program) newResult() *Result {
 	res := &Result{
 		Format: ResultFormat, Grader: Version(), Lab: p.lab.Name, LabHash: p.lab.Hash,
 		Program: p.kind, Module: p.ModuleHash(), Go: p.goRelease(), Raft: p.raft(), Timing: p.timing,
@@ -216,8 +216,8 @@ func (p *Program) head() *Result {
 	return res
 }
 
-// rounded removes the error from a sum of fractions, so that a part's shares add up to its points.
-func rounded(points float64) float64 { return math.Round(points*1e9) / 1e9 }
+// roundPoints removes the error from a sum of fractions, so that a part's shares add up to its points.
+func roundPoints(points float64) float64 { return math.Round(points*1e9) / 1e9 }
 
 // sum adds up points and hashes.
 func (r *Result) sum() {
@@ -243,8 +243,8 @@ func (r *Result) sum() {
 				fmt.Fprintln(h, run.Hash)
 			}
 		}
-		p.Points, p.Max = rounded(p.Points), rounded(p.Max)
-		r.Points, r.Max = rounded(r.Points+p.Points), rounded(r.Max+p.Max)
+		p.Points, p.Max = roundPoints(p.Points), roundPoints(p.Max)
+		r.Points, r.Max = roundPoints(r.Points+p.Points), roundPoints(r.Max+p.Max)
 	}
 	r.Hash = hex.EncodeToString(h.Sum(nil))
 }

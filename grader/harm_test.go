@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// runClaim runs one test on our Raft. settings and arguments are for lab and test.
-func runClaim(ctx context.Context, settings, arguments, body string) (*Outcome, error) {
+// runInlineTest runs one test on our Raft. settings and arguments are for lab and test.
+func runInlineTest(ctx context.Context, settings, arguments, body string) (*Outcome, error) {
 	lab, err := ReadLab(fstest.MapFS{
 		"lab.star": {Data: fmt.Appendf(nil, `lab(name = "l", parts = ["p.star"], %s)`, settings)},
 		"p.star": {Data: fmt.Appendf(nil, `part("p", points = 1)
@@ -51,7 +51,7 @@ func TestOnlyHarmFails(t *testing.T) {
 		{onlyHarm, like, "outage(c, 6 * s); c.wait_leader()", check.LeaderElected, ""},
 		{"", "", "outage(c, 6 * s); c.wait_leader()", check.LeaderElected, ""},
 	} {
-		out, err := runClaim(t.Context(), c.settings, c.arguments, c.body)
+		out, err := runInlineTest(t.Context(), c.settings, c.arguments, c.body)
 		if err != nil {
 			t.Fatalf("%+v: %v", c, err)
 		}
@@ -66,7 +66,7 @@ func TestOnlyHarmFails(t *testing.T) {
 		}
 	}
 	for _, body := range []string{`c.stable_leader(harm = "no")`, "c.commit(harm = False)"} {
-		if _, err := runClaim(t.Context(), onlyHarm, "", body); err == nil {
+		if _, err := runInlineTest(t.Context(), onlyHarm, "", body); err == nil {
 			t.Errorf("%s is accepted", body)
 		}
 	}
@@ -99,7 +99,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		{"hold_every = 1", `c.fail("Recovery", "x")`, check.Recovery, true},
 		{"hold_every = 2", `c.fail("Recovery", "x")`, check.Recovery, false},
 	} {
-		out, err := runClaim(t.Context(), "only_harm = True", c.arguments, c.body)
+		out, err := runInlineTest(t.Context(), "only_harm = True", c.arguments, c.body)
 		if err != nil {
 			t.Fatalf("%+v: %v", c, err)
 		}
@@ -115,7 +115,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 
 // Only with holds does the wait take twice its time, so only that run misses the limit after it.
 func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
-	out, err := runClaim(t.Context(), "only_harm = True", "",
+	out, err := runInlineTest(t.Context(), "only_harm = True", "",
 		`c.hold_goroutines(); c.wait_applied(1, within = 2 * s, harm = False); c.expect(c.now < 3 * s, "Recovery", "x")`)
 	if err != nil {
 		t.Fatal(err)
@@ -126,7 +126,7 @@ func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
 }
 
 func TestAwaitedMessagesAreStillInFlight(t *testing.T) {
-	out, err := runClaim(t.Context(), "", "", `l = c.wait_leader(); a, b = (l + 1) % 3, (l + 2) % 3; c.sleep(1 * s)
+	out, err := runInlineTest(t.Context(), "", "", `l = c.wait_leader(); a, b = (l + 1) % 3, (l + 2) % 3; c.sleep(1 * s)
     c.expect(c.wait_messages(a, b, 1 * s) == [], "Agreement", "followers talk to each other")
     m = c.wait_messages([a], l, 1 * s)[0]
     c.expect(sorted([m.source, m.target]) == sorted([a, l]), "Agreement", "another link")
@@ -137,7 +137,7 @@ func TestAwaitedMessagesAreStillInFlight(t *testing.T) {
 	if out.Failure != nil {
 		t.Error(out.Failure.Message)
 	}
-	if _, err := runClaim(t.Context(), "", "", "c.wait_messages(0, 3, 1 * s)"); err == nil {
+	if _, err := runInlineTest(t.Context(), "", "", "c.wait_messages(0, 3, 1 * s)"); err == nil {
 		t.Error("a node that doesn't exist is accepted")
 	}
 }

@@ -74,7 +74,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 	}
 	begin := time.Now()
 	h.Seed = cmp.Or(h.Seed, 1)
-	head := p.head()
+	head := p.newResult()
 	res := &HuntResult{
 		Format: ResultFormat, Grader: head.Grader, Program: head.Program, Go: head.Go, Module: head.Module,
 		Seed: h.Seed, Status: Passed, Timing: head.Timing,
@@ -93,7 +93,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 	if f := search.Found; f != nil {
 		res.Status = Failed
 		c := &Counterexample{Scenario: f.Index, ActionsBefore: f.Scenario.Size()}
-		s := p.shrinker(ctx, f.Violation.Property, o)
+		s := p.newShrinker(ctx, f.Violation.Property, o)
 		if h.Time > 0 {
 			s.Deadline = begin.Add(h.Time)
 		}
@@ -103,7 +103,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 		}
 		c.ScenariosTried, c.Actions = tried, small.Size()
 		origin := fmt.Sprintf("Found by: grade hunt --seed %d, in scenario %d; shrunk from %d actions to %d.", h.Seed, f.Index, c.ActionsBefore, c.Actions)
-		if err := p.write(ctx, c, small, f.Violation.Property, origin); err != nil {
+		if err := p.completeCounterexample(ctx, c, small, f.Violation.Property, origin); err != nil {
 			return nil, err
 		}
 		res.Found = c
@@ -120,18 +120,18 @@ var ErrNoScript = errors.New("this failure can't be turned into a short scenario
 // Shrink turns a failing run into a small scenario that breaks the same property. Its
 // errors are ErrNoScript and those of Grade.
 func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counterexample, error) {
-	p, t, err := r.target(p)
+	p, t, err := r.resolveTest(p)
 	if err != nil {
 		return nil, err
 	}
-	departure, err := p.departureOf(ctx, t, r.Seed)
+	variant, err := p.decisiveVariant(ctx, t, r.Seed)
 	if err != nil {
 		return nil, err
 	}
 	service := p.lab.Service
 	log := hunt.CallLog{Service: service}
 	out := p.runTest(t, script.RunConfig{
-		Seed: r.Seed, Strike: departure.strike, NoHolds: departure.noHolds, Factory: p.factories(ctx)(), Recorder: &log,
+		Seed: r.Seed, Strike: variant.targetedFault, NoHolds: variant.noPauses, Factory: p.factories(ctx)(), Recorder: &log,
 		Cancelled: func() bool { return ctx.Err() != nil },
 	})
 	if out.Err != nil || out.Violation == nil {
@@ -146,8 +146,8 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 
 	c := &Counterexample{Scenario: -1}
 	var small *hunt.Scenario
-	for _, w := range log.Scenarios(t, r.Seed, out.Violation) {
-		got, tried, err := p.shrinker(ctx, property, o).Shrink(ctx, w)
+	for _, scenario := range log.Scenarios(t, r.Seed, out.Violation) {
+		got, tried, err := p.newShrinker(ctx, property, o).Shrink(ctx, scenario)
 		if errors.Is(err, hunt.ErrOtherViolation) {
 			continue
 		}
@@ -156,7 +156,7 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 		}
 		c.ScenariosTried += tried
 		if small == nil || got.Size() < small.Size() {
-			small, c.ActionsBefore, c.Actions = got, w.Size(), got.Size()
+			small, c.ActionsBefore, c.Actions = got, scenario.Size(), got.Size()
 		}
 		if small.Size() <= hunt.ShortScenario {
 			break
@@ -166,12 +166,12 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 		return nil, ErrNoScript
 	}
 	origin := fmt.Sprintf("Shrunk from %d actions of %s/%s with seed %d to %d.", c.ActionsBefore, t.Part.Name, t.Name, r.Seed, c.Actions)
-	return c, p.write(ctx, c, small, property, origin)
+	return c, p.completeCounterexample(ctx, c, small, property, origin)
 }
 
-func (p *Program) shrinker(ctx context.Context, property check.Property, o Options) *hunt.Shrinker {
+func (p *Program) newShrinker(ctx context.Context, property check.Property, o Options) *hunt.Shrinker {
 	s := &hunt.Shrinker{
-		Property: property, Workers: o.workers(), OwnPanic: p.ownPanic,
+		Property: property, Workers: o.workers(), OwnPanic: p.isOwnPanic,
 		Servers: func() (sim.Factory, func() uint64) {
 			factory, used := p.start(ctx, Run{}, 0)
 			return factory, func() uint64 { return uint64(max(0, used())) }
@@ -186,11 +186,11 @@ func (p *Program) shrinker(ctx context.Context, property check.Property, o Optio
 	return s
 }
 
-// write completes c with the scenario's script and the verdict on its run.
-func (p *Program) write(ctx context.Context, c *Counterexample, w *hunt.Scenario, property check.Property, origin string) error {
+// completeCounterexample completes c with the scenario's script and the verdict on its run.
+func (p *Program) completeCounterexample(ctx context.Context, c *Counterexample, scenario *hunt.Scenario, property check.Property, origin string) error {
 	// The trace has the script's line numbers, so the first run needs as many comment
 	// lines as the final script.
-	r, err := ReadScenario(scenarioFile, []byte(w.Script("-\n-\n-\n-", property)))
+	r, err := ReadScenario(scenarioFile, []byte(scenario.Script("-\n-\n-\n-", property)))
 	if err != nil {
 		return err
 	}
@@ -206,7 +206,7 @@ func (p *Program) write(ctx context.Context, c *Counterexample, w *hunt.Scenario
 	if hash := p.ModuleHash(); hash != "" {
 		module = hash[:16]
 	}
-	c.Script = w.Script(fmt.Sprintf("%s\n%s\nModule %s, trace %.16s\nRun it again: grade replay FILE DIR%s",
+	c.Script = scenario.Script(fmt.Sprintf("%s\n%s\nModule %s, trace %.16s\nRun it again: grade replay FILE DIR%s",
 		what, origin, module, c.Test.Runs[0].Hash, p.raft().Flag()), property)
 
 	c.Reproducer, err = p.reproducer(c.Test)
@@ -229,8 +229,8 @@ type PointOfNoReturn struct {
 
 // How many network schedules to try at a moment, and how many moments.
 const (
-	schedules = 6
-	moments   = 9
+	schedulesPerTime = 6
+	maxBisections    = 9
 )
 
 // FindPointOfNoReturn repeats a run up to 60 times with different network schedules
@@ -240,20 +240,20 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 	if kind := check.KindOf(check.Property(r.Property)); kind != check.Safety && kind != check.Fault {
 		return nil, nil
 	}
-	p, t, err := r.target(p)
+	p, t, err := r.resolveTest(p)
 	if err != nil {
 		return nil, err
 	}
-	departure, err := p.departureOf(ctx, t, r.Seed)
-	if err != nil || departure.strike != nil { // another schedule has other wrong steps
+	variant, err := p.decisiveVariant(ctx, t, r.Seed)
+	if err != nil || variant.targetedFault != nil { // another schedule has other wrong steps
 		return nil, err
 	}
 
-	failures := func(at sim.Time) (int, error) {
-		failed := make([]bool, schedules)
-		err := inParallel(o.workers(), schedules, func(k int) error {
+	countFailures := func(at sim.Time) (int, error) {
+		failed := make([]bool, schedulesPerTime)
+		err := inParallel(o.workers(), schedulesPerTime, func(k int) error {
 			out := p.runTest(t, script.RunConfig{
-				Seed: r.Seed, NoHolds: departure.noHolds, Factory: p.factories(ctx)(),
+				Seed: r.Seed, NoHolds: variant.noPauses, Factory: p.factories(ctx)(),
 				Reseed:    &script.Reseed{At: at, Seed: sim.NewRNG(r.Seed, 500+uint64(k)).Uint64()},
 				Cancelled: func() bool { return ctx.Err() != nil },
 			})
@@ -273,21 +273,21 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		return n, err
 	}
 
-	c := &PointOfNoReturn{Time: r.Time, Tried: schedules}
-	c.Some, err = failures(0)
+	c := &PointOfNoReturn{Time: r.Time, Tried: schedulesPerTime}
+	c.Some, err = countFailures(0)
 	if err != nil {
 		return nil, err
 	}
-	if c.Some == schedules {
+	if c.Some == schedulesPerTime {
 		c.Time = 0
 	}
-	for k := 0; k < moments && c.Time-c.Before > sim.Millisecond; k++ {
+	for k := 0; k < maxBisections && c.Time-c.Before > sim.Millisecond; k++ {
 		at := c.Before + (c.Time-c.Before)/2
-		n, err := failures(at)
+		n, err := countFailures(at)
 		if err != nil {
 			return nil, err
 		}
-		if n == schedules {
+		if n == schedulesPerTime {
 			c.Time = at
 		} else {
 			c.Before, c.Some = at, n

@@ -34,29 +34,29 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	if err != nil {
 		return nil, nil, err
 	}
-	rec, err := p.record(ctx, t, r.Seed, &recorder{details: true})
+	rec, err := p.record(ctx, t, r.Seed, &recorder{keepDetails: true})
 	if err != nil {
 		return nil, nil, err
 	}
-	x := &interviewer{Recording: rec, state: rec.State(0), votes: make([]map[uint64]bool, rec.Servers()),
-		leads: make([]bool, rec.Servers()), heard: make([]sim.Time, rec.Servers()), before: make([][]host.Field, rec.Servers())}
+	x := &interviewer{Recording: rec, state: rec.State(0), voteCalls: make([]map[uint64]bool, rec.Servers()),
+		isLeader: make([]bool, rec.Servers()), lastRequest: make([]sim.Time, rec.Servers()), stateAtCrash: make([][]host.Field, rec.Servers())}
 	if p.module != nil {
 		x.lines = scan.Assignments(p.module.Sources)
 	}
 	for i := range rec.Steps {
-		x.step(i)
+		x.visitStep(i)
 	}
 	var all []Question
-	for _, list := range x.found {
-		for i := range min(perKind, len(list)) {
-			all = append(all, list[i*len(list)/min(perKind, len(list))])
+	for _, list := range x.questions {
+		for i := range min(maxQuestionsPerKind, len(list)) {
+			all = append(all, list[i*len(list)/min(maxQuestionsPerKind, len(list))])
 		}
 	}
 	return rec, all, nil
 }
 
-// perKind limits the questions of each kind.
-const perKind = 10
+// maxQuestionsPerKind limits the questions of each kind.
+const maxQuestionsPerKind = 10
 
 // ChooseQuestions returns an interview: questions of different kinds, in the order of the run.
 // Another number chooses other ones.
@@ -79,8 +79,8 @@ func ChooseQuestions(all []Question, pick uint64) []Question {
 	return out
 }
 
-// details is what a server reacted to in a step, and what it did.
-type details struct {
+// stepDetails is what a server reacted to in a step, and what it did.
+type stepDetails struct {
 	event   sim.Event
 	effects []sim.Effect
 }
@@ -88,16 +88,16 @@ type details struct {
 // interviewer goes through a run and collects questions.
 type interviewer struct {
 	*Recording
-	lines  map[string][]string // where the code sets a variable
-	found  [kinds][]Question
-	state  [][]host.Field // before the step
-	before [][]host.Field // a stopped server's last state
+	lines        map[string][]string // where the code sets a variable
+	questions    [numQuestionKinds][]Question
+	state        [][]host.Field // stateAtCrash the step
+	stateAtCrash [][]host.Field // a stopped server's last state
 
 	// By server: its requests for votes in its term, whether it leads, and when it last got a
 	// request.
-	votes []map[uint64]bool
-	leads []bool
-	heard []sim.Time
+	voteCalls   []map[uint64]bool
+	isLeader    []bool
+	lastRequest []sim.Time
 }
 
 // Kinds of questions.
@@ -110,18 +110,18 @@ const (
 	startsElection
 	appliesCommand
 	changesVariable
-	kinds
+	numQuestionKinds
 )
 
-func (x *interviewer) step(i int) {
+func (x *interviewer) visitStep(i int) {
 	s := &x.Steps[i]
 	n := s.Server
 	defer func() { x.state = x.Apply(x.state, i) }()
 	if s.Down {
-		x.before[n] = x.state[n]
-		x.leads[n] = false
-		x.votes[n] = nil
-		x.heard[n] = 0
+		x.stateAtCrash[n] = x.state[n]
+		x.isLeader[n] = false
+		x.voteCalls[n] = nil
+		x.lastRequest[n] = 0
 		return
 	}
 	ev := &s.details.event
@@ -129,58 +129,58 @@ func (x *interviewer) step(i int) {
 
 	request := ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall
 	if request {
-		if reply := s.reply(); reply != nil && x.says(reply, "grant", "false") {
+		if reply := s.reply(); reply != nil && x.hasField(reply, "grant", "false") {
 			x.ask(refusesVote, i, i18n.Sprintf("Why did %v refuse to vote for %v?", "%v 为什么拒绝投票给%v？", name(n), name(ev.From)),
-				x.request(s), x.variables(n, "vote", "term", "log", "entries"), x.answered(reply))
-		} else if reply != nil && x.says(reply, "success", "false") {
+				x.describeEvent(s), x.describeVariables(n, "vote", "term", "log", "entries"), x.describeReply(reply))
+		} else if reply != nil && x.hasField(reply, "success", "false") {
 			x.ask(rejectsEntries, i, i18n.Sprintf("Why did %v reject %s from %v? What does the sender do next?",
 				"%v 为什么拒绝%[3]v 的 %[2]s？发送者接下来会怎么做？", name(n), ev.Msg.Method, name(ev.From)),
-				x.request(s), x.variables(n, "term", "log", "entries", "snapshot", "last"), x.answered(reply), x.next(i))
+				x.describeEvent(s), x.describeVariables(n, "term", "log", "entries", "snapshot", "last"), x.describeReply(reply), x.describeNextRequest(i))
 		}
 	}
-	if ev.Kind == sim.Boot && x.before[n] != nil {
+	if ev.Kind == sim.Boot && x.stateAtCrash[n] != nil {
 		x.ask(restarts, i, i18n.Sprintf("%v restarts. Which variables did it get back from its disk, and why does it need them?",
-			"%v 重启。它从磁盘恢复了哪些变量？为什么需要它们？", capital(name(n))), x.restored(s)...)
+			"%v 重启。它从磁盘恢复了哪些变量？为什么需要它们？", capitalize(name(n))), x.describeRestart(s)...)
 	}
-	x.election(i, s)
+	x.askAboutElection(i, s)
 	for _, e := range s.details.effects {
 		if e.Kind == sim.Apply && ev.Kind == sim.Receive {
 			x.ask(appliesCommand, i, i18n.Sprintf("How did %v know that the entry at index %d is committed?",
-				"%v 怎么知道索引 %d 处的条目已经提交？", name(n), int64(e.Index)), x.request(s), x.changed(s))
+				"%v 怎么知道索引 %d 处的条目已经提交？", name(n), int64(e.Index)), x.describeEvent(s), x.describeChanges(s))
 			break
 		}
 	}
 	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply {
 		for _, c := range s.Changes {
-			if c.Before != "" && len(c.Before)+len(c.After) <= 60 && isValue(c.Before) {
+			if c.Before != "" && len(c.Before)+len(c.After) <= 60 && isNumericOrBool(c.Before) {
 				x.ask(changesVariable, i, i18n.Sprintf("Why did %v change %s from %s to %s?", "%v 为什么把 %s 从 %s 改成 %s？",
-					name(n), c.Field, c.Before, c.After), x.request(s), x.changed(s), x.setIn(c.Field))
+					name(n), c.Field, c.Before, c.After), x.describeEvent(s), x.describeChanges(s), x.describeAssignments(c.Field))
 				break
 			}
 		}
 	}
 	if request {
-		x.heard[n] = s.Time
+		x.lastRequest[n] = s.Time
 	}
 }
 
-// election asks about elections: who starts one, wins one, or gives up.
-func (x *interviewer) election(i int, s *Step) {
+// askAboutElection asks about elections: who starts one, wins one, or gives up.
+func (x *interviewer) askAboutElection(i int, s *Step) {
 	n, name := s.Server, check.NodeName(s.Server, x.Servers())
 	for _, e := range s.details.effects {
-		if e.Kind != sim.Observe || x.leads[n] == (e.Status.Role == sim.Leader) {
+		if e.Kind != sim.Observe || x.isLeader[n] == (e.Status.Role == sim.Leader) {
 			continue
 		}
-		x.leads[n] = !x.leads[n]
+		x.isLeader[n] = !x.isLeader[n]
 		term := fmt.Sprint(e.Status.Term)
-		if x.leads[n] {
+		if x.isLeader[n] {
 			if last, votes := x.votesFor(i); last >= 0 {
 				x.ask(becomesLeader, last, i18n.Sprintf("%v becomes leader of term %s. Why is nobody else leader of this term?",
-					"%v 成为任期 %s 的领导者。为什么这个任期没有别的领导者？", capital(name), term), votes)
+					"%v 成为任期 %s 的领导者。为什么这个任期没有别的领导者？", capitalize(name), term), votes)
 			}
-		} else if at := x.entered(i, term); at >= 0 {
+		} else if at := x.findTermChange(i, term); at >= 0 {
 			x.ask(stepsDown, at, i18n.Sprintf("Why did %v stop being the leader?", "%v 为什么不再是领导者？", name),
-				x.request(&x.Steps[at]), x.changed(&x.Steps[at]))
+				x.describeEvent(&x.Steps[at]), x.describeChanges(&x.Steps[at]))
 		}
 	}
 	asked := make(map[uint64]bool)
@@ -192,17 +192,17 @@ func (x *interviewer) election(i int, s *Step) {
 	if len(asked) == 0 {
 		return
 	}
-	x.votes[n] = asked
+	x.voteCalls[n] = asked
 	if s.details.event.Kind != sim.Tick {
 		return
 	}
-	heard := i18n.Sprintf("%v had not received a request since it started.", "%v 启动以来没有收到过请求。", capital(name))
-	if t := x.heard[n]; t > 0 {
+	heard := i18n.Sprintf("%v had not received a request since it started.", "%v 启动以来没有收到过请求。", capitalize(name))
+	if t := x.lastRequest[n]; t > 0 {
 		heard = i18n.Sprintf("The last request from another server had arrived %d ms earlier.", "上一个来自其他服务器的请求是 %d 毫秒之前到达的。",
 			(s.Time-t)/sim.Millisecond)
 	}
 	x.ask(startsElection, i, i18n.Sprintf("Why did %v ask for votes at this moment?", "%v 为什么在这个时刻请求投票？", name),
-		heard, x.changed(s))
+		heard, x.describeChanges(s))
 }
 
 // votesFor lists the votes that a server got after its last requests, up to a step, and returns
@@ -219,7 +219,7 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 			break
 		}
 		if ev := &s.details.event; ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply &&
-			x.votes[n][ev.Msg.Call] && x.says(ev.Msg.Body, "grant", "true") {
+			x.voteCalls[n][ev.Msg.Call] && x.hasField(ev.Msg.Body, "grant", "true") {
 			from = append(from, check.NodeName(ev.From, x.Servers()))
 			last = max(last, k)
 		}
@@ -229,9 +229,9 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 		i18n.Join(from, i18n.New(", ", "、")), x.Servers(), x.Servers()/2+1)
 }
 
-// entered returns the last step up to i in which the server set a variable to a term, or -1. The
+// findTermChange returns the last step up to i in which the server set a variable to a term, or -1. The
 // role is seen only at the end of a step, and sometimes later.
-func (x *interviewer) entered(i int, term string) int {
+func (x *interviewer) findTermChange(i int, term string) int {
 	for k := i; k >= 0; k-- {
 		s := &x.Steps[k]
 		if s.Server != x.Steps[i].Server {
@@ -256,7 +256,7 @@ func (x *interviewer) ask(kind, i int, ask i18n.Text, answer ...i18n.Text) {
 		answer = append(answer, i18n.Sprintf("The handler is in %s.", "处理函数在 %s。", s.Code))
 	}
 	answer = slices.DeleteFunc(answer, i18n.Text.IsZero)
-	x.found[kind] = append(x.found[kind], Question{Kind: kind, Time: s.Time, Record: s.record, Ask: ask, Answer: answer})
+	x.questions[kind] = append(x.questions[kind], Question{Kind: kind, Time: s.Time, Record: s.record, Ask: ask, Answer: answer})
 }
 
 // reply returns the reply that a server sent in a step to the request that it handled, or nil.
@@ -269,8 +269,8 @@ func (s *Step) reply() []byte {
 	return nil
 }
 
-// says reports whether a message has a field with a word in its name and this value.
-func (x *interviewer) says(body []byte, word, value string) bool {
+// hasField reports whether a message has a field with a word in its name and this value.
+func (x *interviewer) hasField(body []byte, word, value string) bool {
 	for _, v := range x.program.messages().Values(body) {
 		for _, f := range v.Fields {
 			if strings.Contains(strings.ToLower(f.Name), word) && f.Value.Text == value {
@@ -281,8 +281,8 @@ func (x *interviewer) says(body []byte, word, value string) bool {
 	return false
 }
 
-// request says what the server reacted to.
-func (x *interviewer) request(s *Step) i18n.Text {
+// describeEvent says what the server reacted to.
+func (x *interviewer) describeEvent(s *Step) i18n.Text {
 	text := i18n.Sprintf("At this moment, %v %v", "这时，%v %v", check.NodeName(s.Server, x.Servers()), s.Cause)
 	if s.Detail != "" {
 		text = text.Add(i18n.Verbatim(": " + s.Detail))
@@ -290,8 +290,8 @@ func (x *interviewer) request(s *Step) i18n.Text {
 	return text.Add(i18n.New(".", "。"))
 }
 
-// next says what the sender of a request sent to the same server after a step.
-func (x *interviewer) next(i int) i18n.Text {
+// describeNextRequest says what the sender of a request sent to the same server after a step.
+func (x *interviewer) describeNextRequest(i int) i18n.Text {
 	ev := &x.Steps[i].details.event
 	for k := i + 1; k < len(x.Steps); k++ {
 		s := &x.Steps[k]
@@ -311,12 +311,12 @@ func (x *interviewer) next(i int) i18n.Text {
 	return i18n.Text{}
 }
 
-func (x *interviewer) answered(reply []byte) i18n.Text {
+func (x *interviewer) describeReply(reply []byte) i18n.Text {
 	return i18n.Sprintf("The reply: %s.", "回复：%s。", x.program.messages().Fields(reply))
 }
 
-// variables lists the short variables whose names contain one of the words, before a step.
-func (x *interviewer) variables(server int, words ...string) i18n.Text {
+// describeVariables lists the short variables whose names contain one of the words, before a step.
+func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 	var list []string
 	for _, f := range x.state[server] {
 		about := func(word string) bool { return strings.Contains(strings.ToLower(f.Name), word) }
@@ -330,8 +330,8 @@ func (x *interviewer) variables(server int, words ...string) i18n.Text {
 	return i18n.Sprintf("Its variables before: %s.", "它之前的变量：%s。", strings.Join(list, ", "))
 }
 
-// changed lists the variables that a step changed.
-func (x *interviewer) changed(s *Step) i18n.Text {
+// describeChanges lists the variables that a step changed.
+func (x *interviewer) describeChanges(s *Step) i18n.Text {
 	var list []string
 	for _, c := range s.Changes {
 		if len(c.Before)+len(c.After) <= 80 && len(list) < 6 && c.Before != "" {
@@ -344,16 +344,16 @@ func (x *interviewer) changed(s *Step) i18n.Text {
 	return i18n.Sprintf("Changed variables: %s.", "改变的变量：%s。", strings.Join(list, ", "))
 }
 
-// restored compares a server's variables before a crash with those after its restart.
-func (x *interviewer) restored(s *Step) []i18n.Text {
+// describeRestart compares a server's variables before a crash with those after its restart.
+func (x *interviewer) describeRestart(s *Step) []i18n.Text {
 	var kept, lost []string
-	for _, old := range x.before[s.Server] {
+	for _, old := range x.stateAtCrash[s.Server] {
 		if len(old.Value) > 60 || strings.HasPrefix(old.Value, "holds ") || old.Value == "free" {
 			continue // too long, or a channel or lock
 		}
 		i := slices.IndexFunc(s.Changes, func(c Change) bool { return c.Field == old.Name })
 		switch {
-		case i < 0 || numbersServer(old.Value, s.Server):
+		case i < 0 || isServerID(old.Value, s.Server):
 		case s.Changes[i].After == old.Value && strings.Trim(old.Value, "[0 ]") != "" && old.Value != "false":
 			kept = append(kept, old.Name+" = "+old.Value)
 		case s.Changes[i].After != old.Value:
@@ -370,8 +370,8 @@ func (x *interviewer) restored(s *Step) []i18n.Text {
 	return out
 }
 
-// setIn says where the code sets a variable.
-func (x *interviewer) setIn(field string) i18n.Text {
+// describeAssignments says where the code sets a variable.
+func (x *interviewer) describeAssignments(field string) i18n.Text {
 	lines := x.lines[field]
 	if len(lines) == 0 {
 		return i18n.Text{}
@@ -379,16 +379,16 @@ func (x *interviewer) setIn(field string) i18n.Text {
 	return i18n.Sprintf("The code sets %s in %s.", "代码在 %[2]s 设置 %[1]s。", field, strings.Join(lines[:min(6, len(lines))], ", "))
 }
 
-// isValue reports whether a variable has numbers or bools as its value.
-func isValue(v string) bool {
+// isNumericOrBool reports whether a variable has numbers or bools as its value.
+func isNumericOrBool(v string) bool {
 	return v == "true" || v == "false" || (v != "" && strings.Trim(v, "-0123456789[] ") == "")
 }
 
-// numbersServer reports whether a value is the server's number, which no server forgets.
-func numbersServer(v string, server int) bool { return v == fmt.Sprint(server) && server > 0 }
+// isServerID reports whether a value is the server's number, which no server forgets.
+func isServerID(v string, server int) bool { return v == fmt.Sprint(server) && server > 0 }
 
-// capital starts an English text with a capital letter.
-func capital(t i18n.Text) i18n.Text {
+// capitalize starts an English text with a capital letter.
+func capitalize(t i18n.Text) i18n.Text {
 	t.En = strings.ToUpper(t.En[:1]) + t.En[1:]
 	return t
 }

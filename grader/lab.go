@@ -41,14 +41,14 @@ func OpenLab(name string) (*Lab, error) {
 
 // ReadLab reads the lab in a folder. A mistake in it is a *script.Error.
 func ReadLab(files fs.FS) (*Lab, error) {
-	named := basesOf(files)
+	named := baseLabFinder(files)
 	lab, err := script.Load(files, named)
 	if err != nil {
 		return nil, err
 	}
 	if ours, ok := labs.Named(lab.Name); ok && !exists(files, "adapter") {
-		files = layers{files, ours}
-		lab.Adapters = layers{lab.Adapters, ours}
+		files = overlayFS{files, ours}
+		lab.Adapters = overlayFS{lab.Adapters, ours}
 	}
 	if exists(files, mainAdapter) {
 		lab.Adapters = files
@@ -259,12 +259,12 @@ func (l *Lab) KeepFiles() (map[string][]byte, error) {
 		if files[dir+"/lab.star"] != nil {
 			continue
 		}
-		its, _ := basesOf(l.files)(base)
-		own, err := (&Lab{files: its}).GradingFiles()
+		baseFS, _ := baseLabFinder(l.files)(base)
+		baseFiles, err := (&Lab{files: baseFS}).GradingFiles()
 		if err != nil {
 			return nil, err
 		}
-		for name, data := range own {
+		for name, data := range baseFiles {
 			if path.Dir(name) != "adapter" {
 				files[path.Join(dir, name)] = data
 			}
@@ -273,9 +273,9 @@ func (l *Lab) KeepFiles() (map[string][]byte, error) {
 	return files, nil
 }
 
-// basesOf returns how a lab finds the built-in labs that it needs: first among its own files,
+// baseLabFinder returns how a lab finds the built-in labs that it needs: first among its own files,
 // then in this release.
-func basesOf(files fs.FS) func(name string) (fs.FS, bool) {
+func baseLabFinder(files fs.FS) func(name string) (fs.FS, bool) {
 	return func(name string) (fs.FS, bool) {
 		ours, ok := labs.Named(name)
 		dir := path.Join(basesDir, cmp.Or(name, labs.Names[0]))
@@ -283,7 +283,7 @@ func basesOf(files fs.FS) func(name string) (fs.FS, bool) {
 			return ours, ok
 		}
 		kept, err := fs.Sub(files, dir)
-		return layers{kept, ours}, err == nil
+		return overlayFS{kept, ours}, err == nil
 	}
 }
 
@@ -292,10 +292,10 @@ func exists(files fs.FS, name string) bool {
 	return err == nil
 }
 
-// layers has the files of top, and those of below that top lacks.
-type layers struct{ top, below fs.FS }
+// overlayFS has the files of top, and those of below that top lacks.
+type overlayFS struct{ top, below fs.FS }
 
-func (l layers) Open(name string) (fs.File, error) {
+func (l overlayFS) Open(name string) (fs.File, error) {
 	f, err := l.top.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return l.below.Open(name)

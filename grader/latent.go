@@ -19,13 +19,13 @@ type LatentMistake struct {
 	Passed RunResult `json:"passed"` // the same seed without the strike, or with the rollback allowed
 }
 
-// weighRollback returns a failed outcome, after it has found out whether its mistake is a latent rollback. For that, it
+// markLatentRollback returns a failed outcome, after it has found out whether its mistake is a latent rollback. For that, it
 // repeats the run and lets the service go back.
-func (p *Program) weighRollback(ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome) (*Outcome, error) {
+func (p *Program) markLatentRollback(ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome) (*Outcome, error) {
 	if !failed.rollback || !t.OnlyHarm {
 		return failed, nil
 	}
-	allowed, err := p.runOnce(ctx, t, seed, runOptions{fuel: o.fuel, noHolds: o.noHolds, allowRollback: true})
+	allowed, err := p.runOnce(ctx, t, seed, runOptions{fuel: o.fuel, noPauses: o.noPauses, allowRollback: true})
 	if err != nil {
 		return nil, err
 	}
@@ -60,8 +60,8 @@ func (ch charge) points() (sum float64) {
 	return sum
 }
 
-// in returns the tests of one part.
-func (ch charge) in(part *script.Part) charge {
+// inPart returns the tests of one part.
+func (ch charge) inPart(part *script.Part) charge {
 	return slices.DeleteFunc(slices.Clone(ch), func(t *script.Test) bool { return t.Part != part })
 }
 
@@ -104,20 +104,20 @@ func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 
 	// A course may count each part from another attempt, so a test of the same part is the better one to name.
 	payers := c.byKind[kinds[0]]
-	first := slices.Concat(payers.in(t.Part), payers)[0]
+	first := slices.Concat(payers.inPart(t.Part), payers)[0]
 	return first.Part.Name + "/" + first.Name
 }
 
 // isPaid reports whether a mistake has cost enough, so that t need not fail for it.
 func (c *charges) isPaid(ch charge, t *script.Test) bool {
-	partHasPaid := rounded(ch.in(t.Part).points()) >= rounded(partShare*c.labPoints)
-	tooMuch := rounded(ch.points()+t.Points) > rounded(labShare*c.labPoints)
+	partHasPaid := roundPoints(ch.inPart(t.Part).points()) >= roundPoints(partShare*c.labPoints)
+	tooMuch := roundPoints(ch.points()+t.Points) > roundPoints(labShare*c.labPoints)
 	return len(ch) > 0 && (partHasPaid || tooMuch)
 }
 
-// waived returns what a test that keeps its points stores of a failure. It has no cause, whose lines a course
+// waivedFailure returns what a test that keeps its points stores of a failure. It has no cause, whose lines a course
 // may withhold.
-func waived(f *Failure) *Failure {
+func waivedFailure(f *Failure) *Failure {
 	return &Failure{
 		Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed, Time: f.Time, Server: f.Server, Servers: f.Servers,
 		Message: f.Message, Expected: f.Expected, Found: f.Found, Hints: f.Hints, Replay: f.Replay,

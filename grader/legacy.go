@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// renamed lists the names that fields of a Result had in format 1.
-var renamed = map[string]string{
+// format1Keys lists the names that fields of a Result had in format 1.
+var format1Keys = map[string]string{
 	"subject": "program", "early": "skippedTests", "left": "skippedRuns", "chain": "steps", "so": "conclusion",
 	"certain": "pointOfNoReturn", "mark": "violation", "who": "client", "ask": "operation", "answer": "result",
 }
@@ -50,7 +50,7 @@ func fromFormat1(v any) any {
 	case map[string]any:
 		_, isResult := v["subject"]
 		_, isFailure := v["property"]
-		for old, name := range renamed {
+		for old, name := range format1Keys {
 			if x, ok := v[old]; ok {
 				delete(v, old)
 				v[name] = x
@@ -132,19 +132,19 @@ func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*P
 		build.Options{ModuleDir: cacheDir})
 }
 
-// asRecorded returns p with a habit of earlier releases, if only that repeats r. They failed every test for a snapshot
+// withLegacyBehavior returns p with a habit of earlier releases, if only that repeats r. They failed every test for a snapshot
 // that took the service back. And they read messages by their names alone, so their tests aimed other faults at a
 // program with unusual names.
-func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
+func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Program {
 	repeats := func(p *Program) bool {
-		p, t, err := r.target(p)
+		p, t, err := r.resolveTest(p)
 		if err != nil {
 			return false
 		}
 		out, err := p.run(ctx, t, r.Seed, runOptions{})
 		return err == nil && out.Run.Hash == r.Hash
 	}
-	if p.learned == nil || r.Grader == Version() || repeats(p) {
+	if p.learnSchema == nil || r.Grader == Version() || repeats(p) {
 		return p
 	}
 	strict := *p
@@ -153,7 +153,7 @@ func (r *Reproducer) asRecorded(ctx context.Context, p *Program) *Program {
 		return &strict
 	}
 	for _, v := range []*schema.Schema{nil, schema.Trusting} {
-		if byNames := strict.withVocabulary(v); repeats(byNames) {
+		if byNames := strict.withSchema(v); repeats(byNames) {
 			return byNames
 		}
 	}

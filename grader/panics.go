@@ -11,12 +11,12 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// ownPanic is the OwnPanic of script.RunConfig. It looks at the function that has raised the panic, and never at the
+// isOwnPanic is the OwnPanic of script.RunConfig. It looks at the function that has raised the panic, and never at the
 // message, which a program can word as it likes.
 //
 // Go's stack traces leave out the runtime's functions. So the innermost function is the student's both for an index
 // out of range and for a call of panic, and only the source code at its line tells the two apart.
-func (p *Program) ownPanic(stack string) bool {
+func (p *Program) isOwnPanic(stack string) bool {
 	file, line := innermostFrame(stack)
 	sources := p.Sources()
 	if i := slices.IndexFunc(sources, func(f submission.SourceFile) bool { return f.Module == file }); i >= 0 {

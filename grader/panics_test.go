@@ -26,7 +26,7 @@ func f(log []int) {
 	} {
 		for _, message := range []string{"stuck at lab/raft/raft.go:4", "runtime error: at lab/raft/raft.go:3"} {
 			stack := fmt.Sprintf("panic: %s\n\ngoroutine 7 [running]:\nf(...)\n\t%s\ng(...)\n\tlab/raft/raft.go:4", message, innermost)
-			if got := p.ownPanic(stack); got != want {
+			if got := p.isOwnPanic(stack); got != want {
 				t.Errorf("a panic at %s with the message %q: got %t, want %t", innermost, message, got, want)
 			}
 		}

@@ -16,38 +16,38 @@ import (
 
 // A recorder watches the servers of one run.
 type recorder struct {
-	from     sim.Time // earlier steps aren't even listed
-	span     *span    // the steps after which it reads the variables; nil for all
-	details  bool     // keep those of each step
-	messages *timeline.Messages
-	lines    RPCLines
-	timeline *timeline.Timeline
-	position int // in the timeline
+	from        sim.Time // earlier steps aren't even listed
+	span        *span    // the steps after which it reads the variables; nil for all
+	keepDetails bool     // keep those of each step
+	messages    *timeline.Messages
+	lines       RPCLines
+	timeline    *timeline.Timeline
+	position    int // in the timeline
 
 	servers int
-	live    []sim.Server
+	running []sim.Server
 	state   [][]host.Field // of each server, as last seen
 	steps   []Step
 	sent    []sentMessage
 	last    sim.Record // in the trace
 	records int        // in the trace so far
 
-	// dumpAt is the number of the step after which dump gets the goroutines of a server.
-	dumpAt, dumpOf int
-	dump           string
+	// dumpStep is the number of the step after which dump gets the goroutines of a server.
+	dumpStep, dumpServer int
+	dump                 string
 }
 
 func (r *recorder) prepare(servers int) {
-	r.servers, r.live, r.span = servers, make([]sim.Server, servers), cmp.Or(r.span, &span{to: math.MaxInt})
+	r.servers, r.running, r.span = servers, make([]sim.Server, servers), cmp.Or(r.span, &span{to: math.MaxInt})
 	r.span.state = make([][]host.Field, servers)
 }
 
-// looks reports whether the next step is in the span. Before the first one, it reads the variables of all servers.
-func (r *recorder) looks() bool {
+// enterSpan reports whether the next step is in the span. Before the first one, it reads the variables of all servers.
+func (r *recorder) enterSpan() bool {
 	inSpan := r.span.from <= len(r.steps) && len(r.steps) < r.span.to
 	if inSpan && r.state == nil {
-		for node := range r.live {
-			r.span.state[node] = r.look(node)
+		for node := range r.running {
+			r.span.state[node] = r.readState(node)
 		}
 		r.state = slices.Clone(r.span.state)
 	}
@@ -80,11 +80,11 @@ func (r *recorder) Watch(rec *sim.Record) {
 	if (rec.Kind != sim.RecCrash && rec.Kind != sim.RecFault) || rec.Node >= r.servers {
 		return
 	}
-	_, running := r.live[rec.Node].(host.Inspector)
-	r.live[rec.Node] = nil
+	_, running := r.running[rec.Node].(host.Inspector)
+	r.running[rec.Node] = nil
 	if running && rec.Kind == sim.RecCrash && len(r.steps) > 0 {
-		r.follow()
-		if r.looks() {
+		r.collectEvents()
+		if r.enterSpan() {
 			r.state[rec.Node] = nil
 		}
 		r.steps = append(r.steps, Step{Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1})
@@ -97,21 +97,21 @@ func (r *recorder) wrap(factory sim.Factory) sim.Factory {
 		if node >= r.servers {
 			return s // a client
 		}
-		r.live[node] = s
+		r.running[node] = s
 		return &recordedServer{s, node, r}
 	}
 }
 
-// look returns the state of a server; nil if it isn't running, or if it can't be inspected.
-func (r *recorder) look(node int) []host.Field {
-	if s, ok := r.live[node].(host.Inspector); ok {
+// readState returns the state of a server; nil if it isn't running, or if it can't be inspected.
+func (r *recorder) readState(node int) []host.Field {
+	if s, ok := r.running[node].(host.Inspector); ok {
 		return s.State()
 	}
 	return nil
 }
 
-// follow adds to the last step what has happened since.
-func (r *recorder) follow() {
+// collectEvents adds to the last step what has happened since.
+func (r *recorder) collectEvents() {
 	events, next := r.timeline.Since(r.position, r.messages)
 	r.position = next
 	if n := len(r.steps); n > 0 {
@@ -119,8 +119,8 @@ func (r *recorder) follow() {
 	}
 }
 
-// cause says what a server reacts to.
-func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
+// describeEvent says what a server reacts to.
+func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) {
 	from := check.NodeName(ev.From, r.servers)
 	switch ev.Kind {
 	case sim.Boot:
@@ -159,41 +159,41 @@ func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 	if now < r.from || isDump {
 		return s.Server.Step(now, ev, fx)
 	}
-	looks := r.looks()
+	inSpan := r.enterSpan()
 	if len(r.steps) == 0 {
 		_, r.position = r.timeline.Since(r.position, nil)
 	}
 
-	r.follow()
+	r.collectEvents()
 	step := Step{Time: now, Server: s.node, record: r.records}
 	if r.last.T == now && r.last.Node == s.node {
 		step.record-- // the cause is in the trace
 	}
-	step.Cause, step.Detail = r.cause(ev)
+	step.Cause, step.Detail = r.describeEvent(ev)
 	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
 		step.Code = r.lines[ev.Msg.Method]
 	}
 	before := len(fx)
 	fx, next := s.Server.Step(now, ev, fx)
-	if r.details {
-		step.details = details{*ev, slices.Clone(fx[before:])}
+	if r.keepDetails {
+		step.details = stepDetails{*ev, slices.Clone(fx[before:])}
 	}
-	if looks {
-		after := r.look(s.node)
-		step.Changes = changes(r.state[s.node], after)
+	if inSpan {
+		after := r.readState(s.node)
+		step.Changes = diffStates(r.state[s.node], after)
 		r.state[s.node] = after
 	}
 	r.steps = append(r.steps, step)
-	if len(r.steps) == r.dumpAt {
-		if d, ok := r.live[r.dumpOf].(host.Inspector); ok {
+	if len(r.steps) == r.dumpStep {
+		if d, ok := r.running[r.dumpServer].(host.Inspector); ok {
 			r.dump = d.Goroutines()
 		}
 	}
 	return fx, next
 }
 
-// changes compares two states. Fields keep their order.
-func changes(before, after []host.Field) []Change {
+// diffStates compares two states. Fields keep their order.
+func diffStates(before, after []host.Field) []Change {
 	var out []Change
 	for i, f := range after {
 		old := ""

@@ -20,14 +20,14 @@ type Recording struct {
 	Test    *TestResult
 	Steps   []Step
 
-	program  *Program
-	test     *script.Test
-	spans    []span                                          // of steps whose Changes are known
-	load     func(n int)                                     // adds a span that has step n; nil if none is missing
-	tape     *exectrace.Trace                                // nil without FindLines
-	follow   func(node int, until sim.Time) *exectrace.Trace // records one node; nil without FindLines
-	messages []sentMessage
-	decoder  *timeline.Messages
+	program   *Program
+	test      *script.Test
+	spans     []span                                          // of steps whose Changes are known
+	loadSpan  func(n int)                                     // adds a span that has step n; nil if none is missing
+	execTrace *exectrace.Trace                                // nil without FindLines
+	nodeTrace func(node int, until sim.Time) *exectrace.Trace // records one node; nil without FindLines
+	messages  []sentMessage
+	decoder   *timeline.Messages
 }
 
 // A span has the variables of each server after the first from steps. The steps up to to have their Changes.
@@ -86,7 +86,7 @@ func (r *Recording) spanOf(i int) span {
 	if k := slices.IndexFunc(r.spans, func(s span) bool { return s.from <= i && i < s.to }); k >= 0 {
 		return r.spans[k]
 	}
-	r.load(i)
+	r.loadSpan(i)
 	return r.spans[len(r.spans)-1]
 }
 
@@ -126,7 +126,7 @@ type Step struct {
 	Events  []TimelineEvent `json:"events,omitempty"` // what followed, also outside of the server
 
 	record  int // number of the record in the trace after which Changes hold
-	details details
+	details stepDetails
 }
 
 // A Change is a new value of a variable. Before is "" if the server has just started.
@@ -164,7 +164,7 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 		return nil, err
 	}
 	r.spans = nil
-	r.load = func(i int) {
+	r.loadSpan = func(i int) {
 		reach := firstSpan << min(len(r.spans), 4) // a search for a value goes on and on
 		rec := &recorder{span: &span{from: max(0, i-reach), to: i + reach}}
 		r.repeat(ctx, rec)
@@ -188,7 +188,7 @@ func (r *Recording) repeat(ctx context.Context, rec *recorder) {
 
 // RecordReplay is Record for a saved failure, from its start.
 func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, error) {
-	p, t, err := r.target(p)
+	p, t, err := r.resolveTest(p)
 	if err != nil {
 		return nil, err
 	}
@@ -202,13 +202,13 @@ func (r *Recording) FindLines(ctx context.Context) {
 	if len(r.program.Sources()) == 0 {
 		return
 	}
-	taper, err := r.program.taper(ctx)
+	tracer, err := r.program.newTracer(ctx)
 	if err != nil {
 		return // the steps are right without their lines
 	}
-	defer taper.close()
-	r.tape = taper.repeat(ctx, r.test, &r.Outcome.Run, extent{until: sim.Never, limit: debuggerCost})
-	r.follow = func(node int, until sim.Time) *exectrace.Trace { return r.tapeOf(ctx, node, until) }
+	defer tracer.close()
+	r.execTrace = tracer.repeat(ctx, r.test, &r.Outcome.Run, traceExtent{until: sim.Never, limit: debuggerCost})
+	r.nodeTrace = func(node int, until sim.Time) *exectrace.Trace { return r.traceNode(ctx, node, until) }
 	for i := range r.Steps {
 		r.addLines(i)
 	}
@@ -218,7 +218,7 @@ func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {
 		c := &r.Steps[i].Changes[k]
 		sets := func(s *exectrace.Statement) bool { return s.Sets(exectrace.Variable(c.Field)) != nil }
-		if writes := r.writes(i, c.Field, sets); writes != nil {
+		if writes := r.findWrites(i, c.Field, sets); writes != nil {
 			c.Code = writes[0].Code
 			c.Source = writes[0].Source
 		}
@@ -228,11 +228,11 @@ func (r *Recording) addLines(i int) {
 // Assignments returns the statements in Steps[i] that assign to a field of the server, even if its value stays the
 // same. The last one comes first, and none has Before or After. It needs FindLines.
 func (r *Recording) Assignments(i int, field string) []Change {
-	return r.writes(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
+	return r.findWrites(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
 }
 
-func (r *Recording) writes(i int, field string, sets func(*exectrace.Statement) bool) (list []Change) {
-	t, step := r.tape, &r.Steps[i]
+func (r *Recording) findWrites(i int, field string, sets func(*exectrace.Statement) bool) (list []Change) {
+	t, step := r.execTrace, &r.Steps[i]
 	if t == nil || step.Down {
 		return nil
 	}
@@ -250,7 +250,7 @@ func (r *Recording) writes(i int, field string, sets func(*exectrace.Statement) 
 // Goroutines repeats a recorded run up to a step, and returns the locks that the server
 // held after it, an empty line, and where each of its goroutines was.
 func (r *Recording) Goroutines(ctx context.Context, step, server int) (string, error) {
-	rec := &recorder{span: &span{from: step, to: step}, dumpAt: step, dumpOf: server}
+	rec := &recorder{span: &span{from: step, to: step}, dumpStep: step, dumpServer: server}
 	r.repeat(ctx, rec)
 	return r.program.studentStack(rec.dump), ctx.Err()
 }
@@ -265,7 +265,7 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 	if err != nil {
 		return nil, err
 	}
-	rec.follow()
+	rec.collectEvents()
 	return &Recording{
 		Outcome: out, Test: testResult(t, out), Steps: rec.steps,
 		program: p, test: t, spans: []span{*rec.span}, messages: rec.sent, decoder: rec.messages,

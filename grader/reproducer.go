@@ -176,13 +176,13 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 			return nil, err
 		}
 		p.inCourse = r.Property == string(check.NoSharedVariable)
-		return r.asRecorded(ctx, p), nil
+		return r.withLegacyBehavior(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)
 }
 
-// target returns p with the tests of r, and the test to run.
-func (r *Reproducer) target(p *Program) (*Program, *script.Test, error) {
+// resolveTest returns p with the tests of r, and the test to run.
+func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 	lab, err := r.Lab()
 	if err != nil {
 		return nil, nil, err
@@ -202,7 +202,7 @@ func (r *Reproducer) target(p *Program) (*Program, *script.Test, error) {
 
 // On returns p with the tests of r, and the run that failed.
 func (r *Reproducer) On(p *Program) (*Program, Run, error) {
-	p, t, err := r.target(p)
+	p, t, err := r.resolveTest(p)
 	if err != nil {
 		return nil, Run{}, err
 	}
@@ -212,7 +212,7 @@ func (r *Reproducer) On(p *Program) (*Program, Run, error) {
 // Replay repeats a failure on the server that failed, or on another one to see whether
 // the bug is fixed. Its errors are those of Grade.
 func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace, error) {
-	p, t, err := r.target(p)
+	p, t, err := r.resolveTest(p)
 	if err != nil {
 		return nil, nil, err
 	}

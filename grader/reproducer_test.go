@@ -16,8 +16,8 @@ import (
 
 const exampleScenario = "def run(c):\n    c.crash(0)\n\nscenario(run, seed = 7, breaks = \"Election Safety\")\n"
 
-// aReproducer is a saved failure of a test of the built-in lab.
-func aReproducer(t testing.TB) *Reproducer {
+// exampleReproducer is a saved failure of a test of the built-in lab.
+func exampleReproducer(t testing.TB) *Reproducer {
 	t.Helper()
 	wasm := []byte("\x00asm\x01\x00\x00\x00")
 	sum := sha256.Sum256(wasm)
@@ -38,7 +38,7 @@ func aReproducer(t testing.TB) *Reproducer {
 	return d
 }
 
-func written(t testing.TB, d *Reproducer) []byte {
+func encodeReproducer(t testing.TB, d *Reproducer) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if _, err := d.WriteTo(&b); err != nil {
@@ -47,8 +47,8 @@ func written(t testing.TB, d *Reproducer) []byte {
 	return b.Bytes()
 }
 
-// zipped packs files given as name, text, name, text.
-func zipped(t testing.TB, files ...string) []byte {
+// zipFiles packs files given as name, text, name, text.
+func zipFiles(t testing.TB, files ...string) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
@@ -67,15 +67,15 @@ func zipped(t testing.TB, files ...string) []byte {
 	return b.Bytes()
 }
 
-// sound holds what was read to what is written of it.
-func sound(t *testing.T, d *Reproducer) {
+// checkRoundTrip holds what was read to what is written of it.
+func checkRoundTrip(t *testing.T, d *Reproducer) {
 	t.Helper()
-	once := written(t, d)
+	once := encodeReproducer(t, d)
 	again, err := ReadReproducer(once)
 	if err != nil {
 		t.Fatalf("what was read cannot be read again: %v", err)
 	}
-	if !bytes.Equal(written(t, again), once) {
+	if !bytes.Equal(encodeReproducer(t, again), once) {
 		t.Error("what was read is written otherwise the second time")
 	}
 	if _, err := d.Code(); err != nil && d.code == nil {
@@ -88,11 +88,11 @@ func sound(t *testing.T, d *Reproducer) {
 }
 
 func TestReproducerSurvivesItsFile(t *testing.T) {
-	d, err := ReadReproducer(written(t, aReproducer(t)))
+	d, err := ReadReproducer(encodeReproducer(t, exampleReproducer(t)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	sound(t, d)
+	checkRoundTrip(t, d)
 	lab, err := d.Lab()
 	if err != nil || lab.Name != "raft" {
 		t.Errorf("the lab is %v, %v", lab, err)
@@ -108,7 +108,7 @@ func TestReproducerSurvivesItsFile(t *testing.T) {
 
 func TestMalformedReproducerIsRejected(t *testing.T) {
 	head := func(change func(*Reproducer)) string {
-		d := aReproducer(t)
+		d := exampleReproducer(t)
 		change(d)
 		b, err := json.Marshal(d)
 		if err != nil {
@@ -117,27 +117,27 @@ func TestMalformedReproducerIsRejected(t *testing.T) {
 		return string(b)
 	}
 	core := func(d *Reproducer) { d.Kind, d.Test = "core", "" }
-	wasm := string(aReproducer(t).wasm)
+	wasm := string(exampleReproducer(t).wasm)
 	for _, c := range []struct {
 		name string
 		b    []byte
 		want string
 	}{
 		{"no zip", []byte("hello"), "expected a saved failure (a zip file that grade --save wrote)"},
-		{"no failure.json", zipped(t, "scenario.star", exampleScenario), "expected a failure.json"},
-		{"no JSON", zipped(t, "failure.json", "{", "scenario.star", exampleScenario), "failure.json: unexpected end"},
-		{"another format", zipped(t, "failure.json", head(func(d *Reproducer) { core(d); d.Format = 9 }), "scenario.star", exampleScenario), "expected format 2, found 9: it is of another version of grade (v1)"},
-		{"another subject", zipped(t, "failure.json", head(func(d *Reproducer) { d.Kind = "rock" }), "scenario.star", exampleScenario), `expected program "module" or "core", found "rock"`},
-		{"no module", zipped(t, "failure.json", head(func(d *Reproducer) {}), "scenario.star", exampleScenario), "expected a server.wasm"},
-		{"another module", zipped(t, "failure.json", head(func(d *Reproducer) { d.Module = "00" }), "server.wasm", wasm), "server.wasm is not the module that failure.json names"},
-		{"no world", zipped(t, "failure.json", head(core)), "names no test, and there is no scenario.star"},
-		{"no lab", zipped(t, "failure.json", head(func(d *Reproducer) {}), "server.wasm", wasm), "names the test election/initial, but there is no lab/lab.star"},
-		{"a stranger", zipped(t, "failure.json", head(core), "scenario.star", exampleScenario, "run.sh", "x"), "run.sh does not belong into a saved failure"},
-		{"a path outside", zipped(t, "failure.json", head(core), "scenario.star", exampleScenario, "src/../../x.go", "x"), "src/../../x.go does not belong"},
-		{"a file twice", zipped(t, "failure.json", head(core), "scenario.star", exampleScenario, "scenario.star", exampleScenario), "expected scenario.star once in a saved failure, found it twice"},
-		{"a large file", zipped(t, "failure.json", head(core), "scenario.star", strings.Repeat("#", maxReproducerFile+1)), "scenario.star: expected at most 4 MiB, found more"},
-		{"many files", zipped(t, append([]string{"failure.json", head(core)}, many(maxReproducerFiles, "x")...)...), "expected at most 1000 files in a saved failure, found 1001"},
-		{"much in all", zipped(t, append([]string{"failure.json", head(core)}, many(maxReproducerTotal/maxReproducerFile+1, strings.Repeat("#", maxReproducerFile))...)...), "expected files of at most 192 MiB together"},
+		{"no failure.json", zipFiles(t, "scenario.star", exampleScenario), "expected a failure.json"},
+		{"no JSON", zipFiles(t, "failure.json", "{", "scenario.star", exampleScenario), "failure.json: unexpected end"},
+		{"another format", zipFiles(t, "failure.json", head(func(d *Reproducer) { core(d); d.Format = 9 }), "scenario.star", exampleScenario), "expected format 2, found 9: it is of another version of grade (v1)"},
+		{"another subject", zipFiles(t, "failure.json", head(func(d *Reproducer) { d.Kind = "rock" }), "scenario.star", exampleScenario), `expected program "module" or "core", found "rock"`},
+		{"no module", zipFiles(t, "failure.json", head(func(d *Reproducer) {}), "scenario.star", exampleScenario), "expected a server.wasm"},
+		{"another module", zipFiles(t, "failure.json", head(func(d *Reproducer) { d.Module = "00" }), "server.wasm", wasm), "server.wasm is not the module that failure.json names"},
+		{"no world", zipFiles(t, "failure.json", head(core)), "names no test, and there is no scenario.star"},
+		{"no lab", zipFiles(t, "failure.json", head(func(d *Reproducer) {}), "server.wasm", wasm), "names the test election/initial, but there is no lab/lab.star"},
+		{"a stranger", zipFiles(t, "failure.json", head(core), "scenario.star", exampleScenario, "run.sh", "x"), "run.sh does not belong into a saved failure"},
+		{"a path outside", zipFiles(t, "failure.json", head(core), "scenario.star", exampleScenario, "src/../../x.go", "x"), "src/../../x.go does not belong"},
+		{"a file twice", zipFiles(t, "failure.json", head(core), "scenario.star", exampleScenario, "scenario.star", exampleScenario), "expected scenario.star once in a saved failure, found it twice"},
+		{"a large file", zipFiles(t, "failure.json", head(core), "scenario.star", strings.Repeat("#", maxReproducerFile+1)), "scenario.star: expected at most 4 MiB, found more"},
+		{"many files", zipFiles(t, append([]string{"failure.json", head(core)}, manyFiles(maxReproducerFiles, "x")...)...), "expected at most 1000 files in a saved failure, found 1001"},
+		{"much in all", zipFiles(t, append([]string{"failure.json", head(core)}, manyFiles(maxReproducerTotal/maxReproducerFile+1, strings.Repeat("#", maxReproducerFile))...)...), "expected files of at most 192 MiB together"},
 	} {
 		d, err := ReadReproducer(c.b)
 		if err == nil || d != nil || !strings.Contains(err.Error(), c.want) {
@@ -146,7 +146,7 @@ func TestMalformedReproducerIsRejected(t *testing.T) {
 	}
 }
 
-func many(n int, text string) []string {
+func manyFiles(n int, text string) []string {
 	var files []string
 	for i := range n {
 		files = append(files, "src/"+strings.Repeat("d/", i%7)+string(rune('a'+i%26))+hex.EncodeToString([]byte{byte(i >> 8), byte(i)})+".go", text)
@@ -155,8 +155,8 @@ func many(n int, text string) []string {
 }
 
 func FuzzReadReproducer(f *testing.F) {
-	f.Add(written(f, aReproducer(f)))
-	f.Add(zipped(f, "failure.json", `{"format":1,"subject":"core"}`, "scenario.star", exampleScenario))
+	f.Add(encodeReproducer(f, exampleReproducer(f)))
+	f.Add(zipFiles(f, "failure.json", `{"format":1,"subject":"core"}`, "scenario.star", exampleScenario))
 	f.Add([]byte("PK"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d, err := ReadReproducer(b)
@@ -164,7 +164,7 @@ func FuzzReadReproducer(f *testing.F) {
 			t.Fatalf("got %v and %v", d, err)
 		}
 		if err == nil {
-			sound(t, d)
+			checkRoundTrip(t, d)
 		}
 	})
 }
@@ -176,22 +176,22 @@ func FuzzReproducerFiles(f *testing.F) {
 	f.Add(`{"format":1,"subject":"core","seed":18446744073709551615,"sources":{"":""}}`, "src/a.go", "package a")
 	f.Add(`{"format":1,"subject":"module","module":"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"}`, "server.wasm", "")
 	f.Fuzz(func(t *testing.T, head, name, text string) {
-		if len(text) > 1<<12 || tooBig(text) || strings.HasSuffix(name, "/") { // a zip's folder has no text
+		if len(text) > 1<<12 || mayExhaustMemory(text) || strings.HasSuffix(name, "/") { // a zip's folder has no text
 			return
 		}
-		d, err := ReadReproducer(zipped(t, "failure.json", head, name, text))
+		d, err := ReadReproducer(zipFiles(t, "failure.json", head, name, text))
 		if (err == nil) != (d != nil) {
 			t.Fatalf("got %v and %v", d, err)
 		}
 		if err == nil {
-			sound(t, d)
+			checkRoundTrip(t, d)
 		}
 	})
 }
 
-// tooBig says whether a script may ask for more memory than a fuzz worker has: a
+// mayExhaustMemory says whether a script may ask for more memory than a fuzz worker has: a
 // file may run on any machine, and its steps are
 // bounded, not what "x" * 1000000000 takes.
-func tooBig(script string) bool {
+func mayExhaustMemory(script string) bool {
 	return strings.Contains(script, "*") || strings.Contains(script, "<<")
 }

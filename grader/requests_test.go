@@ -3,7 +3,7 @@ package grader
 import "testing"
 
 func TestRequestsListsWhatRepeatCanCopy(t *testing.T) {
-	out, err := runClaim(t.Context(), "", "", `c.expect(c.requests(0, 1) == [], "Agreement", "nothing was sent yet")
+	out, err := runInlineTest(t.Context(), "", "", `c.expect(c.requests(0, 1) == [], "Agreement", "nothing was sent yet")
     l = c.wait_leader(); f = (l + 1) % 3; c.commit()
     methods = c.requests(l, f)
     c.expect("Vote" in methods[-1] and "Vote" not in methods[0], "Agreement", "the order of %s" % methods)
@@ -15,7 +15,7 @@ func TestRequestsListsWhatRepeatCanCopy(t *testing.T) {
 	if out.Failure != nil {
 		t.Error(out.Failure.Message)
 	}
-	if _, err := runClaim(t.Context(), "", "", "c.requests(0, 3)"); err == nil {
+	if _, err := runInlineTest(t.Context(), "", "", "c.requests(0, 3)"); err == nil {
 		t.Error("a node that doesn't exist is accepted")
 	}
 }

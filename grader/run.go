@@ -45,11 +45,11 @@ type Outcome struct {
 	// Latent is set if the run has failed for a mistake that did no harm under the test's own faults.
 	Latent *LatentMistake `json:"latent,omitempty"`
 
-	strict, earlier bool // see script.RunConfig and script.Outcome
-	rollback        bool // see check.Violation
-	struck          *WrongStep
-	strikes         []script.Strike
-	vocabulary      *schema.Schema
+	strict, needsStrict bool // see script.RunConfig and script.Outcome
+	rollback            bool // see check.Violation
+	targetedStep        *WrongStep
+	targetedFaults      []script.Strike
+	messageSchema       *schema.Schema
 }
 
 // Repeat runs a test again that had this outcome before, perhaps on another program.
@@ -59,9 +59,9 @@ func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome,
 		return nil, err
 	}
 	if p.kind == "native" { // it can't be experimented on, but the test must aim its faults as before
-		p = p.withVocabulary(before.vocabulary)
+		p = p.withSchema(before.messageSchema)
 	}
-	o := runOptions{record: true}.repeating(before)
+	o := runOptions{record: true}.forRepeat(before)
 	if p.kind == "native" { // without source files, only the earlier outcome tells whether a panic is excused
 		o.adjust = func(c *script.RunConfig) { c.OwnPanic = func(string) bool { return before.Run.Excused != "" } }
 	}
@@ -69,23 +69,23 @@ func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome,
 }
 
 type runOptions struct {
-	record   bool           // keep the trace
-	fuel     int64          // limit; 0 is the default
-	recorder *recorder      // sees every step, unless it is nil
-	strict   bool           // see script.RunConfig
-	strike   *script.Strike // likewise
-	noHolds  bool           // likewise
+	record        bool           // keep the trace
+	fuel          int64          // limit; 0 is the default
+	recorder      *recorder      // sees every step, unless it is nil
+	strict        bool           // see script.RunConfig
+	targetedFault *script.Strike // likewise
+	noPauses      bool           // likewise
 
 	allowRollback bool // likewise
 
 	adjust func(*script.RunConfig) // has the last word, unless it is nil
 }
 
-// repeating returns the options that lead to an earlier outcome again.
-func (o runOptions) repeating(before *Outcome) runOptions {
+// forRepeat returns the options that lead to an earlier outcome again.
+func (o runOptions) forRepeat(before *Outcome) runOptions {
 	o.strict = before.strict
-	o.strike = before.Run.Strike
-	o.noHolds = before.Run.NoHolds
+	o.targetedFault = before.Run.Strike
+	o.noPauses = before.Run.NoHolds
 	return o
 }
 
@@ -97,44 +97,44 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 		if err != nil {
 			return nil, err
 		}
-		return p.runOnce(ctx, t, seed, o.repeating(first))
+		return p.runOnce(ctx, t, seed, o.forRepeat(first))
 	}
 	out, err := p.runToFailure(ctx, t, seed, o)
 	if err != nil {
 		return nil, err
 	}
 	if out.Failure != nil {
-		return p.weighRollback(ctx, t, seed, o, out)
+		return p.markLatentRollback(ctx, t, seed, o, out)
 	}
 
 	// A scenario is a recorded failure, and its holds are a part of that.
 	if out.Run.Excused != "" && t.Scenario == nil {
-		o.noHolds = true
-		unheld, err := p.runToFailure(ctx, t, seed, o)
+		o.noPauses = true
+		unpaused, err := p.runToFailure(ctx, t, seed, o)
 		if err != nil {
 			return nil, err
 		}
-		if unheld.Failure != nil {
-			return p.weighRollback(ctx, t, seed, o, unheld)
+		if unpaused.Failure != nil {
+			return p.markLatentRollback(ctx, t, seed, o, unpaused)
 		}
 	}
 
-	struck, err := p.tryStrikes(ctx, t, seed, out.strikes, o.record)
+	targeted, err := p.tryTargetedFaults(ctx, t, seed, out.targetedFaults, o.record)
 	if err != nil {
 		return nil, err
 	}
-	if struck == nil {
+	if targeted == nil {
 		return out, nil
 	}
-	struck.Latent = &LatentMistake{Kind: string(struck.struck.Rule), Passed: out.Run}
-	return struck, nil
+	targeted.Latent = &LatentMistake{Kind: string(targeted.targetedStep.Rule), Passed: out.Run}
+	return targeted, nil
 }
 
 // runToFailure runs a test once. If all that happened is that a server broke a rule, it repeats the run up to
 // that moment.
 func (p *Program) runToFailure(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	out, err := p.runOnce(ctx, t, seed, o)
-	if err == nil && out.earlier {
+	if err == nil && out.needsStrict {
 		o.strict = true
 		return p.runOnce(ctx, t, seed, o)
 	}
@@ -143,7 +143,7 @@ func (p *Program) runToFailure(ctx context.Context, t *script.Test, seed uint64,
 
 func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	name := t.Part.Name + "/" + t.Name
-	if err := p.vocabulary().Err(); err != nil {
+	if err := p.messageSchema().Err(); err != nil {
 		return nil, fmt.Errorf("%w: learning the messages: %v", ErrEngine, err)
 	}
 	rec := sim.NewRecorder(o.record)
@@ -159,8 +159,8 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	if r := o.recorder; r != nil {
 		r.timeline, factory, watch = events, r.wrap(factory), append(watch, r)
 	}
-	out := p.runTest(t, o.adjusted(script.RunConfig{
-		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.strike, NoHolds: o.noHolds,
+	out := p.runTest(t, o.adjustConfig(script.RunConfig{
+		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.targetedFault, NoHolds: o.noPauses,
 		AllowRollback: o.allowRollback, Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
 	}))
 
@@ -174,32 +174,32 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		return nil, fmt.Errorf("%w: test %s, seed %d: %v", ErrEngine, name, seed, out.Err)
 	}
 
-	res := &Outcome{strict: o.strict, earlier: out.Earlier, vocabulary: p.vocabulary(), Deadlines: out.Deadlines, Run: RunResult{
+	res := &Outcome{strict: o.strict, needsStrict: out.Earlier, messageSchema: p.messageSchema(), Deadlines: out.Deadlines, Run: RunResult{
 		Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
 		Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(), RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
 		Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
-		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noHolds,
+		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noPauses,
 	}}
 	if out.Excused != nil {
 		res.Run.Excused = out.Excused.Property
 	}
-	res.strikes = out.Strikes
+	res.targetedFaults = out.Strikes
 	for _, stack := range out.Busy {
-		if at := p.firstLine(stack); !slices.Contains(res.Run.BusyLoops, at) {
+		if at := p.firstStudentLine(stack); !slices.Contains(res.Run.BusyLoops, at) {
 			res.Run.BusyLoops = append(res.Run.BusyLoops, at)
 		}
 	}
 	if out.Violation == nil {
-		res.Run.Harmless = p.harmless(out.Harmless)
+		res.Run.Harmless = p.harmlessViolations(out.Harmless)
 	} else {
 		out.Violation = p.blameUnshared(out.Violation)
 		res.rollback = out.Violation.Rollback
-		res.struck = out.Struck
+		res.targetedStep = out.Struck
 		res.Run.Status, res.Work.Seen = Failed, events.Seen()
-		res.Failure, res.Work.Missing = p.failure(t, seed, out, events)
+		res.Failure, res.Work.Missing = p.newFailure(t, seed, out, events)
 		if out.Struck != nil {
-			res.Run.Strike = o.strike
-			res.Failure.Evidence = slices.Insert(res.Failure.Evidence, 0, struckAt(out.Struck))
+			res.Run.Strike = o.targetedFault
+			res.Failure.Evidence = slices.Insert(res.Failure.Evidence, 0, targetedFaultNote(out.Struck))
 		}
 		if out.Violation.Property == check.Work {
 			limit := i18n.Text{En: fmt.Sprintf("%g million", millions(o.fuel)), Zh: fmt.Sprintf("%g 亿", float64(o.fuel)/1e8)}
@@ -212,13 +212,13 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 			Engine: Version(), Lab: p.lab.Name, Test: name, Seed: seed, Servers: t.Servers, Clients: t.Clients,
 			GroupSize: t.Config.GroupSize,
 			Module:    p.ModuleHash(), Go: p.goRelease(), Types: p.describeTypes(),
-			Failure: failureText(res.Failure), Lines: out.Lines, Extra: withHistory(res.Failure),
+			Failure: failureText(res.Failure), Lines: out.Lines, Extra: encodeHistory(res.Failure),
 		}}
 	}
 	return res, nil
 }
 
-func (o runOptions) adjusted(c script.RunConfig) script.RunConfig {
+func (o runOptions) adjustConfig(c script.RunConfig) script.RunConfig {
 	if o.adjust != nil {
 		o.adjust(&c)
 	}
@@ -233,9 +233,9 @@ func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 		c.AllowRollback = true
 	}
 	if c.OwnPanic == nil {
-		c.OwnPanic = p.ownPanic
+		c.OwnPanic = p.isOwnPanic
 	}
-	if v := p.vocabulary(); v != nil {
+	if v := p.messageSchema(); v != nil {
 		c.Watch = append(slices.Clip(c.Watch), v)
 	}
 	return p.lab.Run(t, c)
@@ -246,21 +246,21 @@ func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
 	if p.types == nil {
 		return 0, false
 	}
-	return p.vocabulary().LeaderTerm(method, body)
+	return p.messageSchema().LeaderTerm(method, body)
 }
 
-// tryStrikes repeats a run that has passed with each strike, and returns the first outcome that shows harm, or nil.
+// tryTargetedFaults repeats a run that has passed with each strike, and returns the first outcome that shows harm, or nil.
 // It stops when the repetitions together have done the work that one run may do by default.
-func (p *Program) tryStrikes(ctx context.Context, t *script.Test, seed uint64, strikes []script.Strike, record bool) (*Outcome, error) {
+func (p *Program) tryTargetedFaults(ctx context.Context, t *script.Test, seed uint64, faults []script.Strike, record bool) (*Outcome, error) {
 	// Students may work on the first parts while their persistence is unfinished.
 	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
 	fuel := Spec{}.runFuel(t)
-	for _, s := range strikes {
+	for _, s := range faults {
 		if s.Restart && !mayRestart {
 			continue
 		}
-		out, err := p.runToFailure(ctx, t, seed, runOptions{record: record, strike: &s})
-		if err != nil || out.showsHarm() {
+		out, err := p.runToFailure(ctx, t, seed, runOptions{record: record, targetedFault: &s})
+		if err != nil || out.confirmsWrongStep() {
 			return out, err
 		}
 		fuel -= int64(out.Run.Fuel)
@@ -271,16 +271,16 @@ func (p *Program) tryStrikes(ctx context.Context, t *script.Test, seed uint64, s
 	return nil, nil
 }
 
-// showsHarm reports whether a strike has led to a safety violation or a panic. Time and work don't count, because
+// confirmsWrongStep reports whether a strike has led to a safety violation or a panic. Time and work don't count, because
 // the test's limits were not made for a longer run. Nor does a strike that needs the code of a later part.
-func (o *Outcome) showsHarm() bool {
+func (o *Outcome) confirmsWrongStep() bool {
 	fair := o.Run.Strike != nil && o.Run.Undeclared == i18n.Text{}
 	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
 }
 
-// departureOf returns how the run that decides the outcome of a seed departs from its test: with a strike, or
+// decisiveVariant returns how the run that decides the outcome of a seed departs from its test: with a strike, or
 // without holds. It sets no other options.
-func (p *Program) departureOf(ctx context.Context, t *script.Test, seed uint64) (runOptions, error) {
+func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint64) (runOptions, error) {
 	if t.Scenario != nil {
 		return runOptions{}, nil
 	}
@@ -288,11 +288,11 @@ func (p *Program) departureOf(ctx context.Context, t *script.Test, seed uint64) 
 	if err != nil {
 		return runOptions{}, err
 	}
-	return runOptions{strike: out.Run.Strike, noHolds: out.Run.NoHolds}, nil
+	return runOptions{targetedFault: out.Run.Strike, noPauses: out.Run.NoHolds}, nil
 }
 
-// struckAt says why a run has left its test.
-func struckAt(step *WrongStep) i18n.Text {
+// targetedFaultNote says why a run has left its test.
+func targetedFaultNote(step *WrongStep) i18n.Text {
 	return i18n.Sprintf(
 		"The test's own faults did no harm. But server %d took a wrong step at %.3f s, so grade repeated the run and "+
 			"caused other faults from there.",

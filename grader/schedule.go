@@ -70,13 +70,13 @@ func (s *schedule) begin(n int, stop func()) (run int) {
 	run = s.order[n]
 	s.begun = max(s.begun, n+1)
 	s.running[run] = stop
-	if s.isPointless(run) {
+	if s.isUnneeded(run) {
 		stop()
 	}
 	return run
 }
 
-func (s *schedule) isPointless(run int) bool {
+func (s *schedule) isUnneeded(run int) bool {
 	test := s.plan.runs[run].test
 	last, ended := s.lastRun[test]
 	return test >= s.tests || (ended && run > last)
@@ -95,15 +95,15 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	s.done++
 	progress := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs)}
 	switch {
-	case s.isPointless(run):
+	case s.isUnneeded(run):
 	case err != nil:
 		s.lastRun[s.plan.runs[run].test] = run
 	case out != nil && out.Failure != nil && out.Latent == nil: // with a latent mistake, the test may yet pass
-		progress.Failed = s.fail(run, out)
+		progress.Failed = s.noteFailure(run, out)
 	}
 	s.tests = min(s.plan.testsToRun(s.outcomes), s.testsUntilError())
 	for other, stop := range s.running {
-		if s.isPointless(other) {
+		if s.isUnneeded(other) {
 			stop()
 		}
 	}
@@ -116,7 +116,7 @@ func (s *schedule) testsUntilError() int {
 		if _, ended := s.lastRun[i]; !ended {
 			continue
 		}
-		if before, complete := s.plan.decisive(i, s.outcomes); !complete && s.errs[t.first+len(before)] != nil {
+		if before, complete := s.plan.decisiveOutcomes(i, s.outcomes); !complete && s.errs[t.first+len(before)] != nil {
 			return i + 1
 		}
 	}
@@ -126,15 +126,15 @@ func (s *schedule) testsUntilError() int {
 // firstError returns the first error, in the lab's order, of a run that the verdict needs.
 func (s *schedule) firstError() error {
 	for run, err := range s.errs {
-		if err != nil && !s.isPointless(run) {
+		if err != nil && !s.isUnneeded(run) {
 			return err
 		}
 	}
 	return nil
 }
 
-// fail notes a failing run. It returns its test, unless that has failed before.
-func (s *schedule) fail(run int, out *Outcome) *TestResult {
+// noteFailure notes a failing run. It returns its test, unless that has failed before.
+func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	test := s.plan.runs[run].test
 	if s.plan.spec.skipsRest(out) {
 		s.lastRun[test] = run
@@ -155,15 +155,15 @@ func (s *schedule) fail(run int, out *Outcome) *TestResult {
 // The work in runaway runs after which Spec.StopEarly ends a failing grading, in loop iterations. All tests together
 // take about half of it with our own Raft, and a third with our own services.
 const (
-	raftPatience    = 320_000_000
-	servicePatience = 960_000_000
+	raftRunawayLimit    = 320_000_000
+	serviceRunawayLimit = 960_000_000
 )
 
-func (l *Lab) patience() uint64 {
+func (l *Lab) runawayLimit() uint64 {
 	if l.Service.Model != "" {
-		return servicePatience
+		return serviceRunawayLimit
 	}
-	return raftPatience
+	return raftRunawayLimit
 }
 
 // testsToRun returns how many of the plan's tests a grading runs. That is all of them, until the outcomes so far
@@ -175,7 +175,7 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	failed, work := false, uint64(0)
 	// The total is worth more than the time for the last few tests.
 	for i, t := range pl.tests[:len(pl.tests)*3/4] {
-		decisive, complete := pl.decisive(i, outcomes)
+		decisive, complete := pl.decisiveOutcomes(i, outcomes)
 		if !complete {
 			break
 		}
@@ -186,16 +186,16 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 				work += out.Run.Fuel
 			}
 		}
-		if failed && work > pl.patience {
+		if failed && work > pl.runawayLimit {
 			return i + 1
 		}
 	}
 	return len(pl.tests)
 }
 
-// decisive returns the outcomes on which a test's verdict rests, and whether all of them are there. Whether
+// decisiveOutcomes returns the outcomes on which a test's verdict rests, and whether all of them are there. Whether
 // further ones exist depends on the workers.
-func (pl *plan) decisive(test int, outcomes []*Outcome) (decisive []*Outcome, complete bool) {
+func (pl *plan) decisiveOutcomes(test int, outcomes []*Outcome) (decisive []*Outcome, complete bool) {
 	t := pl.tests[test]
 	own := outcomes[t.first : t.first+t.seeds]
 	for k, out := range own {

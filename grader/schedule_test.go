@@ -12,14 +12,14 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// costly returns our Raft, whose runs claim some work each. In the broken tests, its servers do nothing.
-func costly(lab *Lab, work int64, broken ...string) *Program {
+// referenceWithFuel returns our Raft, whose runs claim some work each. In the broken tests, its servers do nothing.
+func referenceWithFuel(lab *Lab, work int64, broken ...string) *Program {
 	p := Reference(lab)
 	start := p.start
 	p.start = func(ctx context.Context, r Run, limit int64) (sim.Factory, func() int64) {
 		factory, _ := start(ctx, r, limit)
 		if slices.Contains(broken, r.Test) {
-			factory = func(int, int, uint64) sim.Server { return silent{} }
+			factory = func(int, int, uint64) sim.Server { return silentServer{} }
 		}
 		return factory, func() int64 { return work }
 	}
@@ -43,12 +43,12 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 	tests := lab.Parts[0].Tests
 	stopped := 0
 	for range 12 {
-		work := random.Int64N(raftPatience / 2)
+		work := random.Int64N(raftRunawayLimit / 2)
 		broken := []string{}
 		for range random.IntN(3) {
 			broken = append(broken, tests[random.IntN(len(tests))].Name)
 		}
-		p := costly(lab, work, broken...)
+		p := referenceWithFuel(lab, work, broken...)
 		whole := grade(p, false, 2)
 		short := grade(p, true, 1)
 		if d := cmp.Diff(string(short.JSON()), string(grade(p, true, 8).JSON())); d != "" {
@@ -62,7 +62,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 		over := false
 		runs := int64(0)
 		for i, want := range whole.Parts[0].Tests {
-			over = over || (failed && runs*work > raftPatience && i <= len(tests)*3/4)
+			over = over || (failed && runs*work > raftRunawayLimit && i <= len(tests)*3/4)
 			if over {
 				want = TestResult{Status: Skipped}
 				stopped++
@@ -89,7 +89,7 @@ func TestNormalWorkNeverStopsEarly(t *testing.T) {
 		t.Fatal(err)
 	}
 	spec := Spec{Parts: []string{"election"}, StopEarly: true}
-	res, err := Grade(t.Context(), costly(lab, spec.groupFuel()/4, "initial"), spec, Options{})
+	res, err := Grade(t.Context(), referenceWithFuel(lab, spec.groupFuel()/4, "initial"), spec, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

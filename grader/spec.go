@@ -62,12 +62,12 @@ func (s Spec) wantsPart(p *script.Part) bool {
 }
 
 func (s Spec) selects(t *script.Test) bool {
-	return (s.wantsPart(t.Part) && s.matches(t)) || s.namesMoved(t)
+	return (s.wantsPart(t.Part) && s.matches(t)) || s.matchesMovedTest(t)
 }
 
-// namesMoved reports whether Match asks for t by its name in the part that it has moved from. A pattern
+// matchesMovedTest reports whether Match asks for t by its name in the part that it has moved from. A pattern
 // for that whole part, such as "election/", doesn't.
-func (s Spec) namesMoved(t *script.Test) bool {
+func (s Spec) matchesMovedTest(t *script.Test) bool {
 	from := t.MovedFrom
 	if from == nil || s.Match == nil || (!s.wantsPart(from) && !s.wantsPart(t.Part)) {
 		return false
@@ -79,30 +79,30 @@ func (s Spec) namesMoved(t *script.Test) bool {
 }
 
 func (s Spec) matches(t *script.Test) bool {
-	return s.matchesOwn(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
+	return s.matchesOwnName(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
 		return s.Match.MatchString(also + "/" + t.Name)
-	}) || slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) || s.namesReplaced(t, t.Part.Aliases)
+	}) || slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) || s.matchesReplacedTest(t, t.Part.Aliases)
 }
 
-// namesReplaced reports whether Match asks for a test that t replaces, as in "shards/static" or "5A/static".
+// matchesReplacedTest reports whether Match asks for a test that t replaces, as in "shards/static" or "5A/static".
 // aliases are the names of t's part that count.
-func (s Spec) namesReplaced(t *script.Test, aliases []string) bool {
+func (s Spec) matchesReplacedTest(t *script.Test, aliases []string) bool {
 	return slices.ContainsFunc(t.Replaces, func(old string) bool {
 		part, name, _ := strings.Cut(old, "/")
-		byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.names(also + "/" + name) })
-		return s.names(old) || (part == t.Part.Name && byAlias)
+		byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.matchesOldName(also + "/" + name) })
+		return s.matchesOldName(old) || (part == t.Part.Name && byAlias)
 	})
 }
 
-// names reports whether Match is about a test of an earlier release. A pattern like "election/" is not,
+// matchesOldName reports whether Match is about a test of an earlier release. A pattern like "election/" is not,
 // although it matches the name.
-func (s Spec) names(old string) bool {
+func (s Spec) matchesOldName(old string) bool {
 	_, name, _ := strings.Cut(old, "/")
 	return s.Match.MatchString(old) && strings.Contains(s.Match.String(), name)
 }
 
-// matchesOwn reports whether t is selected by our own name for it.
-func (s Spec) matchesOwn(t *script.Test) bool {
+// matchesOwnName reports whether t is selected by our own name for it.
+func (s Spec) matchesOwnName(t *script.Test) bool {
 	return s.Match == nil || s.Match.MatchString(t.Part.Name+"/"+t.Name)
 }
 
@@ -116,7 +116,7 @@ func (s Spec) skipsRest(o *Outcome) bool { return o.Latent == nil && s.endsTest(
 
 // endsTest reports whether o is the last run in the result of a test that fails.
 func (s Spec) endsTest(o *Outcome) bool {
-	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.tooMuchWork())))
+	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.ranOutOfFuel())))
 }
 
 // A plan lists what a Spec selects for a Program, in the lab's order.
@@ -127,7 +127,7 @@ type plan struct {
 	tests []plannedTest
 	runs  []plannedRun
 
-	patience uint64 // see testsToRun
+	runawayLimit uint64 // see testsToRun
 }
 
 type plannedTest struct {
@@ -149,14 +149,14 @@ func (p *Program) plan(s Spec) (*plan, error) {
 		return nil, err
 	}
 	s.Seed, s.Fuel = cmp.Or(s.Seed, 1), cmp.Or(s.Fuel, DefaultFuel)
-	pl := &plan{spec: s, first: p.lab.First, patience: p.lab.patience()}
+	pl := &plan{spec: s, first: p.lab.First, runawayLimit: p.lab.runawayLimit()}
 	otherYear := false // some names are those of another year
 	var absent []string
 	for _, part := range p.lab.Parts {
 		if !slices.ContainsFunc(part.Tests, s.selects) {
 			continue
 		}
-		if !s.wantsPartOf(part, &p.edition) && !slices.ContainsFunc(part.Tests, s.namesMoved) {
+		if !s.wantsPartInYear(part, &p.edition) && !slices.ContainsFunc(part.Tests, s.matchesMovedTest) {
 			otherYear = true
 			continue
 		}
@@ -172,12 +172,12 @@ func (p *Program) plan(s Spec) (*plan, error) {
 		tests := len(pl.tests)
 		for _, t := range part.Tests {
 			switch {
-			case s.namesMoved(t):
+			case s.matchesMovedTest(t):
 				pl.add(t, len(pl.parts))
 			case !s.selects(t):
-			case !s.matchesOf(t, &p.edition):
+			case !s.matchesInYear(t, &p.edition):
 				otherYear = true
-			case p.edition.Number != "" && s.tooEarly(t, p.lab):
+			case p.edition.Number != "" && s.needsUnselectedPart(t, p.lab):
 				res.SkippedTests++
 			default:
 				pl.add(t, len(pl.parts))

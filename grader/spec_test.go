@@ -16,14 +16,14 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// planned lists what a spec selects in a checkout of some year, by part/test, and how
+// plannedTests lists what a spec selects in a checkout of some year, by part/test, and how
 // many tests are skipped because they need a later part.
-func planned(t *testing.T, edition submission.Edition, s Spec) (names []string, skipped int) {
+func plannedTests(t *testing.T, edition submission.Edition, s Spec) (names []string, skipped int) {
 	t.Helper()
-	return plannedIn(t, labs.Raft(), edition, s)
+	return plannedTestsIn(t, labs.Raft(), edition, s)
 }
 
-func plannedIn(t *testing.T, files fs.FS, edition submission.Edition, s Spec) (names []string, skipped int) {
+func plannedTestsIn(t *testing.T, files fs.FS, edition submission.Edition, s Spec) (names []string, skipped int) {
 	t.Helper()
 	lab, err := ReadLab(files)
 	if err != nil {
@@ -46,7 +46,7 @@ func plannedIn(t *testing.T, files fs.FS, edition submission.Edition, s Spec) (n
 // --run takes our names of tests and the course's, and a part by the name of any year.
 func TestMatchTakesCourseNames(t *testing.T) {
 	part := func(name string) []string {
-		names, _ := planned(t, submission.Edition{}, Spec{Parts: []string{name}, Seeds: 1})
+		names, _ := plannedTests(t, submission.Edition{}, Spec{Parts: []string{name}, Seeds: 1})
 		return names
 	}
 	for _, c := range []struct {
@@ -63,7 +63,7 @@ func TestMatchTakesCourseNames(t *testing.T) {
 		{"^TestFigure8Unreliable", []string{"partition/figure8_unreliable"}},
 		{"agreement/backup", []string{"agreement/backup"}},
 	} {
-		got, _ := planned(t, submission.Edition{}, Spec{Match: regexp.MustCompile(c.run), Seeds: 1})
+		got, _ := plannedTests(t, submission.Edition{}, Spec{Match: regexp.MustCompile(c.run), Seeds: 1})
 		if d := cmp.Diff(c.want, got); d != "" {
 			t.Errorf("--run %s: (- expected, + found)\n%s", c.run, d)
 		}
@@ -72,12 +72,12 @@ func TestMatchTakesCourseNames(t *testing.T) {
 
 // A part has the same tests under each of its names, and the course's names cover all parts.
 func TestCourseNamesRunEveryTestOnce(t *testing.T) {
-	want, _ := planned(t, submission.Edition{}, Spec{})
+	want, _ := plannedTests(t, submission.Edition{}, Spec{})
 	for _, edition := range []submission.Edition{{}, {Name: "6.5840-2024", Number: "3"}} {
 		for _, parts := range []string{"3A 3B 3C 3D", "2A 2B 2C 2D", "election agreement persistence partition compaction"} {
 			var got []string
 			for part := range strings.FieldsSeq(parts) {
-				names, _ := planned(t, edition, Spec{Parts: []string{part}})
+				names, _ := plannedTests(t, edition, Spec{Parts: []string{part}})
 				got = append(got, names...)
 			}
 			if d := cmp.Diff(want, got); d != "" {
@@ -102,14 +102,14 @@ func TestMovedTestKeepsItsName(t *testing.T) {
 		{"", "3A", false},
 		{"election", ".", false},
 	} {
-		names, _ := planned(t, submission.Edition{}, Spec{Parts: strings.Fields(c.parts), Match: regexp.MustCompile(c.match)})
+		names, _ := plannedTests(t, submission.Edition{}, Spec{Parts: strings.Fields(c.parts), Match: regexp.MustCompile(c.match)})
 		if slices.Contains(names, "persistence/two_candidates") != c.want {
 			t.Errorf("%s --run %s selects %v", c.parts, c.match, names)
 		}
 	}
 	for _, parts := range []string{`"raft/election.star"`, `"raft/election.star", "raft/persistence.star"`} {
 		lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = [` + parts + `], drop = ["election/two_candidates"])`)}}
-		if names, _ := plannedIn(t, lab, submission.Edition{}, Spec{}); strings.Contains(fmt.Sprint(names), "two_candidates") {
+		if names, _ := plannedTestsIn(t, lab, submission.Edition{}, Spec{}); strings.Contains(fmt.Sprint(names), "two_candidates") {
 			t.Errorf("a lab of %s doesn't drop the test: %v", parts, names)
 		}
 	}
@@ -135,7 +135,7 @@ test(lambda c: None, name = "two_of_three", after = "persistence")`)},
 		{Spec{Match: regexp.MustCompile("election/two_of_three")}, true},
 		{Spec{}, true},
 	} {
-		names, skipped := plannedIn(t, lab, edition, c.spec)
+		names, skipped := plannedTestsIn(t, lab, edition, c.spec)
 		if got := slices.Contains(names, "election/two_of_three"); got != c.want || (skipped > 0) == c.want {
 			t.Errorf("%+v: election/two_of_three selected: %v, %d tests skipped; expected %v", c.spec, got, skipped, c.want)
 		}
@@ -154,7 +154,7 @@ func TestOldNamesLeadToReplacements(t *testing.T) {
 		{"election/", false},
 		{"election", false},
 	} {
-		names, _ := planned(t, submission.Edition{}, Spec{Match: regexp.MustCompile(c.match)})
+		names, _ := plannedTests(t, submission.Edition{}, Spec{Match: regexp.MustCompile(c.match)})
 		if got := slices.Contains(names, "persistence/copies"); got != c.want {
 			t.Errorf("%s: selected %v, expected persistence/copies: %v", c.match, names, c.want)
 		}

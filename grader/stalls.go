@@ -46,7 +46,7 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 }
 
 // addPaths completes the activity of a failure from a tape of its run.
-func (t *taper) addPaths(f *Failure, test *script.Test, taped *exectrace.Trace) {
+func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace) {
 	if f.Activity == nil || f.isDeadlock() { // the stack of the lock's holder says more than paths
 		return
 	}
@@ -54,20 +54,20 @@ func (t *taper) addPaths(f *Failure, test *script.Test, taped *exectrace.Trace) 
 	// A copy of the failure shares the slice, such as the one that is explained while the other tests still run.
 	f.Activity = slices.Clone(f.Activity)
 	if !t.service {
-		f.followCause(taped)
+		f.focusOnCause(trace)
 	}
-	if taped.Full { // the counts would be too low
+	if trace.Full { // the counts would be too low
 		return
 	}
 
 	room := pathLines
 	for i := range f.Activity {
 		a := &f.Activity[i]
-		if waits := activity.FinalWaits(taped, a.Node); waits != nil {
+		if waits := activity.FinalWaits(trace, a.Node); waits != nil {
 			a.Waits = waits
 		}
 
-		paths, relevant := rankedPaths(taped, t.program.pathQuery(test, a, f.Time), f.Cause)
+		paths, relevant := rankedPaths(trace, t.program.pathQuery(test, a, f.Time), f.Cause)
 		a.Paths = paths
 		if activity.Height(paths) > room {
 			a.Paths = paths[:min(relevant, room)] // each takes at least a line
@@ -82,8 +82,8 @@ func (t *taper) addPaths(f *Failure, test *script.Test, taped *exectrace.Trace) 
 
 // rankedPaths returns first a path for each line of a cause, which may be nil, then those with the peer, and then the
 // rest. In a stall between two nodes, the first few are relevant enough to show without the others.
-func rankedPaths(taped *exectrace.Trace, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
-	withPeer, others := activity.Paths(taped, q)
+func rankedPaths(trace *exectrace.Trace, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
+	withPeer, others := activity.Paths(trace, q)
 	rest := slices.Concat(withPeer, others)
 	for _, l := range cmp.Or(c, new(Cause)).Lines {
 		shows := func(p activity.Path) bool { return p.Shows(l.Place()) }
@@ -99,15 +99,15 @@ func rankedPaths(taped *exectrace.Trace, q activity.Query, c *Cause) (paths []ac
 	return append(paths, rest...), relevant
 }
 
-// followCause turns to the server that the cause of a stall is about. The first run could only guess that.
-func (f *Failure) followCause(taped *exectrace.Trace) {
+// focusOnCause turns to the server that the cause of a stall is about. The first run could only guess that.
+func (f *Failure) focusOnCause(trace *exectrace.Trace) {
 	if f.Cause == nil || !diagnosis.IsStall(f.Cause) {
 		return
 	}
 	a := &f.Activity[0]
 	node, peer := diagnosis.Stuck(f.Cause)
 	if node != a.Node {
-		if taped.Stacks[node] == "" { // keep the only waits that are known
+		if trace.Stacks[node] == "" { // keep the only waits that are known
 			return
 		}
 		a.Waits = nil
@@ -124,33 +124,33 @@ func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activit
 	return activity.Query{Node: a.Node, Peer: a.Peer, From: a.Since, To: to, Servers: test.Servers, Decode: p.messages().Values}
 }
 
-// followStuck repeats a stall or a deadlock that the first tape hasn't explained, and follows only its stuck nodes.
+// traceStuckNodes repeats a stall or a deadlock that the first tape hasn't explained, and follows only its stuck nodes.
 // That reaches the end of a long run with many servers, and has the fields of a service.
-func (t *taper) followStuck(ctx context.Context, result *TestResult) {
+func (t *tracer) traceStuckNodes(ctx context.Context, result *TestResult) {
 	f, run := result.Failure, result.failingRun()
 	test, err := t.program.lab.test(result.Part, result.Name)
-	if err != nil || !t.needsSecondTape(f) {
+	if err != nil || !t.needsSecondTrace(f) {
 		return
 	}
 
-	e := extent{until: f.Time, limit: causesCost, stacks: true}
+	e := traceExtent{until: f.Time, limit: causesCost, stacks: true}
 	for _, a := range f.Activity {
 		e.only = append(e.only, a.Node)
 	}
 	f.analyze(func() {
-		taped := t.repeat(ctx, test, &run, e)
-		if taped == nil {
+		trace := t.repeat(ctx, test, &run, e)
+		if trace == nil {
 			return
 		}
 		if f.isDeadlock() {
-			t.program.fill(f, nil, t.causeOf(f, test, taped))
+			t.program.fillFailure(f, nil, t.causeOf(f, test, trace))
 		}
-		t.addPaths(f, test, taped)
+		t.addPaths(f, test, trace)
 	})
 }
 
-// needsSecondTape reports whether a tape of only the stuck nodes can add something to a failure.
-func (t *taper) needsSecondTape(f *Failure) bool {
+// needsSecondTrace reports whether a tape of only the stuck nodes can add something to a failure.
+func (t *tracer) needsSecondTrace(f *Failure) bool {
 	if f.Activity == nil {
 		return false
 	}
@@ -166,18 +166,18 @@ func (t *taper) needsSecondTape(f *Failure) bool {
 // Activity repeats the run, and returns all paths of a server or a client between two times, with its waits at the
 // second one. It needs FindLines. If the run can't be followed that far, a is nil, and end says how far it can be.
 func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.Time) {
-	if r.follow == nil {
+	if r.nodeTrace == nil {
 		return nil, 0
 	}
-	taped := r.follow(node, to)
-	if taped == nil {
+	trace := r.nodeTrace(node, to)
+	if trace == nil {
 		return nil, 0
 	}
-	if taped.Full {
-		return nil, taped.End
+	if trace.Full {
+		return nil, trace.End
 	}
 
-	a = &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(taped, node)}
+	a = &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(trace, node)}
 	var cause *Cause
 	if f := r.Test.Failure; f != nil && from < to { // a single step keeps its own order
 		cause = f.Cause
@@ -193,23 +193,23 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 	q := r.program.pathQuery(r.test, a, to)
 	q.Detailed = true
 	q.Idle = from < to
-	a.Paths, _ = rankedPaths(taped, q, cause)
+	a.Paths, _ = rankedPaths(trace, q, cause)
 	return a, to
 }
 
-// tapeOf returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.
-func (r *Recording) tapeOf(ctx context.Context, node int, until sim.Time) *exectrace.Trace {
+// traceNode returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.
+func (r *Recording) traceNode(ctx context.Context, node int, until sim.Time) *exectrace.Trace {
 	p := r.program
 	f := r.Test.Failure
-	inRaft := p.lab.Service.Model == "" || p.needsTape(r.Test) || (f != nil && diagnosis.IsSilentRaft(f.Cause))
-	newTaper := p.serviceTaper
+	inRaft := p.lab.Service.Model == "" || p.needsRaftTrace(r.Test) || (f != nil && diagnosis.IsSilentRaft(f.Cause))
+	newTracer := p.newServiceTracer
 	if inRaft {
-		newTaper = p.taper
+		newTracer = p.newTracer
 	}
-	t, err := newTaper(ctx)
+	t, err := newTracer(ctx)
 	if err != nil {
 		return nil
 	}
 	defer t.close()
-	return t.repeat(ctx, r.test, &r.Outcome.Run, extent{until: until, limit: debuggerCost, only: []int{node}, stacks: true})
+	return t.repeat(ctx, r.test, &r.Outcome.Run, traceExtent{until: until, limit: debuggerCost, only: []int{node}, stacks: true})
 }

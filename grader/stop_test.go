@@ -12,13 +12,13 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// silent is a server that does nothing, so it fails every test.
-type silent struct{}
+// silentServer is a server that does nothing, so it fails every test.
+type silentServer struct{}
 
-func (silent) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (silentServer) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	return fx, sim.Never
 }
-func (silent) Close() {}
+func (silentServer) Close() {}
 
 // The second run never ends by itself.
 func TestPointlessRunIsStopped(t *testing.T) {
@@ -35,7 +35,7 @@ func TestPointlessRunIsStopped(t *testing.T) {
 				<-ctx.Done()
 			}
 			<-begun
-			return func(int, int, uint64) sim.Server { return silent{} }, func() int64 { return 0 }
+			return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 		}
 		r, err := Grade(t.Context(), p, Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 2, FailFast: true}, Options{Workers: 2})
 		if err != nil {
@@ -72,7 +72,7 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 					return start(ctx, r, limit)
 				}
 				time.Sleep(time.Second) // until the second run has ended
-				return func(int, int, uint64) sim.Server { return silent{} }, func() int64 { return 0 }
+				return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 			}
 			r, err := Grade(t.Context(), p, Spec{Seeds: 2, FailFast: failFast}, Options{Workers: 2})
 			if failFast && (err != nil || r.Status != Failed) {

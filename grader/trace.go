@@ -83,7 +83,7 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 			res.Failure = &Failure{
 				Kind: check.KindOf(check.Property(r.Name)), Property: r.Name, Section: about.Section, Seed: h.Seed,
 				Time: r.T, Server: r.Node, Message: i18n.Text{En: h.Failure["en"], Zh: h.Failure["zh"]},
-				Test: line, Source: h.Lines[line], History: historyIn(&h),
+				Test: line, Source: h.Lines[line], History: decodeHistory(&h),
 			}
 		}
 	}
@@ -95,10 +95,10 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
 		x := new(timeline.Explanation)
 		f.analyze(func() { x = events.Explain(v, p.messages(), nil) })
-		p.fill(f, x, nil)
-		oneRaft := h.GroupSize == 0 && h.Servers <= maxTapeServers
-		if oneRaft && !f.explained() && diagnosis.Explains(v.Property, h.Clients > 0) {
-			f.analyze(func() { p.fill(f, nil, causeIn(t, f)) })
+		p.fillFailure(f, x, nil)
+		oneRaft := h.GroupSize == 0 && h.Servers <= maxDiagnosedServers
+		if oneRaft && !f.isExplained() && diagnosis.Explains(v.Property, h.Clients > 0) {
+			f.analyze(func() { p.fillFailure(f, nil, findCauseInTrace(t, f)) })
 		}
 		if h.Clients > 0 {
 			f.Servers = h.Servers
@@ -107,11 +107,11 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	return res, lab, nil
 }
 
-// maxTapeServers is how many servers fit into the bit masks of the diagnosis.
-const maxTapeServers = 64
+// maxDiagnosedServers is how many servers fit into the bit masks of the diagnosis.
+const maxDiagnosedServers = 64
 
-// causeIn returns the cause that the records of a trace show, or nil. It has no lines.
-func causeIn(t *sim.Trace, f *Failure) *Cause {
+// findCauseInTrace returns the cause that the records of a trace show, or nil. It has no lines.
+func findCauseInTrace(t *sim.Trace, f *Failure) *Cause {
 	rec := exectrace.NewRecorder(exectrace.Parse(nil), t.Header.Servers, f.Time, causesCost)
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
@@ -130,8 +130,8 @@ func failureText(f *Failure) map[string]string {
 // historyField is where a trace's Extra keeps Failure.History as JSON.
 const historyField = "history"
 
-// withHistory returns the Extra of a trace's header.
-func withHistory(f *Failure) map[string]string {
+// encodeHistory returns the Extra of a trace's header.
+func encodeHistory(f *Failure) map[string]string {
 	if f == nil || len(f.History) == 0 {
 		return nil
 	}
@@ -142,9 +142,9 @@ func withHistory(f *Failure) map[string]string {
 	return map[string]string{historyField: string(b)}
 }
 
-// historyIn reads what withHistory wrote. A trace is untrusted input: anything else
+// decodeHistory reads what encodeHistory wrote. A trace is untrusted input: anything else
 // counts as no history.
-func historyIn(h *sim.Header) []check.Operation {
+func decodeHistory(h *sim.Header) []check.Operation {
 	var lines []check.Operation
 	if json.Unmarshal([]byte(h.Extra[historyField]), &lines) != nil {
 		return nil

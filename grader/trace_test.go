@@ -76,12 +76,12 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 func TestATraceCarriesTheHistory(t *testing.T) {
 	lines := []check.Operation{{ID: 3, Client: "C0", Call: 5, Return: 9, Operation: `Append("a", "x")`, Result: "OK"}, {ID: 4, Client: "C1", Call: 6, Return: -1, Operation: `Get("a")`}}
 	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: -1, Peer: -1, Name: "Linearizability", Data: []byte("no order")}
-	h := sim.Header{Lab: "kv", Test: "faults/storm", Servers: 3, Clients: 2, Extra: withHistory(&Failure{History: lines})}
+	h := sim.Header{Lab: "kv", Test: "faults/storm", Servers: 3, Clients: 2, Extra: encodeHistory(&Failure{History: lines})}
 	got, _, err := ReadTrace(traceOf(t, h, broken))
 	if err != nil || !slices.Equal(got.Failure.History, lines) {
 		t.Errorf("expected %v, found %+v, %v", lines, got.Failure, err)
 	}
-	if withHistory(&Failure{}) != nil || withHistory(nil) != nil {
+	if encodeHistory(&Failure{}) != nil || encodeHistory(nil) != nil {
 		t.Error("a failure without a history has one in its trace")
 	}
 	for _, s := range []string{"", "{", `{"id":1}`, `[1]`, `[{"id":-1}]`, `[{"id":1},{"id":1}]`} {

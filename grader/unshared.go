@@ -28,7 +28,7 @@ func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 	}
 
 	var names []string
-	for _, variable := range unshared[:min(len(unshared), maxNamed)] {
+	for _, variable := range unshared[:min(len(unshared), maxNamedVariables)] {
 		names = append(names, fmt.Sprintf("%v (%s:%d)", variable, variable.Path, variable.Line))
 	}
 	return &check.Violation{
@@ -43,5 +43,5 @@ func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 	}
 }
 
-// maxNamed limits the variables in a message.
-const maxNamed = 5
+// maxNamedVariables limits the variables in a message.
+const maxNamedVariables = 5

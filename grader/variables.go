@@ -26,17 +26,17 @@ type Variables struct {
 // A VariableChange is the number of a record, the server, the field, and its new value.
 type VariableChange [4]int
 
-// texts numbers distinct texts.
-type texts struct {
+// stringTable numbers distinct texts.
+type stringTable struct {
 	list    []string
-	numbers map[string]int
+	indexes map[string]int
 }
 
-func (t *texts) number(text string) int {
-	n, ok := t.numbers[text]
+func (t *stringTable) intern(text string) int {
+	n, ok := t.indexes[text]
 	if !ok {
 		n = len(t.list)
-		t.numbers[text] = n
+		t.indexes[text] = n
 		t.list = append(t.list, text)
 	}
 	return n
@@ -44,9 +44,9 @@ func (t *texts) number(text string) int {
 
 // Variables returns the variables in the form that the player reads; nil if there are none.
 func (r *Recording) Variables() (*Variables, error) {
-	fields := texts{numbers: make(map[string]int)}
-	values := texts{numbers: make(map[string]int)}
-	none := values.number("")
+	fields := stringTable{indexes: make(map[string]int)}
+	values := stringTable{indexes: make(map[string]int)}
+	none := values.intern("")
 	v := &Variables{Disk: []VariableChange{}}
 	for _, s := range r.Steps {
 		if s.Down {
@@ -55,7 +55,7 @@ func (r *Recording) Variables() (*Variables, error) {
 			}
 		}
 		for _, c := range s.Changes {
-			v.Memory = append(v.Memory, VariableChange{s.record, s.Server, fields.number(c.Field), values.number(c.After)})
+			v.Memory = append(v.Memory, VariableChange{s.record, s.Server, fields.intern(c.Field), values.intern(c.After)})
 		}
 	}
 	if len(fields.list) == 0 {
@@ -75,8 +75,8 @@ func (r *Recording) Variables() (*Variables, error) {
 			return nil
 		}
 		for _, f := range saved.Named(messages.Values(rec.Data)) {
-			if field, ok := fields.numbers[f.Name]; ok {
-				v.Disk = append(v.Disk, VariableChange{record, rec.Node, field, values.number(f.Value.Text)})
+			if field, ok := fields.indexes[f.Name]; ok {
+				v.Disk = append(v.Disk, VariableChange{record, rec.Node, field, values.intern(f.Value.Text)})
 			}
 		}
 		return nil
@@ -103,8 +103,8 @@ type StateRow struct {
 	Relevant bool `json:"relevant,omitempty"`
 }
 
-// recent is how long before a failure its causes are usually visible.
-const recent = sim.Second
+// recentWindow is how long before a failure its causes are usually visible.
+const recentWindow = sim.Second
 
 // expensiveRun is more work than any run of a correct server needs, in loop iterations.
 const expensiveRun = 20_000_000
@@ -116,10 +116,10 @@ func FindState(ctx context.Context, p *Program, t *TestResult) ([]StateRow, erro
 	if f.Property == string(check.Work) {
 		return nil, nil // a run that took long, or none
 	}
-	from := f.Time - recent
+	from := f.Time - recentWindow
 	for _, run := range t.Runs {
 		if run.Seed == f.Seed && run.Fuel > expensiveRun {
-			from = f.Time - recent/100 // each look at a large program takes long
+			from = f.Time - recentWindow/100 // each look at a large program takes long
 		}
 	}
 	rec, err := p.Record(ctx, Run{t.Part, t.Name, f.Seed}, max(0, from))
@@ -148,7 +148,7 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 		}
 	}
 	for _, s := range r.Steps {
-		if s.Time < f.Time-recent || s.Time > f.Time {
+		if s.Time < f.Time-recentWindow || s.Time > f.Time {
 			continue
 		}
 		for _, c := range s.Changes {
@@ -164,8 +164,8 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 // maxRelevant is how many rows fit into a short report.
 const maxRelevant = 6
 
-// serviceFirst lifts the maps and the changing variables of a service above most of Raft's.
-const serviceFirst = 12
+// serviceBonus lifts the maps and the changing variables of a service above most of Raft's.
+const serviceBonus = 12
 
 // markRelevant marks the rows that say most: those about what the property is about, and
 // those that differ between servers or changed shortly before the failure.
@@ -175,7 +175,7 @@ func markRelevant(rows []StateRow, f *Failure) {
 	for i := range rows {
 		row := &rows[i]
 		score := 0
-		for k, word := range topics(f) {
+		for k, word := range relevantWords(f) {
 			if strings.Contains(strings.ToLower(row.Field), word) {
 				score = max(score, 12-k)
 			}
@@ -183,14 +183,14 @@ func markRelevant(rows []StateRow, f *Failure) {
 		if differs(row.Values) {
 			score += 3
 		}
-		if row.Changed > 0 && f.Time-row.Changed < recent/5 {
+		if row.Changed > 0 && f.Time-row.Changed < recentWindow/5 {
 			score += 2
 		}
 		if isNumber(row) || row.Values[0] == "true" || row.Values[0] == "false" {
 			score++
 		}
 		// Servers that have all voted for themselves hold their own numbers, too.
-		me := numbersServers(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
+		me := areServerIDs(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
 		if me || (!differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")) {
 			score = 0 // me and unused channels
 		}
@@ -200,7 +200,7 @@ func markRelevant(rows []StateRow, f *Failure) {
 			if slices.ContainsFunc(rows, func(o StateRow) bool { return o.Field == inner || o.Field == "Raft."+inner }) {
 				score = 0
 			} else if score > 1 || strings.HasPrefix(slices.Max(row.Values), "{") {
-				score += serviceFirst
+				score += serviceBonus
 			}
 		}
 		all = append(all, scored{i, score})
@@ -211,8 +211,8 @@ func markRelevant(rows []StateRow, f *Failure) {
 	}
 }
 
-// topics returns parts of variable names that matter for a failure, the most telling first.
-func topics(f *Failure) []string {
+// relevantWords returns parts of variable names that matter for a failure, the most telling first.
+func relevantWords(f *Failure) []string {
 	switch check.Property(f.Property) {
 	case check.ElectionSafety, check.LeaderElected, check.LeaderStability, check.DurableTerm, check.TermMonotonicity:
 		return []string{"vote", "term", "role", "state", "leader", "status", "elect", "answer", "heard", "time", "log"}
@@ -239,8 +239,8 @@ func isNumber(row *StateRow) bool {
 	return !slices.ContainsFunc(row.Values, func(v string) bool { return strings.Trim(v, "-0123456789") != "" })
 }
 
-// numbersServers reports whether each server's value is its own number.
-func numbersServers(values []string) bool {
+// areServerIDs reports whether each server's value is its own number.
+func areServerIDs(values []string) bool {
 	for i, v := range values {
 		if v != "" && v != string(rune('0'+i)) {
 			return false

@@ -24,7 +24,7 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 	saved := p.savedFields()
 	messages := p.messages()
 	return p, livecluster.New(livecluster.Host{
-		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstLine,
+		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstStudentLine,
 		Saved: func(state []byte) map[string]string {
 			values := map[string]string{}
 			for _, f := range saved.Named(messages.Values(state)) {
@@ -33,7 +33,7 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 			return values
 		},
 		Run: func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error {
-			o, err := p.departureOf(ctx, t, seed)
+			o, err := p.decisiveVariant(ctx, t, seed)
 			if err == nil {
 				o.adjust = adjust
 				_, err = p.runOnce(ctx, t, seed, o)

@@ -38,8 +38,8 @@ func withProbes(m *build.Module) ([]byte, *exectrace.Code, error) {
 	return wasm, code, nil
 }
 
-// A taper repeats runs of a program with probes.
-type taper struct {
+// A tracer repeats runs of a program with probes.
+type tracer struct {
 	program *Program
 	probed  *host.Module
 	code    *exectrace.Code
@@ -51,26 +51,28 @@ type taper struct {
 // fuelPerCost is how much fuel takes as long as one unit of a taper's cost.
 const fuelPerCost = 40
 
-// taper adds probes to the program's module. That can fail, for example with an unknown Go release.
-func (p *Program) taper(ctx context.Context) (*taper, error) { return p.taperOf(ctx, p.module) }
+// newTracer adds probes to the program's module. That can fail, for example with an unknown Go release.
+func (p *Program) newTracer(ctx context.Context) (*tracer, error) {
+	return p.newTracerFor(ctx, p.module)
+}
 
-func (p *Program) taperOf(ctx context.Context, m *build.Module) (*taper, error) {
+func (p *Program) newTracerFor(ctx context.Context, m *build.Module) (*tracer, error) {
 	wasm, code, err := withProbes(m)
 	if err != nil {
 		return nil, err
 	}
-	caches := host.Options{CacheDir: p.compiling.CacheDir, Functions: p.compiling.Functions, Like: p.compiled}
+	caches := host.Options{CacheDir: p.compileOptions.CacheDir, Functions: p.compileOptions.Functions, Like: p.compiled}
 	probed, err := host.Compile(ctx, wasm, caches)
 	if err != nil {
 		return nil, err
 	}
-	return &taper{program: p, probed: probed, code: code}, nil
+	return &tracer{program: p, probed: probed, code: code}, nil
 }
 
-func (t *taper) close() { t.probed.Close() }
+func (t *tracer) close() { t.probed.Close() }
 
-// An extent says how much of a run a tape covers.
-type extent struct {
+// An traceExtent says how much of a run a tape covers.
+type traceExtent struct {
 	until  sim.Time
 	limit  int   // of its cost
 	only   []int // see exectrace.Recorder
@@ -78,13 +80,13 @@ type extent struct {
 }
 
 // record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
-func (t *taper) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Trace,
+func (t *tracer) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Trace,
 	*sim.Recorder) {
-	return t.recordRun(ctx, test, &RunResult{Seed: seed}, extent{until: until, limit: limit})
+	return t.recordRun(ctx, test, &RunResult{Seed: seed}, traceExtent{until: until, limit: limit})
 }
 
 // recordRun is like record, and also repeats the run's strike.
-func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult, e extent) (*exectrace.Trace, *sim.Recorder) {
+func (t *tracer) recordRun(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) (*exectrace.Trace, *sim.Recorder) {
 	nodes := test.Servers
 	if t.service || e.only != nil {
 		nodes += test.Clients
@@ -108,10 +110,10 @@ func (t *taper) recordRun(ctx context.Context, test *script.Test, run *RunResult
 }
 
 // repeat returns the tape of a run that had this result, or nil if the probes have changed it.
-func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e extent) *exectrace.Trace {
-	taped, records := t.recordRun(ctx, test, run, e)
+func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) *exectrace.Trace {
+	trace, records := t.recordRun(ctx, test, run, e)
 	if records.Hash().String() == run.Hash {
-		return taped
+		return trace
 	}
 	// The tape ends elsewhere, so compare it with as many records of the program itself.
 	want := sim.NewRecorder(false)
@@ -123,11 +125,11 @@ func (t *taper) repeat(ctx context.Context, test *script.Test, run *RunResult, e
 	}
 
 	// A tape of some nodes can outlast the fuel of its repetition, if the run itself was given more.
-	if e.only != nil && taped.End < e.until {
-		taped.Full = true
-		clear(taped.Stacks)
+	if e.only != nil && trace.End < e.until {
+		trace.Full = true
+		clear(trace.Stacks)
 	}
-	return taped
+	return trace
 }
 
 // watch repeats a run, and passes its records to see, until it has seen enough. It also asks for that between records,
@@ -152,15 +154,15 @@ func (w *watcher) Watch(r *sim.Record) {
 	}
 }
 
-// serviceTaper is like taper, but leaves Raft without probes.
-func (p *Program) serviceTaper(ctx context.Context) (*taper, error) {
+// newServiceTracer is like taper, but leaves Raft without probes.
+func (p *Program) newServiceTracer(ctx context.Context) (*tracer, error) {
 	module := *p.module
 	module.Sources = slices.DeleteFunc(slices.Clone(module.Sources), isRaft)
 	module.SourceMap = map[string]string{}
 	for _, f := range module.Sources {
 		module.SourceMap[f.Module] = f.Path
 	}
-	t, err := p.taperOf(ctx, &module)
+	t, err := p.newTracerFor(ctx, &module)
 	if err == nil {
 		t.service = true
 	}

@@ -1,0 +1,175 @@
+package grader
+
+import (
+	"context"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// An traceJob asks a tape why a run has failed, or where its advice comes from.
+type traceJob struct {
+	test    *script.Test
+	run     *RunResult
+	until   sim.Time
+	limit   func(spent int) int // how much the tape may cost, after earlier ones have cost spent
+	failure *Failure            // gets a note if the inquiry itself goes wrong
+	stacks  bool                // the tape needs those at its end
+	analyze func(*exectrace.Trace)
+}
+
+func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
+	if len(p.Sources()) == 0 {
+		return
+	}
+	newTracer := p.newTracer
+	needsTrace := p.needsRaftTrace
+	// There is time for only one module with probes, so the first failure chooses between Raft and the service.
+	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsRaftTrace(t) || p.needsServiceTrace(t) })
+	inService := first >= 0 && !p.needsRaftTrace(failed[first])
+	if inService {
+		newTracer = p.newServiceTracer
+		needsTrace = p.needsServiceTrace
+	}
+	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTrace(t) })
+	if len(failed)+len(advised) == 0 {
+		return
+	}
+	t, err := newTracer(ctx)
+	for _, test := range failed {
+		if inService {
+			test.Failure.noteWrongStep(test.Runs)
+		}
+		if err != nil {
+			test.Failure.Unread = tracingFailedNote(err)
+		}
+	}
+	if err != nil {
+		return
+	}
+	defer t.close()
+	t.runJobs(ctx, t.failureJobs(failed)...)
+	if len(failed) > 0 {
+		t.traceStuckNodes(ctx, failed[0])
+	}
+	for _, a := range advised { // with the work that the failures have left
+		t.runJobs(ctx, t.adviceJob(a))
+	}
+}
+
+// runJobs records the tapes of some inquiries, and then reads them. The first tapes that it gets name the variables.
+func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
+	var tracedJobs []traceJob
+	var traces []*exectrace.Trace
+	for _, job := range jobs {
+		limit := job.limit(t.cost)
+		if limit < sampleCost {
+			continue
+		}
+		job.failure.analyze(func() {
+			if recorded := t.repeat(ctx, job.test, job.run, traceExtent{until: job.until, limit: limit, stacks: job.stacks}); recorded != nil {
+				tracedJobs = append(tracedJobs, job)
+				traces = append(traces, recorded)
+				return
+			}
+			job.failure.Unread = []i18n.Text{i18n.New("The run takes another course when it is followed line by line, so no line is named.",
+				"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
+		})
+	}
+	for i, job := range tracedJobs {
+		if t.roles == nil && !t.service {
+			t.roles = new(roles.Roles) // in case of a panic
+			job.failure.analyze(func() { t.roles = t.inferRoles(ctx, job, traces) })
+		}
+		job.failure.analyze(func() { job.analyze(traces[i]) })
+	}
+}
+
+// inferRoles names the program's variables. If the tapes don't suffice, it records further runs like the first one.
+func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exectrace.Trace) *roles.Roles {
+	known := roles.Infer(traces, t.program.messageSchema())
+	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
+	simplest := first.test.Part.Tests[0]
+	for i, test := range []*script.Test{first.test, simplest, simplest, first.test} {
+		if !known.Complete() {
+			trace, _ := t.record(ctx, test, first.run.Seed+uint64(i)+1, sim.Never, sampleCost)
+			traces = append(traces, trace)
+			known = roles.Infer(traces, t.program.messageSchema())
+		}
+	}
+	return known
+}
+
+// failureJobs returns an inquiry for each failed test, in the order in which they get their share of the work.
+func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
+	symptoms := 0
+	if !t.service {
+		failed, symptoms = sortBySymptom(failed)
+	}
+	for i, result := range failed {
+		f := result.Failure
+		test, err := t.program.lab.test(result.Part, result.Name)
+		run := slices.IndexFunc(result.Runs, func(r RunResult) bool { return r.Seed == f.Seed })
+		if err != nil || run < 0 {
+			continue
+		}
+		jobs = append(jobs, traceJob{
+			test: test, run: &result.Runs[run], until: f.Time, failure: f, stacks: f.Kind == check.Liveness,
+			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
+			analyze: func(trace *exectrace.Trace) {
+				t.program.fillFailure(f, nil, t.causeOf(f, test, trace))
+				f.Steps = diagnosis.AddCode(trace, f.Steps)
+				t.addPaths(f, test, trace)
+			},
+		})
+	}
+	return jobs
+}
+
+func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) *Cause {
+	broken := check.Property(f.Property)
+	switch {
+	case f.isExplained() && !f.hasBadIndex():
+		return nil
+	case t.service:
+		return diagnosis.FindInService(trace, diagnosis.ServiceSymptom{
+			Property: broken, History: f.History, Servers: test.Servers, Groups: test.Groups(),
+			OnReference: t.program.edition.OnReference,
+		})
+	case broken == check.NoDeadlock:
+		return diagnosis.Deadlock(trace, f.Stack, f.Server)
+	}
+	f.Unread = t.roles.Gaps()
+	if f.hasBadIndex() {
+		return diagnosis.BadIndex(trace, t.roles, t.program.messageSchema(), f.Cause)
+	}
+	return diagnosis.Find(trace, t.roles, t.program.messageSchema(), f.symptom())
+}
+
+func (t *tracer) adviceJob(a advisedRun) traceJob {
+	return traceJob{
+		test: a.test, run: a.run, until: a.endTime(),
+		failure: new(Failure), // nobody sees its notes, so the advice only lacks its line
+		limit:   func(spent int) int { return min(causesCost-spent, floodCost) },
+		analyze: func(trace *exectrace.Trace) {
+			var c *Cause
+			switch v, words := a.violation, t.program.messageSchema(); {
+			case v != nil:
+				v.Cause = diagnosis.FindLinked(trace, t.roles, words, diagnosis.Symptom{Property: v.Property, Server: v.Server})
+			case a.step != nil:
+				c = diagnosis.Locate(trace, t.roles, words, *a.step)
+			default:
+				c = diagnosis.FindWaste(trace, t.roles, words)
+			}
+			if c != nil {
+				a.run.Causes = append(a.run.Causes, *c)
+			}
+		},
+	}
+}
