@@ -1,5 +1,8 @@
 package grader
 
+// This file handles advice: remarks about a passing run, such as too many RPCs or a needless election. Advice costs no
+// points unless a course enforces it.
+
 import (
 	"slices"
 
@@ -11,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Advice returns the measurements that exceed a limit which costs no points, each with its highest
-// value over the test's runs.
+// Advice returns the measurements that exceeded an advisory limit, which costs no points. Each measurement appears
+// once, with its highest value over the test's runs.
 func (t *TestResult) Advice() []script.Measurement {
 	var list []script.Measurement
 	for _, run := range t.Runs {
@@ -32,7 +35,8 @@ func (t *TestResult) Advice() []script.Measurement {
 
 func exceedsAdvisoryLimit(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
 
-// harmlessViolations converts the violations that a run has survived. A stack gives their lines.
+// harmlessViolations converts the violations that did not fail a run to their form in a result. A violation with a
+// stack trace also gets its cause.
 func (p *Program) harmlessViolations(violations []*check.Violation) (list []HarmlessViolation) {
 	for _, v := range violations {
 		h := HarmlessViolation{
@@ -46,14 +50,17 @@ func (p *Program) harmlessViolations(violations []*check.Violation) (list []Harm
 	return list
 }
 
+// causeInStack returns the cause that the violation's stack trace shows, or nil.
 func (p *Program) causeInStack(v *check.Violation) *Cause {
-	if v.Property == check.StartReturns { // the stack is the dump of a server
+	if v.Property == check.StartReturns {
+		// Start is blocked, and v.Stack lists all goroutines of the server.
 		return diagnosis.SendsWithLock(p.code(), p.studentStack(host.Dump([]byte(v.Stack))), v.Server, v.Time)
 	}
 	return diagnosis.Stopped(p.code(), p.studentStack(v.Stack), v.Server, v.Time)
 }
 
-// firstAdvice returns what a run fails for in a course that enforces advice, or nil.
+// firstAdvice returns the run's first piece of advice, or nil. In a course that enforces advice, it becomes the test's
+// failure.
 func (run RunResult) firstAdvice() *HarmlessViolation {
 	if i := slices.IndexFunc(run.Budgets, exceedsAdvisoryLimit); i >= 0 {
 		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
@@ -67,8 +74,8 @@ func (run RunResult) firstAdvice() *HarmlessViolation {
 	return nil
 }
 
-// withWorkAdvice adds advice to a run that has passed only because its groups are large, and so may
-// work more.
+// withWorkAdvice adds advice to a passing run that used more fuel (loop iterations) than groups of three servers may
+// use. Such a run passed only because larger groups have a higher limit.
 func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 	if usual := s.groupFuel() * int64(t.Groups()); run.Status == Passed && int64(run.Fuel) > usual {
 		run.Budgets = append(slices.Clip(run.Budgets), script.Measurement{
@@ -82,15 +89,16 @@ func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 
 func millions(fuel int64) float64 { return float64(fuel) / 1e6 }
 
-// EnforceAdvice returns a test's result for a course in which advice counts. If t has passed with
-// advice or a data race, that is a copy that has failed. Its runs stay as they are. The failure is never of the
-// kind Safety, so a course's cap for safety violations doesn't apply.
+// EnforceAdvice returns a test's result for a course in which advice costs points. If t passed with advice or a data
+// race, it returns a failed copy with the same runs. Otherwise it returns t. The failure is never of the kind Safety,
+// so a course's cap on the points after a safety violation doesn't apply.
 func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	for _, run := range t.Runs {
 		v := run.firstAdvice()
 		if v == nil || t.Status != Passed {
 			continue
 		}
+
 		h := l.hints[string(v.Property)]
 		failed := *t
 		failed.Status = Failed
@@ -105,16 +113,17 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	return l.enforceRaces(t)
 }
 
-// An advisedRun has passed with a piece of advice for which a tape can name lines.
+// An advisedRun is a passing run with one piece of advice, whose source lines FindCauses should look for.
 type advisedRun struct {
 	test *script.Test
 	run  *RunResult
-	// At most one of these is set. Without them, the advice is about wasted messages.
+
+	// At most one of step and violation is set. If both are nil, the advice is about wasted messages.
 	step      *WrongStep
 	violation *HarmlessViolation
 }
 
-// endTime returns how far the run has to be repeated.
+// endTime returns the virtual time up to which the run must be repeated to explain the advice.
 func (a advisedRun) endTime() sim.Time {
 	switch {
 	case a.step != nil:
@@ -125,7 +134,8 @@ func (a advisedRun) endTime() sim.Time {
 	return a.run.Virtual
 }
 
-// estimateRecords estimates how many records that takes.
+// estimateRecords estimates the number of simulator events up to endTime, as a measure of the cost of repeating the
+// run.
 func (a advisedRun) estimateRecords() float64 {
 	return float64(a.run.Records) * float64(a.endTime()) / float64(max(1, a.run.Virtual))
 }
@@ -137,14 +147,16 @@ func (a advisedRun) hasCause() bool {
 	return a.run.Causes != nil
 }
 
-// advisedRuns returns the shortest run for each kind of wrong step and of harmless violation, and then a run of each
-// test that wastes messages. It leaves out the runs that already have their causes.
+// advisedRuns chooses the runs to repeat in order to explain advice. It returns the shortest run for each kind of
+// wrong step and of harmless violation, followed by one run of each test that wastes messages. It omits runs whose
+// causes are already known.
 func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 	if p.lab.Service.Model != "" || !p.lab.findsCauses() {
 		return nil
 	}
+
 	var steps, waste []advisedRun
-	position := map[string]int{} // in steps
+	position := map[string]int{} // index in steps, by kind of advice
 	keepShortest := func(kind string, a advisedRun) {
 		if k, ok := position[kind]; !ok {
 			position[kind] = len(steps)
@@ -153,11 +165,13 @@ func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 			steps[k] = a
 		}
 	}
+
 	for _, t := range passed {
 		test, err := p.lab.test(t.Part, t.Name)
 		if err != nil || test.Groups() > 1 {
 			continue
 		}
+
 		if i := slices.IndexFunc(t.Runs, wastesMessages); i >= 0 {
 			waste = append(waste, advisedRun{test: test, run: &t.Runs[i]})
 		}
@@ -172,6 +186,7 @@ func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(append(steps, waste...), advisedRun.hasCause)
 }
 

@@ -1,5 +1,13 @@
 package grader
 
+// This file manages two caches, which only save time.
+//
+// The first holds machine code. Most of a student's WebAssembly module is Go's runtime and the lab's support packages,
+// which are the same for everyone. Warm compiles them once, from raftlab's own skeleton. Builds of untrusted code only
+// read that cache, so no submission can affect another.
+//
+// The second holds the results of passed runs, so that grading unchanged code doesn't repeat them.
+
 import (
 	"context"
 	"crypto/sha256"
@@ -20,14 +28,13 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Most of a module is Go's runtime and the kit. Untrusted builds get that machine code from a file which they only
-// read. Warm fills it from our own skeleton, so no submission can affect another.
-
-// runtimeCodeFile returns the file for a Go release, or "" if the build is trusted or has no place for it.
+// runtimeCodeFile returns the path of the machine code cache for a Go release. It returns "" if the build is trusted
+// (o.CacheServer is nil) or if there is no cache folder.
 func runtimeCodeFile(o build.Options, release string) string {
 	if o.CacheServer == nil {
 		return ""
 	}
+
 	dir := o.CacheDir
 	if dir == "" {
 		user, err := os.UserCacheDir()
@@ -39,11 +46,13 @@ func runtimeCodeFile(o build.Options, release string) string {
 	return filepath.Join(dir, "runtime", fmt.Sprintf("%.8x.functions", sha256.Sum256([]byte(Version()+" "+release))))
 }
 
-// cacheRuntimeCode writes the file unless it is whole. It only saves time, so errors are ignored.
+// cacheRuntimeCode writes the machine code cache, unless an intact one exists. The cache only saves time, so errors
+// are ignored.
 func cacheRuntimeCode(ctx context.Context, o build.Options) {
 	if o.CacheServer == nil {
 		return
 	}
+
 	release, err := build.Release(ctx, o)
 	file := runtimeCodeFile(o, release)
 	if err != nil || file == "" || cache.Read(file) != nil {
@@ -52,12 +61,15 @@ func cacheRuntimeCode(ctx context.Context, o build.Options) {
 	if os.MkdirAll(filepath.Dir(file), 0o777) != nil || compileSkeleton(ctx, o, file) != nil {
 		return
 	}
-	// The original wazero keeps no functions. An empty file tells the next batch that there is nothing to do.
+
+	// Only our patched version of the WebAssembly engine, wazero, writes this cache. With the unpatched version, leave
+	// an empty file, so that the next call doesn't try again.
 	if cache.Read(file) == nil {
 		cache.Write(file, nil)
 	}
 }
 
+// compileSkeleton builds the skeleton of the Raft lab and stores the machine code of its functions in file.
 func compileSkeleton(ctx context.Context, o build.Options, file string) error {
 	lab, err := ReadLab(labs.Raft())
 	if err != nil {
@@ -67,6 +79,7 @@ func compileSkeleton(ctx context.Context, o build.Options, file string) error {
 	if err != nil {
 		return err
 	}
+
 	m, err := build.Build(ctx, submission.Source{Dir: ".", Files: files, Lab: lab.Submission()}, o)
 	if err != nil {
 		return err
@@ -78,9 +91,8 @@ func compileSkeleton(ctx context.Context, o build.Options, file string) error {
 	return h.Close()
 }
 
-// Warm compiles what every build needs, and tests the installed Go release, unless that
-// was done before. Builds that follow can then run in parallel. Its error is a
-// *submission.Error.
+// Warm compiles the code that all builds share and checks the installed Go release, unless that was done before. Later
+// builds can then run in parallel. Any error is a *submission.Error.
 func Warm(ctx context.Context, o build.Options) error {
 	o.SelfTest = gocheck.Run
 	if err := build.Warm(ctx, o); err != nil {
@@ -90,15 +102,15 @@ func Warm(ctx context.Context, o build.Options) error {
 	return nil
 }
 
-// passedRuns are runs that passed, by test and seed. With the same grader, lab and module they
-// would pass again, with the same result.
+// passedRuns caches the outcomes of passed runs, keyed by passedKey. With the same grader, lab and module, repeating
+// these runs would give the same outcomes.
 type passedRuns map[string]Outcome
 
 func passedKey(t *script.Test, seed uint64) string {
 	return fmt.Sprintf("%s/%s %d", t.Part.Name, t.Name, seed)
 }
 
-// passedFile returns the file in dir that keeps the program's passedRuns, "" if none does.
+// passedFile returns the path in dir of the program's passedRuns, or "" if its runs can't be cached.
 func (p *Program) passedFile(dir string) string {
 	if dir == "" || p.module == nil || executableHash() == "" {
 		return ""
@@ -107,6 +119,7 @@ func (p *Program) passedFile(dir string) string {
 	return filepath.Join(dir, hex.EncodeToString(sum[:])+".json")
 }
 
+// readPassed reads the cache in file. A missing or damaged file gives an empty cache.
 func readPassed(file string) passedRuns {
 	runs := make(passedRuns)
 	if file != "" {
@@ -115,7 +128,8 @@ func readPassed(file string) passedRuns {
 	return runs
 }
 
-// outcomes returns an outcome for each run of the plan, nil if it isn't known, and how many are.
+// outcomes returns the cached outcome of each run in pl.runs, or nil for a miss, and the number of hits. A run that
+// used more fuel than the plan allows is a miss.
 func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	outcomes = make([]*Outcome, len(pl.runs))
 	for i, run := range pl.runs {
@@ -127,7 +141,7 @@ func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	return outcomes, known
 }
 
-// save writes the known runs and those of the outcomes that passed.
+// save adds the passing outcomes to the cache, and writes it to file if it grew.
 func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	known := len(runs)
 	for i, o := range outcomes {
@@ -135,6 +149,7 @@ func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 			runs[passedKey(pl.tests[pl.runs[i].test].Test, o.Run.Seed)] = Outcome{Run: o.Run}
 		}
 	}
+
 	if file == "" || len(runs) == known {
 		return
 	}
@@ -155,6 +170,7 @@ var executableHash = sync.OnceValue(func() string {
 		return ""
 	}
 	defer f.Close()
+
 	h := sha256.New()
 	if _, err := io.Copy(h, f); err != nil {
 		return ""

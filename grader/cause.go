@@ -1,5 +1,10 @@
 package grader
 
+// This file decides which failures FindCauses examines, in which order, and how much work each may take. To examine a
+// failure, the grader repeats its run with probes in the compiled code. That yields an execution trace: each executed
+// statement and each change of a variable. The symptom of a failure is the information available without that trace,
+// such as the violated property.
+
 import (
 	"cmp"
 	"context"
@@ -15,20 +20,22 @@ import (
 // A Cause is the step at which a run went wrong, with up to three of the student's lines.
 type Cause = diagnosis.Cause
 
-// Limits for the runs that FindCauses repeats, in the units of tape.Recorder. A million take less than a second.
-// They count work and not time, so that a report is the same on every machine.
+// Cost limits for execution traces. One unit takes about as long as one probe, and a million take less than a second.
+// The limits count work and not time, so that a report is the same on every machine.
 const (
-	causesCost   = 1_000_000 // for all failing runs, but see costLimit
+	causesCost   = 1_000_000 // shared by all runs of one FindCauses; costLimit makes exceptions
 	shardsCost   = 8_000_000 // for the first wrong answer of a sharded service, which has many servers and long runs
-	floodCost    = 400_000   // for one that has exceeded a budget, and so repeats itself
-	debuggerCost = 5_000_000 // for one that a student examines in the debugger
-	sampleCost   = 80_000    // for each further run that confirms the roles of variables
+	floodCost    = 400_000   // for a run that exceeded a budget, and so mostly repeats the same actions
+	debuggerCost = 5_000_000 // for a run that a student examines in the debugger
+	sampleCost   = 80_000    // for each extra run that helps to identify variables; also the smallest useful limit
 )
 
-// FindCauses repeats failing runs with probes, and adds the first wrong step and its lines to their failures.
-// It then does the same for advice: see RunResult.Causes. It changes no verdict, and does nothing if all tests pass
-// without advice. Its work is limited: of many failures, it takes each distinct symptom before any comes twice.
-// The only error is that of ctx.
+// FindCauses repeats the failing runs of res statement by statement, and adds the first wrong step and its source
+// lines to each Failure. It then does the same for advice, which fills [RunResult.Causes]. It changes no verdict, and
+// does nothing if all tests passed without advice.
+//
+// The total work is limited. If there are many failures, FindCauses first examines one failure with each distinct
+// symptom. It returns an error only if ctx is done.
 func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	var failed, passed []*TestResult
 	for _, part := range res.Parts {
@@ -40,6 +47,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 			}
 		}
 	}
+
 	p.findCauses(ctx, failed, p.advisedRuns(passed))
 	for _, t := range failed {
 		p.lab.addTestHints(t)
@@ -47,13 +55,15 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	return ctx.Err()
 }
 
-// needsRaftTrace reports whether a tape can say more about a test's failure.
+// needsRaftTrace reports whether an execution trace that includes the Raft code can help to explain the test's
+// failure.
 func (p *Program) needsRaftTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
 	if err != nil || f == nil || f.Unfinished || !p.lab.findsCauses() {
 		return false
 	}
+
 	broken := check.Property(f.Property)
 	hasRules := f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, p.lab.Service.Model != "")
 	if f.hasBadIndex() {
@@ -62,7 +72,8 @@ func (p *Program) needsRaftTrace(t *TestResult) bool {
 	return hasRules || broken == check.NoDeadlock
 }
 
-// hasBadIndex reports whether the program has stopped with an index out of range, at a known line.
+// hasBadIndex reports whether the program panicked with an index out of range, and only the line of the panic is known
+// so far.
 func (f *Failure) hasBadIndex() bool {
 	stopped := f.Cause != nil && f.Cause.What.IsZero()
 	return stopped && f.Property == string(check.NoPanic) && timeline.IsBadIndex(f.Found.En)
@@ -70,10 +81,12 @@ func (f *Failure) hasBadIndex() bool {
 
 func (f *Failure) isDeadlock() bool { return f.Property == string(check.NoDeadlock) }
 
-// isExplained reports whether the first run has already named the cause. Then a tape only completes the steps.
+// isExplained reports whether the cause is known without an execution trace. A trace then only adds source lines to
+// f.Steps.
 func (f *Failure) isExplained() bool {
 	if f.Cause != nil {
-		return f.Cause.Lines != nil && !f.isDeadlock() // a tape knows when the lock was taken
+		// A deadlock still needs a trace, which shows when the lock was taken.
+		return f.Cause.Lines != nil && !f.isDeadlock()
 	}
 	return !f.Conclusion.IsZero()
 }
@@ -88,13 +101,16 @@ func (f *Failure) symptom() diagnosis.Symptom {
 	return diagnosis.Symptom{Property: check.Property(f.Property), Server: f.Server}
 }
 
-// maxSymptoms is how many distinct symptoms are examined even if the first one has used up causesCost.
+// maxSymptoms is the number of distinct symptoms that are examined even if the first one uses up causesCost.
 const maxSymptoms = 12
 
-// sortBySymptom sorts failed tests so that each symptom comes once before any comes again, and counts the symptoms.
-// The first test stays first. The other symptoms begin with the shortest run, which leaves most for the rest.
+// sortBySymptom orders failed tests so that each symptom appears once before any symptom repeats. For example, the
+// symptoms A A B B C become A B C A B. It also returns the number of distinct symptoms.
+//
+// The first test stays first. The rest of the first round is sorted by the length of the run, shortest first, to leave
+// as much of the cost limit as possible for later tests.
 func sortBySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
-	var rounds [][]*TestResult
+	var rounds [][]*TestResult // rounds[n] holds the nth test with each symptom
 	seen := map[string]int{}
 	for _, t := range failed {
 		key := t.symptomKey()
@@ -104,6 +120,7 @@ func sortBySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 		rounds[seen[key]] = append(rounds[seen[key]], t)
 		seen[key]++
 	}
+
 	if len(rounds) > 0 {
 		slices.SortStableFunc(rounds[0][1:], func(a, b *TestResult) int {
 			return cmp.Compare(a.failingRun().Records, b.failingRun().Records)
@@ -112,8 +129,8 @@ func sortBySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 	return slices.Concat(rounds...), len(seen)
 }
 
-// costLimit returns how much the run at position i of sortBySymptom's order may cost, if those before it have cost spent.
-// kind is the kind of its failure, and groups the number of its Raft groups.
+// costLimit returns the cost limit for tracing the failure at position i in the order of sortBySymptom. kind is the
+// kind of that failure, groups is the number of Raft groups in its test, and spent is the cost of all earlier traces.
 func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 	if i == 0 && kind == check.Safety && groups > 1 {
 		return shardsCost
@@ -131,7 +148,7 @@ func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 	return limit
 }
 
-// symptomKey returns a text that is equal for tests whose failing runs look the same without a tape.
+// symptomKey returns a string that is equal for failures with the same property, source line and kinds of wrong steps.
 func (t *TestResult) symptomKey() string {
 	f := t.Failure
 	key := []string{f.Property, f.Code}
@@ -150,6 +167,8 @@ func (t *TestResult) failingRun() RunResult {
 	return RunResult{}
 }
 
+// needsServiceTrace reports whether an execution trace of the service and its clients, without Raft, can help to
+// explain the test's failure.
 func (p *Program) needsServiceTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
@@ -157,7 +176,8 @@ func (p *Program) needsServiceTrace(t *TestResult) bool {
 	return inService && p.lab.findsCauses() && f.Time > 0 && !f.Unfinished && diagnosis.ExplainsService(check.Property(f.Property))
 }
 
-// noteWrongStep says so if Raft has broken one of its rules before the failure.
+// noteWrongStep adds a note to the failure of a service if the underlying Raft took a wrong step earlier in the same
+// run.
 func (f *Failure) noteWrongStep(runs []RunResult) {
 	for _, run := range runs {
 		if run.Seed == f.Seed && len(run.WrongSteps) > 0 && run.WrongSteps[0].Time <= f.Time {

@@ -15,6 +15,7 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 			Failure: &Failure{Property: property, Seed: 2, Message: i18n.Verbatim(name)},
 		}
 	}
+
 	sorted, symptoms := sortBySymptom([]*TestResult{
 		test("a1", "Agreement", 900),
 		test("a2", "Agreement", 1),
@@ -23,6 +24,7 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 		test("b2", "Leader Elected", 1),
 		test("c1", "Leader Elected", 100, WrongStep{Rule: "second-vote"}),
 	})
+
 	var names []string
 	for _, x := range sorted {
 		names = append(names, x.Name)
@@ -36,7 +38,7 @@ func TestCostLimitReachesEachSymptom(t *testing.T) {
 	for _, first := range []int{1, causesCost} {
 		for symptoms := 1; symptoms < 50; symptoms++ {
 			spent, examined := first, 1
-			for i := 1; i < 50; i++ { // each further run takes all that it may
+			for i := 1; i < 50; i++ { // each later run uses its whole limit
 				if limit := costLimit(check.Safety, 1, i, symptoms, spent); limit >= sampleCost {
 					spent = spent + limit
 					examined = examined + 1

@@ -11,11 +11,11 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// An mitList has the names of MIT's tests for one lab in one edition.
+// An mitList lists the names of MIT's tests for one lab in one course year (edition).
 type mitList struct {
 	lab, edition string
 	names        []string
-	unsupported  string // why we can't grade the lab in that edition, or ""
+	unsupported  string // why raftlab can't grade the lab of that year, or ""
 }
 
 func readMITLists(t *testing.T) (lists []mitList) {
@@ -46,7 +46,8 @@ func selectedBy(p *Program, name string) (tests []*script.Test) {
 	return tests
 }
 
-// The summary's "Tests that your course has too" is true only if they correspond one to one with MIT's.
+// The report counts the tests that the student's course also has. That count is right only if those tests correspond
+// one to one with MIT's.
 func TestEveryMITTestHasACounterpart(t *testing.T) {
 	manual, err := os.ReadFile("../docs/students/mit-tests.md")
 	if err != nil {

@@ -1,5 +1,9 @@
 package grader
 
+// This file relates raftlab's parts and tests to those of the MIT course, which change from year to year. An edition
+// is a course year, such as "6.5840-2024". A checkout is a student's copy of the course's repository. A part's aliases
+// are its names in the course: "election" is "2A" in 2020 and "3A" in 2024.
+
 import (
 	"bytes"
 	"encoding/json"
@@ -19,19 +23,21 @@ import (
 // courseFile is the file of a lab that holds its courseTable.
 const courseFile = "course.json"
 
-// A courseTable says which editions of the course lack a part or a test, by "part" or "part/test". A test
-// stands for one of the course's if it has an entry or a script.Test.CourseTest.
+// A courseTable maps "part" or "part/test" to the course years that lack the part or test. A test has a counterpart in
+// the course if it has an entry here, or if its script.Test.CourseTest is set.
 type courseTable map[string]struct {
 	Except []string `json:"except"`
 }
 
-// readCourseTable reads the entries of the labs that a lab needs, and then its own over them.
+// readCourseTable merges the tables of the labs listed in needs with the table in files, whose entries take
+// precedence. named returns the files of a lab by its name.
 func readCourseTable(files fs.FS, needs []string, named func(string) (fs.FS, bool)) (courseTable, error) {
 	var labs []fs.FS
 	for _, name := range needs {
-		lab, _ := named(name) // the lab has loaded
+		lab, _ := named(name) // loading the tests already found this lab
 		labs = append(labs, lab)
 	}
+
 	table := make(courseTable)
 	for _, lab := range append(labs, files) {
 		if err := table.add(lab); err != nil {
@@ -41,6 +47,7 @@ func readCourseTable(files fs.FS, needs []string, named func(string) (fs.FS, boo
 	return table, nil
 }
 
+// add merges the course.json in files, if there is one, into c.
 func (c courseTable) add(files fs.FS) error {
 	b, err := fs.ReadFile(files, courseFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -49,12 +56,14 @@ func (c courseTable) add(files fs.FS) error {
 	if err != nil {
 		return err
 	}
+
 	var own courseTable
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&own); err != nil {
 		return fmt.Errorf(`expected an object with {"except": [editions]} for parts and tests: %v`, err)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		for _, edition := range own[name].Except {
 			if !slices.Contains(submission.Editions(), edition) {
@@ -62,12 +71,13 @@ func (c courseTable) add(files fs.FS) error {
 			}
 		}
 	}
+
 	maps.Copy(c, own)
 	return nil
 }
 
-// ForEdition returns the lab with the tests and points of an edition, such as "6.5840-2024". For "", it returns l,
-// which has the tests of all years. A Program makes this choice itself.
+// ForEdition returns the lab with the tests and points of one course year, such as "6.5840-2024". For "", it returns
+// l, which contains the tests of all years. There is no need to call it before creating a Program.
 func (l *Lab) ForEdition(edition string) *Lab {
 	tests := l.Lab.ForEdition(edition)
 	if tests == l.Lab {
@@ -78,27 +88,32 @@ func (l *Lab) ForEdition(edition string) *Lab {
 	return &narrowed
 }
 
-// InCourse reports whether an edition of the course, such as "6.5840-2024", has a test like t.
+// InCourse reports whether t has a counterpart in a course year, such as "6.5840-2024".
 func (l *Lab) InCourse(t *script.Test, edition string) bool {
-	if !slices.Contains(submission.Editions()[1:], edition) { // the first one is our own lab
+	// The first edition is raftlab's own skeleton, which belongs to no course.
+	if !slices.Contains(submission.Editions()[1:], edition) {
 		return false
 	}
 	if !t.ExistsIn(edition) {
 		return false
 	}
+
 	p := t.Part
 	if p.Editions != nil && !slices.ContainsFunc(p.Aliases, func(also string) bool { return p.AliasInEdition(also, edition) }) {
 		return false
 	}
+
 	entry, listed := l.course[p.Name+"/"+t.Name]
 	return (listed || t.CourseTest != "") && !newyear.Listed(entry.Except, edition) &&
 		!newyear.Listed(l.course[p.Name].Except, edition)
 }
 
-// courseTests returns the tests of the lab that the student's course has too. It is empty outside a checkout.
+// courseTests returns the set of tests that have a counterpart in the student's course. It is empty if the submission
+// is not a checkout of a course.
 //
-// Several years and courses share an edition, and their Raft labs differ by a few tests. So the checkout's
-// own test files decide, unless they lack half of the edition's tests: then they aren't the course's.
+// Several years and courses are recognized as the same edition, although their Raft labs differ by a few tests. So the
+// test names in the checkout's _test.go files take precedence. But if those files contain at most half as many known
+// tests as the edition, they are probably the student's own, and the edition's list applies.
 func (p *Program) courseTests() map[*script.Test]bool {
 	byFiles := make(map[*script.Test]bool)
 	byEdition := make(map[*script.Test]bool)
@@ -106,6 +121,7 @@ func (p *Program) courseTests() map[*script.Test]bool {
 	for _, name := range p.edition.Tests {
 		inFiles = append(inFiles, partSuffix.ReplaceAllString(name, ""))
 	}
+
 	for _, part := range p.lab.Parts {
 		for _, t := range part.Tests {
 			if p.lab.InCourse(t, p.edition.Name) {
@@ -116,16 +132,18 @@ func (p *Program) courseTests() map[*script.Test]bool {
 			}
 		}
 	}
+
 	if len(byEdition) > 0 && 2*len(byFiles) > len(byEdition) {
 		return byFiles
 	}
 	return byEdition
 }
 
-// partSuffix matches the end of a name like TestBackup3B.
+// partSuffix matches the part at the end of an MIT test's name, such as "3B" in TestBackup3B.
 var partSuffix = regexp.MustCompile(`\d[A-D]$`)
 
-// lacks reports whether the student's course doesn't ask for a function or a type.
+// lacks reports whether a function or type, such as "Snapshot", is missing from the assignment in the student's course
+// year.
 func (p *Program) lacks(name string) bool { return slices.Contains(p.edition.Lacks, name) }
 
 // isAbsent reports whether a part needs something that the student's course doesn't ask for.
@@ -133,12 +151,14 @@ func (p *Program) isAbsent(part *script.Part) bool {
 	return slices.ContainsFunc(part.Requires, p.lacks) || (part.UsesDisk() && p.lacks("Persister"))
 }
 
-// hasNoDisk reports whether the course's servers can't survive a crash.
+// hasNoDisk reports whether the servers in the student's course have no persistent state, and so can't survive a
+// crash.
 func (p *Program) hasNoDisk() bool {
 	return p.lacks("Persister") || (exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
 }
 
-// wantsPartInYear is wantsPart for a checkout: "4A" is a different part in 2024 than in 2025.
+// wantsPartInYear reports whether s.Parts selects p, counting only the aliases of the course year e. For example, "4A"
+// is a different part in 2024 than in 2025.
 func (s Spec) wantsPartInYear(p *script.Part, e *submission.Edition) bool {
 	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool {
 		return strings.EqualFold(name, p.Name) || slices.ContainsFunc(p.Aliases, func(also string) bool {
@@ -147,18 +167,21 @@ func (s Spec) wantsPartInYear(p *script.Part, e *submission.Edition) bool {
 	})
 }
 
-// matchesInYear is matches for a checkout.
+// matchesInYear reports whether s.Match still selects t if only the names of the course year e count. It assumes that
+// s.matches(t) is true.
 func (s Spec) matchesInYear(t *script.Test, e *submission.Edition) bool {
 	if t.Part.Editions == nil || s.matchesOwnName(t) {
 		return true
 	}
+
 	aliases := slices.DeleteFunc(slices.Clone(t.Part.Aliases), func(also string) bool { return !t.Part.AliasInEdition(also, e.Name) })
 	byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.Match.MatchString(also + "/" + t.Name) })
 	return byAlias || s.matchesReplacedTest(t, aliases) || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
 }
 
-// needsUnselectedPart reports whether t needs the work of a later part, and was selected only by
-// the course's name of its own part.
+// needsUnselectedPart reports whether t should be skipped because it needs the code of a later part. For example, a
+// student who asks for "3A" should not get a test that needs the persistence of 3C. Asking by raftlab's own name, such
+// as "election", skips nothing.
 func (s Spec) needsUnselectedPart(t *script.Test, lab *Lab) bool {
 	if t.RequiresPart == "" {
 		return false
@@ -166,16 +189,18 @@ func (s Spec) needsUnselectedPart(t *script.Test, lab *Lab) bool {
 	if !s.matchesOwnName(t) {
 		return true
 	}
+
 	if len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool { return strings.EqualFold(name, t.Part.Name) }) {
 		return false
 	}
 	return !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.Name == t.RequiresPart && s.wantsPart(p) })
 }
 
-// courseName returns the part's name in a checkout: "2A" in 2020; "" if it has none.
+// courseName returns the part's name in the course year e, such as "2A" in 2020, or "" if it has none.
 func courseName(p *script.Part, e *submission.Edition) string {
 	name := ""
 	for _, alias := range p.Aliases {
+		// An alias is either restricted to a list of years, or applies to every year with its lab number.
 		_, restricted := p.Editions[alias]
 		if (restricted && p.AliasInEdition(alias, e.Name)) || (!restricted && e.Number != "" && strings.HasPrefix(alias, e.Number)) {
 			name = alias

@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// courseTestsOf returns the names of the tests that a checkout's course has too.
+// courseTestsOf returns the sorted names of the lab's tests that have a counterpart in the course year e.
 func courseTestsOf(lab *Lab, e submission.Edition) []string {
 	var names []string
 	for t := range NewProgram(lab, e, nil).courseTests() {
@@ -32,7 +32,8 @@ func mustOpen(t *testing.T, name string) *Lab {
 	return lab
 }
 
-// The numbers for Raft are those of the test functions in each course's own file.
+// Each lab has the expected number of MIT counterparts in each course year (edition). For Raft, the numbers are the
+// counts of test functions in each year's test file.
 func TestCourseTestsOfEachEdition(t *testing.T) {
 	editions := []string{
 		"no-disk", "6.824-2016", "6.824-2020", "6.824-2021", "6.824-2022",
@@ -41,6 +42,7 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 	if len(editions) != len(slices.DeleteFunc(submission.Editions(), newyear.Inherits)) {
 		t.Fatalf("add the new one of %v here and to the labs' %s", submission.Editions(), courseFile)
 	}
+
 	for name, want := range map[string][]int{
 		"raft":    {10, 17, 18, 24, 25, 28, 28, 28, 28, 0},
 		"kvraft":  {0, 18, 21, 23, 23, 23, 23, 30, 30, 0},
@@ -72,6 +74,7 @@ func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
 			}
 		}
 	}
+
 	for _, c := range []struct {
 		name         string
 		tests        []string
@@ -88,23 +91,27 @@ func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
 			t.Errorf("%s: expected %d tests with %s and without %s, found %v", c.name, c.count, c.has, c.further, got)
 		}
 	}
+
 	if got := courseTestsOf(lab, submission.Edition{Name: "raftlab", Tests: of2018}); got != nil {
 		t.Errorf("our own lab is no course, but it has %v", got)
 	}
 }
 
-// Each entry names a part or a test, and the manual lists each test that some edition has.
+// Each entry in a lab's course.json names an existing part or test, and the manual lists exactly the tests that have a
+// counterpart in some course year.
 func TestCourseTablesFitTheLabs(t *testing.T) {
 	page, err := os.ReadFile("../docs/students/mit-tests.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range labs.Names {
 		lab := mustOpen(t, name)
 		own := make(courseTable)
 		if err := own.add(lab.Files()); err != nil {
 			t.Fatal(err)
 		}
+
 		_, section, _ := strings.Cut(string(page), "## "+name+"\n")
 		section, _, _ = strings.Cut(section, "## ")
 		for _, p := range lab.Parts {
@@ -117,13 +124,15 @@ func TestCourseTablesFitTheLabs(t *testing.T) {
 				}
 			}
 		}
+
 		for entry := range own {
 			t.Errorf("labs/%s/%s: there is no part or test %s", name, courseFile, entry)
 		}
 	}
 }
 
-// Earlier releases kept a lab without the table, or kept only its results.
+// Earlier releases stored a lab without course.json, or stored only its results. A lab restored from either must still
+// know which tests have a counterpart in the course.
 func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 	lab := mustOpen(t, "raft")
 	edition := submission.Edition{Name: "6.824-2020"}
@@ -131,6 +140,7 @@ func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	folder := fstest.MapFS{}
 	res := &Result{}
 	for name, data := range files {
@@ -141,6 +151,7 @@ func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, p := range lab.Parts {
 		part := PartResult{Name: p.Name}
 		for _, test := range p.Tests {
@@ -148,6 +159,7 @@ func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 		}
 		res.Parts = append(res.Parts, part)
 	}
+
 	for _, old := range []*Lab{kept, lab.LabOf(res)} {
 		if got, want := courseTestsOf(old, edition), courseTestsOf(lab, edition); !slices.Equal(got, want) {
 			t.Errorf("found %v, expected %v", got, want)

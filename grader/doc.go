@@ -1,14 +1,82 @@
 // Package grader runs a lab's tests against a student's server and returns the verdict.
 //
-// A Program and a Spec determine a Result. The same code, lab, seeds, Go release and version
-// of the grader give the same Result on every machine, down to the hash of every run.
+// The tests run in a deterministic simulation, with a virtual clock and a seeded network. The same code, lab, seeds,
+// Go release and version of the grader give the same [Result] on every machine, down to the hash of every run.
 //
 //	lab, err := grader.OpenLab("raft")
 //	program, err := grader.Build(ctx, lab, submission.Source{Dir: "."}, build.Options{})
 //	defer program.Close()
 //	result, err := grader.Grade(ctx, program, grader.Spec{}, grader.Options{})
 //
-// [Hunt] searches for failures that the tests don't find, [Soak] measures how often tests
-// fail, [Replay] repeats a failure from its [Reproducer], and [Shrink] makes it small.
-// Package report shows the results.
+// [FindCauses] adds the faulty source lines to a result, and [FindRaces] adds data races. [Hunt] searches for failures
+// that the tests don't find, [Soak] measures how often tests fail, [Replay] repeats a saved failure, and [Shrink]
+// reduces a failure to a short scenario. Package report renders the results.
+//
+// # The central types
+//
+//	folder ─► submission.Source ─► build.Module ─► Program ─┐
+//	                                                        ├─► runs ─► Result ─► report
+//	lab folder ─► Lab ─► Spec (tests, seeds) ───────────────┘
+//
+// A [Lab] is an assignment, such as "raft". Its tests are grouped into parts, such as "election". A [Spec] selects
+// tests and seeds, and a [Run] is one test with one seed.
+//
+// A [Program] is a server that simulations can start any number of times: a submission compiled to a WebAssembly
+// module ([Build]), the grader's own Raft ([Reference]), or native processes ([NewProgram]). A Program and a Spec
+// determine the Result. [Options], such as the number of workers, never change the verdict.
+//
+// Because every run can be repeated exactly, a grading keeps no details in advance. [Program.Run] repeats a run and
+// keeps its [Trace], the list of all simulator events. [FindCauses] repeats a run with probes, which are instructions
+// added to the module that report the executed statements. [Program.Record] repeats a run and reads the student's
+// variables after each event. It restores the server's memory afterwards, so the run stays the same. A [Reproducer] is
+// the file that repeats a failure on another machine.
+//
+// To follow a grading through the source, read spec.go (plans the runs), schedule.go (hands them to workers), run.go
+// (runs one seed), grade.go (adds up the points) and result.go (documents the JSON).
+//
+// # What costs points
+//
+// A test passes only if all its seeds pass, because a log that usually works is not replicated. By default, a failure
+// after 8 s or more of virtual time skips the test's remaining seeds, which would probably stall too.
+//
+// An instructor must be able to defend each lost point, and valid designs differ too much for tight limits. So only
+// three things cost points: a safety or liveness violation, behavior that MIT's own tests reject, and a missing
+// feature. Missing features count because a Raft without heartbeats may violate nothing, but is still not a solution.
+// Everything else is advice, a remark that costs no points unless the course enforces it ([Lab.EnforceAdvice]). This
+// policy is the lab's setting only_harm. It is not built in, so that stored labs and saved failures keep their
+// verdicts, and so that the guided exercises can demand all of the paper's Figure 2.
+//
+// A wrong step is an action that Raft forbids, such as granting a vote without saving it. By itself it is only advice,
+// because some designs make up for it. If a run passes with a wrong step, the grader repeats the run and injects a
+// targeted fault right after that step, for example a restart of the voter. The test fails only if that leads to a
+// safety violation or a panic. Correct programs need no such repetitions, and tests that mirror one of MIT's tests get
+// none.
+//
+// One mistake should fail one test. For example, some leaders repair a follower only after the next call of Start, and
+// only the test agreement/lossy_link takes points for that. For the same reason, there is a limit to the points that a
+// [LatentMistake] can cost.
+//
+// Students test unfinished programs for weeks, so each part declares the features that its tests use. For example, the
+// part "agreement" must not restart a server, because that needs persistence. The declaration is checked during the
+// runs, because some test helpers restart a server only if one is down. [Result.Undeclared] lists the tests that break
+// it.
+//
+// # Limits and shortcuts
+//
+// Computation is limited by fuel, a count of loop iterations, and never by wall time. Runs share no fuel, so a run's
+// result doesn't depend on the machine or on other runs.
+//
+// No run is ended early just because it looks hopeless, since its points would then depend on a guess.
+// [Spec.StopEarly] only skips later tests. It decides by fuel and in the lab's order, which neither the machine nor
+// the number of workers affects.
+//
+// Passed runs are cached by the hashes of the grader, the lab and the module, and by test and seed. Even a changed
+// comment can invalidate the cache, because it can move data in memory. Failed runs are always repeated, because their
+// hints can change. Package batch stores whole results instead.
+//
+// # Explaining failures
+//
+// Reports name the first wrong step, because the symptom often comes seconds later. Probes are added to the compiled
+// module, so the search needs no second build. It is limited by work instead of time, so that a report is the same on
+// every machine. No verdict depends on the search: if it panics, the failure only gets a note.
 package grader

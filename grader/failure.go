@@ -1,5 +1,8 @@
 package grader
 
+// This file turns the violation that ended a run into a Failure, with an explanation and hints. It uses only that run
+// and the source code. FindCauses can add more later, by repeating the run.
+
 import (
 	"cmp"
 	"fmt"
@@ -17,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// newFailure explains why a run failed, and returns the part of Raft that it has missed. A lab
-// that gives no hints away gets no explanation either, only the broken property.
+// newFailure explains why a run failed. It also returns the features of Raft that the run needed and the program seems
+// to lack. If the lab gives no hints, the failure describes the violation but doesn't explain it.
 func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline) (*Failure, timeline.Parts) {
 	v := out.Violation
 	h := p.lab.hints[string(v.Property)]
@@ -34,10 +37,12 @@ func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, e
 	}
 
 	f.Stack = p.studentStack(v.Stack)
-	if v.Property == check.NoPanic && !events.Ended(v.Server) { // the stack comes from a dump
+	if v.Property == check.NoPanic && !events.Ended(v.Server) {
+		// The server is still running, so the stack comes from a goroutine dump and not from its exit.
 		f.Stack = p.studentStack(host.TrimStack(v.Stack))
 	}
-	if v.Property == check.NoDeadlock { // the stack is the dump of a server
+	if v.Property == check.NoDeadlock {
+		// The stack lists all goroutines of the deadlocked server.
 		f.Stack = p.studentStack(host.Dump([]byte(v.Stack)))
 	}
 	f.Code = p.firstStudentLine(v.Stack)
@@ -64,17 +69,19 @@ func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, e
 			c = p.evidentCause(f, x, out, events)
 		}
 	})
+
 	if f.Kind == check.Liveness {
 		for _, stack := range out.Busy {
 			x.Evidence = append(x.Evidence, i18n.Sprintf(
 				"The loop at %s runs again and again without waiting.",
 				"%s 处的循环反复运行，从不等待。", p.firstStudentLine(stack)))
 		}
-		x.Evidence = slices.Compact(x.Evidence) // each server has the same loop
+		x.Evidence = slices.Compact(x.Evidence) // several servers may report the same loop
 	}
+
 	p.fillFailure(f, x, c)
 	if t.Config.Component != "" || (p.lab.Service.Model != "" && f.Kind == check.Fault) {
-		f.Section = "" // the property's section is about Raft
+		f.Section = "" // the Raft paper doesn't cover this failure of a service
 	}
 	if t.Clients > 0 {
 		f.Servers = t.Servers
@@ -82,8 +89,8 @@ func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, e
 	return f, x.Missing
 }
 
-// examineSource returns the unwritten code that explains a failure, or else an evident mistake of a service, or nil. It fits
-// the explanation to what it finds.
+// examineSource compares a failed run with the student's source code. It looks first for code that is not written yet,
+// and then for an evident mistake in a service. It returns the cause, or nil, and updates the explanation x to match.
 func (p *Program) examineSource(t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation) *Cause {
 	s := diagnosis.Setting{
 		Violation: v, Timeline: events, Messages: m, Vocabulary: p.messageSchema(),
@@ -104,14 +111,16 @@ func (p *Program) examineSource(t *script.Test, v *check.Violation, events *time
 	return run.Evident(x)
 }
 
-// evidentCause returns the cause of a failure if that takes no second run, or nil.
+// evidentCause returns the cause of a failure if it can be found without repeating the run, and nil otherwise.
 func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.Outcome, events *timeline.Timeline) *Cause {
 	broken := out.Violation.Property
 	if broken == check.NoDeadlock {
 		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
 	}
 	if broken == check.NoPanic && !f.Ended {
-		return nil // Code has its line, but nothing tells when it has happened
+		// The server is still running. f.Code has the line of the panic, but a cause also needs its time, which is
+		// unknown.
+		return nil
 	}
 	if f.Kind == check.Fault {
 		return diagnosis.Stopped(p.code(), f.Stack, f.Server, f.Time)
@@ -119,6 +128,7 @@ func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.
 	if f.Kind == check.Budget {
 		return nil
 	}
+
 	for _, w := range events.Warnings(f.Time) {
 		if c := diagnosis.Unexported(p.code(), w.Text, w.Server, w.Time); c != nil {
 			return c
@@ -131,8 +141,8 @@ func replayCommand(part, test string, seed uint64) string {
 	return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", part, test, seed)
 }
 
-// fillFailure writes an explanation and a cause into a failure, with their hints. A nil x keeps the explanation that
-// f has, and c may be nil.
+// fillFailure copies an explanation and a cause into f, and chooses the hints for them. If x or c is nil, f keeps its
+// current explanation or cause.
 func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x != nil {
 		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, diagnosis.IsUnwritten(c)
@@ -141,19 +151,22 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 	if c != nil {
 		f.Cause, f.Conclusion = c, cmp.Or(c.What, f.Conclusion)
 	}
+
 	hasHint := c != nil && diagnosis.HasHint(c)
 	if x == nil && !hasHint {
 		return
 	}
 
+	// A Raft lab always uses the property's general hints. In a service, the explanation may replace them.
 	general := p.lab.hints[f.Property].Hints
 	switch {
 	case p.lab.Service.Model == "":
-	case x == nil: // the first run has already chosen those that fit
+	case x == nil: // an earlier call already chose the hints for this run
 		general = f.Hints
 	case x.Advice != nil:
 		general = x.Advice
 	}
+
 	hints := diagnosis.Hints(general, x, c)
 	if !hasHint {
 		hints = append(hints, p.rpcLocationHint(x)...)
@@ -161,7 +174,8 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 	f.Hints = p.lab.limitHints(hints)
 }
 
-// rpcLocationHint returns a hint with the line of code that an explanation is about, or none.
+// rpcLocationHint returns a hint that points to the caller or the handler of the RPC in the explanation. It returns
+// nil if there is no such RPC, or if its line is unknown.
 func (p *Program) rpcLocationHint(x *timeline.Explanation) []i18n.Text {
 	if x.Method == "" || p.rpcLines == nil {
 		return nil
@@ -175,11 +189,12 @@ func (p *Program) rpcLocationHint(x *timeline.Explanation) []i18n.Text {
 	return nil
 }
 
-// panicsEndTests is set in every test binary, so that no test passes because the analysis has failed.
+// panicsEndTests is true in Go test binaries. There, panics in the analysis are not recovered, so that they can't go
+// unnoticed.
 var panicsEndTests = testing.Testing()
 
-// analyze runs a part of the analysis. Its input comes from untrusted code, and a mistake in reading that must not
-// cost the verdict. So a panic becomes a note in the failure.
+// analyze calls part, and turns a panic into a note in f.Evidence. The analysis reads data from untrusted code, and a
+// bug in it must not prevent the verdict.
 func (f *Failure) analyze(part func()) {
 	defer func() {
 		if panicsEndTests {
@@ -194,13 +209,13 @@ func (f *Failure) analyze(part func()) {
 	part()
 }
 
-// stackArguments matches the arguments of a function in a stack: addresses, which say
-// nothing.
+// stackArguments matches a function's arguments in a stack trace. They are raw addresses, which don't help a student.
 var stackArguments = regexp.MustCompile(`(?m)^(\S.*)\((?:0x|\{)[^()\n]*\)\n\t`)
 
+// stackLine matches a position such as "raft/raft.go:42", and captures the file and the line.
 var stackLine = regexp.MustCompile(`([^\s()]+\.go):(\d+)`)
 
-// sourceMap leads from the file names in stack traces to the student's files.
+// sourceMap maps the file names in stack traces to the paths of the student's files.
 func (p *Program) sourceMap() map[string]string {
 	if p.module == nil {
 		return nil
@@ -208,7 +223,7 @@ func (p *Program) sourceMap() map[string]string {
 	return p.module.SourceMap
 }
 
-// studentStack replaces a stack's file names by the student's and removes arguments.
+// studentStack rewrites a stack trace to use the student's file paths, and removes the functions' arguments.
 func (p *Program) studentStack(stack string) string {
 	stack = stackArguments.ReplaceAllString(stack, "$1(...)\n\t")
 	return stackLine.ReplaceAllStringFunc(stack, func(m string) string {
@@ -220,7 +235,8 @@ func (p *Program) studentStack(stack string) string {
 	})
 }
 
-// firstStudentLine returns the first line of the student's own code in a stack, as file:line.
+// firstStudentLine returns the first position in a stack trace that lies in the student's code, as "file:line", or ""
+// if there is none.
 func (p *Program) firstStudentLine(stack string) string {
 	for _, m := range stackLine.FindAllStringSubmatch(stack, -1) {
 		if file, ok := p.sourceMap()[m[1]]; ok {
@@ -230,8 +246,8 @@ func (p *Program) firstStudentLine(stack string) string {
 	return ""
 }
 
-// addTestHints puts a test's own hints first if it has failed by exceeding a limit. Such a test exists for one
-// mistake, which its property alone doesn't tell. hints.json has them under PART/TEST.
+// addTestHints prepends the hints that hints.json lists under "part/test", if the test failed by exceeding a limit.
+// Such a test targets one specific mistake, for which the hints of its property are too general.
 func (l *Lab) addTestHints(t *TestResult) {
 	f := t.Failure
 	own := l.hints[t.Part+"/"+t.Name].Hints

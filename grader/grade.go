@@ -16,12 +16,13 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Options say how to work. They never change a result.
+// Options control how the work is done. They never change a verdict.
 type Options struct {
-	Workers  int            // runs at the same time; 0: one per core
-	Progress func(Progress) // called as the work goes on, never concurrently; may be nil
-	// PassedDir keeps which runs passed. Grade doesn't repeat them while the code is the same.
-	// If it is empty, Grade repeats everything.
+	Workers  int            // number of parallel runs; 0 means one per core
+	Progress func(Progress) // receives progress reports, never concurrently; may be nil
+
+	// PassedDir is the folder that caches passed runs. Grade doesn't repeat a cached run while the code stays the
+	// same. An empty PassedDir turns the cache off.
 	PassedDir string
 }
 
@@ -33,20 +34,23 @@ func (o Options) progress(p Progress) {
 	}
 }
 
-// Progress says how far the work is.
+// Progress is a progress report for [Options.Progress].
 type Progress struct {
-	// Stage is a build.Stage, StageTest, StageRaces, StageHunt or StageShrink.
+	// Stage is the current phase: a build.Stage, StageTest, StageRaces, StageHunt or StageShrink.
 	Stage string
-	Done  int // runs
-	Total int // runs; 0 while unknown
-	// Actions is how many actions are left in the scenario that is being shrunk.
+
+	Done  int // number of finished runs
+	Total int // number of planned runs, or 0 if unknown
+
+	// Actions is the number of actions left in the scenario during StageShrink.
 	Actions int
-	// Failed is a test that has just failed, with its first failure but without its other
-	// runs; nil otherwise.
+
+	// Failed is set when a test fails for the first time, and is nil in all other reports. It contains only the
+	// failing run.
 	Failed *TestResult
 }
 
-// Stages of Progress after the build.
+// The values of Progress.Stage after the build.
 const (
 	StageTest   = "test"
 	StageRaces  = "races"
@@ -54,32 +58,34 @@ const (
 	StageShrink = "shrink"
 )
 
-// ErrNoTests says that a Spec selects nothing.
+// ErrNoTests is wrapped by errors that mean there is nothing to run, for example because a Spec selects no test.
 var ErrNoTests = errors.New("no test matches")
 
 // ErrEngine is wrapped by errors that are the grader's own failure, not the student's.
 var ErrEngine = errors.New("the grader failed")
 
-// Grade runs the tests that the spec selects and returns the verdict. Without a verdict
-// its error wraps ErrNoTests, ErrEngine or ctx's error, or is a *script.Error if the
-// lab has a mistake.
+// Grade runs the tests that the spec selects and returns the verdict. A failing test is not an error. An error wraps
+// ErrNoTests, ErrEngine or ctx's error, or a *script.Error if the lab itself has a mistake.
 func Grade(ctx context.Context, p *Program, s Spec, o Options) (*Result, error) {
 	begin := time.Now()
 	pl, err := p.plan(s)
 	if err != nil {
 		return nil, err
 	}
+
 	file := p.passedFile(o.PassedDir)
 	passed := readPassed(file)
 	outcomes, known := passed.outcomes(pl)
 	if err := p.runAll(ctx, pl, outcomes, o); err != nil {
 		return nil, err
 	}
+
 	res, err := p.verdict(pl, outcomes)
 	if err != nil {
 		return nil, err
 	}
 	passed.save(file, pl, outcomes)
+
 	res.Timing.Run = time.Since(begin)
 	res.Timing.Known = known
 	res.Timing.Total += res.Timing.Run
@@ -101,8 +107,8 @@ func GradeFolder(ctx context.Context, lab, dir string) (*Result, error) {
 	return Grade(ctx, p, Spec{}, Options{})
 }
 
-// Verdict returns the Result from the outcomes of all Runs, in their order. It is for
-// hosts that distribute the runs themselves.
+// Verdict computes the Result for callers that execute the runs themselves, such as the website. The outcomes must be
+// in the order of [Program.Runs].
 func (p *Program) Verdict(s Spec, outcomes []*Outcome) (*Result, error) {
 	pl, err := p.plan(s)
 	if err != nil {
@@ -116,7 +122,8 @@ func (o *Outcome) ranOutOfFuel() bool {
 	return o.Failure != nil && o.Failure.Property == string(check.Work)
 }
 
-// verdict adds up the outcomes. It needs no outcome that nothing depends on.
+// verdict computes the Result from the outcomes, which are indexed like pl.runs. The outcome of a skipped run may be
+// nil.
 func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	if len(outcomes) != len(pl.runs) {
 		return nil, fmt.Errorf("grader: want the outcomes of %d runs, got %d", len(pl.runs), len(outcomes))
@@ -127,10 +134,12 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	if p.lab.Lab.Hints != 0 {
 		res.Unread = p.messageSchema().Gaps()
 	}
+
 	for _, part := range pl.parts {
 		part.Tests = []TestResult{}
 		res.Parts = append(res.Parts, part)
 	}
+
 	inCourse := p.courseTests()
 	judged := pl.testsToRun(outcomes)
 	charges := newCharges(p.lab)
@@ -149,15 +158,18 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		part := &res.Parts[t.part]
 		part.Tests = append(part.Tests, *test)
 	}
+
 	res.sum()
 	return res, nil
 }
 
-// testResult judges a test by its runs. A test has its points only if all runs pass: a replicated log that works most
-// of the time isn't one. Other tests matter only if they have already paid for the same latent mistake.
+// testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass, with one
+// exception: a [LatentMistake] is waived if charges shows that earlier tests lost enough points for it.
 func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestResult, error) {
 	t := pl.tests[i]
 	decisive, _ := pl.decisiveOutcomes(i, outcomes)
+
+	// Check that every outcome that the verdict needs is present.
 	for k := range t.seeds {
 		seed := pl.runs[t.first+k].seed
 		out := outcomes[t.first+k]
@@ -192,18 +204,19 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 	return res, nil
 }
 
-// result returns a TestResult that still has neither points nor runs.
+// result returns a TestResult for t with the given status, no earned points and no runs.
 func (t plannedTest) result(s Status) *TestResult {
 	return &TestResult{Name: t.Name, Part: t.Part.Name, Title: t.Title, Status: s, Max: t.Points}
 }
 
-// newResult returns a Result that says what is graded, still without tests.
+// newResult returns a Result that identifies the grader, the lab and the program, and contains no tests yet.
 func (p *Program) newResult() *Result {
 	res := &Result{
 		Format: ResultFormat, Grader: Version(), Lab: p.lab.Name, LabHash: p.lab.Hash,
 		Program: p.kind, Module: p.ModuleHash(), Go: p.goRelease(), Raft: p.raft(), Timing: p.timing,
 	}
 	res.Timing.Total = p.timing.Build + p.timing.Compile
+
 	if p.edition.Module != "" {
 		res.Edition = p.edition.Name
 		res.EditionReason = p.edition.Why
@@ -216,10 +229,11 @@ func (p *Program) newResult() *Result {
 	return res
 }
 
-// roundPoints removes the error from a sum of fractions, so that a part's shares add up to its points.
+// roundPoints removes floating-point error, so that the points of a part's tests add up exactly to the part's points.
 func roundPoints(points float64) float64 { return math.Round(points*1e9) / 1e9 }
 
-// sum adds up points and hashes.
+// sum computes the statuses and points of r and its parts, and the hash of r, from the tests. The points of r and its
+// parts must be zero beforehand.
 func (r *Result) sum() {
 	h := sha256.New()
 	r.Status = Passed
@@ -228,6 +242,7 @@ func (r *Result) sum() {
 		if p.Status == Absent {
 			continue
 		}
+
 		p.Status = Passed
 		for _, t := range p.Tests {
 			p.Points += t.Points
@@ -243,6 +258,7 @@ func (r *Result) sum() {
 				fmt.Fprintln(h, run.Hash)
 			}
 		}
+
 		p.Points, p.Max = roundPoints(p.Points), roundPoints(p.Max)
 		r.Points, r.Max = roundPoints(r.Points+p.Points), roundPoints(r.Max+p.Max)
 	}

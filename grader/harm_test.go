@@ -1,5 +1,9 @@
 package grader
 
+// This file tests which violations fail a run. In a lab with only_harm, a check marked harm = False gives only advice.
+// A missed limit is also excused while the test pauses goroutines (c.hold_goroutines), and the run is then repeated
+// without pauses.
+
 import (
 	"context"
 	"fmt"
@@ -9,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// runInlineTest runs one test on our Raft. settings and arguments are for lab and test.
+// runInlineTest runs a Starlark test with the given body on the reference Raft. settings and arguments are extra
+// arguments for lab() and test(). The body may call outage(c, d), which drops all messages for the duration d.
 func runInlineTest(ctx context.Context, settings, arguments, body string) (*Outcome, error) {
 	lab, err := ReadLab(fstest.MapFS{
 		"lab.star": {Data: fmt.Appendf(nil, `lab(name = "l", parts = ["p.star"], %s)`, settings)},
@@ -39,7 +44,7 @@ func TestOnlyHarmFails(t *testing.T) {
 		{"", "", `c.fail("Recovery", "x", harm = False)`, check.Recovery, ""},
 		{onlyHarm, "", `c.budget("Work", "x", 2, 1, harm = False)`, "", check.Work},
 		{"", "", `c.budget("Work", "x", 2, 1, harm = False)`, check.Work, ""},
-		{ // the argument doesn't excuse another thread
+		{ // harm = False doesn't apply to a failure in another thread of the test
 			onlyHarm, "", `c.wait_leader(); c.spawn(c.fail, "Agreement", "y"); c.stable_leader(harm = False)`,
 			check.Agreement, "",
 		},
@@ -55,6 +60,7 @@ func TestOnlyHarmFails(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%+v: %v", c, err)
 		}
+
 		var failure, advice check.Property
 		if out.Failure != nil {
 			failure = check.Property(out.Failure.Property)
@@ -65,6 +71,7 @@ func TestOnlyHarmFails(t *testing.T) {
 			t.Errorf("%+v: found the failure %q and the advice %q", c, failure, advice)
 		}
 	}
+
 	for _, body := range []string{`c.stable_leader(harm = "no")`, "c.commit(harm = False)"} {
 		if _, err := runInlineTest(t.Context(), onlyHarm, "", body); err == nil {
 			t.Errorf("%s is accepted", body)
@@ -77,7 +84,8 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 	for _, c := range []struct {
 		arguments, body string
 		failure         check.Property
-		// repeated says that the run with holds is excused, so the failure is that of its repetition without them.
+		// repeated is true if the run with pauses is excused, and the failure comes from the repetition without
+		// pauses.
 		repeated bool
 	}{
 		{"", hold + `c.fail("Recovery", "x")`, check.Recovery, true},
@@ -86,9 +94,9 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		{"", hold + `c.fail("Apply Order", "x")`, check.ApplyOrder, false},
 		{"", hold + `c.fail("No Panic", "x")`, check.NoPanic, false},
 		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery, false},
-		{"", hold + `c.quiet(); c.fail("Work", "x")`, check.Work, false}, // our Raft has no goroutine to hold
+		{"", hold + `c.quiet(); c.fail("Work", "x")`, check.Work, false}, // the reference Raft has no goroutine to pause
 		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery, false},
-		// A wait gets its full time without holds, and then they continue.
+		// Before a wait times out, it gets its full timeout with the pauses suspended. Afterwards, the pauses resume.
 		{"", hold + "outage(c, 5 * s); c.wait_leader(within = 5 * s)", "", false},
 		{"", hold + `outage(c, 3 * s); c.wait_leader(within = 5 * s); c.fail("Recovery", "x")`, check.Recovery, true},
 		{"", hold + "outage(c, 8 * s); c.wait_leader(within = 5 * s)", check.LeaderElected, false},
@@ -103,6 +111,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%+v: %v", c, err)
 		}
+
 		var failure check.Property
 		if out.Failure != nil {
 			failure = check.Property(out.Failure.Property)
@@ -113,7 +122,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 	}
 }
 
-// Only with holds does the wait take twice its time, so only that run misses the limit after it.
+// With pauses, the wait takes twice its timeout of 2 s and misses the limit of 3 s. Without pauses, the run passes.
 func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
 	out, err := runInlineTest(t.Context(), "only_harm = True", "",
 		`c.hold_goroutines(); c.wait_applied(1, within = 2 * s, harm = False); c.expect(c.now < 3 * s, "Recovery", "x")`)

@@ -7,8 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A lab on top of another has its own hints, and those of the labs below for the
-// rest; each has both languages and its steps.
+// A lab that extends another lab inherits the hints that it doesn't override. Every text exists in both languages, and
+// every property has three hint levels.
 func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 	read := func(name string) Hints {
 		lab, err := OpenLab(name)
@@ -18,10 +18,11 @@ func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 		return lab.hints
 	}
 	all := map[string]Hints{"raft": read("raft"), "kv": read("kv"), "lock": read("lock")}
+
 	for _, x := range []struct {
 		property string
-		same     [2]string // labs that say the same of it
-		differ   [2]string // labs that do not
+		same     [2]string // two labs that describe the property identically
+		differ   [2]string // two labs that describe it differently
 	}{
 		{"Election Safety", [2]string{"raft", "lock"}, [2]string{}},
 		{"Log Size", [2]string{"kv", "lock"}, [2]string{"raft", "kv"}},
@@ -38,6 +39,7 @@ func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 			t.Errorf("%s: expected the labs %s and %s to differ, both say %q", x.property, a, b, meaning(a))
 		}
 	}
+
 	for lab, hints := range all {
 		for name, h := range hints {
 			texts := append([]i18n.Text{h.Title, h.Meaning}, h.Hints...)

@@ -1,5 +1,9 @@
 package grader
 
+// This file searches for failures with random scenarios (a hunt), shrinks a failure to a short scenario, and finds the
+// time from which a failure was certain. A scenario is a script of actions, such as crashes, partitions and client
+// requests.
+
 import (
 	"cmp"
 	"context"
@@ -15,30 +19,30 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A HuntSpec says how long to search. One of Scenarios and Time must be set.
+// A HuntSpec sets the seed and the length of a hunt. At least one of Scenarios and Time must be set.
 type HuntSpec struct {
-	Seed      uint64        // of the search; 0 means 1
-	First     int           // index of the first scenario, for a search in several steps
-	Scenarios int           // stop after this many; 0: no limit
-	Time      time.Duration // stop after this; 0: no limit
+	Seed      uint64        // seed for generating the scenarios; 0 means 1
+	First     int           // index of the first scenario, to continue an earlier hunt
+	Scenarios int           // maximum number of scenarios; 0 means no limit
+	Time      time.Duration // maximum wall time, including shrinking; 0 means no limit
 }
 
-// shrinkShare is the part of a hunt's time that is kept for shrinking: one in six.
+// A hunt reserves 1/shrinkShare of its time for shrinking.
 const shrinkShare = 6
 
-// HuntResult is what a hunt found. The same program, seed and number of scenarios give
-// the same result except for Timing.
+// HuntResult is the result of a hunt. The same program, seed and number of scenarios give the same result, except for
+// Timing. Format, Grader, Program, Go, Module and Timing mean the same as in [Result].
 type HuntResult struct {
 	Format    int             `json:"format"`
 	Grader    string          `json:"grader"`
 	Program   string          `json:"program"`
 	Go        string          `json:"go,omitempty"`
 	Module    string          `json:"module,omitempty"`
-	Seed      uint64          `json:"seed"`
-	Scenarios int             `json:"scenarios"` // run in all
-	Virtual   sim.Time        `json:"virtual"`   // in all of them
-	Status    Status          `json:"status"`
-	Found     *Counterexample `json:"found,omitempty"`
+	Seed      uint64          `json:"seed"`            // seed of the hunt
+	Scenarios int             `json:"scenarios"`       // number of scenarios that ran
+	Virtual   sim.Time        `json:"virtual"`         // total virtual time of the scenarios, in nanoseconds
+	Status    Status          `json:"status"`          // Failed if a scenario violated a property, otherwise Passed
+	Found     *Counterexample `json:"found,omitempty"` // nil if Status is Passed
 	Timing    Timing          `json:"timing"`
 }
 
@@ -47,19 +51,21 @@ func (r *HuntResult) JSON() []byte { return indentedJSON(r) }
 
 // A Counterexample is a small scenario in which the server breaks a property.
 type Counterexample struct {
-	Scenario       int    `json:"scenario"`       // its index in the search; -1: it was shrunk from a test
-	ActionsBefore  int    `json:"actionsBefore"`  // before shrinking
-	Actions        int    `json:"actions"`        // and after
-	ScenariosTried int    `json:"scenariosTried"` // while shrinking
-	Script         string `json:"script"`         // the scenario file
+	Scenario       int    `json:"scenario"`       // index in the hunt, or -1 if it was shrunk from a test
+	ActionsBefore  int    `json:"actionsBefore"`  // number of actions before shrinking
+	Actions        int    `json:"actions"`        // number of actions after shrinking
+	ScenariosTried int    `json:"scenariosTried"` // number of candidates tried while shrinking
+	Script         string `json:"script"`         // text of the scenario file
+
 	// Test is the verdict on the scenario, with its Failure.
 	Test *TestResult `json:"test"`
+
 	// Reproducer repeats the scenario's run.
 	Reproducer *Reproducer `json:"-"`
 }
 
-// Hunt runs random scenarios until a property breaks, and shrinks the one that broke it.
-// Its errors are those of Grade.
+// Hunt runs random scenarios until one violates a property, and then shrinks that scenario. It returns the same kinds
+// of errors as [Grade].
 func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, error) {
 	if !p.lab.Submission().HasRaft() {
 		return nil, fmt.Errorf("%w: a hunt restarts servers, and those of the lab %s keep nothing on their disks", ErrNoTests, p.lab.Name)
@@ -72,6 +78,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 	if p.hasNoDisk() {
 		return nil, fmt.Errorf("%w: a hunt crashes servers, but those of this lab have no disk. Use grade soak", ErrNoTests)
 	}
+
 	begin := time.Now()
 	h.Seed = cmp.Or(h.Seed, 1)
 	head := p.newResult()
@@ -79,6 +86,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 		Format: ResultFormat, Grader: head.Grader, Program: head.Program, Go: head.Go, Module: head.Module,
 		Seed: h.Seed, Status: Passed, Timing: head.Timing,
 	}
+
 	search, err := hunt.Search(ctx, hunt.Options{
 		Factory: p.factories(ctx), Seed: h.Seed, First: h.First, Scenarios: h.Scenarios, Workers: o.workers(),
 		Time:        h.Time - h.Time/shrinkShare,
@@ -90,6 +98,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 	if err != nil {
 		return nil, engineError(ctx, err)
 	}
+
 	if f := search.Found; f != nil {
 		res.Status = Failed
 		c := &Counterexample{Scenario: f.Index, ActionsBefore: f.Scenario.Size()}
@@ -108,17 +117,18 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 		}
 		res.Found = c
 	}
+
 	res.Timing.Run = time.Since(begin)
 	res.Timing.Total += res.Timing.Run
 	return res, nil
 }
 
-// ErrNoScript says that a failure has no short scenario: it depends on what the test
-// itself compared, or on how long a service took.
+// ErrNoScript is returned by Shrink if no scenario can reproduce a failure, because the failure depends on an
+// assertion in the test script or on the speed of a service.
 var ErrNoScript = errors.New("this failure can't be turned into a short scenario: it depends on what the test compared, or on how long the service took")
 
-// Shrink turns a failing run into a small scenario that breaks the same property. Its
-// errors are ErrNoScript and those of Grade.
+// Shrink turns a failing run into a small scenario that violates the same property. It returns ErrNoScript or the same
+// kinds of errors as [Grade].
 func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counterexample, error) {
 	p, t, err := r.resolveTest(p)
 	if err != nil {
@@ -128,6 +138,8 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	if err != nil {
 		return nil, err
 	}
+
+	// Repeat the run and log the test's actions, from which the scenarios to shrink are built.
 	service := p.lab.Service
 	log := hunt.CallLog{Service: service}
 	out := p.runTest(t, script.RunConfig{
@@ -137,10 +149,11 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	if out.Err != nil || out.Violation == nil {
 		return nil, engineError(ctx, cmp.Or(out.Err, errors.New("a failing run passed when it was repeated")))
 	}
+
 	property := out.Violation.Property
 	if kind := check.KindOf(property); service.Model != "" && kind != check.Safety && kind != check.Fault {
-		// There is no correct service here that could show whether the smaller scenario
-		// still asks for something possible.
+		// Shrinking could produce a scenario whose limits no server can meet. For Raft, the reference implementation
+		// rules that out, but there is no reference service.
 		return nil, ErrNoScript
 	}
 
@@ -165,6 +178,7 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	if small == nil {
 		return nil, ErrNoScript
 	}
+
 	origin := fmt.Sprintf("Shrunk from %d actions of %s/%s with seed %d to %d.", c.ActionsBefore, t.Part.Name, t.Name, r.Seed, c.Actions)
 	return c, p.completeCounterexample(ctx, c, small, property, origin)
 }
@@ -186,10 +200,11 @@ func (p *Program) newShrinker(ctx context.Context, property check.Property, o Op
 	return s
 }
 
-// completeCounterexample completes c with the scenario's script and the verdict on its run.
+// completeCounterexample runs the scenario and sets c.Test, c.Script and c.Reproducer. origin is a line for the
+// script's header comment.
 func (p *Program) completeCounterexample(ctx context.Context, c *Counterexample, scenario *hunt.Scenario, property check.Property, origin string) error {
-	// The trace has the script's line numbers, so the first run needs as many comment
-	// lines as the final script.
+	// The script's header quotes the hash of the run, and that hash depends on the script's line numbers. So run the
+	// script with a placeholder header that has as many lines as the real one.
 	r, err := ReadScenario(scenarioFile, []byte(scenario.Script("-\n-\n-\n-", property)))
 	if err != nil {
 		return err
@@ -198,6 +213,7 @@ func (p *Program) completeCounterexample(ctx context.Context, c *Counterexample,
 	if err != nil {
 		return err
 	}
+
 	what := string(property)
 	module := "none: the reference Raft"
 	if f := c.Test.Failure; f != nil {
@@ -217,25 +233,24 @@ func (p *Program) completeCounterexample(ctx context.Context, c *Counterexample,
 	return nil
 }
 
-// A PointOfNoReturn says when a failure became certain. From Time on, all Tried other
-// network schedules failed in the same way. At Before, the last earlier moment that was
-// tried, only Some of them did.
+// A PointOfNoReturn is the virtual time from which a failure was certain. It is found by repeating the run with other
+// network schedules (random delays and losses) from a chosen time on.
 type PointOfNoReturn struct {
-	Time   sim.Time `json:"time"`
-	Before sim.Time `json:"before"`
-	Tried  int      `json:"tried"`
-	Some   int      `json:"some"`
+	Time   sim.Time `json:"time"`   // earliest tried time from which all schedules failed in the same way
+	Before sim.Time `json:"before"` // latest tried time before Time, or 0
+	Tried  int      `json:"tried"`  // number of schedules tried at each time
+	Some   int      `json:"some"`   // number of schedules that failed from Before on
 }
 
-// How many network schedules to try at a moment, and how many moments.
+// Limits of FindPointOfNoReturn.
 const (
-	schedulesPerTime = 6
-	maxBisections    = 9
+	schedulesPerTime = 6 // network schedules to try from each point in time
+	maxBisections    = 9 // rounds of the binary search over time
 )
 
-// FindPointOfNoReturn repeats a run up to 60 times with different network schedules
-// after some moment, to find when the failure became certain. It returns nil for
-// failures without such a moment, such as something that didn't happen in time, and for strikes.
+// FindPointOfNoReturn finds the time from which a failure was certain, by repeating its run up to 60 times. It returns
+// nil for failures without such a time, such as a timeout, and for failures that needed a targeted fault
+// ([RunResult.Strike]).
 func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Options) (*PointOfNoReturn, error) {
 	if kind := check.KindOf(check.Property(r.Property)); kind != check.Safety && kind != check.Fault {
 		return nil, nil
@@ -245,10 +260,13 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		return nil, err
 	}
 	variant, err := p.decisiveVariant(ctx, t, r.Seed)
-	if err != nil || variant.targetedFault != nil { // another schedule has other wrong steps
+	// A targeted fault is tied to one wrong step, which another schedule would not repeat.
+	if err != nil || variant.targetedFault != nil {
 		return nil, err
 	}
 
+	// countFailures returns the number of schedules that still violate the property if they diverge from the original
+	// run at the given time.
 	countFailures := func(at sim.Time) (int, error) {
 		failed := make([]bool, schedulesPerTime)
 		err := inParallel(o.workers(), schedulesPerTime, func(k int) error {
@@ -257,13 +275,16 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 				Reseed:    &script.Reseed{At: at, Seed: sim.NewRNG(r.Seed, 500+uint64(k)).Uint64()},
 				Cancelled: func() bool { return ctx.Err() != nil },
 			})
-			var mistake *script.Error // with another schedule the test may ask for the impossible
+
+			// Ignore errors in the test script: under another schedule, it may ask for something impossible.
+			var mistake *script.Error
 			if out.Err != nil && !errors.As(out.Err, &mistake) {
 				return engineError(ctx, out.Err)
 			}
 			failed[k] = out.Violation != nil && string(out.Violation.Property) == r.Property
 			return nil
 		})
+
 		n := 0
 		for _, f := range failed {
 			if f {
@@ -281,6 +302,7 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 	if c.Some == schedulesPerTime {
 		c.Time = 0
 	}
+
 	for k := 0; k < maxBisections && c.Time-c.Before > sim.Millisecond; k++ {
 		at := c.Before + (c.Time-c.Before)/2
 		n, err := countFailures(at)
@@ -296,7 +318,7 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 	return c, nil
 }
 
-// engineError marks err as the grader's own failure, unless the caller gave up.
+// engineError wraps err in ErrEngine. If ctx is done, it returns ctx's error instead.
 func engineError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -1,5 +1,9 @@
 package grader
 
+// This file generates questions for an oral exam from a run of the student's own program, such as "Why did server 1
+// refuse to vote for server 2?". It walks through the run's steps. A step is one server's handling of one event. RPCs
+// and variables are recognized by words in their names, such as "vote" or "term".
+
 import (
 	"context"
 	"fmt"
@@ -14,12 +18,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Question asks a student about a moment in a run of their own program. The answer is for the
-// examiner. It consists of facts from the run, so it holds for every program, right or wrong.
+// A Question asks a student about an event in a run of their own program. The answer is for the examiner. It only
+// lists observations from the run, so it is valid whether or not the program is correct.
 type Question struct {
-	Kind   int         `json:"kind"`
-	Time   sim.Time    `json:"time"`
-	Record int         `json:"record"` // the moment is after this record of the trace
+	Kind   int         `json:"kind"`   // identifies the topic, such as a refused vote
+	Time   sim.Time    `json:"time"`   // virtual time of the event
+	Record int         `json:"record"` // index of the event in the run's trace
 	Ask    i18n.Text   `json:"ask"`
 	Answer []i18n.Text `json:"answer"`
 }
@@ -27,8 +31,7 @@ type Question struct {
 // Questions is the number of questions in an interview.
 const Questions = 5
 
-// Interview repeats a run and returns questions about moments in it, from which ChooseQuestions
-// chooses.
+// Interview repeats a run, and returns its recording and the candidate questions for [ChooseQuestions].
 func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question, error) {
 	t, err := p.lab.test(r.Part, r.Test)
 	if err != nil {
@@ -38,6 +41,7 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	if err != nil {
 		return nil, nil, err
 	}
+
 	x := &interviewer{Recording: rec, state: rec.State(0), voteCalls: make([]map[uint64]bool, rec.Servers()),
 		isLeader: make([]bool, rec.Servers()), lastRequest: make([]sim.Time, rec.Servers()), stateAtCrash: make([][]host.Field, rec.Servers())}
 	if p.module != nil {
@@ -46,6 +50,8 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	for i := range rec.Steps {
 		x.visitStep(i)
 	}
+
+	// Take an evenly spaced sample of each kind.
 	var all []Question
 	for _, list := range x.questions {
 		for i := range min(maxQuestionsPerKind, len(list)) {
@@ -55,18 +61,20 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	return rec, all, nil
 }
 
-// maxQuestionsPerKind limits the questions of each kind.
+// maxQuestionsPerKind limits the number of candidates of each kind that Interview returns.
 const maxQuestionsPerKind = 10
 
-// ChooseQuestions returns an interview: questions of different kinds, in the order of the run.
-// Another number chooses other ones.
+// ChooseQuestions chooses up to [Questions] questions, of different kinds where possible, and returns them in the
+// order of the run. pick seeds the random choice.
 func ChooseQuestions(all []Question, pick uint64) []Question {
 	random := rand.New(rand.NewPCG(pick, 0))
 	all = slices.Clone(all)
 	random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+
 	var out []Question
 	asked := make(map[int]int)
-	for most := 1; most <= Questions; most++ { // one of each kind, then a second one
+	// The first pass takes one question of each kind, the next pass a second one, and so on.
+	for most := 1; most <= Questions; most++ {
 		for _, q := range all {
 			again := slices.ContainsFunc(out, func(o Question) bool { return o.Record == q.Record })
 			if len(out) < Questions && asked[q.Kind] < most && !again {
@@ -75,11 +83,12 @@ func ChooseQuestions(all []Question, pick uint64) []Question {
 			}
 		}
 	}
+
 	slices.SortFunc(out, func(a, b Question) int { return a.Record - b.Record })
 	return out
 }
 
-// stepDetails is what a server reacted to in a step, and what it did.
+// stepDetails holds the event that a server handled in a step, and the effects that it produced.
 type stepDetails struct {
 	event   sim.Event
 	effects []sim.Effect
@@ -88,16 +97,15 @@ type stepDetails struct {
 // interviewer goes through a run and collects questions.
 type interviewer struct {
 	*Recording
-	lines        map[string][]string // where the code sets a variable
+	lines        map[string][]string // source lines that assign to each field, by field name
 	questions    [numQuestionKinds][]Question
-	state        [][]host.Field // stateAtCrash the step
-	stateAtCrash [][]host.Field // a stopped server's last state
+	state        [][]host.Field // each server's variables before the current step
+	stateAtCrash [][]host.Field // each server's variables before its last crash, or nil
 
-	// By server: its requests for votes in its term, whether it leads, and when it last got a
-	// request.
-	voteCalls   []map[uint64]bool
+	// These slices are indexed by server.
+	voteCalls   []map[uint64]bool // call IDs of the server's latest vote requests
 	isLeader    []bool
-	lastRequest []sim.Time
+	lastRequest []sim.Time // arrival time of the last request, or 0 if none arrived since the server started
 }
 
 // Kinds of questions.
@@ -113,6 +121,7 @@ const (
 	numQuestionKinds
 )
 
+// visitStep collects the questions about step i. It must be called for all steps in order.
 func (x *interviewer) visitStep(i int) {
 	s := &x.Steps[i]
 	n := s.Server
@@ -124,6 +133,7 @@ func (x *interviewer) visitStep(i int) {
 		x.lastRequest[n] = 0
 		return
 	}
+
 	ev := &s.details.event
 	name := func(server int) i18n.Text { return check.NodeName(server, x.Servers()) }
 
@@ -138,11 +148,14 @@ func (x *interviewer) visitStep(i int) {
 				x.describeEvent(s), x.describeVariables(n, "term", "log", "entries", "snapshot", "last"), x.describeReply(reply), x.describeNextRequest(i))
 		}
 	}
+
 	if ev.Kind == sim.Boot && x.stateAtCrash[n] != nil {
 		x.ask(restarts, i, i18n.Sprintf("%v restarts. Which variables did it get back from its disk, and why does it need them?",
 			"%v 重启。它从磁盘恢复了哪些变量？为什么需要它们？", capitalize(name(n))), x.describeRestart(s)...)
 	}
+
 	x.askAboutElection(i, s)
+
 	for _, e := range s.details.effects {
 		if e.Kind == sim.Apply && ev.Kind == sim.Receive {
 			x.ask(appliesCommand, i, i18n.Sprintf("How did %v know that the entry at index %d is committed?",
@@ -150,6 +163,7 @@ func (x *interviewer) visitStep(i int) {
 			break
 		}
 	}
+
 	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply {
 		for _, c := range s.Changes {
 			if c.Before != "" && len(c.Before)+len(c.After) <= 60 && isNumericOrBool(c.Before) {
@@ -159,12 +173,13 @@ func (x *interviewer) visitStep(i int) {
 			}
 		}
 	}
+
 	if request {
 		x.lastRequest[n] = s.Time
 	}
 }
 
-// askAboutElection asks about elections: who starts one, wins one, or gives up.
+// askAboutElection adds a question if the server wins an election, steps down or starts an election in step i.
 func (x *interviewer) askAboutElection(i int, s *Step) {
 	n, name := s.Server, check.NodeName(s.Server, x.Servers())
 	for _, e := range s.details.effects {
@@ -183,6 +198,7 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 				x.describeEvent(&x.Steps[at]), x.describeChanges(&x.Steps[at]))
 		}
 	}
+
 	asked := make(map[uint64]bool)
 	for _, e := range s.details.effects {
 		if e.Kind == sim.Send && e.Msg.Kind == sim.MsgCall && strings.Contains(strings.ToLower(e.Msg.Method), "vote") {
@@ -196,6 +212,7 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 	if s.details.event.Kind != sim.Tick {
 		return
 	}
+
 	heard := i18n.Sprintf("%v had not received a request since it started.", "%v 启动以来没有收到过请求。", capitalize(name))
 	if t := x.lastRequest[n]; t > 0 {
 		heard = i18n.Sprintf("The last request from another server had arrived %d ms earlier.", "上一个来自其他服务器的请求是 %d 毫秒之前到达的。",
@@ -205,8 +222,8 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 		heard, x.describeChanges(s))
 }
 
-// votesFor lists the votes that a server got after its last requests, up to a step, and returns
-// the step with the last one, or -1.
+// votesFor describes the votes that the server of step i received in its latest election, up to that step. last is the
+// index of the step in which the last vote arrived, or -1.
 func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 	n, last := x.Steps[i].Server, -1
 	var from []i18n.Text
@@ -224,13 +241,14 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 			last = max(last, k)
 		}
 	}
+
 	slices.Reverse(from)
 	return last, i18n.Sprintf("It got votes from %v. A majority of %d servers is %d.", "它得到了%v 的投票。%d 台服务器的多数派是 %d 台。",
 		i18n.Join(from, i18n.New(", ", "、")), x.Servers(), x.Servers()/2+1)
 }
 
-// findTermChange returns the last step up to i in which the server set a variable to a term, or -1. The
-// role is seen only at the end of a step, and sometimes later.
+// findTermChange returns the index of the step in which the server of step i entered the given term, or -1. It
+// searches backward from i, because the simulator may notice a change of role only some steps later.
 func (x *interviewer) findTermChange(i int, term string) int {
 	for k := i; k >= 0; k-- {
 		s := &x.Steps[k]
@@ -249,7 +267,7 @@ func (x *interviewer) findTermChange(i int, term string) int {
 	return -1
 }
 
-// ask adds a question about the moment after a step. Empty answers are left out.
+// ask adds a question about step i. It omits empty sentences from the answer.
 func (x *interviewer) ask(kind, i int, ask i18n.Text, answer ...i18n.Text) {
 	s := &x.Steps[i]
 	if s.Code != "" {
@@ -259,7 +277,7 @@ func (x *interviewer) ask(kind, i int, ask i18n.Text, answer ...i18n.Text) {
 	x.questions[kind] = append(x.questions[kind], Question{Kind: kind, Time: s.Time, Record: s.record, Ask: ask, Answer: answer})
 }
 
-// reply returns the reply that a server sent in a step to the request that it handled, or nil.
+// reply returns the body of the reply to the request that this step handled, or nil if the step sent no such reply.
 func (s *Step) reply() []byte {
 	for _, e := range s.details.effects {
 		if e.Kind == sim.Send && e.Msg.Kind == sim.MsgReply && e.Msg.Call == s.details.event.Msg.Call {
@@ -269,7 +287,8 @@ func (s *Step) reply() []byte {
 	return nil
 }
 
-// hasField reports whether a message has a field with a word in its name and this value.
+// hasField reports whether a message has a field with the given value whose name contains word. For example, the word
+// "grant" finds VoteGranted.
 func (x *interviewer) hasField(body []byte, word, value string) bool {
 	for _, v := range x.program.messages().Values(body) {
 		for _, f := range v.Fields {
@@ -281,7 +300,7 @@ func (x *interviewer) hasField(body []byte, word, value string) bool {
 	return false
 }
 
-// describeEvent says what the server reacted to.
+// describeEvent returns a sentence about the event that the server handled in s.
 func (x *interviewer) describeEvent(s *Step) i18n.Text {
 	text := i18n.Sprintf("At this moment, %v %v", "这时，%v %v", check.NodeName(s.Server, x.Servers()), s.Cause)
 	if s.Detail != "" {
@@ -290,7 +309,8 @@ func (x *interviewer) describeEvent(s *Step) i18n.Text {
 	return text.Add(i18n.New(".", "。"))
 }
 
-// describeNextRequest says what the sender of a request sent to the same server after a step.
+// describeNextRequest returns a sentence about the request that followed the one in step i, between the same two
+// servers. The text is empty if there was none.
 func (x *interviewer) describeNextRequest(i int) i18n.Text {
 	ev := &x.Steps[i].details.event
 	for k := i + 1; k < len(x.Steps); k++ {
@@ -315,7 +335,8 @@ func (x *interviewer) describeReply(reply []byte) i18n.Text {
 	return i18n.Sprintf("The reply: %s.", "回复：%s。", x.program.messages().Fields(reply))
 }
 
-// describeVariables lists the short variables whose names contain one of the words, before a step.
+// describeVariables lists the values that a server's variables had before the current step. It includes only short
+// values of variables whose names contain one of the words.
 func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 	var list []string
 	for _, f := range x.state[server] {
@@ -353,6 +374,8 @@ func (x *interviewer) describeRestart(s *Step) []i18n.Text {
 		}
 		i := slices.IndexFunc(s.Changes, func(c Change) bool { return c.Field == old.Name })
 		switch {
+		// Ignore a variable that no longer exists or that holds the server's own ID. Below, a zero value doesn't count
+		// as kept, because it needs no disk.
 		case i < 0 || isServerID(old.Value, s.Server):
 		case s.Changes[i].After == old.Value && strings.Trim(old.Value, "[0 ]") != "" && old.Value != "false":
 			kept = append(kept, old.Name+" = "+old.Value)
@@ -360,6 +383,7 @@ func (x *interviewer) describeRestart(s *Step) []i18n.Text {
 			lost = append(lost, fmt.Sprintf("%s: %s → %s", old.Name, old.Value, s.Changes[i].After))
 		}
 	}
+
 	var out []i18n.Text
 	if kept != nil {
 		out = append(out, i18n.Sprintf("The same as before the crash: %s.", "与崩溃之前相同：%s。", strings.Join(kept, ", ")))
@@ -370,7 +394,7 @@ func (x *interviewer) describeRestart(s *Step) []i18n.Text {
 	return out
 }
 
-// describeAssignments says where the code sets a variable.
+// describeAssignments returns a sentence with the source lines that assign to field, or an empty text.
 func (x *interviewer) describeAssignments(field string) i18n.Text {
 	lines := x.lines[field]
 	if len(lines) == 0 {
@@ -379,12 +403,13 @@ func (x *interviewer) describeAssignments(field string) i18n.Text {
 	return i18n.Sprintf("The code sets %s in %s.", "代码在 %[2]s 设置 %[1]s。", field, strings.Join(lines[:min(6, len(lines))], ", "))
 }
 
-// isNumericOrBool reports whether a variable has numbers or bools as its value.
+// isNumericOrBool reports whether the formatted value v is a bool, an integer or a list of integers.
 func isNumericOrBool(v string) bool {
 	return v == "true" || v == "false" || (v != "" && strings.Trim(v, "-0123456789[] ") == "")
 }
 
-// isServerID reports whether a value is the server's number, which no server forgets.
+// isServerID reports whether the formatted value v is the server's own ID, which survives a restart without being
+// saved. It is always false for server 0.
 func isServerID(v string, server int) bool { return v == fmt.Sprint(server) && server > 0 }
 
 // capitalize starts an English text with a capital letter.

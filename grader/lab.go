@@ -1,5 +1,9 @@
 package grader
 
+// This file loads a lab from its folder. Besides the test scripts, the folder may contain hints, a skeleton for
+// students to start from, and adapters. An adapter is Go code that is compiled with a submission and connects it to
+// the simulator.
+
 import (
 	"cmp"
 	"crypto/sha256"
@@ -46,6 +50,8 @@ func ReadLab(files fs.FS) (*Lab, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// A stored copy of a built-in lab has no adapters, so it uses those of this release.
 	if ours, ok := labs.Named(lab.Name); ok && !exists(files, "adapter") {
 		files = overlayFS{files, ours}
 		lab.Adapters = overlayFS{lab.Adapters, ours}
@@ -58,6 +64,7 @@ func ReadLab(files fs.FS) (*Lab, error) {
 			return nil, err
 		}
 	}
+
 	lab.Hash, err = hashWithGiven(lab.Hash, files)
 	if err != nil {
 		return nil, &script.Error{Pos: givenDir, Msg: err.Error()}
@@ -95,8 +102,8 @@ func borrowAdapters(lab *script.Lab) error {
 // Files returns the lab's folder.
 func (l *Lab) Files() fs.FS { return l.files }
 
-// Starter returns the folder of the lab whose skeleton students start from: this one, or the one
-// that it extends.
+// Starter returns the lab folder that contains the students' skeleton. That is l's own folder or, if l has no
+// skeleton, the folder of the lab that l extends.
 func (l *Lab) Starter() fs.FS {
 	if _, err := fs.Stat(l.files, "skeleton.txtar"); err != nil && len(l.Extends) > 0 {
 		if base, ok := labs.Named(l.Extends[len(l.Extends)-1]); ok {
@@ -106,7 +113,8 @@ func (l *Lab) Starter() fs.FS {
 	return l.files
 }
 
-// Submission returns what the lab asks of a submission.
+// Submission returns the lab's settings for building a submission: the required packages, the adapters, and any code
+// that the course provides.
 func (l *Lab) Submission() submission.Lab {
 	s := submission.Lab{Packages: l.Packages, Files: l.Adapters}
 	if exists(l.files, givenDir) {
@@ -115,13 +123,13 @@ func (l *Lab) Submission() submission.Lab {
 	return s
 }
 
-// The files that fit a lab to another course.
+// Paths in the folder of a lab that is written for a course other than MIT's.
 const (
-	mainAdapter = "adapter/main.go.txt"
-	givenDir    = "given"
+	mainAdapter = "adapter/main.go.txt" // the lab's custom adapter
+	givenDir    = "given"               // code that the course provides to students
 )
 
-// hashWithGiven adds these files to a lab's hash, because results depend on them.
+// hashWithGiven mixes mainAdapter and the files in givenDir into a lab's hash, because results depend on them.
 func hashWithGiven(hash string, files fs.FS) (string, error) {
 	for _, root := range []string{mainAdapter, givenDir} {
 		if !exists(files, root) {
@@ -160,9 +168,10 @@ func (l *Lab) GradingFiles() (map[string][]byte, error) {
 	return files, err
 }
 
-// test returns a test by the names of its part and its own, or by those of a test that it replaces.
+// test looks up the test "part/name". If that test no longer exists, it returns the test that replaces it.
 func (l *Lab) test(part, name string) (*script.Test, error) {
-	// A test may be replaced only in some years, so a lab with the tests of all years can have both.
+	// A test may be replaced only in some course years, so the lab can contain both the test and its successor. The
+	// test itself takes precedence.
 	var successor *script.Test
 	for _, p := range l.Parts {
 		for _, t := range p.Tests {
@@ -174,19 +183,22 @@ func (l *Lab) test(part, name string) (*script.Test, error) {
 			}
 		}
 	}
+
 	if successor != nil {
 		return successor, nil
 	}
 	return nil, fmt.Errorf("%w: the lab %s has no test %s/%s", ErrNoTests, l.Name, part, name)
 }
 
-// Hints holds a lab's hints for each property, by its name, and for some tests, by PART/TEST.
+// Hints is the content of a lab's hints.json. A key is the name of a property, or "part/test" for the hints of a
+// single test.
 type Hints map[string]Hint
 
-// findsCauses reports whether failures get a cause. The steps want causes, although they bring their own hints.
+// findsCauses reports whether the grader should look for the causes of failures. A lab without hints gets no causes.
+// The guided exercises are an exception, because they supply their hints separately.
 func (l *Lab) findsCauses() bool { return l.Lab.Hints != 0 || l.Name == steps.LabName }
 
-// limitHints returns as many of a failure's hints as the lab gives away.
+// limitHints truncates hints to the number that the lab reveals. A negative setting reveals all.
 func (l *Lab) limitHints(hints []i18n.Text) []i18n.Text {
 	if l.Lab.Hints < 0 {
 		return hints
@@ -194,17 +206,17 @@ func (l *Lab) limitHints(hints []i18n.Text) []i18n.Text {
 	return hints[:min(l.Lab.Hints, len(hints))]
 }
 
-// Hint says what a property means and, step by step, where to look.
+// A Hint explains a property, and suggests where to look when it is violated.
 type Hint struct {
 	Title   i18n.Text   `json:"title"`
-	Section string      `json:"section"` // of the paper
+	Section string      `json:"section"` // section of the Raft paper, such as "§5.2"
 	Kind    string      `json:"kind"`
 	Meaning i18n.Text   `json:"meaning"`
-	Hints   []i18n.Text `json:"hints"`
+	Hints   []i18n.Text `json:"hints"` // in the order in which they are revealed
 }
 
-// readHints reads the lab's own hints. For a property without one it takes the hint
-// of a lab that this one extends.
+// readHints merges the hints of the labs listed in extends with the hints in files, which take precedence. named
+// returns the files of a lab by its name.
 func readHints(files fs.FS, extends []string, named func(string) (fs.FS, bool)) (Hints, error) {
 	hints := make(Hints)
 	for _, name := range extends {
@@ -219,7 +231,7 @@ func readHints(files fs.FS, extends []string, named func(string) (fs.FS, bool)) 
 	return hints, nil
 }
 
-// add reads the hints.json in a lab's folder, if there is one, over those in h.
+// add merges the hints.json in files, if there is one, into h. It overwrites entries with the same key.
 func (h Hints) add(files fs.FS) error {
 	b, err := fs.ReadFile(files, "hints.json")
 	if errors.Is(err, fs.ErrNotExist) {
@@ -228,6 +240,7 @@ func (h Hints) add(files fs.FS) error {
 	if err != nil {
 		return err
 	}
+
 	var own Hints
 	if err := json.Unmarshal(b, &own); err != nil {
 		return fmt.Errorf("expected an object of hints by property: %v", err)
@@ -236,17 +249,18 @@ func (h Hints) add(files fs.FS) error {
 	return nil
 }
 
-// basesDir contains the built-in labs that a lab needs, as they were when it was kept.
+// basesDir is the subfolder in which KeepFiles stores copies of the built-in labs that a lab depends on.
 const basesDir = "extends"
 
-// KeepFiles returns the files that a later release needs to grade with the same tests: the
-// lab's own, and those of the built-in labs that it needs. The adapters of built-in labs are
-// not among them, because they have to fit the grader's kit. ReadLab adds them again.
+// KeepFiles returns the files to store so that a later release can grade with the same tests: the lab's own files, and
+// copies of the built-in labs that it depends on. It omits the adapters of built-in labs, which must match the release
+// that compiles them. ReadLab adds them again.
 func (l *Lab) KeepFiles() (map[string][]byte, error) {
 	files, err := l.GradingFiles()
 	if err != nil {
 		return nil, err
 	}
+
 	if ours, ok := labs.Named(l.Name); ok {
 		for name, data := range files {
 			if b, err := fs.ReadFile(ours, name); path.Dir(name) == "adapter" && err == nil && string(b) == string(data) {
@@ -254,11 +268,13 @@ func (l *Lab) KeepFiles() (map[string][]byte, error) {
 			}
 		}
 	}
+
 	for _, base := range l.Needs {
 		dir := path.Join(basesDir, cmp.Or(base, labs.Names[0]))
 		if files[dir+"/lab.star"] != nil {
 			continue
 		}
+
 		baseFS, _ := baseLabFinder(l.files)(base)
 		baseFiles, err := (&Lab{files: baseFS}).GradingFiles()
 		if err != nil {
@@ -273,8 +289,8 @@ func (l *Lab) KeepFiles() (map[string][]byte, error) {
 	return files, nil
 }
 
-// baseLabFinder returns how a lab finds the built-in labs that it needs: first among its own files,
-// then in this release.
+// baseLabFinder returns a function that finds a built-in lab by its name. The function prefers a copy stored in files
+// to the version in this release.
 func baseLabFinder(files fs.FS) func(name string) (fs.FS, bool) {
 	return func(name string) (fs.FS, bool) {
 		ours, ok := labs.Named(name)
@@ -292,7 +308,7 @@ func exists(files fs.FS, name string) bool {
 	return err == nil
 }
 
-// overlayFS has the files of top, and those of below that top lacks.
+// An overlayFS opens a file in top if it exists there, and otherwise in below.
 type overlayFS struct{ top, below fs.FS }
 
 func (l overlayFS) Open(name string) (fs.File, error) {
@@ -303,9 +319,8 @@ func (l overlayFS) Open(name string) (fs.File, error) {
 	return f, err
 }
 
-// LabOf returns a lab with the tests of a result. It can show results of these tests, but it
-// can't grade, because the result doesn't contain their files. Hints, and what the
-// course has too, come from l.
+// LabOf reconstructs a lab from the tests listed in a result. That lab can display results, but it can't grade,
+// because a result doesn't contain the test scripts. The hints and the mapping to the course's tests come from l.
 func (l *Lab) LabOf(r *Result) *Lab {
 	tests := &script.Lab{Name: r.Lab, Hash: r.LabHash, Title: l.Title, Hints: l.Lab.Hints}
 	for _, p := range r.Parts {

@@ -1,6 +1,7 @@
 package grader
 
-// This file lets a latent mistake cost points once, and not in each test that happens to contain it.
+// This file limits the points that a latent mistake costs, so that one bug doesn't fail every test in which it
+// happens to occur.
 
 import (
 	"context"
@@ -9,22 +10,26 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// A LatentMistake is a step that Raft or the handout forbids, but that did no harm under a test's own faults. Either a
-// strike has turned it into a violation, or it is a snapshot that took the service back before an ordered replay.
+// A LatentMistake is an action that Raft or the lab's handout forbids, but that had no consequences under the faults
+// of the test itself. There are two cases:
 //
-// Such a step says nothing about the subject of the test. For example, a server that saves twice for each snapshot
-// can be crashed between the two saves in every test that takes a snapshot.
+//   - A wrong step became a violation only when the grader repeated the run and injected a targeted fault.
+//   - A snapshot rolled the service back to an older state, but the later entries were then applied again in order.
+//
+// Such a mistake is unrelated to the subject of the test. For example, a server that saves twice for each snapshot can
+// be crashed between the two saves in every test that takes a snapshot.
 type LatentMistake struct {
-	Kind   string    `json:"kind"`   // the rule of the wrong step, or "rollback"
-	Passed RunResult `json:"passed"` // the same seed without the strike, or with the rollback allowed
+	Kind   string    `json:"kind"`   // the Rule of the WrongStep, or "rollback"
+	Passed RunResult `json:"passed"` // the same run without the targeted fault, or with the rollback allowed
 }
 
-// markLatentRollback returns a failed outcome, after it has found out whether its mistake is a latent rollback. For that, it
-// repeats the run and lets the service go back.
+// markLatentRollback sets failed.Latent if the run failed only because a snapshot rolled the service back. To find
+// out, it repeats the run with rollbacks allowed. It returns failed in either case.
 func (p *Program) markLatentRollback(ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome) (*Outcome, error) {
 	if !failed.rollback || !t.OnlyHarm {
 		return failed, nil
 	}
+
 	allowed, err := p.runOnce(ctx, t, seed, runOptions{fuel: o.fuel, noPauses: o.noPauses, allowRollback: true})
 	if err != nil {
 		return nil, err
@@ -35,9 +40,10 @@ func (p *Program) markLatentRollback(ctx context.Context, t *script.Test, seed u
 	return failed, nil
 }
 
-// What one kind of latent mistake costs, as shares of the lab's points. Tests fail for it, in the lab's order, until
-// their part has lost partShare, because courses often grade one part at a time. But no further test fails if all
-// parts together would then lose more than labShare.
+// These fractions of the lab's total points limit the cost of one kind of latent mistake. Within each part, tests fail
+// for the mistake until the part has lost at least partShare. Each part counts separately, because courses often grade
+// one part at a time. However, a test is spared if the loss over all parts would exceed labShare. The first test with
+// the mistake always fails.
 const (
 	partShare = 0.01
 	labShare  = 0.05
@@ -45,14 +51,14 @@ const (
 
 // charges records the points that latent mistakes have cost so far in one grading.
 type charges struct {
-	labPoints float64
-	byKind    map[string]charge
+	labPoints float64           // total points of the lab
+	byKind    map[string]charge // keyed by LatentMistake.Kind
 }
 
 // A charge lists the tests that have failed for one kind of latent mistake, in the lab's order.
 type charge []*script.Test
 
-// points returns the points of these tests together.
+// points returns the total points of the tests in ch.
 func (ch charge) points() (sum float64) {
 	for _, t := range ch {
 		sum += t.Points
@@ -60,7 +66,7 @@ func (ch charge) points() (sum float64) {
 	return sum
 }
 
-// inPart returns the tests of one part.
+// inPart returns the tests in ch that belong to part.
 func (ch charge) inPart(part *script.Part) charge {
 	return slices.DeleteFunc(slices.Clone(ch), func(t *script.Test) bool { return t.Part != part })
 }
@@ -73,9 +79,10 @@ func newCharges(lab *Lab) *charges {
 	return c
 }
 
-// settle decides whether a test keeps its points although some of its runs have failed. It does if all those
-// failures are latent mistakes that earlier tests have paid for. Then settle returns the name of such a test, and
-// otherwise "". It must see the tests in the lab's order.
+// settle decides whether t keeps its points despite failed runs. That is the case if all its failures are latent
+// mistakes for which earlier tests already lost enough points. settle then returns the name of one of those tests.
+// Otherwise it returns "", and records the loss if t fails only for latent mistakes. It must be called for the tests
+// in the lab's order.
 func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	var kinds []string
 	for _, out := range outcomes {
@@ -102,7 +109,7 @@ func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 		return ""
 	}
 
-	// A course may count each part from another attempt, so a test of the same part is the better one to name.
+	// Prefer to name a test of the same part, because a course may grade each part from a different submission.
 	payers := c.byKind[kinds[0]]
 	first := slices.Concat(payers.inPart(t.Part), payers)[0]
 	return first.Part.Name + "/" + first.Name
@@ -115,8 +122,8 @@ func (c *charges) isPaid(ch charge, t *script.Test) bool {
 	return len(ch) > 0 && (partHasPaid || tooMuch)
 }
 
-// waivedFailure returns what a test that keeps its points stores of a failure. It has no cause, whose lines a course
-// may withhold.
+// waivedFailure returns a summary of f for TestResult.Waived. It omits the cause, because a course may hide source
+// lines from students.
 func waivedFailure(f *Failure) *Failure {
 	return &Failure{
 		Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed, Time: f.Time, Server: f.Server, Servers: f.Servers,

@@ -8,14 +8,18 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Each word is a test: the letter of its part, a colon, and a letter for each run. "." passes, "X" fails outright,
-// and any other letter fails for the latent mistake of that kind. The lab has 100 points.
+// TestCharges checks which tests keep their points when several fail for the same LatentMistake. The lab has 100
+// points.
+//
+// Each word in the field tests describes one test: its part, a colon, and one character per run. "." passes, "X" is an
+// ordinary failure, and any other letter is a latent mistake of that kind. For example, "A:.a" is a test in part A
+// whose second run fails for the mistake a.
 func TestCharges(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		points float64 // of each test
+		points float64 // points of each test
 		tests  string
-		spared string // the numbers of the tests that keep their points
+		spared string // indexes of the tests whose failures are waived
 	}{
 		{"a part loses one point", 0.6, "A:a A:. A:a A:a A:.a", "[3 4]"},
 		{"each part loses its own", 1.1, "A:a A:a B:a B:a", "[1 3]"},

@@ -1,5 +1,7 @@
 package grader
 
+// This file reads the results and saved failures (Reproducers) that earlier releases wrote.
+
 import (
 	"bytes"
 	"context"
@@ -13,14 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// format1Keys lists the names that fields of a Result had in format 1.
+// format1Keys maps the JSON keys of a Result in format 1 to their current names.
 var format1Keys = map[string]string{
 	"subject": "program", "early": "skippedTests", "left": "skippedRuns", "chain": "steps", "so": "conclusion",
 	"certain": "pointOfNoReturn", "mark": "violation", "who": "client", "ask": "operation", "answer": "result",
 }
 
-// FromFormat1 converts a JSON object of format 1 that is or contains a Result to the current
-// format. No hash and no number changes. It returns everything else as it is.
+// FromFormat1 converts a JSON object of format 1 that is or contains a Result to the current format. It preserves all
+// hashes and measurements. Any other input is returned unchanged.
 func FromFormat1(b []byte) []byte {
 	var head struct {
 		Format int `json:"format"`
@@ -28,12 +30,14 @@ func FromFormat1(b []byte) []byte {
 	if json.Unmarshal(b, &head) != nil || head.Format != 1 {
 		return b
 	}
+
 	var v any
 	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber() // a seed can have 64 bits
+	d.UseNumber() // a float64 can't hold a 64-bit seed
 	if d.Decode(&v) != nil {
 		return b
 	}
+
 	out, err := json.Marshal(fromFormat1(v))
 	if err != nil {
 		return b
@@ -41,6 +45,7 @@ func FromFormat1(b []byte) []byte {
 	return out
 }
 
+// fromFormat1 converts a decoded JSON value recursively and in place.
 func fromFormat1(v any) any {
 	switch v := v.(type) {
 	case []any:
@@ -56,6 +61,7 @@ func fromFormat1(v any) any {
 				v[name] = x
 			}
 		}
+
 		if isResult {
 			updateResult(v)
 		}
@@ -63,8 +69,10 @@ func fromFormat1(v any) any {
 			delete(v, "output")
 			v["prints"] = []any{map[string]any{"time": v["time"], "server": v["server"], "text": printed}}
 		}
+
 		for name := range v {
-			if name != "files" { // the student's
+			// The keys under "files" are the student's file names, which must not be renamed.
+			if name != "files" {
 				v[name] = fromFormat1(v[name])
 			}
 		}
@@ -72,7 +80,7 @@ func fromFormat1(v any) any {
 	return v
 }
 
-// updateResult converts the fields whose contents have changed.
+// updateResult converts the fields of a Result whose values, and not only keys, differ in format 1.
 func updateResult(v map[string]any) {
 	v["format"] = ResultFormat
 	if v["raft"] == "core" {
@@ -93,9 +101,9 @@ func updateResult(v map[string]any) {
 	}
 }
 
-// isUnmarkedEvidenceWithLine recognizes the evidence with a line in results that are older than
-// Failure.EvidenceWithLines. The texts are those of the releases at that time, so they must not change when the
-// messages are reworded.
+// isUnmarkedEvidenceWithLine reports whether an item of Failure.Evidence reveals a source line, for results stored
+// before Failure.EvidenceWithLines existed. The prefixes are the wording of those releases, so they must not change
+// when the messages are reworded.
 func isUnmarkedEvidenceWithLine(evidence i18n.Text) bool {
 	return strings.HasPrefix(evidence.En, "grade held a goroutine") || strings.HasPrefix(evidence.En, "grade vet, ")
 }
@@ -112,6 +120,7 @@ func (r *Reproducer) migrate1(head []byte) error {
 	if err := json.Unmarshal(head, &old); err != nil {
 		return err
 	}
+
 	r.Format, r.Raft = ReproducerFormat, r.Raft.Current()
 	r.Kind = old.Subject
 	r.Rebuild = old.Subject == "module"
@@ -122,7 +131,7 @@ func (r *Reproducer) migrate1(head []byte) error {
 	return nil
 }
 
-// rebuild compiles the student's files.
+// rebuild compiles the saved source files, for a Reproducer whose module only runs on an older grader.
 func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*Program, error) {
 	code, err := r.Code()
 	if err != nil {
@@ -132,9 +141,12 @@ func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*P
 		build.Options{ModuleDir: cacheDir})
 }
 
-// withLegacyBehavior returns p with a habit of earlier releases, if only that repeats r. They failed every test for a snapshot
-// that took the service back. And they read messages by their names alone, so their tests aimed other faults at a
-// program with unusual names.
+// withLegacyBehavior returns a variant of p that behaves like an earlier release, if that is needed to reproduce the
+// run saved in r. Otherwise it returns p. Earlier releases differed in two ways:
+//
+//   - Every test failed if a snapshot rolled the service back.
+//   - RPCs were interpreted by their names alone, so tests injected different faults into a program with unusual
+//     names.
 func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Program {
 	repeats := func(p *Program) bool {
 		p, t, err := r.resolveTest(p)
@@ -144,14 +156,17 @@ func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Progra
 		out, err := p.run(ctx, t, r.Seed, runOptions{})
 		return err == nil && out.Run.Hash == r.Hash
 	}
+
 	if p.learnSchema == nil || r.Grader == Version() || repeats(p) {
 		return p
 	}
+
 	strict := *p
 	strict.forbidsRollback = true
 	if r.Property == string(check.ApplyOrder) && repeats(&strict) {
 		return &strict
 	}
+
 	for _, v := range []*schema.Schema{nil, schema.Trusting} {
 		if byNames := strict.withSchema(v); repeats(byNames) {
 			return byNames

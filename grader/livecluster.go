@@ -10,17 +10,20 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// LoadStage is like Load, but also returns the program as a live cluster for the page. The stage's methods
-// are internal, and may change with any release. Close it before the program.
+// LoadStage is like [Load], but also returns a live cluster: an interactive simulation of the program, in which a
+// learner on the website can crash servers and send commands. The cluster's methods are internal, and may change with
+// any release. Close the cluster before the program.
 func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livecluster.Stage, error) {
 	wasm, code, err := withProbes(m)
-	if err != nil { // then the stage shows no lines
+	if err != nil {
+		// The module can't be instrumented. The cluster still runs, but shows no source lines.
 		wasm, code = m.Wasm, exectrace.Parse(nil)
 	}
 	p, err := load(ctx, lab, m, wasm, host.Options{Probed: err == nil})
 	if err != nil {
 		return nil, nil, err
 	}
+
 	saved := p.savedFields()
 	messages := p.messages()
 	return p, livecluster.New(livecluster.Host{

@@ -1,5 +1,9 @@
 package grader
 
+// This file distinguishes a deliberate panic from a runtime error. Some tests pause goroutines for seconds, and a
+// correct program may have a watchdog that panics when it notices the delay. Such a panic can be excused, but an index
+// out of range can't.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -11,19 +15,20 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// isOwnPanic is the OwnPanic of script.RunConfig. It looks at the function that has raised the panic, and never at the
-// message, which a program can word as it likes.
+// isOwnPanic reports whether the program raised the panic with this stack trace on purpose. It looks at the function
+// that panicked, and never at the message, which the program controls.
 //
-// Go's stack traces leave out the runtime's functions. So the innermost function is the student's both for an index
-// out of range and for a call of panic, and only the source code at its line tells the two apart.
+// Go's stack traces omit the runtime's functions. So the innermost function is the student's both for an index out of
+// range and for a call of panic, and only the source line tells the two apart.
 func (p *Program) isOwnPanic(stack string) bool {
 	file, line := innermostFrame(stack)
 	sources := p.Sources()
 	if i := slices.IndexFunc(sources, func(f submission.SourceFile) bool { return f.Module == file }); i >= 0 {
 		return callsPanic(sources[i].Data, line)
 	}
-	// The files of other modules have a version in their path. A logger or a deadlock detector panics on the
-	// program's behalf, unlike Go's library and the kit.
+
+	// The panic is outside the student's code. A third-party module, such as a logger or a deadlock detector, panics
+	// on the program's behalf. Unlike the standard library and the lab's packages, it has "@version" in its path.
 	return strings.Contains(file, "@")
 }
 

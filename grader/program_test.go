@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A host may do the runs in any order, and send their outcomes as JSON: the verdict is
-// the one of Grade.
+// A caller may execute the runs in any order and pass their outcomes through JSON. Verdict must still return the same
+// result as Grade.
 func TestVerdictOfDistributedRuns(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
@@ -21,6 +21,7 @@ func TestVerdictOfDistributedRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	runs, err := p.Runs(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -29,6 +30,7 @@ func TestVerdictOfDistributedRuns(t *testing.T) {
 	if _, err := p.Verdict(spec, outcomes); err == nil {
 		t.Error("a verdict without outcomes")
 	}
+
 	for i := len(runs) - 1; i >= 0; i-- {
 		out, err := p.Run(t.Context(), runs[i])
 		if err != nil {
@@ -42,6 +44,7 @@ func TestVerdictOfDistributedRuns(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	got, err := p.Verdict(spec, outcomes)
 	if err != nil {
 		t.Fatal(err)
@@ -50,6 +53,7 @@ func TestVerdictOfDistributedRuns(t *testing.T) {
 	if d := cmp.Diff(want, got); d != "" {
 		t.Error(d)
 	}
+
 	if _, err := p.Run(t.Context(), Run{Part: "election", Test: "nonsense"}); err == nil {
 		t.Error("a test that doesn't exist was run")
 	}

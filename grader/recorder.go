@@ -14,35 +14,39 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A recorder watches the servers of one run.
+// A recorder collects the data for a Recording during one run. It wraps each server to see its steps (a step is the
+// handling of one event), and reads the student's variables after each step. It also watches the simulator's records
+// for messages and crashes.
 type recorder struct {
-	from        sim.Time // earlier steps aren't even listed
-	span        *span    // the steps after which it reads the variables; nil for all
-	keepDetails bool     // keep those of each step
+	from        sim.Time // steps before this virtual time are not recorded
+	span        *span    // range of steps in which to read the variables; nil means all steps
+	keepDetails bool     // whether to fill Step.details
 	messages    *timeline.Messages
 	lines       RPCLines
 	timeline    *timeline.Timeline
-	position    int // in the timeline
+	position    int // position of the first timeline event that is not collected yet
 
 	servers int
-	running []sim.Server
-	state   [][]host.Field // of each server, as last seen
+	running []sim.Server   // indexed by server; nil while the server is down
+	state   [][]host.Field // each server's variables as last read; nil before the span begins
 	steps   []Step
 	sent    []sentMessage
-	last    sim.Record // in the trace
-	records int        // in the trace so far
+	last    sim.Record // the simulator's most recent record
+	records int        // number of records so far
 
-	// dumpStep is the number of the step after which dump gets the goroutines of a server.
+	// After dumpStep steps, the goroutine stacks of dumpServer are stored in dump. A dumpStep of 0 turns this off.
 	dumpStep, dumpServer int
 	dump                 string
 }
 
+// prepare initializes r for a run with the given number of servers.
 func (r *recorder) prepare(servers int) {
 	r.servers, r.running, r.span = servers, make([]sim.Server, servers), cmp.Or(r.span, &span{to: math.MaxInt})
 	r.span.state = make([][]host.Field, servers)
 }
 
-// enterSpan reports whether the next step is in the span. Before the first one, it reads the variables of all servers.
+// enterSpan reports whether the next step is in r.span. Before the first such step, it reads the variables of all
+// servers as the span's initial state.
 func (r *recorder) enterSpan() bool {
 	inSpan := r.span.from <= len(r.steps) && len(r.steps) < r.span.to
 	if inSpan && r.state == nil {
@@ -54,7 +58,7 @@ func (r *recorder) enterSpan() bool {
 	return inSpan
 }
 
-// Watch follows messages, and notices servers that stop.
+// Watch implements sim.Watcher. It tracks the messages in flight, and adds a step for each crash of a server.
 func (r *recorder) Watch(rec *sim.Record) {
 	r.last = *rec
 	r.records++
@@ -70,13 +74,15 @@ func (r *recorder) Watch(rec *sim.Record) {
 		for i := len(r.sent) - 1; i >= 0; i-- {
 			if r.sent[i].id == rec.ID {
 				r.sent[i].to = len(r.steps)
-				if rec.T > r.sent[i].Sent && rec.T >= r.from { // it was still on its way after the last step
+				if rec.T > r.sent[i].Sent && rec.T >= r.from {
+					// The message was still in flight after the most recent step.
 					r.sent[i].to++
 				}
 				break
 			}
 		}
 	}
+
 	if (rec.Kind != sim.RecCrash && rec.Kind != sim.RecFault) || rec.Node >= r.servers {
 		return
 	}
@@ -91,11 +97,12 @@ func (r *recorder) Watch(rec *sim.Record) {
 	}
 }
 
+// wrap returns a factory whose servers report their steps to r.
 func (r *recorder) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
 		if node >= r.servers {
-			return s // a client
+			return s // clients are not recorded
 		}
 		r.running[node] = s
 		return &recordedServer{s, node, r}
@@ -110,7 +117,7 @@ func (r *recorder) readState(node int) []host.Field {
 	return nil
 }
 
-// collectEvents adds to the last step what has happened since.
+// collectEvents attaches the timeline's new events to the most recent step.
 func (r *recorder) collectEvents() {
 	events, next := r.timeline.Since(r.position, r.messages)
 	r.position = next
@@ -119,7 +126,7 @@ func (r *recorder) collectEvents() {
 	}
 }
 
-// describeEvent says what a server reacts to.
+// describeEvent returns the Cause and the Detail of the Step that handles ev.
 func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) {
 	from := check.NodeName(ev.From, r.servers)
 	switch ev.Kind {
@@ -139,13 +146,15 @@ func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) 
 			return i18n.Sprintf("runs Start(%s)", "执行 Start(%s)", wire.CommandText(ev.Req.Data)), ""
 		case request.Snapshot:
 			return i18n.Sprintf("runs Snapshot(%d)", "执行 Snapshot(%d)", ev.Req.Index), ""
-		case request.Pause, request.Resume, request.Dump, request.Kill, request.BeginHolds, request.EndHolds: // their names say enough
+		case request.Pause, request.Resume, request.Dump, request.Kill, request.BeginHolds, request.EndHolds:
+			// The generic text below is enough for these requests.
 		}
 		return i18n.Sprintf("is asked to %s", "收到请求：%s", ev.Req.Op), ""
 	}
 	return i18n.New("continues after a timer", "定时器到期后继续"), ""
 }
 
+// A recordedServer wraps a server and adds each of its steps to a recorder.
 type recordedServer struct {
 	sim.Server
 	node int
@@ -154,25 +163,28 @@ type recordedServer struct {
 
 func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	r := s.r
-	// A request for stacks is the grader's own business, and runs none of the student's code.
+	// The grader's request for goroutine stacks runs none of the student's code, so it doesn't count as a step.
 	isDump := ev.Kind == sim.RequestOp && request.Dump.Is(ev.Req.Op)
 	if now < r.from || isDump {
 		return s.Server.Step(now, ev, fx)
 	}
+
 	inSpan := r.enterSpan()
 	if len(r.steps) == 0 {
+		// Discard the timeline's events from before the first recorded step.
 		_, r.position = r.timeline.Since(r.position, nil)
 	}
 
 	r.collectEvents()
 	step := Step{Time: now, Server: s.node, record: r.records}
 	if r.last.T == now && r.last.Node == s.node {
-		step.record-- // the cause is in the trace
+		step.record-- // the most recent record is the event that triggered this step
 	}
 	step.Cause, step.Detail = r.describeEvent(ev)
 	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
 		step.Code = r.lines[ev.Msg.Method]
 	}
+
 	before := len(fx)
 	fx, next := s.Server.Step(now, ev, fx)
 	if r.keepDetails {
@@ -184,6 +196,7 @@ func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 		r.state[s.node] = after
 	}
 	r.steps = append(r.steps, step)
+
 	if len(r.steps) == r.dumpStep {
 		if d, ok := r.running[r.dumpServer].(host.Inspector); ok {
 			r.dump = d.Goroutines()
@@ -192,7 +205,7 @@ func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 	return fx, next
 }
 
-// diffStates compares two states. Fields keep their order.
+// diffStates returns the variables whose values differ between two states of a server, in their order in after.
 func diffStates(before, after []host.Field) []Change {
 	var out []Change
 	for i, f := range after {

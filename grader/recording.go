@@ -13,46 +13,56 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Recording is a run with the values of the student's variables after every step. The run
-// is the same as without recording.
+// A Recording is a run with the values of the student's variables after every [Step]. The debugger and the HTML replay
+// are based on it. Recording doesn't change the run.
 type Recording struct {
 	Outcome *Outcome
 	Test    *TestResult
 	Steps   []Step
 
-	program   *Program
-	test      *script.Test
-	spans     []span                                          // of steps whose Changes are known
-	loadSpan  func(n int)                                     // adds a span that has step n; nil if none is missing
-	execTrace *exectrace.Trace                                // nil without FindLines
-	nodeTrace func(node int, until sim.Time) *exectrace.Trace // records one node; nil without FindLines
-	messages  []sentMessage
-	decoder   *timeline.Messages
+	program *Program
+	test    *script.Test
+
+	// spans lists the ranges of steps whose variables were read.
+	spans []span
+
+	// loadSpan repeats the run and appends a span that contains step n. It is nil if the variables of all steps were
+	// read at once.
+	loadSpan func(n int)
+
+	// execTrace lists the statements that the run executed. It is nil until FindLines succeeds.
+	execTrace *exectrace.Trace
+
+	// nodeTrace repeats the run and returns the execution trace of one node. It is nil until FindLines succeeds.
+	nodeTrace func(node int, until sim.Time) *exectrace.Trace
+
+	messages []sentMessage
+	decoder  *timeline.Messages
 }
 
-// A span has the variables of each server after the first from steps. The steps up to to have their Changes.
+// A span is a range of steps, Steps[from:to], whose Changes are known.
 type span struct {
 	from, to int
-	state    [][]host.Field
+	state    [][]host.Field // each server's variables before Steps[from]
 }
 
-// A Message is on its way between two nodes.
+// A Message is a request or a reply in flight between two nodes.
 type Message struct {
 	From, To int
 	Sent     sim.Time
-	What     i18n.Text
-	Detail   string
+	What     i18n.Text // name of the RPC, followed by "reply" for a reply
+	Detail   string    // the decoded fields
 }
 
-// sentMessage knows the steps between which a message was on its way.
+// A sentMessage is a Message with the range of steps during which it was in flight.
 type sentMessage struct {
 	Message
-	body     []byte // decoded for Detail only when the message is shown, which most never are
+	body     []byte // decoded into Detail on demand, because most messages are never shown
 	id       uint64
-	from, to int // numbers of steps; to is -1 if the message never arrived
+	from, to int // in flight after n steps if from <= n < to; to is -1 if still in flight at the end
 }
 
-// InFlight returns the messages that are on their way after the first n steps.
+// InFlight returns the messages that are in flight after the first n steps.
 func (r *Recording) InFlight(n int) []Message {
 	var out []Message
 	for _, m := range r.messages {
@@ -81,7 +91,7 @@ func (r *Recording) State(n int) [][]host.Field {
 	return state
 }
 
-// spanOf returns the span that has step i, and reads its variables if necessary.
+// spanOf returns a span that contains step i. If there is none yet, it repeats the run to load one.
 func (r *Recording) spanOf(i int) span {
 	if k := slices.IndexFunc(r.spans, func(s span) bool { return s.from <= i && i < s.to }); k >= 0 {
 		return r.spans[k]
@@ -90,18 +100,20 @@ func (r *Recording) spanOf(i int) span {
 	return r.spans[len(r.spans)-1]
 }
 
-// Apply returns the state after step i, which state comes before.
+// Apply takes the servers' variables before step i, and returns the variables after it. It doesn't modify state.
 func (r *Recording) Apply(state [][]host.Field, i int) [][]host.Field {
-	r.spanOf(i)
+	r.spanOf(i) // loads the step's Changes if necessary
 	s := &r.Steps[i]
 	if len(s.Changes) == 0 && !s.Down {
 		return state
 	}
+
 	state = slices.Clone(state)
 	if s.Down {
 		state[s.Server] = nil
 		return state
 	}
+
 	fields := slices.Clone(state[s.Server])
 	for _, c := range s.Changes {
 		if i := slices.IndexFunc(fields, func(f host.Field) bool { return f.Name == c.Field }); i >= 0 {
@@ -114,18 +126,19 @@ func (r *Recording) Apply(state [][]host.Field, i int) [][]host.Field {
 	return state
 }
 
-// A Step is what a server did without waiting, after a message, a timer or a request.
+// A Step is a server's handling of one event, such as a message, a timer or a call of Start. It ends when all of the
+// server's goroutines are waiting.
 type Step struct {
 	Time    sim.Time        `json:"time"`
 	Server  int             `json:"server"`
-	Cause   i18n.Text       `json:"cause"`
-	Detail  string          `json:"detail,omitempty"` // fields of the message
+	Cause   i18n.Text       `json:"cause"`            // the event, such as "continues after a timer"
+	Detail  string          `json:"detail,omitempty"` // fields of the received message
 	Code    string          `json:"code,omitempty"`   // the line of the RPC handler that ran
-	Down    bool            `json:"down,omitempty"`   // the server stopped instead
+	Down    bool            `json:"down,omitempty"`   // the step is a crash of the server
 	Changes []Change        `json:"changes,omitempty"`
-	Events  []TimelineEvent `json:"events,omitempty"` // what followed, also outside of the server
+	Events  []TimelineEvent `json:"events,omitempty"` // events in the whole cluster until the next step
 
-	record  int // number of the record in the trace after which Changes hold
+	record  int // index of the record in the run's trace from which Changes apply
 	details stepDetails
 }
 
@@ -134,13 +147,14 @@ type Change struct {
 	Field  string `json:"field"`
 	Before string `json:"before"`
 	After  string `json:"after"`
-	// Code is the place of the statement that wrote the value, and Source its text. FindLines sets them.
+
+	// Code is the "file:line" of the statement that wrote the value, and Source is its text. FindLines sets both.
 	Code   string `json:"code,omitempty"`
 	Source string `json:"source,omitempty"`
 }
 
-// Record repeats a run, and records the state of the servers from a moment on. For a
-// program without a module there is nothing to see: its recording has no changes.
+// Record repeats a run, and records the servers' steps and variables starting at the virtual time from. Variables can
+// be read only from a WebAssembly module, so the steps of other programs have no Changes.
 func (p *Program) Record(ctx context.Context, r Run, from sim.Time) (*Recording, error) {
 	t, err := p.lab.test(r.Part, r.Test)
 	if err != nil {
@@ -149,11 +163,12 @@ func (p *Program) Record(ctx context.Context, r Run, from sim.Time) (*Recording,
 	return p.record(ctx, t, r.Seed, &recorder{from: from})
 }
 
-// firstSpan is how many steps RecordOnDemand reads at first. Each look at a server copies its memory.
+// firstSpan is the number of steps that RecordOnDemand loads on each side of the first requested step. It is small
+// because each reading of the variables copies the server's memory.
 const firstSpan = 200
 
-// RecordOnDemand is like Record from the start, but reads the variables only around the steps that State and Apply are
-// asked for. Each time, it repeats the run, so the program must stay open. The other steps have no Changes yet.
+// RecordOnDemand is like Record for the whole run, but reads the variables lazily. A step has no Changes until State
+// or Apply is called for it or for a nearby step. Such a call may repeat the run, so the program must stay open.
 func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, error) {
 	t, err := p.lab.test(run.Part, run.Test)
 	if err != nil {
@@ -163,9 +178,12 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 	if err != nil {
 		return nil, err
 	}
+
 	r.spans = nil
 	r.loadSpan = func(i int) {
-		reach := firstSpan << min(len(r.spans), 4) // a search for a value goes on and on
+		// Double the span with each load, up to 16 times the first size, because a search for a value walks through
+		// many steps.
+		reach := firstSpan << min(len(r.spans), 4)
 		rec := &recorder{span: &span{from: max(0, i-reach), to: i + reach}}
 		r.repeat(ctx, rec)
 		for k := rec.span.from; k < min(rec.span.to, len(rec.steps), len(r.Steps)); k++ {
@@ -177,16 +195,16 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 	return r, nil
 }
 
-// repeat shows the run to another recorder, until that has seen its span.
+// repeat executes the run again with rec attached, and stops at the end of rec.span.
 func (r *Recording) repeat(ctx context.Context, rec *recorder) {
 	rec.prepare(r.test.Servers)
-	rec.timeline = timeline.New(r.test.Servers, r.test.Clients) // stays empty, because the steps have their events
+	rec.timeline = timeline.New(r.test.Servers, r.test.Clients) // stays empty, because r.Steps already has the events
 	run := &r.Outcome.Run
 	factory, _ := r.program.start(ctx, Run{r.test.Part.Name, r.test.Name, run.Seed}, Spec{}.runFuel(r.test))
 	r.program.watch(ctx, r.test, run, rec.wrap(factory), rec.Watch, func() bool { return len(rec.steps) >= rec.span.to })
 }
 
-// RecordReplay is Record for a saved failure, from its start.
+// RecordReplay is like [Program.Record], but records the whole run of a saved failure.
 func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, error) {
 	p, t, err := r.resolveTest(p)
 	if err != nil {
@@ -195,18 +213,20 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 	return p.record(ctx, t, r.Seed, &recorder{})
 }
 
-// FindLines repeats the run with probes. It adds the line that wrote each value, as far as it is known, and the
-// cause of the failure.
+// FindLines repeats the run statement by statement. It adds the source line to each Change, where it can, and the
+// cause to the run's failure.
 func (r *Recording) FindLines(ctx context.Context) {
 	r.program.findCauses(ctx, []*TestResult{r.Test}, nil)
 	if len(r.program.Sources()) == 0 {
 		return
 	}
+
 	tracer, err := r.program.newTracer(ctx)
 	if err != nil {
-		return // the steps are right without their lines
+		return // the recording is still usable without source lines
 	}
 	defer tracer.close()
+
 	r.execTrace = tracer.repeat(ctx, r.test, &r.Outcome.Run, traceExtent{until: sim.Never, limit: debuggerCost})
 	r.nodeTrace = func(node int, until sim.Time) *exectrace.Trace { return r.traceNode(ctx, node, until) }
 	for i := range r.Steps {
@@ -214,6 +234,7 @@ func (r *Recording) FindLines(ctx context.Context) {
 	}
 }
 
+// addLines sets Code and Source in each Change of step i to the last statement that wrote the variable.
 func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {
 		c := &r.Steps[i].Changes[k]
@@ -225,17 +246,19 @@ func (r *Recording) addLines(i int) {
 	}
 }
 
-// Assignments returns the statements in Steps[i] that assign to a field of the server, even if its value stays the
-// same. The last one comes first, and none has Before or After. It needs FindLines.
+// Assignments returns the statements in Steps[i] that assign to the given field of the server, even if its value stays
+// the same. The most recent statement comes first. Before and After are empty. FindLines must be called first.
 func (r *Recording) Assignments(i int, field string) []Change {
 	return r.findWrites(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
 }
 
+// findWrites returns a Change of field for each distinct statement in step i that satisfies sets, most recent first.
 func (r *Recording) findWrites(i int, field string, sets func(*exectrace.Statement) bool) (list []Change) {
 	t, step := r.execTrace, &r.Steps[i]
 	if t == nil || step.Down {
 		return nil
 	}
+
 	from := t.Of(step.record)
 	for at := t.Last(step.Server, from, t.StepEnd(from), sets); at >= 0; at = t.Last(step.Server, from, at-1, sets) {
 		file, line := t.Position(t.Statement(at).Node.Pos())
@@ -247,8 +270,8 @@ func (r *Recording) findWrites(i int, field string, sets func(*exectrace.Stateme
 	return list
 }
 
-// Goroutines repeats a recorded run up to a step, and returns the locks that the server
-// held after it, an empty line, and where each of its goroutines was.
+// Goroutines repeats the run for the given number of steps, and describes a server at that point. The text lists the
+// held locks, followed by an empty line and the stack of each goroutine.
 func (r *Recording) Goroutines(ctx context.Context, step, server int) (string, error) {
 	rec := &recorder{span: &span{from: step, to: step}, dumpStep: step, dumpServer: server}
 	r.repeat(ctx, rec)
@@ -261,6 +284,7 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 	if p.rpcLines != nil {
 		rec.lines = p.rpcLines()
 	}
+
 	out, err := p.run(ctx, t, seed, runOptions{record: true, recorder: rec})
 	if err != nil {
 		return nil, err
@@ -272,6 +296,6 @@ func (p *Program) record(ctx context.Context, t *script.Test, seed uint64, rec *
 	}, nil
 }
 
-// RPCLines leads from RPCs to the student's code: "Raft.RequestVote" to the line
-// of the handler, "call Raft.RequestVote" to the first line that makes the call.
+// RPCLines maps RPCs to positions in the student's code. The key "Raft.RequestVote" gives the line of the handler, and
+// "call Raft.RequestVote" gives the first line that makes the call.
 type RPCLines map[string]string

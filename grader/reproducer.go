@@ -27,47 +27,49 @@ import (
 // ReproducerFormat is the version of a Reproducer's file format.
 const ReproducerFormat = 2
 
-// A Reproducer holds everything that repeats a failing run on another machine: the
-// compiled server, the test, the seed, and the hash that must come out. Its file is a
-// zip archive, described in docs/trace.md.
+// A Reproducer is a saved failure. It contains everything needed to repeat a failing run on another machine: the
+// compiled server, the seed, the expected hash, and either the lab's tests or a scenario (a standalone script of
+// faults and requests). Its file is a zip archive, described in docs/trace.md.
 type Reproducer struct {
 	Format   int       `json:"format"`
-	Grader   string    `json:"grader"`  // version that ran it
+	Grader   string    `json:"grader"`  // version of raftlab that saved the failure
 	Kind     string    `json:"program"` // "module" or "core"; "" if there is only a scenario, and no server
 	LabName  string    `json:"lab"`
 	Test     string    `json:"test"`           // "part/name"; "" for a scenario
-	Raft     Raft      `json:"raft,omitempty"` // see Result.Raft
+	Raft     Raft      `json:"raft,omitempty"` // ReferenceRaft if the service ran on the grader's Raft, otherwise ""
 	Seed     uint64    `json:"seed"`
 	Property string    `json:"property"`
-	Time     sim.Time  `json:"time"` // virtual
+	Time     sim.Time  `json:"time"` // virtual time of the violation
 	Message  i18n.Text `json:"message"`
-	Hash     string    `json:"hash"`             // of the trace
+	Hash     string    `json:"hash"`             // RunResult.Hash of the failing run
 	Module   string    `json:"module,omitempty"` // SHA-256 of server.wasm
 	Go       string    `json:"go,omitempty"`
-	// Sources leads from the names in stack traces to the student's files.
+
+	// Sources maps the file names in stack traces to the paths of the student's files.
 	Sources map[string]string `json:"sources,omitempty"`
-	// Rebuild says that Program compiles the student's files again, because server.wasm needs an
-	// older grader.
+
+	// Rebuild is set if server.wasm only runs on an older grader. The method Program then compiles the student's files
+	// again.
 	Rebuild bool `json:"rebuild,omitempty"`
 
 	wasm  []byte
 	code  []submission.SourceFile
-	files map[string][]byte // the lab's, below lab/, or the scenario
+	files map[string][]byte // by path in the archive: the lab's files under "lab/", or scenarioFile
 }
 
-// Limits of what ReadReproducer accepts, in bytes.
+// Limits on the archives that ReadReproducer accepts.
 const (
-	maxReproducer       = 64 << 20
-	maxReproducerModule = 64 << 20
-	maxReproducerFile   = 4 << 20
-	maxReproducerFiles  = 1000
-	maxReproducerTotal  = 192 << 20 // of all files, unpacked
+	maxReproducer       = 64 << 20  // bytes of the archive
+	maxReproducerModule = 64 << 20  // bytes of server.wasm, unpacked
+	maxReproducerFile   = 4 << 20   // bytes of any other file, unpacked
+	maxReproducerFiles  = 1000      // number of files
+	maxReproducerTotal  = 192 << 20 // bytes of all files, unpacked
 )
 
 // scenarioFile is the scenario's name in a Reproducer.
 const scenarioFile = "scenario.star"
 
-// Reproducer returns what repeats the first failing run of a test.
+// Reproducer returns a Reproducer for the first failing run of a test.
 func (p *Program) Reproducer(t *TestResult) (*Reproducer, error) {
 	r, err := p.reproducer(t)
 	if err != nil {
@@ -82,12 +84,13 @@ func (p *Program) Reproducer(t *TestResult) (*Reproducer, error) {
 	return r, err
 }
 
-// reproducer returns a Reproducer that still lacks its tests.
+// reproducer returns a Reproducer for the first failing run of t. The caller must add the lab's files or the scenario.
 func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 	i := slices.IndexFunc(t.Runs, func(r RunResult) bool { return r.Status == Failed })
 	if i < 0 || t.Failure == nil {
 		return nil, fmt.Errorf("grader: test %s/%s has no failing run to save", t.Part, t.Name)
 	}
+
 	f := t.Failure
 	r := &Reproducer{
 		Format: ReproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.raft(), Seed: t.Runs[i].Seed,
@@ -100,7 +103,7 @@ func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 	return r, nil
 }
 
-// ReadScenario returns a Reproducer of a scenario file, which has no server. name is for
+// ReadScenario returns a Reproducer that contains only the scenario src, and no server. name is the file name for
 // error messages. A mistake in the scenario is a *script.Error.
 func ReadScenario(name string, src []byte) (*Reproducer, error) {
 	_, t, err := script.LoadScenario(name, src)
@@ -113,7 +116,7 @@ func ReadScenario(name string, src []byte) (*Reproducer, error) {
 // Scenario returns the text of the scenario, nil if r repeats a run of a test.
 func (r *Reproducer) Scenario() []byte { return r.files[scenarioFile] }
 
-// Code returns the student's files as they were compiled; nil for the reference.
+// Code returns the student's files as they were compiled, or nil if r contains none, as for the reference Raft.
 func (r *Reproducer) Code() (fs.FS, error) {
 	if r.code == nil {
 		return nil, nil
@@ -142,6 +145,7 @@ func (r *Reproducer) Lab() (*Lab, error) {
 		scenario.Adapters = base.Adapters
 		return &Lab{Lab: scenario, hints: base.hints}, nil
 	}
+
 	var a txtar.Archive
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
 		if rest, ok := strings.CutPrefix(name, "lab/"); ok {
@@ -155,13 +159,13 @@ func (r *Reproducer) Lab() (*Lab, error) {
 	return ReadLab(files)
 }
 
-// Program returns the server that failed. cacheDir keeps its machine code for the next
-// time; "" keeps none.
+// Program loads the server that failed. The machine code is cached in cacheDir, unless that is "".
 func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, error) {
 	lab, err := r.Lab()
 	if err != nil {
 		return nil, err
 	}
+
 	switch r.Kind {
 	case "core":
 		return Reference(lab), nil
@@ -169,19 +173,22 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 		if r.Rebuild {
 			return r.rebuild(ctx, lab, cacheDir)
 		}
+
 		m := &build.Module{Wasm: r.wasm, Hash: r.Module, Go: r.Go, SourceMap: r.Sources, Sources: r.code}
 		m.Edition.OnReference = r.Raft.IsReference()
 		p, err := Load(ctx, lab, m, cacheDir)
 		if err != nil {
 			return nil, err
 		}
+
+		// The course year is not saved, but only a checkout of the course can violate this property.
 		p.inCourse = r.Property == string(check.NoSharedVariable)
 		return r.withLegacyBehavior(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)
 }
 
-// resolveTest returns p with the tests of r, and the test to run.
+// resolveTest returns a copy of p that uses the lab saved in r, and the test to run from that lab.
 func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 	lab, err := r.Lab()
 	if err != nil {
@@ -190,6 +197,7 @@ func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 	if lab.Service != p.lab.Service {
 		return nil, nil, fmt.Errorf("%w: the failure belongs to the lab %q, the server to %q", ErrNoTests, lab.Service.Lab, p.lab.Name)
 	}
+
 	if r.Test == "" {
 		lab.hints = p.lab.hints
 		lab.Lab.Hints = p.lab.Lab.Hints
@@ -200,7 +208,8 @@ func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 	return p.withLab(lab), t, err
 }
 
-// On returns p with the tests of r, and the run that failed.
+// On prepares to repeat the failure on p. It returns a copy of p that uses the lab saved in r, and the run that
+// failed.
 func (r *Reproducer) On(p *Program) (*Program, Run, error) {
 	p, t, err := r.resolveTest(p)
 	if err != nil {
@@ -209,8 +218,8 @@ func (r *Reproducer) On(p *Program) (*Program, Run, error) {
 	return p, Run{t.Part.Name, t.Name, r.Seed}, nil
 }
 
-// Replay repeats a failure on the server that failed, or on another one to see whether
-// the bug is fixed. Its errors are those of Grade.
+// Replay repeats a saved failure on p, which may be the server that failed or a new version with a fix. It returns the
+// same kinds of errors as [Grade].
 func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace, error) {
 	p, t, err := r.resolveTest(p)
 	if err != nil {
@@ -231,19 +240,22 @@ func testResult(t *script.Test, out *Outcome) *TestResult {
 	pl.add(t, 0)
 	res, err := pl.testResult(0, []*Outcome{out}, new(charges))
 	if err != nil {
-		panic(err) // out is a whole outcome with the plan's seed
+		panic(err) // unreachable: the plan needs only this one outcome
 	}
 	return res
 }
 
-// WriteTo writes the failure; the same failure gives the same bytes.
+// WriteTo writes r as a zip archive. The same failure always gives the same bytes.
 func (r *Reproducer) WriteTo(w io.Writer) (int64, error) {
 	head, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return 0, err
 	}
+
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
+
+	// put adds a file to the archive. After the first error, it does nothing.
 	put := func(name string, data []byte) {
 		var f io.Writer
 		if err == nil {
@@ -253,6 +265,7 @@ func (r *Reproducer) WriteTo(w io.Writer) (int64, error) {
 			}
 		}
 	}
+
 	put("failure.json", append(head, '\n'))
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
 		put(name, r.files[name])
@@ -265,6 +278,7 @@ func (r *Reproducer) WriteTo(w io.Writer) (int64, error) {
 	if r.wasm != nil {
 		put("server.wasm", r.wasm)
 	}
+
 	if err == nil {
 		err = z.Close()
 	}
@@ -274,7 +288,7 @@ func (r *Reproducer) WriteTo(w io.Writer) (int64, error) {
 	return b.WriteTo(w)
 }
 
-// ReadReproducer reads what WriteTo wrote. It says what is wrong with anything else.
+// ReadReproducer parses and validates an archive written by [Reproducer.WriteTo]. The input may be untrusted.
 func ReadReproducer(b []byte) (*Reproducer, error) {
 	if len(b) > maxReproducer {
 		return nil, fmt.Errorf("expected a saved failure of at most %d MiB, found %d", maxReproducer>>20, len(b)>>20)
@@ -286,9 +300,10 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 	if len(z.File) > maxReproducerFiles {
 		return nil, fmt.Errorf("expected at most %d files in a saved failure, found %d", maxReproducerFiles, len(z.File))
 	}
+
 	r := &Reproducer{files: map[string][]byte{}}
 	var head []byte
-	total := int64(maxReproducerTotal)
+	total := int64(maxReproducerTotal) // bytes that may still be unpacked
 	seen := map[string]bool{}
 	for _, f := range z.File {
 		limit := int64(maxReproducerFile)
@@ -299,6 +314,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 			return nil, fmt.Errorf("expected %s once in a saved failure, found it twice", f.Name)
 		}
 		seen[f.Name] = true
+
 		data, err := readZipped(f, limit)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %v", f.Name, err)
@@ -307,6 +323,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 		if total < 0 {
 			return nil, fmt.Errorf("expected files of at most %d MiB together in a saved failure, found more", maxReproducerTotal>>20)
 		}
+
 		switch {
 		case f.Name == "failure.json":
 			head = data
@@ -320,6 +337,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 			return nil, fmt.Errorf("%s does not belong into a saved failure", f.Name)
 		}
 	}
+
 	if head == nil {
 		return nil, fmt.Errorf("expected a failure.json in a saved failure, found none")
 	}
@@ -331,6 +349,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 			return nil, fmt.Errorf("failure.json: %v", err)
 		}
 	}
+
 	wasm := r.wasm
 	sum := sha256.Sum256(wasm)
 	switch {
@@ -350,6 +369,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 	return r, nil
 }
 
+// readZipped unpacks f, and fails if it is larger than limit bytes.
 func readZipped(f *zip.File, limit int64) ([]byte, error) {
 	r, err := f.Open()
 	if err != nil {

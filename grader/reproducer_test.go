@@ -16,7 +16,7 @@ import (
 
 const exampleScenario = "def run(c):\n    c.crash(0)\n\nscenario(run, seed = 7, breaks = \"Election Safety\")\n"
 
-// exampleReproducer is a saved failure of a test of the built-in lab.
+// exampleReproducer returns a saved failure of a test in the built-in Raft lab.
 func exampleReproducer(t testing.TB) *Reproducer {
 	t.Helper()
 	wasm := []byte("\x00asm\x01\x00\x00\x00")
@@ -47,7 +47,7 @@ func encodeReproducer(t testing.TB, d *Reproducer) []byte {
 	return b.Bytes()
 }
 
-// zipFiles packs files given as name, text, name, text.
+// zipFiles returns a zip archive. The arguments alternate between a file's name and its content.
 func zipFiles(t testing.TB, files ...string) []byte {
 	t.Helper()
 	var b bytes.Buffer
@@ -67,7 +67,8 @@ func zipFiles(t testing.TB, files ...string) []byte {
 	return b.Bytes()
 }
 
-// checkRoundTrip holds what was read to what is written of it.
+// checkRoundTrip checks that writing d, reading it back and writing it again gives the same bytes. It also checks that
+// Code and Lab return consistent results.
 func checkRoundTrip(t *testing.T, d *Reproducer) {
 	t.Helper()
 	once := encodeReproducer(t, d)
@@ -146,6 +147,7 @@ func TestMalformedReproducerIsRejected(t *testing.T) {
 	}
 }
 
+// manyFiles returns arguments for zipFiles: n source files with distinct names and the same text.
 func manyFiles(n int, text string) []string {
 	var files []string
 	for i := range n {
@@ -169,14 +171,16 @@ func FuzzReadReproducer(f *testing.F) {
 	})
 }
 
-// The files of a zip that is whole: which a mutation of its bytes rarely reaches.
+// FuzzReproducerFiles fuzzes the files inside a valid zip archive. Mutating the archive's bytes rarely gets past the
+// zip reader.
 func FuzzReproducerFiles(f *testing.F) {
 	f.Add(`{"format":1,"subject":"core"}`, "scenario.star", exampleScenario)
 	f.Add(`{"format":1,"subject":"core","test":"a/b"}`, "lab/lab.star", `lab(name = "x", parts = ["p.star"])`)
 	f.Add(`{"format":1,"subject":"core","seed":18446744073709551615,"sources":{"":""}}`, "src/a.go", "package a")
 	f.Add(`{"format":1,"subject":"module","module":"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"}`, "server.wasm", "")
 	f.Fuzz(func(t *testing.T, head, name, text string) {
-		if len(text) > 1<<12 || mayExhaustMemory(text) || strings.HasSuffix(name, "/") { // a zip's folder has no text
+		// A name that ends in "/" is a folder, which can't have content.
+		if len(text) > 1<<12 || mayExhaustMemory(text) || strings.HasSuffix(name, "/") {
 			return
 		}
 		d, err := ReadReproducer(zipFiles(t, "failure.json", head, name, text))
@@ -189,9 +193,8 @@ func FuzzReproducerFiles(f *testing.F) {
 	})
 }
 
-// mayExhaustMemory says whether a script may ask for more memory than a fuzz worker has: a
-// file may run on any machine, and its steps are
-// bounded, not what "x" * 1000000000 takes.
+// mayExhaustMemory reports whether a Starlark script might allocate more memory than a fuzz worker has. A script's
+// execution steps are limited, but the memory for an expression such as "x" * 1000000000 is not.
 func mayExhaustMemory(script string) bool {
 	return strings.Contains(script, "*") || strings.Contains(script, "<<")
 }

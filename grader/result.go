@@ -1,5 +1,18 @@
 package grader
 
+// This file defines the result of a grading, and is the reference for the output of grade --json. The JSON key of each
+// field is in its tag.
+//
+//   - A key tagged omitempty is absent if its value is 0, false, nil or empty. A key tagged omitzero is absent if the
+//     field is not set. All other keys are always present.
+//   - An i18n.Text is an object with the same message in English and Chinese: {"en": "...", "zh": "..."}.
+//   - A sim.Time is virtual (simulated) time, in nanoseconds since the start of the run.
+//   - Hashes are hexadecimal strings. Server IDs start at 0.
+//
+// A Result consists of parts, a part of tests, and a test of runs, one for each seed. A run fails if it violates a
+// property, such as Election Safety. Advice is a remark that costs no points, unless the course file lists the test in
+// enforce_advice. A service is an application with clients, such as a key/value store.
+
 import (
 	"encoding/json"
 	"errors"
@@ -23,246 +36,444 @@ import (
 // ResultFormat is the version of the Result's JSON form.
 const ResultFormat = 2
 
-// Status is how a test, a part or a whole grading ended.
+// Status is the verdict on a run, a test, a part or a whole grading.
 type Status string
 
 const (
-	Passed  Status = "passed"
-	Failed  Status = "failed"
-	Skipped Status = "skipped" // not asked for, or see Spec.StopEarly
-	// Absent is a part that the year's lab does not have: no points, for nor against.
+	// Passed means that the run passed, or that all runs or tests included in the verdict passed.
+	Passed Status = "passed"
+	// Failed means that the run failed, or that at least one included run or test failed.
+	Failed Status = "failed"
+	// Skipped marks a test that did not run, because it was not selected or because [Spec.StopEarly] ended the
+	// grading.
+	Skipped Status = "skipped"
+	// Absent marks a part that doesn't exist in the student's course year, such as log compaction in 2020. The part
+	// counts toward neither the points nor the maximum.
 	Absent Status = "absent"
-	// NotGraded means that the grader itself could not finish: nobody's points.
+	// NotGraded means that the grader itself could not finish. It is no judgment of the student's code.
 	NotGraded Status = "not graded"
 )
 
-// Result is the verdict on one submission. The same code, lab, seeds and
-// grader give the same Result, but for Timing.
+// Result is the verdict on one submission. The same code, lab, seeds, Go release and grader give the same Result,
+// except for Timing.
 type Result struct {
-	Format  int    `json:"format"`
-	Grader  string `json:"grader"`           // version of raftlab
-	Lab     string `json:"lab"`              // name of the lab
-	LabHash string `json:"labHash"`          // SHA-256 of the lab's tests
-	Program string `json:"program"`          // "module" or "core"
-	Go      string `json:"go,omitempty"`     // Go release that built the module
-	Module  string `json:"module,omitempty"` // SHA-256 of the module
-	// Edition is the lab that the folder was recognised as, and EditionReason why.
-	Edition       string    `json:"edition,omitempty"`
-	EditionReason i18n.Text `json:"editionReason,omitzero"`
-	// Raft is ReferenceRaft if the service ran on it, else "".
-	Raft Raft `json:"raft,omitempty"`
-	// SkippedFiles are files of the submission that were not compiled.
-	SkippedFiles []SkippedFile `json:"skippedFiles,omitempty"`
-	Seed         uint64        `json:"seed"`
-	Seeds        int           `json:"seeds"` // runs of each test, or 0 for each test's own number
+	// Format is the version of this JSON format, [ResultFormat].
+	Format int `json:"format"`
 
-	Status Status       `json:"status"`
-	Points float64      `json:"points"`
-	Max    float64      `json:"max"`
-	Parts  []PartResult `json:"parts"`
-	// Further is nil unless a course file lets only the course's own tests count. Then it has the
-	// other tests. They have no points, and they aren't in Parts.
+	// Grader is the version of raftlab that produced the result.
+	Grader string `json:"grader"`
+
+	// Lab is the name of the lab, such as "raft".
+	Lab string `json:"lab"`
+
+	// LabHash is the SHA-256 of the files that define the lab's tests.
+	LabHash string `json:"labHash"`
+
+	// Program is the kind of server that was graded: "module" for a submission compiled to WebAssembly, "core" for the
+	// grader's reference Raft, or "native" for servers passed to [NewProgram].
+	Program string `json:"program"`
+
+	// Go is the Go release that compiled the submission. It is absent unless Program is "module".
+	Go string `json:"go,omitempty"`
+
+	// Module is the SHA-256 of the compiled submission. It is absent unless Program is "module".
+	Module string `json:"module,omitempty"`
+
+	// Edition is the course year that the submission was graded for, such as "6.5840-2024", or "raftlab" for raftlab's
+	// own skeleton. It is absent if the program was not built from a folder.
+	Edition string `json:"edition,omitempty"`
+
+	// EditionReason explains in one sentence how Edition was chosen. It is absent if Edition is absent.
+	EditionReason i18n.Text `json:"editionReason,omitzero"`
+
+	// Raft is "reference" if the student's service ran on the grader's Raft instead of the student's. Otherwise it is
+	// absent.
+	Raft Raft `json:"raft,omitempty"`
+
+	// SkippedFiles lists the files of the submission that were not compiled. It is absent if there are none.
+	SkippedFiles []SkippedFile `json:"skippedFiles,omitempty"`
+
+	// Seed is the seed of each test's first run. Later runs use Seed+1, Seed+2 and so on.
+	Seed uint64 `json:"seed"`
+
+	// Seeds is the requested number of runs per test, or 0 if each test used its default number.
+	Seeds int `json:"seeds"`
+
+	// Status is "passed" if all tests in Parts passed, and "failed" if any of them failed or was skipped.
+	Status Status `json:"status"`
+
+	// Points is the sum of the points earned in Parts. It may be fractional.
+	Points float64 `json:"points"`
+
+	// Max is the sum of the points available in Parts. Tests that were not selected don't count.
+	Max float64 `json:"max"`
+
+	// Parts lists the selected parts, in the lab's order.
+	Parts []PartResult `json:"parts"`
+
+	// Further lists the extra tests, which have no counterpart in the student's course, if the course file sets
+	// further = "advice". They are then worth no points and don't appear in Parts. Without that setting, Further is
+	// absent and the extra tests are in Parts.
 	Further []TestResult `json:"further,omitzero"`
-	// Unread says which messages could not be read, and which checks were therefore off. It affects no points.
+
+	// Unread describes the student's RPCs and fields that the grader could not interpret, and the checks that it
+	// therefore turned off. This costs no points. It is absent if there are none, or if the lab gives no hints.
 	Unread []i18n.Text `json:"unread,omitempty"`
-	// RacesUnchecked says why FindRaces was off for all or a part of its runs.
+
+	// RacesUnchecked explains why the check for data races failed or stopped early. It is absent if the check finished
+	// or was not attempted.
 	RacesUnchecked i18n.Text `json:"racesUnchecked,omitzero"`
-	// Vet has what grade vet has found in a program that passes, except for what a data race already shows.
+
+	// Vet lists the findings of the static checks (grade vet), except for mistakes that the result already shows as a
+	// data race or a busy loop. It is absent if there are none, or if the lab gives no hints. The output of grade
+	// --json includes it only if Status is "passed".
 	Vet []VetFinding `json:"vet,omitempty"`
-	// Hash is the SHA-256 over the trace hashes of all runs, in order.
+
+	// Hash is the SHA-256 of the hashes of all runs, in order. Two gradings with the same Hash had identical runs.
 	Hash string `json:"hash"`
 
+	// Timing is the wall time that the grading took. It is zero in the results that grade batch stores.
 	Timing Timing `json:"timing"`
 }
 
-// A VetFinding is a probable mistake in the code. It affects no points.
+// A VetFinding is a probable mistake that a static check found in the source code. It costs no points.
 type VetFinding struct {
-	Check   string    `json:"check"`
-	File    string    `json:"file"`
-	Line    int       `json:"line"`
-	Message i18n.Text `json:"message"`
+	Check   string    `json:"check"`   // name of the check, such as "busyloop"
+	File    string    `json:"file"`    // path of the student's file
+	Line    int       `json:"line"`    // line number in File, starting at 1
+	Message i18n.Text `json:"message"` // description of the mistake
 }
 
-// SkippedFile is a file that was not compiled, and why.
+// A SkippedFile is a file of the submission that was not compiled.
 type SkippedFile struct {
-	File   string    `json:"file"`
-	Reason i18n.Text `json:"reason"`
+	File   string    `json:"file"`   // path within the submission
+	Reason i18n.Text `json:"reason"` // why the file was left out
 }
 
-// Timing is where the time went: wall time, so not part of the verdict.
+// Timing is the wall time of each phase of a grading, in nanoseconds. It varies between gradings, and is not part of
+// the verdict.
 type Timing struct {
-	Build      time.Duration `json:"build"`      // go build
-	Instrument time.Duration `json:"instrument"` // rewriting the module
-	Compile    time.Duration `json:"compile"`    // module to machine code
-	Run        time.Duration `json:"run"`
-	Total      time.Duration `json:"total"`
-	// Known is how many runs were not repeated, because they had passed with the same code.
+	Build      time.Duration `json:"build"`      // compiling the Go source to WebAssembly
+	Instrument time.Duration `json:"instrument"` // always 0; Compile includes instrumenting the module
+	Compile    time.Duration `json:"compile"`    // compiling the WebAssembly to machine code
+	Run        time.Duration `json:"run"`        // running the tests, without the search for causes and races
+	Total      time.Duration `json:"total"`      // sum of Build, Compile and Run
+
+	// Known is the number of runs that were taken from the cache, because they had passed before with the same code.
+	// It is absent if it is 0.
 	Known int `json:"known,omitempty"`
 }
 
-// PartResult is the verdict on one part of the lab.
+// PartResult is the verdict on one part of the lab. A part is a group of tests that students finish together.
 type PartResult struct {
-	Name string   `json:"name"`           // "election"
-	Also []string `json:"also,omitempty"` // other names: "3A", "2A"
-	// Course is the part's name in the year's lab that was recognised: "2A".
+	// Name is raftlab's name for the part, such as "election".
+	Name string `json:"name"`
+
+	// Also lists the part's aliases from all course years, such as "3A" and "2A". It is absent if there are none.
+	Also []string `json:"also,omitempty"`
+
+	// Course is the part's name in the student's course year, such as "2A" in 2020. It is absent if the part has no
+	// such name.
 	Course string `json:"course,omitempty"`
-	// SkippedTests is how many tests were skipped because they need what a later part
-	// of the course asks for: see script.Test.RequiresPart.
+
+	// SkippedTests is the number of tests that were left out of Tests because they need the code of a later part
+	// ([script.Test.RequiresPart]). It is absent if it is 0.
 	SkippedTests int `json:"skippedTests,omitempty"`
 
-	Title  i18n.Text    `json:"title"`
-	Status Status       `json:"status"`
-	Points float64      `json:"points"`
-	Max    float64      `json:"max"`
-	Tests  []TestResult `json:"tests"`
+	// Title is the part's heading in reports.
+	Title i18n.Text `json:"title"`
+
+	// Status is "failed" if a test failed, "skipped" if none failed but some were skipped, and otherwise "passed". It
+	// is "absent" if the student's course year lacks the part.
+	Status Status `json:"status"`
+
+	// Points is the sum of the points earned in Tests.
+	Points float64 `json:"points"`
+
+	// Max is the sum of the points available in Tests.
+	Max float64 `json:"max"`
+
+	// Tests lists the selected tests, in the lab's order. It is empty if Status is "absent".
+	Tests []TestResult `json:"tests"`
 }
 
 // TestResult is the verdict on one test, over all its seeds.
 type TestResult struct {
-	Name   string      `json:"name"`
-	Part   string      `json:"part"`
-	Title  i18n.Text   `json:"title"`
-	Status Status      `json:"status"`
-	Points float64     `json:"points"`
-	Max    float64     `json:"max"`
-	Runs   []RunResult `json:"runs"`
-	// SkippedRuns is how many runs were skipped after the last of Runs failed.
+	// Name is the test's name within its part, such as "initial". The full name is "part/name".
+	Name string `json:"name"`
+
+	// Part is the name of the test's part, such as "election".
+	Part string `json:"part"`
+
+	// Title describes the test in one line.
+	Title i18n.Text `json:"title"`
+
+	// Status is "passed", "failed" or "skipped". A test fails if any of its runs fails. In a course that enforces
+	// advice, it can also fail although all its runs passed.
+	Status Status `json:"status"`
+
+	// Points is Max if the test passed, and 0 otherwise.
+	Points float64 `json:"points"`
+
+	// Max is the number of points that the test is worth.
+	Max float64 `json:"max"`
+
+	// Runs lists the runs in the order of their seeds. It is null for a skipped test.
+	Runs []RunResult `json:"runs"`
+
+	// SkippedRuns is the number of seeds that were skipped because the last run in Runs failed. It is absent if it is
+	// 0.
 	SkippedRuns int `json:"skippedRuns,omitempty"`
-	// InCourse says whether the student's course has this test too. It is nil outside a checkout
-	// of a course.
+
+	// InCourse is true if the student's course has a corresponding test, and false for an extra test. It is absent if
+	// the submission is not a checkout of a course, or if that course has none of the lab's tests.
 	InCourse *bool `json:"inCourse,omitempty"`
-	// Failure is that of the first failing run.
+
+	// Failure describes the first failing run, or the enforced advice that failed the test. It is absent unless the
+	// test failed.
 	Failure *Failure `json:"failure,omitempty"`
-	// SameMistakeAs names the test, as "part/test", that has already lost points for the [LatentMistake] in this one.
-	// This test has passed. Its Runs show each seed under the test's own faults, where the mistake did no harm.
+
+	// SameMistakeAs is set if this test passed only because another test already lost points for the same
+	// [LatentMistake], a bug that is unrelated to the subject of either test. It names the other test, as "part/test".
+	// Runs then lists the passing runs, in which the bug had no consequences. Otherwise it is absent.
 	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
-	// Waived is the failure that SameMistakeAs has spared this test. It counts in a course that gives no points for
-	// that other test.
+
+	// Waived is the failure that doesn't count because of SameMistakeAs, and is absent if SameMistakeAs is absent. If
+	// a course gives no points for the other test, this test can fail with Waived instead.
 	Waived *Failure `json:"waived,omitempty"`
-	// Races has a data race of the first run for each variable. Only FindRaces sets it, for a few tests.
+
+	// Races lists the data races in the test's first run, one per variable. They are advice. [FindRaces] checks only a
+	// few tests, so an absent key means either that there was no race or that the test was not checked.
 	Races []Race `json:"races,omitempty"`
 }
 
-// RunResult is one run of one test with one seed.
+// RunResult is the result of running one test with one seed.
 type RunResult struct {
-	Seed   uint64 `json:"seed"`
+	// Seed determines all random choices in the run.
+	Seed uint64 `json:"seed"`
+
+	// Status is "passed" or "failed".
 	Status Status `json:"status"`
-	Hash   string `json:"hash"`
-	// Behavior is a hash that stays the same if a program is renamed and reformatted.
-	Behavior string   `json:"behavior"`
-	Virtual  sim.Time `json:"virtual"` // ns of virtual time
-	Steps    uint64   `json:"steps"`
-	Records  uint64   `json:"records"`
-	RPCs     uint64   `json:"rpcs"`
-	Bytes    uint64   `json:"bytes"`
-	Applied  uint64   `json:"applied"` // commands applied by the server that applied most
-	Fuel     uint64   `json:"fuel,omitempty"`
-	// Budgets are the limits the test measured, used against allowed.
+
+	// Hash is the hash of the run's trace, the list of all simulator events. Identical runs have the same Hash.
+	Hash string `json:"hash"`
+
+	// Behavior is a hash of when messages were sent and commands were applied. Unlike Hash, it stays the same if the
+	// program's identifiers are renamed or its source is reformatted, so it helps to detect copies.
+	Behavior string `json:"behavior"`
+
+	// Virtual is the duration of the run, in nanoseconds of virtual time.
+	Virtual sim.Time `json:"virtual"`
+
+	// Steps is the number of events, such as messages and timers, that all servers handled.
+	Steps uint64 `json:"steps"`
+
+	// Records is the number of simulator events in the run's trace.
+	Records uint64 `json:"records"`
+
+	// RPCs is the number of RPCs that the servers sent. Calls made by clients don't count.
+	RPCs uint64 `json:"rpcs"`
+
+	// Bytes is the total size of the requests and replies that the servers sent.
+	Bytes uint64 `json:"bytes"`
+
+	// Applied is the number of log entries that at least one server applied.
+	Applied uint64 `json:"applied"`
+
+	// Fuel is the computation that the student's code used, in loop iterations. It is absent for programs that don't
+	// run as WebAssembly.
+	Fuel uint64 `json:"fuel,omitempty"`
+
+	// Budgets lists the quantities that the test measured, such as a number of RPCs, each with its limit and unit. It
+	// is absent if there are none.
 	Budgets []script.Measurement `json:"budgets,omitempty"`
-	// Output is what the servers printed: bytes in all, over all servers.
+
+	// Output is the number of bytes that all servers and clients printed. It is absent if it is 0.
 	Output uint64 `json:"output,omitempty"`
-	// Undecided are keys of a service whose history is too long to be searched
-	// for an order: it was not judged for Linearizability.
+
+	// Undecided lists the keys of a service that were not checked for linearizability, because their histories were
+	// too long to search. It is absent if there are none.
 	Undecided []string `json:"undecided,omitempty"`
-	// BusyLoops are lines of loops that ran again and again without waiting. They fail only
-	// the tests that ask for it.
+
+	// BusyLoops lists the loops that spun without waiting, as "file:line". They fail only the tests that check for
+	// busy loops. It is absent if there are none.
 	BusyLoops []string `json:"busyLoops,omitempty"`
-	// Undeclared says where the test relied on more than its part declares, which is a mistake in the lab.
+
+	// Undeclared describes a mistake in the lab, not in the student's code: the test used a feature, such as restarts,
+	// that its part doesn't declare. It is absent if there was no such mistake.
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
-	// WrongSteps has the first step of each kind that Raft forbids. They alone cost no points.
+
+	// WrongSteps lists the servers' actions that Raft forbids, only the first of each kind. By themselves they cost no
+	// points. It is absent if there are none.
 	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
-	// Harmless has the first violation of each property that did no harm, in a run that has passed.
+
+	// Harmless lists the violations that are only advice, at most one per property. It is absent if there are none, or
+	// if the run failed.
 	Harmless []HarmlessViolation `json:"harmless,omitempty"`
-	// Strike is set if the test itself passed, and this run is the repetition that has turned one of its
-	// wrong steps into a violation.
+
+	// Strike identifies the targeted fault that made this run fail. The test passed at first, but a server took a
+	// wrong step, so the grader repeated the run and injected a fault right after that step. All other fields describe
+	// the repetition. Strike is absent in ordinary runs.
 	Strike *script.Strike `json:"strike,omitempty"`
-	// Excused is the property whose violation has ended this run early. It doesn't count, because long holds of
-	// goroutines can cause it in a correct server, and the same seed passes without them.
+
+	// Excused names a property whose violation ended the run early, but doesn't count. Some tests pause goroutines for
+	// seconds, which can make even a correct server miss a limit. Such a violation is excused if the same seed passes
+	// without pauses. Excused is absent in all other runs.
 	Excused check.Property `json:"excused,omitempty"`
-	// NoHolds is set if the test's own run was excused, and this run is its repetition without holds.
+
+	// NoHolds is true if this run is a repetition without goroutine pauses. The first attempt had a violation that the
+	// pauses might have caused, but the repetition failed too. NoHolds is absent in all other runs.
 	NoHolds bool `json:"noHolds,omitempty"`
-	// Causes has lines for the advice of a run that has passed: for some of its WrongSteps, and for a step that
-	// wastes messages. Only FindCauses sets it.
+
+	// Causes points to the source lines behind the advice of a passing run: some of its WrongSteps, or code that
+	// wastes messages. It is absent unless [FindCauses] found such lines.
 	Causes []Cause `json:"causes,omitempty"`
 }
 
-// WrongStep is something that a server has done although Raft forbids it.
+// A WrongStep is an action of a server that Raft forbids, such as a second vote in one term. Its JSON keys are "rule"
+// (the kind of action), "time", "server" and "what" (a description in one sentence).
 type WrongStep = observer.WrongStep
 
-// A HarmlessViolation is advice. It costs points only in a course that enforces advice.
+// A HarmlessViolation is a violation that doesn't fail the run, such as a needless election. It costs points only in a
+// course that enforces advice.
 type HarmlessViolation struct {
-	Property check.Property `json:"property"`
-	Time     sim.Time       `json:"time"`   // virtual
-	Server   int            `json:"server"` // -1: not one server's
-	Message  i18n.Text      `json:"message"`
-	Expected i18n.Text      `json:"expected,omitzero"`
-	Found    i18n.Text      `json:"found,omitzero"`
-	// Cause is nil if it is unknown. FindCauses looks for it in one run for each property.
+	Property check.Property `json:"property"`          // name of the violated property
+	Time     sim.Time       `json:"time"`              // virtual time of the violation, in nanoseconds
+	Server   int            `json:"server"`            // ID of the server, or -1 if no single server is responsible
+	Message  i18n.Text      `json:"message"`           // description of the violation
+	Expected i18n.Text      `json:"expected,omitzero"` // required behavior or value; absent if Message is enough
+	Found    i18n.Text      `json:"found,omitzero"`    // observed behavior or value; absent if Message is enough
+
+	// Cause points to the responsible code, and is absent if that is unknown. [FindCauses] examines only one run per
+	// property.
 	Cause *Cause `json:"cause,omitempty"`
 }
 
 // Failure explains why a run failed.
 type Failure struct {
-	Kind     check.Kind `json:"kind"`
-	Property string     `json:"property"` // by its name in docs/lab-authors/properties.md
-	Section  string     `json:"section"`  // of the paper: "§5.2"
-	Seed     uint64     `json:"seed"`
-	Time     sim.Time   `json:"time"`   // virtual
-	Server   int        `json:"server"` // -1: not one server's
-	// Servers is how many there are if the test has clients: the nodes from it on
-	// are those, as which Server and the events have them. Else 0.
-	Servers  int       `json:"servers,omitempty"`
-	Message  i18n.Text `json:"message"`
+	// Kind is the category of the failure: "safety" (something forbidden happened), "liveness" (something did not
+	// happen in time), "budget" (a cost was too high, or the course enforces advice), "fault" (the program crashed or
+	// hung), or "engine" (an error in the grader).
+	Kind check.Kind `json:"kind"`
+
+	// Property is the name of the violated property, such as "Election Safety". The properties are described in
+	// docs/lab-authors/properties.md.
+	Property string `json:"property"`
+
+	// Section is the relevant section of the Raft paper, such as "§5.2", or "" if there is none.
+	Section string `json:"section"`
+
+	// Seed is the seed of the failing run.
+	Seed uint64 `json:"seed"`
+
+	// Time is the virtual time of the violation, in nanoseconds.
+	Time sim.Time `json:"time"`
+
+	// Server is the ID of the node that violated the property, or -1 if no single node is responsible.
+	Server int `json:"server"`
+
+	// Servers is the number of servers, and is absent if the test has no clients. Node IDs from Servers up are
+	// clients, both in Server and in the events. For example, with 3 servers, node 3 is the first client.
+	Servers int `json:"servers,omitempty"`
+
+	// Message describes the violation.
+	Message i18n.Text `json:"message"`
+
+	// Expected is the behavior or value that the test required. It is absent if Message is enough.
 	Expected i18n.Text `json:"expected,omitzero"`
-	Found    i18n.Text `json:"found,omitzero"`
-	// History is the smallest part of what the clients of a service did and were
-	// told that shows the failure, in the order in which they asked.
+
+	// Found is the behavior or value that the test observed. It is absent if Message is enough.
+	Found i18n.Text `json:"found,omitzero"`
+
+	// History is the smallest set of client operations that shows the failure, with their results, in the order of
+	// their calls. It is absent unless the failure is about the operations of a service.
 	History []check.Operation `json:"history,omitempty"`
-	// Test is the line of the test that was running, Source its text.
-	Test   string `json:"test,omitempty"`
+
+	// Test is the position that the test script had reached, such as "election.star:12". It is absent if no line of
+	// the script applies, for example with enforced advice.
+	Test string `json:"test,omitempty"`
+
+	// Source is the text of the script line that Test names. It is absent if Test is absent.
 	Source string `json:"source,omitempty"`
-	// Cause is nil if it is unknown. For most failures, only FindCauses finds it or its lines.
+
+	// Cause is the step at which the run went wrong, with the student's source lines. It is absent if the cause is
+	// unknown. Most causes, and most of their lines, are known only after [FindCauses].
 	Cause *Cause `json:"cause,omitempty"`
-	// Activity describes the stuck server and the stuck client of a liveness failure. The run itself has only the
-	// server's waits, and FindCauses adds the rest. A deadlock has only the waits of its server.
+
+	// Activity shows where the goroutines of the stuck servers and clients wait, and which code paths they take. It is
+	// absent unless the failure is a liveness violation or a deadlock, and also if the course hides lines. [Grade]
+	// finds only the servers' waits, and [FindCauses] adds the rest. A deadlock gets no code paths.
 	Activity []Activity `json:"activity,omitempty"`
-	// Code is the line of the student's code that the evidence points to.
-	Code  string `json:"code,omitempty"`
+
+	// Code is the first position in Stack that lies in the student's code, as "file:line". It is absent if there is
+	// none.
+	Code string `json:"code,omitempty"`
+
+	// Stack is the stack trace of a node that panicked or hung. It is absent for other failures.
 	Stack string `json:"stack,omitempty"`
-	// Events are the last relevant events, oldest first.
+
+	// Events lists the last relevant events up to the failure, oldest first. It is absent if there are none.
 	Events []TimelineEvent `json:"events,omitempty"`
-	// Steps are the events that led to the failure, oldest first, as sentences.
-	// Conclusion says what they prove. It may be empty.
-	Steps      []TimelineEvent `json:"steps,omitempty"`
-	Conclusion i18n.Text       `json:"conclusion,omitzero"`
-	// State has the servers' variables at the moment of the failure. Callers of FindState
-	// set it.
+
+	// Steps explains the failure by the chain of events that led to it, oldest first, each as a sentence. It is absent
+	// if the grader has no explanation, or if the lab gives no hints.
+	Steps []TimelineEvent `json:"steps,omitempty"`
+
+	// Conclusion sums up the mistake that Steps or Cause shows. It is absent if the grader can draw no conclusion.
+	Conclusion i18n.Text `json:"conclusion,omitzero"`
+
+	// State lists the student's variables on each server at the time of the failure, as returned by [FindState]. The
+	// grade command sets it for the failure that the student should fix first. It is absent in other failures.
 	State []StateRow `json:"state,omitempty"`
-	// Ended means that the program of Server has ended, for example with a panic. Then State shows
-	// what it held before its last step.
+
+	// Ended is true if the program on Server exited, for example with a panic. State then shows that server's
+	// variables from before its last event. Otherwise Ended is absent.
 	Ended bool `json:"ended,omitempty"`
-	// PointOfNoReturn is set by callers of FindPointOfNoReturn.
+
+	// PointOfNoReturn is the time from which the failure was certain, as returned by [FindPointOfNoReturn]. It is
+	// absent unless grade ran with -v and found such a time for the failure that the student should fix first.
 	PointOfNoReturn *PointOfNoReturn `json:"pointOfNoReturn,omitempty"`
-	// Prints are the last lines that the servers and clients printed, oldest first.
-	Prints []Print     `json:"prints,omitempty"`
-	Hints  []i18n.Text `json:"hints,omitempty"`
-	// Replay is the command that repeats the run.
+
+	// Prints lists the last lines that the servers and clients printed, oldest first. It is absent if there are none.
+	Prints []Print `json:"prints,omitempty"`
+
+	// Hints suggests where to look for the bug, in the order in which reports reveal the hints. It is absent if the
+	// lab gives no hints for this failure.
+	Hints []i18n.Text `json:"hints,omitempty"`
+
+	// Replay is the shell command that repeats the run. It is absent if the failure was read from a trace file.
 	Replay string `json:"replay,omitempty"`
-	// Evidence is seen, but is not itself the failure: "sent before saved".
+
+	// Evidence lists observations that may explain the failure, for example that a server replied before it saved its
+	// state. It is absent if there are none.
 	Evidence []i18n.Text `json:"evidence,omitempty"`
-	// EvidenceWithLines repeats the items of Evidence that WithoutLines removes, because they point to the faulty line.
-	// Results of earlier releases lack it.
+
+	// EvidenceWithLines repeats the items of Evidence that reveal a source line, so that [TestResult.WithoutLines] can
+	// remove them. It is absent if there are none, and in the results of earlier releases.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
-	// Unfinished means that the run needs code that is not written yet. Cause says where, and the first hint what to write.
+
+	// Unfinished is true if the run needs code that the student has not written yet. Cause then names the functions to
+	// edit, and the first hint describes the missing code. Otherwise Unfinished is absent.
 	Unfinished bool `json:"unfinished,omitempty"`
-	// Unread says what FindCauses could not read in the program, and which checks were therefore off.
+
+	// Unread describes limits of the search for the cause, such as a variable that [FindCauses] could not identify,
+	// and the checks that it therefore skipped. It is absent if there were none.
 	Unread []i18n.Text `json:"unread,omitempty"`
 }
 
-// TimelineEvent is one row of the event log, or one step of an explanation.
+// A TimelineEvent is an item of Failure.Events or Failure.Steps. It always has the JSON keys "time", "server" (-1 for
+// the test or the network), "peer" (the other node, or -1) and "what" (a description). These keys are absent where
+// they don't apply:
+//
+//   - "detail": the fields of a message
+//   - "violation": true for the event that violated the property
+//   - "record": the position of the event in the run's trace
+//   - "code": the student's line that made the call or handled it
+//   - "built": the student's line that built the arguments of the call
+//   - "changes": the changed variables, with their old and new values
 type TimelineEvent = timeline.TimelineEvent
 
-// Print is a line that a server or a client printed.
+// A Print is a line that a server or a client printed. Its JSON keys are "time", "server" (the node's ID) and "text".
 type Print = timeline.Print
 
 // JSON returns the Result as indented JSON.
@@ -271,12 +482,13 @@ func (r *Result) JSON() []byte { return indentedJSON(r) }
 func indentedJSON(v any) []byte {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		panic(err) // results hold nothing that can't be encoded
+		panic(err) // every field of a result can be encoded
 	}
 	return append(b, '\n')
 }
 
-// Undeclared returns a message for each test that has relied on more than its part declares.
+// Undeclared returns a message for each test that used a feature, such as restarts, that its part doesn't declare.
+// These are mistakes in the lab.
 func (r *Result) Undeclared() []i18n.Text {
 	var list []i18n.Text
 	for _, p := range r.Parts {
@@ -289,8 +501,8 @@ func (r *Result) Undeclared() []i18n.Text {
 	return list
 }
 
-// Only returns the result with those tests alone for which keep says so, and
-// its sums and its hash over them. It shares the tests with r.
+// Only returns a copy of r that contains only the tests for which keep returns true. It recomputes the statuses, the
+// points and the hash. The copy shares its runs and failures with r.
 func (r *Result) Only(keep func(t *TestResult) bool) *Result {
 	out := *r
 	out.Points, out.Max = 0, 0
@@ -302,13 +514,14 @@ func (r *Result) Only(keep func(t *TestResult) bool) *Result {
 			out.Parts = append(out.Parts, p)
 		}
 	}
+
 	out.sum()
 	return &out
 }
 
-// ParseSubmission reads what the page saves for an instructor: a Result's JSON
-// with the graded folder in it, under "files", as texts by path. The files are
-// nil for a result without code, such as the output of grade --json.
+// ParseSubmission parses the file that a student downloads from the website to hand in. It is the JSON of a Result
+// with the additional key "files", which maps each path in the graded folder to the file's text. The returned file
+// system is nil if that key is missing, as in the output of grade --json.
 func ParseSubmission(b []byte) (*Result, fs.FS, error) {
 	var s struct {
 		Result
@@ -323,6 +536,7 @@ func ParseSubmission(b []byte) (*Result, fs.FS, error) {
 	if len(s.Parts)+len(s.Further) == 0 {
 		return nil, nil, errors.New("expected a result with tests, found none")
 	}
+
 	if s.Files == nil {
 		return &s.Result, nil, nil
 	}
@@ -340,8 +554,8 @@ func ParseSubmission(b []byte) (*Result, fs.FS, error) {
 	return &s.Result, files, nil
 }
 
-// Version is that of this grader: its module version, or the commit it was
-// built from, or "devel".
+// Version returns the version of this grader: its module version, or else "devel-" and the commit that it was built
+// from, or else "devel".
 func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -358,7 +572,8 @@ func Version() string {
 	return "devel"
 }
 
-// WithoutLines returns the result without the lines of its causes and races, for a course that withholds them.
+// WithoutLines returns a copy of t without the source lines of its causes and races, for a course that sets
+// hide_lines.
 func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
 	out.Runs = slices.Clone(t.Runs)
@@ -369,10 +584,12 @@ func (t *TestResult) WithoutLines() *TestResult {
 			run.Harmless[k].Cause = nil
 		}
 	}
+
 	out.Races = nil
 	for _, r := range t.Races {
 		out.Races = append(out.Races, r.WithoutLines())
 	}
+
 	if t.Failure == nil {
 		return &out
 	}
@@ -388,6 +605,7 @@ func (t *TestResult) WithoutLines() *TestResult {
 	})
 	f.EvidenceWithLines = nil
 	f.Activity = nil
+
 	if f.Cause == nil {
 		return &out
 	}

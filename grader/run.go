@@ -1,5 +1,13 @@
 package grader
 
+// This file runs one test with one seed. That can take several simulations:
+//
+//   - Some tests pause goroutines for seconds, which can make even a correct server miss a limit. Such a violation is
+//     excused, and the run is repeated without pauses. Package script calls the pauses holds.
+//   - A passing run may contain a wrong step, an action that Raft forbids, such as a vote that is not saved. The run
+//     is then repeated with a targeted fault right after that step, such as a restart of the voter, to see whether a
+//     violation follows. Package script calls a targeted fault a Strike.
+
 import (
 	"cmp"
 	"context"
@@ -16,7 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Run names one run of one test.
+// A Run identifies one run: a test and a seed.
 type Run struct {
 	Part string `json:"part"`
 	Test string `json:"test"`
@@ -33,55 +41,70 @@ func (p *Program) Run(ctx context.Context, r Run) (*Outcome, error) {
 	return p.run(ctx, t, r.Seed, runOptions{record: true})
 }
 
-// Outcome is what one run came to.
+// Outcome is the result of one run.
 type Outcome struct {
 	Run     RunResult `json:"run"`
 	Failure *Failure  `json:"failure,omitempty"`
 	Trace   *Trace    `json:"-"` // nil if the run was not recorded
-	// Work says which part of Raft a failed run has found unwritten.
+
+	// Work lists the features of Raft that a failed run saw in action, and the features that seem to be unwritten.
 	Work diagnosis.Work `json:"work"`
-	// Deadlines has the shortest time that the test has allowed for each thing that it waited for.
+
+	// Deadlines maps the description of each condition that the test waited for to the shortest timeout that it
+	// allowed.
 	Deadlines map[i18n.Text]sim.Time `json:"-"`
-	// Latent is set if the run has failed for a mistake that did no harm under the test's own faults.
+
+	// Latent is set if the run failed for a mistake that had no consequences under the faults of the test itself.
 	Latent *LatentMistake `json:"latent,omitempty"`
 
-	strict, needsStrict bool // see script.RunConfig and script.Outcome
-	rollback            bool // see check.Violation
-	targetedStep        *WrongStep
-	targetedFaults      []script.Strike
-	messageSchema       *schema.Schema
+	// strict is the value of runOptions.strict in this run. needsStrict is set if the run went on after its violation,
+	// so that a strict repetition would end earlier.
+	strict, needsStrict bool
+
+	rollback       bool            // the violation is a snapshot that rolled the service back
+	targetedStep   *WrongStep      // the wrong step at which a fault was injected, or nil
+	targetedFaults []script.Strike // faults that might turn this run's wrong steps into a violation
+	messageSchema  *schema.Schema  // the schema with which the test interpreted messages
 }
 
-// Repeat runs a test again that had this outcome before, perhaps on another program.
+// Repeat runs r exactly as in the outcome before, with the same targeted fault and goroutine pauses. That outcome may
+// come from another Program, for example when a native build repeats a run from the sandbox.
 func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome, error) {
 	t, err := p.lab.test(r.Part, r.Test)
 	if err != nil {
 		return nil, err
 	}
-	if p.kind == "native" { // it can't be experimented on, but the test must aim its faults as before
+
+	// The message schema of a native program can't be learned. The test needs the earlier schema to inject its faults
+	// at the same points.
+	if p.kind == "native" {
 		p = p.withSchema(before.messageSchema)
 	}
 	o := runOptions{record: true}.forRepeat(before)
-	if p.kind == "native" { // without source files, only the earlier outcome tells whether a panic is excused
+
+	// A native program has no source files that show whether a panic is deliberate. So excuse a panic only if the
+	// earlier run was excused.
+	if p.kind == "native" {
 		o.adjust = func(c *script.RunConfig) { c.OwnPanic = func(string) bool { return before.Run.Excused != "" } }
 	}
 	return p.runOnce(ctx, t, r.Seed, o)
 }
 
+// runOptions are the settings for one simulation of a test.
 type runOptions struct {
 	record        bool           // keep the trace
-	fuel          int64          // limit; 0 is the default
-	recorder      *recorder      // sees every step, unless it is nil
-	strict        bool           // see script.RunConfig
-	targetedFault *script.Strike // likewise
-	noPauses      bool           // likewise
+	fuel          int64          // limit in loop iterations; 0 means the default
+	recorder      *recorder      // records the servers' steps and variables; may be nil
+	strict        bool           // stop as soon as a server breaks a rule of Raft, even without consequences
+	targetedFault *script.Strike // fault to inject after a wrong step, or nil
+	noPauses      bool           // ignore the test's requests to pause goroutines
 
-	allowRollback bool // likewise
+	allowRollback bool // tolerate a snapshot that rolls the service back
 
-	adjust func(*script.RunConfig) // has the last word, unless it is nil
+	adjust func(*script.RunConfig) // changes the configuration after the options above are applied; may be nil
 }
 
-// forRepeat returns the options that lead to an earlier outcome again.
+// forRepeat returns a copy of o with the settings that reproduce an earlier outcome in a single simulation.
 func (o runOptions) forRepeat(before *Outcome) runOptions {
 	o.strict = before.strict
 	o.targetedFault = before.Run.Strike
@@ -89,16 +112,19 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 	return o
 }
 
-// run returns the outcome of a test with one seed. A run that passes may be repeated in two ways: without holds, if
-// they have excused a violation, and with a strike at each wrong step. If a repetition fails, that is the outcome.
+// run returns the outcome of a test with one seed. It may repeat a passing run in two ways: without goroutine pauses,
+// if a violation was excused because of them, and with a targeted fault at each wrong step. If a repetition fails, run
+// returns the outcome of that repetition.
 func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
-	if o.recorder != nil { // it can follow only one run
+	// A recorder can follow only one simulation. So first find the one that decides the outcome, and then record it.
+	if o.recorder != nil {
 		first, err := p.run(ctx, t, seed, runOptions{fuel: o.fuel})
 		if err != nil {
 			return nil, err
 		}
 		return p.runOnce(ctx, t, seed, o.forRepeat(first))
 	}
+
 	out, err := p.runToFailure(ctx, t, seed, o)
 	if err != nil {
 		return nil, err
@@ -107,7 +133,7 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 		return p.markLatentRollback(ctx, t, seed, o, out)
 	}
 
-	// A scenario is a recorded failure, and its holds are a part of that.
+	// A scenario file is not repeated without pauses, because they are part of the failure that it reproduces.
 	if out.Run.Excused != "" && t.Scenario == nil {
 		o.noPauses = true
 		unpaused, err := p.runToFailure(ctx, t, seed, o)
@@ -130,8 +156,9 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 	return targeted, nil
 }
 
-// runToFailure runs a test once. If all that happened is that a server broke a rule, it repeats the run up to
-// that moment.
+// runToFailure runs a test so that a failing run ends at its violation. When a server breaks a rule of Raft, the
+// simulation normally continues, to show the consequences. If none follow, runToFailure repeats the run and stops at
+// the broken rule.
 func (p *Program) runToFailure(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	out, err := p.runOnce(ctx, t, seed, o)
 	if err == nil && out.needsStrict {
@@ -141,11 +168,13 @@ func (p *Program) runToFailure(ctx context.Context, t *script.Test, seed uint64,
 	return out, err
 }
 
+// runOnce performs exactly one simulation of a test, and explains its failure, if any.
 func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	name := t.Part.Name + "/" + t.Name
 	if err := p.messageSchema().Err(); err != nil {
 		return nil, fmt.Errorf("%w: learning the messages: %v", ErrEngine, err)
 	}
+
 	rec := sim.NewRecorder(o.record)
 	events := timeline.New(t.Servers, t.Clients)
 	events.GroupSize = t.Config.GroupSize
@@ -159,6 +188,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	if r := o.recorder; r != nil {
 		r.timeline, factory, watch = events, r.wrap(factory), append(watch, r)
 	}
+
 	out := p.runTest(t, o.adjustConfig(script.RunConfig{
 		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.targetedFault, NoHolds: o.noPauses,
 		AllowRollback: o.allowRollback, Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
@@ -189,6 +219,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 			res.Run.BusyLoops = append(res.Run.BusyLoops, at)
 		}
 	}
+
 	if out.Violation == nil {
 		res.Run.Harmless = p.harmlessViolations(out.Harmless)
 	} else {
@@ -207,6 +238,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 			res.Failure.Found = i18n.New("more, so the run was stopped", "超出了上限，运行被中止")
 		}
 	}
+
 	if o.record {
 		res.Trace = &Trace{rec: rec, header: sim.Header{
 			Engine: Version(), Lab: p.lab.Name, Test: name, Seed: seed, Servers: t.Servers, Clients: t.Clients,
@@ -225,11 +257,12 @@ func (o runOptions) adjustConfig(c script.RunConfig) script.RunConfig {
 	return c
 }
 
-// runTest runs a test with the program's vocabulary. Tests aim their faults with it, so p.lab.Run alone may give
-// another run.
+// runTest adds the program's own settings, such as its message schema, to c and runs the test. Always use it instead
+// of p.lab.Run: tests time their faults with the schema, so the run could differ without it.
 func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	c.LeaderTerm = p.leaderTerm
-	if t.CourseTest != "" && !p.forbidsRollback { // the course's own tester accepts it
+	// MIT's tests tolerate a snapshot that rolls the service back, so their counterparts here must too.
+	if t.CourseTest != "" && !p.forbidsRollback {
 		c.AllowRollback = true
 	}
 	if c.OwnPanic == nil {
@@ -241,7 +274,8 @@ func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	return p.lab.Run(t, c)
 }
 
-// leaderTerm is the LeaderTerm of script.RunConfig.
+// leaderTerm returns the term in a request that only a leader sends, such as AppendEntries. It returns false for other
+// requests, and for requests that it can't decode.
 func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
 	if p.types == nil {
 		return 0, false
@@ -249,8 +283,8 @@ func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
 	return p.messageSchema().LeaderTerm(method, body)
 }
 
-// tryTargetedFaults repeats a run that has passed with each strike, and returns the first outcome that shows harm, or nil.
-// It stops when the repetitions together have done the work that one run may do by default.
+// tryTargetedFaults repeats a passing run once with each of the faults. It returns the first outcome with a safety
+// violation or a panic, or nil. It gives up when the repetitions together have used the default fuel limit of one run.
 func (p *Program) tryTargetedFaults(ctx context.Context, t *script.Test, seed uint64, faults []script.Strike, record bool) (*Outcome, error) {
 	// Students may work on the first parts while their persistence is unfinished.
 	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
@@ -271,15 +305,16 @@ func (p *Program) tryTargetedFaults(ctx context.Context, t *script.Test, seed ui
 	return nil, nil
 }
 
-// confirmsWrongStep reports whether a strike has led to a safety violation or a panic. Time and work don't count, because
-// the test's limits were not made for a longer run. Nor does a strike that needs the code of a later part.
+// confirmsWrongStep reports whether a targeted fault led to a safety violation or a panic. Timeouts and exceeded
+// budgets don't count, because the test's limits were not made for the longer run. A fault that needs the code of a
+// later part doesn't count either.
 func (o *Outcome) confirmsWrongStep() bool {
 	fair := o.Run.Strike != nil && o.Run.Undeclared == i18n.Text{}
 	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
 }
 
-// decisiveVariant returns how the run that decides the outcome of a seed departs from its test: with a strike, or
-// without holds. It sets no other options.
+// decisiveVariant runs a test to find out which simulation decides its outcome: the plain one, one with a targeted
+// fault, or one without pauses. It returns options in which only targetedFault and noPauses may be set.
 func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint64) (runOptions, error) {
 	if t.Scenario != nil {
 		return runOptions{}, nil
@@ -291,7 +326,7 @@ func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint
 	return runOptions{targetedFault: out.Run.Strike, noPauses: out.Run.NoHolds}, nil
 }
 
-// targetedFaultNote says why a run has left its test.
+// targetedFaultNote explains to the student why the run contains faults that are not in the test.
 func targetedFaultNote(step *WrongStep) i18n.Text {
 	return i18n.Sprintf(
 		"The test's own faults did no harm. But server %d took a wrong step at %.3f s, so grade repeated the run and "+

@@ -1,5 +1,9 @@
 package grader
 
+// This file executes the runs of a grading in parallel. A failure can make later runs unnecessary, and those are
+// cancelled. All such decisions follow the lab's order of tests and seeds, so the verdict doesn't depend on the number
+// of workers.
+
 import (
 	"cmp"
 	"context"
@@ -9,22 +13,25 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// runAll runs the plan on several workers and adds the outcomes, except for those that are
-// already known. An outcome may stay nil if the verdict doesn't depend on it. That run's error is
-// ignored too, because with fewer workers the run might never start.
+// runAll executes the runs of pl whose entries in outcomes are nil, and stores their outcomes there. An entry may stay
+// nil if the verdict doesn't need that run. An error in such a run is ignored, because with fewer workers the run
+// might never have started.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
 	o.progress(Progress{Stage: StageTest, Done: s.done, Total: len(pl.runs)})
+
 	inParallel(o.workers(), len(s.order), func(n int) error {
 		needed, stop := context.WithCancel(ctx)
 		defer stop()
 		i := s.begin(n, stop)
+
 		var out *Outcome
 		var err error
 		if needed.Err() == nil {
 			t := pl.tests[pl.runs[i].test].Test
 			out, err = p.run(needed, t, pl.runs[i].seed, runOptions{fuel: pl.spec.runFuel(t)})
 		}
+
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -37,22 +44,22 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 	return cmp.Or(ctx.Err(), s.firstError())
 }
 
-// A schedule hands runs to the workers, and stops those that the verdict turns out not to need.
-// A run is an index in plan.runs, and a test one in plan.tests.
+// A schedule hands runs to the workers, and cancels the runs that the verdict turns out not to need. It identifies
+// runs and tests by their indexes in plan.runs and plan.tests.
 type schedule struct {
 	plan    *plan
 	options Options
 
 	mu       sync.Mutex
-	outcomes []*Outcome
-	errs     []error        // by run
-	order    []int          // the runs whose outcomes weren't known
-	begun    int            // no run from order[begun] on has begun
-	running  map[int]func() // stops a run
-	done     int            // runs
-	failed   map[int]bool   // by test
-	lastRun  map[int]int    // by test: the first run that made the later ones pointless
-	tests    int            // see plan.testsToRun
+	outcomes []*Outcome     // indexed by run
+	errs     []error        // indexed by run
+	order    []int          // runs to execute, in their starting order
+	begun    int            // the runs in order[begun:] have not started yet
+	running  map[int]func() // cancel function of each run in progress
+	done     int            // number of finished runs, including cached runs
+	failed   map[int]bool   // set of tests with a failed run
+	lastRun  map[int]int    // maps a test to its last needed run, if a failure or an error ended the test
+	tests    int            // the verdict needs only plan.tests[:tests]
 }
 
 func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
@@ -63,7 +70,8 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 	}
 }
 
-// begin returns the nth run. It calls stop as soon as that run is pointless, which may be at once.
+// begin marks the nth run in s.order as started, and returns it. The schedule calls stop as soon as the run is not
+// needed, possibly before begin returns.
 func (s *schedule) begin(n int, stop func()) (run int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,10 +90,12 @@ func (s *schedule) isUnneeded(run int) bool {
 	return test >= s.tests || (ended && run > last)
 }
 
-// end takes the outcome of a run or its error, or neither if it was stopped.
+// end stores the outcome or the error of a run, and cancels the runs that are no longer needed. Both out and err are
+// nil if the run was cancelled.
 func (s *schedule) end(run int, out *Outcome, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	delete(s.running, run)
 	if err != nil {
 		out = nil
@@ -93,14 +103,17 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	s.outcomes[run] = out
 	s.errs[run] = err
 	s.done++
+
 	progress := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs)}
 	switch {
 	case s.isUnneeded(run):
 	case err != nil:
 		s.lastRun[s.plan.runs[run].test] = run
-	case out != nil && out.Failure != nil && out.Latent == nil: // with a latent mistake, the test may yet pass
+	case out != nil && out.Failure != nil && out.Latent == nil:
+		// A latent mistake is not reported here, because the verdict may still waive it.
 		progress.Failed = s.noteFailure(run, out)
 	}
+
 	s.tests = min(s.plan.testsToRun(s.outcomes), s.testsUntilError())
 	for other, stop := range s.running {
 		if s.isUnneeded(other) {
@@ -110,7 +123,8 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	s.options.progress(progress)
 }
 
-// testsUntilError returns the number of tests up to the first one that an error has left without a verdict.
+// testsUntilError returns the number of tests up to and including the first test that has no verdict because of an
+// error. Without such a test, it returns the number of all tests.
 func (s *schedule) testsUntilError() int {
 	for i, t := range s.plan.tests {
 		if _, ended := s.lastRun[i]; !ended {
@@ -133,7 +147,7 @@ func (s *schedule) firstError() error {
 	return nil
 }
 
-// noteFailure notes a failing run. It returns its test, unless that has failed before.
+// noteFailure records a failed run. It returns a result for Progress.Failed, or nil if the test already failed before.
 func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	test := s.plan.runs[run].test
 	if s.plan.spec.skipsRest(out) {
@@ -142,8 +156,11 @@ func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	if s.failed[test] {
 		return nil
 	}
+
 	if s.plan.spec.StopEarly && len(s.failed) == 0 {
-		slices.Sort(s.order[s.begun:]) // only the lab's order can show where to stop
+		// This is the first failure. Switch to the lab's order, in which testsToRun needs the outcomes to decide where
+		// to stop.
+		slices.Sort(s.order[s.begun:])
 	}
 	s.failed[test] = true
 	res := s.plan.tests[test].result(Failed)
@@ -152,8 +169,9 @@ func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	return res
 }
 
-// The work in runaway runs after which Spec.StopEarly ends a failing grading, in loop iterations. All tests together
-// take about half of it with our own Raft, and a third with our own services.
+// Spec.StopEarly ends a failing grading when its runaway runs together exceed these numbers of loop iterations. A
+// runaway run is one that uses more than a quarter of its fuel limit. For comparison, a whole grading of our own
+// solution takes about half of the first number for Raft, and a third of the second for a service.
 const (
 	raftRunawayLimit    = 320_000_000
 	serviceRunawayLimit = 960_000_000
@@ -166,14 +184,17 @@ func (l *Lab) runawayLimit() uint64 {
 	return raftRunawayLimit
 }
 
-// testsToRun returns how many of the plan's tests a grading runs. That is all of them, until the outcomes so far
-// show where Spec.StopEarly ends it. It looks at them in the lab's order, so the workers don't matter.
+// testsToRun returns the number of tests, from the start of the plan, that the grading must run. That is all tests,
+// unless the outcomes so far trigger Spec.StopEarly. It reads the outcomes in the lab's order, so the final answer
+// doesn't depend on the number of workers.
 func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	if !pl.spec.StopEarly {
 		return len(pl.tests)
 	}
+
 	failed, work := false, uint64(0)
-	// The total is worth more than the time for the last few tests.
+
+	// Never stop in the last quarter of the tests, where a complete score is worth more than the saved time.
 	for i, t := range pl.tests[:len(pl.tests)*3/4] {
 		decisive, complete := pl.decisiveOutcomes(i, outcomes)
 		if !complete {
@@ -193,8 +214,9 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	return len(pl.tests)
 }
 
-// decisiveOutcomes returns the outcomes on which a test's verdict rests, and whether all of them are there. Whether
-// further ones exist depends on the workers.
+// decisiveOutcomes returns the outcomes that determine a test's verdict: its runs in order, up to a failure that skips
+// the rest. complete is false if a needed outcome is still missing. Outcomes after such a failure are ignored, because
+// their presence depends on the number of workers.
 func (pl *plan) decisiveOutcomes(test int, outcomes []*Outcome) (decisive []*Outcome, complete bool) {
 	t := pl.tests[test]
 	own := outcomes[t.first : t.first+t.seeds]
@@ -209,17 +231,17 @@ func (pl *plan) decisiveOutcomes(test int, outcomes []*Outcome) (decisive []*Out
 	return own, true
 }
 
-// inParallel calls do with 0 to n-1, up to workers of them at once. After an error
-// it starts no later calls. It returns the error of the lowest number, which does
-// not depend on the number of workers.
+// inParallel calls do(0) to do(n-1), with at most workers calls at a time. After do(i) fails, it starts no call with a
+// higher index. It returns the error with the lowest index, which doesn't depend on the number of workers.
 func inParallel(workers, n int, do func(i int) error) error {
 	var (
 		mu     sync.Mutex
 		g      errgroup.Group
-		failed = n
+		failed = n // lowest index that failed so far
 		first  error
 	)
 	g.SetLimit(max(workers, 1))
+
 	for i := range n {
 		g.Go(func() error {
 			mu.Lock()
@@ -228,6 +250,7 @@ func inParallel(workers, n int, do func(i int) error) error {
 			if skip {
 				return nil
 			}
+
 			if err := do(i); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
@@ -238,6 +261,7 @@ func inParallel(workers, n int, do func(i int) error) error {
 			return nil
 		})
 	}
+
 	g.Wait()
 	return first
 }

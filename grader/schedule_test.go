@@ -12,7 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// referenceWithFuel returns our Raft, whose runs claim some work each. In the broken tests, its servers do nothing.
+// referenceWithFuel returns the reference Raft, changed so that every run reports work as its used fuel. In the tests
+// named in broken, its servers do nothing, so those tests fail.
 func referenceWithFuel(lab *Lab, work int64, broken ...string) *Program {
 	p := Reference(lab)
 	start := p.start
@@ -39,6 +40,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 		res.Timing = Timing{}
 		return res
 	}
+
 	random := rand.New(rand.NewPCG(1, 2))
 	tests := lab.Parts[0].Tests
 	stopped := 0
@@ -58,6 +60,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 			t.Errorf("work %d, broken %v: %s of %g points, expected %s of %g", work, broken, short.Status, short.Max, whole.Status, whole.Max)
 		}
 
+		// Derive from the whole grading where StopEarly should stop, and compare test by test.
 		failed := false
 		over := false
 		runs := int64(0)

@@ -7,46 +7,49 @@ import (
 	"sync"
 )
 
-// FailureRates says how often each test fails. The same program and spec give the same
-// rates.
+// FailureRates is the result of [Soak]: the failure rate of each test over many seeds. The same program and spec give
+// the same rates.
 type FailureRates struct {
 	Grader string `json:"grader"`
 	Lab    string `json:"lab"`
-	Module string `json:"module,omitempty"` // SHA-256
-	Seed   uint64 `json:"seed"`             // the first
-	Seeds  int    `json:"seeds"`            // done, of each test
+	Module string `json:"module,omitempty"` // SHA-256 of the compiled submission
+	Seed   uint64 `json:"seed"`             // first seed
+	Seeds  int    `json:"seeds"`            // number of seeds that every test completed
+
 	// Next is the seed to continue with.
-	Next  uint64        `json:"next"`
+	Next uint64 `json:"next"`
+
 	Tests []FailureRate `json:"tests"`
 }
 
-// FailureRate says how often one test failed.
+// FailureRate counts the failed runs of one test.
 type FailureRate struct {
 	Part   string `json:"part"`
 	Name   string `json:"name"`
 	Runs   int    `json:"runs"`
 	Failed int    `json:"failed"`
+
 	// Rate is Failed/Runs. The true rate is between Low and High with a confidence of
 	// 95 % (Wilson's interval).
 	Rate float64 `json:"rate"`
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
-	// Seeds are those that failed, in order; Properties counts the broken properties.
-	Seeds      []uint64       `json:"seeds,omitempty"`
-	Properties map[string]int `json:"properties,omitempty"`
-	First      *Failure       `json:"failure,omitempty"` // of the first seed that failed
+
+	Seeds      []uint64       `json:"seeds,omitempty"`      // failing seeds, in ascending order
+	Properties map[string]int `json:"properties,omitempty"` // number of failures, by violated property
+	First      *Failure       `json:"failure,omitempty"`    // failure of Seeds[0], or nil
 }
 
-// Soak runs each selected test with the spec's number of seeds, at least one, and
-// returns how often it failed. It runs all tests with one seed before the next: when
-// ctx ends, it returns the rates over the finished seeds together with ctx's error.
-// Other errors are those of Grade.
+// Soak runs each selected test with s.Seeds seeds, at least one, and returns the failure rates. It starts all tests
+// with one seed before it moves to the next seed. If ctx is done, it returns the rates over the completed seeds
+// together with ctx's error. Other errors are the same as for [Grade].
 func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, error) {
 	s.Seeds = max(s.Seeds, 1)
 	pl, err := p.plan(s)
 	if err != nil {
 		return nil, err
 	}
+
 	outcomes := make([]*Outcome, len(pl.runs))
 	var mu sync.Mutex
 	done := 0
@@ -61,6 +64,7 @@ func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, er
 		if err != nil {
 			return err
 		}
+
 		mu.Lock()
 		defer mu.Unlock()
 		outcomes[test.first+seed] = out
@@ -72,7 +76,8 @@ func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, er
 		return nil, err
 	}
 
-	seeds := s.Seeds // that every test was run with
+	// After a cancellation, count only the seeds that every test completed.
+	seeds := s.Seeds
 	for _, t := range pl.tests {
 		for k := range seeds {
 			if outcomes[t.first+k] == nil {
@@ -81,6 +86,7 @@ func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, er
 			}
 		}
 	}
+
 	res := &FailureRates{
 		Grader: Version(), Lab: p.lab.Name, Module: p.ModuleHash(),
 		Seed: pl.spec.Seed, Seeds: seeds, Next: pl.spec.Seed + uint64(seeds),
@@ -112,12 +118,13 @@ func failureRate(t plannedTest, outcomes []*Outcome) FailureRate {
 	return res
 }
 
-// Wilson returns the score interval of E. B. Wilson (1927) for k of n, with a confidence
-// of 95 %. It is useful for small n and for k = 0 too.
+// Wilson returns the 95 % confidence interval for a rate of k in n trials, using the score interval of E. B. Wilson
+// (1927). It remains useful for small n and for k = 0.
 func Wilson(k, n int) (low, high float64) {
 	if n == 0 {
 		return 0, 1
 	}
+
 	const z = 1.959963984540054
 	p := float64(k) / float64(n)
 	m := float64(n)
@@ -125,6 +132,7 @@ func Wilson(k, n int) (low, high float64) {
 	half := z * math.Sqrt(p*(1-p)/m+z*z/(4*m*m))
 	low = (centre - half) / (1 + z*z/m)
 	high = (centre + half) / (1 + z*z/m)
+
 	if k == 0 {
 		low = 0
 	}

@@ -1,5 +1,9 @@
 package grader
 
+// This file turns a Spec into a plan, the list of runs to execute. A test can be selected by raftlab's name
+// ("agreement/backup"), by an alias of its part in the MIT course ("3B/backup"), by the name of MIT's test
+// ("TestBackup3B"), or by a name that it had in an earlier release.
+
 import (
 	"cmp"
 	"fmt"
@@ -12,37 +16,41 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Spec selects tests and says how often to run them. A Program and a Spec determine
-// the Result.
+// A Spec selects the tests to run and their seeds. A Program and a Spec determine the Result. The zero Spec selects
+// all tests.
 type Spec struct {
-	Parts []string       // names of parts, also the course's such as "3A"; empty: all parts
-	Match *regexp.Regexp // matches "part/test" or the course's name of the test; nil: all tests
+	Parts []string       // names or aliases of parts, such as "election" or "3A"; empty means all parts
+	Match *regexp.Regexp // matched against "part/test" and the name of MIT's test; nil means all tests
 	Seed  uint64         // first seed; 0 means 1
-	Seeds int            // runs per test, with consecutive seeds; 0: each test's own number
-	// Fuel limits the work of the servers, in loop iterations; 0 means DefaultFuel. A run may
-	// use a tenth of it for each group of three servers, so a test's result never depends on what
-	// else is run. See script.Test.WorkLimit for larger groups.
+	Seeds int            // runs per test, with consecutive seeds; 0 means each test's default
+
+	// Fuel limits the servers' computation, in loop iterations; 0 means DefaultFuel. Each run may use Fuel/10 for each
+	// Raft group of three servers, and [script.Test.WorkLimit] scales that for larger groups. Runs share no fuel, so a
+	// run's result never depends on other runs.
 	Fuel int64
-	// FailFast skips a test's remaining runs after its first failure. Otherwise only
-	// slow failures do that, and only if Seeds is 0.
+
+	// FailFast skips a test's remaining runs after its first failure. Without FailFast, they are skipped only if Seeds
+	// is 0 and the failing run took at least 8 s of virtual time or ran out of fuel.
 	FailFast bool
-	// StopEarly skips the remaining tests as soon as a test has failed, and a few runs have together taken
-	// much more work than a whole grading of a correct server. Such a Result has Skipped tests, so its
-	// points are not the grade.
+
+	// StopEarly saves time with very wasteful programs. It skips the remaining tests once a test has failed and a few
+	// runs have together used much more fuel than a whole grading of a correct server. The points of a Result with
+	// Skipped tests must not be used as a grade.
 	StopEarly bool
 }
 
-// DefaultFuel lets each run use four times what the most wasteful solution that we know needs.
+// DefaultFuel is the default for Spec.Fuel. It gives each run four times the fuel that the most wasteful known
+// solution needs.
 const DefaultFuel = 10 * host.RunFuel
 
-// groupFuel returns the limit of a group of three servers in one run.
+// groupFuel returns the fuel limit for a group of three servers in one run.
 func (s Spec) groupFuel() int64 { return max(1, cmp.Or(s.Fuel, DefaultFuel)/10) }
 
-// runFuel returns the limit of one run of a test.
+// runFuel returns the fuel limit for one run of t.
 func (s Spec) runFuel(t *script.Test) int64 { return t.WorkLimit(s.groupFuel()) }
 
-// Check reports names that the lab does not have, before anything is built. Its error
-// wraps ErrNoTests.
+// Check returns an error that wraps ErrNoTests if s names an unknown part or selects no test. It needs no Program, so
+// it can be called before the build.
 func (s Spec) Check(lab *Lab) error {
 	for _, name := range s.Parts {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(name) }) {
@@ -61,12 +69,13 @@ func (s Spec) wantsPart(p *script.Part) bool {
 	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, p.HasName)
 }
 
+// selects reports whether s selects t under its names in any course year.
 func (s Spec) selects(t *script.Test) bool {
 	return (s.wantsPart(t.Part) && s.matches(t)) || s.matchesMovedTest(t)
 }
 
-// matchesMovedTest reports whether Match asks for t by its name in the part that it has moved from. A pattern
-// for that whole part, such as "election/", doesn't.
+// matchesMovedTest reports whether t was moved from another part, and s.Match selects it by its name in that part. A
+// pattern that matches the whole former part, such as "election/", doesn't count.
 func (s Spec) matchesMovedTest(t *script.Test) bool {
 	from := t.MovedFrom
 	if from == nil || s.Match == nil || (!s.wantsPart(from) && !s.wantsPart(t.Part)) {
@@ -78,14 +87,16 @@ func (s Spec) matchesMovedTest(t *script.Test) bool {
 	})
 }
 
+// matches reports whether s.Match matches t by raftlab's name, by a name in the course, or by the name of a test that
+// t replaces.
 func (s Spec) matches(t *script.Test) bool {
 	return s.matchesOwnName(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
 		return s.Match.MatchString(also + "/" + t.Name)
 	}) || slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) || s.matchesReplacedTest(t, t.Part.Aliases)
 }
 
-// matchesReplacedTest reports whether Match asks for a test that t replaces, as in "shards/static" or "5A/static".
-// aliases are the names of t's part that count.
+// matchesReplacedTest reports whether s.Match selects a former test that t replaces, as in "shards/static" or
+// "5A/static". aliases lists the accepted aliases of t's part.
 func (s Spec) matchesReplacedTest(t *script.Test, aliases []string) bool {
 	return slices.ContainsFunc(t.Replaces, func(old string) bool {
 		part, name, _ := strings.Cut(old, "/")
@@ -94,47 +105,47 @@ func (s Spec) matchesReplacedTest(t *script.Test, aliases []string) bool {
 	})
 }
 
-// matchesOldName reports whether Match is about a test of an earlier release. A pattern like "election/" is not,
-// although it matches the name.
+// matchesOldName reports whether s.Match explicitly asks for old, the "part/test" name of a former test. The pattern
+// must spell out the test's name, so "election/" doesn't count.
 func (s Spec) matchesOldName(old string) bool {
 	_, name, _ := strings.Cut(old, "/")
 	return s.Match.MatchString(old) && strings.Contains(s.Match.String(), name)
 }
 
-// matchesOwnName reports whether t is selected by our own name for it.
+// matchesOwnName reports whether s.Match is nil or matches raftlab's name for t, "part/test".
 func (s Spec) matchesOwnName(t *script.Test) bool {
 	return s.Match == nil || s.Match.MatchString(t.Part.Name+"/"+t.Name)
 }
 
-// slowFailure is the virtual time after which a failure skips the rest of its test's
-// runs: most of it was waiting, and the other runs would wait as long.
+// slowFailure is the virtual duration from which a failing run skips the test's remaining runs. Such a run mostly
+// waited for a timeout, and the others would probably wait just as long.
 const slowFailure = 8 * sim.Second
 
-// skipsRest reports whether o makes its test's remaining runs pointless. A latent mistake doesn't, because the test
-// may keep its points, and then the other runs decide.
+// skipsRest reports whether the test's runs after o need not be executed. They are still needed after a
+// [LatentMistake], because the verdict may waive that failure.
 func (s Spec) skipsRest(o *Outcome) bool { return o.Latent == nil && s.endsTest(o) }
 
-// endsTest reports whether o is the last run in the result of a test that fails.
+// endsTest reports whether o is a failure after which the test's result lists no more runs.
 func (s Spec) endsTest(o *Outcome) bool {
 	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.ranOutOfFuel())))
 }
 
-// A plan lists what a Spec selects for a Program, in the lab's order.
+// A plan lists the parts, tests and runs that a Spec selects for a Program, in the lab's order.
 type plan struct {
 	spec  Spec
-	first []string     // see script.Lab.First
-	parts []PartResult // still without tests
+	first []string     // tests to start before the others, as "part/test"
+	parts []PartResult // templates for Result.Parts, with empty Tests
 	tests []plannedTest
 	runs  []plannedRun
 
-	runawayLimit uint64 // see testsToRun
+	runawayLimit uint64 // total fuel of very wasteful runs above which Spec.StopEarly ends the grading
 }
 
 type plannedTest struct {
 	*script.Test
 	part  int // index in plan.parts
 	first int // index of its first run in plan.runs
-	seeds int // runs
+	seeds int // number of runs
 }
 
 type plannedRun struct {
@@ -142,15 +153,17 @@ type plannedRun struct {
 	seed uint64
 }
 
-// plan selects the tests. In a checkout of the MIT course it takes the names of that
-// year's lab, and leaves out what that lab does not ask for.
+// plan returns the runs that s selects. For a checkout of the MIT course, it interprets names as in that course year,
+// and omits the tests of parts that the year lacks.
 func (p *Program) plan(s Spec) (*plan, error) {
 	if err := s.Check(p.lab); err != nil {
 		return nil, err
 	}
+
 	s.Seed, s.Fuel = cmp.Or(s.Seed, 1), cmp.Or(s.Fuel, DefaultFuel)
 	pl := &plan{spec: s, first: p.lab.First, runawayLimit: p.lab.runawayLimit()}
-	otherYear := false // some names are those of another year
+
+	otherYear := false // whether s uses a name that is valid only in another course year
 	var absent []string
 	for _, part := range p.lab.Parts {
 		if !slices.ContainsFunc(part.Tests, s.selects) {
@@ -160,6 +173,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 			otherYear = true
 			continue
 		}
+
 		res := PartResult{Name: part.Name, Also: part.Aliases, Title: part.Title, Status: Skipped, Tests: []TestResult{}}
 		if p.isAbsent(part) {
 			absent = append(absent, part.Name)
@@ -187,6 +201,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 			pl.parts = append(pl.parts, res)
 		}
 	}
+
 	switch {
 	case len(pl.tests) > 0:
 		return pl, nil
@@ -198,6 +213,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 	return pl, nil
 }
 
+// add appends t and its runs to the plan. part is the index of t's part in pl.parts.
 func (pl *plan) add(t *script.Test, part int) {
 	n := cmp.Or(pl.spec.Seeds, t.Seeds)
 	pl.tests = append(pl.tests, plannedTest{t, part, len(pl.runs), n})
@@ -206,9 +222,9 @@ func (pl *plan) add(t *script.Test, part int) {
 	}
 }
 
-// order returns the indexes of the runs in the order in which they should start: one run of each
-// test, beginning with the lab's first tests, then the second ones, and so on. Most mistakes show in the first
-// run of some test. The verdict doesn't depend on this order.
+// order returns the indexes of the runs in the order in which they should start: all tests with the first seed, then
+// all with the second seed, and so on. For each seed, the tests in pl.first come first. This shows failures early,
+// because most bugs appear in the first run of some test. The verdict doesn't depend on this order.
 func (pl *plan) order() []int {
 	rank := func(r plannedRun) int {
 		t := pl.tests[r.test]
@@ -217,6 +233,7 @@ func (pl *plan) order() []int {
 		}
 		return len(pl.first)
 	}
+
 	order := make([]int, len(pl.runs))
 	for i := range order {
 		order[i] = i
@@ -242,8 +259,8 @@ func (p *Program) Runs(s Spec) ([]Run, error) {
 	return runs, nil
 }
 
-// RunOrder returns the indexes of all Runs in the order in which a host should start them to see
-// failures soon. The verdict doesn't depend on it.
+// RunOrder returns indexes into the result of [Program.Runs], in the order in which a caller should start the runs to
+// see failures early. The verdict doesn't depend on this order.
 func (p *Program) RunOrder(s Spec) ([]int, error) {
 	pl, err := p.plan(s)
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// plannedTests lists what a spec selects in a checkout of some year, by part/test, and how
-// many tests are skipped because they need a later part.
+// plannedTests returns the "part/test" names that s selects from the Raft lab in a course year. It also returns the
+// number of tests that are skipped because they need a later part.
 func plannedTests(t *testing.T, edition submission.Edition, s Spec) (names []string, skipped int) {
 	t.Helper()
 	return plannedTestsIn(t, labs.Raft(), edition, s)
@@ -43,7 +43,7 @@ func plannedTestsIn(t *testing.T, files fs.FS, edition submission.Edition, s Spe
 	return names, skipped
 }
 
-// --run takes our names of tests and the course's, and a part by the name of any year.
+// Spec.Match (the flag --run) accepts raftlab's test names, MIT's test names, and a part's alias from any course year.
 func TestMatchTakesCourseNames(t *testing.T) {
 	part := func(name string) []string {
 		names, _ := plannedTests(t, submission.Edition{}, Spec{Parts: []string{name}, Seeds: 1})
@@ -107,6 +107,7 @@ func TestMovedTestKeepsItsName(t *testing.T) {
 			t.Errorf("%s --run %s selects %v", c.parts, c.match, names)
 		}
 	}
+
 	for _, parts := range []string{`"raft/election.star"`, `"raft/election.star", "raft/persistence.star"`} {
 		lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = [` + parts + `], drop = ["election/two_candidates"])`)}}
 		if names, _ := plannedTestsIn(t, lab, submission.Edition{}, Spec{}); strings.Contains(fmt.Sprint(names), "two_candidates") {
@@ -115,8 +116,8 @@ func TestMovedTestKeepsItsName(t *testing.T) {
 	}
 }
 
-// In a lab with the argument after, "3A" selects no test that needs part 3C. Our own
-// name of the part or of the test selects it anyway.
+// A test declared with after = "persistence" needs part 3C, so "3A" alone doesn't select it. raftlab's own name for
+// the part or the test does select it.
 func TestCourseNamesSkipTestsOfLaterParts(t *testing.T) {
 	edition := submission.Edition{Name: "6.5840-2024", Number: "3"}
 	lab := fstest.MapFS{
@@ -124,6 +125,7 @@ func TestCourseNamesSkipTestsOfLaterParts(t *testing.T) {
 		"a.star": {Data: []byte(`part("election", also = ["3A"])
 test(lambda c: None, name = "two_of_three", after = "persistence")`)},
 	}
+
 	for _, c := range []struct {
 		spec Spec
 		want bool
@@ -159,6 +161,7 @@ func TestOldNamesLeadToReplacements(t *testing.T) {
 			t.Errorf("%s: selected %v, expected persistence/copies: %v", c.match, names, c.want)
 		}
 	}
+
 	lab, err := OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -168,7 +171,7 @@ func TestOldNamesLeadToReplacements(t *testing.T) {
 	}
 }
 
-// The tests that find most run first, and each test runs once before any runs twice.
+// The tests in the lab's First list start first, and each test runs once before any test runs twice.
 func TestOrder(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
@@ -178,6 +181,7 @@ func TestOrder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var names []string
 	for i, n := range pl.order() {
 		r := pl.runs[n]
@@ -186,6 +190,7 @@ func TestOrder(t *testing.T) {
 			t.Fatalf("run %d is %s with seed %d", i, names[i], r.seed)
 		}
 	}
+
 	if d := cmp.Diff(lab.First, names[:len(lab.First)]); d != "" || len(lab.First) == 0 {
 		t.Errorf("the first tests (- expected, + found):\n%s", d)
 	}

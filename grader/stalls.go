@@ -1,6 +1,9 @@
 package grader
 
-// This file adds the activity of the stuck nodes to a liveness failure or a deadlock.
+// This file fills Failure.Activity, which shows what the stuck nodes are doing in a stall (a liveness failure) or a
+// deadlock. An activity consists of waits and paths. A wait is a line at which a goroutine is blocked, and comes from
+// a stack dump. A path is the sequence of statements that a goroutine executes between two waits, and comes from an
+// execution trace, which requires repeating the run.
 
 import (
 	"cmp"
@@ -16,13 +19,16 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An Activity has the paths that the goroutines of a stuck server or client take, and the places where they wait.
+// An Activity lists the code paths that the goroutines of a stuck server or client take, and the lines at which they
+// wait.
 type Activity = activity.Activity
 
-// pathLines is how many lines of paths a failure keeps. The debugger shows the rest.
+// pathLines is the maximum number of report lines for all paths of one failure. The debugger shows the remaining
+// paths.
 const pathLines = 25
 
-// addWaits names the stuck nodes of a failure. It takes the server's waits from the stacks that the run has collected.
+// addWaits adds an Activity to f for each stuck node. The servers' waits come from dumps, which maps a server's ID to
+// the stacks of its goroutines.
 func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]string) {
 	sources := p.Sources()
 	if p.lab.Service.Model != "" && f.Property == string(check.ClientProgress) {
@@ -45,18 +51,21 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 	}
 }
 
-// addPaths completes the activity of a failure from a tape of its run.
+// addPaths adds the paths from an execution trace to f.Activity, as far as they fit into pathLines.
 func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace) {
-	if f.Activity == nil || f.isDeadlock() { // the stack of the lock's holder says more than paths
+	// A deadlock gets no paths, because the stack of the goroutine that holds the lock is more useful.
+	if f.Activity == nil || f.isDeadlock() {
 		return
 	}
 
-	// A copy of the failure shares the slice, such as the one that is explained while the other tests still run.
+	// Copies of the failure share this slice, for example a copy that is explained while other tests are still
+	// running.
 	f.Activity = slices.Clone(f.Activity)
 	if !t.service {
 		f.focusOnCause(trace)
 	}
-	if trace.Full { // the counts would be too low
+	if trace.Full {
+		// The trace hit its cost limit before the failure, so it would undercount how often each path ran.
 		return
 	}
 
@@ -70,7 +79,7 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 		paths, relevant := rankedPaths(trace, t.program.pathQuery(test, a, f.Time), f.Cause)
 		a.Paths = paths
 		if activity.Height(paths) > room {
-			a.Paths = paths[:min(relevant, room)] // each takes at least a line
+			a.Paths = paths[:min(relevant, room)] // each path takes at least one line
 		}
 		for activity.Height(a.Paths) > room {
 			a.Paths = a.Paths[:len(a.Paths)-1]
@@ -80,8 +89,9 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 	}
 }
 
-// rankedPaths returns first a path for each line of a cause, which may be nil, then those with the peer, and then the
-// rest. In a stall between two nodes, the first few are relevant enough to show without the others.
+// rankedPaths returns the paths of q.Node, the most useful first: one path through each line of the cause c (which may
+// be nil), then the paths that involve q.Peer, and then the rest. relevant is the number of leading paths that are
+// worth showing without the others. It is 0 if there is no peer.
 func rankedPaths(trace *exectrace.Trace, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
 	withPeer, others := activity.Paths(trace, q)
 	rest := slices.Concat(withPeer, others)
@@ -99,7 +109,8 @@ func rankedPaths(trace *exectrace.Trace, q activity.Query, c *Cause) (paths []ac
 	return append(paths, rest...), relevant
 }
 
-// focusOnCause turns to the server that the cause of a stall is about. The first run could only guess that.
+// focusOnCause makes f.Activity[0] describe the server that the cause of the stall identifies as stuck. Before the
+// cause was known, that server was only a guess.
 func (f *Failure) focusOnCause(trace *exectrace.Trace) {
 	if f.Cause == nil || !diagnosis.IsStall(f.Cause) {
 		return
@@ -107,14 +118,16 @@ func (f *Failure) focusOnCause(trace *exectrace.Trace) {
 	a := &f.Activity[0]
 	node, peer := diagnosis.Stuck(f.Cause)
 	if node != a.Node {
-		if trace.Stacks[node] == "" { // keep the only waits that are known
+		if trace.Stacks[node] == "" {
+			// The waits of the new server are unknown, so stay with the guessed server.
 			return
 		}
 		a.Waits = nil
 	}
 	a.Node, a.Peer = node, peer
 
-	// A cause at the very end says what has failed to happen before it.
+	// Show the activity since the cause, unless the cause lies at the very end of the run. Such a cause describes
+	// something that failed to happen, so the time before it matters.
 	if f.Cause.Time < max(a.Since, f.Time-sim.Second) {
 		a.Since = f.Cause.Time
 	}
@@ -124,8 +137,9 @@ func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activit
 	return activity.Query{Node: a.Node, Peer: a.Peer, From: a.Since, To: to, Servers: test.Servers, Decode: p.messages().Values}
 }
 
-// traceStuckNodes repeats a stall or a deadlock that the first tape hasn't explained, and follows only its stuck nodes.
-// That reaches the end of a long run with many servers, and has the fields of a service.
+// traceStuckNodes repeats a stall or a deadlock that the first execution trace did not explain, and traces only the
+// stuck nodes. This cheaper trace can reach the end of a long run with many servers. It also records a service's
+// fields, where the first trace records only its maps.
 func (t *tracer) traceStuckNodes(ctx context.Context, result *TestResult) {
 	f, run := result.Failure, result.failingRun()
 	test, err := t.program.lab.test(result.Part, result.Name)
@@ -149,13 +163,14 @@ func (t *tracer) traceStuckNodes(ctx context.Context, result *TestResult) {
 	})
 }
 
-// needsSecondTrace reports whether a tape of only the stuck nodes can add something to a failure.
+// needsSecondTrace reports whether an execution trace of only the stuck nodes can add information to f.
 func (t *tracer) needsSecondTrace(f *Failure) bool {
 	if f.Activity == nil {
 		return false
 	}
 	if f.isDeadlock() {
-		// Stacks don't show when the lock was taken, so a cause found without a tape has the failure's time.
+		// Only a trace shows when the lock was taken. A cause with the same time as the failure came from stacks
+		// alone.
 		return f.Cause == nil || f.Cause.Time == f.Time
 	}
 
@@ -163,8 +178,9 @@ func (t *tracer) needsSecondTrace(f *Failure) bool {
 	return f.Cause == nil && (t.service || !hasPaths)
 }
 
-// Activity repeats the run, and returns all paths of a server or a client between two times, with its waits at the
-// second one. It needs FindLines. If the run can't be followed that far, a is nil, and end says how far it can be.
+// Activity repeats the run, and returns all code paths that a server or client took in the interval [from, to], and
+// the lines at which it waits at the end. FindLines must be called first. If the run can't be traced that far, a is
+// nil, and end is the latest time that can be reached.
 func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.Time) {
 	if r.nodeTrace == nil {
 		return nil, 0
@@ -179,7 +195,9 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 
 	a = &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(trace, node)}
 	var cause *Cause
-	if f := r.Test.Failure; f != nil && from < to { // a single step keeps its own order
+	// Rank the paths by their relevance to the failure, except for a single step (from == to), whose paths stay in
+	// order.
+	if f := r.Test.Failure; f != nil && from < to {
 		cause = f.Cause
 		for _, stuck := range f.Activity {
 			if stuck.Node == node {
@@ -197,7 +215,8 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 	return a, to
 }
 
-// traceNode returns a tape of one node, or nil. In a service, it leaves Raft out unless the failure is Raft's.
+// traceNode repeats the run and returns the execution trace of one node, or nil if that fails. For a service, the
+// trace omits the Raft code unless the failure points to Raft.
 func (r *Recording) traceNode(ctx context.Context, node int, until sim.Time) *exectrace.Trace {
 	p := r.program
 	f := r.Test.Failure
@@ -206,6 +225,7 @@ func (r *Recording) traceNode(ctx context.Context, node int, until sim.Time) *ex
 	if inRaft {
 		newTracer = p.newTracer
 	}
+
 	t, err := newTracer(ctx)
 	if err != nil {
 		return nil

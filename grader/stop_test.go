@@ -20,7 +20,7 @@ func (silentServer) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effec
 }
 func (silentServer) Close() {}
 
-// The second run never ends by itself.
+// When the first run fails, FailFast must cancel the second run, which would otherwise block forever.
 func TestPointlessRunIsStopped(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
@@ -47,7 +47,7 @@ func TestPointlessRunIsStopped(t *testing.T) {
 	})
 }
 
-// labWith returns a lab whose only part has these tests.
+// labWith returns a lab with one part, whose tests are defined by the given Starlark source.
 func labWith(t *testing.T, tests string) *Lab {
 	t.Helper()
 	lab, err := ReadLab(fstest.MapFS{
@@ -60,7 +60,8 @@ func labWith(t *testing.T, tests string) *Lab {
 	return lab
 }
 
-// The second run has a mistake in the test, but one worker would never begin it.
+// The first run fails, and the second run hits an error in the test script. With FailFast, that error must be ignored,
+// because a single worker would never start the second run.
 func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 	lab := labWith(t, "def t(c):\n    c.wait_leader()\n    fail('a mistake')\ntest(t)\n")
 	for _, failFast := range []bool{true, false} {
@@ -71,7 +72,7 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 				if r.Seed == 2 {
 					return start(ctx, r, limit)
 				}
-				time.Sleep(time.Second) // until the second run has ended
+				time.Sleep(time.Second) // let the second run finish first
 				return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 			}
 			r, err := Grade(t.Context(), p, Spec{Seeds: 2, FailFast: failFast}, Options{Workers: 2})

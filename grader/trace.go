@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A Trace is the recording of a run.
+// A Trace is the list of all simulator events (records) in a run, such as sent messages, saves and crashes.
 type Trace struct {
 	header sim.Header
 	rec    *sim.Recorder
@@ -34,7 +34,7 @@ func (t *Trace) Encode() ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// maxTraceNodes bounds the servers and the clients of a trace, which is untrusted input.
+// maxTraceNodes limits the number of servers, and of clients, in a trace file, which is untrusted input.
 const maxTraceNodes = 100
 
 // ReadTrace returns the verdict on a recorded run, with its explanation, without running
@@ -45,11 +45,14 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	if h.Servers < 0 || h.Clients < 0 || h.Servers > maxTraceNodes || h.Clients > maxTraceNodes {
 		return nil, nil, fmt.Errorf("the trace has %d servers and %d clients, but the limit is %d of each", h.Servers, h.Clients, maxTraceNodes)
 	}
+
 	part, name, _ := strings.Cut(h.Test, "/")
 	res := &TestResult{Name: name, Part: part, Status: Passed, Runs: []RunResult{{
 		Seed: h.Seed, Status: Passed, Hash: t.Hash.String(), Records: uint64(len(t.Records)),
 	}}}
 	run := &res.Runs[0]
+
+	// Use the hints of the trace's lab if it is built in, and otherwise those of the Raft lab.
 	var lab *Lab
 	hints, err := readHints(labs.Raft(), nil, labs.Named)
 	if _, ok := labs.Named(h.Lab); ok && err == nil {
@@ -87,15 +90,19 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 			}
 		}
 	}
+
 	if f := res.Failure; f != nil {
-		p := &Program{lab: &Lab{Lab: &script.Lab{Hints: -1}, hints: hints}} // a trace gets all hints
+		// The code that explains failures needs a Program. This stand-in has no servers, and reveals all hints.
+		p := &Program{lab: &Lab{Lab: &script.Lab{Hints: -1}, hints: hints}}
 		if h.Module != "" {
 			p.types = func() (json.RawMessage, error) { return h.Types, nil }
 		}
+
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
 		x := new(timeline.Explanation)
 		f.analyze(func() { x = events.Explain(v, p.messages(), nil) })
 		p.fillFailure(f, x, nil)
+
 		oneRaft := h.GroupSize == 0 && h.Servers <= maxDiagnosedServers
 		if oneRaft && !f.isExplained() && diagnosis.Explains(v.Property, h.Clients > 0) {
 			f.analyze(func() { p.fillFailure(f, nil, findCauseInTrace(t, f)) })
@@ -107,10 +114,10 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	return res, lab, nil
 }
 
-// maxDiagnosedServers is how many servers fit into the bit masks of the diagnosis.
+// maxDiagnosedServers is the number of servers that fit into the bit masks of package diagnosis.
 const maxDiagnosedServers = 64
 
-// findCauseInTrace returns the cause that the records of a trace show, or nil. It has no lines.
+// findCauseInTrace returns the cause of f that the records alone show, or nil. The cause has no source lines.
 func findCauseInTrace(t *sim.Trace, f *Failure) *Cause {
 	rec := exectrace.NewRecorder(exectrace.Parse(nil), t.Header.Servers, f.Time, causesCost)
 	for i := range t.Records {
@@ -119,7 +126,7 @@ func findCauseInTrace(t *sim.Trace, f *Failure) *Cause {
 	return diagnosis.Find(rec.Tape(), roles.Infer([]*exectrace.Trace{rec.Tape()}, nil), nil, f.symptom())
 }
 
-// failureText returns the Failure of a trace's header.
+// failureText returns the failure's message by language, for sim.Header.Failure, or nil if f is nil.
 func failureText(f *Failure) map[string]string {
 	if f == nil {
 		return nil
@@ -127,28 +134,29 @@ func failureText(f *Failure) map[string]string {
 	return map[string]string{"en": f.Message.En, "zh": f.Message.Zh}
 }
 
-// historyField is where a trace's Extra keeps Failure.History as JSON.
+// historyField is the key in sim.Header.Extra under which a trace stores Failure.History as JSON.
 const historyField = "history"
 
-// encodeHistory returns the Extra of a trace's header.
+// encodeHistory returns a value for sim.Header.Extra that contains f.History, or nil if there is no history.
 func encodeHistory(f *Failure) map[string]string {
 	if f == nil || len(f.History) == 0 {
 		return nil
 	}
 	b, err := json.Marshal(f.History)
 	if err != nil {
-		panic(err) // numbers and texts
+		panic(err) // unreachable: a history contains only numbers and strings
 	}
 	return map[string]string{historyField: string(b)}
 }
 
-// decodeHistory reads what encodeHistory wrote. A trace is untrusted input: anything else
-// counts as no history.
+// decodeHistory returns the history that encodeHistory stored in a trace's header. A trace is untrusted input, so
+// malformed JSON or duplicate operation IDs yield nil.
 func decodeHistory(h *sim.Header) []check.Operation {
 	var lines []check.Operation
 	if json.Unmarshal([]byte(h.Extra[historyField]), &lines) != nil {
 		return nil
 	}
+
 	seen := make(map[uint64]bool)
 	for _, l := range lines {
 		if seen[l.ID] {
@@ -159,10 +167,10 @@ func decodeHistory(h *sim.Header) []check.Operation {
 	return lines
 }
 
-// A behaviorHash covers when servers sent messages to whom, and when they applied commands. It
-// covers no names, no printed lines and no contents of messages, so it stays the same if someone
-// renames and reformats a program. Times are in milliseconds, because additional log messages
-// take some nanoseconds.
+// A behaviorHash computes RunResult.Behavior. It hashes the time, sender and receiver of each message, and the time
+// and index of each applied command. It ignores names, printed output and the contents of messages, so it stays the
+// same if someone renames identifiers and reformats the program. Times are truncated to milliseconds, because
+// additional log statements shift them by a few nanoseconds.
 type behaviorHash struct {
 	sum hash.Hash
 	buf []byte

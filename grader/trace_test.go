@@ -47,7 +47,7 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 		t.Errorf("the test is %+v of lab %v", got, lab)
 	}
 
-	// It is explained as far as the records go.
+	// The failure is explained from the trace's records alone.
 	apply := func(index uint64) sim.Record {
 		return sim.Record{T: 3, Kind: sim.RecApply, Node: 1, Peer: -1, Index: index, Data: []byte("7")}
 	}
@@ -60,7 +60,7 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 		t.Error("a trace of a trillion servers is read")
 	}
 
-	// What is not known of is told as far as the trace goes.
+	// A trace with an unknown lab or property can still be read.
 	got, lab, err = ReadTrace(traceOf(t, sim.Header{Lab: "../mine", Test: "lesson", Servers: 3}, boot, line))
 	if err != nil || lab != nil || got.Status != Passed || got.Failure != nil || got.Part != "lesson" || got.Name != "" {
 		t.Errorf("a trace of another lab: %+v, %v, %v", got, lab, err)
@@ -71,8 +71,8 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 	}
 }
 
-// What clients did that shows a failure goes with the trace; a trace comes from
-// anybody, and nonsense there is no history.
+// A trace stores the client operations that show a failure. Traces are untrusted input, so a malformed history is
+// ignored.
 func TestATraceCarriesTheHistory(t *testing.T) {
 	lines := []check.Operation{{ID: 3, Client: "C0", Call: 5, Return: 9, Operation: `Append("a", "x")`, Result: "OK"}, {ID: 4, Client: "C1", Call: 6, Return: -1, Operation: `Get("a")`}}
 	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: -1, Peer: -1, Name: "Linearizability", Data: []byte("no order")}

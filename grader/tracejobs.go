@@ -1,5 +1,9 @@
 package grader
 
+// This file carries out FindCauses. For each failure and each piece of advice, it records an execution trace (each
+// executed statement and each change of a variable) and passes it to package diagnosis. The diagnosis needs the roles
+// of the student's variables, for example which one is the current term. They are inferred from the first traces.
+
 import (
 	"context"
 	"slices"
@@ -13,34 +17,41 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An traceJob asks a tape why a run has failed, or where its advice comes from.
+// A traceJob describes an execution trace to record and to analyze, in order to explain one failure or piece of
+// advice.
 type traceJob struct {
 	test    *script.Test
 	run     *RunResult
-	until   sim.Time
-	limit   func(spent int) int // how much the tape may cost, after earlier ones have cost spent
-	failure *Failure            // gets a note if the inquiry itself goes wrong
-	stacks  bool                // the tape needs those at its end
-	analyze func(*exectrace.Trace)
+	until   sim.Time               // virtual time at which the trace ends
+	limit   func(spent int) int    // returns the trace's cost limit, given the cost of earlier traces
+	failure *Failure               // receives a note if the recording or the analysis fails
+	stacks  bool                   // whether to collect the goroutines' stacks at the end
+	analyze func(*exectrace.Trace) // examines the trace and stores the findings
 }
 
+// findCauses adds causes to the failures of the failed tests, and then to the advised runs.
 func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
 	if len(p.Sources()) == 0 {
 		return
 	}
+
 	newTracer := p.newTracer
 	needsTrace := p.needsRaftTrace
-	// There is time for only one module with probes, so the first failure chooses between Raft and the service.
+
+	// There is time to instrument the module only once. So the first failure that needs a trace decides whether the
+	// traces include Raft, or only the service on top of it.
 	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsRaftTrace(t) || p.needsServiceTrace(t) })
 	inService := first >= 0 && !p.needsRaftTrace(failed[first])
 	if inService {
 		newTracer = p.newServiceTracer
 		needsTrace = p.needsServiceTrace
 	}
+
 	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTrace(t) })
 	if len(failed)+len(advised) == 0 {
 		return
 	}
+
 	t, err := newTracer(ctx)
 	for _, test := range failed {
 		if inService {
@@ -54,16 +65,20 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 		return
 	}
 	defer t.close()
+
 	t.runJobs(ctx, t.failureJobs(failed)...)
 	if len(failed) > 0 {
 		t.traceStuckNodes(ctx, failed[0])
 	}
-	for _, a := range advised { // with the work that the failures have left
+
+	// Advice gets only the part of the cost limit that the failures left over.
+	for _, a := range advised {
 		t.runJobs(ctx, t.adviceJob(a))
 	}
 }
 
-// runJobs records the tapes of some inquiries, and then reads them. The first tapes that it gets name the variables.
+// runJobs records the execution traces of all jobs, and then analyzes them. It skips a job whose cost limit is too
+// small. The first call that records any traces of Raft also infers the roles of the variables.
 func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 	var tracedJobs []traceJob
 	var traces []*exectrace.Trace
@@ -82,18 +97,21 @@ func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 				"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
 		})
 	}
+
 	for i, job := range tracedJobs {
 		if t.roles == nil && !t.service {
-			t.roles = new(roles.Roles) // in case of a panic
+			t.roles = new(roles.Roles) // stays empty if inferRoles panics
 			job.failure.analyze(func() { t.roles = t.inferRoles(ctx, job, traces) })
 		}
 		job.failure.analyze(func() { job.analyze(traces[i]) })
 	}
 }
 
-// inferRoles names the program's variables. If the tapes don't suffice, it records further runs like the first one.
+// inferRoles finds out which of the program's variables hold Raft's state, such as the term and the log. If the given
+// traces are not enough, it records up to four short runs with other seeds.
 func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exectrace.Trace) *roles.Roles {
 	known := roles.Infer(traces, t.program.messageSchema())
+
 	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
 	simplest := first.test.Part.Tests[0]
 	for i, test := range []*script.Test{first.test, simplest, simplest, first.test} {
@@ -106,12 +124,13 @@ func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exect
 	return known
 }
 
-// failureJobs returns an inquiry for each failed test, in the order in which they get their share of the work.
+// failureJobs returns a job for each failed test, in the order in which the jobs draw on the shared cost limit.
 func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 	symptoms := 0
 	if !t.service {
 		failed, symptoms = sortBySymptom(failed)
 	}
+
 	for i, result := range failed {
 		f := result.Failure
 		test, err := t.program.lab.test(result.Part, result.Name)
@@ -119,6 +138,7 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 		if err != nil || run < 0 {
 			continue
 		}
+
 		jobs = append(jobs, traceJob{
 			test: test, run: &result.Runs[run], until: f.Time, failure: f, stacks: f.Kind == check.Liveness,
 			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
@@ -132,6 +152,8 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 	return jobs
 }
 
+// causeOf returns the cause of f that the execution trace shows. It returns nil if it finds none, or if f is already
+// explained.
 func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) *Cause {
 	broken := check.Property(f.Property)
 	switch {
@@ -145,6 +167,7 @@ func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) 
 	case broken == check.NoDeadlock:
 		return diagnosis.Deadlock(trace, f.Stack, f.Server)
 	}
+
 	f.Unread = t.roles.Gaps()
 	if f.hasBadIndex() {
 		return diagnosis.BadIndex(trace, t.roles, t.program.messageSchema(), f.Cause)
@@ -152,10 +175,11 @@ func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) 
 	return diagnosis.Find(trace, t.roles, t.program.messageSchema(), f.symptom())
 }
 
+// adviceJob returns a job that stores the cause of a piece of advice in the run's result.
 func (t *tracer) adviceJob(a advisedRun) traceJob {
 	return traceJob{
 		test: a.test, run: a.run, until: a.endTime(),
-		failure: new(Failure), // nobody sees its notes, so the advice only lacks its line
+		failure: new(Failure), // discards the notes: if the job fails, the advice just has no source line
 		limit:   func(spent int) int { return min(causesCost-spent, floodCost) },
 		analyze: func(trace *exectrace.Trace) {
 			var c *Cause

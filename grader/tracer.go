@@ -1,5 +1,9 @@
 package grader
 
+// This file records execution traces, which list each statement that the student's code executes and each change of a
+// variable. It adds probes (instructions that report their position) to the compiled module, and repeats a run with
+// that module. The work is measured as cost, in units that take about as long as one probe.
+
 import (
 	"context"
 	"go/parser"
@@ -27,7 +31,8 @@ func parseSources(sources []submission.SourceFile) *exectrace.Code {
 	return exectrace.Parse(files)
 }
 
-// withProbes returns a module's code with probes, and the statements that they stand for.
+// withProbes returns the module's WebAssembly with probes in the student's code, and the parsed source that maps the
+// probes to statements.
 func withProbes(m *build.Module) ([]byte, *exectrace.Code, error) {
 	wasm, blocks, err := instrument.Probes(m.Wasm, func(file string) bool { return m.SourceMap[file] != "" })
 	if err != nil {
@@ -38,20 +43,21 @@ func withProbes(m *build.Module) ([]byte, *exectrace.Code, error) {
 	return wasm, code, nil
 }
 
-// A tracer repeats runs of a program with probes.
+// A tracer repeats runs of a program and records their execution traces.
 type tracer struct {
 	program *Program
 	probed  *host.Module
 	code    *exectrace.Code
 	service bool         // the probes are in the service and its clients, and not in Raft
-	cost    int          // of all runs so far: see exectrace.Recorder
-	roles   *roles.Roles // of the variables; nil until the first inquiry, and for a service
+	cost    int          // total cost of all runs so far
+	roles   *roles.Roles // identifies the term, the log and so on; nil before the first job, and for a service
 }
 
-// fuelPerCost is how much fuel takes as long as one unit of a taper's cost.
+// fuelPerCost is the number of loop iterations (fuel) that take as long as one unit of cost.
 const fuelPerCost = 40
 
-// newTracer adds probes to the program's module. That can fail, for example with an unknown Go release.
+// newTracer returns a tracer for all of the student's code. Adding the probes can fail, for example with an unknown Go
+// release.
 func (p *Program) newTracer(ctx context.Context) (*tracer, error) {
 	return p.newTracerFor(ctx, p.module)
 }
@@ -71,21 +77,23 @@ func (p *Program) newTracerFor(ctx context.Context, m *build.Module) (*tracer, e
 
 func (t *tracer) close() { t.probed.Close() }
 
-// An traceExtent says how much of a run a tape covers.
+// A traceExtent selects the part of a run that an execution trace covers.
 type traceExtent struct {
-	until  sim.Time
-	limit  int   // of its cost
-	only   []int // see exectrace.Recorder
-	stacks bool  // likewise
+	until  sim.Time // virtual time at which the trace ends
+	limit  int      // maximum cost
+	only   []int    // IDs of the only nodes to trace; nil means no restriction
+	stacks bool     // whether to collect the goroutines' stacks at the end
 }
 
-// record repeats a run up to a time, or until it has cost limit. It also returns what the run's records were.
+// record runs a test with probes and a new seed, up to the time until or the cost limit. Its results are the same as
+// for recordRun.
 func (t *tracer) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Trace,
 	*sim.Recorder) {
 	return t.recordRun(ctx, test, &RunResult{Seed: seed}, traceExtent{until: until, limit: limit})
 }
 
-// recordRun is like record, and also repeats the run's strike.
+// recordRun repeats a run with probes. It returns the execution trace, and a sim.Recorder with the number and the hash
+// of the simulator's records.
 func (t *tracer) recordRun(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) (*exectrace.Trace, *sim.Recorder) {
 	nodes := test.Servers
 	if t.service || e.only != nil {
@@ -97,10 +105,13 @@ func (t *tracer) recordRun(ctx context.Context, test *script.Test, run *RunResul
 	rec.Stacks = e.stacks
 
 	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
-	if e.only == nil { // otherwise the work of the other nodes must not end the tape
+	// Fuel counts toward the cost only in an unrestricted trace. Otherwise, the work of untraced nodes could end the
+	// trace early.
+	if e.only == nil {
 		rec.Maps = t.service
 		rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
 	}
+
 	t.program.watch(ctx, test, run, rec.Wrap(factory), func(r *sim.Record) {
 		rec.Watch(r)
 		records.Watch(r)
@@ -109,13 +120,15 @@ func (t *tracer) recordRun(ctx context.Context, test *script.Test, run *RunResul
 	return rec.Tape(), records
 }
 
-// repeat returns the tape of a run that had this result, or nil if the probes have changed it.
+// repeat returns the execution trace of a run, or nil if the run behaves differently with probes.
 func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) *exectrace.Trace {
 	trace, records := t.recordRun(ctx, test, run, e)
 	if records.Hash().String() == run.Hash {
 		return trace
 	}
-	// The tape ends elsewhere, so compare it with as many records of the program itself.
+
+	// The hashes also differ if the traced run merely stopped at another point. So run the program without probes for
+	// the same number of records, and compare again.
 	want := sim.NewRecorder(false)
 	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, Spec{}.runFuel(test))
 	t.program.watch(ctx, test, run, factory, want.Watch, func() bool { return want.Records() >= records.Records() })
@@ -124,7 +137,8 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 		return nil
 	}
 
-	// A tape of some nodes can outlast the fuel of its repetition, if the run itself was given more.
+	// The repetition has the default fuel limit. If the original run had a higher limit, a trace of selected nodes can
+	// run out of fuel before e.until. Mark it as truncated.
 	if e.only != nil && trace.End < e.until {
 		trace.Full = true
 		clear(trace.Stacks)
@@ -132,13 +146,13 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 	return trace
 }
 
-// watch repeats a run, and passes its records to see, until it has seen enough. It also asks for that between records,
-// because a server can compute for a long time without causing one.
+// watch repeats a run and passes each of the simulator's records to see, until enough returns true. It also calls
+// enough between records, because a server can compute for a long time without producing a record.
 func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool) {
 	w := &watcher{see: see, enough: enough}
 	p.runTest(t, script.RunConfig{
 		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},
-		AllowRollback: run.Status == Passed, // if a run with a rollback has passed, it was allowed
+		AllowRollback: run.Status == Passed, // any snapshot rollback in a passing run must have been allowed
 		Cancelled:     func() bool { return enough() || ctx.Err() != nil },
 	})
 }
@@ -154,7 +168,7 @@ func (w *watcher) Watch(r *sim.Record) {
 	}
 }
 
-// newServiceTracer is like taper, but leaves Raft without probes.
+// newServiceTracer returns a tracer for the student's service and its clients. Package raft gets no probes.
 func (p *Program) newServiceTracer(ctx context.Context) (*tracer, error) {
 	module := *p.module
 	module.Sources = slices.DeleteFunc(slices.Clone(module.Sources), isRaft)
@@ -162,6 +176,7 @@ func (p *Program) newServiceTracer(ctx context.Context) (*tracer, error) {
 	for _, f := range module.Sources {
 		module.SourceMap[f.Module] = f.Path
 	}
+
 	t, err := p.newTracerFor(ctx, &module)
 	if err == nil {
 		t.service = true
@@ -169,6 +184,7 @@ func (p *Program) newServiceTracer(ctx context.Context) (*tracer, error) {
 	return t, err
 }
 
+// isRaft reports whether f belongs to package raft.
 func isRaft(f submission.SourceFile) bool {
 	file, err := parser.ParseFile(token.NewFileSet(), f.Path, f.Data, parser.PackageClauseOnly)
 	return err == nil && file.Name.Name == "raft"

@@ -10,14 +10,18 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/globals"
 )
 
-// blameUnshared returns the violation to report for v. That is v itself, unless a service has given a wrong answer
-// and has a package variable that the course's tests would share, and we can't. If that variable hands out IDs, all
-// nodes get the same ones here, and the wrong answer proves nothing about the service. So we name the variable.
-// The test still fails, but a course's cap for safety violations doesn't apply, because nobody could defend it.
+// blameUnshared returns the violation to report for v, which is usually v itself.
+//
+// MIT's tests run all clients in one process, so a solution may take unique IDs from a package variable. Here, each
+// node has its own copy of every package variable other than a simple counter, so such IDs would collide. If a service
+// with such a variable gives a wrong answer, the answer doesn't prove a bug. blameUnshared then returns a violation
+// that names the variable. The test still fails, but a course's cap on the points after a safety violation doesn't
+// apply.
 func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 	if !p.inCourse || len(v.History) == 0 || check.KindOf(v.Property) != check.Safety {
 		return v
 	}
+
 	var files []globals.File
 	for _, f := range p.Sources() {
 		files = append(files, globals.File{Package: path.Dir(f.Module), Path: f.Path, Data: f.Data})
@@ -43,5 +47,5 @@ func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 	}
 }
 
-// maxNamedVariables limits the variables in a message.
+// maxNamedVariables is the maximum number of variables that blameUnshared lists in its message.
 const maxNamedVariables = 5

@@ -1,5 +1,8 @@
 package grader
 
+// This file presents the student's variables from a Recording in two forms: their whole history, for the HTML replay,
+// and a table of their values at the time of a failure, for reports.
+
 import (
 	"context"
 	"go/ast"
@@ -11,27 +14,31 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Variables says what the student's variables held at each record of a run's trace, and what
-// the servers had saved of them.
+// Variables is the history of the student's variables during a run, both in memory and on disk.
 type Variables struct {
+	// Fields lists the names of the variables.
 	Fields []string `json:"fields"`
-	// Values are distinct texts. The first is "", which stands for no value.
+
+	// Values lists each distinct value once, formatted as text. Values[0] is "", which stands for no value.
 	Values []string `json:"values"`
-	// Memory and Disk are in the order of their records. A change holds once its record has
-	// happened.
+
+	// Memory lists the changes of the variables, and Disk lists their values in each save. Both are in the order of
+	// the run's trace.
 	Memory []VariableChange `json:"memory"`
 	Disk   []VariableChange `json:"disk"`
 }
 
-// A VariableChange is the number of a record, the server, the field, and its new value.
+// A VariableChange is a new value of a variable. Its elements are the index of the trace record from which the value
+// applies, the server's ID, an index into Variables.Fields, and an index into Variables.Values.
 type VariableChange [4]int
 
-// stringTable numbers distinct texts.
+// A stringTable assigns consecutive indexes to distinct strings.
 type stringTable struct {
 	list    []string
 	indexes map[string]int
 }
 
+// intern returns the index of text, and adds it to the table if it is new.
 func (t *stringTable) intern(text string) int {
 	n, ok := t.indexes[text]
 	if !ok {
@@ -42,7 +49,7 @@ func (t *stringTable) intern(text string) int {
 	return n
 }
 
-// Variables returns the variables in the form that the player reads; nil if there are none.
+// Variables returns the history of the variables for the HTML replay, or nil if no variables were recorded.
 func (r *Recording) Variables() (*Variables, error) {
 	fields := stringTable{indexes: make(map[string]int)}
 	values := stringTable{indexes: make(map[string]int)}
@@ -93,20 +100,23 @@ func (p *Program) savedFields() scan.SavedFields {
 	return scan.FindSavedFields(p.module.Sources)
 }
 
-// A StateRow shows a variable of the student's server when a property broke.
+// A StateRow shows the value of one of the student's variables on each server, at the time of a failure.
 type StateRow struct {
-	Field  string   `json:"field"`
-	Values []string `json:"values"` // by server; "" if it wasn't running
-	// Changed is when the variable last changed on any server, 0 if it didn't lately.
+	Field  string   `json:"field"`  // name of the variable
+	Values []string `json:"values"` // indexed by server; "" if the server was down
+
+	// Changed is the virtual time of the variable's last change on any server. It is 0 if no change was recorded in
+	// the last second before the failure.
 	Changed sim.Time `json:"changed,omitempty"`
-	// Relevant marks the few rows that say most about the failure.
+
+	// Relevant marks the few rows that are most likely to explain the failure.
 	Relevant bool `json:"relevant,omitempty"`
 }
 
-// recentWindow is how long before a failure its causes are usually visible.
+// recentWindow is the period before a failure in which its causes are usually visible.
 const recentWindow = sim.Second
 
-// expensiveRun is more work than any run of a correct server needs, in loop iterations.
+// expensiveRun is a number of loop iterations that no run of a correct server is expected to reach.
 const expensiveRun = 20_000_000
 
 // FindState repeats a failing run and returns the variables of all servers at the moment of
@@ -114,14 +124,17 @@ const expensiveRun = 20_000_000
 func FindState(ctx context.Context, p *Program, t *TestResult) ([]StateRow, error) {
 	f := t.Failure
 	if f.Property == string(check.Work) {
-		return nil, nil // a run that took long, or none
+		return nil, nil // the run used up its fuel, so repeating it would be slow
 	}
+
 	from := f.Time - recentWindow
 	for _, run := range t.Runs {
 		if run.Seed == f.Seed && run.Fuel > expensiveRun {
-			from = f.Time - recentWindow/100 // each look at a large program takes long
+			// Reading the variables of such a program is slow, so record a shorter period.
+			from = f.Time - recentWindow/100
 		}
 	}
+
 	rec, err := p.Record(ctx, Run{t.Part, t.Name, f.Seed}, max(0, from))
 	if err != nil {
 		return nil, err
@@ -135,6 +148,7 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 	for n > 0 && r.Steps[n-1].Time > f.Time {
 		n--
 	}
+
 	state := r.State(n)
 	var rows []StateRow
 	for server, fields := range state {
@@ -147,6 +161,7 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 			rows[i].Values[server] = field.Value
 		}
 	}
+
 	for _, s := range r.Steps {
 		if s.Time < f.Time-recentWindow || s.Time > f.Time {
 			continue
@@ -157,18 +172,20 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 			}
 		}
 	}
+
 	markRelevant(rows, f)
 	return rows
 }
 
-// maxRelevant is how many rows fit into a short report.
+// maxRelevant is the number of rows that fit into a short report.
 const maxRelevant = 6
 
-// serviceBonus lifts the maps and the changing variables of a service above most of Raft's.
+// serviceBonus is added to the score of a service's maps and changing variables, to rank them above most of Raft's
+// variables.
 const serviceBonus = 12
 
-// markRelevant marks the rows that say most: those about what the property is about, and
-// those that differ between servers or changed shortly before the failure.
+// markRelevant scores the rows and sets Relevant in the best few. A variable scores high if its name relates to the
+// violated property, if it differs between servers, or if it changed shortly before the failure.
 func markRelevant(rows []StateRow, f *Failure) {
 	type scored struct{ row, score int }
 	var all []scored
@@ -189,12 +206,16 @@ func markRelevant(rows []StateRow, f *Failure) {
 		if isNumber(row) || row.Values[0] == "true" || row.Values[0] == "false" {
 			score++
 		}
-		// Servers that have all voted for themselves hold their own numbers, too.
+
+		// Ignore the server's own ID (usually called me) and channels that are empty on all servers. votedFor must not
+		// be mistaken for the ID when every server voted for itself.
 		me := areServerIDs(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
 		if me || (!differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")) {
-			score = 0 // me and unused channels
+			score = 0
 		}
-		// A service shows its Raft's variables a second time. Its own ones say more about a client's failure.
+
+		// A service refers to its Raft, so a row such as "KVServer.rf.log" duplicates "Raft.log". Ignore duplicates,
+		// and prefer the service's own variables, which better explain a client's failure.
 		if owner, name, nested := strings.Cut(row.Field, "."); nested && f.Servers > 0 && owner != "Raft" && ast.IsExported(owner) {
 			_, inner, _ := strings.Cut(name, ".")
 			if slices.ContainsFunc(rows, func(o StateRow) bool { return o.Field == inner || o.Field == "Raft."+inner }) {
@@ -205,13 +226,14 @@ func markRelevant(rows []StateRow, f *Failure) {
 		}
 		all = append(all, scored{i, score})
 	}
+
 	slices.SortStableFunc(all, func(a, b scored) int { return b.score - a.score })
 	for _, s := range all[:min(maxRelevant, len(all))] {
 		rows[s.row].Relevant = s.score > 3
 	}
 }
 
-// relevantWords returns parts of variable names that matter for a failure, the most telling first.
+// relevantWords returns substrings of the variable names that matter for a failure, the most important first.
 func relevantWords(f *Failure) []string {
 	switch check.Property(f.Property) {
 	case check.ElectionSafety, check.LeaderElected, check.LeaderStability, check.DurableTerm, check.TermMonotonicity:
@@ -239,7 +261,7 @@ func isNumber(row *StateRow) bool {
 	return !slices.ContainsFunc(row.Values, func(v string) bool { return strings.Trim(v, "-0123456789") != "" })
 }
 
-// areServerIDs reports whether each server's value is its own number.
+// areServerIDs reports whether the value on each running server is that server's ID.
 func areServerIDs(values []string) bool {
 	for i, v := range values {
 		if v != "" && v != string(rune('0'+i)) {
