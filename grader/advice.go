@@ -77,7 +77,8 @@ func (run RunResult) firstAdvice() *HarmlessViolation {
 // withWorkAdvice adds advice to a passing run that used more fuel (loop iterations) than groups of three servers may
 // use. Such a run passed only because larger groups have a higher limit.
 func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
-	if usual := s.groupFuel() * int64(t.Groups()); run.Status == Passed && int64(run.Fuel) > usual {
+	usual := s.groupFuel() * int64(t.Groups())
+	if run.Status == Passed && int64(run.Fuel) > usual {
 		run.Budgets = append(slices.Clip(run.Budgets), script.Measurement{
 			Name: i18n.New("loop iterations of all servers in one run", "所有服务器在一次运行中的循环次数"),
 			Used: millions(int64(run.Fuel)), Limit: millions(usual), Unit: i18n.New("million", "百万次"),
@@ -105,8 +106,8 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 		failed.Points = 0
 		failed.Failure = &Failure{
 			Kind: check.Budget, Property: string(v.Property), Section: h.Section, Seed: run.Seed, Time: v.Time,
-			Server: -1, Cause: v.Cause, Message: v.Message, Expected: v.Expected, Found: v.Found, Hints: l.limitHints(h.Hints),
-			Replay: replayCommand(t.Part, t.Name, run.Seed),
+			Server: -1, Cause: v.Cause, Message: v.Message, Expected: v.Expected, Found: v.Found,
+			Hints: l.limitHints(h.Hints), Replay: replayCommand(t.Part, t.Name, run.Seed),
 		}
 		return &failed
 	}

@@ -133,7 +133,8 @@ func readPassed(file string) passedRuns {
 func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	outcomes = make([]*Outcome, len(pl.runs))
 	for i, run := range pl.runs {
-		if r, ok := runs[passedKey(pl.tests[run.test].Test, run.seed)]; ok && int64(r.Run.Fuel) <= pl.spec.runFuel(pl.tests[run.test].Test) {
+		t := pl.tests[run.test].Test
+		if r, ok := runs[passedKey(t, run.seed)]; ok && int64(r.Run.Fuel) <= pl.spec.runFuel(t) {
 			outcomes[i] = &r
 			known++
 		}

@@ -173,7 +173,8 @@ func (p *Program) needsServiceTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
 	inService := err == nil && f != nil && (test.Clients > 0 || test.Config.Component != "")
-	return inService && p.lab.findsCauses() && f.Time > 0 && !f.Unfinished && diagnosis.ExplainsService(check.Property(f.Property))
+	return inService && p.lab.findsCauses() && f.Time > 0 && !f.Unfinished &&
+		diagnosis.ExplainsService(check.Property(f.Property))
 }
 
 // noteWrongStep adds a note to the failure of a service if the underlying Raft took a wrong step earlier in the same

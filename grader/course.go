@@ -99,7 +99,8 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 	}
 
 	p := t.Part
-	if p.Editions != nil && !slices.ContainsFunc(p.Aliases, func(also string) bool { return p.AliasInEdition(also, edition) }) {
+	inYear := func(alias string) bool { return p.AliasInEdition(alias, edition) }
+	if p.Editions != nil && !slices.ContainsFunc(p.Aliases, inYear) {
 		return false
 	}
 
@@ -127,7 +128,8 @@ func (p *Program) courseTests() map[*script.Test]bool {
 			if p.lab.InCourse(t, p.edition.Name) {
 				byEdition[t] = true
 			}
-			if name := strings.TrimRight(t.CourseTest, "ABCD"); part.Editions == nil && slices.Contains(inFiles, name) {
+			name := strings.TrimRight(t.CourseTest, "ABCD")
+			if part.Editions == nil && slices.Contains(inFiles, name) {
 				byFiles[t] = true
 			}
 		}
@@ -154,7 +156,8 @@ func (p *Program) isAbsent(part *script.Part) bool {
 // hasNoDisk reports whether the servers in the student's course have no persistent state, and so can't survive a
 // crash.
 func (p *Program) hasNoDisk() bool {
-	return p.lacks("Persister") || (exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
+	return p.lacks("Persister") ||
+		(exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
 }
 
 // wantsPartInYear reports whether s.Parts selects p, counting only the aliases of the course year e. For example, "4A"
@@ -174,7 +177,8 @@ func (s Spec) matchesInYear(t *script.Test, e *submission.Edition) bool {
 		return true
 	}
 
-	aliases := slices.DeleteFunc(slices.Clone(t.Part.Aliases), func(also string) bool { return !t.Part.AliasInEdition(also, e.Name) })
+	inOtherYear := func(alias string) bool { return !t.Part.AliasInEdition(alias, e.Name) }
+	aliases := slices.DeleteFunc(slices.Clone(t.Part.Aliases), inOtherYear)
 	byAlias := slices.ContainsFunc(aliases, func(also string) bool { return s.Match.MatchString(also + "/" + t.Name) })
 	return byAlias || s.matchesReplacedTest(t, aliases) || slices.ContainsFunc(t.CourseNamesIn(e.Name), s.Match.MatchString)
 }
@@ -190,10 +194,13 @@ func (s Spec) needsUnselectedPart(t *script.Test, lab *Lab) bool {
 		return true
 	}
 
-	if len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool { return strings.EqualFold(name, t.Part.Name) }) {
+	isOwnName := func(name string) bool { return strings.EqualFold(name, t.Part.Name) }
+	if len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, isOwnName) {
 		return false
 	}
-	return !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.Name == t.RequiresPart && s.wantsPart(p) })
+	return !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
+		return p.Name == t.RequiresPart && s.wantsPart(p)
+	})
 }
 
 // courseName returns the part's name in the course year e, such as "2A" in 2020, or "" if it has none.
@@ -202,7 +209,8 @@ func courseName(p *script.Part, e *submission.Edition) string {
 	for _, alias := range p.Aliases {
 		// An alias is either restricted to a list of years, or applies to every year with its lab number.
 		_, restricted := p.Editions[alias]
-		if (restricted && p.AliasInEdition(alias, e.Name)) || (!restricted && e.Number != "" && strings.HasPrefix(alias, e.Number)) {
+		hasLabNumber := e.Number != "" && strings.HasPrefix(alias, e.Number)
+		if (restricted && p.AliasInEdition(alias, e.Name)) || (!restricted && hasLabNumber) {
 			name = alias
 		}
 	}

@@ -22,7 +22,9 @@ import (
 
 // newFailure explains why a run failed. It also returns the features of Raft that the run needed and the program seems
 // to lack. If the lab gives no hints, the failure describes the violation but doesn't explain it.
-func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline) (*Failure, timeline.Parts) {
+func (p *Program) newFailure(
+	t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline,
+) (*Failure, timeline.Parts) {
 	v := out.Violation
 	h := p.lab.hints[string(v.Property)]
 	messages := p.messages()
@@ -91,7 +93,9 @@ func (p *Program) newFailure(t *script.Test, seed uint64, out *script.Outcome, e
 
 // examineSource compares a failed run with the student's source code. It looks first for code that is not written yet,
 // and then for an evident mistake in a service. It returns the cause, or nil, and updates the explanation x to match.
-func (p *Program) examineSource(t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation) *Cause {
+func (p *Program) examineSource(
+	t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation,
+) *Cause {
 	s := diagnosis.Setting{
 		Violation: v, Timeline: events, Messages: m, Vocabulary: p.messageSchema(),
 		Servers: t.Servers, Clients: t.Clients, Service: p.lab.Service.Model != "", Snapshots: t.Config.MaxRaftState > 0,
@@ -145,11 +149,14 @@ func replayCommand(part, test string, seed uint64) string {
 // current explanation or cause.
 func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 	if x != nil {
-		f.Steps, f.Conclusion, f.Unfinished = x.Steps, x.Conclusion, diagnosis.IsUnwritten(c)
+		f.Steps = x.Steps
+		f.Conclusion = x.Conclusion
+		f.Unfinished = diagnosis.IsUnwritten(c)
 		f.Evidence = append(f.Evidence, x.Evidence...)
 	}
 	if c != nil {
-		f.Cause, f.Conclusion = c, cmp.Or(c.What, f.Conclusion)
+		f.Cause = c
+		f.Conclusion = cmp.Or(c.What, f.Conclusion)
 	}
 
 	hasHint := c != nil && diagnosis.HasHint(c)

@@ -110,8 +110,11 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 		if err != nil {
 			return nil, engineError(ctx, err)
 		}
-		c.ScenariosTried, c.Actions = tried, small.Size()
-		origin := fmt.Sprintf("Found by: grade hunt --seed %d, in scenario %d; shrunk from %d actions to %d.", h.Seed, f.Index, c.ActionsBefore, c.Actions)
+		c.ScenariosTried = tried
+		c.Actions = small.Size()
+
+		origin := fmt.Sprintf("Found by: grade hunt --seed %d, in scenario %d; shrunk from %d actions to %d.",
+			h.Seed, f.Index, c.ActionsBefore, c.Actions)
 		if err := p.completeCounterexample(ctx, c, small, f.Violation.Property, origin); err != nil {
 			return nil, err
 		}
@@ -143,7 +146,8 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	service := p.lab.Service
 	log := hunt.CallLog{Service: service}
 	out := p.runTest(t, script.RunConfig{
-		Seed: r.Seed, Strike: variant.targetedFault, NoHolds: variant.noPauses, Factory: p.factories(ctx)(), Recorder: &log,
+		Seed: r.Seed, Strike: variant.targetedFault, NoHolds: variant.noPauses,
+		Factory: p.factories(ctx)(), Recorder: &log,
 		Cancelled: func() bool { return ctx.Err() != nil },
 	})
 	if out.Err != nil || out.Violation == nil {
@@ -169,7 +173,9 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 		}
 		c.ScenariosTried += tried
 		if small == nil || got.Size() < small.Size() {
-			small, c.ActionsBefore, c.Actions = got, scenario.Size(), got.Size()
+			small = got
+			c.ActionsBefore = scenario.Size()
+			c.Actions = got.Size()
 		}
 		if small.Size() <= hunt.ShortScenario {
 			break
@@ -179,7 +185,8 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 		return nil, ErrNoScript
 	}
 
-	origin := fmt.Sprintf("Shrunk from %d actions of %s/%s with seed %d to %d.", c.ActionsBefore, t.Part.Name, t.Name, r.Seed, c.Actions)
+	origin := fmt.Sprintf("Shrunk from %d actions of %s/%s with seed %d to %d.",
+		c.ActionsBefore, t.Part.Name, t.Name, r.Seed, c.Actions)
 	return c, p.completeCounterexample(ctx, c, small, property, origin)
 }
 
@@ -202,7 +209,9 @@ func (p *Program) newShrinker(ctx context.Context, property check.Property, o Op
 
 // completeCounterexample runs the scenario and sets c.Test, c.Script and c.Reproducer. origin is a line for the
 // script's header comment.
-func (p *Program) completeCounterexample(ctx context.Context, c *Counterexample, scenario *hunt.Scenario, property check.Property, origin string) error {
+func (p *Program) completeCounterexample(
+	ctx context.Context, c *Counterexample, scenario *hunt.Scenario, property check.Property, origin string,
+) error {
 	// The script's header quotes the hash of the run, and that hash depends on the script's line numbers. So run the
 	// script with a placeholder header that has as many lines as the real one.
 	r, err := ReadScenario(scenarioFile, []byte(scenario.Script("-\n-\n-\n-", property)))

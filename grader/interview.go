@@ -42,8 +42,14 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 		return nil, nil, err
 	}
 
-	x := &interviewer{Recording: rec, state: rec.State(0), voteCalls: make([]map[uint64]bool, rec.Servers()),
-		isLeader: make([]bool, rec.Servers()), lastRequest: make([]sim.Time, rec.Servers()), stateAtCrash: make([][]host.Field, rec.Servers())}
+	x := &interviewer{
+		Recording:    rec,
+		state:        rec.State(0),
+		voteCalls:    make([]map[uint64]bool, rec.Servers()),
+		isLeader:     make([]bool, rec.Servers()),
+		lastRequest:  make([]sim.Time, rec.Servers()),
+		stateAtCrash: make([][]host.Field, rec.Servers()),
+	}
 	if p.module != nil {
 		x.lines = scan.Assignments(p.module.Sources)
 	}
@@ -145,7 +151,8 @@ func (x *interviewer) visitStep(i int) {
 		} else if reply != nil && x.hasField(reply, "success", "false") {
 			x.ask(rejectsEntries, i, i18n.Sprintf("Why did %v reject %s from %v? What does the sender do next?",
 				"%v 为什么拒绝%[3]v 的 %[2]s？发送者接下来会怎么做？", name(n), ev.Msg.Method, name(ev.From)),
-				x.describeEvent(s), x.describeVariables(n, "term", "log", "entries", "snapshot", "last"), x.describeReply(reply), x.describeNextRequest(i))
+				x.describeEvent(s), x.describeVariables(n, "term", "log", "entries", "snapshot", "last"),
+				x.describeReply(reply), x.describeNextRequest(i))
 		}
 	}
 
@@ -181,7 +188,8 @@ func (x *interviewer) visitStep(i int) {
 
 // askAboutElection adds a question if the server wins an election, steps down or starts an election in step i.
 func (x *interviewer) askAboutElection(i int, s *Step) {
-	n, name := s.Server, check.NodeName(s.Server, x.Servers())
+	n := s.Server
+	name := check.NodeName(s.Server, x.Servers())
 	for _, e := range s.details.effects {
 		if e.Kind != sim.Observe || x.isLeader[n] == (e.Status.Role == sim.Leader) {
 			continue
@@ -225,7 +233,8 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 // votesFor describes the votes that the server of step i received in its latest election, up to that step. last is the
 // index of the step in which the last vote arrived, or -1.
 func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
-	n, last := x.Steps[i].Server, -1
+	n := x.Steps[i].Server
+	last = -1
 	var from []i18n.Text
 	for k := i; k >= 0; k-- {
 		s := &x.Steps[k]
@@ -235,8 +244,9 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 		if s.Down {
 			break
 		}
-		if ev := &s.details.event; ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply &&
-			x.voteCalls[n][ev.Msg.Call] && x.hasField(ev.Msg.Body, "grant", "true") {
+		ev := &s.details.event
+		isReply := ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply
+		if isReply && x.voteCalls[n][ev.Msg.Call] && x.hasField(ev.Msg.Body, "grant", "true") {
 			from = append(from, check.NodeName(ev.From, x.Servers()))
 			last = max(last, k)
 		}
@@ -274,7 +284,9 @@ func (x *interviewer) ask(kind, i int, ask i18n.Text, answer ...i18n.Text) {
 		answer = append(answer, i18n.Sprintf("The handler is in %s.", "处理函数在 %s。", s.Code))
 	}
 	answer = slices.DeleteFunc(answer, i18n.Text.IsZero)
-	x.questions[kind] = append(x.questions[kind], Question{Kind: kind, Time: s.Time, Record: s.record, Ask: ask, Answer: answer})
+	x.questions[kind] = append(x.questions[kind], Question{
+		Kind: kind, Time: s.Time, Record: s.record, Ask: ask, Answer: answer,
+	})
 }
 
 // reply returns the body of the reply to the request that this step handled, or nil if the step sent no such reply.

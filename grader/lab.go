@@ -263,7 +263,8 @@ func (l *Lab) KeepFiles() (map[string][]byte, error) {
 
 	if ours, ok := labs.Named(l.Name); ok {
 		for name, data := range files {
-			if b, err := fs.ReadFile(ours, name); path.Dir(name) == "adapter" && err == nil && string(b) == string(data) {
+			b, err := fs.ReadFile(ours, name)
+			if path.Dir(name) == "adapter" && err == nil && string(b) == string(data) {
 				delete(files, name)
 			}
 		}

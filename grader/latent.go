@@ -25,7 +25,9 @@ type LatentMistake struct {
 
 // markLatentRollback sets failed.Latent if the run failed only because a snapshot rolled the service back. To find
 // out, it repeats the run with rollbacks allowed. It returns failed in either case.
-func (p *Program) markLatentRollback(ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome) (*Outcome, error) {
+func (p *Program) markLatentRollback(
+	ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome,
+) (*Outcome, error) {
 	if !failed.rollback || !t.OnlyHarm {
 		return failed, nil
 	}
@@ -126,7 +128,8 @@ func (c *charges) isPaid(ch charge, t *script.Test) bool {
 // lines from students.
 func waivedFailure(f *Failure) *Failure {
 	return &Failure{
-		Kind: f.Kind, Property: f.Property, Section: f.Section, Seed: f.Seed, Time: f.Time, Server: f.Server, Servers: f.Servers,
+		Kind: f.Kind, Property: f.Property, Section: f.Section,
+		Seed: f.Seed, Time: f.Time, Server: f.Server, Servers: f.Servers,
 		Message: f.Message, Expected: f.Expected, Found: f.Found, Hints: f.Hints, Replay: f.Replay,
 	}
 }

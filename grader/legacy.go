@@ -121,7 +121,8 @@ func (r *Reproducer) migrate1(head []byte) error {
 		return err
 	}
 
-	r.Format, r.Raft = ReproducerFormat, r.Raft.Current()
+	r.Format = ReproducerFormat
+	r.Raft = r.Raft.Current()
 	r.Kind = old.Subject
 	r.Rebuild = old.Subject == "module"
 	if scenario, ok := r.files[scenarioFile1]; ok {

@@ -17,7 +17,8 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 	wasm, code, err := withProbes(m)
 	if err != nil {
 		// The module can't be instrumented. The cluster still runs, but shows no source lines.
-		wasm, code = m.Wasm, exectrace.Parse(nil)
+		wasm = m.Wasm
+		code = exectrace.Parse(nil)
 	}
 	p, err := load(ctx, lab, m, wasm, host.Options{Probed: err == nil})
 	if err != nil {

@@ -41,7 +41,9 @@ type recorder struct {
 
 // prepare initializes r for a run with the given number of servers.
 func (r *recorder) prepare(servers int) {
-	r.servers, r.running, r.span = servers, make([]sim.Server, servers), cmp.Or(r.span, &span{to: math.MaxInt})
+	r.servers = servers
+	r.running = make([]sim.Server, servers)
+	r.span = cmp.Or(r.span, &span{to: math.MaxInt})
 	r.span.state = make([][]host.Field, servers)
 }
 
@@ -69,7 +71,10 @@ func (r *recorder) Watch(rec *sim.Record) {
 		if sim.MsgKind(rec.Term) == sim.MsgReply {
 			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
 		}
-		r.sent = append(r.sent, sentMessage{Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what}, rec.Data, rec.ID, len(r.steps), -1})
+		r.sent = append(r.sent, sentMessage{
+			Message: Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what},
+			body:    rec.Data, id: rec.ID, from: len(r.steps), to: -1,
+		})
 	case sim.RecReceive, sim.RecDrop:
 		for i := len(r.sent) - 1; i >= 0; i-- {
 			if r.sent[i].id == rec.ID {
@@ -93,7 +98,9 @@ func (r *recorder) Watch(rec *sim.Record) {
 		if r.enterSpan() {
 			r.state[rec.Node] = nil
 		}
-		r.steps = append(r.steps, Step{Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1})
+		r.steps = append(r.steps, Step{
+			Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1,
+		})
 	}
 }
 

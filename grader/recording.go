@@ -254,7 +254,8 @@ func (r *Recording) Assignments(i int, field string) []Change {
 
 // findWrites returns a Change of field for each distinct statement in step i that satisfies sets, most recent first.
 func (r *Recording) findWrites(i int, field string, sets func(*exectrace.Statement) bool) (list []Change) {
-	t, step := r.execTrace, &r.Steps[i]
+	t := r.execTrace
+	step := &r.Steps[i]
 	if t == nil || step.Down {
 		return nil
 	}

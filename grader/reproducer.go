@@ -98,7 +98,11 @@ func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 		files: make(map[string][]byte),
 	}
 	if m := p.module; m != nil {
-		r.Module, r.Go, r.Sources, r.wasm, r.code = m.Hash, m.Go, m.SourceMap, m.Wasm, m.Sources
+		r.Module = m.Hash
+		r.Go = m.Go
+		r.Sources = m.SourceMap
+		r.wasm = m.Wasm
+		r.code = m.Sources
 	}
 	return r, nil
 }
@@ -195,7 +199,8 @@ func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 		return nil, nil, err
 	}
 	if lab.Service != p.lab.Service {
-		return nil, nil, fmt.Errorf("%w: the failure belongs to the lab %q, the server to %q", ErrNoTests, lab.Service.Lab, p.lab.Name)
+		return nil, nil, fmt.Errorf("%w: the failure belongs to the lab %q, the server to %q",
+			ErrNoTests, lab.Service.Lab, p.lab.Name)
 	}
 
 	if r.Test == "" {

@@ -579,7 +579,8 @@ func (t *TestResult) WithoutLines() *TestResult {
 	out.Runs = slices.Clone(t.Runs)
 	for i := range out.Runs {
 		run := &out.Runs[i]
-		run.Causes, run.Harmless = nil, slices.Clone(run.Harmless)
+		run.Causes = nil
+		run.Harmless = slices.Clone(run.Harmless)
 		for k := range run.Harmless {
 			run.Harmless[k].Cause = nil
 		}
@@ -594,7 +595,8 @@ func (t *TestResult) WithoutLines() *TestResult {
 		return &out
 	}
 	f := *t.Failure
-	out.Failure, f.Steps = &f, slices.Clone(f.Steps)
+	out.Failure = &f
+	f.Steps = slices.Clone(f.Steps)
 	for i := range f.Steps {
 		f.Steps[i].Code = ""
 		f.Steps[i].Built = ""

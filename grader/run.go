@@ -186,7 +186,9 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	behavior := newBehaviorHash()
 	watch := []sim.Watcher{rec, events, behavior}
 	if r := o.recorder; r != nil {
-		r.timeline, factory, watch = events, r.wrap(factory), append(watch, r)
+		r.timeline = events
+		factory = r.wrap(factory)
+		watch = append(watch, r)
 	}
 
 	out := p.runTest(t, o.adjustConfig(script.RunConfig{
@@ -204,12 +206,16 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		return nil, fmt.Errorf("%w: test %s, seed %d: %v", ErrEngine, name, seed, out.Err)
 	}
 
-	res := &Outcome{strict: o.strict, needsStrict: out.Earlier, messageSchema: p.messageSchema(), Deadlines: out.Deadlines, Run: RunResult{
-		Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
-		Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(), RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
-		Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
-		Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noPauses,
-	}}
+	res := &Outcome{
+		strict: o.strict, needsStrict: out.Earlier, messageSchema: p.messageSchema(), Deadlines: out.Deadlines,
+		Run: RunResult{
+			Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
+			Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(),
+			RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
+			Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
+			Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noPauses,
+		},
+	}
 	if out.Excused != nil {
 		res.Run.Excused = out.Excused.Property
 	}
@@ -226,7 +232,8 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		out.Violation = p.blameUnshared(out.Violation)
 		res.rollback = out.Violation.Rollback
 		res.targetedStep = out.Struck
-		res.Run.Status, res.Work.Seen = Failed, events.Seen()
+		res.Run.Status = Failed
+		res.Work.Seen = events.Seen()
 		res.Failure, res.Work.Missing = p.newFailure(t, seed, out, events)
 		if out.Struck != nil {
 			res.Run.Strike = o.targetedFault
@@ -285,7 +292,9 @@ func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
 
 // tryTargetedFaults repeats a passing run once with each of the faults. It returns the first outcome with a safety
 // violation or a panic, or nil. It gives up when the repetitions together have used the default fuel limit of one run.
-func (p *Program) tryTargetedFaults(ctx context.Context, t *script.Test, seed uint64, faults []script.Strike, record bool) (*Outcome, error) {
+func (p *Program) tryTargetedFaults(
+	ctx context.Context, t *script.Test, seed uint64, faults []script.Strike, record bool,
+) (*Outcome, error) {
 	// Students may work on the first parts while their persistence is unfinished.
 	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
 	fuel := Spec{}.runFuel(t)

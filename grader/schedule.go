@@ -130,7 +130,8 @@ func (s *schedule) testsUntilError() int {
 		if _, ended := s.lastRun[i]; !ended {
 			continue
 		}
-		if before, complete := s.plan.decisiveOutcomes(i, s.outcomes); !complete && s.errs[t.first+len(before)] != nil {
+		before, complete := s.plan.decisiveOutcomes(i, s.outcomes)
+		if !complete && s.errs[t.first+len(before)] != nil {
 			return i + 1
 		}
 	}
@@ -192,7 +193,8 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 		return len(pl.tests)
 	}
 
-	failed, work := false, uint64(0)
+	failed := false
+	work := uint64(0) // fuel of the runaway runs
 
 	// Never stop in the last quarter of the tests, where a complete score is worth more than the saved time.
 	for i, t := range pl.tests[:len(pl.tests)*3/4] {

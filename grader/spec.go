@@ -90,9 +90,11 @@ func (s Spec) matchesMovedTest(t *script.Test) bool {
 // matches reports whether s.Match matches t by raftlab's name, by a name in the course, or by the name of a test that
 // t replaces.
 func (s Spec) matches(t *script.Test) bool {
-	return s.matchesOwnName(t) || slices.ContainsFunc(t.Part.Aliases, func(also string) bool {
-		return s.Match.MatchString(also + "/" + t.Name)
-	}) || slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) || s.matchesReplacedTest(t, t.Part.Aliases)
+	matchesAlias := func(alias string) bool { return s.Match.MatchString(alias + "/" + t.Name) }
+	return s.matchesOwnName(t) ||
+		slices.ContainsFunc(t.Part.Aliases, matchesAlias) ||
+		slices.ContainsFunc(t.CourseNames(), s.Match.MatchString) ||
+		s.matchesReplacedTest(t, t.Part.Aliases)
 }
 
 // matchesReplacedTest reports whether s.Match selects a former test that t replaces, as in "shards/static" or
@@ -160,7 +162,8 @@ func (p *Program) plan(s Spec) (*plan, error) {
 		return nil, err
 	}
 
-	s.Seed, s.Fuel = cmp.Or(s.Seed, 1), cmp.Or(s.Fuel, DefaultFuel)
+	s.Seed = cmp.Or(s.Seed, 1)
+	s.Fuel = cmp.Or(s.Fuel, DefaultFuel)
 	pl := &plan{spec: s, first: p.lab.First, runawayLimit: p.lab.runawayLimit()}
 
 	otherYear := false // whether s uses a name that is valid only in another course year
@@ -216,9 +219,9 @@ func (p *Program) plan(s Spec) (*plan, error) {
 // add appends t and its runs to the plan. part is the index of t's part in pl.parts.
 func (pl *plan) add(t *script.Test, part int) {
 	n := cmp.Or(pl.spec.Seeds, t.Seeds)
-	pl.tests = append(pl.tests, plannedTest{t, part, len(pl.runs), n})
+	pl.tests = append(pl.tests, plannedTest{Test: t, part: part, first: len(pl.runs), seeds: n})
 	for k := range n {
-		pl.runs = append(pl.runs, plannedRun{len(pl.tests) - 1, pl.spec.Seed + uint64(k)})
+		pl.runs = append(pl.runs, plannedRun{test: len(pl.tests) - 1, seed: pl.spec.Seed + uint64(k)})
 	}
 }
 

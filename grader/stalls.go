@@ -141,7 +141,8 @@ func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activit
 // stuck nodes. This cheaper trace can reach the end of a long run with many servers. It also records a service's
 // fields, where the first trace records only its maps.
 func (t *tracer) traceStuckNodes(ctx context.Context, result *TestResult) {
-	f, run := result.Failure, result.failingRun()
+	f := result.Failure
+	run := result.failingRun()
 	test, err := t.program.lab.test(result.Part, result.Name)
 	if err != nil || !t.needsSecondTrace(f) {
 		return
@@ -231,5 +232,6 @@ func (r *Recording) traceNode(ctx context.Context, node int, until sim.Time) *ex
 		return nil
 	}
 	defer t.close()
-	return t.repeat(ctx, r.test, &r.Outcome.Run, traceExtent{until: until, limit: debuggerCost, only: []int{node}, stacks: true})
+	extent := traceExtent{until: until, limit: debuggerCost, only: []int{node}, stacks: true}
+	return t.repeat(ctx, r.test, &r.Outcome.Run, extent)
 }

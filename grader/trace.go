@@ -43,7 +43,8 @@ const maxTraceNodes = 100
 func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	h := t.Header
 	if h.Servers < 0 || h.Clients < 0 || h.Servers > maxTraceNodes || h.Clients > maxTraceNodes {
-		return nil, nil, fmt.Errorf("the trace has %d servers and %d clients, but the limit is %d of each", h.Servers, h.Clients, maxTraceNodes)
+		return nil, nil, fmt.Errorf("the trace has %d servers and %d clients, but the limit is %d of each",
+			h.Servers, h.Clients, maxTraceNodes)
 	}
 
 	part, name, _ := strings.Cut(h.Test, "/")
@@ -71,7 +72,8 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 
 	events := timeline.New(h.Servers, h.Clients)
 	events.GroupSize = h.GroupSize
-	line, peer := "", -1
+	line := "" // current position in the test script
+	peer := -1 // other server involved in the violation
 	for i := range t.Records {
 		r := &t.Records[i]
 		run.Virtual = r.T

@@ -88,7 +88,8 @@ func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 			continue
 		}
 		job.failure.analyze(func() {
-			if recorded := t.repeat(ctx, job.test, job.run, traceExtent{until: job.until, limit: limit, stacks: job.stacks}); recorded != nil {
+			extent := traceExtent{until: job.until, limit: limit, stacks: job.stacks}
+			if recorded := t.repeat(ctx, job.test, job.run, extent); recorded != nil {
 				tracedJobs = append(tracedJobs, job)
 				traces = append(traces, recorded)
 				return
@@ -183,13 +184,15 @@ func (t *tracer) adviceJob(a advisedRun) traceJob {
 		limit:   func(spent int) int { return min(causesCost-spent, floodCost) },
 		analyze: func(trace *exectrace.Trace) {
 			var c *Cause
-			switch v, words := a.violation, t.program.messageSchema(); {
+			messageSchema := t.program.messageSchema()
+			switch v := a.violation; {
 			case v != nil:
-				v.Cause = diagnosis.FindLinked(trace, t.roles, words, diagnosis.Symptom{Property: v.Property, Server: v.Server})
+				symptom := diagnosis.Symptom{Property: v.Property, Server: v.Server}
+				v.Cause = diagnosis.FindLinked(trace, t.roles, messageSchema, symptom)
 			case a.step != nil:
-				c = diagnosis.Locate(trace, t.roles, words, *a.step)
+				c = diagnosis.Locate(trace, t.roles, messageSchema, *a.step)
 			default:
-				c = diagnosis.FindWaste(trace, t.roles, words)
+				c = diagnosis.FindWaste(trace, t.roles, messageSchema)
 			}
 			if c != nil {
 				a.run.Causes = append(a.run.Causes, *c)

@@ -87,14 +87,17 @@ type traceExtent struct {
 
 // record runs a test with probes and a new seed, up to the time until or the cost limit. Its results are the same as
 // for recordRun.
-func (t *tracer) record(ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int) (*exectrace.Trace,
-	*sim.Recorder) {
+func (t *tracer) record(
+	ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int,
+) (*exectrace.Trace, *sim.Recorder) {
 	return t.recordRun(ctx, test, &RunResult{Seed: seed}, traceExtent{until: until, limit: limit})
 }
 
 // recordRun repeats a run with probes. It returns the execution trace, and a sim.Recorder with the number and the hash
 // of the simulator's records.
-func (t *tracer) recordRun(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) (*exectrace.Trace, *sim.Recorder) {
+func (t *tracer) recordRun(
+	ctx context.Context, test *script.Test, run *RunResult, e traceExtent,
+) (*exectrace.Trace, *sim.Recorder) {
 	nodes := test.Servers
 	if t.service || e.only != nil {
 		nodes += test.Clients
@@ -148,7 +151,9 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 
 // watch repeats a run and passes each of the simulator's records to see, until enough returns true. It also calls
 // enough between records, because a server can compute for a long time without producing a record.
-func (p *Program) watch(ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool) {
+func (p *Program) watch(
+	ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool,
+) {
 	w := &watcher{see: see, enough: enough}
 	p.runTest(t, script.RunConfig{
 		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},

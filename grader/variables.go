@@ -210,13 +210,16 @@ func markRelevant(rows []StateRow, f *Failure) {
 		// Ignore the server's own ID (usually called me) and channels that are empty on all servers. votedFor must not
 		// be mistaken for the ID when every server voted for itself.
 		me := areServerIDs(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
-		if me || (!differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")) {
+		isEmptyChannel := !differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")
+		if me || isEmptyChannel {
 			score = 0
 		}
 
 		// A service refers to its Raft, so a row such as "KVServer.rf.log" duplicates "Raft.log". Ignore duplicates,
 		// and prefer the service's own variables, which better explain a client's failure.
-		if owner, name, nested := strings.Cut(row.Field, "."); nested && f.Servers > 0 && owner != "Raft" && ast.IsExported(owner) {
+		owner, name, nested := strings.Cut(row.Field, ".")
+		inService := nested && f.Servers > 0 && owner != "Raft" && ast.IsExported(owner)
+		if inService {
 			_, inner, _ := strings.Cut(name, ".")
 			if slices.ContainsFunc(rows, func(o StateRow) bool { return o.Field == inner || o.Field == "Raft."+inner }) {
 				score = 0
@@ -241,7 +244,10 @@ func relevantWords(f *Failure) []string {
 	case check.NoDeadlock:
 		return []string{"mu", "lock", "chan", "ch"}
 	}
-	return []string{"commit", "applied", "apply", "log", "entries", "snapshot", "last", "base", "term", "match", "next", "role", "vote"}
+	return []string{
+		"commit", "applied", "apply", "log", "entries", "snapshot", "last", "base", "term", "match", "next",
+		"role", "vote",
+	}
 }
 
 // differs reports whether running servers have different values.
