@@ -14,47 +14,53 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A recorder watches the servers of one run.
+// A recorder collects the data for a Recording during one run. It wraps each server to see its steps (a step is the
+// handling of one event), and reads the student's variables after each step. It also watches the simulator's records
+// for messages and crashes.
 type recorder struct {
-	from     sim.Time // earlier steps aren't even listed
-	span     *span    // the steps after which it reads the variables; nil for all
-	details  bool     // keep those of each step
-	messages *timeline.Messages
-	lines    RPCLines
-	timeline *timeline.Timeline
-	position int // in the timeline
+	from        sim.Time // steps before this virtual time are not recorded
+	span        *span    // range of steps in which to read the variables; nil means all steps
+	keepDetails bool     // whether to fill Step.details
+	messages    *timeline.Messages
+	lines       RPCLines
+	timeline    *timeline.Timeline
+	position    int // position of the first timeline event that is not collected yet
 
 	servers int
-	live    []sim.Server
-	state   [][]host.Field // of each server, as last seen
+	running []sim.Server   // indexed by server; nil while the server is down
+	state   [][]host.Field // each server's variables as last read; nil before the span begins
 	steps   []Step
 	sent    []sentMessage
-	last    sim.Record // in the trace
-	records int        // in the trace so far
+	last    sim.Record // the simulator's most recent record
+	records int        // number of records so far
 
-	// dumpAt is the number of the step after which dump gets the goroutines of a server.
-	dumpAt, dumpOf int
-	dump           string
+	// After dumpStep steps, the goroutine stacks of dumpServer are stored in dump. A dumpStep of 0 turns this off.
+	dumpStep, dumpServer int
+	dump                 string
 }
 
+// prepare initializes r for a run with the given number of servers.
 func (r *recorder) prepare(servers int) {
-	r.servers, r.live, r.span = servers, make([]sim.Server, servers), cmp.Or(r.span, &span{to: math.MaxInt})
+	r.servers = servers
+	r.running = make([]sim.Server, servers)
+	r.span = cmp.Or(r.span, &span{to: math.MaxInt})
 	r.span.state = make([][]host.Field, servers)
 }
 
-// looks reports whether the next step is in the span. Before the first one, it reads the variables of all servers.
-func (r *recorder) looks() bool {
+// enterSpan reports whether the next step is in r.span. Before the first such step, it reads the variables of all
+// servers as the span's initial state.
+func (r *recorder) enterSpan() bool {
 	inSpan := r.span.from <= len(r.steps) && len(r.steps) < r.span.to
 	if inSpan && r.state == nil {
-		for node := range r.live {
-			r.span.state[node] = r.look(node)
+		for node := range r.running {
+			r.span.state[node] = r.readState(node)
 		}
 		r.state = slices.Clone(r.span.state)
 	}
 	return inSpan
 }
 
-// Watch follows messages, and notices servers that stop.
+// Watch implements sim.Watcher. It tracks the messages in flight, and adds a step for each crash of a server.
 func (r *recorder) Watch(rec *sim.Record) {
 	r.last = *rec
 	r.records++
@@ -65,53 +71,61 @@ func (r *recorder) Watch(rec *sim.Record) {
 		if sim.MsgKind(rec.Term) == sim.MsgReply {
 			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
 		}
-		r.sent = append(r.sent, sentMessage{Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what}, rec.Data, rec.ID, len(r.steps), -1})
+		r.sent = append(r.sent, sentMessage{
+			Message: Message{From: rec.Node, To: rec.Peer, Sent: rec.T, What: what},
+			body:    rec.Data, id: rec.ID, from: len(r.steps), to: -1,
+		})
 	case sim.RecReceive, sim.RecDrop:
 		for i := len(r.sent) - 1; i >= 0; i-- {
 			if r.sent[i].id == rec.ID {
 				r.sent[i].to = len(r.steps)
-				if rec.T > r.sent[i].Sent && rec.T >= r.from { // it was still on its way after the last step
+				if rec.T > r.sent[i].Sent && rec.T >= r.from {
+					// The message was still in flight after the most recent step.
 					r.sent[i].to++
 				}
 				break
 			}
 		}
 	}
+
 	if (rec.Kind != sim.RecCrash && rec.Kind != sim.RecFault) || rec.Node >= r.servers {
 		return
 	}
-	_, running := r.live[rec.Node].(host.Inspector)
-	r.live[rec.Node] = nil
+	_, running := r.running[rec.Node].(host.Inspector)
+	r.running[rec.Node] = nil
 	if running && rec.Kind == sim.RecCrash && len(r.steps) > 0 {
-		r.follow()
-		if r.looks() {
+		r.collectEvents()
+		if r.enterSpan() {
 			r.state[rec.Node] = nil
 		}
-		r.steps = append(r.steps, Step{Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1})
+		r.steps = append(r.steps, Step{
+			Time: rec.T, Server: rec.Node, Down: true, Cause: i18n.New("stops", "停止"), record: r.records - 1,
+		})
 	}
 }
 
+// wrap returns a factory whose servers report their steps to r.
 func (r *recorder) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
 		if node >= r.servers {
-			return s // a client
+			return s // clients are not recorded
 		}
-		r.live[node] = s
+		r.running[node] = s
 		return &recordedServer{s, node, r}
 	}
 }
 
-// look returns the state of a server; nil if it isn't running, or if it can't be inspected.
-func (r *recorder) look(node int) []host.Field {
-	if s, ok := r.live[node].(host.Inspector); ok {
+// readState returns the state of a server; nil if it isn't running, or if it can't be inspected.
+func (r *recorder) readState(node int) []host.Field {
+	if s, ok := r.running[node].(host.Inspector); ok {
 		return s.State()
 	}
 	return nil
 }
 
-// follow adds to the last step what has happened since.
-func (r *recorder) follow() {
+// collectEvents attaches the timeline's new events to the most recent step.
+func (r *recorder) collectEvents() {
 	events, next := r.timeline.Since(r.position, r.messages)
 	r.position = next
 	if n := len(r.steps); n > 0 {
@@ -119,8 +133,8 @@ func (r *recorder) follow() {
 	}
 }
 
-// cause says what a server reacts to.
-func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
+// describeEvent returns the Cause and the Detail of the Step that handles ev.
+func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) {
 	from := check.NodeName(ev.From, r.servers)
 	switch ev.Kind {
 	case sim.Boot:
@@ -139,13 +153,15 @@ func (r *recorder) cause(ev *sim.Event) (what i18n.Text, detail string) {
 			return i18n.Sprintf("runs Start(%s)", "执行 Start(%s)", wire.CommandText(ev.Req.Data)), ""
 		case request.Snapshot:
 			return i18n.Sprintf("runs Snapshot(%d)", "执行 Snapshot(%d)", ev.Req.Index), ""
-		case request.Pause, request.Resume, request.Dump, request.Kill, request.BeginHolds, request.EndHolds: // their names say enough
+		case request.Pause, request.Resume, request.Dump, request.Kill, request.BeginHolds, request.EndHolds:
+			// The generic text below is enough for these requests.
 		}
 		return i18n.Sprintf("is asked to %s", "收到请求：%s", ev.Req.Op), ""
 	}
 	return i18n.New("continues after a timer", "定时器到期后继续"), ""
 }
 
+// A recordedServer wraps a server and adds each of its steps to a recorder.
 type recordedServer struct {
 	sim.Server
 	node int
@@ -154,46 +170,50 @@ type recordedServer struct {
 
 func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	r := s.r
-	// A request for stacks is the grader's own business, and runs none of the student's code.
+	// The grader's request for goroutine stacks runs none of the student's code, so it doesn't count as a step.
 	isDump := ev.Kind == sim.RequestOp && request.Dump.Is(ev.Req.Op)
 	if now < r.from || isDump {
 		return s.Server.Step(now, ev, fx)
 	}
-	looks := r.looks()
+
+	inSpan := r.enterSpan()
 	if len(r.steps) == 0 {
+		// Discard the timeline's events from before the first recorded step.
 		_, r.position = r.timeline.Since(r.position, nil)
 	}
 
-	r.follow()
+	r.collectEvents()
 	step := Step{Time: now, Server: s.node, record: r.records}
 	if r.last.T == now && r.last.Node == s.node {
-		step.record-- // the cause is in the trace
+		step.record-- // the most recent record is the event that triggered this step
 	}
-	step.Cause, step.Detail = r.cause(ev)
+	step.Cause, step.Detail = r.describeEvent(ev)
 	if ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgCall {
 		step.Code = r.lines[ev.Msg.Method]
 	}
+
 	before := len(fx)
 	fx, next := s.Server.Step(now, ev, fx)
-	if r.details {
-		step.details = details{*ev, slices.Clone(fx[before:])}
+	if r.keepDetails {
+		step.details = stepDetails{*ev, slices.Clone(fx[before:])}
 	}
-	if looks {
-		after := r.look(s.node)
-		step.Changes = changes(r.state[s.node], after)
+	if inSpan {
+		after := r.readState(s.node)
+		step.Changes = diffStates(r.state[s.node], after)
 		r.state[s.node] = after
 	}
 	r.steps = append(r.steps, step)
-	if len(r.steps) == r.dumpAt {
-		if d, ok := r.live[r.dumpOf].(host.Inspector); ok {
+
+	if len(r.steps) == r.dumpStep {
+		if d, ok := r.running[r.dumpServer].(host.Inspector); ok {
 			r.dump = d.Goroutines()
 		}
 	}
 	return fx, next
 }
 
-// changes compares two states. Fields keep their order.
-func changes(before, after []host.Field) []Change {
+// diffStates returns the variables whose values differ between two states of a server, in their order in after.
+func diffStates(before, after []host.Field) []Change {
 	var out []Change
 	for i, f := range after {
 		old := ""

@@ -12,15 +12,15 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// silent is a server that does nothing, so it fails every test.
-type silent struct{}
+// silentServer is a server that does nothing, so it fails every test.
+type silentServer struct{}
 
-func (silent) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+func (silentServer) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	return fx, sim.Never
 }
-func (silent) Close() {}
+func (silentServer) Close() {}
 
-// The second run never ends by itself.
+// When the first run fails, FailFast must cancel the second run, which would otherwise block forever.
 func TestPointlessRunIsStopped(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
@@ -35,7 +35,7 @@ func TestPointlessRunIsStopped(t *testing.T) {
 				<-ctx.Done()
 			}
 			<-begun
-			return func(int, int, uint64) sim.Server { return silent{} }, func() int64 { return 0 }
+			return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 		}
 		r, err := Grade(t.Context(), p, Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 2, FailFast: true}, Options{Workers: 2})
 		if err != nil {
@@ -47,7 +47,7 @@ func TestPointlessRunIsStopped(t *testing.T) {
 	})
 }
 
-// labWith returns a lab whose only part has these tests.
+// labWith returns a lab with one part, whose tests are defined by the given Starlark source.
 func labWith(t *testing.T, tests string) *Lab {
 	t.Helper()
 	lab, err := ReadLab(fstest.MapFS{
@@ -60,7 +60,8 @@ func labWith(t *testing.T, tests string) *Lab {
 	return lab
 }
 
-// The second run has a mistake in the test, but one worker would never begin it.
+// The first run fails, and the second run hits an error in the test script. With FailFast, that error must be ignored,
+// because a single worker would never start the second run.
 func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 	lab := labWith(t, "def t(c):\n    c.wait_leader()\n    fail('a mistake')\ntest(t)\n")
 	for _, failFast := range []bool{true, false} {
@@ -71,8 +72,8 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 				if r.Seed == 2 {
 					return start(ctx, r, limit)
 				}
-				time.Sleep(time.Second) // until the second run has ended
-				return func(int, int, uint64) sim.Server { return silent{} }, func() int64 { return 0 }
+				time.Sleep(time.Second) // let the second run finish first
+				return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 			}
 			r, err := Grade(t.Context(), p, Spec{Seeds: 2, FailFast: failFast}, Options{Workers: 2})
 			if failFast && (err != nil || r.Status != Failed) {

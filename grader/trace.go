@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A Trace is the recording of a run.
+// A Trace is the list of all simulator events (records) in a run, such as sent messages, saves and crashes.
 type Trace struct {
 	header sim.Header
 	rec    *sim.Recorder
@@ -34,7 +34,7 @@ func (t *Trace) Encode() ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// maxTraceNodes bounds the servers and the clients of a trace, which is untrusted input.
+// maxTraceNodes limits the number of servers, and of clients, in a trace file, which is untrusted input.
 const maxTraceNodes = 100
 
 // ReadTrace returns the verdict on a recorded run, with its explanation, without running
@@ -43,13 +43,17 @@ const maxTraceNodes = 100
 func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	h := t.Header
 	if h.Servers < 0 || h.Clients < 0 || h.Servers > maxTraceNodes || h.Clients > maxTraceNodes {
-		return nil, nil, fmt.Errorf("the trace has %d servers and %d clients, but the limit is %d of each", h.Servers, h.Clients, maxTraceNodes)
+		return nil, nil, fmt.Errorf("the trace has %d servers and %d clients, but the limit is %d of each",
+			h.Servers, h.Clients, maxTraceNodes)
 	}
+
 	part, name, _ := strings.Cut(h.Test, "/")
 	res := &TestResult{Name: name, Part: part, Status: Passed, Runs: []RunResult{{
 		Seed: h.Seed, Status: Passed, Hash: t.Hash.String(), Records: uint64(len(t.Records)),
 	}}}
 	run := &res.Runs[0]
+
+	// Use the hints of the trace's lab if it is built in, and otherwise those of the Raft lab.
 	var lab *Lab
 	hints, err := readHints(labs.Raft(), nil, labs.Named)
 	if _, ok := labs.Named(h.Lab); ok && err == nil {
@@ -68,7 +72,8 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 
 	events := timeline.New(h.Servers, h.Clients)
 	events.GroupSize = h.GroupSize
-	line, peer := "", -1
+	line := "" // current position in the test script
+	peer := -1 // other server involved in the violation
 	for i := range t.Records {
 		r := &t.Records[i]
 		run.Virtual = r.T
@@ -83,22 +88,26 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 			res.Failure = &Failure{
 				Kind: check.KindOf(check.Property(r.Name)), Property: r.Name, Section: about.Section, Seed: h.Seed,
 				Time: r.T, Server: r.Node, Message: i18n.Text{En: h.Failure["en"], Zh: h.Failure["zh"]},
-				Test: line, Source: h.Lines[line], History: historyIn(&h),
+				Test: line, Source: h.Lines[line], History: decodeHistory(&h),
 			}
 		}
 	}
+
 	if f := res.Failure; f != nil {
-		p := &Program{lab: &Lab{Lab: &script.Lab{Hints: -1}, hints: hints}} // a trace gets all hints
+		// The code that explains failures needs a Program. This stand-in has no servers, and reveals all hints.
+		p := &Program{lab: &Lab{Lab: &script.Lab{Hints: -1}, hints: hints}}
 		if h.Module != "" {
 			p.types = func() (json.RawMessage, error) { return h.Types, nil }
 		}
+
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
 		x := new(timeline.Explanation)
 		f.analyze(func() { x = events.Explain(v, p.messages(), nil) })
-		p.fill(f, x, nil)
-		oneRaft := h.GroupSize == 0 && h.Servers <= maxTapeServers
-		if oneRaft && !f.explained() && diagnosis.Explains(v.Property, h.Clients > 0) {
-			f.analyze(func() { p.fill(f, nil, causeIn(t, f)) })
+		p.fillFailure(f, x, nil)
+
+		oneRaft := h.GroupSize == 0 && h.Servers <= maxDiagnosedServers
+		if oneRaft && !f.isExplained() && diagnosis.Explains(v.Property, h.Clients > 0) {
+			f.analyze(func() { p.fillFailure(f, nil, findCauseInTrace(t, f)) })
 		}
 		if h.Clients > 0 {
 			f.Servers = h.Servers
@@ -107,11 +116,11 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	return res, lab, nil
 }
 
-// maxTapeServers is how many servers fit into the bit masks of the diagnosis.
-const maxTapeServers = 64
+// maxDiagnosedServers is the number of servers that fit into the bit masks of package diagnosis.
+const maxDiagnosedServers = 64
 
-// causeIn returns the cause that the records of a trace show, or nil. It has no lines.
-func causeIn(t *sim.Trace, f *Failure) *Cause {
+// findCauseInTrace returns the cause of f that the records alone show, or nil. The cause has no source lines.
+func findCauseInTrace(t *sim.Trace, f *Failure) *Cause {
 	rec := exectrace.NewRecorder(exectrace.Parse(nil), t.Header.Servers, f.Time, causesCost)
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
@@ -119,7 +128,7 @@ func causeIn(t *sim.Trace, f *Failure) *Cause {
 	return diagnosis.Find(rec.Tape(), roles.Infer([]*exectrace.Trace{rec.Tape()}, nil), nil, f.symptom())
 }
 
-// failureText returns the Failure of a trace's header.
+// failureText returns the failure's message by language, for sim.Header.Failure, or nil if f is nil.
 func failureText(f *Failure) map[string]string {
 	if f == nil {
 		return nil
@@ -127,28 +136,29 @@ func failureText(f *Failure) map[string]string {
 	return map[string]string{"en": f.Message.En, "zh": f.Message.Zh}
 }
 
-// historyField is where a trace's Extra keeps Failure.History as JSON.
+// historyField is the key in sim.Header.Extra under which a trace stores Failure.History as JSON.
 const historyField = "history"
 
-// withHistory returns the Extra of a trace's header.
-func withHistory(f *Failure) map[string]string {
+// encodeHistory returns a value for sim.Header.Extra that contains f.History, or nil if there is no history.
+func encodeHistory(f *Failure) map[string]string {
 	if f == nil || len(f.History) == 0 {
 		return nil
 	}
 	b, err := json.Marshal(f.History)
 	if err != nil {
-		panic(err) // numbers and texts
+		panic(err) // unreachable: a history contains only numbers and strings
 	}
 	return map[string]string{historyField: string(b)}
 }
 
-// historyIn reads what withHistory wrote. A trace is untrusted input: anything else
-// counts as no history.
-func historyIn(h *sim.Header) []check.Operation {
+// decodeHistory returns the history that encodeHistory stored in a trace's header. A trace is untrusted input, so
+// malformed JSON or duplicate operation IDs yield nil.
+func decodeHistory(h *sim.Header) []check.Operation {
 	var lines []check.Operation
 	if json.Unmarshal([]byte(h.Extra[historyField]), &lines) != nil {
 		return nil
 	}
+
 	seen := make(map[uint64]bool)
 	for _, l := range lines {
 		if seen[l.ID] {
@@ -159,10 +169,10 @@ func historyIn(h *sim.Header) []check.Operation {
 	return lines
 }
 
-// A behaviorHash covers when servers sent messages to whom, and when they applied commands. It
-// covers no names, no printed lines and no contents of messages, so it stays the same if someone
-// renames and reformats a program. Times are in milliseconds, because additional log messages
-// take some nanoseconds.
+// A behaviorHash computes RunResult.Behavior. It hashes the time, sender and receiver of each message, and the time
+// and index of each applied command. It ignores names, printed output and the contents of messages, so it stays the
+// same if someone renames identifiers and reformats the program. Times are truncated to milliseconds, because
+// additional log statements shift them by a few nanoseconds.
 type behaviorHash struct {
 	sum hash.Hash
 	buf []byte

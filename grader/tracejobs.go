@@ -1,0 +1,202 @@
+package grader
+
+// This file carries out FindCauses. For each failure and each piece of advice, it records an execution trace (each
+// executed statement and each change of a variable) and passes it to package diagnosis. The diagnosis needs the roles
+// of the student's variables, for example which one is the current term. They are inferred from the first traces.
+
+import (
+	"context"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A traceJob describes an execution trace to record and to analyze, in order to explain one failure or piece of
+// advice.
+type traceJob struct {
+	test    *script.Test
+	run     *RunResult
+	until   sim.Time               // virtual time at which the trace ends
+	limit   func(spent int) int    // returns the trace's cost limit, given the cost of earlier traces
+	failure *Failure               // receives a note if the recording or the analysis fails
+	stacks  bool                   // whether to collect the goroutines' stacks at the end
+	analyze func(*exectrace.Trace) // examines the trace and stores the findings
+}
+
+// findCauses adds causes to the failures of the failed tests, and then to the advised runs.
+func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
+	if len(p.Sources()) == 0 {
+		return
+	}
+
+	newTracer := p.newTracer
+	needsTrace := p.needsRaftTrace
+
+	// There is time to instrument the module only once. So the first failure that needs a trace decides whether the
+	// traces include Raft, or only the service on top of it.
+	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsRaftTrace(t) || p.needsServiceTrace(t) })
+	inService := first >= 0 && !p.needsRaftTrace(failed[first])
+	if inService {
+		newTracer = p.newServiceTracer
+		needsTrace = p.needsServiceTrace
+	}
+
+	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTrace(t) })
+	if len(failed)+len(advised) == 0 {
+		return
+	}
+
+	t, err := newTracer(ctx)
+	for _, test := range failed {
+		if inService {
+			test.Failure.noteWrongStep(test.Runs)
+		}
+		if err != nil {
+			test.Failure.Unread = tracingFailedNote(err)
+		}
+	}
+	if err != nil {
+		return
+	}
+	defer t.close()
+
+	t.runJobs(ctx, t.failureJobs(failed)...)
+	if len(failed) > 0 {
+		t.traceStuckNodes(ctx, failed[0])
+	}
+
+	// Advice gets only the part of the cost limit that the failures left over.
+	for _, a := range advised {
+		t.runJobs(ctx, t.adviceJob(a))
+	}
+}
+
+// runJobs records the execution traces of all jobs, and then analyzes them. It skips a job whose cost limit is too
+// small. The first call that records any traces of Raft also infers the roles of the variables.
+func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
+	var tracedJobs []traceJob
+	var traces []*exectrace.Trace
+	for _, job := range jobs {
+		limit := job.limit(t.cost)
+		if limit < sampleCost {
+			continue
+		}
+		job.failure.analyze(func() {
+			extent := traceExtent{until: job.until, limit: limit, stacks: job.stacks}
+			if recorded := t.repeat(ctx, job.test, job.run, extent); recorded != nil {
+				tracedJobs = append(tracedJobs, job)
+				traces = append(traces, recorded)
+				return
+			}
+			job.failure.Unread = []i18n.Text{i18n.New("The run takes another course when it is followed line by line, so no line is named.",
+				"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
+		})
+	}
+
+	for i, job := range tracedJobs {
+		if t.roles == nil && !t.service {
+			t.roles = new(roles.Roles) // stays empty if inferRoles panics
+			job.failure.analyze(func() { t.roles = t.inferRoles(ctx, job, traces) })
+		}
+		job.failure.analyze(func() { job.analyze(traces[i]) })
+	}
+}
+
+// inferRoles finds out which of the program's variables hold Raft's state, such as the term and the log. If the given
+// traces are not enough, it records up to four short runs with other seeds.
+func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exectrace.Trace) *roles.Roles {
+	known := roles.Infer(traces, t.program.messageSchema())
+
+	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
+	simplest := first.test.Part.Tests[0]
+	for i, test := range []*script.Test{first.test, simplest, simplest, first.test} {
+		if !known.Complete() {
+			trace, _ := t.record(ctx, test, first.run.Seed+uint64(i)+1, sim.Never, sampleCost)
+			traces = append(traces, trace)
+			known = roles.Infer(traces, t.program.messageSchema())
+		}
+	}
+	return known
+}
+
+// failureJobs returns a job for each failed test, in the order in which the jobs draw on the shared cost limit.
+func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
+	symptoms := 0
+	if !t.service {
+		failed, symptoms = sortBySymptom(failed)
+	}
+
+	for i, result := range failed {
+		f := result.Failure
+		test, err := t.program.lab.test(result.Part, result.Name)
+		run := slices.IndexFunc(result.Runs, func(r RunResult) bool { return r.Seed == f.Seed })
+		if err != nil || run < 0 {
+			continue
+		}
+
+		jobs = append(jobs, traceJob{
+			test: test, run: &result.Runs[run], until: f.Time, failure: f, stacks: f.Kind == check.Liveness,
+			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
+			analyze: func(trace *exectrace.Trace) {
+				t.program.fillFailure(f, nil, t.causeOf(f, test, trace))
+				f.Steps = diagnosis.AddCode(trace, f.Steps)
+				t.addPaths(f, test, trace)
+			},
+		})
+	}
+	return jobs
+}
+
+// causeOf returns the cause of f that the execution trace shows. It returns nil if it finds none, or if f is already
+// explained.
+func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) *Cause {
+	broken := check.Property(f.Property)
+	switch {
+	case f.isExplained() && !f.hasBadIndex():
+		return nil
+	case t.service:
+		return diagnosis.FindInService(trace, diagnosis.ServiceSymptom{
+			Property: broken, History: f.History, Servers: test.Servers, Groups: test.Groups(),
+			OnReference: t.program.edition.OnReference,
+		})
+	case broken == check.NoDeadlock:
+		return diagnosis.Deadlock(trace, f.Stack, f.Server)
+	}
+
+	f.Unread = t.roles.Gaps()
+	if f.hasBadIndex() {
+		return diagnosis.BadIndex(trace, t.roles, t.program.messageSchema(), f.Cause)
+	}
+	return diagnosis.Find(trace, t.roles, t.program.messageSchema(), f.symptom())
+}
+
+// adviceJob returns a job that stores the cause of a piece of advice in the run's result.
+func (t *tracer) adviceJob(a advisedRun) traceJob {
+	return traceJob{
+		test: a.test, run: a.run, until: a.endTime(),
+		failure: new(Failure), // discards the notes: if the job fails, the advice just has no source line
+		limit:   func(spent int) int { return min(causesCost-spent, floodCost) },
+		analyze: func(trace *exectrace.Trace) {
+			var c *Cause
+			messageSchema := t.program.messageSchema()
+			switch v := a.violation; {
+			case v != nil:
+				symptom := diagnosis.Symptom{Property: v.Property, Server: v.Server}
+				v.Cause = diagnosis.FindLinked(trace, t.roles, messageSchema, symptom)
+			case a.step != nil:
+				c = diagnosis.Locate(trace, t.roles, messageSchema, *a.step)
+			default:
+				c = diagnosis.FindWaste(trace, t.roles, messageSchema)
+			}
+			if c != nil {
+				a.run.Causes = append(a.run.Causes, *c)
+			}
+		},
+	}
+}

@@ -1,0 +1,196 @@
+package grader
+
+// This file records execution traces, which list each statement that the student's code executes and each change of a
+// variable. It adds probes (instructions that report their position) to the compiled module, and repeats a run with
+// that module. The work is measured as cost, in units that take about as long as one probe.
+
+import (
+	"context"
+	"go/parser"
+	"go/token"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// code parses the student's files.
+func (p *Program) code() *exectrace.Code { return parseSources(p.Sources()) }
+
+func parseSources(sources []submission.SourceFile) *exectrace.Code {
+	var files []exectrace.File
+	for _, f := range sources {
+		files = append(files, exectrace.File{Path: f.Path, Compiled: f.Module, Data: f.Data})
+	}
+	return exectrace.Parse(files)
+}
+
+// withProbes returns the module's WebAssembly with probes in the student's code, and the parsed source that maps the
+// probes to statements.
+func withProbes(m *build.Module) ([]byte, *exectrace.Code, error) {
+	wasm, blocks, err := instrument.Probes(m.Wasm, func(file string) bool { return m.SourceMap[file] != "" })
+	if err != nil {
+		return nil, nil, err
+	}
+	code := parseSources(m.Sources)
+	code.SetBlocks(blocks)
+	return wasm, code, nil
+}
+
+// A tracer repeats runs of a program and records their execution traces.
+type tracer struct {
+	program *Program
+	probed  *host.Module
+	code    *exectrace.Code
+	service bool         // the probes are in the service and its clients, and not in Raft
+	cost    int          // total cost of all runs so far
+	roles   *roles.Roles // identifies the term, the log and so on; nil before the first job, and for a service
+}
+
+// fuelPerCost is the number of loop iterations (fuel) that take as long as one unit of cost.
+const fuelPerCost = 40
+
+// newTracer returns a tracer for all of the student's code. Adding the probes can fail, for example with an unknown Go
+// release.
+func (p *Program) newTracer(ctx context.Context) (*tracer, error) {
+	return p.newTracerFor(ctx, p.module)
+}
+
+func (p *Program) newTracerFor(ctx context.Context, m *build.Module) (*tracer, error) {
+	wasm, code, err := withProbes(m)
+	if err != nil {
+		return nil, err
+	}
+	caches := host.Options{CacheDir: p.compileOptions.CacheDir, Functions: p.compileOptions.Functions, Like: p.compiled}
+	probed, err := host.Compile(ctx, wasm, caches)
+	if err != nil {
+		return nil, err
+	}
+	return &tracer{program: p, probed: probed, code: code}, nil
+}
+
+func (t *tracer) close() { t.probed.Close() }
+
+// A traceExtent selects the part of a run that an execution trace covers.
+type traceExtent struct {
+	until  sim.Time // virtual time at which the trace ends
+	limit  int      // maximum cost
+	only   []int    // IDs of the only nodes to trace; nil means no restriction
+	stacks bool     // whether to collect the goroutines' stacks at the end
+}
+
+// record runs a test with probes and a new seed, up to the time until or the cost limit. Its results are the same as
+// for recordRun.
+func (t *tracer) record(
+	ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int,
+) (*exectrace.Trace, *sim.Recorder) {
+	return t.recordRun(ctx, test, &RunResult{Seed: seed}, traceExtent{until: until, limit: limit})
+}
+
+// recordRun repeats a run with probes. It returns the execution trace, and a sim.Recorder with the number and the hash
+// of the simulator's records.
+func (t *tracer) recordRun(
+	ctx context.Context, test *script.Test, run *RunResult, e traceExtent,
+) (*exectrace.Trace, *sim.Recorder) {
+	nodes := test.Servers
+	if t.service || e.only != nil {
+		nodes += test.Clients
+	}
+	rec := exectrace.NewRecorder(t.code, nodes, e.until, e.limit)
+	records := sim.NewRecorder(false)
+	rec.Only = e.only
+	rec.Stacks = e.stacks
+
+	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
+	// Fuel counts toward the cost only in an unrestricted trace. Otherwise, the work of untraced nodes could end the
+	// trace early.
+	if e.only == nil {
+		rec.Maps = t.service
+		rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
+	}
+
+	t.program.watch(ctx, test, run, rec.Wrap(factory), func(r *sim.Record) {
+		rec.Watch(r)
+		records.Watch(r)
+	}, rec.Full)
+	t.cost += rec.Cost()
+	return rec.Tape(), records
+}
+
+// repeat returns the execution trace of a run, or nil if the run behaves differently with probes.
+func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) *exectrace.Trace {
+	trace, records := t.recordRun(ctx, test, run, e)
+	if records.Hash().String() == run.Hash {
+		return trace
+	}
+
+	// The hashes also differ if the traced run merely stopped at another point. So run the program without probes for
+	// the same number of records, and compare again.
+	want := sim.NewRecorder(false)
+	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, Spec{}.runFuel(test))
+	t.program.watch(ctx, test, run, factory, want.Watch, func() bool { return want.Records() >= records.Records() })
+	t.cost += int(fuel() / fuelPerCost)
+	if want.Hash() != records.Hash() {
+		return nil
+	}
+
+	// The repetition has the default fuel limit. If the original run had a higher limit, a trace of selected nodes can
+	// run out of fuel before e.until. Mark it as truncated.
+	if e.only != nil && trace.End < e.until {
+		trace.Full = true
+		clear(trace.Stacks)
+	}
+	return trace
+}
+
+// watch repeats a run and passes each of the simulator's records to see, until enough returns true. It also calls
+// enough between records, because a server can compute for a long time without producing a record.
+func (p *Program) watch(
+	ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool,
+) {
+	w := &watcher{see: see, enough: enough}
+	p.runTest(t, script.RunConfig{
+		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},
+		AllowRollback: run.Status == Passed, // any snapshot rollback in a passing run must have been allowed
+		Cancelled:     func() bool { return enough() || ctx.Err() != nil },
+	})
+}
+
+type watcher struct {
+	see    func(*sim.Record)
+	enough func() bool
+}
+
+func (w *watcher) Watch(r *sim.Record) {
+	if !w.enough() {
+		w.see(r)
+	}
+}
+
+// newServiceTracer returns a tracer for the student's service and its clients. Package raft gets no probes.
+func (p *Program) newServiceTracer(ctx context.Context) (*tracer, error) {
+	module := *p.module
+	module.Sources = slices.DeleteFunc(slices.Clone(module.Sources), isRaft)
+	module.SourceMap = map[string]string{}
+	for _, f := range module.Sources {
+		module.SourceMap[f.Module] = f.Path
+	}
+
+	t, err := p.newTracerFor(ctx, &module)
+	if err == nil {
+		t.service = true
+	}
+	return t, err
+}
+
+// isRaft reports whether f belongs to package raft.
+func isRaft(f submission.SourceFile) bool {
+	file, err := parser.ParseFile(token.NewFileSet(), f.Path, f.Data, parser.PackageClauseOnly)
+	return err == nil && file.Name.Name == "raft"
+}
