@@ -71,20 +71,20 @@ type server struct {
 	snapshotEvery uint64
 	compacted     bool // the service took a snapshot in this step
 
-	call    uint64 // number of the last call sent
-	readID  uint64
-	reads   map[uint64]uint64 // read number in core -> request ID
-	in      raft.Message      // the received message, reused
-	serving uint64            // the call that is being answered, or 0
+	lastCall     uint64 // number of the last call sent
+	lastReadID   uint64
+	reads        map[uint64]uint64 // read number in core -> request ID
+	incoming     raft.Message      // the received message, reused
+	incomingCall uint64            // the call that is being answered, or 0
 
 	// While paused, nobody reads the apply channel, and held collects its contents.
-	paused  bool
-	held    []sim.Effect
-	applied uint64 // last index passed to the service
+	applyPaused    bool
+	pendingApplies []sim.Effect
+	applied        uint64 // last index passed to the service
 
-	shown raft.Status // the last reported status
-	seen  uint64      // the value of applied at that time
-	arena []byte      // buffer for encoded messages, which the simulation keeps
+	reportedStatus  raft.Status // the last reported status
+	reportedApplied uint64      // the value of applied at that time
+	arena           []byte      // buffer for encoded messages, which the simulation keeps
 }
 
 func (s *server) Close() {}
@@ -92,23 +92,23 @@ func (s *server) Close() {}
 // Step passes the event to the Raft server and returns its effects.
 func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	t := time.Duration(now)
-	s.serving = 0
+	s.incomingCall = 0
 	var respond *sim.Effect
 	switch ev.Kind {
 	case sim.Boot:
 		if err := s.boot(t, ev.Boot); err != nil {
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: sim.FaultPanic, Data: []byte(err.Error())}), sim.Never
 		}
-		fx = s.showLog(fx)
+		fx = s.reportBootLog(fx)
 	case sim.Tick:
 		s.core.Tick(t)
 	case sim.Receive:
 		if ev.Msg.Kind == sim.MsgCall {
-			s.serving = ev.Msg.Call
+			s.incomingCall = ev.Msg.Call
 		}
-		err := raft.DecodeMessage(ev.Msg.Body, &s.in)
+		err := raft.DecodeMessage(ev.Msg.Body, &s.incoming)
 		if err == nil {
-			err = s.core.Step(t, &s.in)
+			err = s.core.Step(t, &s.incoming)
 		}
 		if err != nil {
 			fx = append(fx, sim.Effect{Kind: sim.Note, Text: "bad message", Data: []byte(err.Error())})
@@ -116,9 +116,9 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	case sim.CallFailed:
 		// Raft resends what was lost after its own timeouts.
 	case sim.RequestOp:
-		fx, respond = s.request(t, ev.Req, fx)
+		fx, respond = s.handleRequest(t, ev.Req, fx)
 	}
-	fx = s.effects(fx, respond)
+	fx = s.translateEffects(fx, respond)
 	return fx, sim.Time(s.core.Deadline())
 }
 
@@ -146,9 +146,9 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	return nil
 }
 
-// request carries out an operation. It returns the answer, or nil if a later effect
+// handleRequest carries out an operation. It returns the answer, or nil if a later effect
 // contains it.
-func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
+func (s *server) handleRequest(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
 	answer := &sim.Effect{Kind: sim.Respond, ID: r.ID}
 	var err error
 	switch request.Op(r.Op) {
@@ -157,19 +157,19 @@ func (s *server) request(now time.Duration, r *sim.Request, fx []sim.Effect) ([]
 	case request.Snapshot:
 		err = s.core.Compact(r.Index, r.Data)
 	case request.Pause:
-		s.paused = true
+		s.applyPaused = true
 	case request.Resume:
-		s.paused = false
-		for i := range s.held {
-			fx = s.give(fx, s.held[i])
+		s.applyPaused = false
+		for i := range s.pendingApplies {
+			fx = s.apply(fx, s.pendingApplies[i])
 		}
-		s.held = nil
+		s.pendingApplies = nil
 	case request.Dump:
 		answer.Data = fmt.Appendf(nil, "%+v", s.core.Status())
 	case "read":
-		s.readID++
-		if err = s.core.ReadIndex(now, s.readID); err == nil {
-			s.reads[s.readID] = r.ID
+		s.lastReadID++
+		if err = s.core.ReadIndex(now, s.lastReadID); err == nil {
+			s.reads[s.lastReadID] = r.ID
 			return fx, nil
 		}
 	case "transfer":
@@ -208,12 +208,12 @@ func parseMembers(text string) (voters, learners []raft.ID, err error) {
 	return voters, learners, nil
 }
 
-// effects translates the effects of the Raft server, in order.
-func (s *server) effects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
+// translateEffects translates the effects of the Raft server, in order.
+func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	for {
 		out := s.core.Effects()
-		fx = s.durable(fx, out)
-		fx = s.observe(fx)
+		fx = s.persist(fx, out)
+		fx = s.reportStatus(fx)
 		if respond != nil {
 			fx = append(fx, *respond)
 			respond = nil
@@ -222,13 +222,13 @@ func (s *server) effects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 			fx = s.send(fx, &out.Messages[i])
 		}
 		if out.Restore {
-			fx = s.deliver(fx, sim.Effect{Kind: sim.ApplySnapshot,
+			fx = s.applyOrQueue(fx, sim.Effect{Kind: sim.ApplySnapshot,
 				Index: out.Snapshot.Index, Term: out.Snapshot.Term, Data: out.Snapshot.Data})
 		}
 		for i := range out.Apply {
 			e := &out.Apply[i]
 			if e.Kind == raft.Command {
-				fx = s.deliver(fx, sim.Effect{Kind: sim.Apply, Index: e.Index, Term: e.Term, Data: e.Data})
+				fx = s.applyOrQueue(fx, sim.Effect{Kind: sim.Apply, Index: e.Index, Term: e.Term, Data: e.Data})
 			}
 		}
 		for _, r := range out.Reads {
@@ -236,33 +236,33 @@ func (s *server) effects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 			delete(s.reads, r.ID)
 		}
 		if !s.compacted {
-			return s.observe(fx)
+			return s.reportStatus(fx)
 		}
 		s.compacted = false
 	}
 }
 
-func (s *server) durable(fx []sim.Effect, out *raft.Effects) []sim.Effect {
+func (s *server) persist(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	if !out.Durable() {
 		return fx
 	}
 	if out.Snapshot == nil {
-		from := len(s.reserve())
+		from := len(s.reserveArena())
 		s.arena = raft.AppendRecord(s.arena, out)
-		fx = append(fx, sim.Effect{Kind: sim.WriteAhead, Data: s.cut(from)})
+		fx = append(fx, sim.Effect{Kind: sim.WriteAhead, Data: s.sliceArena(from)})
 		if len(out.Append) == 0 {
 			return fx
 		}
-		return s.logWrite(fx, out.Append[0].Index, out.Append)
+		return s.reportLogWrite(fx, out.Append[0].Index, out.Append)
 	}
-	from := len(s.reserve())
+	from := len(s.reserveArena())
 	s.arena = raft.AppendImage(s.arena, out)
-	fx = append(fx, sim.Effect{Kind: sim.Save, Data: s.cut(from), More: out.Snapshot.Data})
+	fx = append(fx, sim.Effect{Kind: sim.Save, Data: s.sliceArena(from), More: out.Snapshot.Data})
 	fx = append(fx, sim.Effect{Kind: sim.LogCompact, Index: out.Snapshot.Index, Term: out.Snapshot.Term})
-	return s.logWrite(fx, out.Snapshot.Index+1, out.Append)
+	return s.reportLogWrite(fx, out.Snapshot.Index+1, out.Append)
 }
 
-func (s *server) logWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
+func (s *server) reportLogWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
 	shown := make([]sim.LogEntry, len(entries))
 	for i, e := range entries {
 		shown[i] = sim.LogEntry{Term: e.Term, Data: e.Data}
@@ -270,14 +270,14 @@ func (s *server) logWrite(fx []sim.Effect, index uint64, entries []raft.Entry) [
 	return append(fx, sim.Effect{Kind: sim.LogWrite, Index: index, Entries: shown})
 }
 
-// showLog reports the log that a server boots with.
-func (s *server) showLog(fx []sim.Effect) []sim.Effect {
+// reportBootLog reports the log that a server boots with.
+func (s *server) reportBootLog(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	if st.Applied > 0 {
 		fx = append(fx, sim.Effect{Kind: sim.LogCompact, Index: st.Applied, Term: s.core.Snapshot().Term})
 	}
 	if st.Last >= st.First {
-		fx = s.logWrite(fx, st.First, s.core.Entries(st.First, st.Last))
+		fx = s.reportLogWrite(fx, st.First, s.core.Entries(st.First, st.Last))
 	}
 	return fx
 }
@@ -285,12 +285,12 @@ func (s *server) showLog(fx []sim.Effect) []sim.Effect {
 var roles = [...]sim.Role{raft.Follower: sim.Follower, raft.PreCandidate: sim.PreCandidate,
 	raft.Candidate: sim.Candidate, raft.Leader: sim.Leader}
 
-func (s *server) observe(fx []sim.Effect) []sim.Effect {
+func (s *server) reportStatus(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
-	if st == s.shown && s.applied == s.seen {
+	if st == s.reportedStatus && s.applied == s.reportedApplied {
 		return fx
 	}
-	s.shown, s.seen = st, s.applied
+	s.reportedStatus, s.reportedApplied = st, s.applied
 	role := roles[st.Role]
 	if role == sim.Follower && !st.Voter {
 		role = sim.Learner
@@ -301,33 +301,33 @@ func (s *server) observe(fx []sim.Effect) []sim.Effect {
 }
 
 func (s *server) send(fx []sim.Effect, m *raft.Message) []sim.Effect {
-	from := len(s.reserve())
+	from := len(s.reserveArena())
 	s.arena = raft.AppendMessage(s.arena, m)
-	msg := sim.Message{Kind: sim.MsgOneWay, Method: m.Kind.String(), Body: s.cut(from)}
+	msg := sim.Message{Kind: sim.MsgOneWay, Method: m.Kind.String(), Body: s.sliceArena(from)}
 	switch {
 	case s.oneWay || m.Kind == raft.TimeoutNow:
 	case m.Kind.IsReply():
 		msg.Kind = sim.MsgReply
-		msg.Call = s.serving
+		msg.Call = s.incomingCall
 	default:
-		s.call++
+		s.lastCall++
 		msg.Kind = sim.MsgCall
-		msg.Call = s.call
+		msg.Call = s.lastCall
 	}
 	return append(fx, sim.Effect{Kind: sim.Send, To: int(m.To) - 1, Msg: msg})
 }
 
-// deliver passes a command or snapshot to the service, or holds it while the apply
+// applyOrQueue passes a command or snapshot to the service, or holds it while the apply
 // channel is paused.
-func (s *server) deliver(fx []sim.Effect, e sim.Effect) []sim.Effect {
-	if s.paused {
-		s.held = append(s.held, e)
+func (s *server) applyOrQueue(fx []sim.Effect, e sim.Effect) []sim.Effect {
+	if s.applyPaused {
+		s.pendingApplies = append(s.pendingApplies, e)
 		return fx
 	}
-	return s.give(fx, e)
+	return s.apply(fx, e)
 }
 
-func (s *server) give(fx []sim.Effect, e sim.Effect) []sim.Effect {
+func (s *server) apply(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	s.applied = e.Index
 	if s.service != nil {
 		if e.Kind == sim.Apply {
@@ -342,9 +342,9 @@ func (s *server) give(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	return append(fx, e)
 }
 
-// reserve returns the arena, with room for at least a typical message. Never modify its
+// reserveArena returns the arena, with room for at least a typical message. Never modify its
 // existing contents, which are in use.
-func (s *server) reserve() []byte {
+func (s *server) reserveArena() []byte {
 	const usual, size = 128, 16 << 10
 	if cap(s.arena)-len(s.arena) < usual {
 		s.arena = make([]byte, 0, size)
@@ -352,8 +352,8 @@ func (s *server) reserve() []byte {
 	return s.arena
 }
 
-// cut returns the part of the arena after from. If append has moved the arena to a larger
+// sliceArena returns the part of the arena after from. If append has moved the arena to a larger
 // array, the offset is still valid.
-func (s *server) cut(from int) []byte {
+func (s *server) sliceArena(from int) []byte {
 	return s.arena[from:len(s.arena):len(s.arena)]
 }

@@ -15,9 +15,9 @@ import (
 // wait for that before it calls the server again.
 const catchUpTimeout = 20 * sim.Second
 
-// soonEnough is how long catch_up waits before it gives a command to a leader that is known to repair
+// briefCatchUpWait is how long catch_up waits before it gives a command to a leader that is known to repair
 // logs only with new commands. It is no limit: no test fails when it has passed.
-const soonEnough = 500 * sim.Millisecond
+const briefCatchUpWait = 500 * sim.Millisecond
 
 // mCatchUp waits until every reachable server has applied what the leader has applied. No new
 // command helps them, because it would also repair a follower that is stuck.
@@ -30,31 +30,31 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	if err := a.unpack("within?", &within); err != nil {
 		return nil, err
 	}
-	return starlark.None, r.withoutHolds(func() error { return r.demandCatchUp(sim.Time(within), r.checker.KnownCommitted) })
+	return starlark.None, r.withoutPauses(func() error { return r.requireCatchUp(sim.Time(within), r.checker.KnownCommitted) })
 }
 
-// A goal returns the index that all servers must apply under a leader.
-type goal func(leader int) uint64
+// A targetIndex returns the index that all servers must apply under a leader.
+type targetIndex func(leader int) uint64
 
-// demandCatchUp does the work of mCatchUp.
-func (r *runner) demandCatchUp(within sim.Time, index goal) error {
-	r.allow(forCatchUp, duration(within))
+// requireCatchUp does the work of mCatchUp.
+func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
+	r.noteTimeLimit(forCatchUp, duration(within))
 	wait := r.catchUp
 	if r.lazyRepair {
 		wait = r.catchUpBriefly
 	}
 	leader, err := wait(within, index)
-	if err != nil || (leader >= 0 && len(r.behind(index(leader))) == 0) {
+	if err != nil || (leader >= 0 && len(r.serversBehind(index(leader))) == 0) {
 		return err
 	}
-	v := r.notCaughtUp(leader, within, index)
+	v := r.catchUpViolation(leader, within, index)
 	if leader < 0 || r.lab.Service.Model != "" {
 		return r.violate(v)
 	}
 	v.Time = r.cluster.Now()
 	v = r.findDeadlock(v)
 	if v.Property == check.Recovery {
-		repaired, err := r.spread()
+		repaired, err := r.commitNewCommand()
 		if err == nil && repaired && !r.lazyRepair {
 			r.lazyRepair, err = r.repairsLazily(leader)
 		}
@@ -67,18 +67,18 @@ func (r *runner) demandCatchUp(within sim.Time, index goal) error {
 
 // catchUp waits until every reachable server has reached the goal, and returns
 // the leader. After a timeout, some are still behind, or the leader is -1.
-func (r *runner) catchUp(within sim.Time, index goal) (leader int, err error) {
+func (r *runner) catchUp(within sim.Time, index targetIndex) (leader int, err error) {
 	_, err = r.wait(r.cluster.Now()+within, func() bool {
 		leader = r.settledLeader()
-		return leader >= 0 && len(r.behind(index(leader))) == 0
+		return leader >= 0 && len(r.serversBehind(index(leader))) == 0
 	})
 	return leader, err
 }
 
-// catchUpBriefly is like catchUp, but after soonEnough it waits only for a leader.
-func (r *runner) catchUpBriefly(within sim.Time, index goal) (leader int, err error) {
+// catchUpBriefly is like catchUp, but after briefCatchUpWait it waits only for a leader.
+func (r *runner) catchUpBriefly(within sim.Time, index targetIndex) (leader int, err error) {
 	end := r.cluster.Now() + within
-	leader, err = r.catchUp(min(soonEnough, within), index)
+	leader, err = r.catchUp(min(briefCatchUpWait, within), index)
 	if err == nil && leader < 0 {
 		_, err = r.wait(end, func() bool { return r.settledLeader() >= 0 })
 		leader = r.settledLeader()
@@ -86,14 +86,14 @@ func (r *runner) catchUpBriefly(within sim.Time, index goal) (leader int, err er
 	return leader, err
 }
 
-// spread gives the leader a new command, and reports whether all reachable servers apply it.
-func (r *runner) spread() (bool, error) {
+// commitNewCommand gives the leader a new command, and reports whether all reachable servers apply it.
+func (r *runner) commitNewCommand() (bool, error) {
 	// The time makes the text unique. A scenario that repeats this run generates the same text.
-	cmd, err := r.encode(starlark.String(fmt.Sprintf("%d:", r.cluster.Now()/sim.Microsecond)))
+	cmd, err := r.encodeCommand(starlark.String(fmt.Sprintf("%d:", r.cluster.Now()/sim.Microsecond)))
 	if err != nil {
 		return false, err
 	}
-	return r.agree(&commitCall{cmd: cmd, servers: len(r.reachable()), retry: true}, r.cluster.Now()+commitTimeout)
+	return r.commitBefore(&commitCall{cmd: cmd, servers: len(r.reachable()), retry: true}, r.cluster.Now()+commitTimeout)
 }
 
 // repairsLazily reports whether a follower that was cut off stays behind until there is a new command,
@@ -103,37 +103,37 @@ func (r *runner) repairsLazily(leader int) (bool, error) {
 	if len(reach) <= r.cluster.Servers()/2+1 {
 		return false, nil
 	}
-	away := reach[0]
-	if away == leader {
-		away = reach[1]
+	follower := reach[0]
+	if follower == leader {
+		follower = reach[1]
 	}
-	server := starlark.Tuple{starlark.MakeInt(away)}
-	r.recordInner(fmt.Sprintf("c.isolate(%d)", away))
+	server := starlark.Tuple{starlark.MakeInt(follower)}
+	r.recordInner(fmt.Sprintf("c.isolate(%d)", follower))
 	if _, err := r.mIsolate(call{name: "isolate", args: server}); err != nil {
 		return false, err
 	}
-	term := r.cluster.Status(away).Term
-	if ok, err := r.spread(); err != nil || !ok {
+	term := r.cluster.Status(follower).Term
+	if ok, err := r.commitNewCommand(); err != nil || !ok {
 		return false, err
 	}
 	// In a new term, the next leader doesn't know yet what this server lacks.
-	_, err := r.wait(r.cluster.Now()+5*sim.Second, func() bool { return r.cluster.Status(away).Term > term })
+	_, err := r.wait(r.cluster.Now()+5*sim.Second, func() bool { return r.cluster.Status(follower).Term > term })
 	if err != nil {
 		return false, err
 	}
-	r.recordInner(fmt.Sprintf("c.rejoin(%d)", away))
+	r.recordInner(fmt.Sprintf("c.rejoin(%d)", follower))
 	if _, err := r.mRejoin(call{name: "rejoin", args: server}); err != nil {
 		return false, err
 	}
 	leader, err = r.catchUp(8*sim.Second, r.checker.KnownCommitted) // a call to the server that was cut off may last 7 s
-	if err != nil || leader < 0 || !slices.Contains(r.behind(r.checker.KnownCommitted(leader)), away) {
+	if err != nil || leader < 0 || !slices.Contains(r.serversBehind(r.checker.KnownCommitted(leader)), follower) {
 		return false, err
 	}
-	return r.spread()
+	return r.commitNewCommand()
 }
 
-// notCaughtUp returns the violation for servers that are still behind, or that don't follow a leader.
-func (r *runner) notCaughtUp(leader int, within sim.Time, goal goal) *check.Violation {
+// catchUpViolation returns the violation for servers that are still behind, or that don't follow a leader.
+func (r *runner) catchUpViolation(leader int, within sim.Time, target targetIndex) *check.Violation {
 	if leader < 0 {
 		return &check.Violation{
 			Property: check.LeaderElected, Server: -1, Peer: -1,
@@ -141,11 +141,11 @@ func (r *runner) notCaughtUp(leader int, within sim.Time, goal goal) *check.Viol
 				"after %d ms, the servers %v still don't follow one leader",
 				"%d 毫秒之后，服务器 %v 仍没有跟随同一个领导者", within/sim.Millisecond, r.reachable()),
 			Expected: i18n.New("one leader, and all servers in its term", "只有一个领导者，所有服务器都处于它的任期"),
-			Found:    r.states(r.reachable()),
+			Found:    r.describeServers(r.reachable()),
 		}
 	}
-	index := goal(leader)
-	late := r.behind(index)
+	index := target(leader)
+	late := r.serversBehind(index)
 	v := &check.Violation{
 		Property: check.Recovery, Server: late[0], Peer: leader,
 		Message: i18n.Sprintf(
@@ -156,7 +156,7 @@ func (r *runner) notCaughtUp(leader int, within sim.Time, goal goal) *check.Viol
 		Expected: i18n.Sprintf(
 			"all servers apply index %d, also without a new command",
 			"即使没有新命令，所有服务器也会应用到索引 %d", index),
-		Found: i18n.Sprintf("%v; %v", "%v；%v", r.progress(), r.states(r.reachable())),
+		Found: i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 	}
 	if r.lazyRepair { // then only the limit for the new command counts
 		v.Message = i18n.Sprintf(
@@ -179,7 +179,7 @@ func (r *runner) notCaughtUp(leader int, within sim.Time, goal goal) *check.Viol
 // show, or -1.
 func (r *runner) settledLeader() int {
 	reach := r.reachable()
-	leader := r.leaderOf(reach)
+	leader := r.leaderAmong(reach)
 	for _, n := range reach {
 		if leader >= 0 && r.cluster.Status(n).Term != r.cluster.Status(leader).Term {
 			return -1
@@ -188,8 +188,8 @@ func (r *runner) settledLeader() int {
 	return leader
 }
 
-// behind returns the reachable servers that have not applied an index.
-func (r *runner) behind(index uint64) []int {
+// serversBehind returns the reachable servers that have not applied an index.
+func (r *runner) serversBehind(index uint64) []int {
 	var late []int
 	for _, n := range r.reachable() {
 		if r.checker.Applied(n) < index {

@@ -58,7 +58,7 @@ func (r *runner) changeClerk(client int, op string, number uint64, within durati
 			Message: i18n.Sprintf(
 				"client %d's %s has not returned after %d ms",
 				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", client, "MakeClerk", sim.Time(within)/sim.Millisecond),
-			Expected: i18n.New("a new clerk", "一个新的 clerk"), Found: r.states(r.reachable()),
+			Expected: i18n.New("a new clerk", "一个新的 clerk"), Found: r.describeServers(r.reachable()),
 		})
 	})
 }

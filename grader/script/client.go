@@ -18,8 +18,8 @@ import (
 // clientTimeout is the default time limit for an operation of a client.
 const clientTimeout = 20 * sim.Second
 
-// answerExpected says what a client should get.
-func (r *runner) answerExpected(op string) i18n.Text {
+// describeExpectedAnswer says what a client should get.
+func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 	switch {
 	case op == "acquire":
 		return i18n.New("the lock, as soon as nobody else holds it", "只要没有别人持有，就应得到锁")
@@ -37,40 +37,40 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	if err != nil {
 		return err
 	}
-	answer, bad := false, error(nil)
-	r.nextOp++
-	o.ID, o.Call = r.nextOp, r.cluster.Now()
-	if l := r.queues[o.Client]; l != nil {
-		l.current = o
+	answered, answerErr := false, error(nil)
+	r.lastOperationID++
+	o.ID, o.Call = r.lastOperationID, r.cluster.Now()
+	if queue := r.queues[o.Client]; queue != nil {
+		queue.current = o
 	}
-	judge := r.history.Invoke(o)
+	checkResult := r.history.Invoke(o)
 	r.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: n, ID: o.ID, Name: o.Op,
 		Data: []byte(o.CallText())})
 	r.cluster.Request(n, o.Op, o.Version, wire.AppendTexts(nil, texts...), func(e *sim.Effect) {
-		answer, o.Return = true, r.cluster.Now()
-		bad = readAnswer(o, e)
+		answered, o.Return = true, r.cluster.Now()
+		answerErr = readAnswer(o, e)
 	})
 	if within == 0 {
 		within = duration(clientTimeout)
 	}
-	r.allow(forOperation, within)
-	err = r.await(sim.Time(within), func() bool { return answer }, func() error {
+	r.noteTimeLimit(forOperation, within)
+	err = r.await(sim.Time(within), func() bool { return answered }, func() error {
 		return r.violate(&check.Violation{
 			Property: check.ClientProgress, Server: -1, Peer: -1, OperationID: o.ID,
 			Message: i18n.Sprintf(
 				"client %d's %s has not returned after %d ms",
 				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", o.Client, o.CallText(), sim.Time(within)/sim.Millisecond),
-			Expected: r.answerExpected(o.Op), Found: r.states(r.reachable()),
+			Expected: r.describeExpectedAnswer(o.Op), Found: r.describeServers(r.reachable()),
 		})
 	})
 	if err != nil {
 		return err
 	}
-	if bad != nil {
-		return fmt.Errorf("client %d: %w", o.Client, bad)
+	if answerErr != nil {
+		return fmt.Errorf("client %d: %w", o.Client, answerErr)
 	}
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: n, ID: o.ID, Data: []byte(o.ResultText())})
-	if v := judge(); v != nil {
+	if v := checkResult(); v != nil {
 		return r.violate(v)
 	}
 	return nil
@@ -88,9 +88,9 @@ type operationQueue struct {
 
 // add adds an operation. The result reports whether it is that operation's turn.
 func (q *operationQueue) add() (ready func() bool) {
-	turn := q.added
+	position := q.added
 	q.added++
-	return func() bool { return q.done == turn }
+	return func() bool { return q.done == position }
 }
 
 // clientCall sends an operation to a client. It waits for the result unless the test passes wait =
@@ -119,7 +119,7 @@ func (r *runner) clientCall(m method, a call) (starlark.Value, error) {
 		return v, err
 	}
 	if wait {
-		return r.waitForTurn(client, q, ready, within, execute)
+		return r.executeInOrder(client, q, ready, within, execute)
 	}
 
 	if within == 0 {
@@ -161,8 +161,8 @@ func (a *call) clientOptions() (client int, wait bool, within duration, err erro
 	return client, wait, within, nil
 }
 
-// waitForTurn executes an operation when the client has finished the earlier ones.
-func (r *runner) waitForTurn(
+// executeInOrder executes an operation when the client has finished the earlier ones.
+func (r *runner) executeInOrder(
 	client int, q *operationQueue, ready func() bool, within duration, execute func() (starlark.Value, error),
 ) (starlark.Value, error) {
 	if within == 0 {
@@ -178,7 +178,7 @@ func (r *runner) waitForTurn(
 				"client %d's %s has not returned, and the client's next operation has been waiting for %d ms",
 				"客户端 %d 的 %s 仍未返回，它的下一个操作已经等待了 %d 毫秒",
 				client, q.current.CallText(), sim.Time(within)/sim.Millisecond),
-			Expected: r.answerExpected(q.current.Op), Found: r.states(r.reachable()),
+			Expected: r.describeExpectedAnswer(q.current.Op), Found: r.describeServers(r.reachable()),
 		})
 	})
 	if err != nil {
@@ -307,8 +307,8 @@ func (r *runner) mTestAndSet(a call) (starlark.Value, error) {
 	return starlark.Bool(o.Err == "OK"), err
 }
 
-// lockLab returns an error if the lab has no locks.
-func (r *runner) lockLab(op string) error {
+// checkHasLocks returns an error if the lab has no locks.
+func (r *runner) checkHasLocks(op string) error {
 	if !history.HasLocks(r.lab.Service.Model) {
 		return fmt.Errorf(`%s: the lab has no lock: it needs model = "lock" or "mutex"`, op)
 	}
@@ -352,7 +352,7 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 	if err := a.unpack("client", &o.Client, "lock", &o.Key, "within?", &within, "judge_token?", &judged); err != nil {
 		return nil, err
 	}
-	if err := r.lockLab("acquire"); err != nil {
+	if err := r.checkHasLocks("acquire"); err != nil {
 		return nil, err
 	}
 	h := clientLock{o.Client, o.Key}
@@ -374,7 +374,7 @@ func (r *runner) mRelease(a call) (starlark.Value, error) {
 	if err := a.unpack("client", &o.Client, "lock", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}
-	if err := r.lockLab("release"); err != nil {
+	if err := r.checkHasLocks("release"); err != nil {
 		return nil, err
 	}
 	h := clientLock{o.Client, o.Key}

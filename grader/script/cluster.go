@@ -178,7 +178,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	}
 	return starlark.NewBuiltin(name, func(st *starlark.Thread, b *starlark.Builtin, args starlark.Tuple,
 		kw []starlark.Tuple) (starlark.Value, error) {
-		if r.ended() {
+		if r.hasEnded() {
 			return nil, errEnded
 		}
 		r.setLine(st)
@@ -194,15 +194,15 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		if clientCalls[name] {
 			do = func(r *runner, a call) (starlark.Value, error) { return r.clientCall(m, a) }
 		}
-		if slices.Contains(claims, name) {
-			do = func(r *runner, a call) (starlark.Value, error) { return r.claim(m, a) }
+		if slices.Contains(assertions, name) {
+			do = func(r *runner, a call) (starlark.Value, error) { return r.callAssertion(m, a) }
 		}
 		v, err := do(r, a)
-		if n, ok := v.(starlark.Int); ok && recordedCounts[name] {
+		if n, ok := v.(starlark.Int); ok && costMethods[name] {
 			value, _ := n.Int64()
 			r.readings = append(r.readings, reading{r.cluster.Now(), r.callText(a), value})
 		}
-		if err == nil && r.ended() {
+		if err == nil && r.hasEnded() {
 			err = errEnded
 		}
 		return v, err
@@ -244,16 +244,16 @@ func (r *runner) checkNode(n int) error {
 	return r.checkServer(n)
 }
 
-// servers converts a list of servers. None stands for otherwise.
-func (r *runner) servers(v starlark.Value, otherwise []int) ([]int, error) {
+// parseServers converts a list of servers. None stands for otherwise.
+func (r *runner) parseServers(v starlark.Value, otherwise []int) ([]int, error) {
 	if v == nil || v == starlark.None {
 		return otherwise, nil
 	}
-	return numbers(v, r.checkServer)
+	return parseNodes(v, r.checkServer)
 }
 
-// numbers converts a node or a list of nodes, and checks each.
-func numbers(v starlark.Value, check func(int) error) ([]int, error) {
+// parseNodes converts a node or a list of nodes, and checks each.
+func parseNodes(v starlark.Value, check func(int) error) ([]int, error) {
 	if n, err := starlark.AsInt32(v); err == nil {
 		return []int{n}, check(n)
 	}
@@ -292,15 +292,15 @@ func (r *runner) reachable() []int {
 		if !r.cluster.Up(i) {
 			continue
 		}
-		if r.peersOf(i) > n/2 {
+		if r.countConnected(i) > n/2 {
 			out = append(out, i)
 		}
 	}
 	return out
 }
 
-// peersOf returns the number of running servers that a server can talk to, including itself.
-func (r *runner) peersOf(i int) int {
+// countConnected returns the number of running servers that a server can talk to, including itself.
+func (r *runner) countConnected(i int) int {
 	open := func(from, to int) bool { return !r.cluster.LinkOf(from, to).Cut && !r.cluster.Blocked(from, to) }
 	k := 1
 	for j := range r.cluster.Servers() {
@@ -336,14 +336,14 @@ func (r *runner) mUntil(a call) (starlark.Value, error) {
 	r.cluster.At(sim.Time(t), func() {})
 	_, err := r.wait(sim.Never, func() bool {
 		next := r.cluster.Next()
-		return next > sim.Time(t) || (next == sim.Time(t) && r.steps() >= steps)
+		return next > sim.Time(t) || (next == sim.Time(t) && r.totalSteps() >= steps)
 	})
 	r.cluster.SkipTo(sim.Time(t))
 	return starlark.None, err
 }
 
-// steps returns how many steps all nodes have taken.
-func (r *runner) steps() (sum uint64) {
+// totalSteps returns how many steps all nodes have taken.
+func (r *runner) totalSteps() (sum uint64) {
 	for n := range r.cluster.Nodes() {
 		sum += r.cluster.Stats(n).Steps
 	}
@@ -384,7 +384,7 @@ func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
 	}
 	end := r.cluster.Now() + sim.Time(within)
 	for {
-		v, err := starlark.Call(r.running.star, fn, nil, nil)
+		v, err := starlark.Call(r.running.starlarkThread, fn, nil, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -420,7 +420,7 @@ func (r *runner) mChance(a call) (starlark.Value, error) {
 	return starlark.Bool(r.rng.Chance(p)), nil
 }
 
-func (r *runner) elements(a call) ([]starlark.Value, error) {
+func (r *runner) unpackList(a call) ([]starlark.Value, error) {
 	var it starlark.Iterable
 	if err := a.unpack("list", &it); err != nil {
 		return nil, err
@@ -433,7 +433,7 @@ func (r *runner) elements(a call) ([]starlark.Value, error) {
 }
 
 func (r *runner) mPick(a call) (starlark.Value, error) {
-	l, err := r.elements(a)
+	l, err := r.unpackList(a)
 	if err != nil {
 		return nil, err
 	}
@@ -444,7 +444,7 @@ func (r *runner) mPick(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mShuffle(a call) (starlark.Value, error) {
-	l, err := r.elements(a)
+	l, err := r.unpackList(a)
 	if err != nil {
 		return nil, err
 	}
@@ -452,8 +452,8 @@ func (r *runner) mShuffle(a call) (starlark.Value, error) {
 	return starlark.NewList(l), nil
 }
 
-// states summarises the state of some servers.
-func (r *runner) states(ns []int) i18n.Text {
+// describeServers summarises the state of some servers.
+func (r *runner) describeServers(ns []int) i18n.Text {
 	var parts []i18n.Text
 	for _, n := range ns {
 		st := r.cluster.Status(n)
@@ -471,7 +471,7 @@ func (r *runner) states(ns []int) i18n.Text {
 	return i18n.Join(parts, i18n.New(", ", "，"))
 }
 
-func (r *runner) encode(v starlark.Value) ([]byte, error) {
+func (r *runner) encodeCommand(v starlark.Value) ([]byte, error) {
 	switch v := v.(type) {
 	case starlark.Int:
 		if n, ok := v.Int64(); ok && n == int64(int32(n)) {
@@ -483,7 +483,7 @@ func (r *runner) encode(v starlark.Value) ([]byte, error) {
 	return nil, fmt.Errorf("a command is an integer of 32 bits or a string, found %s", v)
 }
 
-func (r *runner) decode(b []byte) starlark.Value {
+func (r *runner) decodeCommand(b []byte) starlark.Value {
 	switch v, _ := wire.ParseCommand(b); v := v.(type) {
 	case int:
 		return starlark.MakeInt(v)

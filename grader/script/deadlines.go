@@ -16,9 +16,9 @@ var (
 	forOperation = i18n.New("time for an operation of a client", "客户端完成一次操作的时间")
 )
 
-// allow notes that the test fails if something takes longer than limit.
-func (r *runner) allow(what i18n.Text, limit duration) {
-	if r.advising() {
+// noteTimeLimit notes that the test fails if something takes longer than limit.
+func (r *runner) noteTimeLimit(what i18n.Text, limit duration) {
+	if r.isAdviceOnly() {
 		return
 	}
 	if old, ok := r.outcome.Deadlines[what]; !ok || sim.Time(limit) < old {

@@ -43,9 +43,9 @@ func (g goroutine) waitsForLock() bool {
 
 var heldSince = regexp.MustCompile(`(?m)^\S+ held since (\d+) us by `)
 
-// changesHands reports whether each lock in a dump was taken only lately. Then goroutines that
+// allLocksTakenRecently reports whether each lock in a dump was taken only lately. Then goroutines that
 // wait for one again and again aren't stuck.
-func changesHands(dump string) bool {
+func allLocksTakenRecently(dump string) bool {
 	held := heldSince.FindAllStringSubmatch(dump, -1)
 	for _, m := range held {
 		if us, err := strconv.ParseInt(m[1], 10, 64); err != nil || sim.Time(us)*sim.Microsecond >= stuckAfter {
@@ -55,30 +55,30 @@ func changesHands(dump string) bool {
 	return len(held) > 0
 }
 
-// deadlock checks whether goroutines of a server wait for a lock now and did so in the earlier
+// deadlockFromDumps checks whether goroutines of a server wait for a lock now and did so in the earlier
 // dump. If so, it returns a deadlock violation instead of v. The first lines of each dump list
 // the locks that are held and who holds them.
-func (r *runner) deadlock(v *check.Violation, before map[int]string) *check.Violation {
+func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *check.Violation {
 	servers := make([]int, 0, len(r.outcome.Dumps))
 	for n := range r.outcome.Dumps {
 		servers = append(servers, n)
 	}
 	sort.Ints(servers)
 	for _, n := range servers {
-		was := map[string]bool{}
+		wasWaiting := map[string]bool{}
 		for _, g := range parseDump(before[n]) {
-			was[g.id] = g.waitsForLock()
+			wasWaiting[g.id] = g.waitsForLock()
 		}
 		waiting := 0
 		for _, g := range parseDump(r.outcome.Dumps[n]) {
-			if g.waitsForLock() && was[g.id] {
+			if g.waitsForLock() && wasWaiting[g.id] {
 				waiting++
 			}
 		}
-		if waiting == 0 || changesHands(r.outcome.Dumps[n]) {
+		if waiting == 0 || allLocksTakenRecently(r.outcome.Dumps[n]) {
 			continue
 		}
-		if p := stuckPanic(v, n, r.outcome.Dumps[n]); p != nil {
+		if p := findStuckPanic(v, n, r.outcome.Dumps[n]); p != nil {
 			return p
 		}
 		d := *v
@@ -99,9 +99,9 @@ func (r *runner) deadlock(v *check.Violation, before map[int]string) *check.Viol
 	return v
 }
 
-// stuckPanic returns the violation for a goroutine that waits in a deferred call while it panics, or nil. Go prints
+// findStuckPanic returns the violation for a goroutine that waits in a deferred call while it panics, or nil. Go prints
 // a panic's message only after those calls, so the dump lacks it.
-func stuckPanic(v *check.Violation, server int, dump string) *check.Violation {
+func findStuckPanic(v *check.Violation, server int, dump string) *check.Violation {
 	for _, g := range parseDump(dump) {
 		head, _, _ := strings.Cut(g.text, "\n")
 		if _, below, panics := strings.Cut(g.text, "\npanic("); panics && g.waitsForLock() {

@@ -9,7 +9,7 @@ func TestOnlyAHeldLockIsADeadlock(t *testing.T) {
 		"Mutex held since 1831 us by a at a.go:1\nRWMutex held since 600000 us by b at b.go:1\n\n":         false,
 		"\ngoroutine 12 [sync.Mutex.Lock]:\n": false,
 	} {
-		if got := changesHands(dump); got != want {
+		if got := allLocksTakenRecently(dump); got != want {
 			t.Errorf("%q: %v", dump, got)
 		}
 	}

@@ -37,14 +37,14 @@ func constants() starlark.StringDict {
 func (ld *loader) predeclared() starlark.StringDict {
 	d := constants()
 	if ld.scenario {
-		d["scenario"] = starlark.NewBuiltin("scenario", ld.scenarioCall)
+		d["scenario"] = starlark.NewBuiltin("scenario", ld.declareScenario)
 		d["world"] = d["scenario"] // the old name
 		return d
 	}
-	d["lab"] = starlark.NewBuiltin("lab", ld.labCall)
-	d["part"] = starlark.NewBuiltin("part", ld.partCall)
-	d["test"] = starlark.NewBuiltin("test", ld.testCall)
-	d["on_wrong_step"] = starlark.NewBuiltin("on_wrong_step", ld.strikeCall)
+	d["lab"] = starlark.NewBuiltin("lab", ld.declareLab)
+	d["part"] = starlark.NewBuiltin("part", ld.declarePart)
+	d["test"] = starlark.NewBuiltin("test", ld.declareTest)
+	d["on_wrong_step"] = starlark.NewBuiltin("on_wrong_step", ld.declareTargetedFault)
 	return d
 }
 
@@ -58,11 +58,11 @@ func (ld *loader) extend(name string) error {
 		return nil
 	}
 
-	files, ok := ld.named(name)
+	files, ok := ld.findLab(name)
 	if !ok {
 		return fmt.Errorf("extends: no lab is named %q", name)
 	}
-	declared, err := loadDeclaration(files, ld.named)
+	declared, err := loadDeclaration(files, ld.findLab)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (ld *loader) extend(name string) error {
 	return nil
 }
 
-func (ld *loader) labCall(
+func (ld *loader) declareLab(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	var title textValue
@@ -145,11 +145,11 @@ func (ld *loader) labCall(
 	if len(ld.partFiles) == 0 || ld.lab.Name == "" {
 		return nil, errors.New("a lab needs a name and at least one part")
 	}
-	ld.lab.Title = title.or(ld.lab.Name)
+	ld.lab.Title = title.orDefault(ld.lab.Name)
 	return starlark.None, err
 }
 
-func (ld *loader) partCall(
+func (ld *loader) declarePart(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	p := &Part{File: th.Name}
@@ -189,17 +189,17 @@ func (ld *loader) partCall(
 	if err != nil {
 		return nil, err
 	}
-	p.Points, err = pointsOf(points)
+	p.Points, err = parsePoints(points)
 	if err != nil {
 		return nil, err
 	}
-	p.Title = title.or(p.Name)
+	p.Title = title.orDefault(p.Name)
 	ld.part = p
 	ld.lab.Parts = append(ld.lab.Parts, p)
 	return starlark.None, nil
 }
 
-func (ld *loader) testCall(
+func (ld *loader) declareTest(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
@@ -219,11 +219,11 @@ func (ld *loader) testCall(
 		"group_size?", &t.Config.GroupSize,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "within?", &within,
 		"like?", &t.CourseTest, "after?", &t.RequiresPart, "replaces?", &replaces, "rsm?", &rsm,
-		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.holdEvery,
+		"counts_in?", &countsIn, "short_log?", &shortLog, "hold_every?", &t.pauseEvery,
 		"since?", &t.years.since, "until?", &t.years.until); err != nil {
 		return nil, err
 	}
-	t.anyLog = t.OnlyHarm && !shortLog
+	t.skipMaxLog = t.OnlyHarm && !shortLog
 	var err error
 	if replaces != nil {
 		t.Replaces, err = stringList("replaces", replaces)
@@ -257,25 +257,25 @@ func (ld *loader) testCall(
 	case t.CourseTest != "" && ld.part.Editions != nil && !strings.HasPrefix(t.CourseTest, "Test"):
 		return nil, fmt.Errorf("test %s: like is a test of the course without its part, such as TestBasic, found %q",
 			t.Name, t.CourseTest)
-	case t.CourseTest != "" && ld.part.Editions == nil && !courseTest.MatchString(t.CourseTest):
+	case t.CourseTest != "" && ld.part.Editions == nil && !courseTestPattern.MatchString(t.CourseTest):
 		return nil, fmt.Errorf("test %s: like is a test of the course without the lab's number, such as "+
 			"TestBackupB, found %q", t.Name, t.CourseTest)
-	case t.holdEvery < 0:
-		return nil, fmt.Errorf("test %s: hold_every is a number of seeds, found %d", t.Name, t.holdEvery)
+	case t.pauseEvery < 0:
+		return nil, fmt.Errorf("test %s: hold_every is a number of seeds, found %d", t.Name, t.pauseEvery)
 	case within < 1:
 		return nil, fmt.Errorf("test %s: within is a virtual time above 0", t.Name)
 	}
 	if err := cmp.Or(t.validate(ld.lab.Service.Model), t.years.validate()); err != nil {
 		return nil, fmt.Errorf("test %s: %w", t.Name, err)
 	}
-	t.Points, err = pointsOf(points)
+	t.Points, err = parsePoints(points)
 	if err != nil {
 		return nil, err
 	}
 	t.Link = net.Link
 	t.TimeLimit = sim.Time(within)
 	t.Doc = t.fn.Doc()
-	t.Title = title.or(strings.ReplaceAll(t.Name, "_", " "))
+	t.Title = title.orDefault(strings.ReplaceAll(t.Name, "_", " "))
 	if countsIn != "" {
 		ld.moves = append(ld.moves, move{t, countsIn})
 		return starlark.None, nil
@@ -308,9 +308,9 @@ func (t *Test) validate(model string) error {
 	return nil
 }
 
-var courseTest = regexp.MustCompile(`^Test\w+$`)
+var courseTestPattern = regexp.MustCompile(`^Test\w+$`)
 
-func pointsOf(v starlark.Value) (float64, error) {
+func parsePoints(v starlark.Value) (float64, error) {
 	f, ok := starlark.AsFloat(v)
 	if !ok || f < 0 || f > 1e6 {
 		return 0, fmt.Errorf("points: expected a number from 0 to 1000000, found %s", v)
@@ -330,7 +330,7 @@ func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 			return nil, fmt.Errorf("points: expected the name of a part or test, found %s", item[0])
 		}
 		var err error
-		points[name], err = pointsOf(item[1])
+		points[name], err = parsePoints(item[1])
 		if err != nil {
 			return nil, err
 		}
@@ -357,8 +357,8 @@ func stringList(what string, v starlark.Value) ([]string, error) {
 	return out, nil
 }
 
-// propertyOf parses the name of a property.
-func propertyOf(name string) (check.Property, error) {
+// parseProperty parses the name of a property.
+func parseProperty(name string) (check.Property, error) {
 	p := check.Property(name)
 	if !check.Known(p) {
 		return "", fmt.Errorf("no property is named %q: see docs/lab-authors/properties.md", name)

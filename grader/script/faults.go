@@ -10,11 +10,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// delayedKinds maps the arguments of hold to kinds of messages.
-var delayedKinds = map[string]sim.MsgKind{"any": 0, "call": sim.MsgCall, "reply": sim.MsgReply}
+// messageKinds maps the arguments of hold to kinds of messages.
+var messageKinds = map[string]sim.MsgKind{"any": 0, "call": sim.MsgCall, "reply": sim.MsgReply}
 
-// changes maps the argument until of hold to a change of the receiver.
-var changes = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": sim.Elected}
+// receiverChanges maps the argument until of hold to a change of the receiver.
+var receiverChanges = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": sim.Elected}
 
 // mHold delays the next messages from one server to another.
 func (r *runner) mHold(a call) (starlark.Value, error) {
@@ -33,12 +33,12 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 			return nil, err
 		}
 	}
-	kind, ok := delayedKinds[what]
+	kind, ok := messageKinds[what]
 	if !ok || skip < 0 || count < 1 {
 		return nil, fmt.Errorf("hold: expected \"reply\", \"call\" or \"any\", skip >= 0 and count >= 1, "+
 			"found %q, %d and %d", what, skip, count)
 	}
-	change, ok := changes[until]
+	change, ok := receiverChanges[until]
 	if !ok {
 		return nil, fmt.Errorf("hold: until is \"new term\" or \"elected\", found %q", until)
 	}
@@ -65,7 +65,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	for i := range all {
 		all[i] = i
 	}
-	core, err := r.servers(v, all)
+	healthy, err := r.parseServers(v, all)
 	if err != nil {
 		return nil, err
 	}
@@ -76,9 +76,9 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	for _, n := range all {
 		r.cluster.SetCrashPoint(n, nil)
 		for _, to := range all {
-			switch in := slices.Contains(core, n) && slices.Contains(core, to); {
+			switch bothHealthy := slices.Contains(healthy, n) && slices.Contains(healthy, to); {
 			case n == to:
-			case in:
+			case bothHealthy:
 				r.cluster.Heal(n, to)
 			default:
 				r.cluster.Cut(n, to)
@@ -88,7 +88,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 			r.cluster.Heal(n, i)
 			r.cluster.Heal(i, n)
 		}
-		if !slices.Contains(core, n) {
+		if !slices.Contains(healthy, n) {
 			r.isolated[n] = true
 			continue
 		}
@@ -101,7 +101,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-func (r *runner) oneServer(a call) (int, error) {
+func (r *runner) unpackServer(a call) (int, error) {
 	var n int
 	if err := a.unpack("server", &n); err != nil {
 		return 0, err
@@ -115,7 +115,7 @@ func (r *runner) mPostpone(a call) (starlark.Value, error) {
 	if err := a.unpack("servers", &list); err != nil {
 		return nil, err
 	}
-	servers, err := r.servers(list, nil)
+	servers, err := r.parseServers(list, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (r *runner) mPostpone(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mCrash(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Crash(n)
 	}
@@ -137,7 +137,7 @@ func (r *runner) mCrash(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mRestart(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Crash(n)
 		r.boot(n)
@@ -148,7 +148,7 @@ func (r *runner) mRestart(a call) (starlark.Value, error) {
 // mKill calls Kill on a server's Raft, which keeps running. It reports whether it has done so, which depends
 // on the edition of the course.
 func (r *runner) mKill(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +158,7 @@ func (r *runner) mKill(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mUp(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +191,7 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 			"and \"before\" or \"after\", found %q and %q", what, when)
 	}
 	if again {
-		r.reliesOn(featureDisk)
+		r.noteFeatureUse(featureDisk)
 	}
 	p.Before = when == "before"
 	p.Skip = skip
@@ -202,7 +202,7 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mDisarm(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.SetCrashPoint(n, nil)
 	}
@@ -222,9 +222,9 @@ func (r *runner) mWaitCrash(a call) (starlark.Value, error) {
 	return starlark.Bool(ok), err
 }
 
-// linkEnds converts the two ends of a link. They are servers, or clients as returned by
+// unpackLinkEnds converts the two ends of a link. They are servers, or clients as returned by
 // c.client(i).
-func (r *runner) linkEnds(a call) (from, to int, err error) {
+func (r *runner) unpackLinkEnds(a call) (from, to int, err error) {
 	if err := a.unpack("from", &from, "to", &to); err != nil {
 		return 0, 0, err
 	}
@@ -237,7 +237,7 @@ func (r *runner) linkEnds(a call) (from, to int, err error) {
 }
 
 func (r *runner) mCut(a call) (starlark.Value, error) {
-	from, to, err := r.linkEnds(a)
+	from, to, err := r.unpackLinkEnds(a)
 	if err == nil {
 		r.cluster.Cut(from, to)
 	}
@@ -250,7 +250,7 @@ func (r *runner) mHeal(a call) (starlark.Value, error) {
 		r.cluster.Heal(-1, -1)
 		return starlark.None, nil
 	}
-	from, to, err := r.linkEnds(a)
+	from, to, err := r.unpackLinkEnds(a)
 	if err == nil {
 		r.cluster.Heal(from, to)
 	}
@@ -258,7 +258,7 @@ func (r *runner) mHeal(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mIsolate(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.isolated[n] = true
 		r.cluster.Cut(n, -1)
@@ -268,7 +268,7 @@ func (r *runner) mIsolate(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mRejoin(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		// Links to other isolated servers stay cut.
 		delete(r.isolated, n)
@@ -290,7 +290,7 @@ func (r *runner) mPartition(a call) (starlark.Value, error) {
 	var groups [][]int
 	seen := map[int]bool{}
 	for _, v := range a.args {
-		g, err := r.servers(v, nil)
+		g, err := r.parseServers(v, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -348,8 +348,8 @@ func (r *runner) mReachable(a call) (starlark.Value, error) {
 	return intList(r.reachable()), a.unpack()
 }
 
-func (r *runner) control(a call, op request.Op) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Request(n, string(op), 0, nil, nil)
 	}
@@ -367,7 +367,7 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
-	r.reliesOn(featureSnapshots)
+	r.noteFeatureUse(featureSnapshots)
 	index := int64(r.checker.Applied(n)) - int64(back)
 	if back >= 0 && index > 0 && (late || index > int64(r.checker.SnapshotIndex(n))) {
 		r.cluster.Request(n, string(request.Snapshot), uint64(index), r.checker.Digest(uint64(index)).Append(nil), nil)
@@ -375,5 +375,7 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-func (r *runner) mPauseApply(a call) (starlark.Value, error)  { return r.control(a, request.Pause) }
-func (r *runner) mResumeApply(a call) (starlark.Value, error) { return r.control(a, request.Resume) }
+func (r *runner) mPauseApply(a call) (starlark.Value, error) { return r.sendRequest(a, request.Pause) }
+func (r *runner) mResumeApply(a call) (starlark.Value, error) {
+	return r.sendRequest(a, request.Resume)
+}

@@ -21,8 +21,8 @@ const (
 
 var allFeatures = []feature{featureLog, featureDisk, featureSnapshots}
 
-// reliance says how a test comes to rely on each feature.
-var reliance = map[feature]i18n.Text{
+// featureTriggers says how a test comes to rely on each feature.
+var featureTriggers = map[feature]i18n.Text{
 	featureLog:       i18n.New("calls Start", "调用了 Start"),
 	featureDisk:      i18n.New("restarts a server", "重启了服务器"),
 	featureSnapshots: i18n.New("asks for snapshots", "要求生成快照"),
@@ -47,18 +47,18 @@ func featureList(v starlark.Value) ([]feature, error) {
 // boot starts a server again, from its disk.
 func (r *runner) boot(n int) {
 	if r.cluster.Stats(n).Steps > 0 {
-		r.reliesOn(featureDisk)
+		r.noteFeatureUse(featureDisk)
 	}
 	r.cluster.Boot(n)
 }
 
-// reliesOn notes the first feature that the test's part doesn't declare.
-func (r *runner) reliesOn(f feature) {
+// noteFeatureUse notes the first feature that the test's part doesn't declare.
+func (r *runner) noteFeatureUse(f feature) {
 	if p := r.test.Part; r.test.Scenario == nil && r.outcome.Undeclared.IsZero() && !slices.Contains(p.uses, f) {
 		r.outcome.Undeclared = i18n.Sprintf(
 			"%s: the test %s %v, but its part %s doesn't list %q in uses. Change the test, or move it to a later "+
 				"part with counts_in.",
 			"%s：测试 %s %v，但它所属的部分 %s 没有在 uses 里列出 %q。请修改测试，或用 counts_in 把它移到后面的部分。",
-			cmp.Or(r.line, r.test.Pos), r.test.Name, reliance[f], p.Name, string(f))
+			cmp.Or(r.line, r.test.Pos), r.test.Name, featureTriggers[f], p.Name, string(f))
 	}
 }

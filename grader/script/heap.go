@@ -10,7 +10,7 @@ import (
 
 // mHeapSize returns the bytes on a server's heap after a garbage collection, or None if the server is down.
 func (r *runner) mHeapSize(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}

@@ -32,14 +32,14 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 		return nil, err
 	}
 	o := &history.Operation{Return: sim.Never}
-	bad := error(nil)
-	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) { o.Return, bad = r.cluster.Now(), readAnswer(o, e) })
+	answerErr := error(nil)
+	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) { o.Return, answerErr = r.cluster.Now(), readAnswer(o, e) })
 	ok, err := r.wait(r.cluster.Now()+clerkStartLimit, func() bool { return o.Return != sim.Never })
 	switch {
 	case err != nil:
 		return nil, err
-	case bad != nil || !ok:
-		return nil, fmt.Errorf("client 0 does not say what its clerk is: %v", bad)
+	case answerErr != nil || !ok:
+		return nil, fmt.Errorf("client 0 does not say what its clerk is: %v", answerErr)
 	}
 	r.clerkFeatures = make(map[string]bool)
 	for word := range strings.FieldsSeq(o.Err) {
@@ -62,11 +62,11 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 	if !features["maybe"] {
 		return nil // the tests look at the errors
 	}
-	may := []string{"OK", "ErrNoKey"}
+	allowed := []string{"OK", "ErrNoKey"}
 	if o.Op == "put" {
-		may = []string{"OK", "ErrVersion", "ErrNoKey", "ErrMaybe"}
+		allowed = []string{"OK", "ErrVersion", "ErrNoKey", "ErrMaybe"}
 	}
-	if !slices.Contains(may, o.Err) {
+	if !slices.Contains(allowed, o.Err) {
 		return r.violate(&check.Violation{
 			Property: check.Linearizability, Server: -1, Peer: -1,
 			Message: i18n.Sprintf(
@@ -74,7 +74,7 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 				"客户端 %d 的 %s 返回错误 %q", o.Client, o.CallText(), o.Err),
 			Expected: i18n.Sprintf(
 				"one of %s; after any other error the clerk must retry",
-				"%s 之一；遇到其他错误，clerk 必须重试", strings.Join(may, ", ")),
+				"%s 之一；遇到其他错误，clerk 必须重试", strings.Join(allowed, ", ")),
 			Found: i18n.Verbatim(strconv.Quote(o.Err)),
 		})
 	}
@@ -118,42 +118,42 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	if err := a.unpack("server", &o.Client, "text?", &o.Value, "within?", &within); err != nil {
 		return nil, err
 	}
-	if err := r.onRSM(o.Client); err != nil {
+	if err := r.checkRSMServer(o.Client); err != nil {
 		return nil, err
 	}
 	texts := []string{o.Value}
 	if o.Value == "" {
 		o.Op, texts = "get", nil
 	}
-	answer := false
-	bad := error(nil)
-	life := r.cluster.Incarnation(o.Client)
-	asked := false
-	call := r.cluster.Now()
+	answered := false
+	answerErr := error(nil)
+	incarnation := r.cluster.Incarnation(o.Client)
+	inHistory := false
+	callTime := r.cluster.Now()
 	id := r.cluster.Request(o.Client, o.Op, 0, wire.AppendTexts(nil, texts...), func(e *sim.Effect) {
-		answer = true
-		bad = readAnswer(o, e)
+		answered = true
+		answerErr = readAnswer(o, e)
 		if o.Op == "get" && o.Err == "OK" && o.GotVersion == 0 {
 			o.Err = "ErrNoKey"
 		}
-		if asked { // otherwise the server has answered immediately, and Return is set below
+		if inHistory { // otherwise the server has answered immediately, and Return is set below
 			o.Return = r.cluster.Now()
 		}
 	})
 	if id == 0 {
 		return starlark.None, nil // the server is down or booting
 	}
-	asked = true
-	r.nextOp++
-	o.ID, o.Call = r.nextOp, call
-	judge := r.history.Invoke(o)
+	inHistory = true
+	r.lastOperationID++
+	o.ID, o.Call = r.lastOperationID, callTime
+	checkResult := r.history.Invoke(o)
 	r.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: o.Client, ID: o.ID, Name: o.Op,
 		Data: []byte(o.CallText())})
-	if answer {
+	if answered {
 		o.Return = r.cluster.Now()
 	}
-	gone := func() bool { return r.cluster.Incarnation(o.Client) != life || !r.cluster.Up(o.Client) }
-	err := r.await(sim.Time(within), func() bool { return answer || gone() }, func() error {
+	gone := func() bool { return r.cluster.Incarnation(o.Client) != incarnation || !r.cluster.Up(o.Client) }
+	err := r.await(sim.Time(within), func() bool { return answered || gone() }, func() error {
 		return r.violate(&check.Violation{
 			Property: check.ClientProgress, Server: o.Client, Peer: -1,
 			Message: i18n.Sprintf(
@@ -163,19 +163,19 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 				"OK when the operation is done, or ErrWrongLeader as soon as the server is no longer leader or "+
 					"the entry is lost",
 				"操作完成时返回 OK；如果服务器不再是领导者或条目丢失，就立即返回 ErrWrongLeader"),
-			Found: r.states([]int{o.Client}),
+			Found: r.describeServers([]int{o.Client}),
 		})
 	})
 	switch {
 	case err != nil:
 		return nil, err
-	case bad != nil:
-		return nil, fmt.Errorf("server %d: %w", o.Client, bad)
-	case !answer: // the server is gone
+	case answerErr != nil:
+		return nil, fmt.Errorf("server %d: %w", o.Client, answerErr)
+	case !answered: // the server is gone
 		return starlark.None, nil
 	}
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: o.Client, ID: o.ID, Data: []byte(o.ResultText())})
-	if v := judge(); v != nil {
+	if v := checkResult(); v != nil {
 		return nil, r.violate(v)
 	}
 	return starlarkstruct.FromStringDict(starlark.String("result"), starlark.StringDict{
@@ -186,30 +186,30 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 // mMachine returns the number of writes that the state machine above a server's rsm has applied,
 // or None if the server is down.
 func (r *runner) mMachine(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
-		err = r.onRSM(n)
+		err = r.checkRSMServer(n)
 	}
 	if err != nil {
 		return nil, err
 	}
 	o := &history.Operation{}
-	answer := false
+	answered := false
 	if r.cluster.Request(n, "value", 0, wire.AppendTexts(nil),
-		func(e *sim.Effect) { answer = readAnswer(o, e) == nil }) == 0 {
+		func(e *sim.Effect) { answered = readAnswer(o, e) == nil }) == 0 {
 		return starlark.None, nil
 	}
-	if _, err := r.wait(r.cluster.Now()+sim.Second, func() bool { return answer || !r.cluster.Up(n) }); err != nil {
+	if _, err := r.wait(r.cluster.Now()+sim.Second, func() bool { return answered || !r.cluster.Up(n) }); err != nil {
 		return nil, err
 	}
-	if !answer {
+	if !answered {
 		return starlark.None, nil
 	}
 	return starlark.MakeUint64(o.GotVersion), nil
 }
 
-// onRSM returns an error unless the test is for package rsm alone.
-func (r *runner) onRSM(n int) error {
+// checkRSMServer returns an error unless the test is for package rsm alone.
+func (r *runner) checkRSMServer(n int) error {
 	if r.test.Config.Component == "" {
 		return errors.New("the servers of this test have no rsm to ask: it needs component = \"rsm\"")
 	}
@@ -223,7 +223,7 @@ func (r *runner) mReach(a call) (starlark.Value, error) {
 	if err := a.unpack("client", &client, "servers", &list); err != nil {
 		return nil, err
 	}
-	to, err := r.servers(list, nil)
+	to, err := r.parseServers(list, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ type Lab struct {
 
 	sources         map[string][]string // file -> lines
 	workPerFollower bool                // see Test.WorkLimit
-	strikes         []*labStrike
+	targetedFaults  []*targetedFault
 	periods         []period // nil if Parts applies to every year
 }
 
@@ -132,8 +132,8 @@ type Test struct {
 	OnlyHarm bool
 
 	years           yearRange
-	holdEvery       int  // see holdsIn
-	anyLog          bool // the lab's MaxLog doesn't apply
+	pauseEvery      int  // see hasPauses
+	skipMaxLog      bool // the lab's MaxLog doesn't apply
 	fn              *starlark.Function
 	workPerFollower bool // the lab's setting
 }
@@ -162,8 +162,8 @@ func (p *Part) HasName(name string) bool {
 
 // AliasInEdition reports whether an alias of the part is used in an edition of the course.
 func (p *Part) AliasInEdition(also, edition string) bool {
-	list, some := p.Editions[also]
-	return !some || newyear.Listed(list, edition)
+	list, restricted := p.Editions[also]
+	return !restricted || newyear.Listed(list, edition)
 }
 
 // Source returns a line of the lab's source by its position, "file:line", without surrounding
@@ -208,14 +208,14 @@ func (t *Test) CourseNamesIn(edition string) []string {
 	}
 
 	var names []string
-	for _, also := range t.Part.Aliases {
-		if edition != "" && !t.Part.AliasInEdition(also, edition) {
+	for _, alias := range t.Part.Aliases {
+		if edition != "" && !t.Part.AliasInEdition(alias, edition) {
 			continue
 		}
 		for _, name := range strings.Fields(t.CourseTest) {
-			names = append(names, name+also)
+			names = append(names, name+alias)
 			if unicode.IsDigit(rune(name[len(name)-1])) { // as in TestConcurrent1_5B
-				names = append(names, name+"_"+also)
+				names = append(names, name+"_"+alias)
 			}
 		}
 	}

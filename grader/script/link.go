@@ -57,18 +57,18 @@ func makeLink(
 	l := base.Link
 	lo := int64(l.Min)
 	hi := int64(l.Max)
-	llo := int64(l.LateMin)
-	lhi := int64(l.LateMax)
+	lateLo := int64(l.LateMin)
+	lateHi := int64(l.LateMax)
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "base?", &base, "min?", &lo, "max?", &hi,
 		"loss?", (*number)(&l.Loss), "dup?", (*number)(&l.Dup),
-		"late?", (*number)(&l.Late), "late_min?", &llo, "late_max?", &lhi,
+		"late?", (*number)(&l.Late), "late_min?", &lateLo, "late_max?", &lateHi,
 		"late_replies?", &l.LateReplies, "course?", &l.Course); err != nil {
 		return nil, err
 	}
 	l.Min = sim.Time(lo)
 	l.Max = sim.Time(hi)
-	l.LateMin = sim.Time(llo)
-	l.LateMax = sim.Time(lhi)
+	l.LateMin = sim.Time(lateLo)
+	l.LateMax = sim.Time(lateHi)
 	for _, p := range []struct {
 		name string
 		v    float64
@@ -77,9 +77,9 @@ func makeLink(
 			return nil, fmt.Errorf("link: %s is a probability from 0 to 1, found %g", p.name, p.v)
 		}
 	}
-	if lo < 0 || hi < lo || llo < 0 || lhi < llo {
+	if lo < 0 || hi < lo || lateLo < 0 || lateHi < lateLo {
 		return nil, fmt.Errorf("link: delays are times with min <= max, found %d..%d and late %d..%d",
-			lo, hi, llo, lhi)
+			lo, hi, lateLo, lateHi)
 	}
 	return linkValue{l}, nil
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// body returns what the main thread of a run calls: the test's function, or the lines of
+// mainFunction returns what the main thread of a run calls: the test's function, or the lines of
 // RunConfig.Live.
-func (r *runner) body(seed uint64, live func() (string, bool)) starlark.Callable {
+func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.Callable {
 	if live == nil {
-		if r.test.holdsIn(seed) {
-			return withHolds(r.test.fn)
+		if r.test.hasPauses(seed) {
+			return withPauses(r.test.fn)
 		}
 		return r.test.fn
 	}
@@ -36,8 +36,8 @@ func (r *runner) body(seed uint64, live func() (string, bool)) starlark.Callable
 	})
 }
 
-// violated reports whether a violation has ended the run.
-func (r *runner) violated() bool { return !r.live && r.checker.Violation() != nil }
+// endedByViolation reports whether a violation has ended the run.
+func (r *runner) endedByViolation() bool { return !r.live && r.checker.Violation() != nil }
 
 // mIntercept drops, delays or duplicates a message in flight, and reports whether there was one.
 func (r *runner) mIntercept(a call) (starlark.Value, error) {
@@ -47,7 +47,7 @@ func (r *runner) mIntercept(a call) (starlark.Value, error) {
 	if err := a.unpack("source", &from, "target", &to, "what", &what, "skip?", &skip, "by?", &by); err != nil {
 		return nil, err
 	}
-	if _, _, err := r.linkEnds(call{a.name, starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}, nil}); err != nil {
+	if _, _, err := r.unpackLinkEnds(call{a.name, starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}, nil}); err != nil {
 		return nil, err
 	}
 	do := map[string]func(uint64, sim.Time) bool{

@@ -36,7 +36,7 @@ const (
 // loadDeclaration loads only lab.star, not the tests.
 func loadDeclaration(fsys fs.FS, named func(string) (fs.FS, bool)) (*loader, error) {
 	l := &Lab{Hints: -1, sources: map[string][]string{}, Adapters: fsys}
-	ld := &loader{lab: l, fsys: fsys, named: named, loaded: map[string]*module{}, from: map[string]string{}}
+	ld := &loader{lab: l, fsys: fsys, findLab: named, loaded: map[string]*module{}, labOfFile: map[string]string{}}
 	if _, err := ld.load("lab.star"); err != nil {
 		return nil, err
 	}
@@ -64,7 +64,7 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 				len(l.Parts)-before)}
 		}
 	}
-	if err := ld.loadStrikes(); err != nil {
+	if err := ld.loadTargetedFaults(); err != nil {
 		return nil, err
 	}
 	if err := ld.moveTests(); err != nil {
@@ -117,7 +117,7 @@ func (ld *loader) moveTests() error {
 		t := m.test
 		i := slices.IndexFunc(ld.lab.Parts, func(p *Part) bool { return p.Name == m.to })
 		if i < 0 {
-			if file, _, _ := strings.Cut(t.Pos, ":"); ld.from[file] == "" {
+			if file, _, _ := strings.Cut(t.Pos, ":"); ld.labOfFile[file] == "" {
 				return &Error{t.Pos, fmt.Sprintf("counts_in: the lab has no part %q. Add the part, or remove the test", m.to)}
 			}
 			continue
@@ -182,7 +182,7 @@ func (ld *loader) assignPoints() error {
 			}
 			ld.applyOverrides(p, existing)
 		}
-		*parts = slices.DeleteFunc(*parts, func(p *Part) bool { return ld.dropped(p.Name) || len(p.Tests) == 0 })
+		*parts = slices.DeleteFunc(*parts, func(p *Part) bool { return ld.isDropped(p.Name) || len(p.Tests) == 0 })
 	}
 	if len(l.Parts) == 0 {
 		return &Error{"lab.star", "drop: no test is left"}
@@ -190,7 +190,7 @@ func (ld *loader) assignPoints() error {
 	return nil
 }
 
-func (ld *loader) dropped(name string) bool { return slices.Contains(ld.drop, name) }
+func (ld *loader) isDropped(name string) bool { return slices.Contains(ld.drop, name) }
 
 // applyOverrides applies the arguments drop and points of lab to the tests of a part. existing has the names of the
 // tests of all years.
@@ -202,7 +202,7 @@ func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
 	}
 
 	declared := len(p.Tests)
-	p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool { return slices.ContainsFunc(namesOf(t), ld.dropped) })
+	p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool { return slices.ContainsFunc(namesOf(t), ld.isDropped) })
 	changed := len(p.Tests) < declared
 
 	sum := 0.0
@@ -236,11 +236,11 @@ func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
 // distributePoints divides the part's remaining points among the tests without points of their
 // own.
 func (p *Part) distributePoints() error {
-	sum, without := 0.0, 0
+	sum, testsWithoutPoints := 0.0, 0
 	for _, t := range p.Tests {
 		sum += t.Points
 		if t.Points == 0 {
-			without++
+			testsWithoutPoints++
 		}
 	}
 	switch {
@@ -248,14 +248,14 @@ func (p *Part) distributePoints() error {
 		return fmt.Errorf("part %s has no test: call test(function, ...)", p.Name)
 	case p.Points == 0:
 		p.Points = sum
-	case without > 0:
+	case testsWithoutPoints > 0:
 		if sum >= p.Points {
 			return fmt.Errorf("part %s has %g points, its tests name %g, and %d tests are left without",
-				p.Name, p.Points, sum, without)
+				p.Name, p.Points, sum, testsWithoutPoints)
 		}
 		for _, t := range p.Tests {
 			if t.Points == 0 {
-				t.Points = (p.Points - sum) / float64(without)
+				t.Points = (p.Points - sum) / float64(testsWithoutPoints)
 			}
 		}
 	case sum != p.Points:
@@ -272,10 +272,10 @@ type module struct {
 type loader struct {
 	lab       *Lab
 	fsys      fs.FS
-	named     func(string) (fs.FS, bool) // see Load
+	findLab   func(string) (fs.FS, bool) // see Load
 	loaded    map[string]*module
 	partFiles []string
-	from      map[string]string // files of other labs, such as raft/election.star -> raft
+	labOfFile map[string]string // files of other labs, such as raft/election.star -> raft
 	drop      []string          // parts and tests that are left out
 	points    map[string]float64
 	moves     []move
@@ -305,9 +305,9 @@ func (ld *loader) exec(file string) (starlark.StringDict, error) {
 	}
 	src, err := fs.ReadFile(ld.fsys, file)
 	if lab, name, ok := strings.Cut(file, "/"); ok && errors.Is(err, fs.ErrNotExist) {
-		if files, known := ld.named(lab); known {
+		if files, known := ld.findLab(lab); known {
 			src, err = fs.ReadFile(files, name)
-			ld.from[file] = lab
+			ld.labOfFile[file] = lab
 			ld.lab.Needs = append(ld.lab.Needs, lab)
 		}
 	}
@@ -327,10 +327,10 @@ func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
 		Name:  file,
 		Print: func(*starlark.Thread, string) {},
 		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
-			if strings.Contains(m, "/") && ld.from[file] != "" { // built-in labs have no folders, so m names a lab
+			if strings.Contains(m, "/") && ld.labOfFile[file] != "" { // built-in labs have no folders, so m names a lab
 				return ld.load(m)
 			}
-			return ld.load(path.Join(ld.from[file], m))
+			return ld.load(path.Join(ld.labOfFile[file], m))
 		},
 	}
 	th.SetMaxExecutionSteps(maxLoadSteps)

@@ -25,11 +25,11 @@ func (r *runner) mCommand(a call) (starlark.Value, error) {
 	if err := a.unpack("size?", &size); err != nil {
 		return nil, err
 	}
-	r.nextCommand++
+	r.lastCommand++
 	if size == 0 {
-		return starlark.MakeInt64(r.nextCommand), nil
+		return starlark.MakeInt64(r.lastCommand), nil
 	}
-	s := fmt.Sprintf("%d:", r.nextCommand)
+	s := fmt.Sprintf("%d:", r.lastCommand)
 	if size > 1<<20 || size < len(s) {
 		return nil, fmt.Errorf("command: expected a size from %d to %d bytes, found %d", len(s), 1<<20, size)
 	}
@@ -40,52 +40,52 @@ func (r *runner) mCommand(a call) (starlark.Value, error) {
 	return starlark.String(b), nil
 }
 
-// started is the result of Start.
-type started struct {
+// startResult is the result of Start.
+type startResult struct {
 	index, term uint64
 	leader      bool
 }
 
 // start calls Start on a server and waits for its result. It returns nil if the server is down or
 // crashes first.
-func (r *runner) start(n int, cmd []byte) (*started, error) {
+func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	if !r.cluster.Up(n) {
 		return nil, nil
 	}
 	if r.recorder != nil {
-		r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
+		r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decodeCommand(cmd)))
 	}
-	r.reliesOn(featureLog)
-	limit := deadline{usual: startTimeout, last: startTimeout}
+	r.noteFeatureUse(featureLog)
+	limit := deadline{soft: startTimeout, hard: startTimeout}
 	if r.test.OnlyHarm { // the course has no limit
-		limit.last = stallTimeout
+		limit.hard = stallTimeout
 	}
-	r.allow(forStart, duration(limit.last))
-	var got *started
+	r.noteTimeLimit(forStart, duration(limit.hard))
+	var got *startResult
 	begin := r.cluster.Now()
-	life := r.cluster.Incarnation(n)
-	if r.cluster.Request(n, string(request.Start), 0, cmd, func(e *sim.Effect) { got = &started{e.Index, e.Term, e.Flag} }) == 0 {
+	incarnation := r.cluster.Incarnation(n)
+	if r.cluster.Request(n, string(request.Start), 0, cmd, func(e *sim.Effect) { got = &startResult{e.Index, e.Term, e.Flag} }) == 0 {
 		// The server is booting, and has not returned from Make yet.
 		return nil, nil
 	}
-	gone := func() bool { return !r.cluster.Up(n) || r.cluster.Incarnation(n) != life }
-	err := r.meet(limit, func(until sim.Time) (bool, error) {
+	gone := func() bool { return !r.cluster.Up(n) || r.cluster.Incarnation(n) != incarnation }
+	err := r.enforceDeadline(limit, func(until sim.Time) (bool, error) {
 		return r.wait(until, func() bool { return got != nil || gone() })
 	}, func(after sim.Time) *check.Violation {
-		if r.recorder != nil && after == limit.last {
-			r.recorder.Line(begin, fmt.Sprintf("c.start(%d, %s)", n, r.decode(cmd)))
+		if r.recorder != nil && after == limit.hard {
+			r.recorder.Line(begin, fmt.Sprintf("c.start(%d, %s)", n, r.decodeCommand(cmd)))
 		}
-		v := r.startBlocks(n, cmd, after)
-		if after < limit.last { // advice gets its line from the holder of the lock
-			v.Stack = r.dump()[n]
+		v := r.blockedStartViolation(n, cmd, after)
+		if after < limit.hard { // advice gets its line from the holder of the lock
+			v.Stack = r.dumpGoroutines()[n]
 		}
 		return v
 	})
 	return got, err
 }
 
-// startBlocks returns the violation for a call of Start that has not returned after some time.
-func (r *runner) startBlocks(n int, cmd []byte, after sim.Time) *check.Violation {
+// blockedStartViolation returns the violation for a call of Start that has not returned after some time.
+func (r *runner) blockedStartViolation(n int, cmd []byte, after sim.Time) *check.Violation {
 	v := &check.Violation{
 		Property: check.StartReturns, Server: n, Peer: -1,
 		Message: i18n.Sprintf(
@@ -111,14 +111,14 @@ func (r *runner) mStart(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
-	cmd, err := r.encode(v)
+	cmd, err := r.encodeCommand(v)
 	if err != nil {
 		return nil, err
 	}
 	if !wait {
-		r.reliesOn(featureLog)
+		r.noteFeatureUse(featureLog)
 		if r.recorder != nil {
-			r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decode(cmd)))
+			r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decodeCommand(cmd)))
 		}
 		r.cluster.Request(n, string(request.Start), 0, cmd, nil)
 		return starlark.None, nil
@@ -147,7 +147,7 @@ func (r *runner) appliedBy(index uint64) []int {
 // commitTimeout is the default time limit of commit.
 const commitTimeout = 10 * sim.Second
 
-func commitLine(command starlark.Value, servers int, within sim.Time, retry bool) string {
+func formatCommitCall(command starlark.Value, servers int, within sim.Time, retry bool) string {
 	more := ""
 	if within != commitTimeout {
 		more += ", within = " + DurationText(within)
@@ -168,10 +168,10 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	if v == nil || v == starlark.None {
-		r.nextCommand++
-		v = starlark.MakeInt64(r.nextCommand)
+		r.lastCommand++
+		v = starlark.MakeInt64(r.lastCommand)
 	}
-	cmd, err := r.encode(v)
+	cmd, err := r.encodeCommand(v)
 	if err != nil {
 		return nil, err
 	}
@@ -183,18 +183,18 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 			return nil, fmt.Errorf("commit: servers is how many must apply it, found %s", servers)
 		}
 	}
-	limit := r.deadline(within, commitTimeout)
+	limit := r.chooseDeadline(within, commitTimeout)
 	if !retry { // a second try would start the command again
-		limit.usual = limit.last
-		limit.once = true
+		limit.soft = limit.hard
+		limit.noRetry = true
 	}
-	r.recordInner(commitLine(r.decode(cmd), want, limit.last, retry))
-	r.allow(forCommit, duration(limit.last))
+	r.recordInner(formatCommitCall(r.decodeCommand(cmd), want, limit.hard, retry))
+	r.noteTimeLimit(forCommit, duration(limit.hard))
 
 	c := &commitCall{cmd: cmd, servers: want, retry: retry}
-	err = r.meet(limit,
-		func(until sim.Time) (bool, error) { return r.agree(c, until) },
-		func(after sim.Time) *check.Violation { return r.noAgreement(c, after) })
+	err = r.enforceDeadline(limit,
+		func(until sim.Time) (bool, error) { return r.commitBefore(c, until) },
+		func(after sim.Time) *check.Violation { return r.commitViolation(c, after) })
 	if err != nil {
 		return nil, err
 	}
@@ -207,13 +207,13 @@ type commitCall struct {
 	servers int  // number of servers that must apply the command
 	retry   bool // pass the command to another leader if this takes long
 
-	accepted *started // nil if no leader has accepted the command
+	accepted *startResult // nil if no leader has accepted the command
 	leader   int
 }
 
-// agree passes the command to leaders until enough servers have applied it, and reports whether that
+// commitBefore passes the command to leaders until enough servers have applied it, and reports whether that
 // has happened in time.
-func (r *runner) agree(c *commitCall, end sim.Time) (bool, error) {
+func (r *runner) commitBefore(c *commitCall, end sim.Time) (bool, error) {
 	for r.cluster.Now() < end {
 		done, err := r.tryCommit(c, end)
 		if err != nil || done || (c.accepted != nil && !c.retry) {
@@ -258,36 +258,36 @@ func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 	return false, nil
 }
 
-// noAgreement returns the violation for a command that was not applied in time.
-func (r *runner) noAgreement(c *commitCall, within sim.Time) *check.Violation {
+// commitViolation returns the violation for a command that was not applied in time.
+func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violation {
 	reach := r.reachable()
 	v := &check.Violation{Property: check.Agreement, Server: -1, Peer: -1}
-	show := wire.CommandText(c.cmd)
+	command := wire.CommandText(c.cmd)
 	if c.accepted == nil {
 		v.Message = i18n.Sprintf(
 			"no leader accepted the command %s within %d s",
-			"%[2]d 秒内没有领导者接受命令 %[1]s", show, within/sim.Second)
-		v.Expected, v.Found = i18n.New("a leader that accepts Start", "有领导者接受 Start"), r.states(reach)
+			"%[2]d 秒内没有领导者接受命令 %[1]s", command, within/sim.Second)
+		v.Expected, v.Found = i18n.New("a leader that accepts Start", "有领导者接受 Start"), r.describeServers(reach)
 		if len(reach) > r.cluster.Servers()/2 {
 			v.Property = check.LeaderElected
 			if r.noRPCs() {
 				v.Message = i18n.Sprintf(
 					"no server sent an RPC within %d ms, so there was no leader to accept the command %s",
-					"%d 毫秒内没有服务器发出 RPC，因此没有领导者来接受命令 %s", r.cluster.Now()/sim.Millisecond, show)
+					"%d 毫秒内没有服务器发出 RPC，因此没有领导者来接受命令 %s", r.cluster.Now()/sim.Millisecond, command)
 				v.Expected = electionExpected
 			}
 		}
 		return v
 	}
-	has := r.appliedBy(c.accepted.index)
+	appliers := r.appliedBy(c.accepted.index)
 	v.Server = c.leader
 	v.Message = i18n.Sprintf(
 		"only %[4]d of %[3]d servers applied the command %[1]s within %[2]d s",
-		"%[2]d 秒内，%[3]d 台服务器中只有 %[4]d 台应用了命令 %[1]s", show, within/sim.Second, c.servers, len(has))
-	if len(has) == 0 {
+		"%[2]d 秒内，%[3]d 台服务器中只有 %[4]d 台应用了命令 %[1]s", command, within/sim.Second, c.servers, len(appliers))
+	if len(appliers) == 0 {
 		v.Message = i18n.Sprintf(
 			"no server applied the command %s within %d s",
-			"%[2]d 秒内没有服务器应用命令 %[1]s", show, within/sim.Second)
+			"%[2]d 秒内没有服务器应用命令 %[1]s", command, within/sim.Second)
 	}
 	if b, ok := r.checker.Value(c.accepted.index); ok && string(b) != string(c.cmd) {
 		v.Message = v.Message.Add(i18n.Sprintf(
@@ -296,20 +296,20 @@ func (r *runner) noAgreement(c *commitCall, within sim.Time) *check.Violation {
 	}
 	v.Expected = i18n.Sprintf(
 		"%d servers apply %s at index %d, or at the index of a later Start",
-		"%d 台服务器在索引 %[3]d 处（或之后某次 Start 返回的索引处）应用 %[2]s", c.servers, show, c.accepted.index)
-	v.Found = i18n.Sprintf("%v; %v", "%v；%v", r.progress(), r.states(reach))
+		"%d 台服务器在索引 %[3]d 处（或之后某次 Start 返回的索引处）应用 %[2]s", c.servers, command, c.accepted.index)
+	v.Found = i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(reach))
 	// If a majority has applied the command, the servers agree, but some have not caught up.
-	if len(has) > r.cluster.Servers()/2 {
+	if len(appliers) > r.cluster.Servers()/2 {
 		v.Property = check.Recovery
 		v.Message = i18n.Sprintf(
 			"the command %s is committed, but after %d s only %d of %d servers have applied it",
-			"命令 %s 已提交，但 %d 秒之后，%[4]d 台服务器中只有 %[3]d 台应用了它", show, within/sim.Second, len(has), c.servers)
+			"命令 %s 已提交，但 %d 秒之后，%[4]d 台服务器中只有 %[3]d 台应用了它", command, within/sim.Second, len(appliers), c.servers)
 	}
 	return v
 }
 
-// progress returns the last applied index of each server.
-func (r *runner) progress() i18n.Text {
+// describeApplied returns the last applied index of each server.
+func (r *runner) describeApplied() i18n.Text {
 	var parts []string
 	for n := 0; n < r.cluster.Servers(); n++ {
 		parts = append(parts, fmt.Sprintf("S%d: %d", n, r.checker.Applied(n)))
@@ -325,23 +325,23 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	if err := a.unpack("index", &index, "servers?", &servers, "within?", &within, "property?", &prop); err != nil {
 		return nil, err
 	}
-	p, err := propertyOf(prop)
+	p, err := parseProperty(prop)
 	if err != nil {
 		return nil, err
 	}
-	r.allow(forCatchUp, within)
-	have := func() []int { return r.appliedBy(uint64(index)) }
+	r.noteTimeLimit(forCatchUp, within)
+	appliers := func() []int { return r.appliedBy(uint64(index)) }
 	need := len(r.reachable())
-	done := func() bool { return len(have()) >= need }
+	done := func() bool { return len(appliers()) >= need }
 	if n, e := starlark.AsInt32(orNone(servers)); e == nil {
 		need = n
 	} else {
-		list, e := r.servers(servers, r.reachable())
+		list, e := r.parseServers(servers, r.reachable())
 		if e != nil {
 			return nil, e
 		}
 		need = len(list)
-		have = func() []int {
+		appliers = func() []int {
 			var out []int
 			for _, n := range r.appliedBy(uint64(index)) {
 				if slices.Contains(list, n) {
@@ -357,9 +357,9 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 			Message: i18n.Sprintf(
 				"only %[2]d of %[4]d servers applied index %[1]d within %[3]d ms",
 				"%[3]d 毫秒内，%[4]d 台服务器中只有 %[2]d 台应用了索引 %[1]d",
-				index, len(have()), sim.Time(within)/sim.Millisecond, need),
+				index, len(appliers()), sim.Time(within)/sim.Millisecond, need),
 			Expected: i18n.Sprintf("%d servers apply index %d", "%d 台服务器应用索引 %d", need, index),
-			Found:    i18n.Sprintf("%v; %v", "%v；%v", r.progress(), r.states(r.reachable())),
+			Found:    i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 		})
 	})
 }
@@ -396,7 +396,7 @@ func (r *runner) mNotApplied(a call) (starlark.Value, error) {
 			"%s was applied at index %d although %v",
 			"%s 在索引 %d 处被应用，尽管%v", wire.CommandText(b), index, why.Text),
 		Expected: i18n.Sprintf("nothing applied at index %d", "索引 %d 处没有应用任何命令", index),
-		Found:    r.progress(),
+		Found:    r.describeApplied(),
 	})
 }
 
@@ -417,7 +417,7 @@ func (r *runner) mValue(a call) (starlark.Value, error) {
 	if !ok {
 		return starlark.None, nil
 	}
-	return r.decode(b), nil
+	return r.decodeCommand(b), nil
 }
 
 func (r *runner) mLastApplied(a call) (starlark.Value, error) {
@@ -440,9 +440,9 @@ func (r *runner) mLastApplied(a call) (starlark.Value, error) {
 
 // leaders and terms
 
-// leaderOf returns the leader with the highest term among some servers, or -1 if another of them
+// leaderAmong returns the leader with the highest term among some servers, or -1 if another of them
 // has a higher term.
-func (r *runner) leaderOf(ns []int) int {
+func (r *runner) leaderAmong(ns []int) int {
 	top, lead := uint64(0), -1
 	for _, n := range ns {
 		if !r.cluster.Up(n) {
@@ -465,11 +465,11 @@ func (r *runner) mLeader(a call) (starlark.Value, error) {
 	if err := a.unpack("among?", &among, "otherwise?", &otherwise); err != nil {
 		return nil, err
 	}
-	ns, err := r.servers(among, r.reachable())
+	ns, err := r.parseServers(among, r.reachable())
 	if err != nil {
 		return nil, err
 	}
-	if l := r.leaderOf(ns); l >= 0 {
+	if l := r.leaderAmong(ns); l >= 0 {
 		return starlark.MakeInt(l), nil
 	}
 	return otherwise, nil
@@ -481,32 +481,32 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 	if err := a.unpack("among?", &among, "within?", &within); err != nil {
 		return nil, err
 	}
-	ns, err := r.servers(among, nil)
+	ns, err := r.parseServers(among, nil)
 	if err != nil {
 		return nil, err
 	}
-	limit := r.deadline(within, 5*sim.Second)
-	r.allow(forLeader, duration(limit.last))
-	set := func() []int {
+	limit := r.chooseDeadline(within, 5*sim.Second)
+	r.noteTimeLimit(forLeader, duration(limit.hard))
+	servers := func() []int {
 		if ns != nil {
 			return ns
 		}
 		return r.reachable()
 	}
-	err = r.meet(limit,
+	err = r.enforceDeadline(limit,
 		func(until sim.Time) (bool, error) {
-			return r.wait(until, func() bool { return r.leaderOf(set()) >= 0 })
+			return r.wait(until, func() bool { return r.leaderAmong(servers()) >= 0 })
 		},
-		func(after sim.Time) *check.Violation { return r.noLeader(set(), after) })
+		func(after sim.Time) *check.Violation { return r.noLeaderViolation(servers(), after) })
 	if err != nil {
 		return nil, err
 	}
-	r.lastLeader = r.leaderOf(set())
+	r.lastLeader = r.leaderAmong(servers())
 	return starlark.MakeInt(r.lastLeader), nil
 }
 
-// noLeader returns the violation for servers that have elected no leader in time.
-func (r *runner) noLeader(servers []int, within sim.Time) *check.Violation {
+// noLeaderViolation returns the violation for servers that have elected no leader in time.
+func (r *runner) noLeaderViolation(servers []int, within sim.Time) *check.Violation {
 	v := &check.Violation{
 		Property: check.LeaderElected, Server: -1, Peer: -1,
 		Message: i18n.Sprintf(
@@ -515,7 +515,7 @@ func (r *runner) noLeader(servers []int, within sim.Time) *check.Violation {
 		Expected: i18n.Sprintf(
 			"one of the servers %v becomes leader within %d ms",
 			"服务器 %v 之一在 %d 毫秒内成为领导者", servers, within/sim.Millisecond),
-		Found: r.states(servers),
+		Found: r.describeServers(servers),
 	}
 	if r.noRPCs() {
 		v.Message = i18n.Sprintf(
@@ -550,22 +550,22 @@ func (r *runner) mNoLeader(a call) (starlark.Value, error) {
 	if err := a.unpack("among", &among, "during?", &d); err != nil {
 		return nil, err
 	}
-	ns, err := r.servers(among, nil)
+	ns, err := r.parseServers(among, nil)
 	if err != nil {
 		return nil, err
 	}
-	seen, err := r.wait(r.cluster.Now()+sim.Time(d), func() bool { return r.leaderOf(ns) >= 0 })
+	seen, err := r.wait(r.cluster.Now()+sim.Time(d), func() bool { return r.leaderAmong(ns) >= 0 })
 	if err != nil || !seen {
 		return starlark.None, err
 	}
-	l := r.leaderOf(ns)
+	l := r.leaderAmong(ns)
 	return nil, r.violate(&check.Violation{
 		Property: check.ElectionSafety, Server: l, Peer: -1,
 		Message: i18n.Sprintf(
 			"server %d became leader, although it could talk to only %d of the %d other servers",
-			"服务器 %d 成为领导者，但在其他 %[3]d 台服务器中，它只能与 %[2]d 台通信", l, r.peersOf(l)-1, r.cluster.Servers()-1),
+			"服务器 %d 成为领导者，但在其他 %[3]d 台服务器中，它只能与 %[2]d 台通信", l, r.countConnected(l)-1, r.cluster.Servers()-1),
 		Expected: i18n.New("a leader needs votes from a majority of all servers", "领导者需要全部服务器中多数派的选票"),
-		Found:    r.states(ns),
+		Found:    r.describeServers(ns),
 	})
 }
 
@@ -576,18 +576,18 @@ func (r *runner) mStableLeader(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	reach := r.reachable()
-	l := r.leaderOf(reach)
+	l := r.leaderAmong(reach)
 	if l < 0 {
 		return nil, r.violate(&check.Violation{
 			Property: check.LeaderStability, Server: -1, Peer: -1,
 			Message:  i18n.New("the leader stepped down although nothing failed", "没有发生故障，领导者却退位了"),
 			Expected: i18n.New("a stable leader", "稳定的领导者"),
-			Found:    r.states(reach),
+			Found:    r.describeServers(reach),
 		})
 	}
 	term := r.cluster.Status(l).Term
 	changed, err := r.wait(r.cluster.Now()+sim.Time(d), func() bool {
-		return r.leaderOf(reach) != l || r.cluster.Status(l).Term != term
+		return r.leaderAmong(reach) != l || r.cluster.Status(l).Term != term
 	})
 	if err != nil || !changed {
 		return starlark.MakeInt(l), err
@@ -598,12 +598,12 @@ func (r *runner) mStableLeader(a call) (starlark.Value, error) {
 			"server %d led term %d, but it stepped down or a new election began, although nothing failed",
 			"服务器 %d 是任期 %d 的领导者；没有发生故障，它却退位了，或者又开始了新的选举", l, term),
 		Expected: i18n.Sprintf("server %d remains leader of term %d", "服务器 %d 一直是任期 %d 的领导者", l, term),
-		Found:    r.states(reach),
+		Found:    r.describeServers(reach),
 	})
 }
 
 func (r *runner) mTerm(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
@@ -617,14 +617,14 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 	if err := a.unpack("among?", &among, "within?", &within); err != nil {
 		return nil, err
 	}
-	ns, err := r.servers(among, r.reachable())
+	ns, err := r.parseServers(among, r.reachable())
 	if err != nil {
 		return nil, err
 	}
 	if len(ns) == 0 {
 		return nil, fmt.Errorf("same_term: no server is reachable")
 	}
-	r.allow(forTerm, within)
+	r.noteTimeLimit(forTerm, within)
 	agree := func() bool {
 		for _, n := range ns {
 			if r.cluster.Status(n).Term != r.cluster.Status(ns[0]).Term {
@@ -645,7 +645,7 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 			Expected: i18n.New(
 				"all connected servers are in the same term, at least 1, once there is a leader",
 				"产生领导者之后，所有连通的服务器处于同一任期，且至少为 1"),
-			Found: r.states(ns),
+			Found: r.describeServers(ns),
 		})
 	})
 	if err != nil {

@@ -24,8 +24,8 @@ var notRecorded = map[string]bool{
 	"heap_size": true,
 }
 
-// recordedCounts are the methods that return a cost.
-var recordedCounts = map[string]bool{"rpcs": true, "bytes": true, "state_size": true}
+// costMethods are the methods that return a cost.
+var costMethods = map[string]bool{"rpcs": true, "bytes": true, "state_size": true}
 
 // reading is a cost that a test has read.
 type reading struct {
@@ -42,12 +42,12 @@ type reading struct {
 //   - a difference minus a number, for a test that allows some costs
 func (r *runner) recordBudget(property string, name textValue, used, limit float64, unit string) {
 	now := r.cluster.Now()
-	record := func(from *reading, before, sum string) {
+	record := func(from *reading, setup, expression string) {
 		if from != nil {
-			r.recorder.Line(from.at, before)
+			r.recorder.Line(from.at, setup)
 		}
 		r.recorder.Line(now, fmt.Sprintf("c.budget(%q, %v, %s, %s, %q)",
-			property, name, sum, strconv.FormatFloat(limit, 'f', -1, 64), unit))
+			property, name, expression, strconv.FormatFloat(limit, 'f', -1, 64), unit))
 	}
 
 	var last, since *reading // for a difference minus a number
@@ -91,14 +91,14 @@ func (r *runner) recordBudget(property string, name textValue, used, limit float
 func (r *runner) callText(a call) string {
 	var parts []string
 	for _, v := range a.args {
-		parts = append(parts, literal(v))
+		parts = append(parts, formatLiteral(v))
 	}
 	for _, p := range a.kw {
 		k, _ := starlark.AsString(p[0])
 		if clientCalls[a.name] && (k == "within" || k == "wait") {
 			continue
 		}
-		parts = append(parts, k+" = "+literal(p[1]))
+		parts = append(parts, k+" = "+formatLiteral(p[1]))
 	}
 	if clientCalls[a.name] {
 		parts = append(parts, "wait = False")
@@ -106,14 +106,14 @@ func (r *runner) callText(a call) string {
 	return fmt.Sprintf("c.%s(%s)", a.name, strings.Join(parts, ", "))
 }
 
-func literal(v starlark.Value) string {
+func formatLiteral(v starlark.Value) string {
 	switch v := v.(type) {
 	case linkValue:
 		return LinkText(v.Link)
 	case starlark.Iterable:
 		var parts []string
 		for x := range starlark.Elements(v) {
-			parts = append(parts, literal(x))
+			parts = append(parts, formatLiteral(x))
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	}

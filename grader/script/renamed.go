@@ -50,7 +50,7 @@ func (t *textValue) unpackDict(d *starlark.Dict) error {
 // Renamed returns a hint for each old name in the lab's files.
 func (l *Lab) Renamed() []i18n.Text {
 	var hints []i18n.Text
-	l.calls(func(at string, call *syntax.CallExpr) {
+	l.visitCalls(func(at string, call *syntax.CallExpr) {
 		function, ok := call.Fn.(*syntax.Ident)
 		if !ok {
 			return
@@ -75,8 +75,8 @@ func (l *Lab) Renamed() []i18n.Text {
 	return hints
 }
 
-// calls visits the calls in the lab's files, in the order of their places, such as "mine.star:12".
-func (l *Lab) calls(visit func(at string, call *syntax.CallExpr)) {
+// visitCalls visits the calls in the lab's files, in the order of their places, such as "mine.star:12".
+func (l *Lab) visitCalls(visit func(at string, call *syntax.CallExpr)) {
 	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
 		file, err := dialect.Parse(name, strings.Join(l.sources[name], "\n"), 0)
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 // mRequests returns the methods of the requests that repeat can copy on a link, the newest first. With them, a test
 // can find a rare request, such as a snapshot among heartbeats, without knowing its name.
 func (r *runner) mRequests(a call) (starlark.Value, error) {
-	from, to, err := r.linkEnds(a)
+	from, to, err := r.unpackLinkEnds(a)
 	if err != nil {
 		return nil, err
 	}

@@ -142,51 +142,51 @@ var errEnded = errors.New("the run has ended")
 
 // thread is a thread of a test. Threads are coroutines: one runs at a time, until it waits.
 type thread struct {
-	name  string
-	star  *starlark.Thread
-	ready func() bool // reports whether the thread can continue; nil if it does not wait
-	next  func() (struct{}, bool)
-	stop  func()
-	yield func(struct{}) bool
-	done  bool
-	value starlark.Value
-	err   error
+	name           string
+	starlarkThread *starlark.Thread
+	ready          func() bool // reports whether the thread can continue; nil if it does not wait
+	next           func() (struct{}, bool)
+	stop           func()
+	yield          func(struct{}) bool
+	done           bool
+	value          starlark.Value
+	err            error
 
-	advising bool // it is in a claim whose failure is only advice
+	adviceOnly bool // it is in a claim whose failure is only advice
 }
 
 type runner struct {
-	lab         *Lab
-	test        *Test
-	cluster     *sim.Cluster
-	checker     *check.Checker
-	observer    *observer.Observer
-	striker     striker
-	holds       holds
-	accepted    map[started]bool // results of Start
-	awaited     awaitedMessages
-	timeLimit   sim.Time
-	requests    sentRequests
-	rng         *sim.RNG
-	threads     []*thread
-	running     *thread
-	outcome     *Outcome
-	line        string
-	nextCommand int64
-	isolated    map[int]bool // servers isolated by the test
-	lastLeader  int          // the last server that accepted a command
-	lazyRepair  bool         // leaders repair logs only with new commands
-	reference   bool         // see RunConfig
-	live        bool         // see RunConfig
-	recorder    CallRecorder
+	lab            *Lab
+	test           *Test
+	cluster        *sim.Cluster
+	checker        *check.Checker
+	observer       *observer.Observer
+	faultPlan      faultPlan
+	pauses         pauseState
+	acceptedStarts map[startResult]bool // results of Start
+	messageWaiters messageWaiters
+	timeLimit      sim.Time
+	requests       sentRequests
+	rng            *sim.RNG
+	threads        []*thread
+	running        *thread
+	outcome        *Outcome
+	line           string
+	lastCommand    int64
+	isolated       map[int]bool // servers isolated by the test
+	lastLeader     int          // the last server that accepted a command
+	lazyRepair     bool         // leaders repair logs only with new commands
+	reference      bool         // see RunConfig
+	live           bool         // see RunConfig
+	recorder       CallRecorder
 	// readings lists the costs that the test has read, in order.
-	readings      []reading
-	history       *history.History
-	nextOp        uint64                  // number of the last client operation
-	queues        map[int]*operationQueue // for clients that got operations without waiting
-	heldLocks     map[clientLock]bool
-	clerkFeatures map[string]bool // what the lab's clerks support, or nil if not yet known
-	putLoops      futileLoops
+	readings        []reading
+	history         *history.History
+	lastOperationID uint64                  // number of the last client operation
+	queues          map[int]*operationQueue // for clients that got operations without waiting
+	heldLocks       map[clientLock]bool
+	clerkFeatures   map[string]bool // what the lab's clerks support, or nil if not yet known
+	putLoops        putLoops
 }
 
 // ServerConfig is what a test sets for its servers when they start.
@@ -240,16 +240,16 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// termOf returns o.LeaderTerm, extended to the terms of calls that it doesn't attribute to a leader.
-func (o RunConfig) termOf() func(string, []byte) (uint64, bool) {
-	vocabulary := schema.Among(o.Watch)
+// termReader returns o.LeaderTerm, extended to the terms of calls that it doesn't attribute to a leader.
+func (o RunConfig) termReader() func(string, []byte) (uint64, bool) {
+	messageSchema := schema.Among(o.Watch)
 	return func(method string, body []byte) (uint64, bool) {
 		if o.LeaderTerm != nil {
 			if term, ok := o.LeaderTerm(method, body); ok {
 				return term, true
 			}
 		}
-		return uint64(max(0, vocabulary.Request(method, body).Term.Or(0))), false
+		return uint64(max(0, messageSchema.Request(method, body).Term.Or(0))), false
 	}
 }
 
@@ -259,11 +259,11 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), reference: o.Reference, timeLimit: t.TimeLimit,
 		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
-		nextCommand: 1000, recorder: o.Recorder, history: history.New(),
-		observer: observer.For(t.Servers, schema.Among(o.Watch)), requests: sentRequests{}, accepted: map[started]bool{}}
-	r.holds = holds{disabled: o.NoHolds, ownPanic: o.OwnPanic}
+		lastCommand: 1000, recorder: o.Recorder, history: history.New(),
+		observer: observer.For(t.Servers, schema.Among(o.Watch)), requests: sentRequests{}, acceptedStarts: map[startResult]bool{}}
+	r.pauses = pauseState{disabled: o.NoHolds, ownPanic: o.OwnPanic}
 	config := t.ServerConfig(o.Seed)
-	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termOf(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
+	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termReader(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
 	if config.Preempt == 0 { // then there are no pauses
 		settings.Pause = sim.Microsecond
 	}
@@ -272,13 +272,13 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		settings.AllowRollback = o.AllowRollback
 		settings.Harmless = func(v *check.Violation) {
 			r.advise(v)
-			r.aimAt(v)
+			r.addFaultTarget(v)
 		}
 	}
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
 		r.observer.Stop()
-		r.holds.excused = r.holds.excuses(v)
-		if r.holds.excused {
+		r.pauses.violationIgnored = r.pauses.mayCause(v)
+		if r.pauses.violationIgnored {
 			return
 		}
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
@@ -292,14 +292,14 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	r.cluster = sim.New(cfg, o.Watch...)
 	r.cluster.AddWatcher(r.requests)
-	r.cluster.AddWatcher(&r.awaited)
-	r.cluster.AddWatcher(holdWatcher{r})
+	r.cluster.AddWatcher(&r.messageWaiters)
+	r.cluster.AddWatcher(pauseWatcher{r})
 	if l.Service.Model == "" && t.Groups() == 1 { // a service calls Start unseen
 		r.cluster.AddWatcher(r.observer)
 	}
 	r.cluster.AddWatcher(r.checker)
 	if config.SnapshotEvery > 0 || config.MaxRaftState > 0 {
-		r.reliesOn(featureSnapshots)
+		r.noteFeatureUse(featureSnapshots)
 	}
 	defer r.cluster.Close()
 	if t := o.Reseed; t != nil {
@@ -312,19 +312,19 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		r.outcome.Err = err
 		return r.outcome
 	}
-	r.allow(forTest, duration(t.TimeLimit))
+	r.noteTimeLimit(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
-	main := r.spawn(t.Name, r.body(o.Seed, o.Live), starlark.Tuple{&clusterValue{r}}, nil)
+	main := r.spawn(t.Name, r.mainFunction(o.Seed, o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
-	if l.MaxLog > 0 && !t.anyLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.striker.due {
+	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.faultPlan.due {
 		r.emitLine(t.Pos)
-		check, _ := (&clusterValue{r}).Attr("short_log")
-		r.loop(r.spawn("short_log", check.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
+		shortLog, _ := (&clusterValue{r}).Attr("short_log")
+		r.loop(r.spawn("short_log", shortLog.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
 			o.Cancelled)
 	}
 	r.stopThreads()
-	if r.striker.due {
-		r.strike(o.Cancelled)
+	if r.faultPlan.due {
+		r.injectTargetedFault(o.Cancelled)
 	}
 	r.finish()
 	return r.outcome
@@ -337,20 +337,20 @@ func (r *runner) stopThreads() {
 	r.threads = nil
 }
 
-// ended reports whether the threads must stop, because of a violation or because a strike takes over.
-func (r *runner) ended() bool { return r.violated() || r.striker.due }
+// hasEnded reports whether the threads must stop, because of a violation or because a strike takes over.
+func (r *runner) hasEnded() bool { return r.endedByViolation() || r.faultPlan.due }
 
 // loop alternates between the test's threads and the simulation until main or the run has ended.
 func (r *runner) loop(main *thread, cancelled func() bool) {
 	for {
-		if r.ended() || r.outcome.Err != nil || main.done {
+		if r.hasEnded() || r.outcome.Err != nil || main.done {
 			return
 		}
 		if cancelled != nil && cancelled() {
 			r.outcome.Err = ErrCancelled
 			return
 		}
-		if th := r.pick(); th != nil {
+		if th := r.pickThread(); th != nil {
 			r.resume(th)
 			continue
 		}
@@ -360,14 +360,14 @@ func (r *runner) loop(main *thread, cancelled func() bool) {
 			return
 		}
 		if r.cluster.Now() > r.timeLimit && !r.extendTimeLimit() {
-			r.outOfTime()
+			r.reportTimeout()
 			return
 		}
 	}
 }
 
-// outOfTime ends a run that has reached its test's time limit.
-func (r *runner) outOfTime() {
+// reportTimeout ends a run that has reached its test's time limit.
+func (r *runner) reportTimeout() {
 	limit := r.test.TimeLimit / sim.Second
 	if r.reference {
 		r.outcome.Err = &Error{r.line, fmt.Sprintf("the test took more than %d s of virtual time; give it a "+
@@ -384,50 +384,50 @@ func (r *runner) outOfTime() {
 			"the servers are too slow: the test has not ended after %d s",
 			"服务器太慢：测试在 %d 秒后仍未结束", limit),
 		Expected: i18n.Sprintf("the whole test takes at most %d s", "整个测试最多用 %d 秒", limit),
-		Found:    r.states(r.reachable()),
+		Found:    r.describeServers(r.reachable()),
 	})
 }
 
-// pick returns a thread that can continue, or nil. If there are several, the seed decides.
-func (r *runner) pick() *thread {
-	var can []*thread
+// pickThread returns a thread that can continue, or nil. If there are several, the seed decides.
+func (r *runner) pickThread() *thread {
+	var runnable []*thread
 	for _, th := range r.threads {
 		if !th.done && (th.ready == nil || th.ready()) {
-			can = append(can, th)
+			runnable = append(runnable, th)
 		}
 	}
-	switch len(can) {
+	switch len(runnable) {
 	case 0:
 		return nil
 	case 1:
-		return can[0]
+		return runnable[0]
 	}
-	return can[r.rng.N(int64(len(can)))]
+	return runnable[r.rng.N(int64(len(runnable)))]
 }
 
 func (r *runner) resume(th *thread) {
 	if rec, ok := r.recorder.(resumeRecorder); ok {
-		rec.Resume(r.cluster.Now(), r.steps(), r.cluster.Next() == r.cluster.Now())
+		rec.Resume(r.cluster.Now(), r.totalSteps(), r.cluster.Next() == r.cluster.Now())
 	}
 	th.ready = nil
 	r.running = th
 	th.next()
 	r.running = nil
-	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.striker.due {
+	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.faultPlan.due {
 		r.outcome.Err = labError(r.test.Pos, th.err)
 	}
 }
 
 func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, kw []starlark.Tuple) *thread {
 	th := &thread{name: name}
-	th.star = &starlark.Thread{Name: name, Print: func(_ *starlark.Thread, msg string) {
+	th.starlarkThread = &starlark.Thread{Name: name, Print: func(_ *starlark.Thread, msg string) {
 		r.cluster.Emit(sim.Record{Kind: sim.RecNote, Node: -1, Peer: -1, Name: "test", Data: []byte(msg)})
 	}}
-	th.star.SetMaxExecutionSteps(maxSteps)
-	th.star.SetLocal("thread", th)
+	th.starlarkThread.SetMaxExecutionSteps(maxSteps)
+	th.starlarkThread.SetLocal("thread", th)
 	th.next, th.stop = iter.Pull(func(yield func(struct{}) bool) {
 		th.yield = yield
-		th.value, th.err = starlark.Call(th.star, fn, args, kw)
+		th.value, th.err = starlark.Call(th.starlarkThread, fn, args, kw)
 		th.done = true
 	})
 	r.threads = append(r.threads, th)
@@ -480,7 +480,7 @@ const stuckAfter = 500 * sim.Millisecond
 // time, it first checks whether the servers are deadlocked.
 func (r *runner) violate(v *check.Violation) error {
 	v.Time = r.cluster.Now()
-	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.advising() && !r.holds.active() {
+	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.isAdviceOnly() && !r.pauses.active() {
 		v = r.findDeadlock(v)
 	}
 	return r.report(v)
@@ -488,9 +488,9 @@ func (r *runner) violate(v *check.Violation) error {
 
 // report ends the run with a violation, or only the current claim if that is advice.
 func (r *runner) report(v *check.Violation) error {
-	if r.advising() {
+	if r.isAdviceOnly() {
 		r.advise(v)
-		return errHarmless
+		return errAdviceOnly
 	}
 	r.checker.Report(v)
 	return errEnded
@@ -499,14 +499,14 @@ func (r *runner) report(v *check.Violation) error {
 // findDeadlock returns a deadlock that explains a violation, or the violation itself.
 func (r *runner) findDeadlock(v *check.Violation) *check.Violation {
 	// Goroutines that still wait for a lock after a while are stuck.
-	before := r.dump()
+	before := r.dumpGoroutines()
 	r.cluster.RunUntil(r.cluster.Now() + stuckAfter)
-	r.outcome.Dumps = r.dump()
-	return r.deadlock(v, before)
+	r.outcome.Dumps = r.dumpGoroutines()
+	return r.deadlockFromDumps(v, before)
 }
 
-// dump returns the stacks of every server's goroutines.
-func (r *runner) dump() map[int]string {
+// dumpGoroutines returns the stacks of every server's goroutines.
+func (r *runner) dumpGoroutines() map[int]string {
 	dumps := map[int]string{}
 	for n := 0; n < r.cluster.Servers(); n++ {
 		if r.cluster.Up(n) {
@@ -519,10 +519,10 @@ func (r *runner) dump() map[int]string {
 
 // finish checks the clients' history and fills in the outcome.
 func (r *runner) finish() {
-	if r.holds.excused { // what has happened until then is still judged
+	if r.pauses.violationIgnored { // what has happened until then is still judged
 		v := r.checker.Violation()
 		r.outcome.Excused = v
-		if r.holds.givesUp(v) && r.test.OnlyHarm { // the program's own check may also be right
+		if r.pauses.isSelfAbort(v) && r.test.OnlyHarm { // the program's own check may also be right
 			r.outcome.Harmless = append(r.outcome.Harmless, v)
 		}
 		r.checker.Withdraw()
@@ -544,7 +544,7 @@ func (r *runner) finish() {
 	if v := o.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
 		v.History = r.history.DoubledAppend()
 	}
-	o.Strikes = r.possibleStrikes()
+	o.Strikes = r.listTargetedFaults()
 	if v := o.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
 		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}

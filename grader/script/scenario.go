@@ -40,9 +40,9 @@ func LoadScenario(name string, src []byte) (*Lab, *Test, error) {
 	return l, l.Parts[0].Tests[0], nil
 }
 
-// scenarioCall implements scenario(function, seed, servers = 3, net = reliable, snapshot_every = 0,
+// declareScenario implements scenario(function, seed, servers = 3, net = reliable, snapshot_every = 0,
 // preempt = 0, breaks = "", lab = "", model = "", course_network = False, clients = 0, max_state = 0, component = "").
-func (ld *loader) scenarioCall(
+func (ld *loader) declareScenario(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	if len(ld.lab.Parts) > 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-const world = `def run(c):
+const sampleScenario = `def run(c):
     """What it does."""
     c.cut(1, 2)
     c.sleep(40 + ms)
@@ -18,7 +18,7 @@ scenario(run, seed = 9, servers = 5, net = link(min = ms, max = 9000000, loss = 
 `
 
 func TestScenarioFileHasSettings(t *testing.T) {
-	lab, test, err := script.LoadScenario("w.star", []byte(world))
+	lab, test, err := script.LoadScenario("w.star", []byte(sampleScenario))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestScenarioErrors(t *testing.T) {
 // on operators protect the memory: the number of steps is limited, but not the size of "x" *
 // 1000000000.
 func FuzzLoadScenario(f *testing.F) {
-	f.Add(world)
+	f.Add(sampleScenario)
 	f.Add("load(\"x.star\", \"x\")\ndef run(c):\n    pass\nscenario(run, seed = 1)")
 	f.Add("scenario(lambda c: c.crash(0), seed = 1)")
 	f.Add("[scenario(f, seed = s) for s in range(2)]")

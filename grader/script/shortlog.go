@@ -35,12 +35,12 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 		size = limit / 8 // about maxraftstate
 	}
 	for written := 0; written < limit; written += size {
-		if err := r.write(size); err != nil {
+		if err := r.growLog(size); err != nil {
 			return nil, err
 		}
 	}
-	for k := 0; k < shortLogWrites && r.longestLog() > limit; k++ {
-		if err := r.write(0); err != nil {
+	for k := 0; k < shortLogWrites && r.maxStateSize() > limit; k++ {
+		if err := r.growLog(0); err != nil {
 			return nil, err
 		}
 		soon := r.cluster.Now() + 10*sim.Millisecond
@@ -50,7 +50,7 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	}
 	for n := 0; n < r.cluster.Servers(); n++ {
 		// Without a snapshot, the test has not tested what it is for.
-		advice := r.beyondCourse() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
+		advice := r.hasRelaxedLimits() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
 			starlark.String(check.LogSize), textValue{i18n.Sprintf(
 				"size of server %d's saved state without the snapshot",
@@ -76,7 +76,7 @@ func (r *runner) checkNoSnapshots() error {
 				Expected: i18n.New("no snapshot", "没有快照"),
 				Found:    i18n.Sprintf("a snapshot of %d bytes", "%d 字节的快照", size),
 			}
-			if !r.beyondCourse() {
+			if !r.hasRelaxedLimits() {
 				return r.violate(v)
 			}
 			r.advise(v)
@@ -85,8 +85,8 @@ func (r *runner) checkNoSnapshots() error {
 	return nil
 }
 
-// write adds at least size bytes to every server's log.
-func (r *runner) write(size int) error {
+// growLog adds at least size bytes to every server's log.
+func (r *runner) growLog(size int) error {
 	// The time makes the text unique. A scenario that repeats this run generates the same text.
 	text := fmt.Sprintf("%d:%s", r.cluster.Now()/sim.Microsecond, strings.Repeat(".", size))
 	switch {
@@ -118,7 +118,7 @@ func (r *runner) recordInner(line string) {
 	}
 }
 
-func (r *runner) longestLog() int {
+func (r *runner) maxStateSize() int {
 	longest := 0
 	for n := 0; n < r.cluster.Servers(); n++ {
 		longest = max(longest, r.stateSize(n))

@@ -39,8 +39,8 @@ func (t *textValue) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// or returns the text, or plain if it is empty.
-func (t textValue) or(plain string) i18n.Text {
+// orDefault returns the text, or plain if it is empty.
+func (t textValue) orDefault(plain string) i18n.Text {
 	if t.IsZero() {
 		return i18n.Verbatim(plain)
 	}

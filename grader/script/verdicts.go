@@ -18,7 +18,7 @@ func (r *runner) countStats(a call, f func(sim.Stats) uint64) (starlark.Value, e
 	if err := a.unpack("server?", &v); err != nil {
 		return nil, err
 	}
-	ns, err := r.servers(v, nil)
+	ns, err := r.parseServers(v, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (r *runner) mGoroutines(a call) (starlark.Value, error) {
 		return nil, err
 	}
 	n := 0
-	for _, dump := range r.dump() {
+	for _, dump := range r.dumpGoroutines() {
 		n += len(parseDump(dump))
 	}
 	return starlark.MakeInt(n), nil
@@ -74,7 +74,7 @@ func (r *runner) mGoroutines(a call) (starlark.Value, error) {
 
 // mStateSize returns the size in bytes of a server's saved state without the snapshot.
 func (r *runner) mStateSize(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func (r *runner) mStateSize(a call) (starlark.Value, error) {
 
 // mSnapshotSize returns the size in bytes of a server's snapshot.
 func (r *runner) mSnapshotSize(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 		"advice?", &advice); err != nil {
 		return nil, err
 	}
-	p, err := propertyOf(prop)
+	p, err := parseProperty(prop)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 		return nil, fmt.Errorf("budget: expected numbers, found %s and %s", used, limit)
 	}
 
-	advice = advice || r.advising()
+	advice = advice || r.isAdviceOnly()
 	m := Measurement{Name: name.Text, Used: u, Limit: l, Unit: unitOf(unit)}
 	if advice {
 		m.Advice = p
@@ -122,14 +122,14 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 		r.recordBudget(prop, name, u, l, unit)
 	}
 	v := m.Violation(p)
-	v.Period = r.measured()
+	v.Period = r.measurementPeriod()
 	return nil, r.violate(v)
 }
 
 // Violation describes a measurement above its limit as a violation of p.
 func (m Measurement) Violation(p check.Property) *check.Violation {
-	used := rounded(m.Used)
-	limit := rounded(m.Limit)
+	used := formatRounded(m.Used)
+	limit := formatRounded(m.Limit)
 	return &check.Violation{
 		Property: p, Server: -1, Peer: -1,
 		Message:  i18n.Sprintf("%v: %s %v, but the limit is %s", "%v：%s %v，上限为 %s", m.Name, used, m.Unit, limit),
@@ -138,12 +138,12 @@ func (m Measurement) Violation(p check.Property) *check.Violation {
 	}
 }
 
-// rounded returns a number with at most one decimal.
-func rounded(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10, 'f', -1, 64) }
+// formatRounded returns a number with at most one decimal.
+func formatRounded(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10, 'f', -1, 64) }
 
-// measured returns how long ago the test read the cost that it has just read again, or the present
+// measurementPeriod returns how long ago the test read the cost that it has just read again, or the present
 // time if it read it only once. It returns 0 if the test has read nothing now.
-func (r *runner) measured() sim.Time {
+func (r *runner) measurementPeriod() sim.Time {
 	now := r.cluster.Now()
 	n := len(r.readings) - 1
 	if n < 0 || r.readings[n].at != now {
@@ -188,7 +188,7 @@ type failedCheck struct {
 }
 
 func (b *failedCheck) violate(r *runner) error {
-	p, err := propertyOf(b.property)
+	p, err := parseProperty(b.property)
 	if err != nil {
 		return err
 	}
@@ -216,7 +216,7 @@ func (r *runner) mExpect(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := propertyOf(b.property); err != nil {
+	if _, err := parseProperty(b.property); err != nil {
 		return nil, err
 	}
 	if cond.Truth() {

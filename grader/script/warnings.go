@@ -29,7 +29,7 @@ func (l *Lab) Warnings() []Warning {
 			list = append(list, Warning{fmt.Sprintf("%s:%d", file, n.TokenPos.Line), n.Raw})
 		}
 	}
-	l.calls(func(at string, call *syntax.CallExpr) {
+	l.visitCalls(func(at string, call *syntax.CallExpr) {
 		file, _, _ := strings.Cut(at, ":")
 		method, _ := call.Fn.(*syntax.DotExpr)
 		for i, arg := range call.Args {

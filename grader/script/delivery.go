@@ -35,16 +35,16 @@ func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	}), nil
 }
 
-// An awaitedMessage is a call of wait_messages.
-type awaitedMessage struct {
+// An messageWaiter is a call of wait_messages.
+type messageWaiter struct {
 	a, b []int
 	sent []starlark.Value
 }
 
-type awaitedMessages []*awaitedMessage
+type messageWaiters []*messageWaiter
 
 // Watch implements sim.Watcher.
-func (all *awaitedMessages) Watch(r *sim.Record) {
+func (all *messageWaiters) Watch(r *sim.Record) {
 	if r.Kind != sim.RecSend {
 		return
 	}
@@ -67,18 +67,18 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := new(awaitedMessage)
-	m.a, err = numbers(one, r.checkNode)
+	m := new(messageWaiter)
+	m.a, err = parseNodes(one, r.checkNode)
 	if err != nil {
 		return nil, err
 	}
-	m.b, err = numbers(other, r.checkNode)
+	m.b, err = parseNodes(other, r.checkNode)
 	if err != nil {
 		return nil, err
 	}
-	r.awaited = append(r.awaited, m)
+	r.messageWaiters = append(r.messageWaiters, m)
 	_, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return m.sent != nil })
-	r.awaited = slices.DeleteFunc(r.awaited, func(x *awaitedMessage) bool { return x == m })
+	r.messageWaiters = slices.DeleteFunc(r.messageWaiters, func(x *messageWaiter) bool { return x == m })
 	return starlark.NewList(m.sent), err
 }
 
@@ -88,7 +88,7 @@ type messageKind sim.MsgKind
 // Unpack implements starlark.Unpacker.
 func (k *messageKind) Unpack(v starlark.Value) error {
 	name, _ := starlark.AsString(v)
-	kind, ok := delayedKinds[name]
+	kind, ok := messageKinds[name]
 	if !ok {
 		return fmt.Errorf(`expected "reply", "call" or "any", found %s`, v)
 	}
@@ -102,11 +102,11 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 	if err := a.unpack(append([]any{"source", &source, "target", &target}, more...)...); err != nil {
 		return err
 	}
-	sources, err := r.servers(source, nil)
+	sources, err := r.parseServers(source, nil)
 	if err != nil {
 		return err
 	}
-	targets, err := r.servers(target, nil)
+	targets, err := r.parseServers(target, nil)
 	for _, from := range sources {
 		for _, to := range targets {
 			if from != to {
@@ -148,7 +148,7 @@ func (r *runner) mRepeat(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mGather(a call) (starlark.Value, error) {
-	n, err := r.oneServer(a)
+	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Gather(n)
 	}
@@ -159,7 +159,7 @@ func (r *runner) mGather(a call) (starlark.Value, error) {
 // it doesn't count.
 type sentRequests map[[2]int][]sim.Message
 
-const maxRepeated = 32
+const maxSentRequests = 32
 
 // Watch implements sim.Watcher.
 func (s sentRequests) Watch(r *sim.Record) {
@@ -171,7 +171,7 @@ func (s sentRequests) Watch(r *sim.Record) {
 	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, r.Data) {
 		return
 	}
-	if len(list) == maxRepeated {
+	if len(list) == maxSentRequests {
 		list = slices.Delete(list, 0, 1)
 	}
 	s[link] = append(list, sim.Message{Kind: sim.MsgKind(r.Term), Call: r.Call, Method: r.Name, Body: r.Data, ID: r.ID})

@@ -10,26 +10,26 @@ import (
 // Tests repeat a Get and a Put until the Put succeeds. With a clerk or a server that isn't written yet, it never does,
 // and without RPCs no virtual time passes either. Such a loop would end only at the limit for work.
 const (
-	maxFutilePuts = 20
+	maxFailedPuts = 20
 	fastestRPC    = 20 * sim.Microsecond // a request and its reply
 )
 
-// futileLoops has a putLoop for each client. The zero value is ready to use.
-type futileLoops map[int]putLoop
+// putLoops has a putLoop for each client. The zero value is ready to use.
+type putLoops map[int]putLoop
 
 // A putLoop counts a client's failed Puts while its Gets keep returning the same version of the same key.
 type putLoop struct {
-	key     string
-	version uint64
-	read    bool // the client's last operation was such a Get
-	failed  int
+	key      string
+	version  uint64
+	afterGet bool // the client's last operation was such a Get
+	failures int
 }
 
 // add takes an operation that has returned, and reports a violation if its client is in an endless loop. A correct
 // service refuses a Put only if the version has changed, and returns ErrMaybe only after a request.
-func (loops *futileLoops) add(o *history.Operation) *check.Violation {
+func (loops *putLoops) add(o *history.Operation) *check.Violation {
 	if *loops == nil {
-		*loops = futileLoops{}
+		*loops = putLoops{}
 	}
 
 	loop := (*loops)[o.Client]
@@ -37,19 +37,19 @@ func (loops *futileLoops) add(o *history.Operation) *check.Violation {
 	switch {
 	case o.Op == "get" && (o.Key != loop.key || o.GotVersion != loop.version):
 		loop = putLoop{key: o.Key, version: o.GotVersion}
-	case o.Op == "put" && refused && loop.read && o.Key == loop.key && o.Version == loop.version:
-		loop.failed++
+	case o.Op == "put" && refused && loop.afterGet && o.Key == loop.key && o.Version == loop.version:
+		loop.failures++
 	}
-	loop.read = o.Op == "get"
+	loop.afterGet = o.Op == "get"
 	(*loops)[o.Client] = loop
 
-	if loop.failed < maxFutilePuts {
+	if loop.failures < maxFailedPuts {
 		return nil
 	}
 	return &check.Violation{
 		Property: check.ClientProgress, Server: -1, Peer: -1,
 		Message: i18n.Sprintf("client %d's Put of key %q has failed %d times, although Get keeps returning version %d",
-			"客户端 %d 对键 %q 的 Put 已失败 %d 次，而 Get 一直返回版本 %d", o.Client, o.Key, loop.failed, loop.version),
+			"客户端 %d 对键 %q 的 Put 已失败 %d 次，而 Get 一直返回版本 %d", o.Client, o.Key, loop.failures, loop.version),
 		Expected: i18n.New("OK for a Put with the key's current version", "带有键的当前版本的 Put 返回 OK"),
 		Found:    i18n.Verbatim(o.Err),
 	}

@@ -19,8 +19,8 @@ type Strike struct {
 	Restart bool `json:"restart,omitempty"`
 }
 
-// A labStrike is a function that a lab has declared with on_wrong_step.
-type labStrike struct {
+// A targetedFault is a function that a lab has declared with on_wrong_step.
+type targetedFault struct {
 	fn      *starlark.Function
 	rules   []string
 	restart bool
@@ -34,10 +34,10 @@ const (
 	earlyCommit observer.Rule = "early-commit"
 )
 
-var strikeRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
+var targetRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
 
-// aimAt makes a harmless violation the target of strikes, if a fault could turn it into harm.
-func (r *runner) aimAt(v *check.Violation) {
+// addFaultTarget makes a harmless violation the target of strikes, if a fault could turn it into harm.
+func (r *runner) addFaultTarget(v *check.Violation) {
 	step := observer.WrongStep{Time: v.Time, Server: v.Server, What: v.Message}
 	switch v.Property {
 	case check.DurableTerm, check.TermMonotonicity:
@@ -49,10 +49,10 @@ func (r *runner) aimAt(v *check.Violation) {
 	}
 }
 
-func (ld *loader) strikeCall(
+func (ld *loader) declareTargetedFault(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
-	s := new(labStrike)
+	s := new(targetedFault)
 	var rules starlark.Value
 	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &s.fn, "rules", &rules, "restart?", &s.restart, "crash?", &s.crash,
 		"test?", &s.test)
@@ -64,25 +64,25 @@ func (ld *loader) strikeCall(
 		return nil, err
 	}
 	for _, rule := range s.rules {
-		if !slices.Contains(strikeRules, observer.Rule(rule)) {
-			return nil, fmt.Errorf("rules: expected some of %q, found %q", strikeRules, rule)
+		if !slices.Contains(targetRules, observer.Rule(rule)) {
+			return nil, fmt.Errorf("rules: expected some of %q, found %q", targetRules, rule)
 		}
 	}
 	switch name := s.fn.Name(); {
 	case s.fn.NumParams() != 2:
 		return nil, fmt.Errorf("expected a function of two arguments, the cluster and the step; %s takes %d", name, s.fn.NumParams())
-	case name == "lambda" || ld.lab.strikeNamed(name) != nil:
+	case name == "lambda" || ld.lab.findTargetedFault(name) != nil:
 		return nil, fmt.Errorf("each strike needs a function with its own name, found %s", name)
 	}
 	s.restart = s.restart || s.crash
-	ld.lab.strikes = append(ld.lab.strikes, s)
+	ld.lab.targetedFaults = append(ld.lab.targetedFaults, s)
 	return starlark.None, nil
 }
 
-func (ld *loader) loadStrikes() error {
+func (ld *loader) loadTargetedFaults() error {
 	l := ld.lab
 	if l.StrikeFile == "" {
-		if len(l.strikes) > 0 {
+		if len(l.targetedFaults) > 0 {
 			return &Error{"lab.star", `a file calls on_wrong_step, so name it in lab(strikes = "FILE")`}
 		}
 		return nil
@@ -90,14 +90,14 @@ func (ld *loader) loadStrikes() error {
 	if _, err := ld.load(l.StrikeFile); err != nil {
 		return err
 	}
-	if len(l.strikes) == 0 {
+	if len(l.targetedFaults) == 0 {
 		return &Error{l.StrikeFile, "expected a call of on_wrong_step(function, rules), found none"}
 	}
 	return nil
 }
 
-func (l *Lab) strikeNamed(name string) *labStrike {
-	for _, s := range l.strikes {
+func (l *Lab) findTargetedFault(name string) *targetedFault {
+	for _, s := range l.targetedFaults {
 		if s.fn.Name() == name {
 			return s
 		}
@@ -105,11 +105,11 @@ func (l *Lab) strikeNamed(name string) *labStrike {
 	return nil
 }
 
-// A striker holds the wrong steps of a run, and the strike that it is to make.
-type striker struct {
+// A faultPlan holds the wrong steps of a run, and the strike that it is to make.
+type faultPlan struct {
 	targets []observer.Target
-	planned *labStrike // or nil
-	due     bool       // the run has reached the step, which is the last of targets
+	fault   *targetedFault // or nil
+	due     bool           // the run has reached the step, which is the last of targets
 	begun   bool
 }
 
@@ -118,15 +118,15 @@ const maxTargets = 4096
 
 // watchWrongSteps collects the run's wrong steps, up to that of plan. plan may be nil.
 func (r *runner) watchWrongSteps(plan *Strike) error {
-	s := &r.striker
+	s := &r.faultPlan
 	if plan != nil {
-		s.planned = r.lab.strikeNamed(plan.Name)
-		if s.planned == nil {
+		s.fault = r.lab.findTargetedFault(plan.Name)
+		if s.fault == nil {
 			return &Error{"lab.star", fmt.Sprintf("the lab has no strike named %q", plan.Name)}
 		}
 	}
 	// A course may count only its own tests. Those must not demand more than their namesakes.
-	if len(r.lab.strikes) == 0 || r.test.CourseTest != "" {
+	if len(r.lab.targetedFaults) == 0 || r.test.CourseTest != "" {
 		return nil
 	}
 	r.observer.OnTarget = func(t observer.Target) {
@@ -135,7 +135,7 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 		}
 		s.targets = append(s.targets, t)
 		s.due = plan != nil && plan.Step == len(s.targets)
-		if s.due && s.planned.crash {
+		if s.due && s.fault.crash {
 			r.recordCrash(t)
 			r.cluster.Interrupt()
 		}
@@ -159,11 +159,11 @@ func (r *runner) recordCrash(t observer.Target) {
 	}
 }
 
-// strike runs the planned function, after the test's threads have stopped.
-func (r *runner) strike(cancelled func() bool) {
-	s := &r.striker
+// injectTargetedFault runs the planned function, after the test's threads have stopped.
+func (r *runner) injectTargetedFault(cancelled func() bool) {
+	s := &r.faultPlan
 	s.due = false
-	if r.violated() || r.outcome.Err != nil {
+	if r.endedByViolation() || r.outcome.Err != nil {
 		return
 	}
 	t := s.targets[len(s.targets)-1]
@@ -174,29 +174,29 @@ func (r *runner) strike(cancelled func() bool) {
 		"server": starlark.MakeInt(t.Server), "peer": starlark.MakeInt(t.Peer),
 		"index": starlark.MakeInt64(t.Index), "without": intList(t.Without),
 	})
-	r.loop(r.spawn(s.planned.fn.Name(), s.planned.fn, starlark.Tuple{&clusterValue{r}, step}, nil), cancelled)
+	r.loop(r.spawn(s.fault.fn.Name(), s.fault.fn, starlark.Tuple{&clusterValue{r}, step}, nil), cancelled)
 	r.stopThreads()
 }
 
 // stepsPerRule limits the wrong steps of one kind that get strikes in a run.
 const stepsPerRule = 6
 
-// possibleStrikes returns the lab's strikes for the run's wrong steps. Steps that endanger an entry come
+// listTargetedFaults returns the lab's strikes for the run's wrong steps. Steps that endanger an entry come
 // first. If a rule has too many, it takes them from all over the run.
-func (r *runner) possibleStrikes() (list []Strike) {
-	taken := map[observer.Rule]int{}
+func (r *runner) listTargetedFaults() (list []Strike) {
+	countByRule := map[observer.Rule]int{}
 	for _, endangers := range []bool{true, false} {
-		for _, rule := range strikeRules {
+		for _, rule := range targetRules {
 			var steps []int
-			for i, t := range r.striker.targets {
+			for i, t := range r.faultPlan.targets {
 				if t.Rule == rule && endangers == (2*len(t.Without) > r.test.Servers) {
 					steps = append(steps, i+1)
 				}
 			}
-			n := min(len(steps), stepsPerRule-taken[rule])
-			taken[rule] += n
+			n := min(len(steps), stepsPerRule-countByRule[rule])
+			countByRule[rule] += n
 			for k := range n {
-				for _, s := range r.lab.strikes {
+				for _, s := range r.lab.targetedFaults {
 					if slices.Contains(s.rules, string(rule)) && (s.test == "" || s.test == r.test.Name) {
 						list = append(list, Strike{steps[k*len(steps)/n], s.fn.Name(), s.restart})
 					}
