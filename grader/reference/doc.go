@@ -1,6 +1,11 @@
-// Package reference runs the Raft implementation of package raft as a simulated server.
-// It passes events to it and translates its effects, so that durable writes come before
-// the messages that depend on them. Besides the requests that all servers of the labs
-// support (start, snapshot, pause, resume, dump), it handles read, transfer and members.
-// It knows nothing about tests, checks or labs.
+// Package reference runs the Raft implementation of package raft as a simulated server. It serves raftlab itself and
+// is not meant for use by other modules.
+//
+// [New] returns a factory for the simulator. Each server passes the simulator's events to a raft.Server, called the
+// core, and translates the core's output into the simulator's effects. Disk writes come before the messages that
+// depend on them, so a crash between any two effects is safe.
+//
+// Like a student's server, it handles the requests "start", "snapshot", "pause", "resume" and "dump". It also handles
+// "read" (a linearizable read), "transfer" (a leadership transfer) and "members" (a membership change). The package
+// knows nothing about tests or checks.
 package reference

@@ -17,11 +17,11 @@ type Options struct {
 	// Config applies to every server, except for ID and Seed. Server n has the ID n+1.
 	// If Members has no voters, all servers are voters.
 	Config raft.Config
-	// OneWay sends all messages as one-way messages. Otherwise requests are calls, as in
-	// the lab, so the network never delivers a reply twice or to a restarted server.
+	// OneWay sends all messages as one-way messages. By default, requests are RPCs as in the lab, so the network never
+	// delivers a reply twice or to a restarted server.
 	OneWay bool
-	// Service creates the service that runs on a node. It may be nil. The server then
-	// takes a snapshot only if a request asks for it.
+	// Service creates the service that runs on a node. If Service is nil, a server takes snapshots only on a
+	// "snapshot" request.
 	Service func(node int) Service
 }
 
@@ -34,9 +34,9 @@ type Service interface {
 	Restore(snapshot []byte)
 }
 
-// Lab returns a configuration that satisfies the lab's rules. The first command has index
-// 1, so new leaders append no entry. Leaders send at most ten heartbeats per second. There
-// is one AppendEntries in flight at a time, so that concurrent commands share a message.
+// Lab returns a configuration that meets the requirements of the Raft lab. The first command must get index 1, so new
+// leaders append no no-op entry. Leaders send at most ten heartbeats per second. Only one AppendEntries is in flight
+// to each follower, so that concurrent commands share a message.
 func Lab() raft.Config {
 	return raft.Config{
 		ElectionTimeoutMin:    300 * time.Millisecond,
@@ -62,37 +62,45 @@ func New(o Options) sim.Factory {
 	}
 }
 
+// A server adapts a raft.Server to sim.Server. Methods with a parameter fx append effects to it and return the
+// extended slice.
 type server struct {
 	cfg    raft.Config
 	core   *raft.Server
 	oneWay bool
 
-	service       Service // nil if none
-	snapshotEvery uint64
-	compacted     bool // the service took a snapshot in this step
+	service       Service // nil if Options.Service is nil
+	snapshotEvery uint64  // take a snapshot at each multiple of this index; 0 means never
+	compacted     bool    // the service took a snapshot whose effects are not yet translated
 
-	lastCall     uint64 // number of the last call sent
+	lastCall     uint64 // ID of the last RPC that this server sent
 	lastReadID   uint64
-	reads        map[uint64]uint64 // read number in core -> request ID
-	incoming     raft.Message      // the received message, reused
-	incomingCall uint64            // the call that is being answered, or 0
+	reads        map[uint64]uint64 // maps the core's ID of each pending read to the simulator's request ID
+	incoming     raft.Message      // reused for decoding each received message
+	incomingCall uint64            // ID of the RPC that the current step answers, or 0
 
-	// While paused, nobody reads the apply channel, and held collects its contents.
+	// applyPaused simulates a service that does not read applyCh. Meanwhile, committed commands and snapshots queue up
+	// in pendingApplies.
 	applyPaused    bool
 	pendingApplies []sim.Effect
 	applied        uint64 // last index passed to the service
 
-	reportedStatus  raft.Status // the last reported status
-	reportedApplied uint64      // the value of applied at that time
-	arena           []byte      // buffer for encoded messages, which the simulation keeps
+	// These fields hold the values that reportStatus last reported.
+	reportedStatus  raft.Status
+	reportedApplied uint64
+
+	// arena is an append-only buffer for encoded messages and disk writes. The simulator keeps slices of it, so its
+	// contents must never be overwritten.
+	arena []byte
 }
 
 func (s *server) Close() {}
 
-// Step passes the event to the Raft server and returns its effects.
+// Step passes the event to the Raft core. It returns the resulting effects and the time of the next timer.
 func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	t := time.Duration(now)
 	s.incomingCall = 0
+
 	var respond *sim.Effect
 	switch ev.Kind {
 	case sim.Boot:
@@ -114,10 +122,11 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			fx = append(fx, sim.Effect{Kind: sim.Note, Text: "bad message", Data: []byte(err.Error())})
 		}
 	case sim.CallFailed:
-		// Raft resends what was lost after its own timeouts.
+		// There is nothing to do, because the core retransmits lost messages on its own timers.
 	case sim.RequestOp:
 		fx, respond = s.handleRequest(t, ev.Req, fx)
 	}
+
 	fx = s.translateEffects(fx, respond)
 	return fx, sim.Time(s.core.Deadline())
 }
@@ -128,9 +137,11 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 			s.cfg.Members.Voters = append(s.cfg.Members.Voters[:n:n], raft.ID(n+1))
 		}
 	}
+
 	config, _ := b.Config.(wire.ServerConfig)
 	s.snapshotEvery = uint64(config.SnapshotEvery)
 	s.reads = map[uint64]uint64{}
+
 	disk, err := raft.ReadDisk(b.Disk.State, b.Disk.Snapshot, b.Disk.WAL)
 	if err != nil {
 		return err
@@ -139,6 +150,7 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	if err != nil {
 		return err
 	}
+
 	s.applied = s.core.Status().Applied
 	if s.service != nil && s.applied > 0 {
 		s.service.Restore(disk.Snapshot.Data)
@@ -146,8 +158,8 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	return nil
 }
 
-// handleRequest carries out an operation. It returns the answer, or nil if a later effect
-// contains it.
+// handleRequest executes a request. It returns the extended fx and the answer. The answer is nil for an accepted read,
+// which translateEffects answers once the core completes it.
 func (s *server) handleRequest(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
 	answer := &sim.Effect{Kind: sim.Respond, ID: r.ID}
 	var err error
@@ -180,11 +192,12 @@ func (s *server) handleRequest(now time.Duration, r *sim.Request, fx []sim.Effec
 		if err == nil {
 			err = s.core.ChangeMembership(now, voters, learners)
 		}
-	case request.Kill, request.BeginHolds, request.EndHolds: // the core has no goroutines to stop
+	case request.Kill, request.BeginHolds, request.EndHolds: // unsupported, because the core has no goroutines
 		fallthrough
 	default:
 		err = fmt.Errorf("reference: unknown request %q", r.Op)
 	}
+
 	answer.Flag = err == nil
 	if err != nil {
 		answer.Data = []byte(err.Error())
@@ -208,7 +221,8 @@ func parseMembers(text string) (voters, learners []raft.ID, err error) {
 	return voters, learners, nil
 }
 
-// translateEffects translates the effects of the Raft server, in order.
+// translateEffects converts the core's pending output into effects, with disk writes first. respond, if not nil, is
+// the answer to a request, and is added after the disk writes.
 func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	for {
 		out := s.core.Effects()
@@ -221,6 +235,7 @@ func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Ef
 		for i := range out.Messages {
 			fx = s.send(fx, &out.Messages[i])
 		}
+
 		if out.Restore {
 			fx = s.applyOrQueue(fx, sim.Effect{Kind: sim.ApplySnapshot,
 				Index: out.Snapshot.Index, Term: out.Snapshot.Term, Data: out.Snapshot.Data})
@@ -235,6 +250,8 @@ func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Ef
 			fx = append(fx, sim.Effect{Kind: sim.Respond, ID: s.reads[r.ID], Index: r.Index, Flag: r.OK})
 			delete(s.reads, r.ID)
 		}
+
+		// Applying a command can trigger a snapshot. The core then has new output, which needs another round.
 		if !s.compacted {
 			return s.reportStatus(fx)
 		}
@@ -242,10 +259,13 @@ func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Ef
 	}
 }
 
+// persist adds the disk write for out. It appends to the write-ahead log, or replaces the whole saved state if there
+// is a new snapshot.
 func (s *server) persist(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	if !out.Durable() {
 		return fx
 	}
+
 	if out.Snapshot == nil {
 		from := len(s.reserveArena())
 		s.arena = raft.AppendRecord(s.arena, out)
@@ -255,6 +275,7 @@ func (s *server) persist(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 		}
 		return s.reportLogWrite(fx, out.Append[0].Index, out.Append)
 	}
+
 	from := len(s.reserveArena())
 	s.arena = raft.AppendImage(s.arena, out)
 	fx = append(fx, sim.Effect{Kind: sim.Save, Data: s.sliceArena(from), More: out.Snapshot.Data})
@@ -262,6 +283,7 @@ func (s *server) persist(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	return s.reportLogWrite(fx, out.Snapshot.Index+1, out.Append)
 }
 
+// reportLogWrite tells the simulator's watchers that the log contains these entries, starting at index.
 func (s *server) reportLogWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
 	shown := make([]sim.LogEntry, len(entries))
 	for i, e := range entries {
@@ -285,12 +307,14 @@ func (s *server) reportBootLog(fx []sim.Effect) []sim.Effect {
 var roles = [...]sim.Role{raft.Follower: sim.Follower, raft.PreCandidate: sim.PreCandidate,
 	raft.Candidate: sim.Candidate, raft.Leader: sim.Leader}
 
+// reportStatus reports the server's term, role and indexes if they changed since the last report.
 func (s *server) reportStatus(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	if st == s.reportedStatus && s.applied == s.reportedApplied {
 		return fx
 	}
 	s.reportedStatus, s.reportedApplied = st, s.applied
+
 	role := roles[st.Role]
 	if role == sim.Follower && !st.Voter {
 		role = sim.Learner
@@ -303,6 +327,7 @@ func (s *server) reportStatus(fx []sim.Effect) []sim.Effect {
 func (s *server) send(fx []sim.Effect, m *raft.Message) []sim.Effect {
 	from := len(s.reserveArena())
 	s.arena = raft.AppendMessage(s.arena, m)
+
 	msg := sim.Message{Kind: sim.MsgOneWay, Method: m.Kind.String(), Body: s.sliceArena(from)}
 	switch {
 	case s.oneWay || m.Kind == raft.TimeoutNow:
@@ -317,8 +342,7 @@ func (s *server) send(fx []sim.Effect, m *raft.Message) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Send, To: int(m.To) - 1, Msg: msg})
 }
 
-// applyOrQueue passes a command or snapshot to the service, or holds it while the apply
-// channel is paused.
+// applyOrQueue passes a command or snapshot to the service, or queues it while applying is paused.
 func (s *server) applyOrQueue(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	if s.applyPaused {
 		s.pendingApplies = append(s.pendingApplies, e)
@@ -342,8 +366,7 @@ func (s *server) apply(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	return append(fx, e)
 }
 
-// reserveArena returns the arena, with room for at least a typical message. Never modify its
-// existing contents, which are in use.
+// reserveArena returns the arena, after replacing it with a new buffer if it lacks room for a typical message.
 func (s *server) reserveArena() []byte {
 	const usual, size = 128, 16 << 10
 	if cap(s.arena)-len(s.arena) < usual {
@@ -352,8 +375,8 @@ func (s *server) reserveArena() []byte {
 	return s.arena
 }
 
-// sliceArena returns the part of the arena after from. If append has moved the arena to a larger
-// array, the offset is still valid.
+// sliceArena returns the bytes of the arena that start at the offset from. The offset stays valid even if append moved
+// the arena to a larger array.
 func (s *server) sliceArena(from int) []byte {
 	return s.arena[from:len(s.arena):len(s.arena)]
 }

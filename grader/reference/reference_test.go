@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// applyWatcher records what each server has applied, as text.
+// applyWatcher records the commands that each server applies as "index=data", and snapshots as "..index=data".
 type applyWatcher struct{ logs map[int][]string }
 
 func (a *applyWatcher) Watch(r *sim.Record) {
@@ -67,12 +67,14 @@ func TestFirstCommandHasIndexOne(t *testing.T) {
 		if r := ask(t, c, (l+1)%3, "start", 0, "x"); r.Flag {
 			t.Errorf("%v: a follower took a command", link)
 		}
+
 		for i := range 3 {
 			r := ask(t, c, l, "start", 0, fmt.Sprint("c", i))
 			if !r.Flag || r.Index != uint64(i+1) || r.Term != c.Status(l).Term {
 				t.Fatalf("%v: start: got %+v, want index %d", link, r, i+1)
 			}
 		}
+
 		c.RunUntil(c.Now() + 5*sim.Second)
 		for n := range 3 {
 			if got, want := fmt.Sprint(a.logs[n]), "[1=c0 2=c1 3=c2]"; got != want {
@@ -91,17 +93,20 @@ func TestSnapshotReachesLateServer(t *testing.T) {
 		ask(t, c, l, "start", 0, fmt.Sprint(i))
 		c.RunUntil(c.Now() + 50*sim.Millisecond)
 	}
+
 	if r := ask(t, c, l, "snapshot", 8, "state@8"); !r.Flag {
 		t.Fatalf("snapshot: %s", r.Data)
 	}
 	if r := ask(t, c, l, "snapshot", 99, "future"); r.Flag {
 		t.Error("a snapshot of commands not applied was taken")
 	}
+
 	c.Boot(late)
 	c.RunUntil(c.Now() + 2*sim.Second)
 	if got, want := fmt.Sprint(a.logs[late]), "[..8=state@8 9=8 10=9]"; got != want {
 		t.Errorf("late server applied %s, want %s", got, want)
 	}
+
 	c.Crash(late)
 	c.Boot(late)
 	c.RunUntil(c.Now() + sim.Second)
@@ -120,10 +125,12 @@ func TestPauseStopsTheApplyChannel(t *testing.T) {
 	if len(a.logs[f]) != 0 || c.Status(f).Applied != 0 || c.Status(f).Commit != 1 {
 		t.Errorf("paused: applied %v, status %+v", a.logs[f], c.Status(f))
 	}
+
 	ask(t, c, f, "resume", 0, "")
 	if len(a.logs[f]) != 1 || c.Status(f).Applied != 1 {
 		t.Errorf("resumed: applied %v", a.logs[f])
 	}
+
 	if r := ask(t, c, f, "dump", 0, ""); len(r.Data) == 0 {
 		t.Error("dump: empty")
 	}
@@ -146,6 +153,7 @@ func TestServiceTakesSnapshots(t *testing.T) {
 			services[n] = &counter{}
 			return services[n]
 		}})
+
 	l := waitForLeader(t, c)
 	gone := (l + 1) % 3
 	c.Crash(gone)
@@ -156,6 +164,7 @@ func TestServiceTakesSnapshots(t *testing.T) {
 	if st := c.Status(l); st.First != 9 || st.Last != 10 {
 		t.Errorf("log is %d..%d, want 9..10", st.First, st.Last)
 	}
+
 	c.Boot(gone)
 	c.RunUntil(c.Now() + sim.Second)
 	c.Crash(l)
@@ -163,6 +172,7 @@ func TestServiceTakesSnapshots(t *testing.T) {
 	c.RunUntil(c.Now() + sim.Second)
 	ask(t, c, waitForLeader(t, c), "start", 0, "y")
 	c.RunUntil(c.Now() + sim.Second)
+
 	for n, s := range services {
 		if s.n != 11 {
 			t.Errorf("server %d's service counts %d commands, want 11", n, s.n)
@@ -177,12 +187,14 @@ func TestReadsTransfersAndMembershipChanges(t *testing.T) {
 	l := waitForLeader(t, c)
 	ask(t, c, l, "start", 0, "x")
 	c.RunUntil(c.Now() + sim.Second)
+
 	var read *sim.Effect
 	c.Request(l, "read", 0, nil, func(e *sim.Effect) { answer := *e; read = &answer })
 	c.RunUntil(c.Now() + sim.Second)
-	if read == nil || !read.Flag || read.Index != 2 { // 1 is the leader's own entry
+	if read == nil || !read.Flag || read.Index != 2 { // index 1 is the leader's no-op entry
 		t.Errorf("read: %+v", read)
 	}
+
 	if r := ask(t, c, l, "members", 0, "0,1,2,x"); r.Flag {
 		t.Error("members took a name that is no number")
 	}
@@ -197,6 +209,7 @@ func TestReadsTransfersAndMembershipChanges(t *testing.T) {
 		t.Errorf("members: %s", r.Data)
 	}
 	c.RunUntil(c.Now() + sim.Second)
+
 	if r := ask(t, c, l, "transfer", 3, ""); !r.Flag {
 		t.Errorf("transfer: %s", r.Data)
 	}
@@ -217,6 +230,7 @@ func TestSameSeedGivesSameTrace(t *testing.T) {
 		}
 		return rec.Hash()
 	}
+
 	if a, b := run(1), run(1); a != b {
 		t.Errorf("seed 1 gave %v and %v", a, b)
 	}

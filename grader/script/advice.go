@@ -1,6 +1,7 @@
 package script
 
-// This file separates harm from advice, in a lab with only_harm.
+// This file decides whether a failed assertion or a missed time limit fails the test, or is only advice: a remark that
+// costs no points. The distinction applies only if Test.OnlyHarm is set.
 
 import (
 	"errors"
@@ -14,25 +15,27 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// stallTimeout is the time after which slow progress counts as none. It allows for two calls in a row that each
-// take 7 s to fail, and for several elections.
+// stallTimeout is the time after which a cluster counts as stuck and not just slow. It allows for two consecutive RPCs
+// that each take 7 s to fail, and for several elections.
 const stallTimeout = 20 * sim.Second
 
-// assertions are the methods that take the argument harm.
+// assertions lists the cluster methods that accept harm = False, which turns their failure into advice.
 var assertions = []string{
 	"budget", "catch_up", "expect", "fail", "no_busy_loop", "no_leader", "not_applied", "same_term", "stable_leader",
 	"wait_applied", "wait_leader",
 }
 
-// errAdviceOnly ends a claim whose failure is only advice.
+// errAdviceOnly aborts a failed assertion without ending the test.
 var errAdviceOnly = errors.New("the claim has failed without harm")
 
-// callAssertion calls a method that takes the argument harm. If it fails without harm, the result is None.
+// callAssertion calls the assertion m and handles its keyword argument "harm". If the assertion fails but is only
+// advice, the result is None and the test continues.
 func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
 	i := slices.IndexFunc(a.kw, func(pair starlark.Tuple) bool { return pair[0] == starlark.String("harm") })
 	if i < 0 {
 		return m(r, a)
 	}
+
 	harm, ok := a.kw[i][1].(starlark.Bool)
 	if !ok {
 		return nil, fmt.Errorf("%s: harm is True or False, found %s", a.name, a.kw[i][1])
@@ -49,10 +52,11 @@ func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
 	return v, err
 }
 
-// isAdviceOnly reports whether the running thread is in a claim whose failure is only advice.
+// isAdviceOnly reports whether the running thread executes an assertion whose failure is only advice.
 func (r *runner) isAdviceOnly() bool { return r.running != nil && r.running.adviceOnly }
 
-// advise notes a violation that doesn't end the run. It keeps the first one for each property.
+// advise stores v as advice. It ignores v if there is already advice for the same property, if a long pause may have
+// caused v, or if the run already failed.
 func (r *runner) advise(v *check.Violation) {
 	known := slices.ContainsFunc(r.outcome.Harmless, func(o *check.Violation) bool { return o.Property == v.Property })
 	if !known && !r.pauses.mayCause(v) && r.checker.Violation() == nil {
@@ -61,21 +65,24 @@ func (r *runner) advise(v *check.Violation) {
 	}
 }
 
-// hasRelaxedLimits reports whether the course's limits are only advice, because the course has no test like this one.
+// hasRelaxedLimits reports whether exceeding MIT's limits for time and log size is only advice. This applies to tests
+// that do not mirror an MIT test.
 func (r *runner) hasRelaxedLimits() bool {
 	return r.test.OnlyHarm && r.test.CourseTest == "" && r.test.Scenario == nil
 }
 
-// A deadline has the time that something should take, and the time after which the test fails.
+// A deadline holds two time limits, as durations. Missing the soft limit is advice, and missing the hard limit fails
+// the test. The two may be equal.
 type deadline struct {
 	soft, hard sim.Time
-	noRetry    bool // a second try would do something twice
+	noRetry    bool // the operation has side effects, so it must be attempted only once
 }
 
-// unset is the value of a duration that the test has not passed.
+// unset marks a duration argument that the test omitted.
 const unset duration = -1
 
-// chooseDeadline returns the limits for a method's argument within. usual is the course's limit.
+// chooseDeadline returns the time limits for a call. within is the limit that the test passed, or unset. courseLimit
+// is the limit that MIT's tests use.
 func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline {
 	switch {
 	case within != unset:
@@ -86,8 +93,11 @@ func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline 
 	return deadline{soft: courseLimit, hard: courseLimit}
 }
 
-// enforceDeadline calls try, which reports whether it has succeeded until a time. missed describes a failure after so long.
+// enforceDeadline calls try, and reports a violation unless it succeeds within d. try must give up at the time until,
+// and report whether it succeeded. It may be called several times. missed returns the violation for a timeout after
+// the given duration.
 func (r *runner) enforceDeadline(d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
+	// Paused goroutines can delay a correct server, so a failure of this first attempt does not count.
 	if r.pauses.active() && !d.noRetry {
 		if ok, err := try(r.cluster.Now() + min(d.soft, pausedTimeout)); err != nil || ok {
 			return err
@@ -96,7 +106,7 @@ func (r *runner) enforceDeadline(d deadline, try func(until sim.Time) (bool, err
 	return r.withoutPauses(func() error { return r.enforceDeadlineUnpaused(d, try, missed) })
 }
 
-// enforceDeadlineUnpaused is meet while no goroutine is held.
+// enforceDeadlineUnpaused is the part of enforceDeadline that runs while no goroutine is paused.
 func (r *runner) enforceDeadlineUnpaused(d deadline, try func(sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
 	begin := r.cluster.Now()
 	ok, err := try(begin + d.soft)
@@ -105,13 +115,15 @@ func (r *runner) enforceDeadlineUnpaused(d deadline, try func(sim.Time) (bool, e
 		r.resumeServices()
 		ok, err = try(begin + d.hard)
 	}
+
 	if err != nil || ok {
 		return err
 	}
 	return r.violate(missed(d.hard))
 }
 
-// resumeServices lets all services read applyCh again. A server that waits for its service is slow, but not stuck.
+// resumeServices undoes c.pause_apply on all servers, so that a server that only waits for its applyCh to be read does
+// not count as stuck.
 func (r *runner) resumeServices() {
 	for n := range r.cluster.Servers() {
 		if r.checker.Unread(n) {

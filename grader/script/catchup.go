@@ -1,5 +1,12 @@
 package script
 
+// This file implements c.catch_up, which checks that lagging followers catch up without a new command.
+//
+// Some leaders repair a follower's log only when they get a new command. This "lazy repair" is a single mistake, and
+// only the test agreement/lossy_link should fail for it. But submitting a command right away would hide other bugs
+// that leave a follower stuck. So c.catch_up tolerates a lagging follower only after an experiment shows that the
+// program always repairs lazily.
+
 import (
 	"fmt"
 	"slices"
@@ -11,20 +18,16 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// catchUpTimeout is longer than a call to an unreachable server can take to fail. A leader may
-// wait for that before it calls the server again.
+// catchUpTimeout is the default time limit of c.catch_up. It exceeds the time that an RPC to an unreachable server can
+// take to fail, because a leader may wait for that failure before it retries.
 const catchUpTimeout = 20 * sim.Second
 
-// briefCatchUpWait is how long catch_up waits before it gives a command to a leader that is known to repair
-// logs only with new commands. It is no limit: no test fails when it has passed.
+// briefCatchUpWait is how long c.catch_up waits before it submits a command, if the program is known to repair logs
+// only on new commands. Exceeding it does not fail the test.
 const briefCatchUpWait = 500 * sim.Millisecond
 
-// mCatchUp waits until every reachable server has applied what the leader has applied. No new
-// command helps them, because it would also repair a follower that is stuck.
-//
-// Some leaders always wait for a new command. That is one mistake, for which agreement/lossy_link takes
-// points. So they get a command here, and the test goes on. A test must therefore not count on the log's length or
-// on the leader after this call.
+// mCatchUp waits until every reachable server applies all entries that the leader applied. To detect lazy repair, it
+// may commit commands and isolate a follower, so the log's length and the leader can change during the call.
 func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	within := duration(catchUpTimeout)
 	if err := a.unpack("within?", &within); err != nil {
@@ -33,10 +36,11 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	return starlark.None, r.withoutPauses(func() error { return r.requireCatchUp(sim.Time(within), r.checker.KnownCommitted) })
 }
 
-// A targetIndex returns the index that all servers must apply under a leader.
+// A targetIndex returns the log index that all servers must apply, given the current leader.
 type targetIndex func(leader int) uint64
 
-// requireCatchUp does the work of mCatchUp.
+// requireCatchUp waits until every reachable server applies the target index. It reports a violation on timeout,
+// unless lazy repair is the only reason.
 func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
 	r.noteTimeLimit(forCatchUp, duration(within))
 	wait := r.catchUp
@@ -47,13 +51,16 @@ func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
 	if err != nil || (leader >= 0 && len(r.serversBehind(index(leader))) == 0) {
 		return err
 	}
+
 	v := r.catchUpViolation(leader, within, index)
 	if leader < 0 || r.lab.Service.Model != "" {
 		return r.violate(v)
 	}
+
 	v.Time = r.cluster.Now()
 	v = r.findDeadlock(v)
 	if v.Property == check.Recovery {
+		// There is no deadlock. The lag is tolerated if a new command ends it and the program always repairs lazily.
 		repaired, err := r.commitNewCommand()
 		if err == nil && repaired && !r.lazyRepair {
 			r.lazyRepair, err = r.repairsLazily(leader)
@@ -65,8 +72,8 @@ func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
 	return r.report(v)
 }
 
-// catchUp waits until every reachable server has reached the goal, and returns
-// the leader. After a timeout, some are still behind, or the leader is -1.
+// catchUp waits until every reachable server applies the target index, and returns the leader. A timeout is not an
+// error: the caller must check whether the leader is -1 or servers are still behind.
 func (r *runner) catchUp(within sim.Time, index targetIndex) (leader int, err error) {
 	_, err = r.wait(r.cluster.Now()+within, func() bool {
 		leader = r.settledLeader()
@@ -96,13 +103,15 @@ func (r *runner) commitNewCommand() (bool, error) {
 	return r.commitBefore(&commitCall{cmd: cmd, servers: len(r.reachable()), retry: true}, r.cluster.Now()+commitTimeout)
 }
 
-// repairsLazily reports whether a follower that was cut off stays behind until there is a new command,
-// although nothing else has happened to it.
+// repairsLazily tests whether the program repairs logs only on new commands. It isolates a follower, commits a
+// command, and reconnects the follower. It reports whether the follower then stays behind until the next command.
 func (r *runner) repairsLazily(leader int) (bool, error) {
 	reach := r.reachable()
+	// The experiment needs a majority without the isolated follower.
 	if len(reach) <= r.cluster.Servers()/2+1 {
 		return false, nil
 	}
+
 	follower := reach[0]
 	if follower == leader {
 		follower = reach[1]
@@ -112,11 +121,14 @@ func (r *runner) repairsLazily(leader int) (bool, error) {
 	if _, err := r.mIsolate(call{name: "isolate", args: server}); err != nil {
 		return false, err
 	}
+
 	term := r.cluster.Status(follower).Term
 	if ok, err := r.commitNewCommand(); err != nil || !ok {
 		return false, err
 	}
-	// In a new term, the next leader doesn't know yet what this server lacks.
+
+	// Wait until the follower starts a new term. Its return then forces an election, and the new leader does not know
+	// which entries the follower lacks.
 	_, err := r.wait(r.cluster.Now()+5*sim.Second, func() bool { return r.cluster.Status(follower).Term > term })
 	if err != nil {
 		return false, err
@@ -125,7 +137,9 @@ func (r *runner) repairsLazily(leader int) (bool, error) {
 	if _, err := r.mRejoin(call{name: "rejoin", args: server}); err != nil {
 		return false, err
 	}
-	leader, err = r.catchUp(8*sim.Second, r.checker.KnownCommitted) // a call to the server that was cut off may last 7 s
+
+	// An RPC that was sent while the follower was isolated can take 7 s to fail.
+	leader, err = r.catchUp(8*sim.Second, r.checker.KnownCommitted)
 	if err != nil || leader < 0 || !slices.Contains(r.serversBehind(r.checker.KnownCommitted(leader)), follower) {
 		return false, err
 	}
@@ -144,6 +158,7 @@ func (r *runner) catchUpViolation(leader int, within sim.Time, target targetInde
 			Found:    r.describeServers(r.reachable()),
 		}
 	}
+
 	index := target(leader)
 	late := r.serversBehind(index)
 	v := &check.Violation{
@@ -158,7 +173,9 @@ func (r *runner) catchUpViolation(leader int, within sim.Time, target targetInde
 			"即使没有新命令，所有服务器也会应用到索引 %d", index),
 		Found: i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 	}
-	if r.lazyRepair { // then only the limit for the new command counts
+
+	// With lazy repair, the missed time limit is the one for the new command, so the message names that limit.
+	if r.lazyRepair {
 		v.Message = i18n.Sprintf(
 			"server %d has not caught up, although it can reach server %d, the leader, which has applied index %d",
 			"服务器 %d 没有追上进度，尽管它能联系到领导者服务器 %d，后者已应用到索引 %d", late[0], leader, index)
@@ -175,8 +192,7 @@ func (r *runner) catchUpViolation(leader int, within sim.Time, target targetInde
 	return v
 }
 
-// settledLeader returns the leader that all reachable servers know of, as far as their terms
-// show, or -1.
+// settledLeader returns the leader if all reachable servers are in its term, and -1 otherwise.
 func (r *runner) settledLeader() int {
 	reach := r.reachable()
 	leader := r.leaderAmong(reach)

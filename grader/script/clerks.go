@@ -1,5 +1,8 @@
 package script
 
+// This file lets a test replace the clerk of a client. A clerk is an instance of the student's client library, and a
+// client is the simulated node that runs it.
+
 import (
 	"strconv"
 	"strings"
@@ -11,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// clerkYear returns the Year of the adapter's guest.Clerk.
+// clerkYear returns the first course year that the lab's adapter is written for, or 0 if the adapter sets no year.
 func (r *runner) clerkYear() (int, error) {
 	features, err := r.askClerkFeatures()
 	newest := 0
@@ -22,17 +25,21 @@ func (r *runner) clerkYear() (int, error) {
 	return newest, err
 }
 
-// mNewClerk replaces a client's clerk.
+// mNewClerk implements c.new_clerk, which replaces a client's clerk with a new one.
 func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 	client := 0
 	within := duration(clientTimeout)
 	if err := a.unpack("client", &client, "within?", &within); err != nil {
 		return nil, err
 	}
+
+	// The client first creates an idle clerk for each other client. This keeps IDs unique if the student's code
+	// numbers its clerks with a package variable, of which each client has a separate copy.
 	return starlark.None, r.changeClerk(client, "new clerk", uint64(r.test.Clients-1), within)
 }
 
-// mUseClerk lets a client continue with one of many clerks, which it makes at their first use.
+// mUseClerk implements c.use_clerk. It switches a client to its clerk with the given number, which is created on first
+// use.
 func (r *runner) mUseClerk(a call) (starlark.Value, error) {
 	client := 0
 	number := uint64(0)
@@ -43,7 +50,7 @@ func (r *runner) mUseClerk(a call) (starlark.Value, error) {
 	return starlark.None, r.changeClerk(client, "use clerk", number, within)
 }
 
-// changeClerk sends a client an operation that may call MakeClerk, and waits for it.
+// changeClerk sends a client an operation that may call MakeClerk, and waits for the answer.
 func (r *runner) changeClerk(client int, op string, number uint64, within duration) error {
 	n, err := r.clientNode(client)
 	if err != nil {

@@ -1,5 +1,9 @@
 package script
 
+// This file implements the cluster methods that make a client use the student's service, such as c.get (mGet) and
+// c.acquire (mAcquire). A client is a simulated node that runs the student's clerk. Each operation is added to a
+// history, which checks the results.
+
 import (
 	"errors"
 	"fmt"
@@ -18,7 +22,7 @@ import (
 // clientTimeout is the default time limit for an operation of a client.
 const clientTimeout = 20 * sim.Second
 
-// describeExpectedAnswer says what a client should get.
+// describeExpectedAnswer returns the expected behavior for the failure message of an operation that timed out.
 func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 	switch {
 	case op == "acquire":
@@ -31,18 +35,21 @@ func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 		"只要能联系到多数派，就应得到回答")
 }
 
-// invoke sends an operation to a client, waits for its result, and checks it.
+// invoke sends o to its client, waits for the result, stores it in o, and checks it. texts are the operation's
+// arguments. If within is 0, the time limit is clientTimeout.
 func (r *runner) invoke(o *history.Operation, within duration, texts ...string) error {
 	n, err := r.clientNode(o.Client)
 	if err != nil {
 		return err
 	}
+
 	answered, answerErr := false, error(nil)
 	r.lastOperationID++
 	o.ID, o.Call = r.lastOperationID, r.cluster.Now()
 	if queue := r.queues[o.Client]; queue != nil {
 		queue.current = o
 	}
+
 	checkResult := r.history.Invoke(o)
 	r.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: n, ID: o.ID, Name: o.Op,
 		Data: []byte(o.CallText())})
@@ -50,6 +57,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 		answered, o.Return = true, r.cluster.Now()
 		answerErr = readAnswer(o, e)
 	})
+
 	if within == 0 {
 		within = duration(clientTimeout)
 	}
@@ -69,6 +77,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	if answerErr != nil {
 		return fmt.Errorf("client %d: %w", o.Client, answerErr)
 	}
+
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: n, ID: o.ID, Data: []byte(o.ResultText())})
 	if v := checkResult(); v != nil {
 		return r.violate(v)
@@ -80,21 +89,21 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 var clientCalls = map[string]bool{"get": true, "put": true, "append": true, "test_and_set": true, "acquire": true,
 	"release": true, "ask": true, "new_clerk": true, "use_clerk": true}
 
-// operationQueue holds the operations of a client, which executes one at a time.
+// An operationQueue makes a client execute its operations one at a time, in the order in which the test issued them.
 type operationQueue struct {
-	added, done uint64
-	current     *history.Operation
+	added, done uint64             // numbers of issued and of completed operations
+	current     *history.Operation // the most recently started operation, or nil
 }
 
-// add adds an operation. The result reports whether it is that operation's turn.
+// add enqueues an operation. The returned function reports whether all earlier operations are complete.
 func (q *operationQueue) add() (ready func() bool) {
 	position := q.added
 	q.added++
 	return func() bool { return q.done == position }
 }
 
-// clientCall sends an operation to a client. It waits for the result unless the test passes wait =
-// False. In that case, the operation has no time limit, and later ones wait in a queue.
+// clientCall calls m, which is one of the clientCalls, and returns its result. If the test passes wait = False, m runs
+// in a new thread, by default without a time limit. The client's later operations then queue behind it.
 func (r *runner) clientCall(m method, a call) (starlark.Value, error) {
 	client, wait, within, err := a.clientOptions()
 	if err != nil {
@@ -103,6 +112,7 @@ func (r *runner) clientCall(m method, a call) (starlark.Value, error) {
 	if err := r.checkClient(client); err != nil {
 		return nil, err
 	}
+
 	q := r.queues[client]
 	if q == nil && wait {
 		return m(r, a)
@@ -135,13 +145,14 @@ func (r *runner) clientCall(m method, a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// clientOptions returns the arguments that all operations of clients have. It removes wait from the
-// keyword arguments.
+// clientOptions returns the arguments that all client operations share. It also removes the keyword argument "wait"
+// from the call.
 func (a *call) clientOptions() (client int, wait bool, within duration, err error) {
 	wait = true
 	if len(a.args) > 0 {
 		client, _ = starlark.AsInt32(a.args[0])
 	}
+
 	var kw []starlark.Tuple
 	for _, p := range a.kw {
 		switch k, _ := starlark.AsString(p[0]); k {
@@ -161,13 +172,14 @@ func (a *call) clientOptions() (client int, wait bool, within duration, err erro
 	return client, wait, within, nil
 }
 
-// executeInOrder executes an operation when the client has finished the earlier ones.
+// executeInOrder waits until the client's earlier operations are complete, and then calls execute.
 func (r *runner) executeInOrder(
 	client int, q *operationQueue, ready func() bool, within duration, execute func() (starlark.Value, error),
 ) (starlark.Value, error) {
 	if within == 0 {
 		within = duration(clientTimeout)
 	}
+
 	err := r.await(sim.Time(within), ready, func() error {
 		if q.current == nil {
 			return fmt.Errorf("client %d is not up", client)
@@ -203,11 +215,12 @@ func (r *runner) checkClient(n int) error {
 	return nil
 }
 
-// clientNode returns a client's node after it has booted.
+// clientNode waits for client i to boot, and returns its node ID.
 func (r *runner) clientNode(i int) (node int, err error) {
 	if err := r.checkClient(i); err != nil {
 		return 0, err
 	}
+
 	n := r.cluster.Servers() + i
 	ok, err := r.wait(r.cluster.Now()+sim.Second,
 		func() bool { return r.cluster.Incarnation(n) > 0 && r.clientUp(n) })
@@ -223,6 +236,7 @@ func readAnswer(o *history.Operation, e *sim.Effect) error {
 	if err != nil || len(results) == 0 {
 		return fmt.Errorf("answered what is no answer: %v", err)
 	}
+
 	o.Err = results[0]
 	o.GotVersion = e.Index
 	o.Results = results[1:]
@@ -232,7 +246,7 @@ func readAnswer(o *history.Operation, e *sim.Effect) error {
 	return nil
 }
 
-// mClient returns the number with which a client is an end of a link.
+// mClient returns the node ID of a client, for use in methods such as c.cut.
 func (r *runner) mClient(a call) (starlark.Value, error) {
 	var n int
 	if err := a.unpack("client", &n); err != nil {
@@ -250,6 +264,7 @@ func (r *runner) mGet(a call) (starlark.Value, error) {
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}
+
 	if err := r.clerkCall(o, within, o.Key); err != nil {
 		return nil, err
 	}
@@ -276,6 +291,7 @@ func (r *runner) mAppend(a call) (starlark.Value, error) {
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "value", &o.Value, "within?", &within); err != nil {
 		return nil, err
 	}
+
 	features, err := r.askClerkFeatures()
 	if err != nil {
 		return nil, err
@@ -294,15 +310,18 @@ func (r *runner) mTestAndSet(a call) (starlark.Value, error) {
 		"within?", &within); err != nil {
 		return nil, err
 	}
+
 	features, err := r.askClerkFeatures()
 	switch {
 	case err != nil:
 		return nil, err
 	case !features["testandset"] && r.test.Scenario != nil:
-		return starlark.None, nil // generated scenarios do not know what the clerks support
+		// Random scenarios are generated without knowing which operations the clerks support.
+		return starlark.None, nil
 	case !features["testandset"]:
 		return nil, errors.New("test_and_set: the lab's clerks have no such operation")
 	}
+
 	err = r.clerkCall(o, within, o.Key, o.Expect, o.Value)
 	return starlark.Bool(o.Err == "OK"), err
 }
@@ -315,7 +334,7 @@ func (r *runner) checkHasLocks(op string) error {
 	return nil
 }
 
-// mAsk lets a client do an operation that the lab's adapter defines, and returns its result as a
+// mAsk makes a client execute a lab-specific operation, which the lab's adapter defines. It returns the result as a
 // list of strings.
 func (r *runner) mAsk(a call) (starlark.Value, error) {
 	if len(a.args) < 2 {
@@ -326,6 +345,7 @@ func (r *runner) mAsk(a call) (starlark.Value, error) {
 	if err := (call{a.name, a.args[:2], a.kw}).unpack("client", &o.Client, "op", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}
+
 	var texts []string
 	for _, v := range a.args[2:] {
 		text, ok := starlark.AsString(v)
@@ -338,6 +358,7 @@ func (r *runner) mAsk(a call) (starlark.Value, error) {
 	if err := r.invoke(o, within, append([]string{o.Key}, texts...)...); err != nil {
 		return nil, err
 	}
+
 	var results []starlark.Value
 	for _, text := range o.Results {
 		results = append(results, starlark.String(text))
@@ -355,10 +376,13 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 	if err := r.checkHasLocks("acquire"); err != nil {
 		return nil, err
 	}
+
 	h := clientLock{o.Client, o.Key}
 	if r.test.Scenario != nil && r.heldLocks[h] {
-		return starlark.None, nil // shrinking the scenario may have removed the release
+		// The client already holds the lock. This happens when shrinking a scenario removes the release.
+		return starlark.None, nil
 	}
+
 	o.AnyToken = !judged
 	o.Lasting = r.lab.Service.Model == history.Mutex
 	if err := r.invoke(o, within, o.Key); err != nil {
@@ -377,9 +401,11 @@ func (r *runner) mRelease(a call) (starlark.Value, error) {
 	if err := r.checkHasLocks("release"); err != nil {
 		return nil, err
 	}
+
 	h := clientLock{o.Client, o.Key}
 	if r.test.Scenario != nil && !r.heldLocks[h] {
-		return starlark.None, nil // shrinking the scenario may have removed the acquire
+		// The client does not hold the lock. This happens when shrinking a scenario removes the acquire.
+		return starlark.None, nil
 	}
 	delete(r.heldLocks, h)
 	return starlark.None, r.invoke(o, within, o.Key)

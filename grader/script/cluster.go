@@ -1,5 +1,8 @@
 package script
 
+// This file defines the cluster object that a Starlark test receives as its argument c. Each of its methods is
+// implemented by a method of runner with the prefix m: for example, mWaitUntil implements c.wait_until.
+
 import (
 	"errors"
 	"fmt"
@@ -15,7 +18,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// clusterValue is the argument of a test function. Its methods are the language of the tests.
+// clusterValue is the Starlark value of the cluster object.
 type clusterValue struct{ r *runner }
 
 var (
@@ -31,7 +34,7 @@ func (c *clusterValue) Freeze()               {}
 func (c *clusterValue) Truth() starlark.Bool  { return true }
 func (c *clusterValue) Hash() (uint32, error) { return 0, errors.New("unhashable: cluster") }
 
-// call holds the arguments of a method.
+// A call holds the name and the arguments of one call of a cluster method.
 type call struct {
 	name string
 	args starlark.Tuple
@@ -42,6 +45,7 @@ func (a call) unpack(pairs ...any) error {
 	return starlark.UnpackArgs(a.name, a.args, a.kw, pairs...)
 }
 
+// A method is the Go implementation of a cluster method.
 type method func(r *runner, a call) (starlark.Value, error)
 
 // methods are the cluster's methods. docs/lab-authors/reference.md describes them.
@@ -81,11 +85,11 @@ var methods = map[string]method{
 	"resume_apply": (*runner).mResumeApply,
 	"snapshot":     (*runner).mSnapshot,
 
-	// long holds
+	// long pauses of goroutines
 	"hold_goroutines": (*runner).mHoldGoroutines,
 	"quiet":           (*runner).mQuiet,
 
-	// aimed faults
+	// precise timing of messages and faults
 	"block":         (*runner).mBlock,
 	"unblock":       (*runner).mUnblock,
 	"deliver":       (*runner).mDeliver,
@@ -95,7 +99,7 @@ var methods = map[string]method{
 	"wait_messages": (*runner).mWaitMessages,
 	"requests":      (*runner).mRequests,
 
-	// the service
+	// commands and the replicated log
 	"command":      (*runner).mCommand,
 	"start":        (*runner).mStart,
 	"commit":       (*runner).mCommit,
@@ -131,7 +135,7 @@ var methods = map[string]method{
 	"term":          (*runner).mTerm,
 	"same_term":     (*runner).mSameTerm,
 
-	// costs and verdicts
+	// measurements and assertions
 	"rpcs":          (*runner).mRPCs,
 	"client_rpcs":   (*runner).mClientRPCs,
 	"bytes":         (*runner).mBytes,
@@ -154,6 +158,8 @@ func (c *clusterValue) AttrNames() []string {
 	return names
 }
 
+// Attr implements starlark.HasAttrs. It wraps each method with the work that all calls share, such as tracking the
+// test's position and recording the call.
 func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	r := c.r
 	switch name {
@@ -172,6 +178,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	case "now":
 		return starlark.MakeInt64(int64(r.cluster.Now())), nil
 	}
+
 	m := methods[name]
 	if m == nil {
 		return nil, nil
@@ -181,6 +188,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		if r.hasEnded() {
 			return nil, errEnded
 		}
+
 		r.setLine(st)
 		a := call{b.Name(), args, kw}
 		if r.recorder != nil {
@@ -190,6 +198,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 				r.recorder.Line(r.cluster.Now(), r.callText(a))
 			}
 		}
+
 		do := m
 		if clientCalls[name] {
 			do = func(r *runner, a call) (starlark.Value, error) { return r.clientCall(m, a) }
@@ -197,6 +206,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		if slices.Contains(assertions, name) {
 			do = func(r *runner, a call) (starlark.Value, error) { return r.callAssertion(m, a) }
 		}
+
 		v, err := do(r, a)
 		if n, ok := v.(starlark.Int); ok && costMethods[name] {
 			value, _ := n.Int64()
@@ -209,7 +219,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	}), nil
 }
 
-// duration is a duration of virtual time in Starlark, an int in ns.
+// duration is a Starlark argument that holds a span of virtual time, in nanoseconds.
 type duration sim.Time
 
 // Unpack implements starlark.Unpacker.
@@ -236,7 +246,7 @@ func (r *runner) checkServer(n int) error {
 	return nil
 }
 
-// checkNode is like checkServer, but also accepts a client, as c.client returns it.
+// checkNode returns an error unless n is the node ID of a server or a client.
 func (r *runner) checkNode(n int) error {
 	if n >= r.cluster.Servers() && n < r.cluster.Nodes() {
 		return nil
@@ -244,7 +254,7 @@ func (r *runner) checkNode(n int) error {
 	return r.checkServer(n)
 }
 
-// parseServers converts a list of servers. None stands for otherwise.
+// parseServers converts a server ID or a list of server IDs. It returns fallback if v is None or was omitted.
 func (r *runner) parseServers(v starlark.Value, otherwise []int) ([]int, error) {
 	if v == nil || v == starlark.None {
 		return otherwise, nil
@@ -252,11 +262,12 @@ func (r *runner) parseServers(v starlark.Value, otherwise []int) ([]int, error) 
 	return parseNodes(v, r.checkServer)
 }
 
-// parseNodes converts a node or a list of nodes, and checks each.
+// parseNodes converts a node ID or a list of node IDs, and validates each ID with check.
 func parseNodes(v starlark.Value, check func(int) error) ([]int, error) {
 	if n, err := starlark.AsInt32(v); err == nil {
 		return []int{n}, check(n)
 	}
+
 	it, ok := v.(starlark.Iterable)
 	if !ok {
 		return nil, fmt.Errorf("expected servers, found %s", v.Type())
@@ -299,7 +310,8 @@ func (r *runner) reachable() []int {
 	return out
 }
 
-// countConnected returns the number of running servers that a server can talk to, including itself.
+// countConnected returns the number of running servers that are connected to server i in both directions, including i
+// itself.
 func (r *runner) countConnected(i int) int {
 	open := func(from, to int) bool { return !r.cluster.LinkOf(from, to).Cut && !r.cluster.Blocked(from, to) }
 	k := 1
@@ -311,28 +323,28 @@ func (r *runner) countConnected(i int) int {
 	return k
 }
 
-// time and threads
-
 func (r *runner) mSleep(a call) (starlark.Value, error) {
 	var d duration
 	if err := a.unpack("d", &d); err != nil {
 		return nil, err
 	}
+
 	end := r.cluster.Now() + sim.Time(d)
 	_, err := r.wait(end, func() bool { return r.cluster.Now() >= end })
 	return starlark.None, err
 }
 
-// mUntil waits until all events up to and including a time have happened. With steps, it continues at that
-// time as soon as the nodes have taken so many.
+// mUntil implements c.until. It waits until all events up to and including time t are processed. With the argument
+// steps, it can return between two events of time t, as soon as totalSteps reaches that number.
 func (r *runner) mUntil(a call) (starlark.Value, error) {
 	var t duration
 	steps := uint64(math.MaxUint64)
 	if err := a.unpack("t", &t, "steps?", &steps); err != nil {
 		return nil, err
 	}
-	// Waiting until t would continue too early, because further events may happen at time t. This
-	// event only makes sure that the clock gets there.
+
+	// Passing t to wait would resume the thread after the first event at time t, although more may follow. The empty
+	// event only ensures that the clock reaches t.
 	r.cluster.At(sim.Time(t), func() {})
 	_, err := r.wait(sim.Never, func() bool {
 		next := r.cluster.Next()
@@ -342,7 +354,7 @@ func (r *runner) mUntil(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// totalSteps returns how many steps all nodes have taken.
+// totalSteps returns the number of events that all servers and clients have handled so far.
 func (r *runner) totalSteps() (sum uint64) {
 	for n := range r.cluster.Nodes() {
 		sum += r.cluster.Stats(n).Steps
@@ -350,6 +362,8 @@ func (r *runner) totalSteps() (sum uint64) {
 	return sum
 }
 
+// mSpawn implements c.spawn. It starts a thread, and returns an object whose method join waits for the thread's
+// result.
 func (r *runner) mSpawn(a call) (starlark.Value, error) {
 	if len(a.args) == 0 {
 		return nil, errors.New("spawn: expected a function and its arguments")
@@ -361,6 +375,7 @@ func (r *runner) mSpawn(a call) (starlark.Value, error) {
 	if len(r.threads) >= 1000 {
 		return nil, errors.New("spawn: a test has at most 1000 threads")
 	}
+
 	th := r.spawn(fn.Name(), fn, a.args[1:], a.kw)
 	join := starlark.NewBuiltin("join", func(*starlark.Thread, *starlark.Builtin, starlark.Tuple,
 		[]starlark.Tuple) (starlark.Value, error) {
@@ -375,6 +390,8 @@ func (r *runner) mSpawn(a call) (starlark.Value, error) {
 	return starlarkstruct.FromStringDict(starlark.String("thread"), starlark.StringDict{"join": join}), nil
 }
 
+// mWaitUntil implements c.wait_until. It polls a Starlark function, and returns whether the function returned true in
+// time.
 func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
 	var fn starlark.Callable
 	within := duration(5 * sim.Second)
@@ -382,6 +399,7 @@ func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
 	if err := a.unpack("fn", &fn, "within?", &within, "every?", &every); err != nil {
 		return nil, err
 	}
+
 	end := r.cluster.Now() + sim.Time(within)
 	for {
 		v, err := starlark.Call(r.running.starlarkThread, fn, nil, nil)
@@ -394,6 +412,7 @@ func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
 		if r.cluster.Now() >= end {
 			return starlark.False, nil
 		}
+
 		next := min(r.cluster.Now()+max(sim.Time(every), sim.Microsecond), end)
 		if _, err := r.wait(next, func() bool { return r.cluster.Now() >= next }); err != nil {
 			return nil, err
@@ -425,6 +444,7 @@ func (r *runner) unpackList(a call) ([]starlark.Value, error) {
 	if err := a.unpack("list", &it); err != nil {
 		return nil, err
 	}
+
 	var l []starlark.Value
 	for v := range starlark.Elements(it) {
 		l = append(l, v)
@@ -452,7 +472,7 @@ func (r *runner) mShuffle(a call) (starlark.Value, error) {
 	return starlark.NewList(l), nil
 }
 
-// describeServers summarises the state of some servers.
+// describeServers returns a summary for failure messages, such as "S0 is down, S1 leads term 3".
 func (r *runner) describeServers(ns []int) i18n.Text {
 	var parts []i18n.Text
 	for _, n := range ns {
@@ -462,7 +482,7 @@ func (r *runner) describeServers(ns []int) i18n.Text {
 			parts = append(parts, i18n.Sprintf("S%d is down", "S%d 已停机", n))
 		case st.Role == sim.Leader:
 			parts = append(parts, i18n.Sprintf("S%d leads term %d", "S%d 是任期 %d 的领导者", n, st.Term))
-		case r.cluster.Servers() == 1 && st.Term == 0: // it has no Raft
+		case r.cluster.Servers() == 1 && st.Term == 0: // a single server without Raft has no term
 			parts = append(parts, i18n.Sprintf("S%d is running", "S%d 在运行", n))
 		default:
 			parts = append(parts, i18n.Sprintf("S%d is in term %d", "S%d 处于任期 %d", n, st.Term))

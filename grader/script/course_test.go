@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// The table in docs/students/mit-tests.md lists the corresponding test of the course for each test.
+// docs/students/mit-tests.md must have one table row for each test of the Raft lab that mirrors an MIT test.
 func TestCourseTableIsComplete(t *testing.T) {
 	lab, err := script.Load(labs.Raft(), labs.Named)
 	if err != nil {
@@ -20,6 +20,7 @@ func TestCourseTableIsComplete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	like := 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
@@ -34,23 +35,26 @@ func TestCourseTableIsComplete(t *testing.T) {
 			}
 		}
 	}
+
 	if like != 28 {
 		t.Errorf("%d tests stand for one of the course's 28", like)
 	}
 }
 
-// In the other labs, each test that mirrors tests of the course has a row with their names.
+// In the service labs, each test that mirrors MIT tests must have a table row that lists all their names.
 func TestCourseTablesOfServicesAreComplete(t *testing.T) {
 	page, err := os.ReadFile("../../docs/students/mit-tests.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range []string{"kvlock", "kvraft", "shardkv"} {
 		files, _ := labs.Named(name)
 		lab, err := script.Load(files, labs.Named)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, p := range lab.Parts {
 			for _, x := range p.Tests {
 				if x.CourseTest == "" {

@@ -5,7 +5,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// What tests wait for. The handouts list these texts with their limits.
+// These texts are the keys of Outcome.Deadlines. The handouts' tables of time limits are generated from them, so that
+// the tables always match the tests.
 var (
 	forTest      = i18n.New("time for a whole test", "整个测试的时间")
 	forLeader    = i18n.New("time until a connected majority has a leader", "互相连通的多数派选出领导者的时间")
@@ -16,7 +17,8 @@ var (
 	forOperation = i18n.New("time for an operation of a client", "客户端完成一次操作的时间")
 )
 
-// noteTimeLimit notes that the test fails if something takes longer than limit.
+// noteTimeLimit adds a time limit to Outcome.Deadlines, unless missing it is only advice. It does not enforce the
+// limit.
 func (r *runner) noteTimeLimit(what i18n.Text, limit duration) {
 	if r.isAdviceOnly() {
 		return

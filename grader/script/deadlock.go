@@ -1,5 +1,9 @@
 package script
 
+// This file detects deadlocks by comparing two goroutine dumps of a server. A dump starts with a line for each held
+// lock, such as "Mutex held since 1831 us by ...", where the number is the time for which the lock has been held. The
+// stack traces follow in Go's usual format.
+
 import (
 	"regexp"
 	"sort"
@@ -15,9 +19,10 @@ import (
 type goroutine struct {
 	id    string
 	state string // "sync.Mutex.Lock", "chan send", ...
-	text  string
+	text  string // header line and stack trace
 }
 
+// goroutineHead matches a header such as "goroutine 12 [chan send]:", and captures the ID and the state.
 var goroutineHead = regexp.MustCompile(`(?m)^goroutine (\d+) .*\[([^\],]+)[^\]]*\]:$`)
 
 // parseDump splits a dump into goroutines.
@@ -43,8 +48,8 @@ func (g goroutine) waitsForLock() bool {
 
 var heldSince = regexp.MustCompile(`(?m)^\S+ held since (\d+) us by `)
 
-// allLocksTakenRecently reports whether each lock in a dump was taken only lately. Then goroutines that
-// wait for one again and again aren't stuck.
+// allLocksTakenRecently reports whether the dump lists held locks, and all of them were acquired less than stuckAfter
+// ago. Goroutines that wait for such locks are contending, but not deadlocked.
 func allLocksTakenRecently(dump string) bool {
 	held := heldSince.FindAllStringSubmatch(dump, -1)
 	for _, m := range held {
@@ -55,15 +60,15 @@ func allLocksTakenRecently(dump string) bool {
 	return len(held) > 0
 }
 
-// deadlockFromDumps checks whether goroutines of a server wait for a lock now and did so in the earlier
-// dump. If so, it returns a deadlock violation instead of v. The first lines of each dump list
-// the locks that are held and who holds them.
+// deadlockFromDumps compares Outcome.Dumps with earlier dumps of the same servers. If a goroutine is stuck on a
+// lock in both, it returns a violation that names this as the cause of v. Otherwise it returns v.
 func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *check.Violation {
 	servers := make([]int, 0, len(r.outcome.Dumps))
 	for n := range r.outcome.Dumps {
 		servers = append(servers, n)
 	}
 	sort.Ints(servers)
+
 	for _, n := range servers {
 		wasWaiting := map[string]bool{}
 		for _, g := range parseDump(before[n]) {
@@ -78,9 +83,11 @@ func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *c
 		if waiting == 0 || allLocksTakenRecently(r.outcome.Dumps[n]) {
 			continue
 		}
+
 		if p := findStuckPanic(v, n, r.outcome.Dumps[n]); p != nil {
 			return p
 		}
+
 		d := *v
 		d.Property = check.NoDeadlock
 		d.Server = n
@@ -99,8 +106,8 @@ func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *c
 	return v
 }
 
-// findStuckPanic returns the violation for a goroutine that waits in a deferred call while it panics, or nil. Go prints
-// a panic's message only after those calls, so the dump lacks it.
+// findStuckPanic looks for a panicking goroutine whose deferred call waits for a lock. It returns a violation for the
+// panic, or nil. The panic's message is unknown, because Go prints it only after the deferred calls return.
 func findStuckPanic(v *check.Violation, server int, dump string) *check.Violation {
 	for _, g := range parseDump(dump) {
 		head, _, _ := strings.Cut(g.text, "\n")

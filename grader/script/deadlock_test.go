@@ -2,7 +2,8 @@ package script
 
 import "testing"
 
-// Goroutines that poll under a lock wait for it in every dump, although nobody keeps it.
+// Goroutines that poll under a lock can be waiting for it in every dump. That is a deadlock only if some lock has been
+// held for a long time.
 func TestOnlyAHeldLockIsADeadlock(t *testing.T) {
 	for dump, want := range map[string]bool{
 		"Mutex held since 1831 us by lab/kv.(*KVServer).Do at kv/server.go:107\n\ngoroutine 12 [sleep]:\n": true,

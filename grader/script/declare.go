@@ -1,5 +1,8 @@
 package script
 
+// This file implements lab(...), part(...) and test(...), the Starlark functions with which a lab declares its
+// contents. docs/lab-authors/reference.md describes their arguments.
+
 import (
 	"cmp"
 	"errors"
@@ -34,11 +37,12 @@ func constants() starlark.StringDict {
 	return d
 }
 
+// predeclared returns the constants and functions that are available in the file being loaded.
 func (ld *loader) predeclared() starlark.StringDict {
 	d := constants()
 	if ld.scenario {
 		d["scenario"] = starlark.NewBuiltin("scenario", ld.declareScenario)
-		d["world"] = d["scenario"] // the old name
+		d["world"] = d["scenario"] // alias for scenario files of earlier releases
 		return d
 	}
 	d["lab"] = starlark.NewBuiltin("lab", ld.declareLab)
@@ -48,7 +52,8 @@ func (ld *loader) predeclared() starlark.StringDict {
 	return d
 }
 
-// extend copies from the named lab what this one does not define itself.
+// extend inherits settings from the built-in lab with the given name. If name is "", only a lab that declares no
+// packages inherits, and it does so from the default lab.
 func (ld *loader) extend(name string) error {
 	l := ld.lab
 	if err := l.Service.validate(); err != nil {
@@ -84,13 +89,14 @@ func (ld *loader) extend(name string) error {
 	return nil
 }
 
+// declareLab implements lab(...).
 func (ld *loader) declareLab(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	var title textValue
 	var parts, packages, drop, first, races starlark.Value
 	var points *starlark.Dict
-	extends, service := "", "" // the second is the old name
+	extends, service := "", "" // service is the old name of the argument extends
 	l := ld.lab
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
@@ -101,6 +107,7 @@ func (ld *loader) declareLab(
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)
+
 	var err error
 	ld.drop, err = stringList("drop", drop)
 	if err != nil {
@@ -122,12 +129,14 @@ func (ld *loader) declareLab(
 	if err != nil {
 		return nil, err
 	}
+
 	if l.Service.Model != "" {
 		l.Service.Lab = l.Name
 	}
 	if err := ld.extend(extends); err != nil {
 		return nil, err
 	}
+
 	if ld.lab.Hints < -1 {
 		return nil, fmt.Errorf("hints is how many steps of hints a failure gives away, or -1 for all, found %d",
 			ld.lab.Hints)
@@ -135,6 +144,7 @@ func (ld *loader) declareLab(
 	if ld.lab.MaxLog < 0 {
 		return nil, fmt.Errorf("max_log is a number of bytes, found %d", ld.lab.MaxLog)
 	}
+
 	if len(ld.partFiles) > 0 {
 		return nil, errors.New("lab was called before")
 	}
@@ -149,6 +159,7 @@ func (ld *loader) declareLab(
 	return starlark.None, err
 }
 
+// declarePart implements part(...).
 func (ld *loader) declarePart(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
@@ -163,12 +174,13 @@ func (ld *loader) declarePart(
 	if p.Name == "" || strings.ContainsAny(p.Name, "/ \t\n") {
 		return nil, fmt.Errorf("a part's name has no space and no slash, found %q", p.Name)
 	}
+
 	names, err := stringList("also", also)
 	if err != nil {
 		return nil, err
 	}
 	for _, n := range names {
-		// An alias can be restricted to editions, as in "4A 6.5840-2024".
+		// An alias can be followed by the course years in which it is valid, as in "4A 6.5840-2024".
 		words := strings.Fields(n)
 		if len(words) == 0 {
 			return nil, errors.New("also: expected a name, found none")
@@ -181,6 +193,7 @@ func (ld *loader) declarePart(
 			p.Editions[words[0]] = words[1:]
 		}
 	}
+
 	p.Requires, err = stringList("requires", requires)
 	if err != nil {
 		return nil, err
@@ -193,12 +206,14 @@ func (ld *loader) declarePart(
 	if err != nil {
 		return nil, err
 	}
+
 	p.Title = title.orDefault(p.Name)
 	ld.part = p
 	ld.lab.Parts = append(ld.lab.Parts, p)
 	return starlark.None, nil
 }
 
+// declareTest implements test(...).
 func (ld *loader) declareTest(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
@@ -206,6 +221,7 @@ func (ld *loader) declareTest(
 	t.Config.Preempt = -1
 	t.workPerFollower = ld.lab.workPerFollower
 	t.OnlyHarm = ld.lab.OnlyHarm
+
 	var title textValue
 	var points starlark.Value = starlark.MakeInt(0)
 	net := linkValue{t.Link}
@@ -223,6 +239,7 @@ func (ld *loader) declareTest(
 		"since?", &t.years.since, "until?", &t.years.until); err != nil {
 		return nil, err
 	}
+
 	t.skipMaxLog = t.OnlyHarm && !shortLog
 	var err error
 	if replaces != nil {
@@ -234,6 +251,7 @@ func (ld *loader) declareTest(
 	if rsm {
 		t.Config.Component = "rsm"
 	}
+
 	if ld.part == nil || len(ld.lab.Parts) == 0 {
 		return nil, errors.New("test(...) stands before part(...)")
 	}
@@ -243,6 +261,7 @@ func (ld *loader) declareTest(
 	t.Part = ld.part
 	pos := th.CallFrame(1).Pos
 	t.Pos = fmt.Sprintf("%s:%d", pos.Filename(), pos.Line)
+
 	switch {
 	case strings.ContainsAny(t.Name, "/ \t\n") || t.Name == "lambda":
 		return nil, fmt.Errorf("a test's name has no space and no slash, found %q", t.Name)
@@ -268,6 +287,7 @@ func (ld *loader) declareTest(
 	if err := cmp.Or(t.validate(ld.lab.Service.Model), t.years.validate()); err != nil {
 		return nil, fmt.Errorf("test %s: %w", t.Name, err)
 	}
+
 	t.Points, err = parsePoints(points)
 	if err != nil {
 		return nil, err
@@ -276,6 +296,7 @@ func (ld *loader) declareTest(
 	t.TimeLimit = sim.Time(within)
 	t.Doc = t.fn.Doc()
 	t.Title = title.orDefault(strings.ReplaceAll(t.Name, "_", " "))
+
 	if countsIn != "" {
 		ld.moves = append(ld.moves, move{t, countsIn})
 		return starlark.None, nil
@@ -283,8 +304,7 @@ func (ld *loader) declareTest(
 	return starlark.None, ld.part.add(t)
 }
 
-// validate checks the properties that tests of labs and scenarios have in common. model is the
-// one of the lab's service.
+// validate checks the settings that test(...) and scenario(...) have in common. model is the lab's Service.Model.
 func (t *Test) validate(model string) error {
 	every := t.Config.SnapshotEvery
 	maxState := t.Config.MaxRaftState
@@ -318,12 +338,13 @@ func parsePoints(v starlark.Value) (float64, error) {
 	return f, nil
 }
 
-// pointsByName converts the points of parts and tests.
+// pointsByName converts the dictionary of lab(points = ...), whose keys are names of parts and tests. d may be nil.
 func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 	points := map[string]float64{}
 	if d == nil {
 		return points, nil
 	}
+
 	for _, item := range d.Items() {
 		name, ok := starlark.AsString(item[0])
 		if !ok {
@@ -338,6 +359,8 @@ func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 	return points, nil
 }
 
+// stringList converts a Starlark list of strings. It returns nil for None or an omitted argument. what is the
+// argument's name, for error messages.
 func stringList(what string, v starlark.Value) ([]string, error) {
 	if v == nil || v == starlark.None {
 		return nil, nil
@@ -346,6 +369,7 @@ func stringList(what string, v starlark.Value) ([]string, error) {
 	if !ok {
 		return nil, fmt.Errorf("%s: expected a list of strings, found %s", what, v.Type())
 	}
+
 	var out []string
 	for x := range starlark.Elements(it) {
 		s, ok := starlark.AsString(x)

@@ -1,5 +1,8 @@
 package script
 
+// This file implements the cluster methods with which a test chooses exactly when a message arrives or a fault
+// happens. The Go method mWaitRisk implements c.wait_risk in Starlark, and so on.
+
 import (
 	"bytes"
 	"fmt"
@@ -12,14 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// With the methods in this file, a test chooses the moment at which a message arrives or a fault happens.
-
-// mWaitRisk waits until a server takes a wrong step that a fault could turn into a violation.
+// mWaitRisk waits until a server makes a mistake that a fault could turn into a violation, such as granting a vote
+// without saving it. It returns None on timeout.
 func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	var within duration
 	if err := a.unpack("within", &within); err != nil {
 		return nil, err
 	}
+
 	var risk *observer.Risk
 	found, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool {
 		if risk == nil {
@@ -30,15 +33,16 @@ func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	if !found {
 		return starlark.None, err
 	}
+
 	return starlarkstruct.FromStringDict(starlark.String("risk"), starlark.StringDict{
 		"server": starlark.MakeInt(risk.Server), "index": starlark.MakeInt64(risk.Index), "without": intList(risk.Without),
 	}), nil
 }
 
-// An messageWaiter is a call of wait_messages.
+// A messageWaiter is a pending call of c.wait_messages.
 type messageWaiter struct {
-	a, b []int
-	sent []starlark.Value
+	a, b []int            // two sets of node IDs
+	sent []starlark.Value // messages sent between a and b, in either direction, since the call began
 }
 
 type messageWaiters []*messageWaiter
@@ -67,6 +71,7 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	m := new(messageWaiter)
 	m.a, err = parseNodes(one, r.checkNode)
 	if err != nil {
@@ -76,6 +81,7 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.messageWaiters = append(r.messageWaiters, m)
 	_, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return m.sent != nil })
 	r.messageWaiters = slices.DeleteFunc(r.messageWaiters, func(x *messageWaiter) bool { return x == m })
@@ -96,12 +102,14 @@ func (k *messageKind) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// eachLink unpacks sources, targets and more arguments. It calls f for each link between them.
+// eachLink calls f for each link from a server in the call's first argument to a server in its second argument. more
+// lists further arguments to unpack, as pairs of name and pointer.
 func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 	var source, target starlark.Value
 	if err := a.unpack(append([]any{"source", &source, "target", &target}, more...)...); err != nil {
 		return err
 	}
+
 	sources, err := r.parseServers(source, nil)
 	if err != nil {
 		return err
@@ -117,6 +125,7 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 	return err
 }
 
+// mBlock makes messages on the given links queue up at the receiver, until c.deliver or c.unblock releases them.
 func (r *runner) mBlock(a call) (starlark.Value, error) {
 	var kind messageKind
 	return starlark.None, r.eachLink(a, func(from, to int) { r.cluster.Block(from, to, sim.MsgKind(kind)) }, "what?", &kind)
@@ -126,6 +135,7 @@ func (r *runner) mUnblock(a call) (starlark.Value, error) {
 	return starlark.None, r.eachLink(a, r.cluster.Unblock)
 }
 
+// mDeliver delivers one blocked message on each of the given links, and returns whether there was any.
 func (r *runner) mDeliver(a call) (starlark.Value, error) {
 	var kind messageKind
 	var newest, found bool
@@ -135,6 +145,8 @@ func (r *runner) mDeliver(a call) (starlark.Value, error) {
 	return starlark.Bool(found), err
 }
 
+// mRepeat delivers a duplicate of an earlier request on each of the given links, and returns whether there was any.
+// back = 0 selects the latest request.
 func (r *runner) mRepeat(a call) (starlark.Value, error) {
 	var back uint
 	var found bool
@@ -147,6 +159,8 @@ func (r *runner) mRepeat(a call) (starlark.Value, error) {
 	return starlark.Bool(found), err
 }
 
+// mGather makes a server handle its next messages, commands and snapshots in a single step, so that their goroutines
+// run concurrently. This lasts until the test next waits.
 func (r *runner) mGather(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
@@ -155,10 +169,11 @@ func (r *runner) mGather(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// sentRequests has the latest requests on each link, for repeat. A request that equals the one before
-// it doesn't count.
+// sentRequests maps each link, as {sender, receiver}, to its recent requests, oldest first. c.repeat duplicates them.
+// Consecutive identical requests, such as heartbeats, are stored only once.
 type sentRequests map[[2]int][]sim.Message
 
+// maxSentRequests is the number of requests that are kept for each link.
 const maxSentRequests = 32
 
 // Watch implements sim.Watcher.
@@ -166,6 +181,7 @@ func (s sentRequests) Watch(r *sim.Record) {
 	if r.Kind != sim.RecSend || sim.MsgKind(r.Term) == sim.MsgReply {
 		return
 	}
+
 	link := [2]int{r.Node, r.Peer}
 	list := s[link]
 	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, r.Data) {

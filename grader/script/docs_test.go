@@ -6,16 +6,18 @@ import (
 	"testing"
 )
 
-// docs/lab-authors/reference.md names all that a test can call, and nothing else.
+// docs/lab-authors/reference.md must mention every attribute of the cluster object, and none that does not exist.
 func TestReferenceDescribesEveryMethod(t *testing.T) {
 	page, err := os.ReadFile("../../docs/lab-authors/reference.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	there := map[string]bool{}
 	for _, m := range regexp.MustCompile(`\bc\.([a-z_]+)`).FindAllStringSubmatch(string(page), -1) {
 		there[m[1]] = true
 	}
+
 	for _, name := range (*clusterValue)(nil).AttrNames() {
 		if !there[name] {
 			t.Errorf("c.%s does not stand in docs/lab-authors/reference.md", name)

@@ -1,5 +1,8 @@
 package script
 
+// This file implements the cluster methods that inject and end faults: crashes, partitions and delayed messages. The
+// Go method mCrashOn implements c.crash_on in Starlark, and so on. As an end of a link, -1 stands for all nodes.
+
 import (
 	"fmt"
 	"slices"
@@ -10,10 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// messageKinds maps the arguments of hold to kinds of messages.
+// messageKinds maps the names that tests use for kinds of messages to the simulator's constants.
 var messageKinds = map[string]sim.MsgKind{"any": 0, "call": sim.MsgCall, "reply": sim.MsgReply}
 
-// receiverChanges maps the argument until of hold to a change of the receiver.
+// receiverChanges maps the values of c.hold(until = ...) to the change in the receiver's state that releases the
+// delayed messages.
 var receiverChanges = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": sim.Elected}
 
 // mHold delays the next messages from one server to another.
@@ -28,6 +32,7 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 		"count?", &count, "until?", &until); err != nil {
 		return nil, err
 	}
+
 	for _, n := range []int{from, to} {
 		if err := r.checkServer(n); err != nil {
 			return nil, err
@@ -42,6 +47,7 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 	if !ok {
 		return nil, fmt.Errorf("hold: until is \"new term\" or \"elected\", found %q", until)
 	}
+
 	switch {
 	case by != 0:
 	case change != 0:
@@ -53,14 +59,15 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// mCalm ends all faults for some of the servers. They are up, connected to each other and to the
-// clients, and their services read the applyCh. Crash points and delays are removed. The other
-// servers, if any, are isolated.
+// mCalm ends all faults for the given servers, by default for all servers. Afterwards these servers are up, are
+// connected to each other and to the clients, and have their applyCh read again. The remaining servers are cut off
+// from all other servers. All crash points and message delays are removed.
 func (r *runner) mCalm(a call) (starlark.Value, error) {
 	var v starlark.Value
 	if err := a.unpack("servers?", &v); err != nil {
 		return nil, err
 	}
+
 	all := make([]int, r.cluster.Servers())
 	for i := range all {
 		all[i] = i
@@ -69,10 +76,12 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	clear(r.isolated)
 	r.cluster.ClearDelays()
 	r.cluster.Unblock(-1, -1)
 	r.cluster.SetLink(-1, -1, sim.Reliable)
+
 	for _, n := range all {
 		r.cluster.SetCrashPoint(n, nil)
 		for _, to := range all {
@@ -88,6 +97,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 			r.cluster.Heal(n, i)
 			r.cluster.Heal(i, n)
 		}
+
 		if !slices.Contains(healthy, n) {
 			r.isolated[n] = true
 			continue
@@ -101,6 +111,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
+// unpackServer returns the server ID that is the only argument of a call.
 func (r *runner) unpackServer(a call) (int, error) {
 	var n int
 	if err := a.unpack("server", &n); err != nil {
@@ -109,7 +120,7 @@ func (r *runner) unpackServer(a call) (int, error) {
 	return n, r.checkServer(n)
 }
 
-// mPostpone keeps servers from starting with the test.
+// mPostpone keeps servers down at the start of the test, until the test restarts them.
 func (r *runner) mPostpone(a call) (starlark.Value, error) {
 	var list starlark.Value
 	if err := a.unpack("servers", &list); err != nil {
@@ -145,13 +156,14 @@ func (r *runner) mRestart(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mKill calls Kill on a server's Raft, which keeps running. It reports whether it has done so, which depends
-// on the edition of the course.
+// mKill calls Kill on a server's Raft, but leaves the server's process running. It returns whether Kill was called,
+// which depends on the course year.
 func (r *runner) mKill(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err != nil {
 		return nil, err
 	}
+
 	called := false
 	r.cluster.Request(n, string(request.Kill), 0, nil, func(e *sim.Effect) { called = e.Flag })
 	return starlark.Bool(called), nil
@@ -165,7 +177,7 @@ func (r *runner) mUp(a call) (starlark.Value, error) {
 	return starlark.Bool(r.cluster.Up(n)), nil
 }
 
-// crashPoints are the effects at which crash_on can crash a server.
+// crashPoints lists the actions of a server at which c.crash_on can crash it.
 var crashPoints = map[string]sim.CrashPoint{
 	"save":  {Effect: sim.Save},
 	"send":  {Effect: sim.Send},
@@ -173,6 +185,7 @@ var crashPoints = map[string]sim.CrashPoint{
 	"apply": {Effect: sim.Apply},
 }
 
+// mCrashOn sets a crash point: the server will crash just before or after it saves, sends, replies or applies.
 func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	var n int
 	var what string
@@ -190,6 +203,8 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 		return nil, fmt.Errorf("crash_on: expected \"save\", \"send\", \"reply\" or \"apply\", "+
 			"and \"before\" or \"after\", found %q and %q", what, when)
 	}
+
+	// With again = True, the server restarts after each crash, so it needs persistence.
 	if again {
 		r.noteFeatureUse(featureDisk)
 	}
@@ -201,6 +216,7 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
+// mDisarm removes a server's crash point.
 func (r *runner) mDisarm(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
@@ -218,12 +234,12 @@ func (r *runner) mWaitCrash(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
+
 	ok, err := r.wait(r.cluster.Now()+sim.Time(within), func() bool { return !r.cluster.Up(n) })
 	return starlark.Bool(ok), err
 }
 
-// unpackLinkEnds converts the two ends of a link. They are servers, or clients as returned by
-// c.client(i).
+// unpackLinkEnds returns the two node IDs that are the arguments of a call. Each is a server or a client.
 func (r *runner) unpackLinkEnds(a call) (from, to int, err error) {
 	if err := a.unpack("from", &from, "to", &to); err != nil {
 		return 0, 0, err
@@ -250,6 +266,7 @@ func (r *runner) mHeal(a call) (starlark.Value, error) {
 		r.cluster.Heal(-1, -1)
 		return starlark.None, nil
 	}
+
 	from, to, err := r.unpackLinkEnds(a)
 	if err == nil {
 		r.cluster.Heal(from, to)
@@ -302,17 +319,21 @@ func (r *runner) mPartition(a call) (starlark.Value, error) {
 		}
 		groups = append(groups, g)
 	}
+
 	clear(r.isolated)
-	// The links of clients do not change.
+
+	// side maps each server to its side of the partition. A server that is in no group gets a unique negative number,
+	// which isolates it. The links of clients do not change.
 	side := make([]int, r.cluster.Servers())
 	for n := range side {
-		side[n] = -1 - n // not in a group, so isolated
+		side[n] = -1 - n
 	}
 	for g, servers := range groups {
 		for _, n := range servers {
 			side[n] = g
 		}
 	}
+
 	for a := range side {
 		for b := range side {
 			switch {
@@ -340,6 +361,7 @@ func (r *runner) mNetwork(a call) (starlark.Value, error) {
 			}
 		}
 	}
+
 	r.cluster.SetLink(from, to, l.Link)
 	return starlark.None, nil
 }
@@ -348,6 +370,7 @@ func (r *runner) mReachable(a call) (starlark.Value, error) {
 	return intList(r.reachable()), a.unpack()
 }
 
+// sendRequest sends op to the server that the call names, and does not wait for an answer.
 func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
@@ -356,8 +379,9 @@ func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mSnapshot lets a server's service take a snapshot of what it had applied some commands ago. If
-// the server has a newer one, it does so only if it is late: then it doesn't know that yet.
+// mSnapshot makes a server's service take a snapshot at its last applied index minus the argument back. If the
+// server's snapshot already covers that index, nothing happens. late = True takes the snapshot anyway, like a service
+// that has not yet learned of the newer one.
 func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	var n, back int
 	var late bool
@@ -367,6 +391,7 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	if err := r.checkServer(n); err != nil {
 		return nil, err
 	}
+
 	r.noteFeatureUse(featureSnapshots)
 	index := int64(r.checker.Applied(n)) - int64(back)
 	if back >= 0 && index > 0 && (late || index > int64(r.checker.SnapshotIndex(n))) {
@@ -376,6 +401,7 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mPauseApply(a call) (starlark.Value, error) { return r.sendRequest(a, request.Pause) }
+
 func (r *runner) mResumeApply(a call) (starlark.Value, error) {
 	return r.sendRequest(a, request.Resume)
 }

@@ -1,5 +1,9 @@
 package script
 
+// This file checks that a test needs only code that students have written when they reach its part. For example, a
+// test of log replication must not restart a server, because persistence comes later. The check happens at run time,
+// because a method such as c.calm restarts a server only if one is down.
+
 import (
 	"cmp"
 	"fmt"
@@ -21,18 +25,19 @@ const (
 
 var allFeatures = []feature{featureLog, featureDisk, featureSnapshots}
 
-// featureTriggers says how a test comes to rely on each feature.
+// featureTriggers describes, for each feature, the action of a test that requires it.
 var featureTriggers = map[feature]i18n.Text{
 	featureLog:       i18n.New("calls Start", "调用了 Start"),
 	featureDisk:      i18n.New("restarts a server", "重启了服务器"),
 	featureSnapshots: i18n.New("asks for snapshots", "要求生成快照"),
 }
 
-// featureList converts the argument uses of part. Without it, a part may rely on everything.
+// featureList converts the list in part(uses = ...). If the argument is omitted, the part may use all features.
 func featureList(v starlark.Value) ([]feature, error) {
 	if v == nil {
 		return allFeatures, nil
 	}
+
 	names, err := stringList("uses", v)
 	var list []feature
 	for _, name := range names {
@@ -44,7 +49,7 @@ func featureList(v starlark.Value) ([]feature, error) {
 	return list, err
 }
 
-// boot starts a server again, from its disk.
+// boot starts server n from its disk. If the server ran before, the test relies on persistence.
 func (r *runner) boot(n int) {
 	if r.cluster.Stats(n).Steps > 0 {
 		r.noteFeatureUse(featureDisk)
@@ -52,7 +57,7 @@ func (r *runner) boot(n int) {
 	r.cluster.Boot(n)
 }
 
-// noteFeatureUse notes the first feature that the test's part doesn't declare.
+// noteFeatureUse sets Outcome.Undeclared if the test's part does not declare f. Only the first such use is reported.
 func (r *runner) noteFeatureUse(f feature) {
 	if p := r.test.Part; r.test.Scenario == nil && r.outcome.Undeclared.IsZero() && !slices.Contains(p.uses, f) {
 		r.outcome.Undeclared = i18n.Sprintf(

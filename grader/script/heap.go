@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// mHeapSize returns the bytes on a server's heap after a garbage collection, or None if the server is down.
+// mHeapSize implements c.heap_size. It returns the size in bytes of a server's heap after a garbage collection, or
+// None if the server is down.
 func (r *runner) mHeapSize(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err != nil {

@@ -1,5 +1,9 @@
 package script
 
+// This file handles the differences between the key/value services of the MIT course years, whose clerks support
+// different operations. It also implements c.submit and c.machine, which test MIT's package rsm (replicated state
+// machine) without any clerk.
+
 import (
 	"errors"
 	"fmt"
@@ -17,12 +21,17 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// clerkStartLimit is longer than the kit's limit for making a clerk, so the kit reports a
-// MakeClerk that doesn't return, with its stack.
+// clerkStartLimit is the time limit for a client's first answer. It exceeds the kit's own limit for MakeClerk, so that
+// a blocked MakeClerk is reported by the kit, which adds a stack trace.
 const clerkStartLimit = 11 * sim.Second
 
-// askClerkFeatures returns what the lab's clerks support, as described at guest.Clerk. It asks
-// client 0 the first time.
+// askClerkFeatures returns the set of features of the lab's clerks. It asks client 0 once and caches the answer. The
+// features include:
+//
+//   - "append" and "testandset": the clerk has this operation
+//   - "plain": keys have no versions
+//   - "maybe": Put may return ErrMaybe
+//   - "year=2025": the course year of the lab's adapter
 func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	if r.clerkFeatures != nil {
 		return r.clerkFeatures, nil
@@ -31,6 +40,7 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	o := &history.Operation{Return: sim.Never}
 	answerErr := error(nil)
 	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) { o.Return, answerErr = r.cluster.Now(), readAnswer(o, e) })
@@ -41,6 +51,8 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	case answerErr != nil || !ok:
 		return nil, fmt.Errorf("client 0 does not say what its clerk is: %v", answerErr)
 	}
+
+	// The features are the first text of the answer, which readAnswer stores in o.Err.
 	r.clerkFeatures = make(map[string]bool)
 	for word := range strings.FieldsSeq(o.Err) {
 		r.clerkFeatures[word] = true
@@ -48,20 +60,24 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	return r.clerkFeatures, nil
 }
 
-// clerkCall sends an operation to a client, as its kind of clerk supports it.
+// clerkCall executes a key/value operation like invoke, but adapts the checks to the features of the lab's clerks.
 func (r *runner) clerkCall(o *history.Operation, within duration, texts ...string) error {
 	features, err := r.askClerkFeatures()
 	if err != nil {
 		return err
 	}
+
 	o.Unversioned = features["plain"]
 	o.Maybe = features["maybe"] && o.Op == "put"
 	if err := r.invoke(o, within, texts...); err != nil {
 		return err
 	}
+
 	if !features["maybe"] {
-		return nil // the tests look at the errors
+		// For clerks without ErrMaybe, the Starlark tests check the returned errors themselves.
+		return nil
 	}
+
 	allowed := []string{"OK", "ErrNoKey"}
 	if o.Op == "put" {
 		allowed = []string{"OK", "ErrVersion", "ErrNoKey", "ErrMaybe"}
@@ -78,23 +94,26 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 			Found: i18n.Verbatim(strconv.Quote(o.Err)),
 		})
 	}
+
 	if v := r.putLoops.add(o); v != nil {
 		return r.violate(v)
 	}
 	return nil
 }
 
-// appendByVersion appends to a value with a clerk that can only put. It repeats reading the value
-// and writing it back until the write has succeeded.
+// appendByVersion emulates Append for a clerk that has only Get and Put. It reads the value and writes back the
+// extended value, until the write succeeds.
 func (r *runner) appendByVersion(o *history.Operation, within duration) error {
 	for {
 		get := &history.Operation{Op: "get", Client: o.Client, Key: o.Key}
 		if err := r.clerkCall(get, within, o.Key); err != nil {
 			return err
 		}
+		// After ErrMaybe, only the current value shows whether the previous Put took effect.
 		if o.Err == "ErrMaybe" && strings.Contains(get.Result, o.Value) {
 			return nil
 		}
+
 		put := &history.Operation{Op: "put", Client: o.Client, Key: o.Key, Value: get.Result + o.Value,
 			Version: get.GotVersion}
 		if err := r.clerkCall(put, within, put.Key, put.Value); err != nil {
@@ -107,11 +126,11 @@ func (r *runner) appendByVersion(o *history.Operation, within duration) error {
 	}
 }
 
-// stateKey is the key under which the history of package rsm is recorded.
+// stateKey is the key for operations of c.submit. The history treats the whole state machine as a single key.
 const stateKey = "state"
 
-// mSubmit calls Submit on a server: to write text, or to read if there is none. It returns the
-// result, or None if the server is down or crashes.
+// mSubmit implements c.submit, which calls the rsm's Submit on a server. The operation writes the argument text, or
+// reads if text is empty. The result is None if the server is down or crashes.
 func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	o := &history.Operation{Op: "append", Key: stateKey, Direct: true}
 	within := duration(clientTimeout)
@@ -121,10 +140,12 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	if err := r.checkRSMServer(o.Client); err != nil {
 		return nil, err
 	}
+
 	texts := []string{o.Value}
 	if o.Value == "" {
 		o.Op, texts = "get", nil
 	}
+
 	answered := false
 	answerErr := error(nil)
 	incarnation := r.cluster.Incarnation(o.Client)
@@ -136,13 +157,15 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 		if o.Op == "get" && o.Err == "OK" && o.GotVersion == 0 {
 			o.Err = "ErrNoKey"
 		}
-		if inHistory { // otherwise the server has answered immediately, and Return is set below
+		// An immediate answer arrives before the operation is in the history. In that case, Return is set below.
+		if inHistory {
 			o.Return = r.cluster.Now()
 		}
 	})
 	if id == 0 {
 		return starlark.None, nil // the server is down or booting
 	}
+
 	inHistory = true
 	r.lastOperationID++
 	o.ID, o.Call = r.lastOperationID, callTime
@@ -152,6 +175,7 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	if answered {
 		o.Return = r.cluster.Now()
 	}
+
 	gone := func() bool { return r.cluster.Incarnation(o.Client) != incarnation || !r.cluster.Up(o.Client) }
 	err := r.await(sim.Time(within), func() bool { return answered || gone() }, func() error {
 		return r.violate(&check.Violation{
@@ -171,9 +195,10 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 		return nil, err
 	case answerErr != nil:
 		return nil, fmt.Errorf("server %d: %w", o.Client, answerErr)
-	case !answered: // the server is gone
+	case !answered: // the server crashed before it answered
 		return starlark.None, nil
 	}
+
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: o.Client, ID: o.ID, Data: []byte(o.ResultText())})
 	if v := checkResult(); v != nil {
 		return nil, r.violate(v)
@@ -183,8 +208,8 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	}), nil
 }
 
-// mMachine returns the number of writes that the state machine above a server's rsm has applied,
-// or None if the server is down.
+// mMachine implements c.machine. It returns the number of writes that a server's state machine applied, or None if the
+// server is down.
 func (r *runner) mMachine(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
@@ -193,12 +218,14 @@ func (r *runner) mMachine(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	o := &history.Operation{}
 	answered := false
 	if r.cluster.Request(n, "value", 0, wire.AppendTexts(nil),
 		func(e *sim.Effect) { answered = readAnswer(o, e) == nil }) == 0 {
 		return starlark.None, nil
 	}
+
 	if _, err := r.wait(r.cluster.Now()+sim.Second, func() bool { return answered || !r.cluster.Up(n) }); err != nil {
 		return nil, err
 	}
@@ -208,7 +235,7 @@ func (r *runner) mMachine(a call) (starlark.Value, error) {
 	return starlark.MakeUint64(o.GotVersion), nil
 }
 
-// checkRSMServer returns an error unless the test is for package rsm alone.
+// checkRSMServer returns an error unless the test runs package rsm alone and n is a valid server ID.
 func (r *runner) checkRSMServer(n int) error {
 	if r.test.Config.Component == "" {
 		return errors.New("the servers of this test have no rsm to ask: it needs component = \"rsm\"")
@@ -216,7 +243,7 @@ func (r *runner) checkRSMServer(n int) error {
 	return r.checkServer(n)
 }
 
-// mReach connects a client to some servers only, until c.heal() is called.
+// mReach implements c.reach. It connects a client to the given servers and cuts its links to all others.
 func (r *runner) mReach(a call) (starlark.Value, error) {
 	var client int
 	var list starlark.Value
@@ -230,6 +257,7 @@ func (r *runner) mReach(a call) (starlark.Value, error) {
 	if err := r.checkClient(client); err != nil {
 		return nil, err
 	}
+
 	n := r.cluster.Servers() + client
 	for i := 0; i < r.cluster.Servers(); i++ {
 		if slices.Contains(to, i) {

@@ -15,55 +15,57 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Lab is a lab that has been loaded and checked.
+// A Lab is a programming assignment with its tests, as returned by Load.
 type Lab struct {
 	Name  string
 	Title i18n.Text
-	// Parts has the tests of all years. ForEdition narrows them to those of one year.
+	// Parts contains the tests of all course years. ForEdition selects the tests of one year.
 	Parts []*Part
 	// Hints is the number of hints that a failure reveals, or -1 for all.
 	Hints int
-	// Packages lists the packages that students write. With "raft" in it, the grader looks for
-	// a Raft.
+	// Packages lists the Go packages that students write. The grader looks for a Raft implementation only if the list
+	// contains "raft".
 	Packages []string
 	Service  Service
-	// Extends lists the labs whose hints this lab also uses, starting with the most basic one. A
-	// lab without Packages also uses the packages, service and adapters of the last one.
+	// Extends lists the labs from which this lab inherits hints, with the direct parent last. A lab that declares no
+	// packages also inherits the parent's packages, service and adapters.
 	Extends []string
 	// Needs lists the built-in labs whose files this lab loads.
 	Needs []string
-	// Adapters is the folder with the lab's adapter/YEAR.go.txt.
+	// Adapters is the folder that contains the files adapter/YEAR.go.txt. An adapter connects the student's code of
+	// one course year to the simulator.
 	Adapters fs.FS
 	// Hash is the SHA-256 of the names and contents of the lab's .star files.
 	Hash string
 	// MaxLog limits the size in bytes of each server's saved state without the snapshot. Every
 	// test with snapshots checks it. 0 means no limit.
 	MaxLog int
-	// NoUsurper makes every test fail if a server acts as leader of a term that another server leads.
+	// NoUsurper makes every test fail if a second server acts as leader in a term.
 	NoUsurper bool
-	// OnlyHarm lets a test fail only for harm, for a missing feature that the handout demands, or where the course's
-	// test of that name fails. Other violations are advice.
+	// OnlyHarm makes a test fail only for a safety or liveness violation, for a missing feature that the handout
+	// demands, or where the MIT test of the same name fails. Other violations are advice and cost no points.
 	OnlyHarm bool
-	// StrikeFile declares the lab's strikes. It is "" if the lab has none.
+	// StrikeFile is the file that declares the lab's targeted faults, or "" if the lab has none.
 	StrikeFile string
-	// First lists the tests that run before the others, as part/test. No verdict depends on it.
+	// First lists the tests that run before the others, as "part/test". The order does not affect verdicts.
 	First []string
-	// Races lists the parts and tests that a grading repeats to find data races.
+	// Races lists the parts and tests that the grader repeats to find data races.
 	Races []string
 
-	sources         map[string][]string // file -> lines
-	workPerFollower bool                // see Test.WorkLimit
+	sources         map[string][]string // lines of each loaded file, by file name
+	workPerFollower bool                // the work limit grows with the size of a group
 	targetedFaults  []*targetedFault
-	periods         []period // nil if Parts applies to every year
+	periods         []period // the parts for each range of years; nil if all years have the same tests
 }
 
-// Service describes what a lab's servers offer to clients. It is zero in a lab without clients.
+// Service describes the application, such as a key/value store, that a lab's servers provide to clients. It is zero in
+// a lab without clients.
 type Service struct {
-	Lab string // the lab's name
+	Lab string // name of the lab that defines the service
 	// Model is one of history.Models and defines which answers to clients are correct.
 	Model string
-	// CourseNetwork selects the network of the course's tests of services, which the course's
-	// clerks rely on: calls to an unreachable server fail soon, and no message arrives twice.
+	// CourseNetwork makes the network behave as in MIT's tests of services: calls to an unreachable server fail
+	// quickly, and no message arrives twice. Clients written for the MIT course rely on that.
 	CourseNetwork bool
 }
 
@@ -79,22 +81,22 @@ func (s Service) validate() error {
 type Part struct {
 	Name    string
 	Aliases []string // other names, such as "3A"; several parts may share one
-	// Editions restricts aliases to some editions of the course, by the names in
-	// submission.Editions. For example, "4A" is a different part in 2024 than in 2025.
+	// Editions maps an alias to the course years in which it is valid, such as "6.5840-2024". An alias without an
+	// entry is valid in all years. For example, "4A" names a different part in 2024 than in 2025.
 	Editions map[string][]string
 	Title    i18n.Text
 	Points   float64
-	// Requires lists methods of the server that the part needs. The grader skips the part if the
-	// lab does not have them.
+	// Requires lists the functions that the part needs, such as "MakeRSM". The grader skips the part if the student's
+	// code lacks one of them.
 	Requires []string
 	Tests    []*Test
-	// File declares the part, such as "election.star".
+	// File is the file that declares the part, such as "election.star".
 	File string
 
-	uses []feature // what its tests may rely on
+	uses []feature // features that the part's tests may rely on
 }
 
-// Test is a test of a lab.
+// A Test is a Starlark function together with the settings of the cluster on which it runs.
 type Test struct {
 	Name    string
 	Part    *Part
@@ -102,43 +104,46 @@ type Test struct {
 	Doc     string // the function's doc string
 	Points  float64
 	Servers int
-	Clients int // nodes after the servers, each with a clerk
-	Seeds   int // runs, with seeds 1, 2, ...
-	Link    sim.Link
-	// Config is what servers get when they start. See ServerConfig for a Preempt of -1.
+	Clients int      // number of clients; their node IDs start at Servers
+	Seeds   int      // number of runs, with seeds 1, 2, ...
+	Link    sim.Link // initial delays and loss rates of the network
+	// Config holds the servers' settings. If its Preempt is -1, the method ServerConfig derives the level from the
+	// seed.
 	Config ServerConfig
 	// TimeLimit limits the virtual time of a run.
 	TimeLimit sim.Time
-	// CourseTest is the corresponding test of the MIT course, with the part's letter but without
-	// the lab's number, such as "TestBackupB". In a part with Editions it has neither, as in
-	// "TestBasic", and there can be several names with spaces between them. A name that has no part
-	// in the course, such as "TestReliablePut", is complete.
+	// CourseTest is the name of the MIT test that this test mirrors, or "". MIT's lab numbers change between years, so
+	// the name has one of these forms:
+	//
+	//   - "TestBackupB" stands for TestBackup2B and TestBackup3B.
+	//   - If Part.Editions is set, the whole suffix is omitted, as in "TestBasic". A test that MIT renamed has several
+	//     names, separated by spaces.
+	//   - A name to which MIT adds no suffix, such as "TestReliablePut", is complete.
 	CourseTest string
-	// MovedFrom is the part in whose file the test stands, if it counts in another one. The test also
-	// goes by its name in that part.
+	// MovedFrom is the part whose file declares the test, if the argument counts_in moved the test to another part.
+	// Otherwise it is nil. The test can be selected under the name of either part.
 	MovedFrom *Part
-	// RequiresPart is a later part of the lab whose code this test needs. If a student of the
-	// course runs this test's part by the course's name, the test is skipped. Only labs of earlier
-	// releases set it.
+	// RequiresPart names a later part whose code this test needs. The test is skipped if a student selects only the
+	// test's own part by its MIT name, such as "3A". Only labs of earlier releases set this field.
 	RequiresPart string
-	// Replaces lists tests of earlier releases whose names now stand for this one, such as
-	// "election/late_votes".
+	// Replaces lists the names of removed tests that now select this test, such as "election/late_votes".
 	Replaces []string
 	// Pos is the position of the test's declaration, such as "election.star:12".
 	Pos string
-	// Scenario is set if the test comes from a scenario file. See LoadScenario.
+	// Scenario is set only if the test was loaded by LoadScenario.
 	Scenario *Scenario
-	// OnlyHarm is the setting of the lab or of the scenario.
+	// OnlyHarm is a copy of Lab.OnlyHarm, or the argument only_harm of a scenario file.
 	OnlyHarm bool
 
 	years           yearRange
-	pauseEvery      int  // see hasPauses
-	skipMaxLog      bool // the lab's MaxLog doesn't apply
+	pauseEvery      int  // runs whose seed is a multiple of this get long pauses; 0 means never
+	skipMaxLog      bool // the test is exempt from Lab.MaxLog
 	fn              *starlark.Function
-	workPerFollower bool // the lab's setting
+	workPerFollower bool // copy of Lab.workPerFollower
 }
 
-// Names returns the test's name as part/test, and then its name in MovedFrom, if it has one.
+// Names returns the test's full names, as "part/test". The first uses Part. A moved test has a second name, which uses
+// MovedFrom.
 func (t *Test) Names() []string {
 	names := []string{t.Part.Name + "/" + t.Name}
 	if t.MovedFrom != nil {
@@ -160,7 +165,7 @@ func (p *Part) HasName(name string) bool {
 	return false
 }
 
-// AliasInEdition reports whether an alias of the part is used in an edition of the course.
+// AliasInEdition reports whether an alias of the part is valid in a course year, such as "6.5840-2024".
 func (p *Part) AliasInEdition(also, edition string) bool {
 	list, restricted := p.Editions[also]
 	return !restricted || newyear.Listed(list, edition)
@@ -188,15 +193,17 @@ type Error struct {
 
 func (e *Error) Error() string { return fmt.Sprintf("lab: %s: %s", e.Pos, e.Msg) }
 
-// CourseNames returns the full names that CourseTest had in the editions of the course, such as
-// TestBackup2B and TestBackup3B.
+// CourseNames returns the full names of the mirrored MIT test in all course years, such as TestBackup2B and
+// TestBackup3B.
 func (t *Test) CourseNames() []string { return t.CourseNamesIn("") }
 
-// CourseNamesIn is like CourseNames, but leaves out the part names that an edition doesn't use. "" keeps them all.
+// CourseNamesIn is like CourseNames, but omits the suffixes that Part.Editions restricts to other course years. If
+// edition is "", it omits nothing.
 func (t *Test) CourseNamesIn(edition string) []string {
 	if t.CourseTest == "" {
 		return nil
 	}
+
 	if t.Part.Editions == nil {
 		n := len(t.CourseTest) - 1
 		name := t.CourseTest[:n]
@@ -222,6 +229,7 @@ func (t *Test) CourseNamesIn(edition string) []string {
 	if names == nil {
 		return nil
 	}
+
 	// Until 2023, the tests of the sharded service had no part in their names.
 	return append(names, strings.Fields(t.CourseTest)...)
 }

@@ -19,6 +19,7 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			sum := 0.0
 			for _, p := range l.Parts {
 				for _, x := range p.Tests {
@@ -31,8 +32,10 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 					}
 				}
 			}
+
 			want := 100.0
-			if name == "shardkv" { // no year has all its parts
+			// The sum includes the parts of all course years, but no single year has all parts of shardkv.
+			if name == "shardkv" {
 				want = 140
 			}
 			if math.Abs(sum-want) > 0.001 {
@@ -42,11 +45,12 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 	}
 }
 
-// Every mistake in a lab is told with its place.
+// Every mistake in a lab is reported with its position.
 func TestLabErrors(t *testing.T) {
 	const head = "part(\"p\", points = 10)\ndef t(c):\n    pass\n"
 	const strike = head + "test(t)\ndef hit(c, step): pass\n"
 	const withStrikes = `lab(name="x", parts=["p.star"], strikes="p.star")`
+
 	for _, x := range []struct{ name, lab, part, pos, msg string }{
 		{"no call of lab", ``, ``, "lab.star", "expected a call of lab"},
 		{"syntax", `lab(`, ``, "lab.star:1:5", "got end of file"},
@@ -101,7 +105,7 @@ func TestLabErrors(t *testing.T) {
 	}
 }
 
-// Labs that extend a built-in one may name tests that were removed since.
+// A lab that extends a built-in lab must still load if it names a test that a later release removed.
 func TestRemovedTestsKeepTheirNames(t *testing.T) {
 	load := func(more string) *script.Test {
 		files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = ["raft/election.star"]` + more + `)`)}}
@@ -117,6 +121,7 @@ func TestRemovedTestsKeepTheirNames(t *testing.T) {
 		t.Fatal("votes_of_old_terms is missing")
 		return nil
 	}
+
 	share := load("").Points
 	if got := load(`, drop = ["election/late_votes"]`).Points; got != share {
 		t.Errorf("got %g points, expected %g: the test that was dropped is gone already", got, share)
@@ -126,7 +131,7 @@ func TestRemovedTestsKeepTheirNames(t *testing.T) {
 	}
 }
 
-// A lab can take the parts of any built-in lab, also those that load files of a third one.
+// A lab can reuse the parts of any built-in lab, including parts that load files from yet another lab.
 func TestPartsOfBuiltInLabsCanBeReused(t *testing.T) {
 	for _, name := range labs.Names {
 		files, _ := labs.Named(name)
@@ -134,6 +139,7 @@ func TestPartsOfBuiltInLabsCanBeReused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var parts []string
 		for _, p := range base.Parts {
 			parts = append(parts, `"`+name+"/"+p.File+`"`)

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// linkValue is a sim.Link in Starlark.
+// linkValue is the Starlark value for a sim.Link, which describes the delays and loss rates of a network link.
 type linkValue struct{ sim.Link }
 
 func (l linkValue) String() string        { return "link(" + l.Link.String() + ")" }
@@ -46,6 +46,7 @@ func (n *number) Unpack(v starlark.Value) error {
 func makeLink(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
+	// The argument base is read first, because it provides the defaults for the other arguments.
 	base := linkValue{sim.Reliable}
 	for _, p := range kw {
 		if p[0] == starlark.String("base") {
@@ -54,6 +55,7 @@ func makeLink(
 			}
 		}
 	}
+
 	l := base.Link
 	lo := int64(l.Min)
 	hi := int64(l.Max)
@@ -69,6 +71,7 @@ func makeLink(
 	l.Max = sim.Time(hi)
 	l.LateMin = sim.Time(lateLo)
 	l.LateMax = sim.Time(lateHi)
+
 	for _, p := range []struct {
 		name string
 		v    float64

@@ -1,5 +1,8 @@
 package script
 
+// This file supports the live cluster, in which a user's actions control the run instead of a test function.
+// RunConfig.Live supplies each action as a Starlark expression.
+
 import (
 	"fmt"
 	"slices"
@@ -10,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// mainFunction returns what the main thread of a run calls: the test's function, or the lines of
-// RunConfig.Live.
+// mainFunction returns the function for the main thread of a run. That is the test's function if live is nil, and
+// otherwise a loop that evaluates the expressions that live returns.
 func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.Callable {
 	if live == nil {
 		if r.test.hasPauses(seed) {
@@ -19,6 +22,7 @@ func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.
 		}
 		return r.test.fn
 	}
+
 	r.live = true
 	return starlark.NewBuiltin("live", func(
 		th *starlark.Thread, _ *starlark.Builtin, args starlark.Tuple, _ []starlark.Tuple,
@@ -31,15 +35,17 @@ func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.
 				return nil, err
 			}
 		}
+
 		r.outcome.Err = ErrCancelled
 		return nil, errEnded
 	})
 }
 
-// endedByViolation reports whether a violation has ended the run.
+// endedByViolation reports whether a violation ended the run. A live cluster keeps running after violations.
 func (r *runner) endedByViolation() bool { return !r.live && r.checker.Violation() != nil }
 
-// mIntercept drops, delays or duplicates a message in flight, and reports whether there was one.
+// mIntercept implements c.intercept. It drops, delays or duplicates a message in flight, and returns whether it found
+// such a message.
 func (r *runner) mIntercept(a call) (starlark.Value, error) {
 	var from, to, skip int
 	var what string
@@ -50,6 +56,7 @@ func (r *runner) mIntercept(a call) (starlark.Value, error) {
 	if _, _, err := r.unpackLinkEnds(call{a.name, starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}, nil}); err != nil {
 		return nil, err
 	}
+
 	do := map[string]func(uint64, sim.Time) bool{
 		"drop":      func(id uint64, _ sim.Time) bool { return r.cluster.DropMessage(id) },
 		"delay":     r.cluster.DelayMessage,

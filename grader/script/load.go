@@ -1,5 +1,8 @@
 package script
 
+// This file loads a lab: it executes the lab's Starlark files and then assigns points to the tests. The functions that
+// those files call, such as lab(...) and test(...), are in declare.go.
+
 import (
 	"crypto/sha256"
 	"encoding/hex"
@@ -28,7 +31,7 @@ const maxLoadSteps = 5_000_000
 // Limits for declarations in a lab.
 const (
 	maxServers = 9
-	maxGrouped = 21 // servers in groups
+	maxGrouped = 21 // replaces maxServers if a test divides its servers into groups
 	maxClients = 20
 	maxSeeds   = 10_000
 )
@@ -46,13 +49,14 @@ func loadDeclaration(fsys fs.FS, named func(string) (fs.FS, bool)) (*loader, err
 	return ld, nil
 }
 
-// Load loads and checks the lab in fsys. named returns the folders of the labs that it may extend;
-// for "" it returns the default one. Mistakes in the lab are returned as *Error.
+// Load loads and validates the lab in fsys. named looks up the folder of a built-in lab that this lab extends or loads
+// files from. For "", it must return the default lab. Mistakes in the lab are returned as *Error.
 func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	ld, err := loadDeclaration(fsys, named)
 	if err != nil {
 		return nil, err
 	}
+
 	l := ld.lab
 	for _, f := range ld.partFiles {
 		before := len(l.Parts)
@@ -67,6 +71,7 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	if err := ld.loadTargetedFaults(); err != nil {
 		return nil, err
 	}
+
 	if err := ld.moveTests(); err != nil {
 		return nil, err
 	}
@@ -79,6 +84,7 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	if err := l.checkPartNames(); err != nil {
 		return nil, &Error{"lab.star", err.Error()}
 	}
+
 	files := make([]string, 0, len(l.sources))
 	for f := range l.sources {
 		files = append(files, f)
@@ -104,24 +110,27 @@ func (l *Lab) checkPartNames() error {
 	return nil
 }
 
-// A move takes a test to the part that its argument counts_in names.
+// A move assigns a test to a later part, as requested by test(counts_in = "part"). The declaration stays in the file
+// of the earlier part, so that other labs that load this file keep working.
 type move struct {
 	test *Test
 	to   string
 }
 
-// moveTests adds tests to the parts in which they count. A lab that takes only some files from
-// another one may lack such a part, and then it lacks the test too.
+// moveTests adds each test with the argument counts_in to the part that it names.
 func (ld *loader) moveTests() error {
 	for _, m := range ld.moves {
 		t := m.test
 		i := slices.IndexFunc(ld.lab.Parts, func(p *Part) bool { return p.Name == m.to })
 		if i < 0 {
+			// A lab may load only some files of another lab, and so lack the target part. The test is then left out.
+			// In the lab's own files, a missing part is a mistake.
 			if file, _, _ := strings.Cut(t.Pos, ":"); ld.labOfFile[file] == "" {
 				return &Error{t.Pos, fmt.Sprintf("counts_in: the lab has no part %q. Add the part, or remove the test", m.to)}
 			}
 			continue
 		}
+
 		t.MovedFrom = t.Part
 		if err := ld.lab.Parts[i].add(t); err != nil {
 			return &Error{t.Pos, err.Error()}
@@ -138,10 +147,11 @@ func (p *Part) add(t *Test) error {
 	return nil
 }
 
-// checkNames checks that the arguments drop and points of lab name only parts and tests that exist.
+// checkNames checks that lab(drop = ..., points = ...) names only parts and tests that exist.
 func (ld *loader) checkNames() error {
 	var known []string
-	for _, m := range ld.moves { // the names are known, even if the lab lacks the test
+	// The name of a moved test is valid even if moveTests left the test out.
+	for _, m := range ld.moves {
 		known = append(known, m.test.Names()...)
 	}
 	for _, p := range ld.lab.Parts {
@@ -159,7 +169,8 @@ func (ld *loader) checkNames() error {
 	return nil
 }
 
-// assignPoints gives each test its points, both in the whole lab and in each of its periods.
+// assignPoints computes the points of each test and removes dropped tests. It does so for Lab.Parts, and separately
+// for each range of course years.
 func (ld *loader) assignPoints() error {
 	l := ld.lab
 	existing := make(map[string]bool)
@@ -192,10 +203,10 @@ func (ld *loader) assignPoints() error {
 
 func (ld *loader) isDropped(name string) bool { return slices.Contains(ld.drop, name) }
 
-// applyOverrides applies the arguments drop and points of lab to the tests of a part. existing has the names of the
-// tests of all years.
+// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. existing contains the full names of the
+// tests of all course years.
 func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
-	// A test that takes the place of another year's test also takes its settings.
+	// A test that replaces a test of another course year inherits the overrides for that test.
 	namesOf := func(t *Test) []string {
 		removed := func(name string) bool { return !existing[name] }
 		return append(t.Names(), slices.DeleteFunc(slices.Clone(t.Replaces), removed)...)
@@ -213,6 +224,7 @@ func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
 				changed = true
 			}
 		}
+		// Points that the lab assigns to a removed test are added to its replacement.
 		for _, old := range t.Replaces {
 			if !existing[old] {
 				t.Points += ld.points[old]
@@ -225,6 +237,7 @@ func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
 		p.Points = sum
 	}
 
+	// An override for the whole part scales the points of its tests.
 	if n, set := ld.points[p.Name]; set && sum > 0 {
 		p.Points = n
 		for _, t := range p.Tests {
@@ -233,8 +246,7 @@ func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
 	}
 }
 
-// distributePoints divides the part's remaining points among the tests without points of their
-// own.
+// distributePoints divides the part's remaining points equally among the tests that declare no points.
 func (p *Part) distributePoints() error {
 	sum, testsWithoutPoints := 0.0, 0
 	for _, t := range p.Tests {
@@ -243,6 +255,7 @@ func (p *Part) distributePoints() error {
 			testsWithoutPoints++
 		}
 	}
+
 	switch {
 	case len(p.Tests) == 0:
 		return fmt.Errorf("part %s has no test: call test(function, ...)", p.Name)
@@ -264,25 +277,28 @@ func (p *Part) distributePoints() error {
 	return nil
 }
 
+// A module is the cached result of executing a Starlark file.
 type module struct {
 	globals starlark.StringDict
 	err     error
 }
 
+// A loader builds a Lab from the declarations in Starlark files.
 type loader struct {
 	lab       *Lab
 	fsys      fs.FS
-	findLab   func(string) (fs.FS, bool) // see Load
-	loaded    map[string]*module
+	findLab   func(string) (fs.FS, bool) // returns the folder of a built-in lab
+	loaded    map[string]*module         // by file name; the value is nil while the file is executing
 	partFiles []string
-	labOfFile map[string]string // files of other labs, such as raft/election.star -> raft
-	drop      []string          // parts and tests that are left out
-	points    map[string]float64
+	labOfFile map[string]string  // for files of other labs; maps "raft/election.star" to "raft"
+	drop      []string           // parts and tests that are left out
+	points    map[string]float64 // overridden points, by name of the part or test
 	moves     []move
-	part      *Part
-	scenario  bool // loading a scenario file instead of a lab
+	part      *Part // the most recently declared part, to which new tests are added
+	scenario  bool  // loading a scenario file instead of a lab
 }
 
+// load returns the global variables of a file. It executes each file only once.
 func (ld *loader) load(file string) (starlark.StringDict, error) {
 	if ld.scenario {
 		return nil, &Error{file, "a scenario file stands alone: it cannot load another"}
@@ -293,16 +309,20 @@ func (ld *loader) load(file string) (starlark.StringDict, error) {
 		}
 		return m.globals, m.err
 	}
+
 	ld.loaded[file] = nil
 	g, err := ld.exec(file)
 	ld.loaded[file] = &module{g, err}
 	return g, err
 }
 
+// exec reads and executes a file. If the lab's folder lacks a path such as "raft/election.star", the first element is
+// taken as the name of a built-in lab.
 func (ld *loader) exec(file string) (starlark.StringDict, error) {
 	if !fs.ValidPath(file) || path.Ext(file) != ".star" {
 		return nil, &Error{file, "expected the name of a .star file inside the lab's folder"}
 	}
+
 	src, err := fs.ReadFile(ld.fsys, file)
 	if lab, name, ok := strings.Cut(file, "/"); ok && errors.Is(err, fs.ErrNotExist) {
 		if files, known := ld.findLab(lab); known {
@@ -327,12 +347,15 @@ func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
 		Name:  file,
 		Print: func(*starlark.Thread, string) {},
 		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
-			if strings.Contains(m, "/") && ld.labOfFile[file] != "" { // built-in labs have no folders, so m names a lab
+			// Built-in labs keep no Starlark files in subfolders. If one of them loads a path with a slash, the path
+			// refers to another lab.
+			if strings.Contains(m, "/") && ld.labOfFile[file] != "" {
 				return ld.load(m)
 			}
 			return ld.load(path.Join(ld.labOfFile[file], m))
 		},
 	}
+
 	th.SetMaxExecutionSteps(maxLoadSteps)
 	g, err := starlark.ExecFileOptions(dialect, th, file, src, ld.predeclared())
 	if err != nil {
@@ -348,6 +371,7 @@ func labError(file string, err error) error {
 	if errors.As(err, &own) {
 		return own
 	}
+
 	var ee *starlark.EvalError
 	if errors.As(err, &ee) {
 		pos := file
@@ -359,10 +383,13 @@ func labError(file string, err error) error {
 		}
 		return &Error{pos, ee.Msg}
 	}
+
 	var se syntax.Error
 	if errors.As(err, &se) {
 		return &Error{fmt.Sprintf("%s:%d:%d", se.Pos.Filename(), se.Pos.Line, se.Pos.Col), se.Msg}
 	}
+
+	// Other errors have their position only in the text, as in "file:line:column: message".
 	msg := err.Error()
 	if rest, ok := strings.CutPrefix(msg, file+":"); ok {
 		if i := strings.Index(rest, ": "); i > 0 {

@@ -1,5 +1,12 @@
 package script
 
+// This file controls long pauses, which expose concurrency bugs. After c.hold_goroutines(), the servers pause some of
+// their goroutines for up to several seconds. The kit inside each server chooses the goroutines, and this file only
+// switches the pauses on and off.
+//
+// A correct server can be arbitrarily slow during pauses. So when a wait times out, the pauses are suspended and the
+// wait is repeated. Only the second timeout fails the test.
+
 import (
 	"fmt"
 
@@ -11,43 +18,47 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// pausedTimeout is the time after which a method that waits releases the goroutines.
+// pausedTimeout is the longest time that enforceDeadline waits before it suspends the pauses.
 const pausedTimeout = 2 * sim.Second
 
-// pauseState is the state of a run's long holds.
+// pauseState is the state of a run's long pauses.
 type pauseState struct {
-	disabled         bool     // the test's requests are ignored; see RunConfig.NoHolds and runner.extendTimeLimit
-	requested        bool     // by the test
-	betweenBursts    bool     // between two waves
-	suspensions      int      // threads that wait for something that is overdue
-	lastActive       sim.Time // when they last stopped being active, or 0
-	anyPaused        bool     // a server has held a goroutine
-	violationIgnored bool     // the run has ended with a violation that doesn't count
+	disabled         bool     // requests for pauses are ignored; set by RunConfig.NoHolds or extendTimeLimit
+	requested        bool     // the test switched pauses on
+	betweenBursts    bool     // scheduleBursts switched pauses off until the next burst
+	suspensions      int      // number of threads that are inside withoutPauses
+	lastActive       sim.Time // time at which active() last became false, or 0
+	anyPaused        bool     // at least one goroutine was paused in this run
+	violationIgnored bool     // the run ended with a violation that a pause may have caused
 
-	ownPanic func(stack string) bool // see RunConfig.OwnPanic
+	ownPanic func(stack string) bool // copy of RunConfig.OwnPanic; may be nil
 }
 
-// active reports whether holds may delay what the test waits for.
+// active reports whether pauses are requested and not suspended. It is also true between two bursts.
 func (s pauseState) active() bool { return s.requested && s.suspensions == 0 }
 
-// activeSince reports whether holds were active at any moment after a time.
+// activeSince reports whether pauses were active at any time after t.
 func (s pauseState) activeSince(t sim.Time) bool { return s.active() || s.lastActive > t }
 
-// isPausingNow reports whether the servers hold goroutines right now.
+// isPausingNow reports whether the servers should pause goroutines right now.
 func (s pauseState) isPausingNow() bool { return s.active() && !s.betweenBursts }
 
-// mayCause reports whether a held goroutine can cause a violation in a correct server.
+// mayCause reports whether this run's pauses could cause v even in a correct server.
 func (s pauseState) mayCause(v *check.Violation) bool {
 	p := v.Property
-	if p == check.Work || s.isSelfAbort(v) { // work adds up, and a watchdog may notice a hold only afterwards
+	// Two kinds of violations can occur after the pauses end: work accumulates over the whole run, and a watchdog in
+	// the program may notice a pause late.
+	if p == check.Work || s.isSelfAbort(v) {
 		return s.anyPaused
 	}
+
 	kind := check.KindOf(p)
 	counts := kind == check.Safety || kind == check.Engine || p == check.NoPanic
 	return s.active() && !counts
 }
 
-// isSelfAbort reports whether a program has ended itself. It may have a watchdog that takes a hold for a deadlock.
+// isSelfAbort reports whether the student's code ended the program on purpose, by exiting or by calling panic. Some
+// programs have a watchdog that does so when it mistakes a pause for a deadlock.
 func (s pauseState) isSelfAbort(v *check.Violation) bool {
 	if v.Property == check.NoPanic {
 		return s.ownPanic != nil && s.ownPanic(v.Stack)
@@ -55,7 +66,7 @@ func (s pauseState) isSelfAbort(v *check.Violation) bool {
 	return v.Property == check.NoExit
 }
 
-// hasPauses reports whether goroutines are held in the whole run with this seed.
+// hasPauses reports whether test(hold_every = ...) adds long pauses to the run with this seed.
 func (t *Test) hasPauses(seed uint64) bool { return t.pauseEvery > 0 && seed%uint64(t.pauseEvery) == 0 }
 
 // withPauses returns a function that runs a test between c.hold_goroutines() and c.quiet().
@@ -69,6 +80,7 @@ func withPauses(test starlark.Callable) starlark.Callable {
 			m, _ := c.Attr(name)
 			return starlark.Call(th, m, nil, nil)
 		}
+
 		if _, err := method("hold_goroutines"); err != nil {
 			return nil, err
 		}
@@ -80,7 +92,8 @@ func withPauses(test starlark.Callable) starlark.Callable {
 	})
 }
 
-// scheduleBursts lets holds and rests take turns. Without the rests, a test that waits for each operation would take minutes.
+// scheduleBursts switches pauses off and on at random intervals of about a second. With continuous pauses, a test that
+// waits for each operation would take minutes.
 func (r *runner) scheduleBursts() {
 	r.cluster.At(r.cluster.Now()+r.rng.Between(200*sim.Millisecond, 1800*sim.Millisecond), func() {
 		if r.pauses.requested {
@@ -90,25 +103,30 @@ func (r *runner) scheduleBursts() {
 	})
 }
 
+// mHoldGoroutines implements c.hold_goroutines, which switches long pauses on or off.
 func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 	on := true
 	if err := a.unpack("on?", &on); err != nil {
 		return nil, err
 	}
-	if on { // the observer would take a reply that was held for a promise about the present
+
+	// A paused handler can send its reply long after computing it. The observer would compare that reply with the
+	// server's current state, and report a false positive.
+	if on {
 		r.observer.Stop()
 	}
 	r.updatePauses(func(s *pauseState) { s.requested, s.betweenBursts = on && !s.disabled, false })
 	return starlark.None, nil
 }
 
-// updatePauses changes the state, and tells the servers if that matters to them.
+// updatePauses applies change to the pause state, and notifies the servers if they must start or stop pausing.
 func (r *runner) updatePauses(change func(*pauseState)) {
 	before := r.pauses
 	change(&r.pauses)
 	if before.active() && !r.pauses.active() {
 		r.pauses.lastActive = r.cluster.Now()
 	}
+
 	if now := r.pauses.isPausingNow(); now != before.isPausingNow() {
 		r.recordInner(fmt.Sprintf("c.hold_goroutines(%v)", starlark.Bool(now)))
 		for n := range r.cluster.Servers() {
@@ -125,15 +143,17 @@ func (r *runner) sendPauseState(server int) {
 	r.cluster.Request(server, string(op), 0, nil, nil)
 }
 
-// withoutPauses calls wait while no goroutine is held, so that its time limit counts.
+// withoutPauses suspends the pauses while it calls wait, so that a timeout in wait is the program's fault.
 func (r *runner) withoutPauses(wait func() error) error {
 	if !r.pauses.requested {
 		return wait()
 	}
+
 	r.updatePauses(func(s *pauseState) { s.suspensions++ })
 	if r.hasEnded() {
 		return errEnded
 	}
+
 	err := wait()
 	if err != errEnded && !r.hasEnded() {
 		r.updatePauses(func(s *pauseState) { s.suspensions-- })
@@ -141,8 +161,8 @@ func (r *runner) withoutPauses(wait func() error) error {
 	return err
 }
 
-// await waits until done returns true. If that takes longer than within, it calls overdue, which reports the
-// violation. But if holds may be the reason for the delay, it first suspends them and waits for as long again.
+// await waits until done returns true. On timeout it calls overdue, which reports the violation. If pauses may have
+// caused the timeout, it first suspends them and repeats the wait.
 func (r *runner) await(within sim.Time, done func() bool, overdue func() error) error {
 	begin := r.cluster.Now()
 	ok, err := r.wait(begin+within, done)
@@ -162,19 +182,20 @@ func (r *runner) await(within sim.Time, done func() bool, overdue func() error) 
 	})
 }
 
-// extendTimeLimit gives a test that has run out of time its whole time again, if holds may have slowed it down.
-// They end for good, so that happens only once. It reports whether the run goes on.
+// extendTimeLimit restarts the test's time limit if pauses may have slowed the test down, and reports whether it did.
+// It also disables pauses for the rest of the run, so the limit is extended only once.
 func (r *runner) extendTimeLimit() bool {
 	if !r.pauses.anyPaused || r.pauses.disabled {
 		return false
 	}
+
 	r.updatePauses(func(s *pauseState) { s.requested, s.disabled = false, true })
 	r.timeLimit = r.cluster.Now() + r.test.TimeLimit
 	return true
 }
 
-// A pauseWatcher extends the holds to servers that restart. It also notes whether any goroutine was held, and what a
-// quiet end may demand.
+// A pauseWatcher switches pauses on in servers that restart. It also tracks whether any goroutine was paused, and
+// which calls of Start a leader accepted.
 type pauseWatcher struct{ *runner }
 
 // Watch implements sim.Watcher.
@@ -184,29 +205,35 @@ func (w pauseWatcher) Watch(rec *sim.Record) {
 		w.cluster.At(rec.T, func() { w.sendPauseState(server) })
 	case rec.Kind == sim.RecNote && rec.Name == wire.NoteHold:
 		w.pauses.anyPaused = true
-	case rec.Kind == sim.RecRespond && rec.Flag && rec.Term > 0: // only Start answers with a term
+	case rec.Kind == sim.RecRespond && rec.Flag && rec.Term > 0: // only the answer to Start contains a term
 		w.acceptedStarts[startResult{rec.Index, rec.Term, true}] = true
 	}
 }
 
-// mQuiet ends the holds and all faults, and starts nothing. Every server must apply what is committed.
+// mQuiet implements c.quiet. It ends the pauses and all faults, and then requires every server to apply the committed
+// entries without a new command.
 func (r *runner) mQuiet(a call) (starlark.Value, error) {
 	if err := a.unpack(); err != nil {
 		return nil, err
 	}
+
 	r.updatePauses(func(s *pauseState) { s.requested = false })
-	if r.hasEnded() { // a released goroutine has broken something
+	// A goroutine that just resumed may have caused a violation.
+	if r.hasEnded() {
 		return nil, errEnded
 	}
+
 	r.recordInner("c.calm()")
-	if _, err := r.mCalm(a); err != nil || r.lab.Service.Model != "" { // a service applies unseen
+	// A service reads applyCh itself, so the test cannot see which entries are applied and skips that check.
+	if _, err := r.mCalm(a); err != nil || r.lab.Service.Model != "" {
 		return starlark.None, err
 	}
 	return starlark.None, r.requireCatchUp(catchUpTimeout, r.minCommitIndex)
 }
 
-// minCommitIndex returns the last index that a leader must know to be committed, even if its own applier is stuck.
-// An entry of an earlier term doesn't count, because the leader may need a new command to find out (§5.4.2).
+// minCommitIndex returns an index that the leader must know to be committed, even if its applier goroutine is stuck.
+// This is the highest index that any server applied, if that entry is from the leader's term. For an older entry, the
+// leader may need a new command to learn of the commit (§5.4.2), so the result is the leader's own applied index.
 func (r *runner) minCommitIndex(leader int) uint64 {
 	if last := r.checker.Committed(); r.acceptedStarts[startResult{last, r.cluster.Status(leader).Term, true}] {
 		return last

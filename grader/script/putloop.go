@@ -1,5 +1,10 @@
 package script
 
+// This file detects clients that retry a Put forever. In a key/value service with versions, tests read a key's version
+// with Get and then Put with that version, until the Put succeeds. If the student's clerk or server is still a stub,
+// the Put never succeeds. Without RPCs no virtual time passes either, so no timeout would end the loop before the run
+// reaches its work limit.
+
 import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -7,26 +12,24 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Tests repeat a Get and a Put until the Put succeeds. With a clerk or a server that isn't written yet, it never does,
-// and without RPCs no virtual time passes either. Such a loop would end only at the limit for work.
 const (
-	maxFailedPuts = 20
-	fastestRPC    = 20 * sim.Microsecond // a request and its reply
+	maxFailedPuts = 20                   // number of failures after which a loop counts as endless
+	fastestRPC    = 20 * sim.Microsecond // minimum round-trip time in the simulator
 )
 
-// putLoops has a putLoop for each client. The zero value is ready to use.
+// putLoops maps each client to its putLoop. The zero value is ready to use.
 type putLoops map[int]putLoop
 
 // A putLoop counts a client's failed Puts while its Gets keep returning the same version of the same key.
 type putLoop struct {
 	key      string
 	version  uint64
-	afterGet bool // the client's last operation was such a Get
+	afterGet bool // the client's previous operation was a Get
 	failures int
 }
 
-// add takes an operation that has returned, and reports a violation if its client is in an endless loop. A correct
-// service refuses a Put only if the version has changed, and returns ErrMaybe only after a request.
+// add processes a completed operation, and returns a violation if its client is in an endless loop. A correct service
+// cannot trigger this: it refuses a Put only if the version changed, and returns ErrMaybe only after an RPC.
 func (loops *putLoops) add(o *history.Operation) *check.Violation {
 	if *loops == nil {
 		*loops = putLoops{}

@@ -1,5 +1,8 @@
 package script
 
+// This file implements the cluster methods that test Raft directly: they submit commands, and wait for commits,
+// leaders and terms. The Go method mWaitLeader implements c.wait_leader in Starlark, and so on.
+
 import (
 	"fmt"
 	"slices"
@@ -15,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// startTimeout limits the duration of Start. It must return immediately, but the simulation may
-// preempt it at every lock.
+// startTimeout is the time limit for a call of Raft's Start method. Start should return immediately, but the simulator
+// may preempt it at every lock operation.
 const startTimeout = 1 * sim.Second
 
 // mCommand returns a command that is unique within the run.
@@ -25,10 +28,12 @@ func (r *runner) mCommand(a call) (starlark.Value, error) {
 	if err := a.unpack("size?", &size); err != nil {
 		return nil, err
 	}
+
 	r.lastCommand++
 	if size == 0 {
 		return starlark.MakeInt64(r.lastCommand), nil
 	}
+
 	s := fmt.Sprintf("%d:", r.lastCommand)
 	if size > 1<<20 || size < len(s) {
 		return nil, fmt.Errorf("command: expected a size from %d to %d bytes, found %d", len(s), 1<<20, size)
@@ -52,15 +57,19 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	if !r.cluster.Up(n) {
 		return nil, nil
 	}
+
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), fmt.Sprintf("c.start(%d, %s, wait = False)", n, r.decodeCommand(cmd)))
 	}
 	r.noteFeatureUse(featureLog)
+
 	limit := deadline{soft: startTimeout, hard: startTimeout}
-	if r.test.OnlyHarm { // the course has no limit
+	// MIT's tests do not limit the duration of Start, so a slow Start is only advice.
+	if r.test.OnlyHarm {
 		limit.hard = stallTimeout
 	}
 	r.noteTimeLimit(forStart, duration(limit.hard))
+
 	var got *startResult
 	begin := r.cluster.Now()
 	incarnation := r.cluster.Incarnation(n)
@@ -68,15 +77,19 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 		// The server is booting, and has not returned from Make yet.
 		return nil, nil
 	}
+
 	gone := func() bool { return !r.cluster.Up(n) || r.cluster.Incarnation(n) != incarnation }
 	err := r.enforceDeadline(limit, func(until sim.Time) (bool, error) {
 		return r.wait(until, func() bool { return got != nil || gone() })
 	}, func(after sim.Time) *check.Violation {
+		// The call was recorded above with wait = False. To reproduce this failure, the scenario needs a call that
+		// waits.
 		if r.recorder != nil && after == limit.hard {
 			r.recorder.Line(begin, fmt.Sprintf("c.start(%d, %s)", n, r.decodeCommand(cmd)))
 		}
 		v := r.blockedStartViolation(n, cmd, after)
-		if after < limit.hard { // advice gets its line from the holder of the lock
+		// A missed soft limit becomes advice. The dump lets the report point at the line that holds the lock.
+		if after < limit.hard {
 			v.Stack = r.dumpGoroutines()[n]
 		}
 		return v
@@ -115,6 +128,7 @@ func (r *runner) mStart(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if !wait {
 		r.noteFeatureUse(featureLog)
 		if r.recorder != nil {
@@ -123,6 +137,7 @@ func (r *runner) mStart(a call) (starlark.Value, error) {
 		r.cluster.Request(n, string(request.Start), 0, cmd, nil)
 		return starlark.None, nil
 	}
+
 	got, err := r.start(n, cmd)
 	if err != nil || got == nil {
 		return starlark.None, err
@@ -144,9 +159,10 @@ func (r *runner) appliedBy(index uint64) []int {
 	return out
 }
 
-// commitTimeout is the default time limit of commit.
+// commitTimeout is the default time limit of c.commit.
 const commitTimeout = 10 * sim.Second
 
+// formatCommitCall returns a call of c.commit as Starlark code.
 func formatCommitCall(command starlark.Value, servers int, within sim.Time, retry bool) string {
 	more := ""
 	if within != commitTimeout {
@@ -167,6 +183,7 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	if err := a.unpack("command?", &v, "servers?", &servers, "within?", &within, "retry?", &retry); err != nil {
 		return nil, err
 	}
+
 	if v == nil || v == starlark.None {
 		r.lastCommand++
 		v = starlark.MakeInt64(r.lastCommand)
@@ -175,6 +192,7 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	reach := r.reachable()
 	want := len(reach)
 	if servers != nil && servers != starlark.None {
@@ -183,8 +201,10 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 			return nil, fmt.Errorf("commit: servers is how many must apply it, found %s", servers)
 		}
 	}
+
 	limit := r.chooseDeadline(within, commitTimeout)
-	if !retry { // a second try would start the command again
+	// Without retries there must be a single attempt, because each attempt submits the command again.
+	if !retry {
 		limit.soft = limit.hard
 		limit.noRetry = true
 	}
@@ -201,24 +221,25 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	return starlark.MakeUint64(c.accepted.index), nil
 }
 
-// commitCall holds the arguments of commit, and the last Start that a leader accepted.
+// commitCall holds the arguments and the progress of one call of c.commit.
 type commitCall struct {
 	cmd     []byte
 	servers int  // number of servers that must apply the command
-	retry   bool // pass the command to another leader if this takes long
+	retry   bool // submit the command again if it is not applied within 2 s
 
-	accepted *startResult // nil if no leader has accepted the command
-	leader   int
+	accepted *startResult // result of the last Start that a leader accepted, or nil
+	leader   int          // the server that accepted that Start
 }
 
-// commitBefore passes the command to leaders until enough servers have applied it, and reports whether that
-// has happened in time.
+// commitBefore submits the command to leaders until enough servers apply it. It reports whether they did so before the
+// time end.
 func (r *runner) commitBefore(c *commitCall, end sim.Time) (bool, error) {
 	for r.cluster.Now() < end {
 		done, err := r.tryCommit(c, end)
 		if err != nil || done || (c.accepted != nil && !c.retry) {
 			return done, err
 		}
+
 		pause := min(r.cluster.Now()+20*sim.Millisecond, end)
 		if _, err := r.wait(pause, func() bool { return r.cluster.Now() >= pause }); err != nil {
 			return false, err
@@ -227,14 +248,15 @@ func (r *runner) commitBefore(c *commitCall, end sim.Time) (bool, error) {
 	return false, nil
 }
 
-// tryCommit passes the command to the first server that accepts it, and reports whether enough servers
-// have applied it.
+// tryCommit submits the command to the first server that accepts it, and waits. It reports whether enough servers
+// applied the command.
 func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 	for k := 0; k < r.cluster.Servers(); k++ {
 		n := (r.lastLeader + k) % r.cluster.Servers()
 		if !slices.Contains(r.reachable(), n) {
 			continue
 		}
+
 		got, err := r.start(n, c.cmd)
 		if err != nil {
 			return false, err
@@ -247,7 +269,8 @@ func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 		c.accepted = got
 		c.leader = n
 		until := end
-		if c.retry { // another server may have become leader in the meantime
+		// This leader may be deposed before it commits the command, so stop waiting early and retry.
+		if c.retry {
 			until = min(r.cluster.Now()+2*sim.Second, end)
 		}
 		return r.wait(until, func() bool {
@@ -263,6 +286,7 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 	reach := r.reachable()
 	v := &check.Violation{Property: check.Agreement, Server: -1, Peer: -1}
 	command := wire.CommandText(c.cmd)
+
 	if c.accepted == nil {
 		v.Message = i18n.Sprintf(
 			"no leader accepted the command %s within %d s",
@@ -279,6 +303,7 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 		}
 		return v
 	}
+
 	appliers := r.appliedBy(c.accepted.index)
 	v.Server = c.leader
 	v.Message = i18n.Sprintf(
@@ -298,6 +323,7 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 		"%d servers apply %s at index %d, or at the index of a later Start",
 		"%d 台服务器在索引 %[3]d 处（或之后某次 Start 返回的索引处）应用 %[2]s", c.servers, command, c.accepted.index)
 	v.Found = i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(reach))
+
 	// If a majority has applied the command, the servers agree, but some have not caught up.
 	if len(appliers) > r.cluster.Servers()/2 {
 		v.Property = check.Recovery
@@ -308,7 +334,7 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 	return v
 }
 
-// describeApplied returns the last applied index of each server.
+// describeApplied lists the last applied index of each server, for failure messages.
 func (r *runner) describeApplied() i18n.Text {
 	var parts []string
 	for n := 0; n < r.cluster.Servers(); n++ {
@@ -317,6 +343,8 @@ func (r *runner) describeApplied() i18n.Text {
 	return i18n.Sprintf("last applied index %s", "最后应用的索引 %s", strings.Join(parts, ", "))
 }
 
+// mWaitApplied waits until servers apply an index. The argument servers is either a count or a list of server IDs. The
+// default is all reachable servers.
 func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	var index int
 	var servers starlark.Value
@@ -329,6 +357,7 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.noteTimeLimit(forCatchUp, within)
 	appliers := func() []int { return r.appliedBy(uint64(index)) }
 	need := len(r.reachable())
@@ -351,6 +380,7 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 			return out
 		}
 	}
+
 	return starlark.None, r.await(sim.Time(within), done, func() error {
 		return r.violate(&check.Violation{
 			Property: p, Server: -1, Peer: -1,
@@ -379,11 +409,13 @@ func (r *runner) mNotApplied(a call) (starlark.Value, error) {
 	if err := a.unpack("index", &index, "during?", &d, "why?", &why); err != nil {
 		return nil, err
 	}
+
 	seen, err := r.wait(r.cluster.Now()+sim.Time(d),
 		func() bool { _, ok := r.checker.Value(uint64(index)); return ok })
 	if err != nil || !seen {
 		return starlark.None, err
 	}
+
 	b, _ := r.checker.Value(uint64(index))
 	by := r.appliedBy(uint64(index))
 	srv := -1
@@ -428,6 +460,7 @@ func (r *runner) mLastApplied(a call) (starlark.Value, error) {
 	if v == nil || v == starlark.None {
 		return starlark.MakeUint64(r.checker.Committed()), nil
 	}
+
 	n, err := starlark.AsInt32(v)
 	if err == nil {
 		err = r.checkServer(n)
@@ -438,10 +471,8 @@ func (r *runner) mLastApplied(a call) (starlark.Value, error) {
 	return starlark.MakeUint64(r.checker.Applied(n)), nil
 }
 
-// leaders and terms
-
-// leaderAmong returns the leader with the highest term among some servers, or -1 if another of them
-// has a higher term.
+// leaderAmong returns the leader of the highest term among the running servers in ns. It returns -1 if none of them
+// leads that term.
 func (r *runner) leaderAmong(ns []int) int {
 	top, lead := uint64(0), -1
 	for _, n := range ns {
@@ -469,6 +500,7 @@ func (r *runner) mLeader(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if l := r.leaderAmong(ns); l >= 0 {
 		return starlark.MakeInt(l), nil
 	}
@@ -485,6 +517,7 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	limit := r.chooseDeadline(within, 5*sim.Second)
 	r.noteTimeLimit(forLeader, duration(limit.hard))
 	servers := func() []int {
@@ -493,6 +526,7 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 		}
 		return r.reachable()
 	}
+
 	err = r.enforceDeadline(limit,
 		func(until sim.Time) (bool, error) {
 			return r.wait(until, func() bool { return r.leaderAmong(servers()) >= 0 })
@@ -501,6 +535,7 @@ func (r *runner) mWaitLeader(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.lastLeader = r.leaderAmong(servers())
 	return starlark.MakeInt(r.lastLeader), nil
 }
@@ -526,7 +561,7 @@ func (r *runner) noLeaderViolation(servers []int, within sim.Time) *check.Violat
 	return v
 }
 
-// electionExpected says what a server must do if it does not hear from a leader.
+// electionExpected describes the expected behavior in the failure message for servers that never sent an RPC.
 var electionExpected = i18n.New(
 	"a server that hears from no leader for an election timeout starts a new term and sends RequestVote to all "+
 		"other servers (§5.2)",
@@ -543,7 +578,7 @@ func (r *runner) noRPCs() bool {
 	return true
 }
 
-// mNoLeader checks that none of some servers becomes leader for some time.
+// mNoLeader checks that none of the given servers becomes leader for some time.
 func (r *runner) mNoLeader(a call) (starlark.Value, error) {
 	var among starlark.Value
 	d := duration(2 * sim.Second)
@@ -554,10 +589,12 @@ func (r *runner) mNoLeader(a call) (starlark.Value, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	seen, err := r.wait(r.cluster.Now()+sim.Time(d), func() bool { return r.leaderAmong(ns) >= 0 })
 	if err != nil || !seen {
 		return starlark.None, err
 	}
+
 	l := r.leaderAmong(ns)
 	return nil, r.violate(&check.Violation{
 		Property: check.ElectionSafety, Server: l, Peer: -1,
@@ -575,6 +612,7 @@ func (r *runner) mStableLeader(a call) (starlark.Value, error) {
 	if err := a.unpack("during?", &d); err != nil {
 		return nil, err
 	}
+
 	reach := r.reachable()
 	l := r.leaderAmong(reach)
 	if l < 0 {
@@ -585,6 +623,7 @@ func (r *runner) mStableLeader(a call) (starlark.Value, error) {
 			Found:    r.describeServers(reach),
 		})
 	}
+
 	term := r.cluster.Status(l).Term
 	changed, err := r.wait(r.cluster.Now()+sim.Time(d), func() bool {
 		return r.leaderAmong(reach) != l || r.cluster.Status(l).Term != term
@@ -610,7 +649,7 @@ func (r *runner) mTerm(a call) (starlark.Value, error) {
 	return starlark.MakeUint64(r.cluster.Status(n).Term), nil
 }
 
-// mSameTerm waits until some servers have the same term, and returns it.
+// mSameTerm waits until the given servers are in the same nonzero term, and returns that term.
 func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 	var among starlark.Value
 	within := duration(2 * sim.Second)
@@ -624,6 +663,7 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 	if len(ns) == 0 {
 		return nil, fmt.Errorf("same_term: no server is reachable")
 	}
+
 	r.noteTimeLimit(forTerm, within)
 	agree := func() bool {
 		for _, n := range ns {
@@ -633,6 +673,7 @@ func (r *runner) mSameTerm(a call) (starlark.Value, error) {
 		}
 		return true
 	}
+
 	done := func() bool { return agree() && r.cluster.Status(ns[0]).Term != 0 }
 	err = r.await(sim.Time(within), done, func() error {
 		message := i18n.Sprintf("servers %v do not agree on the current term", "服务器 %v 的当前任期不一致", ns)

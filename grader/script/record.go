@@ -1,5 +1,8 @@
 package script
 
+// This file formats a test's calls as Starlark code for a CallRecorder. The recorded lines become a scenario file,
+// which reproduces the run without the test's loops and variables.
+
 import (
 	"fmt"
 	"math"
@@ -11,9 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// notRecorded lists methods that are not recorded automatically. They do not affect the cluster,
-// or their claims depend on values of the test. start, commit and hold_goroutines are recorded
-// where they are executed.
+// notRecorded lists the cluster methods whose calls are not recorded automatically. Most of them do not affect the
+// cluster, or check values that the test computed. start, commit and hold_goroutines record themselves.
 var notRecorded = map[string]bool{
 	"sleep": true, "until": true, "spawn": true, "wait_until": true, "rand": true, "chance": true, "pick": true,
 	"shuffle": true, "wait_risk": true, "wait_messages": true, "hold_goroutines": true, "requests": true,
@@ -24,22 +26,26 @@ var notRecorded = map[string]bool{
 	"heap_size": true,
 }
 
-// costMethods are the methods that return a cost.
+// costMethods lists the cluster methods whose results are stored as readings.
 var costMethods = map[string]bool{"rpcs": true, "bytes": true, "state_size": true}
 
-// reading is a cost that a test has read.
+// A reading is the result of one call that measures a cost, such as c.bytes().
 type reading struct {
 	at    sim.Time
-	text  string // "c.bytes()"
+	text  string // the call as Starlark code
 	value int64
 }
 
-// recordBudget records an exceeded budget. A scenario has to measure the cost again, but the test only
-// passes the result of its calculation. So recordBudget looks for a calculation with the same result:
+// recordBudget records a failed call of c.budget. The scenario must measure the cost again, but c.budget receives only
+// a number and not the expression that produced it. So recordBudget searches the readings for an expression with the
+// same value, in one of these forms:
 //
-//   - a reading
-//   - the difference between two readings, or that per second
-//   - a difference minus a number, for a test that allows some costs
+//	c.rpcs()
+//	c.rpcs() - before
+//	(c.rpcs() - before) * s / (c.now - t)
+//	c.rpcs() - before - 12
+//
+// The last form is a fallback for tests that subtract an allowance. If no form fits, nothing is recorded.
 func (r *runner) recordBudget(property string, name textValue, used, limit float64, unit string) {
 	now := r.cluster.Now()
 	record := func(from *reading, setup, expression string) {
@@ -50,13 +56,14 @@ func (r *runner) recordBudget(property string, name textValue, used, limit float
 			property, name, expression, strconv.FormatFloat(limit, 'f', -1, 64), unit))
 	}
 
-	var last, since *reading // for a difference minus a number
+	var last, since *reading // the later and the earlier reading for the fallback form
 	for i := len(r.readings) - 1; i >= 0; i-- {
 		if c := &r.readings[i]; c.at == now && float64(c.value) == used {
 			record(nil, "", c.text)
 			return
 		}
 	}
+
 	for i := len(r.readings) - 1; i >= 0; i-- {
 		c := &r.readings[i]
 		if c.at != now {
@@ -67,6 +74,7 @@ func (r *runner) recordBudget(property string, name textValue, used, limit float
 			if b.text != c.text || b.at == now {
 				continue
 			}
+
 			added := c.value - b.value
 			switch {
 			case float64(added) == used:
@@ -80,14 +88,15 @@ func (r *runner) recordBudget(property string, name textValue, used, limit float
 			}
 		}
 	}
+
 	if since != nil {
 		record(since, "before = "+since.text, fmt.Sprintf("%s - before - %d",
 			last.text, last.value-since.value-int64(used)))
 	}
 }
 
-// callText returns a method call as Starlark code. Operations of clients are recorded without
-// waiting, because the next call has its own time.
+// callText formats a call of a cluster method as Starlark code. Client operations get wait = False, so that they do
+// not delay the next line of the scenario, which must run at its recorded time.
 func (r *runner) callText(a call) string {
 	var parts []string
 	for _, v := range a.args {
@@ -147,6 +156,7 @@ func LinkText(l sim.Link) string {
 	case sim.CourseReordering:
 		return "course_reordering"
 	}
+
 	s := fmt.Sprintf("link(min = %s, max = %s", DurationText(l.Min), DurationText(l.Max))
 	if l.Loss > 0 {
 		s += fmt.Sprintf(", loss = %g", l.Loss)

@@ -1,5 +1,8 @@
 package script
 
+// This file supports the old names and syntax of release 2a099c0, because labs and scenario files that users stored
+// must keep working.
+
 import (
 	"fmt"
 	"maps"
@@ -12,16 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Labs and scenario files of release 2a099c0 keep working. docs/architecture.md has the rules.
-
-// renamedServices are the values that the argument service of a scenario file could have.
+// renamedServices maps each value of the old argument scenario(service = ...) to the equivalent settings.
 var renamedServices = map[string]Service{
 	"kv":     {Lab: "kv", Model: "kv"},
 	"lock":   {Lab: "lock", Model: "lock"},
 	"kvraft": {Lab: "kvraft", Model: "kv", CourseNetwork: true},
 }
 
-// renamedArguments leads from old arguments to the current ones, by function.
+// renamedArguments maps a Starlark function and the old name of an argument to the replacement to suggest.
 var renamedArguments = map[string]map[string]string{
 	"lab":      {"service": "extends"},
 	"test":     {"rsm": `component = "rsm"`},
@@ -29,7 +30,7 @@ var renamedArguments = map[string]map[string]string{
 	"world":    {"service": "lab and model"},
 }
 
-// unpackDict reads a text that is written {"en": "...", "zh": "..."}.
+// unpackDict reads a bilingual text in the old syntax {"en": "...", "zh": "..."}.
 func (t *textValue) unpackDict(d *starlark.Dict) error {
 	texts := make(map[string]string)
 	for _, item := range d.Items() {
@@ -40,6 +41,7 @@ func (t *textValue) unpackDict(d *starlark.Dict) error {
 		}
 		texts[lang] = text
 	}
+
 	if texts["en"] == "" {
 		return fmt.Errorf("expected text(en, zh), found %s", d)
 	}
@@ -58,12 +60,14 @@ func (l *Lab) Renamed() []i18n.Text {
 		if function.Name == "world" {
 			hints = append(hints, i18n.Renamed(at, "world", "scenario"))
 		}
+
 		for _, arg := range call.Args {
 			named, ok := arg.(*syntax.BinaryExpr)
 			if !ok || named.Op != syntax.EQ {
 				continue
 			}
-			name := named.X.(*syntax.Ident).Name // Starlark allows nothing else
+
+			name := named.X.(*syntax.Ident).Name // a keyword is always an identifier
 			if current, ok := renamedArguments[function.Name][name]; ok {
 				hints = append(hints, i18n.Renamed(at, name, current))
 			}
@@ -75,12 +79,13 @@ func (l *Lab) Renamed() []i18n.Text {
 	return hints
 }
 
-// visitCalls visits the calls in the lab's files, in the order of their places, such as "mine.star:12".
+// visitCalls calls visit for each call expression in the lab's files, in source order. at is the position of the
+// expression, such as "mine.star:12".
 func (l *Lab) visitCalls(visit func(at string, call *syntax.CallExpr)) {
 	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
 		file, err := dialect.Parse(name, strings.Join(l.sources[name], "\n"), 0)
 		if err != nil {
-			continue // it was loaded, so it has no mistake
+			continue // cannot happen, because the file was already loaded
 		}
 		syntax.Walk(file, func(n syntax.Node) bool {
 			if call, ok := n.(*syntax.CallExpr); ok {

@@ -6,8 +6,9 @@ import (
 	"go.starlark.net/starlark"
 )
 
-// mRequests returns the methods of the requests that repeat can copy on a link, the newest first. With them, a test
-// can find a rare request, such as a snapshot among heartbeats, without knowing its name.
+// mRequests implements c.requests. It returns the RPC method names of the recent requests on a link, newest first. A
+// test uses the list to find a rare request, such as a snapshot among heartbeats, and then duplicates it with
+// c.repeat.
 func (r *runner) mRequests(a call) (starlark.Value, error) {
 	from, to, err := r.unpackLinkEnds(a)
 	if err != nil {

@@ -1,5 +1,8 @@
 package script
 
+// This file runs one test with one seed. It sets up the simulation, alternates between the test's threads and the
+// simulator's events, and collects the outcome.
+
 import (
 	"cmp"
 	"crypto/sha256"
@@ -26,50 +29,56 @@ import (
 type RunConfig struct {
 	Seed    uint64
 	Factory sim.Factory
-	// Watch sees every record before the checks do.
+	// Watch lists additional watchers. They receive every record before the property checks do.
 	Watch []sim.Watcher
-	// Cancelled, if not nil, is called before each step, and returns true to cancel the run.
+	// Cancelled, if not nil, is called before each event of the simulation. It returns true to cancel the run.
 	Cancelled func() bool
 	// Reseed, if not nil, changes the seed during the run.
 	Reseed *Reseed
-	// Strike, if not nil, ends the test at a wrong step, and goes on with one of the lab's strikes.
+	// Strike, if not nil, is a targeted fault to inject. The test stops at the chosen wrong step, and a fault function
+	// of the lab takes over.
 	Strike *Strike
-	// NoHolds runs the test without the long holds that it asks for.
+	// NoHolds disables the long pauses of goroutines, even if the test asks for them.
 	NoHolds bool
-	// AllowRollback is that of check.Settings. It applies only in a lab with only_harm.
+	// AllowRollback lets a server apply a snapshot that is older than the state of its service. It takes effect only
+	// if Test.OnlyHarm is set.
 	AllowRollback bool
-	// OwnPanic reports whether the program itself has raised the panic with this stack trace, and not Go's runtime
-	// or library. Only such a panic may come from a watchdog that has noticed a hold. If it is nil, all panics count.
+	// OwnPanic reports whether the panic with this stack trace was raised by the student's code, and not by Go's
+	// runtime or standard library. Such a panic does not fail a run with long pauses, because it may come from a
+	// watchdog that mistook a pause for a deadlock. If OwnPanic is nil, every panic fails the run.
 	OwnPanic func(stack string) bool
-	// Recorder, if not nil, records what the test does.
+	// Recorder, if not nil, records the test's calls of cluster methods.
 	Recorder CallRecorder
-	// LeaderTerm is that of check.Settings.
+	// LeaderTerm decodes an RPC request. If only leaders send such a request, it returns the request's term and true.
+	// LeaderTerm may be nil.
 	LeaderTerm func(method string, body []byte) (uint64, bool)
-	// Strict ends the run as soon as a server breaks a rule, even without consequences.
+	// Strict ends the run as soon as a server breaks a rule of Raft. By default the run continues, so that the report
+	// can show the consequences.
 	Strict bool
-	// Reference says that the servers are known to be correct. Then a test that doesn't end is a
-	// mistake in the lab. Otherwise, it fails.
+	// Reference is true if the servers are known to be correct. Exceeding the test's time limit is then reported as a
+	// mistake in the lab instead of a violation.
 	Reference bool
-	// Live, if not nil, replaces the test's function. It returns one expression after another, such as
-	// "c.crash(1)", and false to cancel the run. Violations don't end such a run.
+	// Live, if not nil, replaces the test's function for interactive use. Each call returns the next Starlark
+	// expression to evaluate, such as "c.crash(1)", or false to cancel the run. Violations do not end such a run.
 	Live func() (string, bool)
 }
 
 // CallRecorder records a test's calls of the cluster's methods, as Starlark code for a scenario
 // file.
 type CallRecorder interface {
-	// Line records a line of code for a time. That time may lie in the past if a line turns out
-	// to matter only later.
+	// Line records a line of code that must run at the given time. The time can be in the past, because the need for
+	// some lines becomes known only later.
 	Line(at sim.Time, line string)
-	// Begin and End enclose each call of a method. The first line between them is the call
-	// itself, and the others are what it does internally. Calls of different threads can overlap.
+	// Begin and End enclose each call of a method. The first line recorded between them is the call itself, and
+	// further lines are the method's internal actions. Calls of different threads can overlap.
 	Begin(at sim.Time, method string)
 	End(at sim.Time)
 }
 
-// A resumeRecorder is a CallRecorder that also learns when a thread continues. midway says that further events
-// of that time are still to come, so only the number of the nodes' steps identifies the moment.
+// A resumeRecorder is a CallRecorder that is also notified when a thread of the test resumes.
 type resumeRecorder interface {
+	// Resume receives the current time and the total number of steps that the nodes have taken. midway is true if more
+	// events are scheduled for the same time, so that the time alone does not identify this point of the run.
 	Resume(at sim.Time, steps uint64, midway bool)
 }
 
@@ -85,52 +94,57 @@ type Measurement struct {
 	Used  float64   `json:"used"`
 	Limit float64   `json:"limit"`
 	Unit  i18n.Text `json:"unit"` // "RPCs", "bytes", "s"
-	// Advice is set if the test passes even above the limit. It is the property that breaks in a
-	// course that lets advice count.
+	// Advice is set if exceeding the limit does not fail the test. It names the property to report if an instructor
+	// chooses to deduct points for advice.
 	Advice check.Property `json:"advice,omitempty"`
 }
 
 // Outcome is the result of a run. The run passed if Violation and Err are nil.
 type Outcome struct {
 	Violation *check.Violation
-	// Earlier is set if the violation is a broken rule without consequences in this run. With
-	// RunConfig.Strict, the run ends at that moment.
+	// Earlier is true if Violation is a broken rule of Raft that had no consequences, so the run continued past it.
+	// Repeating the run with RunConfig.Strict stops it at the violation.
 	Earlier bool
-	// WrongSteps has the first step of each kind that Raft forbids. They need not have done harm.
+	// WrongSteps lists the servers' steps that Raft forbids, only the first of each kind. A run can pass despite them.
 	WrongSteps []observer.WrongStep
-	// Harmless has the first violation of each property that has not ended the run. See Lab.OnlyHarm.
+	// Harmless lists the violations that are only advice because of Lab.OnlyHarm. Repeated violations of a property
+	// are omitted.
 	Harmless []*check.Violation
-	// Excused is the violation that has ended the run but doesn't count, because a held goroutine can cause it in a
-	// correct server. It is nil for most runs. A repetition with RunConfig.NoHolds shows whether it needs a hold.
+	// Excused is a violation that ended the run but does not count, because a long pause of a goroutine can cause it
+	// in a correct server. It is usually nil. Repeating the run with RunConfig.NoHolds shows whether the violation
+	// also occurs without pauses.
 	Excused *check.Violation
-	// Strikes lists what may turn the wrong steps of this run into a violation, the most promising first.
+	// Strikes lists the targeted faults that might turn this run's wrong steps into a violation, the most promising
+	// first.
 	Strikes []Strike
-	// Struck is the wrong step at which RunConfig.Strike has begun, or nil.
+	// Struck is the wrong step at which the fault of RunConfig.Strike was injected, or nil.
 	Struck *observer.WrongStep
+
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.
 	Err error
-	// Line is the position that the test had reached, such as "election.star:12". Source is its
-	// text.
+	// Line is the last position that the test reached, such as "election.star:12". Source is the text of that line.
 	Line, Source string
-	// Lines holds the text of every line that the test has reached, by file:line.
-	Lines   map[string]string
-	Virtual sim.Time
-	Steps   uint64
-	RPCs    uint64
-	Bytes   uint64
-	Applied uint64
-	Budgets []Measurement
-	// Deadlines has the shortest time that the test has allowed for each thing that it waited for.
+	// Lines maps each position at which the test called a cluster method to the text of that line.
+	Lines map[string]string
+
+	Virtual sim.Time      // duration of the run in virtual time
+	Steps   uint64        // number of events that the servers handled
+	RPCs    uint64        // number of RPCs that the servers sent
+	Bytes   uint64        // number of bytes that the servers sent
+	Applied uint64        // highest log index that any server applied
+	Budgets []Measurement // one measurement for each call of c.budget
+
+	// Deadlines maps each kind of wait, such as "time until Start returns", to the shortest time limit that the test
+	// set for it.
 	Deadlines map[i18n.Text]sim.Time
-	// Undeclared says where the test relied on more than its part declares. That is a mistake in
-	// the lab, but the run goes on.
+	// Undeclared is a warning that the test used a feature, such as persistence, that its part does not declare. That
+	// is a mistake in the lab, but it does not end the run. The text is empty if there is no such use.
 	Undeclared i18n.Text
-	// Undecided lists keys of the service for which the linearizability check took too many
-	// steps.
+	// Undecided lists the service's keys for which the linearizability check reached its work limit without a result.
 	Undecided []string
-	// Busy holds the stack of each busy loop that a server or client has reported.
+	// Busy holds the stack trace of each busy loop that was detected in a server or client.
 	Busy []string
-	// Dumps holds the stacks of each server's goroutines after a liveness violation.
+	// Dumps maps server IDs to goroutine dumps. It is set after a liveness violation.
 	Dumps map[int]string
 }
 
@@ -140,60 +154,73 @@ var ErrCancelled = errors.New("cancelled")
 // errEnded stops a thread of a test after the run has ended for another reason.
 var errEnded = errors.New("the run has ended")
 
-// thread is a thread of a test. Threads are coroutines: one runs at a time, until it waits.
+// A thread executes one Starlark function of a test. Threads are coroutines: only one runs at a time, until it waits
+// or returns.
 type thread struct {
 	name           string
 	starlarkThread *starlark.Thread
 	ready          func() bool // reports whether the thread can continue; nil if it does not wait
-	next           func() (struct{}, bool)
-	stop           func()
-	yield          func(struct{}) bool
-	done           bool
-	value          starlark.Value
-	err            error
 
-	adviceOnly bool // it is in a claim whose failure is only advice
+	// The runner calls next to resume the thread and stop to abort it. The thread calls yield to suspend itself. All
+	// three come from iter.Pull.
+	next  func() (struct{}, bool)
+	stop  func()
+	yield func(struct{}) bool
+
+	// done is true once the function returned. value and err are its results.
+	done  bool
+	value starlark.Value
+	err   error
+
+	// adviceOnly is true while the thread executes an assertion whose failure must not fail the test.
+	adviceOnly bool
 }
 
+// A runner holds the state of one run.
 type runner struct {
 	lab            *Lab
 	test           *Test
 	cluster        *sim.Cluster
-	checker        *check.Checker
-	observer       *observer.Observer
+	checker        *check.Checker     // checks the properties, and stores the first violation
+	observer       *observer.Observer // detects steps that Raft forbids
 	faultPlan      faultPlan
 	pauses         pauseState
-	acceptedStarts map[startResult]bool // results of Start
+	acceptedStarts map[startResult]bool // results of the Start calls that a leader accepted
 	messageWaiters messageWaiters
-	timeLimit      sim.Time
+	timeLimit      sim.Time // virtual time by which the test must end
 	requests       sentRequests
-	rng            *sim.RNG
-	threads        []*thread
-	running        *thread
-	outcome        *Outcome
-	line           string
-	lastCommand    int64
-	isolated       map[int]bool // servers isolated by the test
-	lastLeader     int          // the last server that accepted a command
-	lazyRepair     bool         // leaders repair logs only with new commands
-	reference      bool         // see RunConfig
-	live           bool         // see RunConfig
-	recorder       CallRecorder
-	// readings lists the costs that the test has read, in order.
-	readings        []reading
+
+	rng     *sim.RNG // for the test's random choices and the order of its threads
+	threads []*thread
+	running *thread // nil while no thread runs
+	outcome *Outcome
+	line    string // the test's current position, such as "election.star:12"
+
+	lastCommand int64        // counter from which unique commands are generated
+	isolated    map[int]bool // servers isolated by the test
+	lastLeader  int          // the most recently seen leader, which c.commit tries first
+	lazyRepair  bool         // the program was found to repair logs only on new commands
+
+	reference bool         // the servers are known to be correct
+	live      bool         // RunConfig.Live controls the run
+	recorder  CallRecorder // nil unless the run is recorded
+	// readings lists the results of calls such as c.rpcs(), in chronological order.
+	readings []reading
+
+	// The remaining fields are used only in labs with a service.
 	history         *history.History
-	lastOperationID uint64                  // number of the last client operation
-	queues          map[int]*operationQueue // for clients that got operations without waiting
+	lastOperationID uint64
+	queues          map[int]*operationQueue // by client; created by the first operation with wait = False
 	heldLocks       map[clientLock]bool
-	clerkFeatures   map[string]bool // what the lab's clerks support, or nil if not yet known
+	clerkFeatures   map[string]bool // the result of askClerkFeatures, or nil before its first call
 	putLoops        putLoops
 }
 
-// ServerConfig is what a test sets for its servers when they start.
+// ServerConfig holds the settings that a test passes to its servers when they boot.
 type ServerConfig = wire.ServerConfig
 
-// ServerConfig returns the configuration of the servers in the run with a seed. Unless the test
-// sets Preempt, seeds 1, 2 and 3 have the levels 1, 2 and 0, and so on.
+// ServerConfig returns the servers' configuration for the run with the given seed. If the test does not set a
+// preemption level, the level is the seed modulo 3.
 func (t *Test) ServerConfig(seed uint64) ServerConfig {
 	c := t.Config
 	if c.Preempt < 0 {
@@ -210,8 +237,8 @@ func (t *Test) Groups() int {
 	return t.Servers / t.Config.GroupSize
 }
 
-// WorkLimit returns the work at which a run is stopped, if that of a group of three servers is
-// stopped at base. In a lab with work_per_follower, a larger group has half of base for each follower.
+// WorkLimit returns the amount of computation after which a run is stopped. base is the limit for one group of three
+// servers. If the lab sets work_per_follower, a larger group gets base/2 for each follower.
 func (t *Test) WorkLimit(base int64) int64 {
 	groups := int64(t.Groups())
 	if followers := int64(t.Servers)/groups - 1; t.workPerFollower && followers > 2 {
@@ -225,14 +252,14 @@ func (t *Test) WorkLimit(base int64) int64 {
 // represent, takes 2^64 hashes. A run takes less than a millisecond longer.
 const seedRounds = 1 << 11
 
-// ClusterSeed returns the seed of the simulation for a run of the test. Different tests get
-// different seeds. A server that can derive this seed from its observations learns neither the
-// run's seed nor that of any other run. A scenario file contains the seed of the simulation
-// itself.
+// ClusterSeed derives the simulator's seed from the seed of a run and the test's name, so different tests get
+// different simulations. The derivation is a one-way hash: a program that infers the simulator's seed learns neither
+// the run's seed nor the seeds of other runs. A scenario file specifies the simulator's seed directly.
 func (t *Test) ClusterSeed(seed uint64) uint64 {
 	if t.Scenario != nil {
 		return t.Scenario.Seed
 	}
+
 	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab_world_1/%d/%s/%s", seed, cmp.Or(t.MovedFrom, t.Part).Name, t.Name))
 	for range seedRounds {
 		sum = sha256.Sum256(sum[:])
@@ -240,7 +267,8 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// termReader returns o.LeaderTerm, extended to the terms of calls that it doesn't attribute to a leader.
+// termReader returns a function that decodes the term of an RPC request and reports whether only leaders send that
+// request. It tries o.LeaderTerm first and falls back to the message schema. An unknown term is 0.
 func (o RunConfig) termReader() func(string, []byte) (uint64, bool) {
 	messageSchema := schema.Among(o.Watch)
 	return func(method string, body []byte) (uint64, bool) {
@@ -262,9 +290,11 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		lastCommand: 1000, recorder: o.Recorder, history: history.New(),
 		observer: observer.For(t.Servers, schema.Among(o.Watch)), requests: sentRequests{}, acceptedStarts: map[startResult]bool{}}
 	r.pauses = pauseState{disabled: o.NoHolds, ownPanic: o.OwnPanic}
+
 	config := t.ServerConfig(o.Seed)
 	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termReader(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
-	if config.Preempt == 0 { // then there are no pauses
+	// Without preemption, the checks need not allow for delays between a server's statements.
+	if config.Preempt == 0 {
 		settings.Pause = sim.Microsecond
 	}
 	if t.OnlyHarm {
@@ -275,6 +305,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 			r.addFaultTarget(v)
 		}
 	}
+
 	r.checker = check.New(t.Servers, settings, func(v *check.Violation) {
 		r.observer.Stop()
 		r.pauses.violationIgnored = r.pauses.mayCause(v)
@@ -283,6 +314,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		}
 		r.cluster.Emit(sim.Record{Kind: sim.RecViolation, Node: v.Server, Peer: v.Peer, Name: string(v.Property)})
 	})
+
 	cfg := sim.Config{
 		Servers: t.Servers, Clients: t.Clients, New: o.Factory, Seed: seed, Link: t.Link,
 		ServerConfig: config, TimerRaces: config.Preempt > 0, Together: config.Preempt > 2,
@@ -290,11 +322,14 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	if l.Service.CourseNetwork {
 		cfg.CutNotice = [2]sim.Time{sim.Millisecond, 100 * sim.Millisecond}
 	}
+
 	r.cluster = sim.New(cfg, o.Watch...)
 	r.cluster.AddWatcher(r.requests)
 	r.cluster.AddWatcher(&r.messageWaiters)
 	r.cluster.AddWatcher(pauseWatcher{r})
-	if l.Service.Model == "" && t.Groups() == 1 { // a service calls Start unseen
+	// The observer needs to see the calls of Start. A service makes these calls inside the server, where they are
+	// invisible.
+	if l.Service.Model == "" && t.Groups() == 1 {
 		r.cluster.AddWatcher(r.observer)
 	}
 	r.cluster.AddWatcher(r.checker)
@@ -302,6 +337,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		r.noteFeatureUse(featureSnapshots)
 	}
 	defer r.cluster.Close()
+
 	if t := o.Reseed; t != nil {
 		r.cluster.At(t.At, func() {
 			r.cluster.Reseed(t.Seed)
@@ -312,16 +348,20 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		r.outcome.Err = err
 		return r.outcome
 	}
+
 	r.noteTimeLimit(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
 	main := r.spawn(t.Name, r.mainFunction(o.Seed, o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
+
+	// If the lab limits the size of the log, a test that passed so far is followed by c.short_log.
 	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.faultPlan.due {
 		r.emitLine(t.Pos)
 		shortLog, _ := (&clusterValue{r}).Attr("short_log")
 		r.loop(r.spawn("short_log", shortLog.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
 			o.Cancelled)
 	}
+
 	r.stopThreads()
 	if r.faultPlan.due {
 		r.injectTargetedFault(o.Cancelled)
@@ -337,7 +377,7 @@ func (r *runner) stopThreads() {
 	r.threads = nil
 }
 
-// hasEnded reports whether the threads must stop, because of a violation or because a strike takes over.
+// hasEnded reports whether the test's threads must stop, because of a violation or because a targeted fault is due.
 func (r *runner) hasEnded() bool { return r.endedByViolation() || r.faultPlan.due }
 
 // loop alternates between the test's threads and the simulation until main or the run has ended.
@@ -350,10 +390,12 @@ func (r *runner) loop(main *thread, cancelled func() bool) {
 			r.outcome.Err = ErrCancelled
 			return
 		}
+
 		if th := r.pickThread(); th != nil {
 			r.resume(th)
 			continue
 		}
+
 		if !r.cluster.Step() {
 			r.outcome.Err = &Error{r.line, "the test waits for something that can never happen: no server has " +
 				"anything left to do"}
@@ -374,6 +416,7 @@ func (r *runner) reportTimeout() {
 			"larger 'within', or let it wait for less", limit)}
 		return
 	}
+
 	property := check.Agreement
 	if r.lab.Service.Model != "" {
 		property = check.ClientProgress
@@ -388,7 +431,8 @@ func (r *runner) reportTimeout() {
 	})
 }
 
-// pickThread returns a thread that can continue, or nil. If there are several, the seed decides.
+// pickThread returns a runnable thread, or nil if all threads are blocked. If several are runnable, it picks one at
+// random.
 func (r *runner) pickThread() *thread {
 	var runnable []*thread
 	for _, th := range r.threads {
@@ -396,6 +440,7 @@ func (r *runner) pickThread() *thread {
 			runnable = append(runnable, th)
 		}
 	}
+
 	switch len(runnable) {
 	case 0:
 		return nil
@@ -405,19 +450,25 @@ func (r *runner) pickThread() *thread {
 	return runnable[r.rng.N(int64(len(runnable)))]
 }
 
+// resume runs th until it waits or returns.
 func (r *runner) resume(th *thread) {
 	if rec, ok := r.recorder.(resumeRecorder); ok {
 		rec.Resume(r.cluster.Now(), r.totalSteps(), r.cluster.Next() == r.cluster.Now())
 	}
+
 	th.ready = nil
 	r.running = th
 	th.next()
 	r.running = nil
+
+	// After a violation or before a targeted fault, threads are aborted with an error. Any other error is a mistake in
+	// the lab.
 	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.faultPlan.due {
 		r.outcome.Err = labError(r.test.Pos, th.err)
 	}
 }
 
+// spawn creates a thread that calls fn. The thread starts when loop picks it.
 func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, kw []starlark.Tuple) *thread {
 	th := &thread{name: name}
 	th.starlarkThread = &starlark.Thread{Name: name, Print: func(_ *starlark.Thread, msg string) {
@@ -425,6 +476,7 @@ func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, k
 	}}
 	th.starlarkThread.SetMaxExecutionSteps(maxSteps)
 	th.starlarkThread.SetLocal("thread", th)
+
 	th.next, th.stop = iter.Pull(func(yield func(struct{}) bool) {
 		th.yield = yield
 		th.value, th.err = starlark.Call(th.starlarkThread, fn, args, kw)
@@ -434,13 +486,15 @@ func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, k
 	return th
 }
 
-// wait suspends the running thread until cond returns true or the time is reached. It returns the
-// last result of cond. After an error, the thread must end.
+// wait suspends the running thread until cond returns true or the virtual clock reaches until. It returns the last
+// result of cond. If it returns an error, the run is over and the thread must end.
 func (r *runner) wait(until sim.Time, cond func() bool) (bool, error) {
 	th := r.running
 	if cond() {
 		return true, nil
 	}
+
+	// An empty event makes the simulator stop at the deadline.
 	if until < sim.Never {
 		r.cluster.At(until, func() {})
 	}
@@ -451,7 +505,7 @@ func (r *runner) wait(until sim.Time, cond func() bool) (bool, error) {
 	return cond(), nil
 }
 
-// setLine records the line of the test at which the thread is.
+// setLine updates the test's current position from the innermost Starlark frame of st.
 func (r *runner) setLine(st *starlark.Thread) {
 	for i := 1; i < st.CallStackDepth(); i++ {
 		p := st.CallFrame(i).Pos
@@ -462,6 +516,7 @@ func (r *runner) setLine(st *starlark.Thread) {
 	}
 }
 
+// emitLine sets the test's current position, such as "election.star:12", and adds it to the trace if it changed.
 func (r *runner) emitLine(line string) {
 	if line != r.line {
 		r.line = line
@@ -472,12 +527,12 @@ func (r *runner) emitLine(line string) {
 	}
 }
 
-// stuckAfter is the time after which a goroutine that waits for a lock counts as stuck. It is
-// longer than the pauses that the simulation inserts and than normal RPCs.
+// stuckAfter is the time after which a goroutine that waits for a lock counts as stuck. It is longer than the
+// simulator's short preemptions and than normal RPCs.
 const stuckAfter = 500 * sim.Millisecond
 
-// violate ends the run with a violation that the test has found. If something did not happen in
-// time, it first checks whether the servers are deadlocked.
+// violate reports a violation that the test found, and returns the error that the calling method must return. If a
+// deadlock explains a liveness violation, it reports the deadlock instead.
 func (r *runner) violate(v *check.Violation) error {
 	v.Time = r.cluster.Now()
 	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.isAdviceOnly() && !r.pauses.active() {
@@ -486,7 +541,8 @@ func (r *runner) violate(v *check.Violation) error {
 	return r.report(v)
 }
 
-// report ends the run with a violation, or only the current claim if that is advice.
+// report ends the run with v. If the current assertion is only advice, it stores v as advice and ends only that
+// assertion.
 func (r *runner) report(v *check.Violation) error {
 	if r.isAdviceOnly() {
 		r.advise(v)
@@ -496,7 +552,8 @@ func (r *runner) report(v *check.Violation) error {
 	return errEnded
 }
 
-// findDeadlock returns a deadlock that explains a violation, or the violation itself.
+// findDeadlock returns the violation for a deadlock that explains v, or v if there is no deadlock. It advances the
+// simulation by about stuckAfter.
 func (r *runner) findDeadlock(v *check.Violation) *check.Violation {
 	// Goroutines that still wait for a lock after a while are stuck.
 	before := r.dumpGoroutines()
@@ -505,7 +562,7 @@ func (r *runner) findDeadlock(v *check.Violation) *check.Violation {
 	return r.deadlockFromDumps(v, before)
 }
 
-// dumpGoroutines returns the stacks of every server's goroutines.
+// dumpGoroutines returns a goroutine dump of each running server, by server ID. It advances the simulation by 1 ms.
 func (r *runner) dumpGoroutines() map[int]string {
 	dumps := map[int]string{}
 	for n := 0; n < r.cluster.Servers(); n++ {
@@ -519,14 +576,18 @@ func (r *runner) dumpGoroutines() map[int]string {
 
 // finish checks the clients' history and fills in the outcome.
 func (r *runner) finish() {
-	if r.pauses.violationIgnored { // what has happened until then is still judged
+	// If a long pause may have caused the violation, it is withdrawn. The checks below still apply to the run up to
+	// that point.
+	if r.pauses.violationIgnored {
 		v := r.checker.Violation()
 		r.outcome.Excused = v
-		if r.pauses.isSelfAbort(v) && r.test.OnlyHarm { // the program's own check may also be right
+		// A program that aborted itself may also have detected a real bug, so the student gets advice.
+		if r.pauses.isSelfAbort(v) && r.test.OnlyHarm {
 			r.outcome.Harmless = append(r.outcome.Harmless, v)
 		}
 		r.checker.Withdraw()
 	}
+
 	if r.checker.Violation() == nil && r.outcome.Err == nil {
 		v, undecided := r.history.Linearize()
 		r.outcome.Undecided = undecided
@@ -535,11 +596,13 @@ func (r *runner) finish() {
 			r.checker.Report(v)
 		}
 	}
+
 	o := r.outcome
 	if v := r.checker.BrokenRule(); v != nil && o.Err == nil {
 		o.Earlier = true
 		r.checker.Report(v)
 	}
+
 	o.Violation, o.WrongSteps = r.checker.Violation(), r.observer.WrongSteps()
 	if v := o.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
 		v.History = r.history.DoubledAppend()
@@ -548,6 +611,7 @@ func (r *runner) finish() {
 	if v := o.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
 		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}
+
 	o.Line, o.Source = r.line, r.lab.Source(r.line)
 	o.Virtual = r.cluster.Now()
 	for n := 0; n < r.cluster.Servers(); n++ {

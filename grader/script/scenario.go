@@ -1,5 +1,8 @@
 package script
 
+// This file loads scenario files. A scenario file is a single self-contained test with a fixed seed. "grade hunt" and
+// "grade replay --shrink" write such files to reproduce a failure.
+
 import (
 	"fmt"
 	"strings"
@@ -11,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Scenario holds the arguments of a scenario file that labs do not have.
+// Scenario holds the settings that only a test from a scenario file has.
 type Scenario struct {
 	Seed   uint64         // seed of the simulation
 	Breaks check.Property // the property that a server violated in this scenario, or ""
@@ -28,6 +31,7 @@ func LoadScenario(name string, src []byte) (*Lab, *Test, error) {
 		return nil, nil, &Error{name, fmt.Sprintf("expected a scenario file of at most %d bytes, found %d",
 			MaxScenarioSize, len(src))}
 	}
+
 	l := &Lab{Name: "scenario", Hints: -1, Title: i18n.Verbatim(name), sources: map[string][]string{}}
 	ld := &loader{lab: l, scenario: true}
 	if _, err := ld.run("scenario.star", src); err != nil {
@@ -40,14 +44,14 @@ func LoadScenario(name string, src []byte) (*Lab, *Test, error) {
 	return l, l.Parts[0].Tests[0], nil
 }
 
-// declareScenario implements scenario(function, seed, servers = 3, net = reliable, snapshot_every = 0,
-// preempt = 0, breaks = "", lab = "", model = "", course_network = False, clients = 0, max_state = 0, component = "").
+// declareScenario implements scenario(function, seed, ...). It creates the lab's only part and test.
 func (ld *loader) declareScenario(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	if len(ld.lab.Parts) > 0 {
 		return nil, fmt.Errorf("expected one call of scenario(...), found a second")
 	}
+
 	t := &Test{Servers: 3, Seeds: 1, TimeLimit: 600 * sim.Second, Link: sim.Reliable, Scenario: &Scenario{}}
 	var seed starlark.Int
 	net := linkValue{t.Link}
@@ -62,6 +66,8 @@ func (ld *loader) declareScenario(
 		"service?", &service); err != nil {
 		return nil, err
 	}
+
+	// Files of earlier releases set service instead of lab, model and course_network.
 	if service != "" {
 		var ok bool
 		ld.lab.Service, ok = renamedServices[service]
@@ -72,6 +78,7 @@ func (ld *loader) declareScenario(
 	if err := ld.lab.Service.validate(); err != nil {
 		return nil, err
 	}
+
 	n, ok := seed.Uint64()
 	switch {
 	case !ok:
@@ -84,6 +91,7 @@ func (ld *loader) declareScenario(
 	if err := t.validate(ld.lab.Service.Model); err != nil {
 		return nil, err
 	}
+
 	pos := th.CallFrame(1).Pos
 	t.Name, t.Title = strings.ReplaceAll(t.fn.Name(), "/", "_"), i18n.Verbatim(t.fn.Name())
 	t.Pos = fmt.Sprintf("%s:%d", pos.Filename(), pos.Line)

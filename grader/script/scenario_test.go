@@ -30,7 +30,7 @@ func TestScenarioFileHasSettings(t *testing.T) {
 	}
 }
 
-// A saved scenario has the network of the test that failed.
+// LinkText must round-trip, so that a saved scenario uses the same network settings as the test that failed.
 func TestLinksAreWrittenAsCode(t *testing.T) {
 	changed := sim.CourseReordering
 	changed.Dup = 0.5
@@ -83,18 +83,19 @@ func TestScenarioErrors(t *testing.T) {
 	}
 }
 
-// FuzzLoadScenario checks that loading any file either succeeds or returns an *Error. The limits
-// on operators protect the memory: the number of steps is limited, but not the size of "x" *
-// 1000000000.
+// FuzzLoadScenario checks that loading any file either succeeds or returns an *Error. It skips inputs with the
+// operators * and <<, because Starlark limits steps but not memory, and "x" * 1000000000 takes only a few steps.
 func FuzzLoadScenario(f *testing.F) {
 	f.Add(sampleScenario)
 	f.Add("load(\"x.star\", \"x\")\ndef run(c):\n    pass\nscenario(run, seed = 1)")
 	f.Add("scenario(lambda c: c.crash(0), seed = 1)")
 	f.Add("[scenario(f, seed = s) for s in range(2)]")
+
 	f.Fuzz(func(t *testing.T, src string) {
 		if len(src) > 1<<12 || strings.Contains(src, "*") || strings.Contains(src, "<<") {
 			return
 		}
+
 		lab, test, err := script.LoadScenario("w.star", []byte(src))
 		if err != nil {
 			var e *script.Error
@@ -107,7 +108,8 @@ func FuzzLoadScenario(f *testing.F) {
 			test.TimeLimit > 3600*sim.Second {
 			t.Fatalf("a world cannot be %+v", test)
 		}
-		// The same text is the same world.
+
+		// Loading the same text again must give the same scenario.
 		_, again, err := script.LoadScenario("w.star", []byte(src))
 		if err != nil || *again.Scenario != *test.Scenario || again.Servers != test.Servers ||
 			again.Link != test.Link || again.Name != test.Name {

@@ -12,12 +12,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// shortLogWrites is the number of small writes after which a snapshot must have shortened the
-// log. Raft may ignore a snapshot that comes too early, so later ones count too.
+// shortLogWrites is the maximum number of small writes that c.short_log makes while it waits for the logs to shrink.
+// It allows for several snapshots, because Raft may ignore a snapshot that comes too early.
 const shortLogWrites = 50
 
-// mShortLog checks that snapshots keep every log short. It first writes more than the limit, so
-// that a log without snapshots would exceed it.
+// mShortLog implements c.short_log, which checks that snapshots keep each server's saved state within a limit in
+// bytes. It first writes at least that many bytes, so that a log without snapshots would exceed the limit.
 func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	limit := 0
 	if err := a.unpack("limit", &limit); err != nil {
@@ -26,19 +26,23 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	if r.test.Config.SnapshotEvery+r.test.Config.MaxRaftState == 0 {
 		return starlark.None, r.checkNoSnapshots()
 	}
+
 	r.recordInner("c.calm()")
 	if _, err := r.mCalm(call{name: a.name}); err != nil {
 		return nil, err
 	}
+
 	size := limit
 	if r.lab.Service.Model != "" {
-		size = limit / 8 // about maxraftstate
+		// A service gets several writes of about maxraftstate bytes, its threshold for taking a snapshot.
+		size = limit / 8
 	}
 	for written := 0; written < limit; written += size {
 		if err := r.growLog(size); err != nil {
 			return nil, err
 		}
 	}
+
 	for k := 0; k < shortLogWrites && r.maxStateSize() > limit; k++ {
 		if err := r.growLog(0); err != nil {
 			return nil, err
@@ -48,8 +52,10 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 			return nil, err
 		}
 	}
+
 	for n := 0; n < r.cluster.Servers(); n++ {
-		// Without a snapshot, the test has not tested what it is for.
+		// An oversized log can be mere advice only if the server has a snapshot. Otherwise a program without snapshots
+		// would pass the snapshot tests.
 		advice := r.hasRelaxedLimits() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
 			starlark.String(check.LogSize), textValue{i18n.Sprintf(
@@ -101,17 +107,19 @@ func (r *runner) growLog(size int) error {
 		}
 		return err
 	}
+
 	get := &history.Operation{Op: "get", Key: "log"}
 	r.recordInner(`c.get(0, "log", wait = False)`)
 	if err := r.clerkCall(get, 0, get.Key); err != nil {
 		return err
 	}
+
 	put := &history.Operation{Op: "put", Key: get.Key, Value: text, Version: get.GotVersion}
 	r.recordInner(fmt.Sprintf(`c.put(0, "log", %q, %d, wait = False)`, put.Value, put.Version))
 	return r.clerkCall(put, 0, put.Key, put.Value)
 }
 
-// recordInner records something that the running method does internally.
+// recordInner records an internal action of the running cluster method as a line of Starlark, if the run is recorded.
 func (r *runner) recordInner(line string) {
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), line)

@@ -1,5 +1,12 @@
 package script
 
+// This file implements targeted fault injection. A "wrong step" is a step of a server that Raft forbids, such as
+// granting a vote without saving it. It often has no consequences unless a fault follows at once.
+//
+// A normal run collects its wrong steps and proposes faults in Outcome.Strikes. The grader then repeats the run with
+// one of them as RunConfig.Strike. The repeated run stops the test at that wrong step, and calls a Starlark function
+// of the lab that tries to provoke a violation, for example by restarting the server.
+
 import (
 	"fmt"
 	"slices"
@@ -11,32 +18,35 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 )
 
-// A Strike says where a run leaves its test, and how it goes on. Up to that step, it equals the run without a strike.
+// A Strike is a targeted fault: it selects a wrong step of a run, and the fault function to call there. Up to that
+// step, the run is identical to the run without the fault.
 type Strike struct {
-	Step int    `json:"step"` // counts the run's wrong steps, from 1
-	Name string `json:"name"` // of the lab's function
-	// Restart is set if the function may restart servers, so the program must be able to survive that.
+	Step int    `json:"step"` // position among the run's wrong steps, starting at 1
+	Name string `json:"name"` // name of the lab's Starlark function
+	// Restart is true if the function may restart servers, which requires a program with persistence.
 	Restart bool `json:"restart,omitempty"`
 }
 
-// A targetedFault is a function that a lab has declared with on_wrong_step.
+// A targetedFault is a fault function that a lab declares with on_wrong_step(...).
 type targetedFault struct {
 	fn      *starlark.Function
-	rules   []string
-	restart bool
-	crash   bool   // the server crashes before its step can repair anything
-	test    string // the name of the tests to which it is limited, or ""
+	rules   []string // kinds of wrong steps to which it applies, such as "vote-unsaved"
+	restart bool     // fn may restart servers
+	crash   bool     // crash the server in the middle of the wrong step, before it can save anything else
+	test    string   // if not "", the fault applies only to tests with this name
 }
 
-// The checks find these wrong steps. They end the run, unless the lab has only_harm.
+// These kinds of wrong steps are detected by package check instead of package observer. They become targets only if
+// Test.OnlyHarm is set, because otherwise they end the run.
 const (
-	termBack    observer.Rule = "term-back"
-	earlyCommit observer.Rule = "early-commit"
+	termBack    observer.Rule = "term-back"    // a server's term was not saved, or it decreased
+	earlyCommit observer.Rule = "early-commit" // a server committed an entry without a known majority
 )
 
+// targetRules lists all kinds of wrong steps that a fault can target.
 var targetRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
 
-// addFaultTarget makes a harmless violation the target of strikes, if a fault could turn it into harm.
+// addFaultTarget registers v, a violation that is only advice, as a wrong step if a fault could exploit it.
 func (r *runner) addFaultTarget(v *check.Violation) {
 	step := observer.WrongStep{Time: v.Time, Server: v.Server, What: v.Message}
 	switch v.Property {
@@ -49,6 +59,7 @@ func (r *runner) addFaultTarget(v *check.Violation) {
 	}
 }
 
+// declareTargetedFault implements on_wrong_step(...).
 func (ld *loader) declareTargetedFault(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
@@ -59,6 +70,7 @@ func (ld *loader) declareTargetedFault(
 	if err != nil {
 		return nil, err
 	}
+
 	s.rules, err = stringList("rules", rules)
 	if err != nil {
 		return nil, err
@@ -68,12 +80,14 @@ func (ld *loader) declareTargetedFault(
 			return nil, fmt.Errorf("rules: expected some of %q, found %q", targetRules, rule)
 		}
 	}
+
 	switch name := s.fn.Name(); {
 	case s.fn.NumParams() != 2:
 		return nil, fmt.Errorf("expected a function of two arguments, the cluster and the step; %s takes %d", name, s.fn.NumParams())
 	case name == "lambda" || ld.lab.findTargetedFault(name) != nil:
 		return nil, fmt.Errorf("each strike needs a function with its own name, found %s", name)
 	}
+
 	s.restart = s.restart || s.crash
 	ld.lab.targetedFaults = append(ld.lab.targetedFaults, s)
 	return starlark.None, nil
@@ -87,6 +101,7 @@ func (ld *loader) loadTargetedFaults() error {
 		}
 		return nil
 	}
+
 	if _, err := ld.load(l.StrikeFile); err != nil {
 		return err
 	}
@@ -105,18 +120,19 @@ func (l *Lab) findTargetedFault(name string) *targetedFault {
 	return nil
 }
 
-// A faultPlan holds the wrong steps of a run, and the strike that it is to make.
+// A faultPlan holds the wrong steps of a run, and the state of its targeted fault.
 type faultPlan struct {
-	targets []observer.Target
-	fault   *targetedFault // or nil
-	due     bool           // the run has reached the step, which is the last of targets
-	begun   bool
+	targets []observer.Target // the wrong steps so far, in order
+	fault   *targetedFault    // the fault to inject, or nil in a normal run
+	due     bool              // the fault must be injected now, at the last element of targets
+	begun   bool              // the fault function was started
 }
 
-// maxTargets limits the memory for a program that takes wrong steps all the time.
+// maxTargets limits the number of stored wrong steps, to bound the memory for a program that takes them constantly.
 const maxTargets = 4096
 
-// watchWrongSteps collects the run's wrong steps, up to that of plan. plan may be nil.
+// watchWrongSteps starts collecting the run's wrong steps. If plan is not nil, its fault becomes due at step number
+// plan.Step, and the collection stops.
 func (r *runner) watchWrongSteps(plan *Strike) error {
 	s := &r.faultPlan
 	if plan != nil {
@@ -125,14 +141,18 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 			return &Error{"lab.star", fmt.Sprintf("the lab has no strike named %q", plan.Name)}
 		}
 	}
-	// A course may count only its own tests. Those must not demand more than their namesakes.
+
+	// A test that mirrors an MIT test gets no targeted faults. An instructor may count only such tests, so they must
+	// not demand more than MIT's versions.
 	if len(r.lab.targetedFaults) == 0 || r.test.CourseTest != "" {
 		return nil
 	}
+
 	r.observer.OnTarget = func(t observer.Target) {
 		if s.due || s.begun || len(s.targets) == maxTargets {
 			return
 		}
+
 		s.targets = append(s.targets, t)
 		s.due = plan != nil && plan.Step == len(s.targets)
 		if s.due && s.fault.crash {
@@ -143,33 +163,38 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 	return nil
 }
 
-// effectOf names the effect in which a wrong step shows, as crash_on does.
+// effectOf maps each kind of wrong step to the server's action that reveals it. The values are arguments for
+// c.crash_on.
 var effectOf = map[observer.Rule]string{
 	observer.EntryDropped: "save", observer.LogGap: "save", observer.VoteForgotten: "save", observer.AppliedEarly: "apply",
 	observer.EntryUnsaved: "reply", observer.VoteUnsaved: "reply", observer.SecondVote: "reply", observer.VoteForOldLog: "reply",
 	earlyCommit: "apply",
 }
 
-// recordCrash records a crash point that interrupts the same step, because a scenario has no strikes.
+// recordCrash records the crash at t as an ordinary cluster call, because scenario files have no targeted faults.
 func (r *runner) recordCrash(t observer.Target) {
-	if effect := effectOf[t.Rule]; effect == "" { // it shows at the end of a step
+	if effect := effectOf[t.Rule]; effect == "" {
+		// This kind of wrong step is detected only when the step is over, so a plain crash is equivalent.
 		r.recordInner(fmt.Sprintf("c.crash(%d)", t.Server))
 	} else if r.recorder != nil {
+		// The crash point is set 1 ns earlier, so that it interrupts the same step.
 		r.recorder.Line(t.Time-1, fmt.Sprintf("c.crash_on(%d, %q)", t.Server, effect))
 	}
 }
 
-// injectTargetedFault runs the planned function, after the test's threads have stopped.
+// injectTargetedFault runs the planned fault function. The test's threads must already be stopped.
 func (r *runner) injectTargetedFault(cancelled func() bool) {
 	s := &r.faultPlan
 	s.due = false
 	if r.endedByViolation() || r.outcome.Err != nil {
 		return
 	}
+
 	t := s.targets[len(s.targets)-1]
 	s.begun = true
 	r.outcome.Struck = &t.WrongStep
 	r.timeLimit = r.cluster.Now() + r.test.TimeLimit
+
 	step := starlarkstruct.FromStringDict(starlark.String("step"), starlark.StringDict{
 		"server": starlark.MakeInt(t.Server), "peer": starlark.MakeInt(t.Peer),
 		"index": starlark.MakeInt64(t.Index), "without": intList(t.Without),
@@ -178,11 +203,11 @@ func (r *runner) injectTargetedFault(cancelled func() bool) {
 	r.stopThreads()
 }
 
-// stepsPerRule limits the wrong steps of one kind that get strikes in a run.
+// stepsPerRule is the maximum number of wrong steps of one kind for which a run proposes faults.
 const stepsPerRule = 6
 
-// listTargetedFaults returns the lab's strikes for the run's wrong steps. Steps that endanger an entry come
-// first. If a rule has too many, it takes them from all over the run.
+// listTargetedFaults returns the faults to try at this run's wrong steps. Steps after which a majority of the servers
+// lacks an entry come first. If there are too many steps of one kind, it picks an evenly spaced sample.
 func (r *runner) listTargetedFaults() (list []Strike) {
 	countByRule := map[observer.Rule]int{}
 	for _, endangers := range []bool{true, false} {
@@ -193,6 +218,7 @@ func (r *runner) listTargetedFaults() (list []Strike) {
 					steps = append(steps, i+1)
 				}
 			}
+
 			n := min(len(steps), stepsPerRule-countByRule[rule])
 			countByRule[rule] += n
 			for k := range n {

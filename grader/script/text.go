@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// textValue is the result of text(...) in Starlark. Methods that take a message also accept a
-// plain string.
+// textValue is a message in English and Chinese, as returned by text(...) in Starlark. Methods that take a message
+// also accept a plain string.
 type textValue struct{ i18n.Text }
 
 var (
@@ -39,7 +39,7 @@ func (t *textValue) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// orDefault returns the text, or plain if it is empty.
+// orDefault returns the text of t, or plain if t is empty.
 func (t textValue) orDefault(plain string) i18n.Text {
 	if t.IsZero() {
 		return i18n.Verbatim(plain)
@@ -56,6 +56,7 @@ func makeText(
 	if err := starlark.UnpackPositionalArgs(b.Name(), args[:min(2, len(args))], kw, 2, &en, &zh); err != nil {
 		return nil, err
 	}
+
 	var values []any
 	for _, a := range args[2:] {
 		switch a := a.(type) {

@@ -1,5 +1,8 @@
 package script
 
+// This file implements the cluster methods that measure costs, such as c.rpcs (mRPCs), and the methods with which a
+// test fails itself, such as c.budget (mBudget) and c.expect (mExpect).
+
 import (
 	"fmt"
 	"math"
@@ -13,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// countStats returns the sum of the counter f over the servers that the call names, by default over all servers.
 func (r *runner) countStats(a call, f func(sim.Stats) uint64) (starlark.Value, error) {
 	var v starlark.Value
 	if err := a.unpack("server?", &v); err != nil {
@@ -27,6 +31,7 @@ func (r *runner) countStats(a call, f func(sim.Stats) uint64) (starlark.Value, e
 			ns = append(ns, i)
 		}
 	}
+
 	total := uint64(0)
 	for _, n := range ns {
 		total += f(r.cluster.Stats(n))
@@ -38,7 +43,7 @@ func (r *runner) mRPCs(a call) (starlark.Value, error) {
 	return r.countStats(a, func(s sim.Stats) uint64 { return s.Calls })
 }
 
-// mClientRPCs returns the number of calls of one client or of all clients.
+// mClientRPCs returns the number of RPCs that one client sent, or that all clients sent.
 func (r *runner) mClientRPCs(a call) (starlark.Value, error) {
 	client := -1
 	if err := a.unpack("client?", &client); err != nil {
@@ -47,6 +52,7 @@ func (r *runner) mClientRPCs(a call) (starlark.Value, error) {
 	if err := r.checkClient(client); client != -1 && err != nil {
 		return nil, err
 	}
+
 	total := uint64(0)
 	for n := r.cluster.Servers(); n < r.cluster.Nodes(); n++ {
 		if client == -1 || n == r.cluster.Servers()+client {
@@ -90,6 +96,8 @@ func (r *runner) mSnapshotSize(a call) (starlark.Value, error) {
 	return starlark.MakeInt(len(r.cluster.Disk(n).Snapshot)), nil
 }
 
+// mBudget adds a measurement to the outcome. It fails the test if the value exceeds its limit, unless the limit is
+// only advice.
 func (r *runner) mBudget(a call) (starlark.Value, error) {
 	var prop, unit string
 	var name textValue
@@ -118,6 +126,7 @@ func (r *runner) mBudget(a call) (starlark.Value, error) {
 	if u <= l || advice {
 		return starlark.None, nil
 	}
+
 	if r.recorder != nil {
 		r.recordBudget(prop, name, u, l, unit)
 	}
@@ -138,17 +147,19 @@ func (m Measurement) Violation(p check.Property) *check.Violation {
 	}
 }
 
-// formatRounded returns a number with at most one decimal.
+// formatRounded formats f with at most one decimal place.
 func formatRounded(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10, 'f', -1, 64) }
 
-// measurementPeriod returns how long ago the test read the cost that it has just read again, or the present
-// time if it read it only once. It returns 0 if the test has read nothing now.
+// measurementPeriod returns the duration that the test's latest measurement covers. For example, if the test called
+// c.rpcs() 2 s ago and again now, the period is 2 s. Without an earlier call, it is the whole run so far. It is 0 if
+// the test read no cost at the current time.
 func (r *runner) measurementPeriod() sim.Time {
 	now := r.cluster.Now()
 	n := len(r.readings) - 1
 	if n < 0 || r.readings[n].at != now {
 		return 0
 	}
+
 	for _, earlier := range slices.Backward(r.readings[:n]) {
 		if earlier.at != now && earlier.text == r.readings[n].text {
 			return now - earlier.at
@@ -157,7 +168,7 @@ func (r *runner) measurementPeriod() sim.Time {
 	return now
 }
 
-// mNoBusyLoop violates No Busy Loop if a server or client has had a busy loop until now.
+// mNoBusyLoop reports a violation if a busy loop was detected in any server or client so far.
 func (r *runner) mNoBusyLoop(a call) (starlark.Value, error) {
 	if err := a.unpack(); err != nil {
 		return nil, err
@@ -168,7 +179,7 @@ func (r *runner) mNoBusyLoop(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// mNoUsurper violates Election Safety if a server has acted as leader of a term that another one led.
+// mNoUsurper reports a violation if a second server acted as leader in any term so far.
 func (r *runner) mNoUsurper(a call) (starlark.Value, error) {
 	if err := a.unpack(); err != nil {
 		return nil, err
@@ -180,7 +191,7 @@ func (r *runner) mNoUsurper(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// failedCheck holds the arguments that fail and expect share.
+// failedCheck holds the arguments of c.fail and c.expect that describe the violation.
 type failedCheck struct {
 	property                 string
 	message, expected, found textValue
@@ -219,6 +230,7 @@ func (r *runner) mExpect(a call) (starlark.Value, error) {
 	if _, err := parseProperty(b.property); err != nil {
 		return nil, err
 	}
+
 	if cond.Truth() {
 		return starlark.None, nil
 	}

@@ -8,14 +8,15 @@ import (
 	"go.starlark.net/syntax"
 )
 
-// A Warning is about a time in a lab's file without a unit, which probably lacks one.
+// A Warning points at a duration in a lab's file that has no unit. For example, c.sleep(10) sleeps for 10 ns, and the
+// author probably meant 10 * ms.
 type Warning struct {
-	Pos  string // "mine.star:12"
-	Time string // as in the file
+	Pos  string // position, such as "mine.star:12"
+	Time string // the number as it is written in the file
 }
 
-// timeArguments are the arguments that take a time. Those in the list are named; the first
-// arguments of the methods take one too.
+// timeArguments lists the keyword arguments that take a time. timeMethods lists the cluster methods whose first
+// positional argument is a time.
 var (
 	timeArguments = []string{"within", "during", "every", "by", "min", "max", "late_min", "late_max"}
 	timeMethods   = []string{"sleep", "until"}
@@ -29,6 +30,7 @@ func (l *Lab) Warnings() []Warning {
 			list = append(list, Warning{fmt.Sprintf("%s:%d", file, n.TokenPos.Line), n.Raw})
 		}
 	}
+
 	l.visitCalls(func(at string, call *syntax.CallExpr) {
 		file, _, _ := strings.Cut(at, ":")
 		method, _ := call.Fn.(*syntax.DotExpr)
@@ -42,6 +44,7 @@ func (l *Lab) Warnings() []Warning {
 			}
 		}
 	})
+
 	slices.SortFunc(list, func(a, b Warning) int { return strings.Compare(a.Pos, b.Pos) })
 	return list
 }

@@ -30,14 +30,14 @@ func (r yearRange) validate() error {
 	return nil
 }
 
-// A period is a run of years in which a lab has the same tests. It lasts until the next period begins.
+// A period is a range of course years in which a lab has the same tests. It lasts until the next period begins.
 type period struct {
 	firstYear int
 	parts     []*Part
 }
 
-// ForEdition returns the lab with the tests and points of an edition, such as "6.5840-2024". It returns l itself if
-// the edition is "", or if l has the same tests in all years.
+// ForEdition returns the lab with the tests and points of one course year, such as "6.5840-2024". It returns l itself
+// if edition is "", or if l has the same tests in all years.
 func (l *Lab) ForEdition(edition string) *Lab {
 	if edition == "" || l.periods == nil {
 		return l
@@ -53,7 +53,7 @@ func (l *Lab) ForEdition(edition string) *Lab {
 	return &narrowed
 }
 
-// ExistsIn reports whether a checkout of an edition runs the test.
+// ExistsIn reports whether the test runs in a course year, such as "6.5840-2024".
 func (t *Test) ExistsIn(edition string) bool { return t.years.contains(newyear.YearOfTests(edition)) }
 
 // splitIntoPeriods returns a copy of the parts for each period, in chronological order. It returns nil if all tests
@@ -81,7 +81,7 @@ func splitIntoPeriods(parts []*Part) []period {
 	return periods
 }
 
-// copyForYear copies the parts with the tests of one year. It leaves out a part that has none.
+// copyForYear returns copies of the parts that contain only the tests of one year. It omits parts without such tests.
 func copyForYear(parts []*Part, year int) []*Part {
 	var copies []*Part
 	for _, p := range parts {
