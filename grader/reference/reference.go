@@ -313,7 +313,8 @@ func (s *server) reportStatus(fx []sim.Effect) []sim.Effect {
 	if st == s.reportedStatus && s.applied == s.reportedApplied {
 		return fx
 	}
-	s.reportedStatus, s.reportedApplied = st, s.applied
+	s.reportedStatus = st
+	s.reportedApplied = s.applied
 
 	role := roles[st.Role]
 	if role == sim.Follower && !st.Voter {

@@ -23,7 +23,8 @@ func (a *applyWatcher) Watch(r *sim.Record) {
 
 func newCluster(t *testing.T, cfg sim.Config, o reference.Options) (*sim.Cluster, *applyWatcher, *sim.Recorder) {
 	t.Helper()
-	a, rec := &applyWatcher{logs: map[int][]string{}}, sim.NewRecorder(false)
+	a := &applyWatcher{logs: map[int][]string{}}
+	rec := sim.NewRecorder(false)
 	cfg.New = reference.New(o)
 	c := sim.New(cfg, a, rec)
 	t.Cleanup(c.Close)

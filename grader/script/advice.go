@@ -96,7 +96,9 @@ func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline 
 // enforceDeadline calls try, and reports a violation unless it succeeds within d. try must give up at the time until,
 // and report whether it succeeded. It may be called several times. missed returns the violation for a timeout after
 // the given duration.
-func (r *runner) enforceDeadline(d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
+func (r *runner) enforceDeadline(
+	d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
+) error {
 	// Paused goroutines can delay a correct server, so a failure of this first attempt does not count.
 	if r.pauses.active() && !d.noRetry {
 		if ok, err := try(r.cluster.Now() + min(d.soft, pausedTimeout)); err != nil || ok {
@@ -107,7 +109,9 @@ func (r *runner) enforceDeadline(d deadline, try func(until sim.Time) (bool, err
 }
 
 // enforceDeadlineUnpaused is the part of enforceDeadline that runs while no goroutine is paused.
-func (r *runner) enforceDeadlineUnpaused(d deadline, try func(sim.Time) (bool, error), missed func(sim.Time) *check.Violation) error {
+func (r *runner) enforceDeadlineUnpaused(
+	d deadline, try func(sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
+) error {
 	begin := r.cluster.Now()
 	ok, err := try(begin + d.soft)
 	if err == nil && !ok && d.hard > d.soft {

@@ -33,7 +33,9 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	if err := a.unpack("within?", &within); err != nil {
 		return nil, err
 	}
-	return starlark.None, r.withoutPauses(func() error { return r.requireCatchUp(sim.Time(within), r.checker.KnownCommitted) })
+	return starlark.None, r.withoutPauses(func() error {
+		return r.requireCatchUp(sim.Time(within), r.checker.KnownCommitted)
+	})
 }
 
 // A targetIndex returns the log index that all servers must apply, given the current leader.

@@ -43,9 +43,11 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 		return err
 	}
 
-	answered, answerErr := false, error(nil)
+	answered := false
+	var answerErr error
 	r.lastOperationID++
-	o.ID, o.Call = r.lastOperationID, r.cluster.Now()
+	o.ID = r.lastOperationID
+	o.Call = r.cluster.Now()
 	if queue := r.queues[o.Client]; queue != nil {
 		queue.current = o
 	}
@@ -54,7 +56,8 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	r.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: n, ID: o.ID, Name: o.Op,
 		Data: []byte(o.CallText())})
 	r.cluster.Request(n, o.Op, o.Version, wire.AppendTexts(nil, texts...), func(e *sim.Effect) {
-		answered, o.Return = true, r.cluster.Now()
+		answered = true
+		o.Return = r.cluster.Now()
 		answerErr = readAnswer(o, e)
 	})
 
@@ -342,7 +345,8 @@ func (r *runner) mAsk(a call) (starlark.Value, error) {
 	}
 	o := &history.Operation{Op: "ask"}
 	within := duration(0)
-	if err := (call{a.name, a.args[:2], a.kw}).unpack("client", &o.Client, "op", &o.Key, "within?", &within); err != nil {
+	fixedArgs := call{name: a.name, args: a.args[:2], kw: a.kw}
+	if err := fixedArgs.unpack("client", &o.Client, "op", &o.Key, "within?", &within); err != nil {
 		return nil, err
 	}
 

@@ -190,7 +190,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		}
 
 		r.setLine(st)
-		a := call{b.Name(), args, kw}
+		a := call{name: b.Name(), args: args, kw: kw}
 		if r.recorder != nil {
 			r.recorder.Begin(r.cluster.Now(), name)
 			defer func() { r.recorder.End(r.cluster.Now()) }()
@@ -210,7 +210,7 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		v, err := do(r, a)
 		if n, ok := v.(starlark.Int); ok && costMethods[name] {
 			value, _ := n.Int64()
-			r.readings = append(r.readings, reading{r.cluster.Now(), r.callText(a), value})
+			r.readings = append(r.readings, reading{at: r.cluster.Now(), text: r.callText(a), value: value})
 		}
 		if err == nil && r.hasEnded() {
 			err = errEnded
@@ -255,9 +255,9 @@ func (r *runner) checkNode(n int) error {
 }
 
 // parseServers converts a server ID or a list of server IDs. It returns fallback if v is None or was omitted.
-func (r *runner) parseServers(v starlark.Value, otherwise []int) ([]int, error) {
+func (r *runner) parseServers(v starlark.Value, fallback []int) ([]int, error) {
 	if v == nil || v == starlark.None {
-		return otherwise, nil
+		return fallback, nil
 	}
 	return parseNodes(v, r.checkServer)
 }

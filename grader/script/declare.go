@@ -228,7 +228,8 @@ func (ld *loader) declareTest(
 	within := int64(t.TimeLimit)
 	rsm := false // the old way to write component = "rsm"
 	var replaces *starlark.List
-	countsIn, shortLog := "", true
+	countsIn := ""
+	shortLog := true
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "title?", &title, "name?", &t.Name,
 		"points?", &points, "servers?", &t.Servers, "seeds?", &t.Seeds, "net?", &net,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
@@ -313,9 +314,11 @@ func (t *Test) validate(model string) error {
 		return fmt.Errorf("expected a function of one argument, the cluster; %s takes %d",
 			t.fn.Name(), t.fn.NumParams())
 	case t.Servers < 1 || (t.Servers > maxServers && t.Config.GroupSize == 0) || t.Servers > maxGrouped:
-		return fmt.Errorf("expected 1 to %d servers, found %d; with group_size, up to %d", maxServers, t.Servers, maxGrouped)
+		return fmt.Errorf("expected 1 to %d servers, found %d; with group_size, up to %d",
+			maxServers, t.Servers, maxGrouped)
 	case t.Config.GroupSize < 0 || (t.Config.GroupSize > 0 && t.Servers%t.Config.GroupSize != 0):
-		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers", t.Config.GroupSize, t.Servers)
+		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers",
+			t.Config.GroupSize, t.Servers)
 	case t.Clients < 0 || t.Clients > maxClients || (t.Clients > 0 && model == ""):
 		return fmt.Errorf("expected 0 to %d clients, and those only in a lab with a model, found %d",
 			maxClients, t.Clients)

@@ -35,7 +35,9 @@ func (r *runner) mWaitRisk(a call) (starlark.Value, error) {
 	}
 
 	return starlarkstruct.FromStringDict(starlark.String("risk"), starlark.StringDict{
-		"server": starlark.MakeInt(risk.Server), "index": starlark.MakeInt64(risk.Index), "without": intList(risk.Without),
+		"server":  starlark.MakeInt(risk.Server),
+		"index":   starlark.MakeInt64(risk.Index),
+		"without": intList(risk.Without),
 	}), nil
 }
 
@@ -128,7 +130,8 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 // mBlock makes messages on the given links queue up at the receiver, until c.deliver or c.unblock releases them.
 func (r *runner) mBlock(a call) (starlark.Value, error) {
 	var kind messageKind
-	return starlark.None, r.eachLink(a, func(from, to int) { r.cluster.Block(from, to, sim.MsgKind(kind)) }, "what?", &kind)
+	block := func(from, to int) { r.cluster.Block(from, to, sim.MsgKind(kind)) }
+	return starlark.None, r.eachLink(a, block, "what?", &kind)
 }
 
 func (r *runner) mUnblock(a call) (starlark.Value, error) {

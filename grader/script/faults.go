@@ -192,7 +192,8 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	when := "after"
 	var skip int
 	var inStep, again bool
-	if err := a.unpack("server", &n, "what", &what, "when?", &when, "skip?", &skip, "in_step?", &inStep, "again?", &again); err != nil {
+	if err := a.unpack("server", &n, "what", &what, "when?", &when, "skip?", &skip,
+		"in_step?", &inStep, "again?", &again); err != nil {
 		return nil, err
 	}
 	if err := r.checkServer(n); err != nil {

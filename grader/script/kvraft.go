@@ -42,8 +42,11 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	}
 
 	o := &history.Operation{Return: sim.Never}
-	answerErr := error(nil)
-	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) { o.Return, answerErr = r.cluster.Now(), readAnswer(o, e) })
+	var answerErr error
+	r.cluster.Request(n, "api", 0, nil, func(e *sim.Effect) {
+		o.Return = r.cluster.Now()
+		answerErr = readAnswer(o, e)
+	})
 	ok, err := r.wait(r.cluster.Now()+clerkStartLimit, func() bool { return o.Return != sim.Never })
 	switch {
 	case err != nil:
@@ -143,11 +146,12 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 
 	texts := []string{o.Value}
 	if o.Value == "" {
-		o.Op, texts = "get", nil
+		o.Op = "get"
+		texts = nil
 	}
 
 	answered := false
-	answerErr := error(nil)
+	var answerErr error
 	incarnation := r.cluster.Incarnation(o.Client)
 	inHistory := false
 	callTime := r.cluster.Now()
@@ -168,7 +172,8 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 
 	inHistory = true
 	r.lastOperationID++
-	o.ID, o.Call = r.lastOperationID, callTime
+	o.ID = r.lastOperationID
+	o.Call = callTime
 	checkResult := r.history.Invoke(o)
 	r.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: o.Client, ID: o.ID, Name: o.Op,
 		Data: []byte(o.CallText())})
@@ -221,8 +226,8 @@ func (r *runner) mMachine(a call) (starlark.Value, error) {
 
 	o := &history.Operation{}
 	answered := false
-	if r.cluster.Request(n, "value", 0, wire.AppendTexts(nil),
-		func(e *sim.Effect) { answered = readAnswer(o, e) == nil }) == 0 {
+	onAnswer := func(e *sim.Effect) { answered = readAnswer(o, e) == nil }
+	if r.cluster.Request(n, "value", 0, wire.AppendTexts(nil), onAnswer) == 0 {
 		return starlark.None, nil
 	}
 

@@ -53,7 +53,8 @@ func (r *runner) mIntercept(a call) (starlark.Value, error) {
 	if err := a.unpack("source", &from, "target", &to, "what", &what, "skip?", &skip, "by?", &by); err != nil {
 		return nil, err
 	}
-	if _, _, err := r.unpackLinkEnds(call{a.name, starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}, nil}); err != nil {
+	ends := call{name: a.name, args: starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}}
+	if _, _, err := r.unpackLinkEnds(ends); err != nil {
 		return nil, err
 	}
 
@@ -63,7 +64,8 @@ func (r *runner) mIntercept(a call) (starlark.Value, error) {
 		"duplicate": r.cluster.DuplicateMessage,
 	}[what]
 	if do == nil || skip < 0 {
-		return nil, fmt.Errorf(`intercept: expected "drop", "delay" or "duplicate", and skip >= 0, found %q and %d`, what, skip)
+		return nil, fmt.Errorf(`intercept: expected "drop", "delay" or "duplicate", and skip >= 0, found %q and %d`,
+			what, skip)
 	}
 
 	var ids []uint64

@@ -143,7 +143,8 @@ func (p *Part) add(t *Test) error {
 	if slices.ContainsFunc(p.Tests, func(o *Test) bool { return o.Name == t.Name }) {
 		return fmt.Errorf("part %s has two tests named %s", p.Name, t.Name)
 	}
-	t.Part, p.Tests = p, append(p.Tests, t)
+	t.Part = p
+	p.Tests = append(p.Tests, t)
 	return nil
 }
 

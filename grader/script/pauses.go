@@ -115,7 +115,10 @@ func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 	if on {
 		r.observer.Stop()
 	}
-	r.updatePauses(func(s *pauseState) { s.requested, s.betweenBursts = on && !s.disabled, false })
+	r.updatePauses(func(s *pauseState) {
+		s.requested = on && !s.disabled
+		s.betweenBursts = false
+	})
 	return starlark.None, nil
 }
 
@@ -189,7 +192,10 @@ func (r *runner) extendTimeLimit() bool {
 		return false
 	}
 
-	r.updatePauses(func(s *pauseState) { s.requested, s.disabled = false, true })
+	r.updatePauses(func(s *pauseState) {
+		s.requested = false
+		s.disabled = true
+	})
 	r.timeLimit = r.cluster.Now() + r.test.TimeLimit
 	return true
 }
@@ -206,7 +212,7 @@ func (w pauseWatcher) Watch(rec *sim.Record) {
 	case rec.Kind == sim.RecNote && rec.Name == wire.NoteHold:
 		w.pauses.anyPaused = true
 	case rec.Kind == sim.RecRespond && rec.Flag && rec.Term > 0: // only the answer to Start contains a term
-		w.acceptedStarts[startResult{rec.Index, rec.Term, true}] = true
+		w.acceptedStarts[startResult{index: rec.Index, term: rec.Term, leader: true}] = true
 	}
 }
 
@@ -235,7 +241,8 @@ func (r *runner) mQuiet(a call) (starlark.Value, error) {
 // This is the highest index that any server applied, if that entry is from the leader's term. For an older entry, the
 // leader may need a new command to learn of the commit (§5.4.2), so the result is the leader's own applied index.
 func (r *runner) minCommitIndex(leader int) uint64 {
-	if last := r.checker.Committed(); r.acceptedStarts[startResult{last, r.cluster.Status(leader).Term, true}] {
+	last := r.checker.Committed()
+	if r.acceptedStarts[startResult{index: last, term: r.cluster.Status(leader).Term, leader: true}] {
 		return last
 	}
 	return r.checker.KnownCommitted(leader)

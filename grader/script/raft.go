@@ -73,7 +73,8 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	var got *startResult
 	begin := r.cluster.Now()
 	incarnation := r.cluster.Incarnation(n)
-	if r.cluster.Request(n, string(request.Start), 0, cmd, func(e *sim.Effect) { got = &startResult{e.Index, e.Term, e.Flag} }) == 0 {
+	onReturn := func(e *sim.Effect) { got = &startResult{index: e.Index, term: e.Term, leader: e.Flag} }
+	if r.cluster.Request(n, string(request.Start), 0, cmd, onReturn) == 0 {
 		// The server is booting, and has not returned from Make yet.
 		return nil, nil
 	}
@@ -179,7 +180,8 @@ func formatCommitCall(command starlark.Value, servers int, within sim.Time, retr
 func (r *runner) mCommit(a call) (starlark.Value, error) {
 	var v starlark.Value
 	var servers starlark.Value
-	within, retry := unset, true
+	within := unset
+	retry := true
 	if err := a.unpack("command?", &v, "servers?", &servers, "within?", &within, "retry?", &retry); err != nil {
 		return nil, err
 	}
@@ -291,7 +293,8 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 		v.Message = i18n.Sprintf(
 			"no leader accepted the command %s within %d s",
 			"%[2]d 秒内没有领导者接受命令 %[1]s", command, within/sim.Second)
-		v.Expected, v.Found = i18n.New("a leader that accepts Start", "有领导者接受 Start"), r.describeServers(reach)
+		v.Expected = i18n.New("a leader that accepts Start", "有领导者接受 Start")
+		v.Found = r.describeServers(reach)
 		if len(reach) > r.cluster.Servers()/2 {
 			v.Property = check.LeaderElected
 			if r.noRPCs() {

@@ -284,15 +284,29 @@ func (o RunConfig) termReader() func(string, []byte) (uint64, bool) {
 // Run runs a test once.
 func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	seed := t.ClusterSeed(o.Seed)
-	r := &runner{lab: l, test: t, rng: sim.NewRNG(seed, 3), reference: o.Reference, timeLimit: t.TimeLimit,
-		outcome:  &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
-		isolated: map[int]bool{}, queues: map[int]*operationQueue{}, heldLocks: map[clientLock]bool{},
-		lastCommand: 1000, recorder: o.Recorder, history: history.New(),
-		observer: observer.For(t.Servers, schema.Among(o.Watch)), requests: sentRequests{}, acceptedStarts: map[startResult]bool{}}
+	r := &runner{
+		lab:            l,
+		test:           t,
+		rng:            sim.NewRNG(seed, 3),
+		reference:      o.Reference,
+		timeLimit:      t.TimeLimit,
+		outcome:        &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
+		isolated:       map[int]bool{},
+		queues:         map[int]*operationQueue{},
+		heldLocks:      map[clientLock]bool{},
+		lastCommand:    1000,
+		recorder:       o.Recorder,
+		history:        history.New(),
+		observer:       observer.For(t.Servers, schema.Among(o.Watch)),
+		requests:       sentRequests{},
+		acceptedStarts: map[startResult]bool{},
+	}
 	r.pauses = pauseState{disabled: o.NoHolds, ownPanic: o.OwnPanic}
 
 	config := t.ServerConfig(o.Seed)
-	settings := check.Settings{Strict: o.Strict, LeaderTerm: o.termReader(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize}
+	settings := check.Settings{
+		Strict: o.Strict, LeaderTerm: o.termReader(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize,
+	}
 	// Without preemption, the checks need not allow for delays between a server's statements.
 	if config.Preempt == 0 {
 		settings.Pause = sim.Microsecond
@@ -535,7 +549,8 @@ const stuckAfter = 500 * sim.Millisecond
 // deadlock explains a liveness violation, it reports the deadlock instead.
 func (r *runner) violate(v *check.Violation) error {
 	v.Time = r.cluster.Now()
-	if check.KindOf(v.Property) == check.Liveness && r.checker.Violation() == nil && !r.isAdviceOnly() && !r.pauses.active() {
+	isLiveness := check.KindOf(v.Property) == check.Liveness
+	if isLiveness && r.checker.Violation() == nil && !r.isAdviceOnly() && !r.pauses.active() {
 		v = r.findDeadlock(v)
 	}
 	return r.report(v)
@@ -603,7 +618,8 @@ func (r *runner) finish() {
 		r.checker.Report(v)
 	}
 
-	o.Violation, o.WrongSteps = r.checker.Violation(), r.observer.WrongSteps()
+	o.Violation = r.checker.Violation()
+	o.WrongSteps = r.observer.WrongSteps()
 	if v := o.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
 		v.History = r.history.DoubledAppend()
 	}
@@ -612,7 +628,8 @@ func (r *runner) finish() {
 		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}
 
-	o.Line, o.Source = r.line, r.lab.Source(r.line)
+	o.Line = r.line
+	o.Source = r.lab.Source(r.line)
 	o.Virtual = r.cluster.Now()
 	for n := 0; n < r.cluster.Servers(); n++ {
 		st := r.cluster.Stats(n)

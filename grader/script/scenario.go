@@ -93,7 +93,8 @@ func (ld *loader) declareScenario(
 	}
 
 	pos := th.CallFrame(1).Pos
-	t.Name, t.Title = strings.ReplaceAll(t.fn.Name(), "/", "_"), i18n.Verbatim(t.fn.Name())
+	t.Name = strings.ReplaceAll(t.fn.Name(), "/", "_")
+	t.Title = i18n.Verbatim(t.fn.Name())
 	t.Pos = fmt.Sprintf("%s:%d", pos.Filename(), pos.Line)
 	t.Doc = t.fn.Doc()
 	t.Link = net.Link

@@ -65,8 +65,8 @@ func (ld *loader) declareTargetedFault(
 ) (starlark.Value, error) {
 	s := new(targetedFault)
 	var rules starlark.Value
-	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &s.fn, "rules", &rules, "restart?", &s.restart, "crash?", &s.crash,
-		"test?", &s.test)
+	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &s.fn, "rules", &rules,
+		"restart?", &s.restart, "crash?", &s.crash, "test?", &s.test)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,8 @@ func (ld *loader) declareTargetedFault(
 
 	switch name := s.fn.Name(); {
 	case s.fn.NumParams() != 2:
-		return nil, fmt.Errorf("expected a function of two arguments, the cluster and the step; %s takes %d", name, s.fn.NumParams())
+		return nil, fmt.Errorf("expected a function of two arguments, the cluster and the step; %s takes %d",
+			name, s.fn.NumParams())
 	case name == "lambda" || ld.lab.findTargetedFault(name) != nil:
 		return nil, fmt.Errorf("each strike needs a function with its own name, found %s", name)
 	}
@@ -166,9 +167,15 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 // effectOf maps each kind of wrong step to the server's action that reveals it. The values are arguments for
 // c.crash_on.
 var effectOf = map[observer.Rule]string{
-	observer.EntryDropped: "save", observer.LogGap: "save", observer.VoteForgotten: "save", observer.AppliedEarly: "apply",
-	observer.EntryUnsaved: "reply", observer.VoteUnsaved: "reply", observer.SecondVote: "reply", observer.VoteForOldLog: "reply",
-	earlyCommit: "apply",
+	observer.EntryDropped:  "save",
+	observer.LogGap:        "save",
+	observer.VoteForgotten: "save",
+	observer.AppliedEarly:  "apply",
+	observer.EntryUnsaved:  "reply",
+	observer.VoteUnsaved:   "reply",
+	observer.SecondVote:    "reply",
+	observer.VoteForOldLog: "reply",
+	earlyCommit:            "apply",
 }
 
 // recordCrash records the crash at t as an ordinary cluster call, because scenario files have no targeted faults.
@@ -224,7 +231,7 @@ func (r *runner) listTargetedFaults() (list []Strike) {
 			for k := range n {
 				for _, s := range r.lab.targetedFaults {
 					if slices.Contains(s.rules, string(rule)) && (s.test == "" || s.test == r.test.Name) {
-						list = append(list, Strike{steps[k*len(steps)/n], s.fn.Name(), s.restart})
+						list = append(list, Strike{Step: steps[k*len(steps)/n], Name: s.fn.Name(), Restart: s.restart})
 					}
 				}
 			}
